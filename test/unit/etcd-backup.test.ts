@@ -3,11 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync,
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { cautions, isOther, type MemberLook, refusals, stateOf, stepsOf } from "../../lab/commands/restore/plan.ts";
-import { packArchive, unpackArchive, unpackedLength } from "../../lab/observe/etcd/archive.ts";
-import { copyProblem, digestOf, type EtcdKey, readKeys } from "../../lab/observe/etcd/keys.ts";
-import { readRoom, roomProblems } from "../../lab/observe/etcd/room.ts";
-import { readFacts } from "../../lab/observe/facts.ts";
+import { packArchive, unpackArchive, unpackedLength } from "../../lab/etcd/archive.ts";
 import {
   backupName,
   packBackup,
@@ -16,7 +12,11 @@ import {
   unpackBackup,
   unpackedBytes,
   writeBackup,
-} from "../../lab/state/etcdBackup.ts";
+} from "../../lab/etcd/backupFile.ts";
+import { cautions, isOther, type MemberLook, refusals, stateOf, stepsOf } from "../../lab/etcd/restorePlan.ts";
+import { copyProblem, digestOf, type EtcdKey, readKeys } from "../../lab/observe/etcd/keys.ts";
+import { readRoom, roomProblems } from "../../lab/observe/etcd/room.ts";
+import { readFacts } from "../../lab/observe/facts.ts";
 import { attempt } from "../../toolchain/run.ts";
 
 const key = (name: string, index: number, value = "v", api: EtcdKey["api"] = "v2"): EtcdKey => ({

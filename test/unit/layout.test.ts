@@ -29,12 +29,14 @@ const ROOMS: Readonly<Record<string, readonly string[]>> = {
   checks: ["observe", "cli", "topology"],
   state: ["observe", "cli", "checks"],
   findings: ["observe", "state", "cli", "checks", "networks"],
+  etcd: ["observe", "state", "cli", "findings"],
+  picture: ["observe", "state", "checks", "findings", "topology"],
+  page: ["picture", "topology"],
   // Output formats use the type of a result.
   cli: ["checks"],
 };
 /** Files of a verb that import from another verb's folder, and why. */
 const EXCEPTIONS: Readonly<Record<string, string>> = {
-  "lab/commands/recover/rebuild.ts": "takes a backup before it removes data",
   "lab/commands/restore/command.ts": "repairs the networks of the engines in a restored cluster",
   "lab/commands/recover/leftovers.ts":
     "recover removes what the state does not know as sweep does, and by the same rules",

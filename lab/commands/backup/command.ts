@@ -1,11 +1,11 @@
 import { resolve } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
 import { LabError } from "../../cli/errors.ts";
+import { saveBackup } from "../../etcd/backup.ts";
+import { backupsFolder, prune, refuseExisting } from "../../etcd/backupFile.ts";
 import { digestOf } from "../../observe/etcd/keys.ts";
 import { requireEngine } from "../../state/engineIdentity.ts";
-import { backupsFolder, prune, refuseExisting } from "../../state/etcdBackup.ts";
 import { readOutputs } from "../../state/outputs.ts";
-import { saveBackup } from "./backup.ts";
 
 interface Options {
   readonly keep?: number;

@@ -4,14 +4,14 @@ import { Command, Option } from "commander";
 import { LAB_NAMES } from "../../../stacks/labs/index.ts";
 import { printable } from "../../../toolchain/printable.ts";
 import { LabError } from "../../cli/errors.ts";
+import { drawPage } from "../../page/page.ts";
+import { drawDot } from "../../picture/dot.ts";
+import { liveModel } from "../../picture/liveModel.ts";
+import { drawMermaid } from "../../picture/mermaid.ts";
+import { type Model, offlineModel, ofLabs } from "../../picture/model.ts";
+import { drawSvg } from "../../picture/svg.ts";
 import { requireEngine } from "../../state/engineIdentity.ts";
 import { readOutputs } from "../../state/outputs.ts";
-import { drawDot } from "./dot.ts";
-import { liveModel } from "./liveModel.ts";
-import { drawMermaid } from "./mermaid.ts";
-import { type Model, offlineModel, ofLabs } from "./model.ts";
-import { drawPage } from "./page.ts";
-import { drawSvg } from "./svg.ts";
 
 /** Output formats, with their file extensions. */
 const FORMATS: Readonly<

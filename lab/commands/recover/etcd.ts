@@ -1,7 +1,7 @@
 import { LabError } from "../../cli/errors.ts";
 import { contextOf, environmentHost } from "../../findings/context.ts";
 import { membersOf } from "../../findings/host.ts";
-import { etcdRoom, roomProblems } from "../../observe/etcd/room.ts";
+import { etcdRoom, ROOM, roomProblems } from "../../observe/etcd/room.ts";
 import { etcdScript } from "../../observe/etcd/script.ts";
 import type { Outputs } from "../../state/outputs.ts";
 import type { Step } from "./step.ts";
@@ -19,10 +19,10 @@ export async function crowdedSteps(environment: string, outputs: Outputs): Promi
   const [first] = members;
   if (!problem || !first) return [];
   const relieve = async () => {
-    await etcdScript(first, "room", "compact", { NAME: first.name });
+    await etcdScript(first, ROOM, "compact", { NAME: first.name });
     // One at a time: a member does not answer while its database is rewritten.
-    for (const member of members) await etcdScript(member, "room", "defrag", { NAME: member.name });
-    await etcdScript(first, "room", "disarm", { NAME: first.name });
+    for (const member of members) await etcdScript(member, ROOM, "defrag", { NAME: member.name });
+    await etcdScript(first, ROOM, "disarm", { NAME: first.name });
     const still = await fullness();
     if (!still) return;
     throw new LabError(

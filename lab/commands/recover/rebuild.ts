@@ -1,9 +1,9 @@
 import { LabError } from "../../cli/errors.ts";
+import { saveBackup } from "../../etcd/backup.ts";
 import { machineNames } from "../../observe/machines.ts";
 import type { Outputs } from "../../state/outputs.ts";
 import { forget, pulumi, replace } from "../../state/pulumi.ts";
 import { type Resource, readExport, urnsOf } from "../../state/stackExport.ts";
-import { saveBackup } from "../backup/backup.ts";
 import { removeUnknown } from "./leftovers.ts";
 import { forgetMachines } from "./machines.ts";
 import { ownedBy } from "./owned.ts";

@@ -5,17 +5,17 @@ import { verify } from "../../checks/verify.ts";
 import { agreed } from "../../cli/confirm.ts";
 import { LabError } from "../../cli/errors.ts";
 import { resultTable, tally } from "../../cli/results.ts";
+import { type Backup, backups, backupsFolder, readBackup, unpackedBytes } from "../../etcd/backupFile.ts";
+import { lookAt, restore, targetsOf } from "../../etcd/restore.ts";
+import { cautions, hasNetworks, isOther, type MemberLook, refusals, stateOf, stepsOf } from "../../etcd/restorePlan.ts";
 import { contextOf } from "../../findings/context.ts";
 import { inKeys } from "../../observe/etcd/keys.ts";
 import { requireEngine } from "../../state/engineIdentity.ts";
-import { type Backup, backups, backupsFolder, readBackup, unpackedBytes } from "../../state/etcdBackup.ts";
 import { readOutputs } from "../../state/outputs.ts";
 import { readExport } from "../../state/stackExport.ts";
 import { releaseEndpoints } from "../recover/endpoints.ts";
 import { rebuild } from "../recover/rebuild.ts";
 import { recover } from "../recover/recover.ts";
-import { cautions, hasNetworks, isOther, type MemberLook, refusals, stateOf, stepsOf } from "./plan.ts";
-import { lookAt, restore, targetsOf } from "./restore.ts";
 
 /** The lab whose engines keep their networks in etcd. */
 const ETCD_LAB = "overlay";

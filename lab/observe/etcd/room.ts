@@ -2,6 +2,8 @@ import { type Facts, readFacts } from "../facts.ts";
 import type { HostSession } from "../session.ts";
 import { etcdText } from "./script.ts";
 
+export const ROOM = new URL("room.sh", import.meta.url);
+
 /** Facts that show whether a member can write. */
 export interface EtcdRoom {
   readonly folder: string;
@@ -38,11 +40,7 @@ export async function etcdRoom(
   name: string,
   clientUrls: readonly string[],
 ): Promise<EtcdRoom | undefined> {
-  const text = await session.attempt([
-    "sh",
-    "-c",
-    etcdText("room", "room", { NAME: name, URLS: clientUrls.join(",") }),
-  ]);
+  const text = await session.attempt(["sh", "-c", etcdText(ROOM, "room", { NAME: name, URLS: clientUrls.join(",") })]);
   return text === undefined ? undefined : readRoom(readFacts(text));
 }
 

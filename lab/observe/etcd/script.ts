@@ -9,25 +9,16 @@ import { type EtcdKey, readKeys } from "./keys.ts";
 const SCRIPT_SEC = 120;
 const GRACE_SEC = 30;
 
-const TEXTS = {
-  backup: new URL("backup.sh", import.meta.url),
-  restore: new URL("restore.sh", import.meta.url),
-  room: new URL("room.sh", import.meta.url),
-};
-
 /** Returns the text that runs a verb of a script about the etcd member of a host; it prints facts. */
-export const etcdText = (
-  script: keyof typeof TEXTS,
-  verb: string,
-  variables: Readonly<Record<string, string>>,
-): string => ["set -eu", assignments(variables), readScript(TEXTS[script]), verb].join("\n");
+export const etcdText = (script: URL, verb: string, variables: Readonly<Record<string, string>>): string =>
+  ["set -eu", assignments(variables), readScript(script), verb].join("\n");
 
 /**
  * Runs a verb of a script about the etcd member of a host; returns the printed facts. Throws a LabError if it fails.
  */
 export async function etcdScript(
   { name, session }: { readonly name: string; readonly session: HostSession },
-  script: keyof typeof TEXTS,
+  script: URL,
   verb: string,
   variables: Readonly<Record<string, string>>,
 ): Promise<Facts> {

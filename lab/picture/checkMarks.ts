@@ -1,12 +1,12 @@
-import { objectName } from "../../../components/lib/identity.ts";
-import { hostId } from "../../../components/lib/nodeId.ts";
-import type { Check, Source, Target } from "../../../stacks/checks/schema.ts";
-import type { Topology, TopologyNode } from "../../../stacks/environment/topology.ts";
-import { participantsOf } from "../../checks/kinds.ts";
-import type { Named } from "../../checks/participants.ts";
-import type { Result } from "../../checks/verify.ts";
-import { identityOf } from "../../state/environments.ts";
-import { pathBetween } from "../../topology/paths.ts";
+import { objectName } from "../../components/lib/identity.ts";
+import { hostId } from "../../components/lib/nodeId.ts";
+import type { Check, Source, Target } from "../../stacks/checks/schema.ts";
+import type { Topology, TopologyNode } from "../../stacks/environment/topology.ts";
+import { participantsOf } from "../checks/kinds.ts";
+import type { Named } from "../checks/participants.ts";
+import type { Result } from "../checks/verify.ts";
+import { identityOf } from "../state/environments.ts";
+import { pathBetween } from "../topology/paths.ts";
 import { linkId, type ModelCheck } from "./model.ts";
 
 /** Check results, each with the nodes that it concerns and the links on the path between them. */

@@ -14,7 +14,7 @@
 # A member of the restored cluster cannot mix with one of the old cluster: etcdctl backup drew another id for it. Variables:
 # NAME; STAMP of the restore, in the name of what is set aside; those of the verbs.
 # shellcheck source=lab/observe/etcd/client.sh
-. ./client.sh
+. ../observe/etcd/client.sh
 
 PID_FILE=/run/$UNIT.pid
 COPY=$STATE/restore-${STAMP-}.tgz

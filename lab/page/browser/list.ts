@@ -1,4 +1,4 @@
-import type { ModelNode } from "../../model.ts";
+import type { ModelNode } from "../../picture/model.ts";
 import { byId, h, sign } from "./dom.ts";
 import { mark } from "./parts.ts";
 import type { State } from "./state.ts";

@@ -5,8 +5,8 @@ import * as z from "zod";
 import { writeDurably } from "../../toolchain/copies.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { LabError } from "../cli/errors.ts";
-import { packArchive, unpackArchive, unpackedLength } from "../observe/etcd/archive.ts";
 import { Digest, digestOf, EtcdKey } from "../observe/etcd/keys.ts";
+import { packArchive, unpackArchive, unpackedLength } from "./archive.ts";
 
 /** Raft's snapshots and log, from which members start: both keyspaces. */
 export const DATA = "data.tgz";

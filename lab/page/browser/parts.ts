@@ -1,5 +1,5 @@
-import { quote } from "../../../../../components/lib/quote.ts";
-import type { ModelCheck, ModelNode } from "../../model.ts";
+import { quote } from "../../../components/lib/quote.ts";
+import type { ModelCheck, ModelNode } from "../../picture/model.ts";
 import { h, sign } from "./dom.ts";
 import type { State } from "./state.ts";
 import type { View } from "./view.ts";

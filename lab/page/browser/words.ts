@@ -1,5 +1,5 @@
-import type { TopologyLink, TopologyNode } from "../../../../../stacks/environment/topology.ts";
-import { linkLook, NODE_LOOKS } from "../../looks.ts";
+import type { TopologyLink, TopologyNode } from "../../../stacks/environment/topology.ts";
+import { linkLook, NODE_LOOKS } from "../../picture/looks.ts";
 
 export const kindWords = (kind: TopologyNode["kind"]): string => NODE_LOOKS[kind].words[0];
 export const kindsWords = (kind: TopologyNode["kind"]): string => NODE_LOOKS[kind].words[1];

@@ -1,4 +1,4 @@
-import type { ModelNode } from "../../model.ts";
+import type { ModelNode } from "../../picture/model.ts";
 import { h, sign } from "./dom.ts";
 import { type Actions, button, factList, type Parts, stateSign } from "./parts.ts";
 import { type Route, routeBetween, type Step } from "./path.ts";

@@ -1,21 +1,16 @@
 import { resolve } from "node:path";
-import { elapsed } from "../../../toolchain/step.ts";
-import { LabError } from "../../cli/errors.ts";
-import { contextOf, type EnvironmentHost, environmentHost } from "../../findings/context.ts";
-import { membersOf } from "../../findings/host.ts";
-import { copyProblem, digestOf, inKeys } from "../../observe/etcd/keys.ts";
-import { etcdScript, keysIn } from "../../observe/etcd/script.ts";
-import { etcdMember } from "../../observe/etcd.ts";
-import type { Facts } from "../../observe/facts.ts";
-import {
-  backupName,
-  backupsFolder,
-  packBackup,
-  type Taken,
-  unpackedBytes,
-  writeBackup,
-} from "../../state/etcdBackup.ts";
-import type { Outputs } from "../../state/outputs.ts";
+import { elapsed } from "../../toolchain/step.ts";
+import { LabError } from "../cli/errors.ts";
+import { contextOf, type EnvironmentHost, environmentHost } from "../findings/context.ts";
+import { membersOf } from "../findings/host.ts";
+import { copyProblem, digestOf, inKeys } from "../observe/etcd/keys.ts";
+import { etcdScript, keysIn } from "../observe/etcd/script.ts";
+import { etcdMember } from "../observe/etcd.ts";
+import type { Facts } from "../observe/facts.ts";
+import type { Outputs } from "../state/outputs.ts";
+import { backupName, backupsFolder, packBackup, type Taken, unpackedBytes, writeBackup } from "./backupFile.ts";
+
+const SCRIPT = new URL("backup.sh", import.meta.url);
 
 /** Maximum size of the copy: a host sends it as one text, of which Node.js holds half a gibibyte. */
 const MAX_BYTES = 256 * 2 ** 20;
@@ -32,7 +27,7 @@ export async function takeBackup(environment: string, outputs: Outputs, report: 
   const hosts = members.map(({ on }) => environmentHost(context, on));
   const source = await sourceOf(environment, hosts);
   report(`copying the data of ${source.name}, and starting a scratch member from the copy`);
-  const facts = await etcdScript(source, "backup", "backup", { NAME: source.name, MAX_BYTES: String(MAX_BYTES) });
+  const facts = await etcdScript(source, SCRIPT, "backup", { NAME: source.name, MAX_BYTES: String(MAX_BYTES) });
   const keys = (when: string) => keysIn(facts, when, source.name);
   const copy = keys("scratch");
   const problem = copyProblem(copy, keys("before"), keys("after"));

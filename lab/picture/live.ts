@@ -1,12 +1,12 @@
-import { hostFaults } from "../../findings/host.ts";
-import { type Container, statusOf } from "../../observe/containers.ts";
-import { clusterStore } from "../../observe/engineInfo.ts";
-import { etcdMember } from "../../observe/etcd.ts";
-import { isolationOf, masquerade, publishing } from "../../observe/firewall/needed.ts";
-import { type Interface, isOnParent, isUp } from "../../observe/interfaces.ts";
-import { type Host, observe } from "../../observe/observe.ts";
-import { defaultRoute } from "../../observe/routes.ts";
-import { interfacesBySysfs } from "../../observe/sysfs.ts";
+import { hostFaults } from "../findings/host.ts";
+import { type Container, statusOf } from "../observe/containers.ts";
+import { clusterStore } from "../observe/engineInfo.ts";
+import { etcdMember } from "../observe/etcd.ts";
+import { isolationOf, masquerade, publishing } from "../observe/firewall/needed.ts";
+import { type Interface, isOnParent, isUp } from "../observe/interfaces.ts";
+import { type Host, observe } from "../observe/observe.ts";
+import { defaultRoute } from "../observe/routes.ts";
+import { interfacesBySysfs } from "../observe/sysfs.ts";
 import type { ModelLink, ModelNode, State } from "./model.ts";
 
 export interface Seen {

@@ -1,8 +1,8 @@
-import { unframed } from "../../../components/lib/frame.ts";
-import { changes, digestOf, type EtcdKey, inKeys, readableKey } from "../../observe/etcd/keys.ts";
-import { megabytes } from "../../observe/etcd/room.ts";
-import type { Backup } from "../../state/etcdBackup.ts";
-import type { Resource } from "../../state/stackExport.ts";
+import { unframed } from "../../components/lib/frame.ts";
+import { changes, digestOf, type EtcdKey, inKeys, readableKey } from "../observe/etcd/keys.ts";
+import { megabytes } from "../observe/etcd/room.ts";
+import type { Resource } from "../state/stackExport.ts";
+import type { Backup } from "./backupFile.ts";
 
 /** A member's condition before a restore. */
 export interface MemberLook {

@@ -1,4 +1,4 @@
-import type { Model, ModelCheck, ModelLink, ModelNode } from "../../model.ts";
+import type { Model, ModelCheck, ModelLink, ModelNode } from "../../picture/model.ts";
 import { kindWords } from "./words.ts";
 
 export interface PageData {

@@ -1,5 +1,5 @@
-import { pathBetween } from "../../../../topology/paths.ts";
-import type { ModelLink, ModelNode } from "../../model.ts";
+import type { ModelLink, ModelNode } from "../../picture/model.ts";
+import { pathBetween } from "../../topology/paths.ts";
 import { factsOf, troubleOf, type View } from "./view.ts";
 import { factWords, linkFacts } from "./words.ts";
 

@@ -2,13 +2,12 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { escapeUTF8 } from "entities/escape";
-import { type Model, ofLabs } from "./model.ts";
-import type { PageData } from "./page/browser/view.ts";
-import { drawSvg } from "./svg.ts";
+import { type Model, ofLabs } from "../picture/model.ts";
+import { drawSvg } from "../picture/svg.ts";
+import type { PageData } from "./browser/view.ts";
 
-const FOLDER = new URL("page/", import.meta.url);
 /** The code of the page, which runs in a browser. */
-const CODE = fileURLToPath(new URL("browser/main.ts", FOLDER));
+const CODE = fileURLToPath(new URL("browser/main.ts", import.meta.url));
 const STYLES = ["page.css", "list.css", "canvas.css", "panel.css", "print.css"];
 
 /**
@@ -62,7 +61,7 @@ async function bundle(entry: string): Promise<string> {
   return outputFiles.map(({ text }) => text).join("");
 }
 
-const read = (name: string): string => readFileSync(new URL(name, FOLDER), "utf8");
+const read = (name: string): string => readFileSync(new URL(name, import.meta.url), "utf8");
 
 /** The source expression that allows an inline text (CSP Level 3, section 2.3.1). */
 const hash = (text: string): string => `'sha256-${createHash("sha256").update(text).digest("base64")}'`;

@@ -1,13 +1,15 @@
-import { LabError } from "../../cli/errors.ts";
-import { type Context, environmentHost } from "../../findings/context.ts";
-import { membersOf } from "../../findings/host.ts";
-import { differences, readableKey, readKeys } from "../../observe/etcd/keys.ts";
-import { etcdScript, keysIn } from "../../observe/etcd/script.ts";
-import { engineKeys } from "../../observe/etcd.ts";
-import type { Facts } from "../../observe/facts.ts";
-import type { HostSession } from "../../observe/session.ts";
-import type { Backup } from "../../state/etcdBackup.ts";
-import type { MemberLook } from "./plan.ts";
+import { LabError } from "../cli/errors.ts";
+import { type Context, environmentHost } from "../findings/context.ts";
+import { membersOf } from "../findings/host.ts";
+import { differences, readableKey, readKeys } from "../observe/etcd/keys.ts";
+import { etcdScript, keysIn } from "../observe/etcd/script.ts";
+import { engineKeys } from "../observe/etcd.ts";
+import type { Facts } from "../observe/facts.ts";
+import type { HostSession } from "../observe/session.ts";
+import type { Backup } from "./backupFile.ts";
+import type { MemberLook } from "./restorePlan.ts";
+
+const SCRIPT = new URL("restore.sh", import.meta.url);
 
 /** An etcd member and its host. */
 export interface Target {
@@ -24,7 +26,7 @@ export const targetsOf = (context: Context): Target[] =>
 const PART_LENGTH = 2 ** 23;
 
 const on = (target: Target, verb: string, variables: Readonly<Record<string, string>> = {}): Promise<Facts> =>
-  etcdScript(target, "restore", verb, { NAME: target.name, ...variables });
+  etcdScript(target, SCRIPT, verb, { NAME: target.name, ...variables });
 
 /** Inspects a member; changes nothing. */
 export async function lookAt(target: Target): Promise<MemberLook> {

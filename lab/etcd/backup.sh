@@ -7,7 +7,7 @@
 # copy. So a first scratch member reads the whole log and writes a snapshot of raft, and `etcdctl backup` copies that.
 # Removes everything that it creates. Variables: NAME; MAX_BYTES of the copy.
 # shellcheck source=lab/observe/etcd/client.sh
-. ./client.sh
+. ../observe/etcd/client.sh
 
 end() {
   end_etcd
