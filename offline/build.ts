@@ -1,30 +1,38 @@
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { cacheFolder } from "../toolchain/cache.ts";
 import { errorTail, run, which } from "../toolchain/run.ts";
 import { SetupError } from "../toolchain/step.ts";
 import { VERSIONS } from "../toolchain/versions.ts";
+import { editedModules } from "./edited.ts";
+import { EDITS } from "./edits.ts";
 
 /** A program built from a Go module of this project. */
 export interface GoProgram {
   readonly name: string;
   /** Folder of the module, relative to the project's root. */
   readonly folder: string;
-  /** Go package to build: an import path, or `.` for the module's own main package. */
+  /** Go package to build: an import path, or a folder of the module, such as `.`. */
   readonly package: string;
   readonly binary: string;
   readonly ldflags?: string;
+  /** Changes of its dependencies, by module. */
+  readonly edits?: typeof EDITS;
 }
 
 const PROJECT = fileURLToPath(new URL("..", import.meta.url));
 const CLI_VERSION = `github.com/pulumi/pulumi/sdk/v3/go/common/version.Version=${VERSIONS.pulumi}`;
+/** No debugging information, which the linker drops anyway. Inlining only in the standard library, where programs spend their time. */
+const COMPILER = ["'-gcflags=all=-dwarf=false -l'", "-gcflags=std=-dwarf=false"];
+const SHARED = { folder: "offline", edits: EDITS };
 
 export const GO_PROGRAMS: readonly GoProgram[] = [
   {
     name: "cli",
-    folder: "offline/cli",
+    ...SHARED,
     package: "github.com/pulumi/pulumi/pkg/v3/cmd/pulumi",
     binary: "pulumi",
     ldflags: `-X ${CLI_VERSION}`,
@@ -41,9 +49,9 @@ export const GO_PROGRAMS: readonly GoProgram[] = [
     package: "github.com/pulumi/pulumi/sdk/v3/python/cmd/pulumi-language-python",
     binary: "pulumi-language-python",
   },
-  { name: "python-sdk", folder: "offline/python-sdk", package: ".", binary: "pulumi-python-sdk" },
-  { name: "docker", folder: "offline/docker", package: ".", binary: "pulumi-resource-docker" },
-  { name: "command", folder: "offline/command", package: ".", binary: "pulumi-resource-command" },
+  { name: "python-sdk", ...SHARED, package: "./python-sdk", binary: "pulumi-python-sdk" },
+  { name: "docker", ...SHARED, package: "./docker", binary: "pulumi-resource-docker" },
+  { name: "command", ...SHARED, package: "./command", binary: "pulumi-resource-command" },
   { name: "linearizable", folder: "test/linearizable", package: ".", binary: "linearizable" },
 ];
 
@@ -74,10 +82,7 @@ export async function build(
   try {
     const made = join(scratch, program.binary);
     const ldflags = `-s -w ${program.ldflags ?? ""}`;
-    await run("go", ["build", "-ldflags", ldflags, "-o", made, program.package], {
-      cwd: goFolder(program),
-      env: await goEnvironment(),
-    }).catch((error) => {
+    await go(program, "build", "-ldflags", ldflags, "-o", made, program.package).catch((error) => {
       throw new SetupError(`could not build ${program.binary}:\n${errorTail(error)}`);
     });
     mkdirSync(dirname(target), { recursive: true });
@@ -89,20 +94,35 @@ export async function build(
   return target;
 }
 
+/** Runs a command of Go in a program's module, with its edited dependencies. */
+export async function go(program: GoProgram, verb: string, ...args: string[]): Promise<string> {
+  const options = { cwd: goFolder(program), env: await goEnvironment() };
+  const scratch = mkdtempSync(join(tmpdir(), "dockernet-go-"));
+  try {
+    const flags = program.edits ? [await editedModules(program.edits, scratch, options)] : [];
+    return await run("go", [verb, ...flags, ...args], options);
+  } finally {
+    rmSync(scratch, { recursive: true });
+  }
+}
+
 /**
  * Environment variables for Go, for building a program and for its tests, which share Go's build cache only with the same
  * flags. Other Go settings of the machine, such as GOPROXY, apply.
  */
-export async function goEnvironment(): Promise<NodeJS.ProcessEnv> {
+async function goEnvironment(): Promise<NodeJS.ProcessEnv> {
   const [sumdb, flags] = await Promise.all([run("go", ["env", "GONOSUMDB"]), run("go", ["env", "GOFLAGS"])]);
   // The checksum database does not have this module; go.sum pins it.
   const unlisted = [sumdb, "github.com/kreuzwerker"].filter(Boolean);
   return {
     CGO_ENABLED: "0",
     GOWORK: "off",
+    // The compiler is done with most packages before it needs to collect garbage.
+    GOGC: "off",
+    GOMEMLIMIT: "768MiB",
     GONOSUMDB: unlisted.join(","),
     // No VCS stamping: it would make builds differ, and fails if git does not trust the checkout.
-    GOFLAGS: [flags, "-mod=readonly", "-buildvcs=false", "-trimpath"].filter(Boolean).join(" "),
+    GOFLAGS: [flags, "-mod=readonly", "-buildvcs=false", "-trimpath", ...COMPILER].filter(Boolean).join(" "),
   };
 }
 
@@ -118,14 +138,15 @@ const pathOf = (program: GoProgram): string =>
  */
 function hashOf(program: GoProgram): string {
   const folder = goFolder(program);
+  const edits = Object.entries(program.edits ?? {}).join();
   const hash = createHash("sha256").update(
-    JSON.stringify([program.package, program.ldflags, process.platform, process.arch]),
+    JSON.stringify([program.package, program.ldflags, edits, process.platform, process.arch]),
   );
-  const files = readdirSync(folder, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile() && /\.(go|mod|sum)$/.test(entry.name) && !entry.name.endsWith("_test.go"))
-    .map((entry) => join(entry.parentPath, entry.name))
+  const own = program.package.startsWith(".") ? [`${program.package}/**/*.{go,mod}`] : [];
+  const files = globSync(["go.{mod,sum}", ...own], { cwd: folder })
+    .filter((file) => !file.endsWith("_test.go"))
     .sort();
-  for (const file of files) hash.update(`\0${relative(folder, file)}\0`).update(readFileSync(file));
+  for (const file of files) hash.update(`\0${file}\0`).update(readFileSync(join(folder, file)));
   return hash.digest("hex").slice(0, 12);
 }
 

@@ -4,11 +4,12 @@ import { existsSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync } 
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { goEnvironment } from "../offline/build.ts";
+import pMap from "p-map";
+import { go, goProgramNamed } from "../offline/build.ts";
 import { PROJECT } from "../toolchain/environment.ts";
 import { setUp } from "../toolchain/machine.ts";
 import { main } from "../toolchain/main.ts";
-import { stream, which } from "../toolchain/run.ts";
+import { errorTail, stream, which } from "../toolchain/run.ts";
 import { bring, SetupError } from "../toolchain/step.ts";
 import { type Tool, tools, VM_TOOLS } from "../toolchain/tools.ts";
 import { type Count, type Result, show, sum, summary, timed } from "./count.ts";
@@ -53,7 +54,7 @@ const DEFAULT_LANES = availableParallelism() + 1;
 await main(async () => {
   process.chdir(PROJECT);
   const { stages, grep, lanes } = readArguments();
-  await setUp(["curl", "python3", "shellcheck", "shfmt"]);
+  await setUp(["curl", "python3", "shellcheck", "shfmt", "tcpdump"]);
   const scratch = mkdtempSync(join(tmpdir(), "dockernet-test-"));
   try {
     const parts = stages.flatMap(partsOf);
@@ -185,22 +186,25 @@ async function testProviders(scratch: string): Promise<Count> {
     console.log("  skipped: no Go, so no provider was built from source");
     return { passed: 0, failures: [] };
   }
-  const modules = ["offline/docker", "offline/command", "test/linearizable"];
-  const formatted = [...modules, "offline/python-sdk"].map((folder) => ["sh", "offline/gofmt.sh", folder]);
-  // Vet reads all of a module's dependencies, and go test would do so again with its own choice of analyzers. python-sdk is
-  // one file, which the test of a Python program runs; its dependencies are most of the CLI.
-  const tested = modules.map((folder) => ["go", "-C", folder, "test", "-vet=all", "./..."]);
-  const checks = [...formatted, ...tested];
+  const tested = async (name: string): Promise<Count> => {
+    const program = goProgramNamed(name);
+    // Vet reads all dependencies, and go test would do so again with its own choice of analyzers.
+    return go(program, "test", "-vet=all", `${program.package}/...`).then(
+      () => ({ passed: 1, failures: [] }),
+      (error) => ({ passed: 0, failures: [{ title: `go test of ${name}`, reason: errorTail(error) }] }),
+    );
+  };
   return sum([
-    await commands(checks, await goEnvironment()),
+    await commands(["offline", "test/linearizable"].map((folder) => ["sh", "offline/gofmt.sh", folder])),
+    ...(await pMap(["docker", "command", "linearizable"], tested, { concurrency: 1 })),
     await inTurn(job("offline/test/**/*.test.ts", scratch, undefined)),
   ]);
 }
 
-async function commands(lines: readonly (readonly string[])[], env: NodeJS.ProcessEnv = {}): Promise<Count> {
+async function commands(lines: readonly (readonly string[])[]): Promise<Count> {
   const counts: Count[] = [];
   for (const [program = "", ...args] of lines) {
-    const code = await stream(program, args, env);
+    const code = await stream(program, args);
     const title = [program, ...args].join(" ").slice(0, 80);
     console.log(`  ${code === 0 ? "✔" : "✘"} ${title}`);
     counts.push(

@@ -9,6 +9,7 @@ const PACKAGE_OF = {
   ssh: "openssh-client",
   mmdebstrap: "mmdebstrap",
   chromium: "chromium",
+  tcpdump: "tcpdump",
   curl: "curl",
   shellcheck: "shellcheck",
   shfmt: "shfmt",

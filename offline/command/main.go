@@ -11,8 +11,8 @@ import (
 
 	"github.com/pulumi/pulumi-go-provider/infer"
 
-	"dockernet/toolchain/command/local"
-	"dockernet/toolchain/command/remote"
+	"dockernet/offline/command/local"
+	"dockernet/offline/command/remote"
 )
 
 const version = "1.2.1"

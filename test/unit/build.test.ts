@@ -82,7 +82,7 @@ describe("a program that is built from source", () => {
     assert.match(builds()[0] ?? "", /^build -ldflags -s -w -X a=b -o \S+ \.$/);
     const journal = readFileSync(join(scratch, "journal"), "utf8");
     const environment = "0 private.example,github.com/kreuzwerker -v -mod=readonly -buildvcs=false -trimpath";
-    assert.ok(journal.includes(`${join(PROJECT, program.folder)} ${environment}\n`), journal);
+    assert.ok(journal.includes(`${join(PROJECT, program.folder)} ${environment} `), journal);
 
     process.env.PATH = ""; // a call of Go would fail
     assert.equal(await build(program), path);

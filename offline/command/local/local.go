@@ -11,7 +11,7 @@ import (
 	"github.com/pulumi/pulumi-go-provider/infer/types"
 	"github.com/pulumi/pulumi/sdk/v3/go/common/resource"
 
-	"dockernet/toolchain/command/common"
+	"dockernet/offline/command/common"
 )
 
 // Logging says which streams go to the log.

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { build, goEnvironment, goFolder, goProgramNamed } from "../../../offline/build.ts";
+import { build, go, goProgramNamed } from "../../../offline/build.ts";
 import { aptInstall, canUseApt } from "../../../toolchain/apt.ts";
 import { cacheFolder } from "../../../toolchain/cache.ts";
 import { attempt, errorTail, run } from "../../../toolchain/run.ts";
@@ -53,11 +53,7 @@ export async function installPythonSdk({ python }: PythonToolchain, schema: stri
 
 /** The script with which the language host runs a program; it is in the host's module. */
 async function executor(): Promise<string> {
-  const list = ["list", "-mod=readonly", "-m", "-f", "{{.Dir}}", SDK];
-  const module = await run("go", list, {
-    cwd: goFolder(goProgramNamed("language-python")),
-    env: await goEnvironment(),
-  });
+  const module = await go(goProgramNamed("language-python"), "list", "-m", "-f", "{{.Dir}}", SDK);
   return join(module, "python", "cmd", EXECUTOR);
 }
 
