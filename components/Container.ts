@@ -72,6 +72,11 @@ export interface ContainerArgs extends Limits {
    */
   readonly healthTimeoutSec?: pulumi.Input<number>;
   /**
+   * Seconds that a new container without a health check must stay up to be ready; 0 for a command that cannot fail.
+   * @default 3
+   */
+  readonly stayUpSec?: number;
+  /**
    * Whether the container does one job and ends, such as a migration. It is ready when it has ended with exit code 0; any other
    * code fails the `up`, also the next one, until the container is replaced. It runs again only when it is replaced.
    * @default false

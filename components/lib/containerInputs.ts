@@ -12,7 +12,7 @@ import {
   secretProblem,
 } from "./containerParts.ts";
 import { isEngineNetwork } from "./dockerNames.ts";
-import { ALIVE, healthProbe } from "./hardened.ts";
+import { aliveProbe, healthProbe } from "./hardened.ts";
 import { labelInputs, withFingerprint } from "./labels.ts";
 
 /** The arguments of a component's container in the form of the Docker provider. */
@@ -68,7 +68,15 @@ export const ignoredInputs = (args: ContainerArgs): string[] => [
 const hasOwnCheck = ({ healthcheck, imageHealthcheck, job }: ContainerArgs): boolean =>
   healthcheck !== undefined || imageHealthcheck === true || job === true;
 
-function combinationProblem({ job, restart, readOnly, secrets, ...args }: ContainerArgs): string | undefined {
+function combinationProblem({
+  job,
+  restart,
+  readOnly,
+  secrets,
+  stayUpSec = 0,
+  ...args
+}: ContainerArgs): string | undefined {
+  if (!Number.isInteger(stayUpSec) || stayUpSec < 0) return `stayUpSec: expected whole seconds, got ${stayUpSec}`;
   if (job && restart !== undefined) return "a job ends: omit restart";
   if (job && (args.healthcheck !== undefined || args.imageHealthcheck)) return "a job ends: omit its health check";
   if (args.healthcheck !== undefined && args.imageHealthcheck)
@@ -150,11 +158,12 @@ const capabilitySet = ([adds, drops]: readonly (readonly string[])[]) =>
     : { drops: drops?.map(capabilityName), adds: adds?.map(capabilityName) };
 
 /** How the provider finds out that the container does what it is for. */
-const readiness = ({ job, healthcheck, imageHealthcheck, healthTimeoutSec = 60 }: ContainerArgs) => {
+const readiness = ({ job, healthcheck, imageHealthcheck, stayUpSec = 3, healthTimeoutSec = 60 }: ContainerArgs) => {
   if (job) return { attach: true, logs: true, mustRun: false, restart: "no" };
   const waiting = { wait: true, waitTimeout: healthTimeoutSec };
   if (imageHealthcheck) return waiting;
-  return { ...waiting, healthcheck: healthcheck === undefined ? ALIVE : pulumi.output(healthcheck).apply(healthProbe) };
+  if (healthcheck !== undefined) return { ...waiting, healthcheck: pulumi.output(healthcheck).apply(healthProbe) };
+  return stayUpSec === 0 ? {} : { ...waiting, healthcheck: aliveProbe(stayUpSec) };
 };
 
 const environmentList = (environment: Readonly<Record<string, pulumi.Input<string>>>) =>

@@ -23,8 +23,6 @@ export const healthProbe = (command: string) => ({
   retries: 10,
 });
 
-/** Time that a container must stay up to count as running, in seconds: a service that cannot start ends earlier. */
-const ALIVE_SEC = 3;
 const DAY_SEC = 86_400;
 
 /**
@@ -32,12 +30,12 @@ const DAY_SEC = 86_400;
  * probe of each start comes after the interval. The next one lasts a day, since there is nothing left to find out. It is run by
  * the engine's init, which every container has, and which takes a missing `sh` (127) as passed: an image may have no shell.
  */
-export const ALIVE = {
+export const aliveProbe = (seconds: number) => ({
   tests: [
     ...["CMD", "/sbin/docker-init", "-s", "-e", "127", "--"],
     ...["sh", "-c", `[ ! -e ${PASSED} ] || exec sleep ${DAY_SEC}; : >${PASSED}`],
   ],
-  interval: `${ALIVE_SEC}s`,
+  interval: `${seconds}s`,
   timeout: "24h1m0s",
   retries: 10,
-};
+});

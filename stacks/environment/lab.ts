@@ -141,6 +141,8 @@ export class Lab extends pulumi.ComponentResource {
     const container = new Container(
       base,
       {
+        // Those without a health check only sleep.
+        stayUpSec: 0,
         ...args,
         containerName: name,
         image: remote?.image ?? this.ground.image(image),

@@ -6,7 +6,7 @@ import { Container } from "../../components/Container.ts";
 import { EndpointRelease } from "../../components/endpoint-release/EndpointRelease.ts";
 import { HitCounter } from "../../components/HitCounter.ts";
 import { HostScript } from "../../components/host-script/HostScript.ts";
-import { ALIVE, healthProbe } from "../../components/lib/hardened.ts";
+import { aliveProbe, healthProbe } from "../../components/lib/hardened.ts";
 import { MacvlanNetwork } from "../../components/MacvlanNetwork.ts";
 import { NetworkNamespace } from "../../components/network-namespace/NetworkNamespace.ts";
 import { OutsideHost } from "../../components/OutsideHost.ts";
@@ -200,16 +200,18 @@ describe("components", () => {
       [
         new Container("plain", plain),
         new Container("image", { ...plain, imageHealthcheck: true }),
+        new Container("sleeper", { ...plain, stayUpSec: 0 }),
         new Container("checked", nginx),
       ].map(({ containerId }) => resolved(containerId)),
     );
     const [own, image] = [inputsOf(seen, CONTAINER, "plain"), inputsOf(seen, CONTAINER, "image")];
-    assert.deepEqual([own.healthcheck, own.wait], [ALIVE, true]);
+    assert.deepEqual([own.healthcheck, own.wait], [aliveProbe(3), true]);
+    assert.equal(inputsOf(seen, CONTAINER, "sleeper").wait, undefined);
     assert.deepEqual([image.healthcheck, image.wait], [undefined, true]);
     const ignored = requests
       .filter((request) => request.getType() === CONTAINER)
       .map((request) => [request.getName(), request.getIgnorechangesList().includes("healthcheck")]);
-    assert.deepEqual(Object.fromEntries(ignored), { plain: true, image: false, checked: false });
+    assert.deepEqual(Object.fromEntries(ignored), { plain: true, sleeper: true, image: false, checked: false });
   });
 
   it("Container publishes ranges, of both protocols", async () => {
