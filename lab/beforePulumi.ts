@@ -58,7 +58,7 @@ await main(async () => {
   const own = args.slice(0, [...args.map((each) => GROUPS.has(each)), true].indexOf(true));
   if (stack !== undefined && own.some((each) => READ_STATE.has(each))) refuseDamaged(stack);
   const refreshes = values.refresh === true || values.refresh === "true";
-  const previews = refreshes && own.some((each) => PREVIEW.has(each));
+  const previews = (refreshes && own.some((each) => PREVIEW.has(each))) || args.includes("--preview-only");
   const uses = previews ? "refresh" : own.find((each) => USE_ENGINE.has(each));
   const cwd = text(values.cwd);
   if (uses !== undefined) await prepareFor(uses, { stack, cwd });

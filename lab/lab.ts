@@ -11,6 +11,8 @@ const COMMANDS: Readonly<Record<string, () => Promise<() => Command>>> = {
   inspect: async () => (await import("./commands/inspect/command.ts")).inspectCommand,
   explain: async () => (await import("./commands/explain/command.ts")).explainCommand,
   graph: async () => (await import("./commands/graph/command.ts")).graphCommand,
+  capture: async () => (await import("./commands/capture/command.ts")).captureCommand,
+  drill: async () => (await import("./commands/drill/command.ts")).drillCommand,
   sweep: async () => (await import("./commands/sweep/command.ts")).sweepCommand,
   recover: async () => (await import("./commands/recover/command.ts")).recoverCommand,
   backup: async () => (await import("./commands/backup/command.ts")).backupCommand,

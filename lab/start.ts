@@ -14,7 +14,9 @@ import { checkSettings } from "./commands/doctor/settings.ts";
 import { containerTable, inspect } from "./commands/inspect/inspect.ts";
 import { isAcrossHosts, labsOf } from "./commands/recover/plan.ts";
 import { runScripts } from "./commands/recover/rebuild.ts";
+import { requireEngine } from "./state/engineIdentity.ts";
 import { environments } from "./state/environments.ts";
+import { endDrill, readJournal } from "./state/journal.ts";
 import { refuseDamaged } from "./state/lost.ts";
 import { movedHosts } from "./state/movedHosts.ts";
 import { type Outputs, readOutputs } from "./state/outputs.ts";
@@ -38,6 +40,8 @@ await main(async () => {
   await setUp(needsVms(environment) ? VM_TOOLS : []);
   process.chdir(PROJECT);
   refuseDamaged(environment);
+  // The doctor would take a drill for a problem of the host.
+  if (readJournal(environment)) await requireEngine(environment).then(() => endDrill(environment));
   // A refresh looks for each host at the address in the state, and a doctor for an etcd cluster that the move has stopped.
   const resources = await recordedResources({ stack: environment });
   const moved = movedHosts(environment, resources);

@@ -10,6 +10,7 @@ const LONG = [
   "shared/*",
   "released",
   "fresh",
+  "drills",
   "overlay-repair",
   "etcd",
   "jump",

@@ -25,3 +25,7 @@ const WIDE = /[\p{sc=Han}\p{sc=Hangul}\p{sc=Hiragana}\p{sc=Katakana}\p{Emoji_Pre
 /** Number of columns that a text takes on a terminal. */
 const widthOf = (text: string): number =>
   [...text.replace(/[\p{M}\p{Cf}]/gu, "")].reduce((sum, letter) => sum + (WIDE.test(letter) ? 2 : 1), 0);
+
+/** Formats rows of a label and its value: `Fix:  docker start web`. */
+export const labelled = (rows: readonly (readonly string[])[]): string =>
+  table(rows.map(([label = "", ...values]) => [`${label.charAt(0).toUpperCase()}${label.slice(1)}:`, ...values]));

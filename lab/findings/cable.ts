@@ -7,6 +7,7 @@ import { netnsExecOfProcess } from "../observe/netnsExec.ts";
 import { type Cable, hasAddress, observe } from "../observe/observe.ts";
 import type { EnvironmentHost } from "./context.ts";
 import type { Expected } from "./expected.ts";
+import { neighbourFaults, routeFaults } from "./routes.ts";
 
 export async function cableFaults(
   host: EnvironmentHost,
@@ -22,7 +23,8 @@ export async function cableFaults(
     seen.interfaces(),
     seen.networks(),
   ]);
-  if (inside.length === 0) return [];
+  // An engine always has networks. Without a quorum of its store it does not say which.
+  if (inside.length === 0 || networks.size === 0) return [];
   const enter = netnsExecOfProcess(pid).join(" ");
   // An interface on a network that the state does not list is reported with that network instead.
   const owned = (each: Interface) => Object.values(addresses).some((address) => hasAddress(each, address));
@@ -34,7 +36,7 @@ export async function cableFaults(
   );
   return [
     ...strange.map((each) => {
-      const what = `the container ${name} has an interface more than the lab gives it: ${each.name}, ${each.kind ?? "of no kind"}, ${each.state}`;
+      const what = `the container ${name} has an unexpected interface: ${each.name}, ${each.kind ?? "of no kind"}, ${each.state}`;
       return fault("interface-extra", what, `${enter} ip link delete ${each.name}`);
     }),
     ...inside
@@ -49,6 +51,8 @@ export async function cableFaults(
       )
       .flatMap((cable) => endFaults(host, name, cable, enter, outside)),
     ...parentedFaults(host, container, inside, outside, networks),
+    ...(await routeFaults(host, name, netnsExecOfProcess(pid), cables)),
+    ...(await neighbourFaults(host, name, netnsExecOfProcess(pid))),
   ];
 }
 
@@ -73,7 +77,7 @@ function endFaults(
   if (!network) return [];
   const fix = `ip link set dev ${peer.name} master ${network.bridge}`;
   if (peer.master === undefined) {
-    const what = `${peer.name}, ${end}, is no port of any bridge, so nothing leaves the container by it`;
+    const what = `${peer.name}, ${end}, is not a port of any bridge, so nothing leaves the container by it`;
     return [fault("cable-unplugged", what, fix)];
   }
   if (peer.master !== network.bridge) {

@@ -6,12 +6,12 @@ import { endOf } from "../checks/participants.ts";
 import { unfitFaults, unfitOn } from "../observe/engineVerdicts.ts";
 import { distinct, type Finding, fault } from "../observe/finding.ts";
 import { observe } from "../observe/observe.ts";
-import { type Context, environmentHost } from "./context.ts";
+import { type Context, environmentHost, namesOf } from "./context.ts";
 import { gossipFaults, memberFaults, storedFaults } from "./host.ts";
 import { type Named, objectFaults } from "./object.ts";
-import { firewallFaults, listenerFaults, type Traffic } from "./packet.ts";
+import { firewallFaults, hostPortFaults, listenerFaults, type Traffic } from "./packet.ts";
 import { portFaults } from "./port.ts";
-import { serviceFaults, swarmNodeFaults, swarmPortFaults } from "./swarm.ts";
+import { serviceFaults, swarmNodeFaults } from "./swarm.ts";
 
 /** Faults that make a check fail: those of the objects that it is about, and else those of the rest of its lab. */
 export async function causesOf(context: Context, check: Check): Promise<Finding[]> {
@@ -21,7 +21,7 @@ export async function causesOf(context: Context, check: Check): Promise<Finding[
     ...participants.map((each) => objectFaults(context, each)),
     ...named.map(({ on }) => memberFaults(context, environmentHost(context, on))),
     betweenFaults(context, check),
-    swarmPortFaults(context, check.lab),
+    hostPortFaults(context, check.lab),
   ]);
   const isSymptom = ({ level }: Finding) => level === "warning";
   const faults = found.flat().sort((a, b) => Number(isSymptom(a)) - Number(isSymptom(b)));
@@ -96,6 +96,8 @@ async function packetFaults(
     .map(({ name }) => name);
   const address = "address" in to ? to : undefined;
   const addresses = address && isAddress(address.address) ? [address.address] : [];
+  // A name is that of a container.
+  if (address && addresses.length === 0) containers.push(...namesOf(context, address.address));
   const own = from === "host" || "gateway" in to;
   const found = await Promise.all([
     firewallFaults(host, { containers, addresses, port, own, ...kind }),

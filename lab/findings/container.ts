@@ -1,6 +1,6 @@
 import { GWBRIDGE } from "../../components/lib/dockerNames.ts";
 import type { Container } from "../observe/containers.ts";
-import { type Finding, fault, symptom } from "../observe/finding.ts";
+import { type Finding, fault, onHost, symptom } from "../observe/finding.ts";
 import { observe } from "../observe/observe.ts";
 import { cableFaults } from "./cable.ts";
 import { type Context, type EnvironmentHost, upAgain } from "./context.ts";
@@ -26,20 +26,22 @@ export async function containerFaults(context: Context, host: EnvironmentHost, n
   const own = expected ? ownerFaults(context, container) : [];
   if (!container.running) {
     const why = details.error === "" ? `ended with exit code ${details.exitCode}` : `could not start: ${details.error}`;
-    return [
+    return onHost(host.on, [
       ...own,
       fault("container-stopped", `the container ${name} does not run: it ${why}`, `docker start ${name}`),
-    ];
+    ]);
   }
-  return [
+  const paused = fault("container-paused", `the container ${name} is paused`, `docker unpause ${name}`);
+  return onHost(host.on, [
     ...own,
+    ...(container.paused ? [paused] : []),
     ...(expected ? [...networkFaults(context, container, expected), ...publishFaults(container, expected)] : []),
     ...(await cableFaults(host, container, expected)),
     ...(await hostsFileFaults(host, container, expected?.links ?? [])),
     ...nameFaults(context, container),
     ...environmentFaults(context, container),
     ...healthFaults(container),
-  ];
+  ]);
 }
 
 function ownerFaults(context: Context, { name, labels }: Container): Finding[] {

@@ -44,9 +44,9 @@ export function contextOf(environment: string, outputs: Outputs): Context {
 export const environmentHost = ({ hosts, here }: Context, on: string | undefined): EnvironmentHost =>
   hosts.find((host) => host.on === on) ?? here;
 
-/** Returns the names that an object named by the user may have: as given, or with the environment's prefix. */
+/** The names that an object named by the user may have. The environment's own is first: `practice` may have the bare one. */
 export const namesOf = ({ environment }: Context, base: string): string[] => [
-  ...new Set([base, objectName(identityOf(environment), base)]),
+  ...new Set([objectName(identityOf(environment), base), base]),
 ];
 
 /** Returns the command that makes Pulumi restore everything to what the program declares. */

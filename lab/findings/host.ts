@@ -6,9 +6,9 @@ import { enginesOf, hindrances, restartOf } from "../observe/engineSettings.ts";
 import { hostCertificates, judgeCertificates } from "../observe/etcd/certificates.ts";
 import { etcdRoom, type RoomProblem, roomProblems } from "../observe/etcd/room.ts";
 import { etcdHealthy, etcdVersion, storedNetwork } from "../observe/etcd.ts";
-import { type Finding, fault, hidden } from "../observe/finding.ts";
+import { type Finding, fault, hidden, onHost } from "../observe/finding.ts";
 import { ProbeError } from "../observe/probeError.ts";
-import type { Context, EnvironmentHost } from "./context.ts";
+import { type Context, type EnvironmentHost, environmentHost } from "./context.ts";
 
 /** Why nothing can be seen on a host: it does not answer. */
 async function reachFaults({ session, name, machine }: EnvironmentHost): Promise<Finding[]> {
@@ -33,7 +33,8 @@ export async function hostFaults(host: EnvironmentHost): Promise<Finding[]> {
     return [];
   } catch (error) {
     if (!(error instanceof ProbeError)) throw error;
-    return [hidden("engine", error.message, `${on === undefined ? "" : `on ${on}: `}systemctl start docker`)];
+    const runs = await session.containers().then(Boolean, () => false);
+    return onHost(on, [hidden("engine", error.message, runs ? undefined : "systemctl start docker")]);
   }
 }
 
@@ -65,15 +66,14 @@ export async function memberFaults(context: Context, host: EnvironmentHost): Pro
   const crowded = (room ? roomProblems(room) : []).map(({ what, cure }) =>
     fault(`etcd-${cure}`, `etcd on ${name}: ${what}`, cures[cure]),
   );
-  if ((await session.read(["pidof", "etcd"])) === undefined) {
-    if (crowded.length > 0) return crowded;
-    const what = `no etcd runs on ${name}, so it has no part in the quorum`;
-    return [fault("etcd-stopped", what, `on ${name}: systemctl start dockernet-etcd-${own.name}`)];
-  }
+  const stopped = await stoppedFaults(host, own.name);
+  if (stopped.length > 0) return crowded.length > 0 ? crowded : stopped;
+  const others = await Promise.all(silent.map((each) => stoppedFaults(environmentHost(context, each.on), each.name)));
   const certificates = judgeCertificates((await hostCertificates(session)) ?? [], addressOf(own.client), new Date());
   const store = await clusterStore(session);
   return [
     ...crowded,
+    ...others.flat(),
     ...(certificates?.problems ?? []).map((what) => fault("etcd-certificate", `${name}: ${what}`, RENEW)),
     ...((await etcdHealthy(session))
       ? []
@@ -94,6 +94,13 @@ export async function memberFaults(context: Context, host: EnvironmentHost): Pro
         ]
       : []),
   ];
+}
+
+async function stoppedFaults({ session, name }: EnvironmentHost, member: string): Promise<Finding[]> {
+  const [pid, answer] = await Promise.all([session.read(["pidof", "etcd"]), session.read(["true"])]);
+  if (pid !== undefined || answer === undefined) return [];
+  const what = `no etcd runs on ${name}, so it has no part in the quorum`;
+  return [fault("etcd-stopped", what, `on ${name}: systemctl start dockernet-etcd-${member}`)];
 }
 
 /** How certificates are renewed. */

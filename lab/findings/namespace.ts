@@ -1,9 +1,11 @@
-import { type Finding, fault } from "../observe/finding.ts";
+import { type Finding, fault, onHost } from "../observe/finding.ts";
 import type { Interface } from "../observe/interfaces.ts";
+import { netnsExec } from "../observe/netnsExec.ts";
 import { observe } from "../observe/observe.ts";
 import type { Context, EnvironmentHost } from "./context.ts";
 import { type ExpectedEnd, endsOf } from "./expected.ts";
 import { unseenFaults } from "./host.ts";
+import { neighbourFaults } from "./routes.ts";
 
 const LOOPBACK = { interface: "lo", address: "127.0.0.1/8" };
 
@@ -22,14 +24,15 @@ export async function namespaceFaults(context: Context, host: EnvironmentHost, n
   const ends = endsOf(context.outputs.topology, name, host.on);
   if (!ends) return [];
   const strange = inside.filter((each) => each.name !== "lo" && !ends.some((end) => end.interface === each.name));
-  return [
+  return onHost(host.on, [
     ...addressFaults(name, inside, LOOPBACK),
     ...ends.flatMap((end) => [...carrierFaults(name, inside, end), ...addressFaults(name, inside, end)]),
     ...strange.map((each) => {
-      const what = `the namespace ${name} has an interface more than the lab gives it: ${each.name}`;
+      const what = `the namespace ${name} has an unexpected interface: ${each.name}`;
       return fault("interface-extra", what, `ip -n ${name} link delete ${each.name}`);
     }),
-  ];
+    ...(await neighbourFaults(host, name, netnsExec(name))),
+  ]);
 }
 
 const carrierFaults = (name: string, inside: readonly Interface[], { interface: own, other }: ExpectedEnd): Finding[] =>

@@ -1,6 +1,6 @@
 import { nodeId } from "../../components/lib/nodeId.ts";
 import { driverOf } from "../networks/drivers.ts";
-import { type Finding, fault } from "../observe/finding.ts";
+import { type Finding, fault, onHost } from "../observe/finding.ts";
 import { observe } from "../observe/observe.ts";
 import { type Context, type EnvironmentHost, upAgain } from "./context.ts";
 import { hostFaults } from "./host.ts";
@@ -19,6 +19,6 @@ export async function networkFaults(context: Context, host: EnvironmentHost, nam
   const another = `the network ${name} has the block ${block}, the state says ${expected}`;
   return [
     ...(expected === undefined || expected === block ? [] : [fault("network-block", another, upAgain(context))]),
-    ...(await findings(host, network)),
+    ...onHost(host.on, await findings(host, network)),
   ];
 }

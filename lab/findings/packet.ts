@@ -1,10 +1,12 @@
-import { type Finding, fault } from "../observe/finding.ts";
+import { type Finding, fault, onHost } from "../observe/finding.ts";
 import { type Failure, foreignRules } from "../observe/firewall/foreignRules.ts";
 import { between } from "../observe/firewall/ways.ts";
+import { HOST_PORTS } from "../observe/hostPorts.ts";
 import { isOnParent } from "../observe/interfaces.ts";
 import { listeners } from "../observe/listeners.ts";
 import { netnsExecOfProcess } from "../observe/netnsExec.ts";
 import { type Host, observe } from "../observe/observe.ts";
+import type { Context } from "./context.ts";
 
 /** Packets between containers of a host, or between them and other addresses. */
 export interface Traffic {
@@ -20,7 +22,7 @@ export interface Traffic {
 }
 
 /** Returns the firewall rules that are not Docker's and may interfere with packets. */
-export async function firewallFaults({ session }: Host, traffic: Traffic): Promise<Finding[]> {
+export async function firewallFaults({ session, on }: Host, traffic: Traffic): Promise<Finding[]> {
   const seen = observe(session);
   const { containers: names, addresses, protocol, port, failure, own } = traffic;
   const [firewall, networks, containers] = [await seen.firewall(), await seen.networks(), await seen.containers()];
@@ -35,7 +37,10 @@ export async function firewallFaults({ session }: Host, traffic: Traffic): Promi
   // Packets that are not for a container may leave through any interface that has an address.
   const others = addresses.length > 0 ? cables : [];
   const rules = foreignRules(firewall, { ...between(all, bridges, others), ...kind }, failure, own);
-  return rules.map(({ what, fix }) => fault("firewall-rule", what, fix));
+  return onHost(
+    on,
+    rules.map(({ what, fix }) => fault("firewall-rule", what, fix)),
+  );
 }
 
 /** Returns the listeners on a port that should be closed, in the namespace of a container's processes. */
@@ -47,4 +52,22 @@ export async function listenerFaults({ session }: Host, name: string, port: numb
     const what = `${program} listens on port ${port}, where the lab expects no listener`;
     return fault("port-listener", what, `docker restart ${name}`);
   });
+}
+
+/** Firewall rules, not Docker's, that may stop packets between the hosts of a lab. */
+export async function hostPortFaults({ outputs, hosts }: Context, lab: string): Promise<Finding[]> {
+  if (lab !== "overlay" && lab !== "swarm") return [];
+  const names = outputs.checks.flatMap((check) => (check.kind === "shared" && check.lab === lab ? check.hosts : []));
+  const addresses = names.flatMap((name) => outputs.hosts[name]?.address ?? []);
+  const traffic = Object.keys(HOST_PORTS[lab]).map((each): Traffic => {
+    const [protocol, port] = each.split("/") as ["tcp" | "udp", string];
+    return { containers: [], addresses, failure: "lost", own: true, protocol, port: Number(port) };
+  });
+  const found = hosts
+    .filter(({ name }) => names.includes(name))
+    .map(async (host) => {
+      const faults = (await Promise.all(traffic.map((each) => firewallFaults(host, each)))).flat();
+      return faults.map((each) => ({ ...each, what: `on ${host.name}, ${each.what}` }));
+    });
+  return (await Promise.all(found)).flat();
 }

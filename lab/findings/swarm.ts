@@ -1,5 +1,4 @@
 import { type Finding, fault, symptom } from "../observe/finding.ts";
-import { HOST_PORTS } from "../observe/hostPorts.ts";
 import { ProbeError } from "../observe/probeError.ts";
 import {
   managersOf,
@@ -14,8 +13,6 @@ import {
   swarmTasks,
 } from "../observe/swarm.ts";
 import { type Context, type EnvironmentHost, environmentHost } from "./context.ts";
-
-import { firewallFaults } from "./packet.ts";
 
 /** What makes the managers of a swarm put back what was changed by hand. */
 const again = ({ environment }: Context): string => `npx lab recover ${environment}`;
@@ -84,28 +81,6 @@ function changedFaults(context: Context, { name, role, availability, labels }: S
       fault("swarm-label", `${name} does not have the label ${label}, by which tasks are placed`, fix),
     ),
   ];
-}
-
-const SWARM_PORTS = Object.keys(HOST_PORTS.swarm).map((each) => {
-  const [protocol, port] = each.split("/");
-  return { protocol: protocol === "tcp" ? "tcp" : "udp", port: Number(port) } as const;
-});
-
-/** Firewall rules, not Docker's, that may stop packets between the hosts of the swarm of a lab. */
-export async function swarmPortFaults({ outputs, hosts }: Context, lab: string): Promise<Finding[]> {
-  const names = outputs.checks.flatMap((check) =>
-    check.kind === "swarmNodes" && check.lab === lab ? Object.keys(check.expect) : [],
-  );
-  const addresses = names.flatMap((name) => outputs.hosts[name]?.address ?? []);
-  const found = hosts.map(async (host) => {
-    if (host.on === undefined || !names.includes(host.on)) return [];
-    const traffic = { containers: [], addresses, failure: "lost", own: true } as const;
-    const faults = await Promise.all(SWARM_PORTS.map((port) => firewallFaults(host, { ...traffic, ...port })));
-    return faults
-      .flat()
-      .map((each) => ({ ...each, what: `on ${host.name}, ${each.what}`, fix: `on ${host.name}: ${each.fix}` }));
-  });
-  return (await Promise.all(found)).flat();
 }
 
 /** What is wrong with a service, as a manager sees it. */

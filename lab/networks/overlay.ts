@@ -1,8 +1,10 @@
 import { PORTS } from "../../components/lib/ports.ts";
 import { storeKeys } from "../observe/etcd.ts";
+import { fault } from "../observe/finding.ts";
 import { portsInWords } from "../observe/hostPorts.ts";
+import { interfacesOf } from "../observe/interfaces.ts";
 import { observe } from "../observe/observe.ts";
-import { inOverlay } from "../observe/overlayFacts.ts";
+import { inOverlay, netnsExecOfOverlay } from "../observe/overlayFacts.ts";
 import { addressRows, containerRows, type Driver } from "./driver.ts";
 
 /** By the scope of an overlay network: who keeps it, what must be open between hosts, and what its loss comes to. */
@@ -24,6 +26,16 @@ const GENERATIONS: Readonly<Record<string, string[][]>> = {
 
 export const overlay: Driver = {
   what: "an overlay network, one for several hosts, as seen",
+
+  async findings({ name: on, session }, { id, name }) {
+    const enter = await netnsExecOfOverlay(session, id);
+    if (!enter) return [];
+    const loose = (await interfacesOf(session, enter)).filter(({ kind, master }) => kind === "vxlan" && !master);
+    return loose.map((tunnel) => {
+      const what = `${tunnel.name}, the tunnel of ${name} on ${on}, is not a port of the network's bridge`;
+      return fault("tunnel-unplugged", what, `${enter.join(" ")} ip link set dev ${tunnel.name} master br0`);
+    });
+  },
 
   async look({ session }, network) {
     const seen = observe(session);

@@ -44,3 +44,9 @@ export const hidden = finding("skipped");
 export const distinct = (findings: readonly Finding[]): Finding[] => [
   ...new Map(findings.map((each) => [each.what, each])).values(),
 ];
+
+/** The findings of a host, with fixes that say where to run them. Those with npx are for this checkout. */
+export const onHost = (on: string | undefined, findings: readonly Finding[]): Finding[] =>
+  findings.map((each) =>
+    on === undefined || !each.fix || /^on |\bnpx /.test(each.fix) ? each : { ...each, fix: `on ${on}: ${each.fix}` },
+  );

@@ -32,20 +32,27 @@ export async function askOverSsh(
   options: Omit<RunOptions, "input"> = {},
   first: readonly string[] = [],
 ): Promise<Answer> {
-  const { address, port, user, sudo, jump } = access;
-  const target = { ...inCheckout(access), jump: jump && inCheckout(jump) };
-  const login = [...first, ...sshOptions(target), "-l", user, "-p", String(port), "--", address];
   const input = `LC_ALL=C; export LC_ALL\n${FRAME}\nbody() {\n${script}\n}\nrun_framed body\n`;
-  // Every login shell parses these words in the same way. The script is on standard input, where it needs no quotes.
-  const command = `exec ${sudo ? "sudo -n " : ""}sh -s`;
-  if (jump && first.length === 0 && !options.signal?.aborted) await opened(login, options.signal);
-  const printed = await run("ssh", [...login, command], { ...options, input }).catch((error) => {
+  if (access.jump && first.length === 0 && !options.signal?.aborted) await opened(loginTo(access), options.signal);
+  const printed = await run("ssh", [...first, ...sshShell(access)], { ...options, input }).catch((error) => {
     throw onItsOwn(access, error);
   });
   const text = unframed(printed);
   if (text === undefined) throw loginShellEnded(access, 0, printed);
   return { text: text.trim(), noise: noiseBefore(printed) };
 }
+
+function loginTo(access: HostAccess): string[] {
+  const { address, port, user, jump } = access;
+  const target = { ...inCheckout(access), jump: jump && inCheckout(jump) };
+  return [...sshOptions(target), "-l", user, "-p", String(port), "--", address];
+}
+
+/** Arguments of ssh for a shell that reads its script from standard input. Every login shell parses these words alike. */
+export const sshShell = (access: HostAccess): string[] => [
+  ...loginTo(access),
+  `exec ${access.sudo ? "sudo -n " : ""}sh -s`,
+];
 
 /** Opened connections, and when. */
 const openings = new Map<string, { readonly done: Promise<unknown>; readonly at: number }>();

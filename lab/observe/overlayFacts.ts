@@ -45,3 +45,12 @@ export async function overlayFacts(session: HostSession, networkId: string): Pro
     ),
   };
 }
+
+/** The command that enters that namespace; undefined if there is none. */
+export async function netnsExecOfOverlay(
+  session: HostSession,
+  networkId: string,
+): Promise<readonly [string, string] | undefined> {
+  const file = await session.read(inOverlay(networkId, 'echo "$at"'));
+  return file ? ["nsenter", `--net=${file}`] : undefined;
+}

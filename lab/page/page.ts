@@ -14,13 +14,14 @@ const STYLES = ["page.css", "list.css", "canvas.css", "panel.css", "print.css"];
  * Draws the model as an interactive page: one HTML file without network requests. Values of the model are never read as
  * HTML.
  */
-export async function drawPage(model: Model): Promise<string> {
+export async function drawPage(model: Model, played?: PageData["played"]): Promise<string> {
   const picture = await drawSvg(model);
   const style = STYLES.map(read).join("");
   const script = await bundle(CODE);
   const labs = [...new Set(model.nodes.flatMap(({ lab }) => lab ?? []))];
   const data: PageData = {
     model,
+    played,
     labs: Object.fromEntries(labs.map((lab) => [lab, ofLabs(model, [lab]).nodes.map(({ id }) => id)])),
   };
   const styles = [style, ...[...picture.matchAll(/<style>([^<]*)<\/style>/g)].map(([, text = ""]) => text)];

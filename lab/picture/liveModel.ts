@@ -6,6 +6,7 @@ import { contextOf } from "../findings/context.ts";
 import { labelled } from "../observe/labels.ts";
 import { type Host, observe } from "../observe/observe.ts";
 import { identityOf } from "../state/environments.ts";
+import { readJournal } from "../state/journal.ts";
 import type { Outputs } from "../state/outputs.ts";
 import { withMarks } from "./checkMarks.ts";
 import { canBeSeen, type Placed, type Seen, seeLink, seeNode } from "./live.ts";
@@ -33,9 +34,11 @@ export async function liveModel(environment: string, outputs: Outputs): Promise<
   const checks = withMarks(environment, topology, await verify(outputs));
   const expected = new Set([...topology.nodes.map(({ id }) => id), ...topology.links.map(linkId)]);
   const failures = checks.filter(({ passed }) => !passed);
+  const drill = readJournal(environment);
   const seen = <T extends { readonly id: string }>(part: T, found: Seen | undefined) => ({
     ...part,
     ...found,
+    ...(drill?.node === part.id && { live: { ...found?.live, symptom: drill.symptom } }),
     ...(!expected.has(part.id) && { state: "unexpected" as const }),
     failed: failures.filter((check) => blames(check, part.id)).map(({ id }) => id),
   });

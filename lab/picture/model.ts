@@ -20,7 +20,7 @@ const seen = {
    * `health`, `status`, `id` (in the engine), `role` (of a member), `vni`, `mtu` and `fdb` (of the bridge of an overlay
    * network), `fromMac`, `toMac`, `rxPackets` and `txPackets` (of the end `from`), `published`, `route` (a host's
    * default route), `nat` (the rule that translates addresses of a network or port) and `isolation` (the rule that
-   * isolates the bridge of a network from others).
+   * isolates the bridge of a network from others), and the `symptom` of a running drill.
    */
   live: z.record(z.string(), z.string()),
   /** Ids of the failed checks that concern it. */

@@ -12,9 +12,13 @@ export function wordsOf(node: ModelNode, model: Model): Words {
   const ends = model.links.flatMap((link) => endsAt(link, node.id));
   return {
     name: node.name,
-    lines: [...own(node), ...ends, ...troubleOf(node)].filter((line) => line !== ""),
+    lines: [...own(node), ...ends, ...troubleOf(node), ...symptomOf(node)].filter((line) => line !== ""),
   };
 }
+
+/** In lines as wide as a node. */
+const symptomOf = ({ live }: ModelNode): string[] =>
+  (live.symptom && `drill: ${live.symptom}`.match(/\S.{0,32}(?=\s|$)/g)) || [];
 
 function own(node: ModelNode): string[] {
   const fact = (name: string) => factOf(node, name) ?? "";

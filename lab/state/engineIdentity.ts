@@ -7,6 +7,7 @@ import { LabError } from "../cli/errors.ts";
 import { engineAnswers } from "../observe/sessions.ts";
 import { identityOf } from "./environments.ts";
 import { upgradeState } from "./firstRelease.ts";
+import { endDrill } from "./journal.ts";
 import { labelledObjects } from "./labelled.ts";
 import { stateProblem } from "./lost.ts";
 import { rejoinNetworks } from "./rejoin.ts";
@@ -91,6 +92,7 @@ export async function requireEngine(environment: string): Promise<void> {
 
 /** Commands that run the program. */
 const UPDATES = ["up", "update", "watch"];
+const DESTROYS = ["destroy", "down", "dn"];
 
 /**
  * Refuses a `pulumi` command that would change objects of another engine or another state, or replace those of a renamed
@@ -108,6 +110,7 @@ export async function prepareFor(command: string, options: StackOptions): Promis
   const updates = UPDATES.includes(command);
   const problem = await engineProblem(environment, resources, updates ? "check" : "same_engine");
   if (problem !== undefined) throw refused(problem);
+  if (updates || DESTROYS.includes(command)) await endDrill(environment);
   if (!updates) return;
   await upgradeState(environment, resources, options);
   await rejoinNetworks(environment);

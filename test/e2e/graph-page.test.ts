@@ -296,6 +296,30 @@ describe("the page of an environment", function () {
     assert.equal(await page.locator("#unknown").innerText(), "This environment has no object container:gone.");
   });
 
+  it("plays a capture hop by hop, and stops at its end", async () => {
+    const way = ["container:test5", "network:bridge", "container:test6"];
+    const played = way.map((node) => ({ packet: "1. ICMP", node, at: node, text: HOSTILE.join() }));
+    writeFileSync(join(folder, "played.html"), await drawPage(model, played));
+    await open("", "played.html");
+    const isAt = async (index: number) => {
+      await page
+        .locator("#player")
+        .getByText(way[index] ?? "")
+        .waitFor();
+      const [ring, node] = [
+        await page.locator(".ring.packet").boundingBox(),
+        await inPicture(way[index] ?? "").boundingBox(),
+      ];
+      assert.ok(ring && node && ring.y < node.y && ring.y + ring.height > node.y + node.height, way[index]);
+    };
+    await isAt(0);
+    await page.getByRole("button", { name: "Play", exact: true }).click();
+    await isAt(2);
+    assert.equal(await page.getByRole("button", { name: "Pause" }).count(), 0);
+    await page.getByRole("button", { name: "Previous hop" }).click();
+    await isAt(1);
+  });
+
   it("says that it was drawn without looking at the environment", async () => {
     await open("", "offline.html");
     assert.match(await panel(), /Not checked This is the topology of the settings/);

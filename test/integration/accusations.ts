@@ -5,7 +5,7 @@ import { type Context, contextOf, environmentHost } from "../../lab/findings/con
 import { memberFaults } from "../../lab/findings/host.ts";
 import { objectFaults } from "../../lab/findings/object.ts";
 import { portFaults } from "../../lab/findings/port.ts";
-import type { Finding } from "../../lab/observe/finding.ts";
+import { distinct, type Finding } from "../../lab/observe/finding.ts";
 import type { Outputs } from "../../lab/state/outputs.ts";
 import type { Check } from "../../stacks/checks/schema.ts";
 import type { TopologyNode } from "../../stacks/environment/topology.ts";
@@ -21,12 +21,12 @@ export async function accusations(
   environment: string,
   outputs: Outputs,
   checks: readonly Check[] = oneOfEachKind(outputs.checks),
-): Promise<string[]> {
+): Promise<Finding[]> {
   const context = contextOf(environment, outputs);
   const nodes = outputs.topology.nodes.filter(({ kind, in: within }) => kind === "host" || within !== undefined);
   const faults = await pMap(nodes, (node) => faultsOf(context, node), { concurrency: AT_ONCE });
   const causes = await pMap(checks, (check) => causesOf(context, check), { concurrency: AT_ONCE });
-  return [...new Set([...faults.flat(), ...causes.flat()].map(({ what }) => what))];
+  return distinct([...faults.flat(), ...causes.flat()]);
 }
 
 function faultsOf(context: Context, { id, kind, name, facts }: TopologyNode): Promise<Finding[]> {

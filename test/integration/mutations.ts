@@ -6,6 +6,8 @@ import type { Environment } from "./environment.ts";
 export interface Mutation {
   readonly what: string;
   readonly fails: readonly string[];
+  /** By what `lab explain` is asked: the id of the finding, and values that it names. */
+  readonly causes: Readonly<Record<string, string>>;
   readonly apply: () => Promise<unknown>;
   readonly undo: () => Promise<unknown>;
 }
@@ -123,12 +125,14 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
       what: "the loopback of a namespace is set down",
       apply: () => ip("-n", named("test1"), "link", "set", "lo", "down"),
       undo: () => ip("-n", named("test1"), "link", "set", "lo", "up"),
+      causes: { test1: "interface-down test1", "3.2": "interface-down test1" },
       fails: ["3.2-loopback-1"],
     },
     {
       what: "the loopback of the other namespace has a second address",
       apply: () => ip("-n", named("test2"), "address", "add", "127.0.0.9/8", "dev", "lo"),
       undo: () => ip("-n", named("test2"), "address", "del", "127.0.0.9/8", "dev", "lo"),
+      causes: { "3.2-loopback-2": "address-extra test2 127.0.0.9/8" },
       fails: ["3.2-loopback-2"],
     },
     {
@@ -141,12 +145,18 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
         await ip("link", "delete", "veth-test1");
         await ip("-n", named("test2"), "link", "set", "veth-test2", "up");
       },
+      causes: {
+        "3.3-end-1": "interface-down veth-test1 veth-test2",
+        "3.4-moved-1": "interface-extra veth-test1",
+        "test1 test2": "interface-down veth-test2",
+      },
       fails: ["3.3-end-1", "3.3-end-2", "3.4-moved-1", "3.4-moved-2", "3.5-ping-1", "3.5-ping-2"],
     },
     {
       what: "the outside host is stopped",
       apply: () => docker("stop", named("outside")),
       undo: () => docker("start", named("outside")),
+      causes: { "2.2-reach": "container-stopped outside" },
       fails: [
         ...["2.2-reach", "2.2-service", "2.2-no-service"],
         ...["test5", "peer5"].flatMap((base) => REACH.map((id) => `${id}-${base}`)),
@@ -156,11 +166,13 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
       what: "a process listens on the closed port of the outside host",
       apply: () => docker("exec", "--detach", named("outside"), ...OUTSIDE, "listen.sh", "8081"),
       undo: () => docker("restart", named("outside")),
+      causes: { "2.2-no-service": "port-listener socat 8081" },
       fails: ["2.2-no-service"],
     },
     {
       what: "packets to the outside keep their private source address",
       ...rule(async () => ["POSTROUTING", "-t", "nat", "-s", await addressOf("test5"), "-p", "tcp", "-j", "RETURN"]),
+      causes: { "4.3-nat-test5": "firewall-rule POSTROUTING RETURN" },
       fails: ["4.3-nat-test5"],
     },
     {
@@ -171,6 +183,10 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
         // Requests and replies: all packets of connections to that address.
         return ["DOCKER-USER", "-p", "icmp", "-m", "conntrack", "--ctorigdst", subnet, "-j", "ACCEPT"];
       }),
+      causes: {
+        "4.2-apart": "firewall-rule DOCKER-USER --ctorigdst",
+        "test5 peer5": "firewall-rule DOCKER-USER --ctorigdst",
+      },
       fails: ["4.2-apart"],
     },
     {
@@ -178,11 +194,13 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
       apply: () =>
         all(["test5", "test6", "peer5", "peer6"], (base) => inside(base, "ip", "link", "add", "x", "type", "veth")),
       undo: () => all(["test5", "test6", "peer5", "peer6"], (base) => inside(base, "ip", "link", "delete", "x")),
+      causes: { "3.1-interfaces-test5": "interface-extra test5 veth" },
       fails: ["test5", "test6", "peer5", "peer6"].map((base) => `3.1-interfaces-${base}`),
     },
     {
       what: "containers of the default bridge are on a second network, which has a name server",
       ...alsoOn("test5", "test6"),
+      causes: { "4.2-no-name": "container-network test5 scratch" },
       fails: [
         "4.2-no-name",
         ...["test5", "test6"].flatMap((base) => [`3.1-interfaces-${base}`, `4.1-attached-${base}`]),
@@ -191,11 +209,13 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
     {
       what: "containers of the user-defined bridge are on a second network",
       ...alsoOn("peer5", "peer6"),
+      causes: { "4.1-attached-peer5": "container-network peer5 scratch bridge-net" },
       fails: ["peer5", "peer6"].flatMap((base) => [`3.1-interfaces-${base}`, `4.1-attached-${base}`]),
     },
     {
       what: "veth ends of containers are removed from docker0",
       ...unplugged("test5", "test6", "test7"),
+      causes: { test5: "cable-unplugged test5", "test7 test8": "cable-unplugged test7" },
       fails: [
         ...["4.2-port-test5", "4.2-port-test6", "4.2-reach", "4.3-ping-test5", "4.3-nat-test5"],
         ...["5.1-ping", "5.2-ping", "5.3-service"],
@@ -204,6 +224,7 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
     {
       what: "veth ends of containers are removed from user-defined bridges",
       ...unplugged("peer5", "peer6", "web-unpublished", "redis"),
+      causes: { "8.4-counts": "cable-unplugged redis", "8.2": "cable-unplugged redis" },
       fails: [
         ...["4.2-port-peer5", "4.2-port-peer6", "4.3-ping-peer5", "4.3-nat-peer5", "6.1-ping", "6.1-http"],
         ...["8.1-tcp", "8.2-greeting", "8.3-ping", "8.3-http", "8.4-counts"],
@@ -216,16 +237,19 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
         await docker("exec", named("test7"), "sh", "-c", "echo 192.0.2.8 test8 >>/etc/hosts");
       },
       undo: () => all(["test5", "test7"], (base) => docker("restart", named(base))),
+      causes: { test5: "hosts-file test5 192.0.2.6" },
       fails: ["4.2-no-name", "5.2-no-name"],
     },
     {
       what: "a link is cut",
       ...hostsFile("test8", "sed /test7/d /etc/hosts >/tmp/hosts && cat /tmp/hosts >/etc/hosts"),
+      causes: { "5.1-name": "hosts-file test8 test7" },
       fails: ["5.1-name", "5.3-service"],
     },
     {
       what: "containers are moved from their network to another one",
       ...moved(["bridge-net", "peer6"], ["links-net", "peer7"]),
+      causes: { "4.2-name": "container-network peer6 scratch bridge-net" },
       fails: [
         ...["4.1-attached-peer6", "4.2-port-peer6", "4.2-name"],
         ...["5.1-network-name", "5.2-network-name", "5.3-network-service"],
@@ -234,6 +258,7 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
     {
       what: "redis is on its network without its name",
       ...nameless("counter-net", "redis"),
+      causes: { "8.3-dns": "container-name redis counter-net" },
       fails: ["8.2-greeting", "8.3-dns", "8.3-http", "8.4-counts"],
     },
     {
@@ -247,6 +272,7 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
         await docker("rm", "--force", named("test5"), named("test6"));
         await instead("test10", () => []).undo();
       },
+      causes: { test5: "container-network test5 host", "7.1-stack": "container-foreign test10" },
       fails: [
         ...["1.1-bridge", "2.1-private-test5", "4.2-reach", "4.2-apart"],
         ...["test5", "test6"].flatMap((base) => [`3.1-stack-${base}`, `3.1-interfaces-${base}`]),
@@ -264,6 +290,7 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
         await instead("peer5", () => []).undo();
         await docker("network", "rm", named("public"));
       },
+      causes: { "2.1-private-peer5": "container-network peer5 public bridge-net" },
       fails: ["2.1-private-peer5", "4.1-attached-peer5", "4.2-port-peer5", "4.2-name"],
     },
     {
@@ -276,6 +303,7 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
         await docker("rm", "--force", named("test10"));
         await instead("test11", () => []).undo();
       },
+      causes: { "7.1-silence": "container-network test10 bridge none", "7.2-published": "port-extra test11 80/tcp" },
       fails: [
         ...["1.1-none", "7.1-attached", "7.1-interfaces", "7.1-silence", "7.1-unpublished"],
         ...["1.1-host", "7.2-attached", "7.2-stack", "7.2-interfaces", "7.2-published", "7.2-socket"],
@@ -297,6 +325,11 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
       undo: async () => {
         await docker("rm", "--force", ...["redis", "web-unpublished", "web"].map(named));
         await instead("flask-redis", () => []).undo();
+      },
+      causes: {
+        "8.1-unpublished": "port-extra redis 6379/tcp",
+        "6.2-http": "port-missing web 80/tcp",
+        "8.3-env": "container-environment flask-redis REDIS_HOST=redis.",
       },
       fails: [
         ...["6.1-unpublished", "6.2-published", "6.2-http", "8.1-unpublished", "8.3-env", "8.4-published"],

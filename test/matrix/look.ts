@@ -65,7 +65,7 @@ async function whole(): Promise<z.infer<typeof Whole>> {
     const changes = Object.keys(changeSummary).filter((each) => each !== "same");
     if (changes.length > 0) wrong.push(`a second preview: ${changes.join()}`);
     wrong.push(
-      ...(await accusations(environment.name, await environment.outputs())).map((title) => `explain: ${title}`),
+      ...(await accusations(environment.name, await environment.outputs())).map(({ what }) => `explain: ${what}`),
     );
   } catch (error) {
     wrong.push(...errorsOf(error as Error));

@@ -32,11 +32,14 @@ const ROOMS: Readonly<Record<string, readonly string[]>> = {
   etcd: ["observe", "state", "cli", "findings"],
   picture: ["observe", "state", "checks", "findings", "topology"],
   page: ["picture", "topology"],
+  capture: ["observe", "cli", "checks", "findings", "topology"],
+  drills: ["observe", "state", "cli", "checks", "findings"],
   // Output formats use the type of a result.
   cli: ["checks"],
 };
 /** Files of a verb that import from another verb's folder, and why. */
 const EXCEPTIONS: Readonly<Record<string, string>> = {
+  "lab/commands/capture/command.ts": "takes the names that explain takes",
   "lab/commands/restore/command.ts": "repairs the networks of the engines in a restored cluster",
   "lab/commands/recover/leftovers.ts":
     "recover removes what the state does not know as sweep does, and by the same rules",

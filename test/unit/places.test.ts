@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { hostOf } from "../../components/lib/nodeId.ts";
-import { findObject } from "../../lab/commands/explain/objects.ts";
+import { findNode } from "../../lab/commands/explain/objects.ts";
 import { explainPath } from "../../lab/commands/explain/path.ts";
 import type { Context, EnvironmentHost } from "../../lab/findings/context.ts";
 import { openSession, type Runner } from "../../lab/observe/sessions.ts";
@@ -115,7 +115,7 @@ describe("what lab explain prints of a way", () => {
     const found = [];
     for (const { id, kind, name } of ends.values()) {
       const text = kind === "host" ? name : `${kind}:${name}@${hostOf(id) ?? "this host"}`;
-      found.push({ id, object: await findObject(context, text) });
+      found.push({ id, object: await findNode(context, text) });
     }
     const wrong: string[] = [];
     let [rules, entries] = [0, 0];

@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
-import { Command, InvalidArgumentError } from "commander";
+import { Command } from "commander";
 import { LabError } from "../../cli/errors.ts";
+import { wholeNumber } from "../../cli/numbers.ts";
 import { saveBackup } from "../../etcd/backup.ts";
 import { backupsFolder, prune, refuseExisting } from "../../etcd/backupFile.ts";
 import { digestOf } from "../../observe/etcd/keys.ts";
@@ -22,7 +23,7 @@ export const backupCommand = (): Command =>
     )
     .argument("<environment>", "stack of this project")
     .argument("[file]", "file to write (default: .dockernet/backups/ENVIRONMENT/etcd-TIME.tar)")
-    .option("--keep <number>", "keep only the newest backups of the default folder", count)
+    .option("--keep <number>", "keep only the newest backups of the default folder", wholeNumber(1, 1e9))
     .option("--json", "print the result as JSON")
     .action(backup);
 
@@ -42,10 +43,4 @@ async function backup(environment: string, given: string | undefined, { keep, js
     console.log(JSON.stringify(summary, undefined, 2));
   }
   for (const each of removed) report(`removed ${each}`);
-}
-
-function count(text: string): number {
-  const value = Number(text);
-  if (Number.isInteger(value) && value >= 1) return value;
-  throw new InvalidArgumentError(`expected a number of backups from 1, got ${text}`);
 }

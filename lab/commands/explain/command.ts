@@ -1,4 +1,5 @@
-import { Command, InvalidArgumentError } from "commander";
+import { Command } from "commander";
+import { wholeNumber } from "../../cli/numbers.ts";
 import { requireEngine } from "../../state/engineIdentity.ts";
 import { readOutputs } from "../../state/outputs.ts";
 import { explain, explainWay } from "./explain.ts";
@@ -26,7 +27,7 @@ export const explainCommand = (): Command =>
         "namespace, port (80, 127.0.0.1:80), etcd member or interface",
     )
     .argument("[other]", "destination of packets from the first object")
-    .option("--port <port>", "TCP port of the destination", readPort, HTTP)
+    .option("--port <port>", "TCP port of the destination", wholeNumber(1, 65_535), HTTP)
     .option("--json", "print JSON, with faults and fixes as a list")
     .action(async (environment: string, object: string, other: string | undefined, { port, json }: Options) => {
       const outputs = await readOutputs(environment);
@@ -38,9 +39,3 @@ export const explainCommand = (): Command =>
       console.log(json ? explanationJson(told) : told.text);
       process.exitCode = told.code;
     });
-
-function readPort(text: string): number {
-  const port = Number(text);
-  if (Number.isInteger(port) && port >= 1 && port <= 65_535) return port;
-  throw new InvalidArgumentError(`expected a port from 1 to 65535, got ${text}`);
-}

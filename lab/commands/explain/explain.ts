@@ -1,7 +1,7 @@
 import { contextOf } from "../../findings/context.ts";
 import type { Outputs } from "../../state/outputs.ts";
 import type { Explanation } from "./format.ts";
-import { findObject } from "./objects.ts";
+import { findNode, findObject } from "./objects.ts";
 import { explainPath } from "./path.ts";
 
 export async function explain(
@@ -21,5 +21,5 @@ export async function explainWay(
   to: string,
 ): Promise<Explanation> {
   const context = contextOf(environment, outputs);
-  return explainPath(context, await findObject(context, from), await findObject(context, to));
+  return explainPath(context, await findNode(context, from), await findNode(context, to));
 }

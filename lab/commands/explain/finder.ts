@@ -1,9 +1,10 @@
 import { hostOf } from "../../../components/lib/nodeId.ts";
 import type { TopologyNode } from "../../../stacks/environment/topology.ts";
+import { labelled } from "../../cli/table.ts";
 import { type Context, type EnvironmentHost, environmentHost, namesOf } from "../../findings/context.ts";
 import { unseenFaults } from "../../findings/host.ts";
 import { objectFaults } from "../../findings/object.ts";
-import { type Explanation, explanation, faultRows, labelled } from "./format.ts";
+import { type Explanation, explanation, faultRows } from "./format.ts";
 
 /** An object that the user named. */
 export interface Found {

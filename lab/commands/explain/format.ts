@@ -22,17 +22,13 @@ export const together = (all: readonly Explanation[]): Explanation => ({
 
 /** Formats it as JSON: the faults with their fixes, and the text for people. */
 export const explanationJson = ({ text, faults, code }: Explanation): string =>
-  JSON.stringify({ faults: faults.map(({ what, fix }) => ({ title: what, fix })), code, text }, undefined, 2);
+  JSON.stringify({ faults: faults.map(({ id, what, fix }) => ({ id, title: what, fix })), code, text }, undefined, 2);
 
 /** Faults as rows, each with its fix below it; `label` is the label of the fault rows. */
 export const faultRows = (faults: readonly Finding[], label: "fault" | "cause" = "fault"): string[][] =>
   faults.length === 0
     ? [[label, "none found"]]
     : faults.flatMap(({ what, fix }) => [[label, what], ...(fix === undefined ? [] : [["fix", fix]])]);
-
-/** Formats rows of a label and its value: `Fix:  docker start web`. */
-export const labelled = (rows: readonly (readonly string[])[]): string =>
-  table(rows.map(([label = "", ...values]) => [`${label.charAt(0).toUpperCase()}${label.slice(1)}:`, ...values]));
 
 /** Formats a path from top to bottom, each hop with its description. */
 export const picture = (hops: readonly (readonly string[])[]): string =>

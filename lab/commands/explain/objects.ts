@@ -1,5 +1,6 @@
 import { distance } from "fastest-levenshtein";
 import { parseNodeId } from "../../../components/lib/nodeId.ts";
+import type { TopologyNode } from "../../../stacks/environment/topology.ts";
 import { LabError } from "../../cli/errors.ts";
 import { type Context, namesOf } from "../../findings/context.ts";
 import type { Finder, Found } from "./finder.ts";
@@ -50,13 +51,23 @@ export async function findObject(context: Context, text: string): Promise<Found>
   );
 }
 
+/** The same for an object that is in the picture. */
+export async function findNode(context: Context, text: string): Promise<TopologyNode> {
+  const { id, name } = await findObject(context, text);
+  const node = context.outputs.topology.nodes.find((each) => each.id === id);
+  if (node) return node;
+  throw new LabError(
+    `no way is known to ${name}: a way leads between hosts, containers, namespaces, networks, ports and members of the environment`,
+  );
+}
+
 const SHOWN = 5;
 
 /** Names like this one, without the environment's prefix. */
 function hint(context: Context, name: string): string {
   const { topology, checks } = context.outputs;
   const known = [...topology.nodes.map((node) => node.name), ...checks.map(({ id }) => id)];
-  const prefix = namesOf(context, "").at(-1) ?? "";
+  const [prefix = ""] = namesOf(context, "");
   const short = [...known, ...context.hosts.map((host) => host.name)].map((each) =>
     each.startsWith(prefix) ? each.slice(prefix.length) : each,
   );

@@ -3,6 +3,7 @@ import type { TopologyNode } from "../../../stacks/environment/topology.ts";
 import { sayFrom } from "../../checks/from.ts";
 import { addressOn, sourceOf } from "../../checks/nodes.ts";
 import { LabError } from "../../cli/errors.ts";
+import { labelled } from "../../cli/table.ts";
 import { type Context, type EnvironmentHost, environmentHost } from "../../findings/context.ts";
 import { objectFaults } from "../../findings/object.ts";
 import { firewallFaults } from "../../findings/packet.ts";
@@ -10,20 +11,11 @@ import { distinct, type Finding } from "../../observe/finding.ts";
 import { observe } from "../../observe/observe.ts";
 import { type Path, pathBetween } from "../../topology/paths.ts";
 import { entriesOf, isolationEntries } from "./entries.ts";
-import type { Found } from "./finder.ts";
-import { type Explanation, explanation, faultRows, labelled, picture } from "./format.ts";
+import { type Explanation, explanation, faultRows, picture } from "./format.ts";
 import { pinged, unseenRows } from "./probe.ts";
 
-export async function explainPath(context: Context, from: Found, to: Found): Promise<Explanation> {
+export async function explainPath(context: Context, start: TopologyNode, end: TopologyNode): Promise<Explanation> {
   const { topology } = context.outputs;
-  const nodeOf = ({ id, name }: Found): TopologyNode => {
-    const node = topology.nodes.find((each) => each.id === id);
-    if (node) return node;
-    throw new LabError(
-      `no way is known to ${name}: a way leads between hosts, containers, namespaces, networks, ports and members of the environment`,
-    );
-  };
-  const [start, end] = [nodeOf(from), nodeOf(to)];
   const path = pathBetween(topology, start.id, end.id);
   const names = (id: string) => topology.nodes.find((node) => node.id === id)?.name ?? id;
   const target = await targetOf(context, path, end);
@@ -62,7 +54,7 @@ const placeOf = (context: Context, { id }: TopologyNode): EnvironmentHost => env
 const sessionsOf = (context: Context) => (on: string | undefined) => environmentHost(context, on).session;
 
 /** The address that packets to an object go to. */
-async function targetOf(context: Context, path: Path, end: TopologyNode): Promise<string | undefined> {
+export async function targetOf(context: Context, path: Path, end: TopologyNode): Promise<string | undefined> {
   const { kind, facts } = end;
   // The router of a network with a parent is another machine.
   if (kind === "network") return facts.parent === undefined ? facts.gateway : undefined;

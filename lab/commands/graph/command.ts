@@ -12,6 +12,7 @@ import { type Model, offlineModel, ofLabs } from "../../picture/model.ts";
 import { drawSvg } from "../../picture/svg.ts";
 import { requireEngine } from "../../state/engineIdentity.ts";
 import { readOutputs } from "../../state/outputs.ts";
+import { playedHops } from "./capture.ts";
 
 /** Output formats, with their file extensions. */
 const FORMATS: Readonly<
@@ -29,6 +30,7 @@ interface Options {
   readonly format?: string;
   readonly output?: string;
   readonly live?: true;
+  readonly capture?: string;
   readonly lab?: string[];
 }
 
@@ -52,6 +54,7 @@ export const graphCommand = (): Command =>
     .addOption(new Option("--live", "inspect hosts and engines, and run the checks of lab verify").conflicts("offline"))
     .addOption(new Option("--offline", "read the state only (default)"))
     .addOption(new Option("--lab <lab...>", "draw these labs only").choices(LAB_NAMES))
+    .option("--capture <file>", "play a file of lab capture --pcap, in the format html")
     .action(async (environment: string, options: Options) => {
       const { draw, file } = destination(environment, options, process.stdout.isTTY);
       const outputs = await readOutputs(environment);
@@ -60,13 +63,15 @@ export const graphCommand = (): Command =>
       const model = options.lab ? ofLabs(whole, options.lab) : whole;
       if (model.nodes.length === 0)
         throw new LabError(`environment ${environment} has no lab ${options.lab?.join(", ")}`);
-      write(file, await draw(model));
+      const played = options.capture === undefined ? undefined : playedHops(options.capture, model);
+      write(file, await (played ? drawPage(legible(model), played) : draw(model)));
       process.exitCode = isSound(model) ? 0 : 1;
     });
 
-export function destination(environment: string, { format, output }: Options, terminal: boolean) {
+export function destination(environment: string, { format, output, capture }: Options, terminal: boolean) {
   const byEnding = Object.entries(FORMATS).find(([, { endings }]) => endings.includes(extname(output ?? "")));
-  const name = format ?? byEnding?.[0] ?? "svg";
+  const name = format ?? byEnding?.[0] ?? (capture === undefined ? "svg" : "html");
+  if (capture !== undefined && name !== "html") throw new LabError("only the format html can play a capture");
   if (output !== undefined && output !== STANDARD_OUTPUT && format === undefined && !byEnding) {
     const endings = Object.values(FORMATS).flatMap((each) => each.endings);
     throw new LabError(`${output}: expected a name that ends in ${endings.join(", ")}, or --format`);

@@ -35,13 +35,18 @@ export const recoverCommand = (): Command =>
       process.exitCode = await run(environment, options);
     });
 
-async function run(environment: string, { yes, dryRun, json, move, newNodes }: Options): Promise<number> {
+async function run(environment: string, options: Options, afterDrill = false): Promise<number> {
+  const { yes, dryRun, json, move, newNodes } = options;
   requireSettings(environment);
-  const plan = await planFor(environment, move);
+  const plan = await planFor(environment, move, afterDrill);
   console.log(json ? planJson(environment, plan) : planText(environment, plan));
   const { steps, first } = plan;
   if (steps.length === 0) return first.length > 0 ? 1 : 0;
   if (dryRun || json || !(yes || (await agreed()))) return 1;
+  if (plan.isDrill) {
+    await steps[0]?.act?.();
+    return run(environment, options, true);
+  }
   const recovered = await recover(environment, steps, newNodes);
   console.log(`\n${outcome(environment, recovered)}`);
   return recovered.results.every(({ passed }) => passed) ? 0 : 1;

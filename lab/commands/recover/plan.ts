@@ -9,6 +9,7 @@ import { orphans, processes } from "../../observe/processes.ts";
 import { hostSessions } from "../../observe/sessions.ts";
 import { backendUrl } from "../../state/backend.ts";
 import { engineProblem, engineRecord, refused } from "../../state/engineIdentity.ts";
+import { endDrill, readJournal } from "../../state/journal.ts";
 import { readLocks } from "../../state/locks.ts";
 import { lostState, notUp } from "../../state/lost.ts";
 import { markOf } from "../../state/ours.ts";
@@ -37,13 +38,15 @@ export interface Plan {
   readonly foreign: readonly Finding[];
   /** Number of checks. */
   readonly checks: number;
+  /** Whether it only undoes a drill, and another plan follows. */
+  readonly isDrill?: true;
 }
 
 /**
  * Inspects an environment; changes nothing. Throws a LabError if it cannot be recovered, is not up, or is on another
  * engine and does not move (`moves`).
  */
-export async function planFor(environment: string, moves = false): Promise<Plan> {
+export async function planFor(environment: string, moves = false, afterDrill = false): Promise<Plan> {
   const url = await backendUrl();
   const backend = backendFolder(url);
   const all = processes();
@@ -74,6 +77,16 @@ export async function planFor(environment: string, moves = false): Promise<Plan>
     return unseen(moveStep(environment, problem.what, engineRecord(resources)?.urn ?? ""), ...halfDone);
   }
   if (problem !== undefined && problem.id !== "no-engine") throw refused(problem);
+  // Any other repair would be aimed at the drill's symptoms.
+  const drill = afterDrill ? undefined : readJournal(environment)?.drill;
+  if (drill !== undefined) {
+    const undo = {
+      found: `the drill ${drill} is running`,
+      does: "undoes it, then looks for other faults",
+      act: () => endDrill(environment),
+    };
+    return { steps: [undo], first: [], foreign: [], checks: 0, isDrill: true };
+  }
 
   const outputs = await readOutputs(environment).catch(() => undefined);
   const machines = outputs ? await faultyMachines(environment, outputs) : [];

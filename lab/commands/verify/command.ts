@@ -1,5 +1,6 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import { TIMEOUT_SEC } from "../../checks/probe.ts";
+import { select } from "../../checks/select.ts";
 import type { Result } from "../../checks/verify.ts";
 import { LabError } from "../../cli/errors.ts";
 import { resultJunit } from "../../cli/junit.ts";
@@ -9,7 +10,6 @@ import { resultTap } from "../../cli/tap.ts";
 import { requireEngine } from "../../state/engineIdentity.ts";
 import { readOutputs } from "../../state/outputs.ts";
 import { isAsExpected, matrixTable, reachMatrix } from "./matrix.ts";
-import { select } from "./select.ts";
 import { watch } from "./watch.ts";
 
 const PAUSE_SEC = 5;

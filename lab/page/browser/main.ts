@@ -3,12 +3,14 @@ import { makeList } from "./list.ts";
 import { makePanel } from "./panel.ts";
 import { routeBetween } from "./path.ts";
 import { makePicture } from "./picture.ts";
+import { makePlayer } from "./player.ts";
 import { parseFragment, type State, writeState } from "./state.ts";
 import { makeTheme } from "./theme.ts";
-import { count, summaryOf, troubleOf, View } from "./view.ts";
+import { count, type PageData, summaryOf, troubleOf, View } from "./view.ts";
 import { kindWords } from "./words.ts";
 
-const view = new View(JSON.parse(byId("data").textContent));
+const data: PageData = JSON.parse(byId("data").textContent);
+const view = new View(data);
 /** Whether the next object chosen is the other end of a path. */
 let picking = false;
 
@@ -33,6 +35,7 @@ document.addEventListener("keydown", (event) => {
 window.addEventListener("hashchange", render);
 makeTheme();
 render();
+if (data.played) makePlayer(data.played, picture.showPacket);
 
 /** State from the fragment, without objects that do not exist. */
 function current(): State {

@@ -30,7 +30,8 @@ export function makePicture(view: View, choose: (id: string) => void) {
   );
   const viewport = makeViewport(root);
   const marks = svg("g", { class: "marks", "aria-hidden": "true" });
-  plane.append(marks);
+  const packet = svg("g", { "aria-hidden": "true" });
+  plane.append(marks, packet);
 
   /** The bounding box in coordinates of the picture: Graphviz draws below the axis and moves everything up. */
   function boxOf(element: SVGGElement): Box {
@@ -148,7 +149,12 @@ export function makePicture(view: View, choose: (id: string) => void) {
     return [svg("rect", { class: `ring ${end}`, x: x - 5, y: y - 5, width: width + 10, height: height + 10, rx: 7 })];
   }
 
-  return { show };
+  function showPacket(id: string, way: readonly string[]): void {
+    if (!packet.hasChildNodes()) viewport.fit(around(way.flatMap((each) => elementOf(each) ?? []).map(boxOf)));
+    packet.replaceChildren(...ring(id, "packet"));
+  }
+
+  return { show, showPacket };
 }
 
 const isShown = (element: SVGGElement): boolean => !element.classList.contains("dim");

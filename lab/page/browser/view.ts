@@ -1,7 +1,16 @@
 import type { Model, ModelCheck, ModelLink, ModelNode } from "../../picture/model.ts";
 import { kindWords } from "./words.ts";
 
+/** A captured packet at one interface. */
+export interface PlayedHop {
+  readonly packet: string;
+  readonly node: string;
+  readonly at: string;
+  readonly text: string;
+}
+
 export interface PageData {
+  readonly played?: readonly PlayedHop[] | undefined;
   readonly model: Model;
   /** Ids of each lab's nodes, with the nodes that contain or connect to them. */
   readonly labs: Readonly<Record<string, readonly string[]>>;

@@ -4,7 +4,6 @@ import { explain, explainWay } from "../../../lab/commands/explain/explain.ts";
 import type { Outputs } from "../../../lab/state/outputs.ts";
 import { attempt, run } from "../../../toolchain/run.ts";
 import { accusations, namesIn } from "../accusations.ts";
-import { CAUSES, FOREIGN } from "../causes.ts";
 import { type Environment, failures } from "../environment.ts";
 import { mutationsOf } from "../mutations.ts";
 import { sharedEnvironment } from "./environment.ts";
@@ -24,11 +23,16 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
     }
     assert.fail("containers are not healthy again");
   };
-  const tell = async (objects: string): Promise<string> => {
+  const tell = (objects: string) => {
     const [from = "", to] = objects.split(" ");
-    const { text } =
-      to === undefined ? await explain(lab.name, outputs, from, 80) : await explainWay(lab.name, outputs, from, to);
-    return text;
+    return to === undefined ? explain(lab.name, outputs, from, 80) : explainWay(lab.name, outputs, from, to);
+  };
+  const names = async (objects: string, cause: string) => {
+    const [id, ...values] = cause.split(" ");
+    const { faults, text } = await tell(objects);
+    const found = faults.find((each) => each.id === id && values.every((value) => each.what.includes(value)));
+    assert.ok(found && text.includes(found.what), text);
+    return found;
   };
 
   before(async () => {
@@ -40,7 +44,7 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
 
   it("lab explain reports no fault before", async () => {
     for (const object of ["test1", "test5", "test8", "redis", "bridge-net", "4.2-apart", "flask-redis redis"]) {
-      assert.match(await tell(object), /^Fault: +none found$|^Result: +passed/m, object);
+      assert.equal((await tell(object)).code, 0, object);
     }
   });
 
@@ -58,7 +62,7 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
     }
   });
 
-  for (const { what, apply, undo, fails } of mutations) {
+  for (const { what, apply, undo, fails, causes } of mutations) {
     describe(what, () => {
       before(apply);
       after(async () => {
@@ -75,21 +79,17 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
       });
 
       it("has its cause named, and no other object is blamed", async () => {
-        const asked = CAUSES[what] ?? assert.fail(`nobody asks what happens when ${what}`);
         const broken = outputs.checks.filter(({ id }) => fails.includes(id));
         // Side by side, because most of the time goes to probes that wait for an answer.
         const [answers, accused] = await Promise.all([
-          Promise.all(asked.map(async ([objects, cause]) => ({ told: await tell(objects), cause }))),
+          Promise.all(Object.entries(causes).map(([objects, cause]) => names(objects, cause))),
           accusations(lab.name, outputs, broken),
         ]);
-        for (const { told, cause } of answers) {
-          const wrong = told.split("\n").filter((line) => /^(Fault|Cause): /.test(line));
-          assert.match(wrong.join("\n"), cause, told);
-        }
         const named = broken.flatMap(namesIn);
-        for (const title of accused) {
-          const isCause = asked.some(([, cause]) => cause.test(title));
-          const isTrue = isCause || FOREIGN.test(title) || named.some((name) => title.includes(name));
+        for (const { id, what: title } of accused) {
+          const isOfHost = id === "firewall-rule" || (id === "interface-extra" && title.includes("veth-test"));
+          const isTrue =
+            isOfHost || answers.some((each) => each.what === title) || named.some((name) => title.includes(name));
           assert.ok(isTrue, `${what}, and this has no part in it: ${title}`);
         }
       });
@@ -120,10 +120,7 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
         .slice(1) ?? [];
     await run("iptables", ["--wait", "-t", "nat", "-D", ...rule]);
     try {
-      assert.match(
-        await tell("peer5 outside"),
-        /^Fault: +the rule MASQUERADE for the network \S+-bridge-net is missing/m,
-      );
+      await names("peer5 outside", "engine-rules MASQUERADE bridge-net");
     } finally {
       await run("iptables", ["--wait", "-t", "nat", "-A", ...rule]);
     }

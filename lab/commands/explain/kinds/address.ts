@@ -1,12 +1,13 @@
 import { isAddress } from "../../../../components/lib/cidr.ts";
 import { hostId, nodeId } from "../../../../components/lib/nodeId.ts";
+import { labelled } from "../../../cli/table.ts";
 import type { Context, EnvironmentHost } from "../../../findings/context.ts";
 import { addressClass } from "../../../observe/addresses.ts";
 import type { Interface } from "../../../observe/interfaces.ts";
 import { hasAddress, observe } from "../../../observe/observe.ts";
 import { routeTo } from "../../../observe/routes.ts";
 import type { Finder } from "../finder.ts";
-import { type Explanation, explanation, labelled } from "../format.ts";
+import { type Explanation, explanation } from "../format.ts";
 import { reached, unseenRows } from "../probe.ts";
 
 export const findAddress: Finder = async (context, _, name) => {

@@ -1,10 +1,11 @@
 import { type Check, kindOf } from "../../../checks/kinds.ts";
 import { probe, timeLimit } from "../../../checks/probe.ts";
+import { labelled } from "../../../cli/table.ts";
 import { causesOf } from "../../../findings/causes.ts";
 import type { Context } from "../../../findings/context.ts";
 import { hostSessions } from "../../../observe/sessions.ts";
 import type { Finder } from "../finder.ts";
-import { type Explanation, explanation, faultRows, labelled, together } from "../format.ts";
+import { type Explanation, explanation, faultRows, together } from "../format.ts";
 import { unseenRows } from "../probe.ts";
 
 /** The check with this id, or those of this row. */

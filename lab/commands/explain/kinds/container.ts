@@ -1,4 +1,5 @@
 import { nodeId } from "../../../../components/lib/nodeId.ts";
+import { labelled } from "../../../cli/table.ts";
 import { containerFaults } from "../../../findings/container.ts";
 import type { Context, EnvironmentHost } from "../../../findings/context.ts";
 import { driverOf } from "../../../networks/drivers.ts";
@@ -6,7 +7,7 @@ import { addressClass } from "../../../observe/addresses.ts";
 import { type Container, SERVICE_LABEL } from "../../../observe/containers.ts";
 import { type Cable, observe } from "../../../observe/observe.ts";
 import { onHosts } from "../finder.ts";
-import { type Explanation, explanation, faultRows, labelled, picture } from "../format.ts";
+import { type Explanation, explanation, faultRows, picture } from "../format.ts";
 import { reached } from "../probe.ts";
 
 export const findContainer = onHosts("container", async (context, host, names) => {

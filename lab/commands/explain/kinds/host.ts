@@ -1,4 +1,5 @@
 import { hostId } from "../../../../components/lib/nodeId.ts";
+import { labelled } from "../../../cli/table.ts";
 import type { Context, EnvironmentHost } from "../../../findings/context.ts";
 import { hostFaults, memberFaults } from "../../../findings/host.ts";
 import { clusterStore, engineVersion } from "../../../observe/engineInfo.ts";
@@ -9,7 +10,7 @@ import { observe } from "../../../observe/observe.ts";
 import { routesOf } from "../../../observe/routes.ts";
 import { swarmRole } from "../../../observe/swarm.ts";
 import type { Finder } from "../finder.ts";
-import { type Explanation, explanation, faultRows, labelled } from "../format.ts";
+import { type Explanation, explanation, faultRows } from "../format.ts";
 
 export const findHost: Finder = async (context, hosts, name) => {
   const isMeant = ({ on }: EnvironmentHost) => (on === undefined ? ["this host", "host"].includes(name) : on === name);

@@ -1,8 +1,9 @@
+import { labelled } from "../../../cli/table.ts";
 import type { Context, EnvironmentHost } from "../../../findings/context.ts";
 import { type Interface, inWords } from "../../../observe/interfaces.ts";
 import { observe } from "../../../observe/observe.ts";
 import type { Finder } from "../finder.ts";
-import { explanation, labelled, sections } from "../format.ts";
+import { explanation, sections } from "../format.ts";
 
 export const findInterface: Finder = async (context, _, name) => {
   const all = await allInterfaces(context);

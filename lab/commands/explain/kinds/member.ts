@@ -1,10 +1,11 @@
 import { nodeId } from "../../../../components/lib/nodeId.ts";
+import { labelled } from "../../../cli/table.ts";
 import { type Context, environmentHost } from "../../../findings/context.ts";
 import { addressOf, arithmetic, memberFaults, membersOf } from "../../../findings/host.ts";
 import { hostCertificates, judgeCertificates } from "../../../observe/etcd/certificates.ts";
 import { etcdHealthy, etcdMembers, etcdSelf, etcdVersion, storeKeys } from "../../../observe/etcd.ts";
 import type { Finder } from "../finder.ts";
-import { type Explanation, explanation, faultRows, labelled } from "../format.ts";
+import { type Explanation, explanation, faultRows } from "../format.ts";
 
 export const findMember: Finder = async (context, _, name) => {
   const own = membersOf(context).find((each) => each.name === name);

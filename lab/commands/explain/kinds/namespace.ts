@@ -1,5 +1,6 @@
 import { nodeId } from "../../../../components/lib/nodeId.ts";
 import { LabError } from "../../../cli/errors.ts";
+import { labelled } from "../../../cli/table.ts";
 import type { Context, EnvironmentHost } from "../../../findings/context.ts";
 import { endsOf } from "../../../findings/expected.ts";
 import { namespaceFaults } from "../../../findings/namespace.ts";
@@ -8,7 +9,7 @@ import { netnsExec } from "../../../observe/netnsExec.ts";
 import { observe } from "../../../observe/observe.ts";
 import { routesOf } from "../../../observe/routes.ts";
 import { onHosts } from "../finder.ts";
-import { type Explanation, explanation, faultRows, labelled } from "../format.ts";
+import { type Explanation, explanation, faultRows } from "../format.ts";
 
 export const findNamespace = onHosts("namespace", async (context, host, names) => {
   const there = await observe(host.session).namespaces();

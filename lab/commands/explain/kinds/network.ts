@@ -1,11 +1,12 @@
 import { nodeId } from "../../../../components/lib/nodeId.ts";
+import { labelled } from "../../../cli/table.ts";
 import type { Context, EnvironmentHost } from "../../../findings/context.ts";
 import { networkFaults } from "../../../findings/network.ts";
 import { driverOf } from "../../../networks/drivers.ts";
 import type { Network } from "../../../observe/networks.ts";
 import { observe } from "../../../observe/observe.ts";
 import { onHosts } from "../finder.ts";
-import { type Explanation, explanation, faultRows, labelled } from "../format.ts";
+import { type Explanation, explanation, faultRows } from "../format.ts";
 
 /** By its name, or by that of its bridge. */
 export const findNetwork = onHosts("network", async (context, host, names) => {

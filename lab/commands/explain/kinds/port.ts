@@ -1,3 +1,4 @@
+import { labelled } from "../../../cli/table.ts";
 import { type Context, upAgain } from "../../../findings/context.ts";
 import { behind, meantAt, portFaults } from "../../../findings/port.ts";
 import { fault } from "../../../observe/finding.ts";
@@ -6,7 +7,7 @@ import { listeners } from "../../../observe/listeners.ts";
 import { observe } from "../../../observe/observe.ts";
 import { probeTcp } from "../../../observe/probeTcp.ts";
 import type { Finder } from "../finder.ts";
-import { type Explanation, explanation, faultRows, labelled } from "../format.ts";
+import { type Explanation, explanation, faultRows } from "../format.ts";
 
 /** A port of this host, also as `ADDRESS:PORT`. */
 export const findPort: Finder = async (context, hosts, name) => {

@@ -1,6 +1,6 @@
 import { matchesGlob } from "node:path";
-import type { Check } from "../../../stacks/checks/schema.ts";
-import { LabError } from "../../cli/errors.ts";
+import type { Check } from "../../stacks/checks/schema.ts";
+import { LabError } from "../cli/errors.ts";
 
 /** The checks that match any of the patterns; all without patterns. Throws if a pattern matches none. */
 export function select(checks: readonly Check[], patterns: readonly string[]): Check[] {

@@ -1,0 +1,114 @@
+import { createHash, randomInt } from "node:crypto";
+import { Command, Option } from "commander";
+import { LAB_NAMES } from "../../../stacks/labs/index.ts";
+import { LabError } from "../../cli/errors.ts";
+import { wholeNumber } from "../../cli/numbers.ts";
+import { labelled, table } from "../../cli/table.ts";
+import { DRILLS, type Drill } from "../../drills/catalogue.ts";
+import { causes, drillsOf, failing, start } from "../../drills/drill.ts";
+import { type Context, contextOf } from "../../findings/context.ts";
+import { requireEngine } from "../../state/engineIdentity.ts";
+import { type Journal, readJournal, undoDrill, updateJournal } from "../../state/journal.ts";
+import { readOutputs } from "../../state/outputs.ts";
+
+const ACTIONS = ["list", "start", "hint", "check", "solve", "stop"] as const;
+type Action = (typeof ACTIONS)[number];
+
+interface Options extends Partial<Record<Action, string | true>> {
+  readonly random?: true;
+  readonly seed?: number;
+  readonly lab?: string;
+  readonly level?: number;
+  readonly yesOnMyHosts?: true;
+  readonly json?: true;
+}
+
+/** What an action says, by label. */
+type Answer = Readonly<Record<string, string | readonly string[]>>;
+
+const action = (name: Action, help: string, value = ""): Option =>
+  new Option(`--${name}${value}`, help).conflicts(ACTIONS.filter((each) => each !== name));
+
+export const drillCommand = (): Command =>
+  new Command("drill")
+    .summary("break a lab on purpose, to practise finding the cause")
+    .description(
+      "Breaks one thing and describes only the symptom. Without an option it shows the running drill, or the list. Needs root for " +
+        "labs on this host. Exit codes: 0 success, 1 --check finds it unsolved, 2 it could not be done.",
+    )
+    .argument("<environment>", "stack of this project")
+    .addOption(action("list", "list the drills"))
+    .addOption(action("start", "start this drill, or a random one", " [name]"))
+    .addOption(new Option("--random", "start a random drill").implies({ start: true }))
+    .addOption(new Option("--seed <number>", "the same number picks the same drill").argParser(wholeNumber(0, 2 ** 32)))
+    .addOption(new Option("--lab <lab>", "list or pick only drills of this lab").choices(LAB_NAMES))
+    .option("--level <level>", "only those of this level, 1 to 3", wholeNumber(1, 3))
+    .option("--yes-on-my-hosts", "allow a drill on your own hosts")
+    .addOption(action("hint", "show the next hint"))
+    .addOption(action("check", "end the drill if its cause is mended"))
+    .addOption(action("solve", "show the cause and its fix"))
+    .addOption(action("stop", "undo the drill"))
+    .option("--json", "print JSON")
+    .action(run);
+
+async function run(environment: string, options: Options): Promise<void> {
+  const print = (data: unknown, text: string) => console.log(options.json ? JSON.stringify(data, undefined, 2) : text);
+  const say = (answer: Answer) =>
+    print(
+      answer,
+      labelled(Object.entries(answer).flatMap(([label, values]) => [values].flat().map((value) => [label, value]))),
+    );
+  await requireEngine(environment);
+  if (options.stop) return say({ undone: (await undoDrill(environment)) ?? "nothing" });
+  const context = contextOf(environment, await readOutputs(environment));
+  const offered = drillsOf(context).filter(
+    ({ lab, level }) => lab === (options.lab ?? lab) && level === (options.level ?? level),
+  );
+  if (options.start !== undefined) {
+    const drill = pick(offered, options);
+    if (!drill) throw new LabError(`there is no such drill; see npx lab drill ${environment} --list`);
+    await start(context, drill, options.yesOnMyHosts ?? false);
+    return say({ drill: drill.name, symptom: drill.symptom });
+  }
+  const journal = options.list ? undefined : readJournal(environment);
+  if (journal) return say(await goOn(context, journal, options));
+  if (options.hint || options.check || options.solve)
+    throw new LabError(`no drill is running; start one: npx lab drill ${environment} --start`);
+  const rows = offered.map(({ lab, level, name, symptom }) => ({ lab, level, name, symptom }));
+  print(rows, table([["LAB", "LEVEL", "DRILL", "SYMPTOM"], ...rows.map((row) => Object.values(row).map(String))]));
+}
+
+function pick(offered: readonly Drill[], { start: name, seed = randomInt(2 ** 32) }: Options): Drill | undefined {
+  if (typeof name === "string") return offered.find((each) => each.name === name);
+  return offered[createHash("sha256").update(String(seed)).digest().readUInt32BE() % offered.length];
+}
+
+async function goOn(context: Context, journal: Journal, { hint, check, solve }: Options): Promise<Answer> {
+  const { environment } = context;
+  const drill = DRILLS.find(({ name }) => name === journal.drill);
+  if (!drill)
+    throw new LabError(`this release has no drill ${journal.drill}; undo it: npx lab drill ${environment} --stop`);
+  if (hint) {
+    updateJournal(environment, { ...journal, hints: journal.hints + 1 });
+    return { hint: drill.hints.slice(0, journal.hints + 1) };
+  }
+  if (solve) {
+    const found = await causes(context, drill);
+    return {
+      cause: found.map(({ what }) => what),
+      fix: [...new Set(found.flatMap(({ fix }) => fix ?? []))],
+      lesson: drill.teaches,
+    };
+  }
+  if (!check) return { drill: drill.name, symptom: drill.symptom };
+  const failed = (await failing(context, drill.lab)).map((each) => `${each.check.id}: ${each.actual}`);
+  if (failed.length > 0 || (await causes(context, drill)).some(({ id }) => id === drill.shows.finding)) {
+    process.exitCode = 1;
+    return {
+      result: "unsolved",
+      ...(failed.length > 0 ? { failed } : { note: "the symptom is gone, but its cause is still there" }),
+    };
+  }
+  await undoDrill(environment);
+  return { result: "solved", lesson: drill.teaches };
+}

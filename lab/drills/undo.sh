@@ -1,0 +1,30 @@
+# shellcheck shell=sh
+# What the scripts of drills ask before they undo something. A look that fails ends the script, and the journal stays.
+
+# says TEXT COMMAND...: whether a command prints a text
+says() {
+  text=$1
+  shift
+  said=$("$@") || exit 1
+  case $said in *"$text"*) ;; *) return 1 ;; esac
+}
+
+# runs ID PID: whether a container runs, and has not been restarted
+runs() { says "$1" docker ps --quiet --no-trunc && says "<$2>" docker inspect --format '<{{.State.Pid}}>' "$1"; }
+
+# has_namespace NAME MARK
+has_namespace() { [ -e "/var/run/netns/$1" ] && says "\"ifalias\":\"$2\"" ip -n "$1" -j link show dev lo; }
+
+# has_link NAME [COMMAND...]: the command enters another network namespace
+has_link() {
+  link=$1
+  shift
+  says "\"ifname\":\"$link\"" "$@" ip -j link show
+}
+
+# edit_hosts CONTAINER EXPRESSION: edits its /etc/hosts in place, since the file is mounted
+edit_hosts() {
+  file=$(docker inspect --format '{{.HostsPath}}' "$1")
+  edited=$(sed "$2" "$file")
+  printf '%s\n' "$edited" >"$file"
+}

@@ -1,0 +1,24 @@
+import { type Finding, fault } from "../observe/finding.ts";
+import type { Cable, Host } from "../observe/observe.ts";
+
+/** ARP entries that someone has fixed in a container or namespace, which `enter` enters. No lab has any. */
+export async function neighbourFaults({ session }: Host, name: string, enter: readonly string[]): Promise<Finding[]> {
+  const printed = await session.read([...enter, "ip", "-4", "neigh", "show", "nud", "permanent"]);
+  return [...(printed ?? "").matchAll(/^([\d.]+) dev ([\w.-]+) lladdr (\S+)/gm)].map(([, address, device, mac]) => {
+    const what = `${name} has a permanent ARP entry: it sends to ${mac}, whoever has ${address}`;
+    return fault("neighbour-fixed", what, `${enter.join(" ")} ip neigh del ${address} dev ${device}`);
+  });
+}
+
+/** A container on a bridge with a way out must have a default route. */
+export async function routeFaults(
+  { session }: Host,
+  name: string,
+  enter: readonly string[],
+  cables: readonly Cable[],
+): Promise<Finding[]> {
+  const gateway = cables.find(({ network }) => network?.driver === "bridge" && !network.internal)?.network?.gateway;
+  if (gateway === undefined || (await session.read([...enter, "ip", "route", "show", "default"])) !== "") return [];
+  const what = `the container ${name} has no default route, so it reaches only its own subnet`;
+  return [fault("route-missing", what, `${enter.join(" ")} ip route add default via ${gateway}`)];
+}
