@@ -27,11 +27,11 @@ rules() {
 }
 
 # A layer is never written to again, so both engines can share its files by hard links on one file system. An engine mounts its
-# folder on itself, and links do not cross a mount, so they are made below another mount of the root.
+# folder on itself, and links do not cross a mount, so they are made below another mount of the root, if that shows the same folder.
 seed() {
   mkdir "$folder/root"
   # shellcheck disable=SC2016 # the inner shell expands it
-  if ! unshare --mount sh -euc 'mount --bind / "$2/root"; cp -al "$2/root$1/overlay2" "$2/root$2/docker/"' \
+  if ! unshare --mount sh -euc 'mount --bind / "$2/root"; [ "$1" -ef "$2/root$1" ]; cp -al "$2/root$1/overlay2" "$2/root$2/docker/"' \
     sh "$SEED" "$folder" 2>/dev/null; then
     rm -rf "$folder/docker/overlay2"
     cp -a "$SEED/overlay2" "$folder/docker/"
