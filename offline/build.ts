@@ -26,7 +26,7 @@ export interface GoProgram {
 const PROJECT = fileURLToPath(new URL("..", import.meta.url));
 const CLI_VERSION = `github.com/pulumi/pulumi/sdk/v3/go/common/version.Version=${VERSIONS.pulumi}`;
 /** No debugging information, which the linker drops anyway. Inlining only in the standard library, where programs spend their time. */
-const COMPILER = ["'-gcflags=all=-dwarf=false -l'", "-gcflags=std=-dwarf=false"];
+export const COMPILER = ["'-gcflags=all=-dwarf=false -l'", "-gcflags=std=-dwarf=false"];
 const SHARED = { folder: "offline", edits: EDITS };
 
 export const GO_PROGRAMS: readonly GoProgram[] = [

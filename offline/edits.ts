@@ -9,6 +9,7 @@ const refusal = (scheme: string): string =>
   `return nil, fmt.Errorf("this Pulumi CLI was built without %s://; put an official CLI on PATH and run npm run setup", ${scheme})\n`;
 const isCloud = (url: string): string =>
   ["s3", "gs", "azblob"].map((name) => `${url}.Scheme == "${name}"`).join(" || ");
+const CONTAINERS = "internal/provider/resource_docker_container_funcs.go";
 
 /** What is changed in a copy of each dependency before the build. A pattern without a match fails it. */
 export const EDITS: Readonly<Record<string, readonly Edit[]>> = {
@@ -35,22 +36,24 @@ export const EDITS: Readonly<Record<string, readonly Edit[]>> = {
       [`cmd/pulumi/cmd/${name}`, block(/if errors\.As\(err, &apiErr\)/)],
       [`cmd/pulumi/cmd/${name}`, lines(/\/pulumi\/cloud"|cloud\.APIError/)],
     ]),
+    // Unasked, the CLI and its providers log every property of every request: a third of their time. --verbose still does.
+    ["cmd/pulumi/pulumi.go", /^.*backendlogging\.StartLogging.*/gm, "if verbose > 0 {\n$&\n}"],
+    [
+      "cmd/pulumi/pulumi.go",
+      block(/if err := cmdutil\.InitOtelReceiver/),
+      'if verbose > 0 || otelTracesFlag != "" {\n$&}\n',
+    ],
     // Of `pulumi env`, too: every start of the CLI would load their lexers and a second list of passwords.
     ["cmd/esc/cli/env_get.go", /theme := style\.Chroma[^}]*/g, "return nil\n"],
     ["cmd/esc/cli/env_get.go", lines(/chroma\/v2\//)],
     ["cmd/esc/cli/env_set.go", /ccojocar/g, "nbutton23"],
   ],
-  // To read one container it lists all of them.
   "github.com/terraform-providers/terraform-provider-docker": [
-    [
-      "internal/provider/resource_docker_container_funcs.go",
-      /ContainerListOptions\{All: true/g,
-      '$&, Filters: filters.NewArgs(filters.Arg("id", ID))',
-    ],
-    [
-      "internal/provider/resource_docker_container_funcs.go",
-      /^import \(/gm,
-      '$&\n"github.com/docker/docker/api/types/filters"',
-    ],
+    // It logs each container twice, and each of those 500 lines is a request to the CLI.
+    [CONTAINERS, lines(/jsonObj|"encoding\/json"/)],
+    ["internal/provider/resource_docker_image_funcs.go", block(/for id := range data\.DockerImages/)],
+    // To read one container it lists all of them.
+    [CONTAINERS, /ContainerListOptions\{All: true/g, '$&, Filters: filters.NewArgs(filters.Arg("id", ID))'],
+    [CONTAINERS, /^import \(/gm, '$&\n"github.com/docker/docker/api/types/filters"'],
   ],
 };

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { COMPILER } from "../../offline/build.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { errorTail, run } from "../../toolchain/run.ts";
 import { PACK } from "../clone.ts";
@@ -26,7 +27,12 @@ export async function checkOut(commit: string): Promise<Checkout> {
   // Neither the commands nor the state of this checkout.
   const foreign = Object.keys(process.env).filter((name) => /^(PULUMI|DOCKERNET|npm)_/.test(name));
   const path = (process.env.PATH ?? "").split(":").filter((each) => !each.endsWith("node_modules/.bin"));
-  const env = { ...Object.fromEntries(foreign.map((name) => [name, undefined])), PATH: path.join(":") };
+  const env = {
+    ...Object.fromEntries(foreign.map((name) => [name, undefined])),
+    PATH: path.join(":"),
+    // A release builds its own providers.
+    GOFLAGS: [process.env.GOFLAGS, ...COMPILER].join(" "),
+  };
   const shell: Checkout["shell"] = (commands) =>
     run("sh", ["-euc", commands], { cwd: folder, env, timeoutMs: 15 * MINUTE }).catch((error) => {
       const said = [error.stdout ?? "", errorTail(error, 40)].join("\n").split("\n").slice(-60).join("\n");
