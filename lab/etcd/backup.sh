@@ -32,6 +32,24 @@ copy() {
   [ "$before" = "$(raft_files)" ]
 }
 
+# As gzip -1, which needs seconds for 100 MB that do not shrink, such as encrypted values. With python3 those are only stored.
+compress() {
+  command -v python3 >/dev/null || {
+    gzip -1
+    return
+  }
+  python3 -I -c '
+import gzip, sys, zlib
+for part in iter(lambda: sys.stdin.buffer.read(1 << 20), b""):
+    sample = b"".join(part[at:at + 2048] for at in range(0, len(part), 65000))
+    shrinks = len(zlib.compress(sample, 1)) < 0.9 * len(sample)
+    sys.stdout.buffer.write(gzip.compress(part, int(shrinks)))
+'
+}
+
+# The revision of the v3 keys, which every change raises.
+revision() { ctl "$OWN_MEMBER" get none --keys-only -w fields | grep '^"Revision"'; }
+
 take() {
   copy || copy || copy || refuse "etcd wrote snapshots of its own all the time; try again"
   # The last 32 bytes are the SHA-256 of the others.
@@ -42,8 +60,9 @@ take() {
   # It copies files and asks no member.
   ETCDCTL_API=2 "$(program_folder)/etcdctl" backup --with-v3 --data-dir "$WORK/raw" --backup-dir "$WORK/data" \
     >"$WORK/log" 2>&1 || refuse "etcdctl backup failed: $(tail -n 2 "$WORK/log")"
-  tar -C "$WORK" -I 'gzip -1' -cf "$WORK/data.tgz" data || refuse "the copy could not be packed"
-  rm -rf "$WORK/raw" "$WORK/data"
+  rm -rf "$WORK/raw"
+  { tar -C "$WORK" -cf "$WORK/data.tar" data && compress <"$WORK/data.tar" >"$WORK/data.tgz"; } || refuse "the copy could not be packed"
+  rm -rf "$WORK/data" "$WORK/data.tar"
 }
 
 # scratch FOLDER FLAG...: starts a scratch member and waits for it
@@ -51,6 +70,8 @@ scratch() {
   folder=$1
   shift
   solo "$folder" "$WORK/log" "$@"
+  # etcdctl would wait a second after a refused connection.
+  for _ in $(seq 20); do if listens "${SCRATCH_URL##*:}"; then break; else sleep 0.05; fi; done
   await_healthy "$SCRATCH_URL" "$SCRATCH_PID" || refuse "no member starts from the copy: $(tail -n 3 "$WORK/log")"
 }
 
@@ -70,13 +91,24 @@ backup() {
   trap 'exit 1' INT TERM HUP
   echo "version $(version)"
   echo "token $(cat "$STATE/token")"
-  keys before "$OWN_MEMBER"
+  first=$(revision) || refuse "it has no quorum"
+  keys before "$OWN_MEMBER" >"$WORK/before"
   take
-  keys after "$OWN_MEMBER"
-  gzip -1 "$WORK/snapshot"
+  cat "$WORK/before"
+  keys_v2 after "$OWN_MEMBER"
+  if [ "$(revision)" = "$first" ]; then sed -n 's/^before\.v3/after.v3/p' "$WORK/before"; else keys_v3 after "$OWN_MEMBER"; fi
+  compress <"$WORK/snapshot" >"$WORK/snapshot.gz"
+  rm "$WORK/snapshot"
   size=$(cat "$WORK/data.tgz" "$WORK/snapshot.gz" | wc -c)
   [ "$size" -le "${MAX_BYTES:?}" ] || refuse "the copy has $size bytes, and lab backup takes at most $MAX_BYTES; use etcdctl snapshot save"
   try
-  echo "data $(base64 -w 0 "$WORK/data.tgz")"
-  echo "snapshot $(base64 -w 0 "$WORK/snapshot.gz")"
+  send data "$WORK/data.tgz"
+  send snapshot "$WORK/snapshot.gz"
+}
+
+# send KEY FILE: prints a fact without holding it in the shell, which is slow with large texts
+send() {
+  printf '%s ' "$1"
+  base64 -w 0 "$2"
+  echo
 }

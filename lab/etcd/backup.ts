@@ -13,7 +13,7 @@ import { backupName, backupsFolder, packBackup, type Taken, unpackedBytes, write
 const SCRIPT = new URL("backup.sh", import.meta.url);
 
 /** Maximum size of the copy: a host sends it as one text, of which Node.js holds half a gibibyte. */
-const MAX_BYTES = 256 * 2 ** 20;
+const MAX_BYTES = 300 * 2 ** 20;
 
 /** Prints one step of a command. */
 export type Report = (line: string) => void;

@@ -52,12 +52,10 @@ json.dump(json.load(sys.stdin, object_hook=digested), sys.stdout)
 }
 
 # Prints all keys as JSON, a line for each API. keys PREFIX URL [local]: `local` asks the member alone, without a quorum.
-keys() {
-  case ${3-} in local) v2='' v3=--consistency=s ;; *) v2='&quorum=true' v3=--consistency=l ;; esac
-  # printf, since echo of sh resolves the backslashes of JSON.
-  printf '%s\n' "$1.v2 $(api "$2/v2/keys/?recursive=true$v2" | digested)" \
-    "$1.v3 $(ctl "$2" get '' --prefix "$v3" -w json | digested)"
-}
+keys() { keys_v2 "$@" && keys_v3 "$@"; }
+# printf, since echo of sh resolves the backslashes of JSON.
+keys_v2() { printf '%s\n' "$1.v2 $(api "$2/v2/keys/?recursive=true$([ -n "${3-}" ] || echo '&quorum=true')" | digested)"; }
+keys_v3() { printf '%s\n' "$1.v3 $(ctl "$2" get '' --prefix ${3:+--consistency=s} -w json | digested)"; }
 
 healthy() { PATIENCE=3s ctl "$1" endpoint health 2>&1 | quorate | grep -q .; }
 
@@ -70,11 +68,13 @@ await_healthy() {
   done
 }
 
+listens() { [ -n "$(ss -H -ltn "sport = :$1")" ]; }
+
 # A TCP port of the loopback interface on which nothing listens.
 free_port() {
   while
     port=$((20000 + $(od -An -N2 -tu2 /dev/urandom) % 12000))
-    [ -n "$(ss -H -ltn "sport = :$port")" ]
+    listens "$port"
   do :; done
   echo "$port"
 }
@@ -85,7 +85,9 @@ solo() {
   shift 2
   SCRATCH_URL=$(scheme)://127.0.0.1:$(free_port)
   own_peer=http://127.0.0.1:$(free_port)
-  start_etcd "$folder" "$log" --force-new-cluster --listen-peer-urls "$own_peer" --initial-advertise-peer-urls "$own_peer" \
+  # Alone it has nobody to wait for before it elects itself.
+  start_etcd "$folder" "$log" --heartbeat-interval 10 --election-timeout 100 \
+    --force-new-cluster --listen-peer-urls "$own_peer" --initial-advertise-peer-urls "$own_peer" \
     --initial-cluster "$NAME=$own_peer" --listen-client-urls "$SCRATCH_URL" --advertise-client-urls "$SCRATCH_URL" "$@"
 }
 
@@ -105,7 +107,7 @@ start_etcd() {
 end_etcd() {
   [ -n "${SCRATCH_PID-}" ] || return 0
   kill "$SCRATCH_PID" 2>/dev/null || true
-  timeout 5 tail --pid="$SCRATCH_PID" -f /dev/null || kill -9 "$SCRATCH_PID" 2>/dev/null || true
+  timeout 5 tail --pid="$SCRATCH_PID" -s 0.05 -f /dev/null || kill -9 "$SCRATCH_PID" 2>/dev/null || true
   SCRATCH_PID=
 }
 
