@@ -49,7 +49,7 @@ await main(async () => {
   const findings = await runDoctor(environment);
   console.log(`\n${report(findings)}\n`);
   if (hasProblem(findings)) return 1;
-  if (!(await hasStack(environment))) await makeStack(environment);
+  if (resources.length === 0 && !(await hasStack(environment))) await makeStack(environment);
   // The refresh also repairs what was stopped or removed by hand.
   const code = (await startNodes(environment, resources)) || (await pulumi(environment, ["up", "--refresh"]));
   if (code !== 0) return code;

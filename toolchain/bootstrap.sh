@@ -47,4 +47,6 @@ if ! node -e 'const [a, b] = process.versions.node.split("."); process.exit(a > 
     "for $(uname -s) $(uname -m)" >&2
   exit 1
 fi
+# As in commands/environment.sh, once the set-up has made the folder.
+[ ! -d .dockernet ] || export NODE_COMPILE_CACHE="${NODE_COMPILE_CACHE:-$PWD/.dockernet/compile-cache}"
 exec node "$@"
