@@ -5,24 +5,34 @@ import { parseArgs } from "node:util";
 import { setUp } from "../toolchain/machine.ts";
 import { main } from "../toolchain/main.ts";
 import { SetupError } from "../toolchain/step.ts";
-import type { Run } from "./compare.ts";
+import { type Run, report } from "./compare.ts";
 import { containers } from "./containers.ts";
-import { etcd } from "./etcd.ts";
+import { backup, members } from "./etcd.ts";
+import { goals } from "./goals.ts";
 import { overlay } from "./overlay.ts";
+import { start } from "./start.ts";
 import { swarm } from "./swarm.ts";
 
 /** Each returns its tables. */
-const BENCHMARKS: Readonly<Record<string, (run: Run) => Promise<string>>> = { containers, overlay, swarm, etcd };
+const BENCHMARKS: Readonly<Record<string, (run: Run) => Promise<string>>> = {
+  goals,
+  start: async (run) => report("The environment practice", await start(run)),
+  containers: async (run) => report("N containers on one network", await containers(run, [10, 40])),
+  overlay: async (run) => report("The overlay lab", await overlay(run)),
+  swarm,
+  etcd: async (run) =>
+    `${report("N members", await members(run))}\n\n${report("N megabytes of keys", await backup(run))}`,
+};
 
 await main(async () => {
   const { values, positionals } = parseArgs({
     options: { rounds: { type: "string", default: "3" } },
     allowPositionals: true,
   });
-  const [name = "", ...rest] = positionals;
+  const [name = "goals", ...rest] = positionals;
   const [benchmark, rounds] = [BENCHMARKS[name], Number(values.rounds)];
   if (!benchmark || rest.length > 0 || !Number.isInteger(rounds) || rounds < 1) {
-    throw new SetupError(`usage: npm run bench -- ${Object.keys(BENCHMARKS).join("|")} [--rounds 3]`);
+    throw new SetupError(`usage: npm run bench -- [${Object.keys(BENCHMARKS).join("|")}] [--rounds 3]`);
   }
   await setUp();
   const work = mkdtempSync(join(tmpdir(), "dockernet-bench-"));

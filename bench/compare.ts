@@ -79,12 +79,11 @@ export function report(title: string, timings: readonly Timing[]): string {
     }),
   );
   const head = ["N", "task", own, ...others, ...others.map((other) => `${own} / ${other}`)];
-  return [
-    `${title}; seconds, medians`,
-    "",
-    ...[head, head.map(() => "---"), ...rows].map((row) => `| ${row.join(" | ")} |`),
-  ].join("\n");
+  return `${title}; seconds, medians\n\n${markdown(head, rows)}`;
 }
+
+export const markdown = (head: readonly string[], rows: readonly (readonly unknown[])[]): string =>
+  [head, head.map(() => "---"), ...rows].map((row) => `| ${row.join(" | ")} |`).join("\n");
 
 export function median(values: readonly number[]): number | undefined {
   const sorted = values.toSorted((a, b) => a - b);

@@ -5,30 +5,28 @@ import { build, type GoProgram } from "../offline/build.ts";
 import { type ImageOrigin, imageSource } from "../stacks/environment/images.ts";
 import { attempt, run } from "../toolchain/run.ts";
 import { say } from "../toolchain/step.ts";
-import { compare, type Run, report, type Subject } from "./compare.ts";
+import { compare, type Run, type Subject, type Timing } from "./compare.ts";
 import { project } from "./project.ts";
 import { BENCH_LABEL, COMMAND } from "./sleeper.ts";
 
-const SIZES = [10, 40];
 /** Each workload takes the next /24: a network that could not be removed keeps its block. */
 const SUBNETS = "10.64.0.0/12";
 
 /** N sleeping containers on a network of their own, by Pulumi, by Docker Compose and by the docker command. */
-export async function containers(benchmark: Run): Promise<string> {
+export async function containers(benchmark: Run, sizes: readonly number[]): Promise<Timing[]> {
   const [image, compose] = [await sleeperImage(), await composeCommand()];
   let made = process.pid % 2048;
   const workload = (size: number): Workload => {
     const subnet = subBlock(SUBNETS, 24, made++ % 4096);
     return { id: `b${process.pid}-${made}`, size, image, subnet };
   };
-  const timings = await compare(
+  return compare(
     benchmark,
-    SIZES,
+    sizes,
     (size) => byPulumi(workload(size), benchmark),
     (size) => byCompose(workload(size), benchmark, compose),
     (size) => byHand(workload(size)),
   );
-  return report("N containers on one network", timings);
 }
 
 interface Workload {

@@ -7,19 +7,15 @@ import { type Environment, makeEnvironment } from "../test/integration/environme
 import { labCommand } from "../test/integration/labCommand.ts";
 import { run } from "../toolchain/run.ts";
 import { SetupError } from "../toolchain/step.ts";
-import { compare, type Run, report, type Subject } from "./compare.ts";
+import { compare, type Run, type Subject, type Timing } from "./compare.ts";
 import { byHand, type EtcdHost } from "./etcd/byHand.ts";
 import { makeNodes } from "./nodes.ts";
 import { project } from "./project.ts";
 
-/** A third member, and a backup, each beside plain commands that do the same. */
-export const etcd = async (benchmark: Run): Promise<string> =>
-  `${await growth(benchmark)}\n\n${await backups(benchmark)}`;
-
 /** etcd refuses another member until the others have been connected for 5 seconds (`--strict-reconfig-check`). */
 const CONNECTED_MS = 6_000;
 
-async function growth(benchmark: Run): Promise<string> {
+export async function members(benchmark: Run): Promise<Timing[]> {
   const { work, signal } = benchmark;
   const nodes = await makeNodes(work, 3, "node");
   const hosts = nodes.addresses.map(
@@ -33,7 +29,7 @@ async function growth(benchmark: Run): Promise<string> {
   try {
     await begin({ hosts: JSON.stringify(hosts), keyFile: nodes.keyFile, members: "2" });
     await call("up");
-    const timings = await compare(
+    return await compare(
       benchmark,
       [3],
       () => ({
@@ -49,7 +45,6 @@ async function growth(benchmark: Run): Promise<string> {
         after: member.remove,
       }),
     );
-    return report("Members of a running cluster", timings);
   } finally {
     await end().finally(nodes.remove);
   }
@@ -60,7 +55,7 @@ const MEGABYTES = 100;
 const VALUE = 10_000;
 const NODE = "docker-node1";
 
-async function backups(benchmark: Run): Promise<string> {
+export async function backup(benchmark: Run): Promise<Timing[]> {
   const environment = await makeEnvironment({ labs: ["overlay"] }, "bench");
   try {
     await environment.stack.up();
@@ -85,13 +80,12 @@ async function backups(benchmark: Run): Promise<string> {
       tasks: { backup: () => onNode(save) },
       after: () => onNode(`rm -rf ${plain} ${plain}.db`),
     };
-    const timings = await compare(
+    return await compare(
       benchmark,
       [MEGABYTES],
       () => own,
       () => other,
     );
-    return report("N megabytes of keys", timings);
   } finally {
     await environment.remove();
   }

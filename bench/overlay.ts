@@ -6,33 +6,26 @@ import { type ImageOrigin, imageSource, type ServiceName } from "../stacks/envir
 import { type Environment, failures, makeEnvironment } from "../test/integration/environment.ts";
 import { run } from "../toolchain/run.ts";
 import { SetupError } from "../toolchain/step.ts";
-import { compare, type Run, report, type Subject } from "./compare.ts";
+import { compare, type Run, type Subject, type Timing } from "./compare.ts";
 
-const SINGLE_HOST = ["bridge", "links", "ports", "isolation", "counter", "namespaces"];
 const SCRIPT = fileURLToPath(new URL("overlay.sh", import.meta.url));
 
-/** The overlay lab by Pulumi and by a script that does the same, and the single-host labs, from existing images. */
-export async function overlay(benchmark: Run): Promise<string> {
-  const [own, single] = [() => labs("Pulumi", ["overlay"]), () => labs("Pulumi", SINGLE_HOST)];
+/** The overlay lab by Pulumi and by a script that does the same, from existing images. */
+export async function overlay(benchmark: Run): Promise<Timing[]> {
   // Builds the images and warms the caches.
-  await compare({ ...benchmark, rounds: 1 }, [1], own, single);
-  const timings = await compare(benchmark, [1], own, () => byHand(benchmark));
-  return [
-    report("The overlay lab", timings),
-    report("The single-host labs", await compare(benchmark, [1], single)),
-  ].join("\n\n");
+  await compare({ ...benchmark, rounds: 1 }, [1], byPulumi);
+  return compare(benchmark, [1], byPulumi, () => byHand(benchmark));
 }
 
-/** An environment with these labs, from nothing. */
-function labs(name: string, names: readonly string[]): Subject {
+function byPulumi(): Subject {
   let environment: Environment;
   return {
-    name,
+    name: "Pulumi",
     async before() {
-      environment = await makeEnvironment({ labs: names });
+      environment = await makeEnvironment({ labs: ["overlay"] });
     },
     tasks: {
-      up: () => environment.stack.up(),
+      up: () => run("pulumi", ["up", "--yes", "--skip-preview", "--stack", environment.name], { env: environment.env }),
       async "lab verify"() {
         const failed = failures(await environment.verify());
         if (failed.length > 0) throw new SetupError(`the checks ${failed.join(", ")} failed`);

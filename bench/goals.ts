@@ -1,0 +1,95 @@
+import { markdown, median, type Run, type Timing } from "./compare.ts";
+import { containers } from "./containers.ts";
+import { backup } from "./etcd.ts";
+import { overlay } from "./overlay.ts";
+import { start } from "./start.ts";
+
+const MANY = 160;
+
+/** A subject and its task. */
+type Timed = readonly [subject: string, task: string];
+
+interface Goal {
+  readonly what: string;
+  readonly of: (run: Run) => Promise<Timing[]>;
+  readonly own: Timed;
+  readonly beside: Timed;
+  readonly most: readonly [number, "s" | "times"];
+  /** Where the time goes; printed if the goal is missed. */
+  readonly cause: string;
+}
+
+const many = (run: Run) => containers(run, [MANY]);
+
+const GOALS: readonly Goal[] = [
+  {
+    what: "first npm start, empty caches",
+    of: start,
+    own: ["npm start", "first"],
+    beside: ["npm start", "unchanged"],
+    most: [300, "s"],
+    cause: "Go compiles the CLI and the providers, and apt builds seven images",
+  },
+  {
+    what: "npm start, unchanged",
+    of: start,
+    own: ["npm start", "unchanged"],
+    beside: ["pulumi up", "unchanged"],
+    most: [8, "s"],
+    cause: "the doctor must end before Pulumi begins, and after it checks wait 3 s to prove silence",
+  },
+  {
+    what: "overlay lab, up",
+    of: overlay,
+    own: ["Pulumi", "up"],
+    beside: ["script", "up"],
+    most: [1, "times"],
+    cause:
+      "Pulumi starts and saves its state at each step, and each step checks its host first; the script does neither",
+  },
+  {
+    what: `destroy, ${MANY} containers`,
+    of: many,
+    own: ["Pulumi", "down"],
+    beside: ["Compose", "down"],
+    most: [1.3, "times"],
+    cause:
+      "containers leave their network one by one, or old engines cannot remove it; Pulumi saves its whole state twice for each",
+  },
+  {
+    what: `preview --refresh, ${MANY} containers`,
+    of: many,
+    own: ["Pulumi", "preview --refresh"],
+    beside: ["Pulumi", "preview, nothing to do"],
+    most: [MANY * 0.05, "s"],
+    cause: "the Terraform bridge plans each container twice",
+  },
+  {
+    what: "backup of etcd, 100 MB",
+    of: backup,
+    own: ["lab backup", "backup"],
+    beside: ["etcdctl", "backup"],
+    most: [3, "times"],
+    cause:
+      "it compares every value of the cluster and of a member started from the copy, and fetches the copy; etcdctl does neither",
+  },
+];
+
+/** Each goal for speed, beside something that is measured in the same run. */
+export async function goals(run: Run): Promise<string> {
+  const measured = new Map<Goal["of"], Timing[]>();
+  for (const { of } of GOALS) if (!measured.has(of)) measured.set(of, await of(run));
+  const rows = GOALS.map(({ what, of, own, beside, most: [most, unit], cause }) => {
+    const time = ([subject, task]: Timed) =>
+      median(
+        measured
+          .get(of)
+          ?.filter((each) => each.subject === subject && each.task === task)
+          .map(({ seconds }) => seconds) ?? [],
+      ) ?? Number.NaN;
+    const [seconds, ratio] = [time(own), time(own) / time(beside)];
+    const result = (unit === "s" ? seconds : ratio) <= most ? "met" : `missed: ${cause}`;
+    return [what, seconds.toFixed(1), `${ratio.toFixed(2)} times ${beside.join(", ")}`, `${most} ${unit}`, result];
+  });
+  return markdown(["what", "seconds", "ratio", "goal", "result"], rows);
+}

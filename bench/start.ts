@@ -1,0 +1,45 @@
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { PACK } from "../test/clone.ts";
+import { canMakeWorld, makeWorld } from "../test/world.ts";
+import { cacheFolder } from "../toolchain/cache.ts";
+import { PROJECT } from "../toolchain/environment.ts";
+import { run } from "../toolchain/run.ts";
+import { SetupError } from "../toolchain/step.ts";
+import { compare, type Run, type Timing } from "./compare.ts";
+
+/** `npm start` in a new clone with empty caches, on an engine without images: once for the first time, then with nothing to do. */
+export async function start(benchmark: Run): Promise<Timing[]> {
+  if (!canMakeWorld()) throw new SetupError("this benchmark starts a second engine, which needs root");
+  const { scratch, inside, remove } = await makeWorld({ ENGINE: "dockerd" });
+  const cwd = join(scratch, "dockernet");
+  const inherited = Object.keys(process.env).filter((name) => /^(PULUMI|DOCKERNET|NODE_COMPILE)_/.test(name));
+  const caches = ["DOCKERNET_CACHE", "GOCACHE", "GOMODCACHE", "npm_config_cache"];
+  const env = {
+    ...Object.fromEntries([
+      ...inherited.map((name) => [name, undefined]),
+      ...caches.map((name) => [name, join(scratch, name)]),
+    ]),
+    PATH: process.env.PATH?.split(":")
+      .filter((each) => !each.startsWith(cacheFolder()) && !each.startsWith(PROJECT))
+      .join(":"),
+  };
+  const shell = (command: string) => () =>
+    run("env", [...inside, "sh", "-c", command], { cwd, env, signal: benchmark.signal });
+  const subject =
+    (name: string, task: string, command = name) =>
+    () => ({ name, tasks: { [task]: shell(command) } });
+  try {
+    mkdirSync(cwd);
+    await run("sh", ["-euc", `${PACK} | tar -x -C "$2"`, "sh", PROJECT, cwd]);
+    // The second engine is handed the base image, which a first start has to build.
+    await shell("docker image ls --quiet dockernet/debian | xargs -r docker image rm")();
+    const up = subject("pulumi up", "unchanged", "npx pulumi up --refresh --yes --skip-preview -s practice");
+    return [
+      ...(await compare({ ...benchmark, rounds: 1 }, [1], subject("npm start", "first"))),
+      ...(await compare(benchmark, [1], subject("npm start", "unchanged"), up)),
+    ];
+  } finally {
+    remove();
+  }
+}
