@@ -77,6 +77,8 @@ const PASSING: readonly (readonly [pattern: RegExp, stand: string | true])[] = [
   [/(?<=\bnet:\[)\d+(?=\])/g, true],
   [/\bveth[0-9a-f]{7}\b/g, true],
   [/^\d+(?=: )|(?<=@if)\d+/g, true],
+  // The ports of clients.
+  [/(?<=\d:)\d{5}(?= > )/g, "PORT"],
   // The id depends on the namespaces that the host has seen before.
   [/(?<=link-netnsid )\d+/g, "N"],
   [/(?<=seen )\d+(?= times)|(?<=numbers from )\d+|(?<=numbers from \d+ to )\d+|^[1-9]\d*$/g, true],

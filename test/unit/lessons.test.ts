@@ -9,11 +9,12 @@ const read = (name: string) => readFileSync(join(PROJECT, "docs", `${name}.md`),
 
 describe("the pages of the lessons", () => {
   for (const lesson of LESSONS) {
-    it(`docs/${lesson}.md ends its exercises with a check that all is repaired`, () => {
-      const [, breaking = ""] = read(lesson).split(/^## Try to break it$/m);
-      const commands = breaking.split("\n").filter((line) => line.startsWith("$ "));
-      assert.match(commands.at(-1) ?? "", /^\$ npx lab verify (practice|basics|mine)( --only \w+)? \| grep -c FAILED$/);
-      assert.match(breaking, /\| grep -c FAILED\n0\n```/);
+    it(`docs/${lesson}.md ends its exercises with a repaired lab`, () => {
+      const [, breaking = ""] = read(lesson).split(/^## Break it$/m);
+      assert.match(
+        breaking.split(/^\$ /m).at(-1) ?? "",
+        /^npx lab (verify .* \| grep -c FAILED\n0\n|drill \w+ --stop\n)/,
+      );
     });
   }
 
