@@ -4,7 +4,7 @@ import type { TopologyNode } from "../../stacks/environment/topology.ts";
 import { clusterStore } from "../observe/engineInfo.ts";
 import { enginesOf, hindrances, restartOf } from "../observe/engineSettings.ts";
 import { hostCertificates, judgeCertificates } from "../observe/etcd/certificates.ts";
-import { etcdRoom, type RoomProblem, roomProblems } from "../observe/etcd/room.ts";
+import { etcdRoom, roomProblems } from "../observe/etcd/room.ts";
 import { etcdHealthy, etcdVersion, storedNetwork } from "../observe/etcd.ts";
 import { type Finding, fault, hidden, onHost } from "../observe/finding.ts";
 import { ProbeError } from "../observe/probeError.ts";
@@ -63,8 +63,8 @@ export async function memberFaults(context: Context, host: EnvironmentHost): Pro
   const answers = await Promise.all(members.map((each) => etcdVersion(session, each.client)));
   const silent = members.filter((_, index) => answers[index] === undefined);
   const cures = curesOf(context.environment, name, silent.length <= failureTolerance(members.length));
-  const crowded = (room ? roomProblems(room) : []).map(({ what, cure }) =>
-    fault(`etcd-${cure}`, `etcd on ${name}: ${what}`, cures[cure]),
+  const crowded = (room ? roomProblems(room) : []).map(({ id, what }) =>
+    fault(id, `etcd on ${name}: ${what}`, cures[id]),
   );
   const stopped = await stoppedFaults(host, own.name);
   if (stopped.length > 0) return crowded.length > 0 ? crowded : stopped;
@@ -109,15 +109,11 @@ export const RENEW =
 
 export const addressOf = (url: string): string => URL.parse(url)?.hostname ?? "";
 
-const curesOf = (
-  environment: string,
-  host: string,
-  haveQuorum: boolean,
-): Readonly<Record<RoomProblem["cure"], string>> => ({
-  free: `on ${host}: free disk space, such as that of journalctl --vacuum-size=50M; etcd then starts by itself`,
-  compact: `npx lab recover ${environment}`,
-  replace: `npx lab ${haveQuorum ? "recover" : "restore"} ${environment}`,
-  restore: `npx lab restore ${environment}`,
+const curesOf = (environment: string, host: string, haveQuorum: boolean): Readonly<Record<string, string>> => ({
+  "etcd-free": `on ${host}: free disk space, such as that of journalctl --vacuum-size=50M; etcd then starts by itself`,
+  "etcd-compact": `npx lab recover ${environment}`,
+  "etcd-replace": `npx lab ${haveQuorum ? "recover" : "restore"} ${environment}`,
+  "etcd-restore": `npx lab restore ${environment}`,
 });
 
 /** Whether etcd has what a host's engine knows of an overlay network. Of an etcd that is silent memberFaults tells. */

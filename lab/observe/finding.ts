@@ -28,6 +28,11 @@ export interface Finding {
    * @default - nothing to fix, or no short way
    */
   readonly fix?: string;
+  /**
+   * What `lab recover` runs.
+   * @default - a person must do it
+   */
+  readonly repair?: () => Promise<unknown>;
 }
 
 const finding =

@@ -263,33 +263,25 @@ describe("a restore", () => {
 
 describe("the room of an etcd member", () => {
   const room = (...lines: string[]) => roomProblems(readRoom(readFacts(["folder /data", ...lines].join("\n"))));
-  const titles = (...lines: string[]) => room(...lines).map(({ what, cure }) => `${cure}: ${what}`);
   const WELL = ["free 5000000000", "database 24576", "alarms ", "quota 2.147483648e+09"];
+  const QUOTA = ["database 16000000", "quota 1.6777216e+07"];
 
-  it("is enough on a healthy one, and where nothing is known", () => {
-    assert.deepEqual(titles(...WELL, "hash http://10.0.0.1:2379, 17", "hash http://10.0.0.2:2379, 17"), []);
-    assert.deepEqual(titles(), []);
-    assert.deepEqual(titles("free ", "complaint "), []);
-  });
-  it("is too small on a full disk", () =>
-    assert.deepEqual(titles("free 1000000"), ["free: 1 MB free in /data, and etcd needs 128 MB"]));
-  it("is too small at the quota, with the alarm and shortly before", () => {
-    const quota = ["database 16000000", "quota 1.6777216e+07"];
-    assert.match(titles(...quota, "alarms").join(), /^compact: the database has 16 MB of its quota of 16 MB$/);
-    assert.match(
-      titles(...quota, "alarms NOSPACE").join(),
-      /^compact: alarm NOSPACE: .*, and the v3 API refuses writes$/,
-    );
-  });
-  it("is of no use with data that is corrupt, or differs among members", () => {
-    assert.match(titles("alarms CORRUPT", ...WELL).join(), /^restore: alarm CORRUPT: a member found its data corrupt$/);
-    assert.match(titles(...WELL, "hash a, 1", "hash b, 2").join(), /^restore: its members hold different v3 keys$/);
-    assert.match(
-      titles("free 5000000000", "complaint crc mismatch").join(),
-      /^replace: etcd does not work with the data/,
-    );
-    assert.deepEqual(titles("free 5000000000", "gone yes", "complaint cluster ID mismatch"), [
-      "replace: there is no data in /data: its disk is not mounted, or it was deleted",
-    ]);
-  });
+  for (const [facts, id, value = ""] of [
+    [[...WELL, "hash http://10.0.0.1:2379, 17", "hash http://10.0.0.2:2379, 17"]],
+    [[]],
+    [["free ", "complaint "]],
+    [["free 1000000"], "etcd-free", "128 MB"],
+    [[...QUOTA, "alarms"], "etcd-compact", "16 MB"],
+    [[...QUOTA, "alarms NOSPACE"], "etcd-compact", "NOSPACE"],
+    [["alarms CORRUPT", ...WELL], "etcd-restore", "CORRUPT"],
+    [[...WELL, "hash a, 1", "hash b, 2"], "etcd-restore", "v3"],
+    [["free 5000000000", "complaint crc mismatch"], "etcd-replace", "crc mismatch"],
+    [["free 5000000000", "gone yes", "complaint cluster ID mismatch"], "etcd-replace", "mounted"],
+  ] as const) {
+    it(`${facts.join(", ")}: ${id ?? "enough"}`, () =>
+      assert.deepEqual(
+        room(...facts).map((each) => [each.id, each.what.includes(value)]),
+        id ? [[id, true]] : [],
+      ));
+  }
 });

@@ -96,7 +96,7 @@ describe("an object that cannot be inspected", () => {
   it("has its faults with their fixes in the JSON, in addition to the text", () => {
     const told = explanation([fault("interface-down", "lo is down", "ip link set lo up")], "test1 is a namespace");
     assert.deepEqual(JSON.parse(explanationJson(told)), {
-      faults: [{ title: "lo is down", fix: "ip link set lo up" }],
+      faults: [{ id: "interface-down", title: "lo is down", fix: "ip link set lo up" }],
       code: 1,
       text: "test1 is a namespace",
     });

@@ -83,12 +83,10 @@ describe("virtual machines of this host", () => {
   });
 
   it("are started again by recover with their disks, and replaced only where the disk is lost", () => {
-    const does = (...machines: HostMachine[]) => machineSteps("x", machines).map((step) => step.does);
+    const does = (...machines: HostMachine[]) => machineSteps("x", machines).map((step) => step.id);
     assert.deepEqual(does(), []);
-    assert.match(does(machine("stopped"), machine("disconnected")).join(), /^starts it again with its disk/);
-    const [first, second] = does(machine("damaged"), machine("stopped"));
-    assert.match(first ?? "", /^starts it again/);
-    assert.match(second ?? "", /with empty disks/);
+    assert.deepEqual(does(machine("stopped"), machine("disconnected")), ["machine-stopped"]);
+    assert.deepEqual(does(machine("damaged"), machine("stopped")), ["machine-stopped", "machine-lost"]);
   });
 
   it("are one resource, on which everything on them depends", () => {

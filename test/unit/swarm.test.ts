@@ -535,7 +535,8 @@ describe("the managers of a swarm", () => {
 describe("lab recover of a swarm that has lost nodes", () => {
   const losses = (hasQuorum: boolean, ...states: NodeState[]) =>
     lossesOf(["a", "b", "c"], new Map(states.map((state, index) => ["abcdefg"[index] ?? "", state])), { hasQuorum });
-  const found = (...of: Parameters<typeof losses>) => lossSteps("s", losses(...of)).map((step) => step.found);
+  const found = (...of: Parameters<typeof losses>) =>
+    lossSteps("s", losses(...of)).map(({ id, what }) => `${id} ${what.match(/\b[a-d]\b(?=,|$)/g)}`);
 
   it("lets a manager go on alone only if so many others have lost their data that there is no majority again", () => {
     const alone = (...of: Parameters<typeof losses>) => losses(...of).majority;
@@ -564,7 +565,7 @@ describe("lab recover of a swarm that has lost nodes", () => {
     assert.deepEqual(losses(false, "there", "silent", "excluded").left, []);
     assert.equal(losses(false, "there", "excluded", "excluded").majority, undefined);
     assert.equal(losses(true, "excluded", "there", "there").first, "a");
-    assert.match(found(true, "there", "there", "excluded")[0] ?? "", /do not list, or that is damaged: c$/);
+    assert.match(found(true, "there", "there", "excluded")[0] ?? "", /^node-excluded c$/);
   });
   it("never recreates a swarm whose data may be on one manager only", () => {
     assert.deepEqual(losses(true, "there", "there", "silent").holders, []);
@@ -589,17 +590,13 @@ describe("lab recover of a swarm that has lost nodes", () => {
   });
   it("lets nodes join again that left", () => {
     assert.deepEqual(found(true, "there", "there", "there"), []);
-    assert.deepEqual(found(true, "there", "there", "removed", "left"), [
-      "nodes whose engines are not in the swarm any more: d",
-    ]);
+    assert.deepEqual(found(true, "there", "there", "removed", "left"), ["node-left d"]);
   });
   it("lets the first manager join through another one, and creates a new swarm only if there is no other", () => {
-    const joins = "a, which lets the other nodes into the swarm, is in none itself";
+    const joins = "first-manager-left a";
     assert.deepEqual(found(true, "left", "there", "there"), [joins]);
     assert.deepEqual(found(false, "left", "silent", "there"), [joins]);
-    assert.deepEqual(found(false, "left", "left", "left"), [
-      "nodes whose engines are not in the swarm any more: a, b, c",
-    ]);
+    assert.deepEqual(found(false, "left", "left", "left"), ["node-left a,b,c"]);
   });
 });
 
@@ -656,7 +653,7 @@ describe("lab recover of a swarm", () => {
       () => seen as unknown as HostSession,
     );
     assert.deepEqual(detached, [{ name: "t2", on: "a", networks: ["demo"] }]);
-    assert.match(detachedSteps("s", detached)[0]?.found ?? "", /: t2 on a \(demo\)$/);
+    assert.match(detachedSteps("s", detached)[0]?.what ?? "", /: t2 on a \(demo\)$/);
     const of = (urn: string, name: string, on: string) =>
       ({
         urn,
@@ -692,11 +689,8 @@ describe("lab recover of a swarm", () => {
     assert.deepEqual(chosen(result(nodes, false), result(service("web"), true)), []);
     assert.deepEqual(chosen(result(nodes, false), result(service("web"), false, "other-tasks")), ["web@a"]);
     assert.deepEqual(chosen(result(service("web"), false)), []);
-    const found = (...results: Result[]) => swarmSteps("s", results).map((step) => step.found);
+    const found = (...results: Result[]) => swarmSteps("s", results).map(({ id }) => id);
     assert.deepEqual(found(result(nodes, true)), []);
-    assert.deepEqual(found(result(nodes, false), result(service("web"), false)), [
-      "nodes of the swarm: 1 of 2 run, on a",
-      "networks and services of the swarm: 1 of 2 run, on a",
-    ]);
+    assert.deepEqual(found(result(nodes, false), result(service("web"), false)), ["swarm-nodes", "swarm-parts"]);
   });
 });

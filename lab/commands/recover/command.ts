@@ -43,8 +43,8 @@ async function run(environment: string, options: Options, afterDrill = false): P
   const { steps, first } = plan;
   if (steps.length === 0) return first.length > 0 ? 1 : 0;
   if (dryRun || json || !(yes || (await agreed()))) return 1;
-  if (plan.isDrill) {
-    await steps[0]?.act?.();
+  if (steps[0]?.id === "drill") {
+    await steps[0].repair?.();
     return run(environment, options, true);
   }
   const recovered = await recover(environment, steps, newNodes);
@@ -54,12 +54,12 @@ async function run(environment: string, options: Options, afterDrill = false): P
 
 function planText(environment: string, { steps, first, foreign, checks }: Plan): string {
   if (first.length > 0) {
-    const lines = first.map(({ found, does }) => `- ${found}\n  Fix: ${does}`);
+    const lines = first.map(({ what, fix }) => `- ${what}\n  Fix: ${fix}`);
     const head = `Environment ${environment} needs manual fixes first:`;
     return [head, ...lines, `Then: npx lab recover ${environment}`, ...foreignText(foreign)].join("\n");
   }
   if (steps.length === 0) return `Environment ${environment}: ${checks} checks pass, nothing to recover`;
-  const lines = steps.map(({ found, does }, index) => `${index + 1}. ${found}\n   Fix: ${does}`);
+  const lines = steps.map(({ what, fix }, index) => `${index + 1}. ${what}\n   Fix: ${fix}`);
   return [`Environment ${environment}, repair plan:`, ...lines, ...foreignText(foreign)].join("\n");
 }
 
@@ -67,8 +67,8 @@ const planJson = (environment: string, { steps, first, foreign }: Plan): string 
   JSON.stringify(
     {
       environment,
-      first: first.map(({ found, does }) => ({ what: found, fix: does })),
-      steps: steps.map(({ found, does }) => ({ found, does })),
+      first: first.map(({ what, fix }) => ({ what, fix })),
+      steps: steps.map(({ what, fix }) => ({ found: what, does: fix })),
       foreign: foreign.map(({ what, fix }) => ({ what, fix })),
     },
     undefined,

@@ -1,12 +1,13 @@
 import { parseNodeId } from "../../../components/lib/nodeId.ts";
 import { missingNetworks } from "../../findings/container.ts";
 import { expectedOf } from "../../findings/expected.ts";
+import type { Finding } from "../../observe/finding.ts";
 import type { HostSessions } from "../../observe/session.ts";
 import { hostSessions } from "../../observe/sessions.ts";
 import type { Outputs } from "../../state/outputs.ts";
 import { replace } from "../../state/pulumi.ts";
 import { type Resource, readExport, urnsOf } from "../../state/stackExport.ts";
-import { type Step, stepFor } from "./step.ts";
+import { stepFor } from "./step.ts";
 
 /** A container on a host of a swarm that runs, and is no longer on networks on which the state says that it is. */
 export interface Detached {
@@ -36,11 +37,12 @@ export async function detachedContainers(
   return (await Promise.all(found)).flat();
 }
 
-export const detachedSteps = (environment: string, detached: readonly Detached[]): Step[] =>
+export const detachedSteps = (environment: string, detached: readonly Detached[]): Finding[] =>
   stepFor(detached, {
-    found: `containers that are no longer on their networks: ${detached.map(inWords).join(", ")}`,
-    does: "npx pulumi up --replace recreates them; volumes are kept",
-    act: async () => replace(environment, containerUrns(detached, (await readExport(environment)).resources)),
+    id: "container-detached",
+    what: `containers that are no longer on their networks: ${detached.map(inWords).join(", ")}`,
+    fix: "npx pulumi up --replace recreates them; volumes are kept",
+    repair: async () => replace(environment, containerUrns(detached, (await readExport(environment)).resources)),
   });
 
 const inWords = ({ name, on, networks }: Detached): string => `${name} on ${on} (${networks.join(", ")})`;

@@ -1,7 +1,8 @@
 import { type FactScript, readFacts, shellScript } from "../../observe/facts.ts";
+import type { Finding } from "../../observe/finding.ts";
 import { runOverSsh } from "../../observe/overSsh.ts";
 import type { Outputs } from "../../state/outputs.ts";
-import { type Step, stepFor } from "./step.ts";
+import { stepFor } from "./step.ts";
 
 const SCRIPT = new URL("endpoints.sh", import.meta.url);
 /** Time limits of both verbs on a host of usual speed. */
@@ -9,14 +10,15 @@ const LOOK_MS = 60_000;
 const RELEASE_MS = 180_000;
 
 /** Releases what a crash of a host has left in the cluster store, so that containers cannot start. */
-export async function endpointSteps(outputs: Outputs): Promise<Step[]> {
+export async function endpointSteps(outputs: Outputs): Promise<Finding[]> {
   const stale = await onHosts(outputs, "stale", LOOK_MS);
   return stepFor(stale, {
-    found: `a crash, or a stop without a quorum of etcd, has left endpoints in the cluster store, so that no container can have their names: ${stale.join(", ")}`,
-    does:
+    id: "endpoint-stale",
+    what: `a crash, or a stop without a quorum of etcd, has left endpoints in the cluster store, so that no container can have their names: ${stale.join(", ")}`,
+    fix:
       "docker network disconnect --force removes the endpoints, and an engine that attaches no container after the crash " +
       "is started once more; the containers keep their networks",
-    act: () => releaseEndpoints(outputs),
+    repair: () => releaseEndpoints(outputs),
   });
 }
 

@@ -3,17 +3,17 @@ import { contextOf, environmentHost } from "../../findings/context.ts";
 import { membersOf } from "../../findings/host.ts";
 import { etcdRoom, ROOM, roomProblems } from "../../observe/etcd/room.ts";
 import { etcdScript } from "../../observe/etcd/script.ts";
+import type { Finding } from "../../observe/finding.ts";
 import type { Outputs } from "../../state/outputs.ts";
-import type { Step } from "./step.ts";
 
 /** Makes room in the database of an etcd cluster that is at its quota. Keys keep their values. */
-export async function crowdedSteps(environment: string, outputs: Outputs): Promise<Step[]> {
+export async function crowdedSteps(environment: string, outputs: Outputs): Promise<Finding[]> {
   const context = contextOf(environment, outputs);
   const members = membersOf(context).map((each) => ({ ...each, session: environmentHost(context, each.on).session }));
   const clients = members.map(({ client }) => client);
   const fullness = async () => {
     const rooms = await Promise.all(members.map(({ name, session }) => etcdRoom(session, name, clients)));
-    return rooms.flatMap((room) => (room ? roomProblems(room) : [])).find(({ cure }) => cure === "compact");
+    return rooms.flatMap((room) => (room ? roomProblems(room) : [])).find(({ id }) => id === "etcd-compact");
   };
   const problem = await fullness();
   const [first] = members;
@@ -31,9 +31,10 @@ export async function crowdedSteps(environment: string, outputs: Outputs): Promi
   };
   return [
     {
-      found: `etcd: ${problem.what}`,
-      does: "etcdctl compact drops old revisions of v3 keys, defrag shrinks one member after the other, and alarm disarm lets etcd write again",
-      act: relieve,
+      ...problem,
+      what: `etcd: ${problem.what}`,
+      fix: "etcdctl compact drops old revisions of v3 keys, defrag shrinks one member after the other, and alarm disarm lets etcd write again",
+      repair: relieve,
     },
   ];
 }

@@ -5,13 +5,14 @@ import { PROJECT } from "../../../toolchain/environment.ts";
 import { errorTail, run } from "../../../toolchain/run.ts";
 import { LabError } from "../../cli/errors.ts";
 import { machineTitle } from "../../findings/machine.ts";
+import type { Finding } from "../../observe/finding.ts";
 import { type HostMachine, machineNames } from "../../observe/machines.ts";
 import { readOutputs } from "../../state/outputs.ts";
 import { forget, pulumi } from "../../state/pulumi.ts";
 import { type Resource, readExport } from "../../state/stackExport.ts";
 import { releaseEndpoints } from "./endpoints.ts";
 import { removeUnknown } from "./leftovers.ts";
-import { type Step, stepFor } from "./step.ts";
+import { stepFor } from "./step.ts";
 
 const READY = new URL("../../../components/practice-vm/ready.sh", import.meta.url);
 /** Whether a machine can start only with an empty disk. */
@@ -25,18 +26,20 @@ export const machineOf = (host: string, resources: readonly Resource[]): string 
  * The steps for virtual machines that do not run as they should. A machine whose disk is whole is started with it, before Pulumi
  * asks the engine on it. The others cannot be.
  */
-export function machineSteps(environment: string, machines: readonly HostMachine[]): Step[] {
+export function machineSteps(environment: string, machines: readonly HostMachine[]): Finding[] {
   const [lost, whole] = [machines.filter(isLost), machines.filter((each) => !isLost(each))];
   return [
     ...stepFor(whole, {
-      found: whole.map(machineTitle).join("; "),
-      does: "starts it again with its disk, and waits until it is ready",
-      act: () => startAll(environment, whole),
+      id: "machine-stopped",
+      what: whole.map(machineTitle).join("; "),
+      fix: "starts it again with its disk, and waits until it is ready",
+      repair: () => startAll(environment, whole),
     }),
     ...stepFor(lost, {
-      found: lost.map(machineTitle).join("; "),
-      does: "takes them and what was on them out of the state, then npx pulumi up creates them with empty disks",
-      act: () => recreateAll(environment, lost),
+      id: "machine-lost",
+      what: lost.map(machineTitle).join("; "),
+      fix: "takes them and what was on them out of the state, then npx pulumi up creates them with empty disks",
+      repair: () => recreateAll(environment, lost),
     }),
   ];
 }

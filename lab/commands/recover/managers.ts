@@ -3,6 +3,7 @@ import { hostId } from "../../../components/lib/nodeId.ts";
 import { errorTail } from "../../../toolchain/run.ts";
 import { LabError } from "../../cli/errors.ts";
 import { type Facts, readFacts, shellScript } from "../../observe/facts.ts";
+import type { Finding } from "../../observe/finding.ts";
 import { runOverSsh } from "../../observe/overSsh.ts";
 import { hostSessions } from "../../observe/sessions.ts";
 import { managersOf } from "../../observe/swarm.ts";
@@ -12,7 +13,7 @@ import { pulumi } from "../../state/pulumi.ts";
 import { rerun } from "../../state/rerun.ts";
 import { type Resource, readExport, scriptNameOf } from "../../state/stackExport.ts";
 import type { LostMajority, SwarmLosses } from "./losses.ts";
-import { type Step, stepFor } from "./step.ts";
+import { step, stepFor } from "./step.ts";
 
 const NODE = new URL("../../../components/swarm-cluster/node.sh", import.meta.url);
 /** Time limit of a verb of that script on a host of usual speed. */
@@ -20,7 +21,7 @@ const NODE_MS = 240_000;
 const LEAVE_MS = 60_000;
 
 /** The steps after which Pulumi can give each node of a swarm its place again. */
-export function lossSteps(environment: string, losses: SwarmLosses | undefined): Step[] {
+export function lossSteps(environment: string, losses: SwarmLosses | undefined): Finding[] {
   if (!losses) return [];
   const { majority, off, first, left, excluded } = losses;
   const firsts = first === undefined ? [] : [first];
@@ -28,24 +29,30 @@ export function lossSteps(environment: string, losses: SwarmLosses | undefined):
   return [
     ...(majority ? [aloneStep(environment, majority)] : []),
     ...stepFor(off, {
-      found: `practice nodes that do not run: ${off.join(", ")}`,
-      does: "npx pulumi up --target starts them again, with their data if that is left",
-      act: () => recreate(environment, off),
+      id: "node-stopped",
+      what: `practice nodes that do not run: ${off.join(", ")}`,
+      fix: "npx pulumi up --target starts them again, with their data if that is left",
+      repair: () => recreate(environment, off),
     }),
     ...stepFor(excluded, {
-      found: `engines with the data of a node that the managers do not list, or that is damaged: ${excluded.join(", ")}`,
-      does: "docker swarm leave --force there, since the others have a quorum and keep everything",
-      act: () => leave(environment, excluded),
+      id: "node-excluded",
+      what: `engines with the data of a node that the managers do not list, or that is damaged: ${excluded.join(", ")}`,
+      fix: "docker swarm leave --force there, since the others have a quorum and keep everything",
+      repair: () => leave(environment, excluded),
     }),
-    ...firsts.map((name) => ({
-      found: `${name}, which lets the other nodes into the swarm, is in none itself`,
-      does: `${name} joins the swarm again through another manager`,
-      act: () => rejoin(environment, name),
-    })),
+    ...firsts.map((name) =>
+      step({
+        id: "first-manager-left",
+        what: `${name}, which lets the other nodes into the swarm, is in none itself`,
+        fix: `${name} joins the swarm again through another manager`,
+        repair: () => rejoin(environment, name),
+      }),
+    ),
     ...stepFor(rejoining, {
-      found: `nodes whose engines are not in the swarm any more: ${rejoining.join(", ")}`,
-      does: "npx pulumi up runs their scripts again, which makes them join with the current token",
-      act: () => joinAgain(environment, rejoining),
+      id: "node-left",
+      what: `nodes whose engines are not in the swarm any more: ${rejoining.join(", ")}`,
+      fix: "npx pulumi up runs their scripts again, which makes them join with the current token",
+      repair: () => joinAgain(environment, rejoining),
     }),
   ];
 }
@@ -55,13 +62,15 @@ export const heldSwarm = (environment: string, holders: readonly string[]): stri
   `the swarm is not recreated, because its data may be on ${holders.join(", ")} only: start the managers there ` +
   `(docker info says what is wrong), or if nothing is needed, docker swarm leave --force on each, then npx lab recover ${environment}`;
 
-const aloneStep = (environment: string, majority: LostMajority): Step => ({
-  found: `no quorum of managers: ${majority.lost.join(", ")} lost their data, so there is no majority again`,
-  does:
-    `copies the managers' data on ${majority.survivor}, then docker swarm init --force-new-cluster there makes it the only manager; ` +
-    "services and networks are kept, and the others join again",
-  act: () => goOnAlone(environment, majority),
-});
+const aloneStep = (environment: string, majority: LostMajority): Finding =>
+  step({
+    id: "majority-lost",
+    what: `no quorum of managers: ${majority.lost.join(", ")} lost their data, so there is no majority again`,
+    fix:
+      `copies the managers' data on ${majority.survivor}, then docker swarm init --force-new-cluster there makes it the only manager; ` +
+      "services and networks are kept, and the others join again",
+    repair: () => goOnAlone(environment, majority),
+  });
 
 async function goOnAlone(environment: string, { survivor, others }: LostMajority): Promise<void> {
   const outputs = await readOutputs(environment);

@@ -1,11 +1,12 @@
 import { contextOf, environmentHost } from "../../findings/context.ts";
 import { membersOf } from "../../findings/host.ts";
 import { etcdHealthy } from "../../observe/etcd.ts";
+import type { Finding } from "../../observe/finding.ts";
 import type { HostSession } from "../../observe/session.ts";
 import type { Outputs } from "../../state/outputs.ts";
 import { replace } from "../../state/pulumi.ts";
 import { type Resource, readExport, scriptNameOf, urnsOf } from "../../state/stackExport.ts";
-import { type Step, stepFor } from "./step.ts";
+import { stepFor } from "./step.ts";
 
 /** An etcd member that takes no part in a cluster that has its quorum without it. */
 interface LostMember {
@@ -15,12 +16,13 @@ interface LostMember {
 }
 
 /** Replaces lost members; no step without any. */
-export async function lostMemberSteps(environment: string, outputs: Outputs): Promise<Step[]> {
+export async function lostMemberSteps(environment: string, outputs: Outputs): Promise<Finding[]> {
   const members = await lostMembers(environment, outputs);
   return stepFor(members, {
-    found: `the etcd cluster has a quorum without ${members.map(({ name }) => name).join(", ")}`,
-    does: "replaces these members",
-    act: () => replace(environment, urnsOf(members)),
+    id: "member-lost",
+    what: `the etcd cluster has a quorum without ${members.map(({ name }) => name).join(", ")}`,
+    fix: "replaces these members",
+    repair: () => replace(environment, urnsOf(members)),
   });
 }
 

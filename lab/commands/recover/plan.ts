@@ -26,20 +26,18 @@ import { type SwarmLosses, swarmLosses } from "./losses.ts";
 import { machineSteps } from "./machines.ts";
 import { heldSwarm, lossSteps } from "./managers.ts";
 import { restartSteps } from "./restarts.ts";
-import type { Step } from "./step.ts";
+import { step } from "./step.ts";
 import { swarmSteps } from "./swarm.ts";
 
 /** What is wrong with an environment. */
 export interface Plan {
   /** The repairs, cheapest first; none if nothing is wrong, or a person must begin. */
-  readonly steps: readonly Step[];
+  readonly steps: readonly Finding[];
   /** What a person must do first. */
-  readonly first: readonly Step[];
+  readonly first: readonly Finding[];
   readonly foreign: readonly Finding[];
   /** Number of checks. */
   readonly checks: number;
-  /** Whether it only undoes a drill, and another plan follows. */
-  readonly isDrill?: true;
 }
 
 /**
@@ -53,7 +51,7 @@ export async function planFor(environment: string, moves = false, afterDrill = f
   const locks = backend ? readLocks(backend, environment) : [];
   refuseLive(environment, locks, all, url);
   const deadRun = deadRunSteps(orphans(all, { checkout: PROJECT, backendUrl: url }), locks);
-  const unseen = (...steps: readonly Step[]): Plan => ({
+  const unseen = (...steps: readonly Finding[]): Plan => ({
     steps: [...deadRun, ...steps, ...updateSteps(environment, UNKNOWN, true)],
     ...{ first: [], foreign: [], checks: 0 },
   });
@@ -81,11 +79,12 @@ export async function planFor(environment: string, moves = false, afterDrill = f
   const drill = afterDrill ? undefined : readJournal(environment)?.drill;
   if (drill !== undefined) {
     const undo = {
-      found: `the drill ${drill} is running`,
-      does: "undoes it, then looks for other faults",
-      act: () => endDrill(environment),
+      id: "drill",
+      what: `the drill ${drill} is running`,
+      fix: "undoes it, then looks for other faults",
+      repair: () => endDrill(environment),
     };
-    return { steps: [undo], first: [], foreign: [], checks: 0, isDrill: true };
+    return { steps: [step(undo)], first: [], foreign: [], checks: 0 };
   }
 
   const outputs = await readOutputs(environment).catch(() => undefined);
@@ -97,7 +96,7 @@ export async function planFor(environment: string, moves = false, afterDrill = f
   const losses = outputs && failed.length > 0 ? await swarmLosses(environment, outputs) : undefined;
   const damage = outputs && failed.length > 0 ? await damageSteps(environment, outputs, failed, losses) : [];
   const repairs = [...deadRun, ...machineSteps(environment, machines), ...damage, ...halfDone];
-  const first = damage.filter(({ act }) => !act);
+  const first = damage.filter(({ repair }) => !repair);
   const isWell = repairs.length === 0 && results.length > 0 && failed.length === 0;
   const found = results.length === 0 ? UNKNOWN : failedIn(results, failed);
   return {
@@ -117,7 +116,7 @@ const damageSteps = async (
   outputs: Outputs,
   failed: readonly Result[],
   losses: SwarmLosses | undefined,
-): Promise<Step[]> => [
+): Promise<Finding[]> => [
   ...(await restartSteps(environment, outputs)),
   ...(await crowdedSteps(environment, outputs)),
   ...(await endpointSteps(outputs)),
@@ -138,25 +137,27 @@ const UNKNOWN = "checks cannot run yet";
 /** The last steps of every plan. The last one only says what recover.ts does, since the one before shows which labs still fail. */
 const updateSteps = (
   environment: string,
-  found: string,
+  what: string,
   isRefreshed: boolean,
   holders: readonly string[] = [],
-): Step[] => [
-  {
-    found,
-    does:
+): Finding[] => [
+  step({
+    id: "checks",
+    what,
+    fix:
       `npx pulumi up${isRefreshed ? "" : " --refresh"} recreates what was stopped, removed or changed by hand, as far ` +
       "as Pulumi sees it, and lab verify runs all checks",
-    act: () => up(environment, isRefreshed),
-  },
-  {
-    found: "changes that Pulumi does not see, if checks still fail",
-    does:
+    repair: () => up(environment, isRefreshed),
+  }),
+  step({
+    id: "unseen-changes",
+    what: "changes that Pulumi does not see, if checks still fail",
+    fix:
       "npx pulumi up --replace recreates lost etcd members if the others have a quorum, then containers of the labs, then all of these; " +
       (holders.length > 0
         ? heldSwarm(environment, holders)
         : "volumes, practice nodes, etcd and the swarm are kept with their data"),
-  },
+  }),
 ];
 
 /**

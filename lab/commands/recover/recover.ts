@@ -12,7 +12,6 @@ import { heldSwarm, lossSteps } from "./managers.ts";
 import { lostMemberSteps } from "./members.ts";
 import { isAcrossHosts, labsOf } from "./plan.ts";
 import { hasNodes, rebuild, renewNodes } from "./rebuild.ts";
-import type { Step } from "./step.ts";
 
 /** Time between two rounds of the checks that fail, in ms. */
 const AGAIN_MS = 10_000;
@@ -23,7 +22,7 @@ const PATIENCE_MS = { here: 10_000, acrossHosts: 90_000 };
  * Repairs of what shows only after the steps of a plan, or is caused by one: a swarm without a quorum is never recreated while a manager
  * has its data, and a node that joins its swarm again has left it before, which takes its containers off the networks.
  */
-const LATER: readonly ((environment: string, outputs: Outputs) => Promise<readonly Step[]>)[] = [
+const LATER: readonly ((environment: string, outputs: Outputs) => Promise<readonly Finding[]>)[] = [
   lostMemberSteps,
   async (environment, outputs) => lossSteps(environment, await swarmLosses(environment, outputs)),
   async (environment, outputs) => detachedSteps(environment, await detachedContainers(outputs)),
@@ -43,11 +42,11 @@ export interface Recovered {
 }
 
 /** Runs the steps of a plan, prints each, and runs all checks at the end. With `newNodes`, practice nodes may lose their data. */
-export async function recover(environment: string, steps: readonly Step[], newNodes = false): Promise<Recovered> {
-  for (const [index, { does, act }] of steps.entries()) {
-    if (!act) continue;
-    console.log(`\n${index + 1}. ${does}`);
-    await act();
+export async function recover(environment: string, steps: readonly Finding[], newNodes = false): Promise<Recovered> {
+  for (const [index, { fix, repair }] of steps.entries()) {
+    if (!repair) continue;
+    console.log(`\n${index + 1}. ${fix}`);
+    await repair();
   }
   let last = await prove(environment);
   const end = async () => ({
@@ -56,15 +55,15 @@ export async function recover(environment: string, steps: readonly Step[], newNo
   });
   const number = steps.length > 0 ? `${steps.length}. ` : "";
   /** Does nothing once all checks pass. */
-  const repair = async ({ found, does, act }: Step) => {
+  const mend = async ({ what, fix, repair }: Pick<Finding, "what" | "fix" | "repair">) => {
     if (hasPassed(last)) return;
-    console.log(`\n${number}${found}: ${does}`);
-    await act?.();
+    console.log(`\n${number}${what}: ${fix}`);
+    await repair?.();
     last = await prove(environment);
   };
   for (const stepsFor of LATER) {
     if (hasPassed(last)) return end();
-    for (const step of await stepsFor(environment, last.outputs)) await repair(step);
+    for (const step of await stepsFor(environment, last.outputs)) await mend(step);
   }
   if (!hasPassed(last)) last = await settled(last);
   if (hasPassed(last)) return end();
@@ -73,15 +72,15 @@ export async function recover(environment: string, steps: readonly Step[], newNo
   if (holders.length > 0) console.log(`\n${heldSwarm(environment, holders)}`);
   const labs = labsOf(failedIn(last)).filter((lab) => lab !== "swarm" || holders.length === 0);
   if (labs.length === 0) return end();
-  const found = "checks still fail";
+  const what = "checks still fail";
   for (const extent of ["containers", "everything"] as const) {
-    const act = () => rebuild(environment, labs, extent);
-    await repair({ found, does: `recreates ${extent} of ${labs.join(", ")}`, act });
+    const repair = () => rebuild(environment, labs, extent);
+    await mend({ what, fix: `recreates ${extent} of ${labs.join(", ")}`, repair });
   }
   if (!isAcrossHosts(failedIn(last)) || !(await hasNodes(environment))) return end();
   if (newNodes) {
-    const act = () => renewNodes(environment, last.outputs);
-    await repair({ found, does: "recreates the practice nodes, with everything on them", act });
+    const repair = () => renewNodes(environment, last.outputs);
+    await mend({ what, fix: "recreates the practice nodes, with everything on them", repair });
   } else {
     const fix = `npx lab recover ${environment} --new-nodes`;
     console.log(`\nThe practice nodes are kept, with the data on them. If it is not needed: ${fix}`);

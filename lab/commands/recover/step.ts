@@ -1,10 +1,11 @@
-/** Something that is wrong with an environment, and its repair. */
-export interface Step {
-  readonly found: string;
-  readonly does: string;
-  /** Undefined if a person must do it, since it would stop containers of other owners. */
-  readonly act?: () => Promise<unknown>;
-}
+import type { Finding } from "../../observe/finding.ts";
+
+/** A step of a plan: a problem whose `fix` says what its `repair` does. */
+export const step = (problem: Omit<Finding, "level"> & { readonly fix: string }): Finding => ({
+  ...problem,
+  level: "problem",
+});
 
 /** The step that repairs all that was found; none if that is nothing. */
-export const stepFor = (found: readonly unknown[], step: Step): Step[] => (found.length === 0 ? [] : [step]);
+export const stepFor = (found: readonly unknown[], problem: Parameters<typeof step>[0]): Finding[] =>
+  found.length === 0 ? [] : [step(problem)];

@@ -2,6 +2,7 @@ import { setTimeout } from "node:timers/promises";
 import type { Found } from "../../checks/from.ts";
 import { slowest } from "../../checks/probe.ts";
 import { type Result, verify } from "../../checks/verify.ts";
+import type { Finding } from "../../observe/finding.ts";
 import type { HostSessions } from "../../observe/session.ts";
 import { hostSessions } from "../../observe/sessions.ts";
 import { managersOf, swarmNodes } from "../../observe/swarm.ts";
@@ -9,7 +10,7 @@ import { type Outputs, readOutputs } from "../../state/outputs.ts";
 import { replace } from "../../state/pulumi.ts";
 import { rerun } from "../../state/rerun.ts";
 import { type Resource, readExport, scriptNameOf, urnsOf } from "../../state/stackExport.ts";
-import { type Step, stepFor } from "./step.ts";
+import { stepFor } from "./step.ts";
 
 const has = ({ found = [] }: Result, ...ids: readonly Found["id"][]): boolean =>
   found.some(({ id }) => ids.includes(id));
@@ -33,7 +34,7 @@ const LOOK_MS = 2_000;
 const isLost = (result: Result): boolean => has(result, "no-network");
 
 /** The steps that put back what was changed by hand in a swarm, where checks of it fail. */
-export function swarmSteps(environment: string, results: readonly Result[]): Step[] {
+export function swarmSteps(environment: string, results: readonly Result[]): Finding[] {
   const wrong = results.filter(({ passed }) => !passed);
   const nodes = wrong.filter(({ check }) => check.kind === "swarmNodes");
   const parts = wrong.filter((each) => each.check.kind === "swarmService" || isLost(each));
@@ -41,19 +42,22 @@ export function swarmSteps(environment: string, results: readonly Result[]): Ste
   const said = (failed: readonly Result[]) => failed.map(({ actual }) => actual).join("; ");
   return [
     ...stepFor(nodes, {
-      found: `nodes of the swarm: ${said(nodes)}`,
-      does: "docker node update gives each node its role and labels again and makes it active",
-      act: () => settleNodes(environment, wrong),
+      id: "swarm-nodes",
+      what: `nodes of the swarm: ${said(nodes)}`,
+      fix: "docker node update gives each node its role and labels again and makes it active",
+      repair: () => settleNodes(environment, wrong),
     }),
     ...stepFor(bare, {
-      found: `images of services are missing on ${bare.join(", ")}`,
-      does: "npx pulumi up sends them again; tasks that wait for them start by themselves",
-      act: async () => rerun(environment, imageScripts(bare, (await readExport(environment)).resources)),
+      id: "image-missing",
+      what: `images of services are missing on ${bare.join(", ")}`,
+      fix: "npx pulumi up sends them again; tasks that wait for them start by themselves",
+      repair: async () => rerun(environment, imageScripts(bare, (await readExport(environment)).resources)),
     }),
     ...stepFor(parts, {
-      found: `networks and services of the swarm: ${said(parts)}`,
-      does: "npx pulumi up --replace recreates those that still fail; volumes are kept",
-      act: () => replaceParts(environment, parts),
+      id: "swarm-parts",
+      what: `networks and services of the swarm: ${said(parts)}`,
+      fix: "npx pulumi up --replace recreates those that still fail; volumes are kept",
+      repair: () => replaceParts(environment, parts),
     }),
   ];
 }

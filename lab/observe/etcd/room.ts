@@ -1,4 +1,5 @@
 import { type Facts, readFacts } from "../facts.ts";
+import { type Finding, fault } from "../finding.ts";
 import type { HostSession } from "../session.ts";
 import { etcdText } from "./script.ts";
 
@@ -20,13 +21,6 @@ export interface EtcdRoom {
   readonly quota: number;
   /** Number of different hashes of the v3 keys among the members, at the same revision. */
   readonly hashes: number;
-}
-
-export interface RoomProblem {
-  /** Description without a full stop. */
-  readonly what: string;
-  /** `replace`: the member, if the others have a quorum. */
-  readonly cure: "free" | "compact" | "replace" | "restore";
 }
 
 /** Free bytes that etcd needs: its log files have 64 MB each, and it creates the next one in advance. */
@@ -60,7 +54,7 @@ export function readRoom({ get, all }: Facts): EtcdRoom {
 
 export const megabytes = (bytes: number): string => `${Math.floor(bytes / 1e6)} MB`;
 
-/** Returns the problems that keep a member from writing. */
+/** Returns the problems that keep a member from writing. Each id names the cure. */
 export function roomProblems({
   folder,
   free,
@@ -70,32 +64,26 @@ export function roomProblems({
   database,
   quota,
   hashes,
-}: EtcdRoom): RoomProblem[] {
-  const problems: RoomProblem[] = [];
+}: EtcdRoom): Finding[] {
+  const problems: Finding[] = [];
   if (free !== undefined && free < LEAST_FREE) {
-    problems.push({
-      what: `${megabytes(free)} free in ${folder}, and etcd needs ${megabytes(LEAST_FREE)}`,
-      cure: "free",
-    });
+    problems.push(fault("etcd-free", `${megabytes(free)} free in ${folder}, and etcd needs ${megabytes(LEAST_FREE)}`));
   }
   if (gone) {
-    problems.push({
-      what: `there is no data in ${folder}: its disk is not mounted, or it was deleted`,
-      cure: "replace",
-    });
+    problems.push(fault("etcd-replace", `there is no data in ${folder}: its disk is not mounted, or it was deleted`));
   } else if (complaint !== "") {
     const what = `etcd does not work with the data in ${folder}, which is lost, corrupt or of another cluster (${complaint})`;
-    problems.push({ what, cure: "replace" });
+    problems.push(fault("etcd-replace", what));
   }
   if (alarms.includes("CORRUPT") || hashes > 1) {
     const why = hashes > 1 ? "its members hold different v3 keys" : "a member found its data corrupt";
-    problems.push({ what: alarms.includes("CORRUPT") ? `alarm CORRUPT: ${why}` : why, cure: "restore" });
+    problems.push(fault("etcd-restore", alarms.includes("CORRUPT") ? `alarm CORRUPT: ${why}` : why));
   }
   const used = `the database has ${megabytes(database)} of its quota of ${megabytes(quota)}`;
   if (alarms.includes("NOSPACE")) {
-    problems.push({ what: `alarm NOSPACE: ${used}, and the v3 API refuses writes`, cure: "compact" });
+    problems.push(fault("etcd-compact", `alarm NOSPACE: ${used}, and the v3 API refuses writes`));
   } else if (quota > 0 && database > MOST_USED * quota) {
-    problems.push({ what: used, cure: "compact" });
+    problems.push(fault("etcd-compact", used));
   }
   return problems;
 }
