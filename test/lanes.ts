@@ -15,6 +15,7 @@ const LONG = [
   "etcd",
   "jump",
   "swarm-managers",
+  "examples",
   "quorum",
   "etcd-upgrade",
   "swarm",

@@ -3,11 +3,12 @@ import { randomBytes, randomInt } from "node:crypto";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
 import { builtImage } from "../../stacks/environment/images.ts";
 import { run } from "../../toolchain/run.ts";
 import { sourceHere } from "../examples.ts";
 import { imagesFrom } from "../imageOrigin.ts";
-import { inlineStack } from "../inlineStack.ts";
+import { moduleFromGit, templateFromTarball } from "../installed.ts";
 import { type TestStack, testStack } from "../stack.ts";
 
 const COMPONENTS = new URL("../../components/", import.meta.url);
@@ -28,11 +29,13 @@ function workshop() {
   const name = `dockernet-example-${randomBytes(4).toString("hex")}`;
   const work = mkdtempSync(join(tmpdir(), "dockernet-example-"));
   const block = `10.${randomInt(64, 128)}.${randomInt(256)}.`;
-  let runs = 0;
-  const program = (source: string) => async () => {
-    const file = join(work, `program${runs++}.mts`);
-    writeFileSync(file, changed(source, ['"dockernet"', `"${new URL("index.ts", COMPONENTS).pathname}"`]));
-    await import(file);
+  const workDir = join(work, "project");
+  const write = (source: string) => writeFileSync(join(workDir, "index.ts"), source);
+  const begin = async (install: typeof templateFromTarball, source: string) => {
+    await install(workDir, "example");
+    write(source);
+    const envVars = { PULUMI_BACKEND_URL: `file://${work}`, PULUMI_CONFIG_PASSPHRASE: "test" };
+    return testStack(await LocalWorkspace.createStack({ stackName: "test", workDir }, { envVars }));
   };
   const left = async () => {
     const lists = ["container", "network", "volume"].map((kind) =>
@@ -40,12 +43,12 @@ function workshop() {
     );
     return (await Promise.all(lists)).filter((ids) => ids !== "");
   };
-  return { name, work, block, program, left };
+  return { name, work, block, begin, write, left };
 }
 
-describe("the example of OverlayNetwork: practice nodes, etcd, engines, a network and containers", function () {
-  this.timeout(600_000);
-  const { name, work, block, program, left } = workshop();
+describe("the example of OverlayNetwork, as an ES module from git: practice nodes, etcd, engines, a network and containers", function () {
+  this.timeout(900_000);
+  const { name, work, block, begin, write, left } = workshop();
   const nodes = [`${name}-1`, `${name}-2`] as const;
   let stack: TestStack;
   let text = "";
@@ -64,7 +67,7 @@ describe("the example of OverlayNetwork: practice nodes, etcd, engines, a networ
       [".keys/", `${work}/keys/`],
       ["192.168.174.", block],
     );
-    stack = testStack(await inlineStack("example", "test", work));
+    stack = await begin(moduleFromGit, text);
   });
   after(async () => {
     await stack.destroy();
@@ -72,13 +75,14 @@ describe("the example of OverlayNetwork: practice nodes, etcd, engines, a networ
   });
 
   it("is up at once, and then unchanged", async () => {
-    await stack.up({ program: program(text) });
-    await stack.preview({ program: program(text), expectNoChanges: true });
+    await stack.up();
+    await stack.preview({ expectNoChanges: true });
   });
 
   it("previews another flag of etcd as a change of the members only", async () => {
     const flags = changed(text, ["{ members }", '{ members, flags: { "snapshot-count": "5000" } }']);
-    const { changeSummary } = await stack.preview({ program: program(flags) });
+    write(flags);
+    const { changeSummary } = await stack.preview();
     assert.equal(changeSummary.update, 3); // the members, and what waits for their quorum
     assert.equal(changeSummary.replace, undefined);
   });
@@ -89,12 +93,13 @@ describe("the example of OverlayNetwork: practice nodes, etcd, engines, a networ
     writeFileSync(join(context, "Dockerfile"), "ARG BASE\nFROM $BASE\nLABEL other=yes\n");
     const base = builtImage("tiny", imagesFrom());
     const other = changed(text, [image, JSON.stringify({ repository: name, context, base })]);
-    await stack.up({ program: program(other) });
+    write(other);
+    await stack.up();
     for (const index of [0, 1] as const) {
       const label = '{{index .Config.Labels "other"}}';
       assert.equal(await on(index, "inspect", "--format", label, `on-${nodes[index]}`), "yes");
     }
-    await stack.preview({ program: program(other), expectNoChanges: true });
+    await stack.preview({ expectNoChanges: true });
   });
 
   it("leaves nothing when it is destroyed", async () => {
@@ -103,9 +108,9 @@ describe("the example of OverlayNetwork: practice nodes, etcd, engines, a networ
   });
 });
 
-describe("the example of SwarmService, on a practice node", function () {
-  this.timeout(600_000);
-  const { name, work, block, program, left } = workshop();
+describe("the example of SwarmService, as CommonJS from the tarball, on a practice node", function () {
+  this.timeout(900_000);
+  const { name, work, block, begin, left } = workshop();
   let stack: TestStack;
   let text = "";
 
@@ -127,7 +132,7 @@ describe("the example of SwarmService, on a practice node", function () {
       ['image: "nginx:1.28-alpine"', "image"],
     );
     text = `${host}\n${example}`;
-    stack = testStack(await inlineStack("example", "test", work));
+    stack = await begin(templateFromTarball, text);
   });
   after(async () => {
     await stack.destroy();
@@ -135,9 +140,9 @@ describe("the example of SwarmService, on a practice node", function () {
   });
 
   it("answers after the first up, and is then unchanged", async () => {
-    await stack.up({ program: program(text) });
+    await stack.up();
     assert.match(await run("curl", ["-fsS", "--noproxy", "*", `http://${block}11:8080/`]), /Welcome to nginx!/);
-    await stack.preview({ program: program(text), expectNoChanges: true });
+    await stack.preview({ expectNoChanges: true });
   });
 
   it("leaves nothing when it is destroyed", async () => {

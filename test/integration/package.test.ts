@@ -1,16 +1,13 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
 import { defaultPort, defaultSubnet } from "../../components/lib/identity.ts";
-import { PROJECT } from "../../toolchain/environment.ts";
-import { buildPackage } from "../../toolchain/package/build.ts";
 import { attempt, run } from "../../toolchain/run.ts";
-import { VERSIONS } from "../../toolchain/versions.ts";
-import { PACK } from "../clone.ts";
 import { type ExampleProgram, sourceHere, writeExamples } from "../examples.ts";
+import { moduleFromGit, templateFromTarball, writeProject } from "../installed.ts";
 import { type TestStack, testStack } from "../stack.ts";
 
 /** A program with a published nginx; what differs between machines is in its environment. */
@@ -28,10 +25,6 @@ new Container("web", {
   capabilities: ["CHOWN", "DAC_OVERRIDE", "NET_BIND_SERVICE", "SETGID", "SETUID"],
 });
 `;
-const TEMPLATE = join(PROJECT, "template");
-
-/** The versions that this project runs with, whose providers this machine has. */
-const PEERS = Object.entries(VERSIONS).map(([name, version]) => `@pulumi/${name}@${version}`);
 
 describe("a program of one's own that uses the npm package", function () {
   this.timeout(900_000); // npm installs what compiles the package
@@ -45,29 +38,20 @@ describe("a program of one's own that uses the npm package", function () {
 
   before(async () => {
     scratch = mkdtempSync(join(tmpdir(), "dockernet-package-"));
-    const [state, repository] = ["state", "repository"].map((each) => join(scratch, each)) as [string, string];
     [module, project] = [join(scratch, "module"), join(scratch, "project")];
-    for (const folder of [state, repository, module]) mkdirSync(folder);
     env = {
-      PULUMI_BACKEND_URL: `file://${state}`,
+      PULUMI_BACKEND_URL: `file://${scratch}`,
       PULUMI_CONFIG_PASSPHRASE: "test",
       NAME: name,
       SUBNET: defaultSubnet(identity, 0),
       PORT: String(port),
       SOURCE: JSON.stringify(await sourceHere("nginx")),
     };
-    const commit = `${PACK} | tar -x -C "$2"; cd "$2"; git init --quiet; git add --all
-      git -c user.name=test -c user.email=test@localhost commit --quiet --message test`;
-    await run("sh", ["-euc", commit, "sh", PROJECT, repository]);
-    writeFileSync(join(module, "package.json"), JSON.stringify({ type: "module" }));
-    await install(module, `git+file://${repository}`);
-    await run("pulumi", ["new", TEMPLATE, "--generate-only", "--yes", "--name", name, "--dir", project], { env });
-    await install(project, (await buildPackage(join(scratch, "built", "dockernet"))).path);
+    await moduleFromGit(module);
+    await templateFromTarball(project, name);
   });
   after(() => rmSync(scratch, { recursive: true }));
 
-  const install = (folder: string, address: string) =>
-    run("npm", ["install", "--allow-git=root", address, ...PEERS], { cwd: folder });
   /** What is left on the engine, and of namespaces. */
   const left = async () => {
     const lists = ["ps --all", "network ls", "volume ls"].map((list) =>
@@ -78,10 +62,6 @@ describe("a program of one's own that uses the npm package", function () {
   };
   const stackIn = async (workDir: string, stackName: string): Promise<TestStack> =>
     testStack(await LocalWorkspace.createStack({ stackName, workDir }, { envVars: env }));
-  const writeProject = (folder: string, main: string) => {
-    const runtime = { name: "nodejs", options: { typescript: false } };
-    writeFileSync(join(folder, "Pulumi.yaml"), JSON.stringify({ name: "package", main, runtime }));
-  };
   const fetched = (at: number) => run("curl", ["-fsS", "--noproxy", "*", `http://127.0.0.1:${at}/`]);
   const unchanged = async (stack: TestStack) => {
     const { changeSummary } = await stack.preview();
