@@ -242,6 +242,18 @@ check_unknown() { echo "no lists" >&2; exit 3; }
     assert.match(stderr, /waits for another apt process: Could not get lock/);
   });
 
+  it("counts only threads in lost namespaces as stray, also if the first one is in a network's", () => {
+    for (const [threads, count] of [
+      ["2 1 1 1", 0],
+      ["2 1 1 3", 1],
+      ["3 1 1", 1],
+      ["", 0],
+    ]) {
+      const host = `readlink() { for each in ${threads}; do echo "net:[$each]"; done; }; stat() { echo 'net:[2]'; }`;
+      assert.equal(run(urlOf("components/cluster-store-engine/strays.sh"), `${host}; strays 1`).stdout, `${count}\n`);
+    }
+  });
+
   it("counts no thread as stray on an engine that has run no container, where stat fails", () => {
     program("stat", 'readlink "/proc/$PPID/ns/net"; exit 1');
     const strays = run(urlOf("components/cluster-store-engine/strays.sh"), 'set -e; found=$(strays $$); echo "$found"');
