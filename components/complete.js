@@ -1,4 +1,4 @@
-import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { chmodSync, copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 // Completes what the compiler writes to dist/, after `prepare` has run it. In plain JavaScript, for every Node.js that the
@@ -10,6 +10,8 @@ for (const file of readdirSync(sources, { recursive: true, encoding: "utf8" })) 
   const beside = existsSync(join(compiled, file, "..", "."));
   if (/\.sh$|schema\.json$/.test(file) && beside) copyFileSync(join(sources, file), join(compiled, file));
 }
+// Pulumi starts it as a program, also where npm has not linked it.
+chmodSync(join(compiled, "provider", "main.js"), 0o755);
 // The compiler rewrites these imports in JavaScript only, and compilers before 5.0 refuse them.
 for (const file of readdirSync(compiled, { recursive: true, encoding: "utf8" })) {
   if (!file.endsWith(".d.ts")) continue;
