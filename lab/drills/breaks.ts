@@ -69,7 +69,9 @@ export const readdressed = (base: string, prefix?: number): Break =>
     const { enter, device } = object;
     const address = (verb: string, which = device.addresses[0]) =>
       sh`${enter} ip address ${verb} ${which} dev ${device.name}`;
-    if (prefix === undefined) return [address("del"), address("replace")];
+    // As the engine sets it.
+    const broadcast = device.kind === "bridge" ? " broadcast +" : "";
+    if (prefix === undefined) return [address("del"), `${address("replace")}${broadcast}`];
     const wrong = `${addressOf(object)}/${prefix}`;
     const isWrong = sh`says ${` ${wrong} `} ${enter} ip -o address show dev ${device.name}`;
     return [

@@ -83,7 +83,7 @@ export function bridgeFaults({ name, bridge, gateway, subnets }: Network, outsid
   const lost = fault(
     "address-missing",
     `${whose} does not have the address ${expected}, which is its containers' gateway`,
-    `ip address add ${expected}/${subnet?.split("/")[1]} dev ${bridge}`,
+    `ip address add ${expected}/${subnet?.split("/")[1]} broadcast + dev ${bridge}`,
   );
   return [
     ...(found.state === "down" ? [down] : []),

@@ -70,9 +70,10 @@ export async function undoDrill(environment: string): Promise<string | undefined
   const { drill, on, undo } = journal;
   const hosts = on === undefined ? {} : hostsIn(await recordedResources({ stack: environment }));
   const failed = (why: string) =>
-    new LabError(`the drill ${drill} could not be undone on ${on ?? "this host"}: ${why}`);
-  if (on !== undefined && !(on in hosts))
-    throw failed(`the state has no such host; if it is gone, remove ${fileOf(environment)}`);
+    new LabError(
+      `the drill ${drill} could not be undone on ${on ?? "this host"}: ${why}; try again, or give it up by removing ${fileOf(environment)}`,
+    );
+  if (on !== undefined && !(on in hosts)) throw failed("the state has no such host");
   await runLocked(hostSessions(hosts)(on), undo).catch((error) => {
     throw failed(errorTail(error, 1));
   });

@@ -14,7 +14,7 @@ export interface Outcome {
 
 /** Runs `lab COMMAND ENVIRONMENT ARGUMENTS` as a user does, without a TTY. */
 export async function labCommand({ name, env }: Environment, command: string, ...args: string[]): Promise<Outcome> {
-  const child = spawn(process.execPath, [join(PROJECT, "lab", "lab.ts"), command, name, ...args], {
+  const child = spawn(process.execPath, [join(PROJECT, "lab", "main.js"), command, name, ...args], {
     stdio: ["ignore", "pipe", "pipe"],
     env: { ...process.env, ...env },
   });

@@ -86,6 +86,9 @@ describe("the address of docker0", () => {
     const { network } = await networkOf([{ Subnet: "172.17.0.0/16" }], []);
     assert.equal(network.gateway, undefined);
     const [lost, ...more] = bridgeFaults(network, parseInterfaces(JSON.stringify([docker0()])));
-    assert.deepEqual([lost?.id, lost?.fix, more], ["address-missing", "ip address add 172.17.0.1/16 dev docker0", []]);
+    assert.deepEqual(
+      [lost?.id, lost?.fix, more],
+      ["address-missing", "ip address add 172.17.0.1/16 broadcast + dev docker0", []],
+    );
   });
 });

@@ -38,6 +38,8 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
   before(async () => {
     lab = await sharedEnvironment();
     outputs = await lab.outputs();
+    // A lesson has paused containers, which the engine calls unhealthy until their next probe.
+    await settled();
   });
 
   it("all checks pass before", async () => assert.deepEqual(failures(await lab.verify()), []));
