@@ -26,8 +26,10 @@ export async function addressOn(
 ): Promise<string | undefined> {
   const node = (id: string | undefined) => topology.nodes.find((each) => each.id === id);
   const last = hops.findLast((hop) => hop.to === to.id);
-  const cable =
-    last?.link ?? topology.links.find(({ kind, from, to: end }) => kind === "veth" && [from, end].includes(to.id));
+  // The link from a network with a parent has no addresses; the parent's cable has them.
+  const cable = [last?.link, ...topology.links].find(
+    (link) => link?.kind === "veth" && [link.from, link.to].includes(to.id),
+  );
   if (to.facts.address !== undefined) return to.facts.address;
   if (to.kind === "namespace") return cable && endAddress(cable, to.id);
   if (to.kind === "container") return containerAddress(all, to, node(last?.from)?.name);
