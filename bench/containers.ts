@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { subBlock } from "../components/lib/cidr.ts";
 import { build, type GoProgram } from "../offline/build.ts";
 import { type ImageOrigin, imageSource } from "../stacks/environment/images.ts";
-import { attempt, run } from "../toolchain/run.ts";
+import { attempt, errorTail, run } from "../toolchain/run.ts";
 import { say } from "../toolchain/step.ts";
 import { compare, type Run, type Subject, type Timing } from "./compare.ts";
 import { project } from "./project.ts";
@@ -13,7 +13,7 @@ import { BENCH_LABEL, COMMAND } from "./sleeper.ts";
 const SUBNETS = "10.64.0.0/12";
 
 /** N sleeping containers on a network of their own, by Pulumi, by Docker Compose and by the docker command. */
-export async function containers(benchmark: Run, sizes: readonly number[]): Promise<Timing[]> {
+export async function containers(benchmark: Run, sizes: readonly number[], withDocker = true): Promise<Timing[]> {
   const [image, compose] = [await sleeperImage(), await composeCommand()];
   let made = process.pid % 2048;
   const workload = (size: number): Workload => {
@@ -25,7 +25,7 @@ export async function containers(benchmark: Run, sizes: readonly number[]): Prom
     sizes,
     (size) => byPulumi(workload(size), benchmark),
     (size) => byCompose(workload(size), benchmark, compose),
-    (size) => byHand(workload(size)),
+    ...(withDocker ? [(size: number) => byHand(workload(size))] : []),
   );
 }
 
@@ -70,7 +70,7 @@ function byCompose(workload: Workload, { work }: Run, command: readonly string[]
   const call = (...task: string[]) => run(program, [...args, ...task]);
   return {
     name: "Compose",
-    tasks: { up: () => call("up", "--detach", "--pull", "never"), down: () => call("down") },
+    tasks: { up: () => call("up", "--detach", "--pull", "never"), down: () => call("down").catch(unlessStuck) },
     check: checkOf(workload),
     after: () => sweep(workload),
   };
@@ -93,12 +93,18 @@ function byHand(workload: Workload): Subject {
       },
       async down() {
         await run("docker", ["rm", "--force", ...names]);
-        await run("docker", ["network", "rm", network]);
+        await run("docker", ["network", "rm", network]).catch(unlessStuck);
       },
     },
     check: checkOf(workload),
     after: () => sweep(workload),
   };
+}
+
+/** Parallel removals may leave a network that old engines cannot remove (docs/design.md). Their time counts all the same. */
+function unlessStuck(error: unknown): void {
+  if (!errorTail(error, 1).includes("has active endpoints")) throw error;
+  console.log("the engine has lost count of the endpoints, and keeps the network until it restarts");
 }
 
 const idsOf = async ({ id }: Workload, ...kind: string[]): Promise<string[]> => {

@@ -19,7 +19,7 @@ interface Goal {
   readonly cause: string;
 }
 
-const many = (run: Run) => containers(run, [MANY]);
+const many = (run: Run) => containers(run, [MANY], false);
 
 const GOALS: readonly Goal[] = [
   {
@@ -62,7 +62,7 @@ const GOALS: readonly Goal[] = [
     own: ["Pulumi", "preview --refresh"],
     beside: ["Pulumi", "preview, nothing to do"],
     most: [MANY * 0.05, "s"],
-    cause: "the Terraform bridge plans each container twice",
+    cause: "most of it is the preview itself, which takes that long without a refresh",
   },
   {
     what: "backup of etcd, 100 MB",
