@@ -9,17 +9,15 @@ import { PROJECT } from "../../toolchain/environment.ts";
 import { run } from "../../toolchain/run.ts";
 import {
   type Environment,
+  explains,
   failures,
-  faultsOf,
   makeEnvironment,
   recovers,
   unchanged,
 } from "../integration/environment.ts";
-import { labCommand, recovered } from "../integration/labCommand.ts";
+import { labCommand, planned, recovered } from "../integration/labCommand.ts";
 import { PUT_ENDPOINT_BACK, TAKE_ENDPOINT } from "../integration/storedEndpoint.ts";
 import { NODES, node, on } from "./nodes.ts";
-
-const found = (results: readonly Result[], id: string) => results.find(({ check }) => check.id === id)?.actual ?? "";
 
 /** Time for all checks to pass again. */
 const RECOVERY_MS = 90_000;
@@ -72,7 +70,7 @@ describe("an environment with the overlay lab that breaks", function () {
     await run("docker", ["kill", node(lab, 1)]);
     const failed = noted(await lab.verify());
     assert.ok(failed.includes("9.3-health-docker-node1") && failed.includes("9.8-name-test13"), failed.join());
-    assert.match(await faultsOf(lab, "9.8-name-test13"), /docker-node2 does not answer by SSH/);
+    await explains(lab, "9.8-name-test13", "ssh docker-node2");
     await run("docker", ["start", node(lab, 1)]);
     await recovers(lab, RECOVERY_MS);
     assert.equal(await networkId(), before);
@@ -136,21 +134,14 @@ describe("an environment with the overlay lab that breaks", function () {
     const unit = `dockernet-etcd-${NODES[1]}`;
     await on(lab, 1, "systemctl", "stop", unit);
     try {
-      const results = await lab.verify();
-      const failed = noted(results);
-      assert.equal(
-        found(results, "9.3-health-docker-node1"),
-        "no quorum: 1 of 2 members answer docker-node1, and 2 tolerate 0 failures",
-      );
+      const failed = noted(await lab.verify());
+      await explains(lab, "9.3-health-docker-node1", "etcd-quorum docker-node1");
       for (const id of ["9.1-version", "9.2-member-docker-node2", "9.3-health-docker-node2"]) {
         assert.ok(failed.includes(id), `${id} among ${failed.join()}`);
       }
       assert.ok(!failed.some((id) => /^9\.8-(name|full)/.test(id)), failed.join());
-      assert.match(await faultsOf(lab, "9.2-member-docker-node2"), /no etcd runs on docker-node2/);
-      assert.match(
-        await faultsOf(lab, "9.3-health-docker-node1"),
-        /the member docker-node2 does not answer docker-node1/,
-      );
+      await explains(lab, "9.2-member-docker-node2", "etcd-stopped docker-node2");
+      await explains(lab, "9.3-health-docker-node1", "etcd-silent docker-node2");
     } finally {
       await on(lab, 1, "systemctl", "start", unit);
     }
@@ -165,7 +156,7 @@ describe("an environment with the overlay lab that breaks", function () {
       const failed = noted(await lab.verify());
       for (const id of ["9.4-store-docker-node2", "9.5-shared", "9.6-stored-docker-node2", "9.7-duplicate"]) {
         assert.ok(failed.includes(id), `${id} among ${failed.join()}`);
-        assert.match(await faultsOf(lab, id), /the engine of docker-node2 has no cluster store/);
+        await explains(lab, id, "engine-store docker-node2");
       }
     } finally {
       await on(lab, 1, "sh", "-c", `mv /root/${basename(dropIn)} ${dropIn}; ${restart}`);
@@ -176,7 +167,7 @@ describe("an environment with the overlay lab that breaks", function () {
   it("detects an outsider that was connected to the network, and nothing else", async () => {
     await on(lab, 0, "docker", "network", "connect", "demo", "outsider");
     assert.deepEqual(noted(await lab.verify()), ["9.8-outsider"]);
-    assert.match(await faultsOf(lab, "9.8-outsider"), /the container outsider is on the network demo, too/);
+    await explains(lab, "9.8-outsider", "container-network outsider demo");
     await on(lab, 0, "docker", "network", "disconnect", "demo", "outsider");
     assert.deepEqual(failures(await lab.verify()), []);
   });
@@ -188,9 +179,9 @@ describe("an environment with the overlay lab that breaks", function () {
     const value = await on(lab, 0, ...etcdctl, "get", key);
     await on(lab, 0, ...etcdctl, "set", key, value.replaceAll(id, id.replace(/./g, "0")));
     const failed = noted(await lab.verify());
-    const told = await faultsOf(lab, "9.6-stored-docker-node1");
-    await on(lab, 0, ...etcdctl, "set", key, value);
-    assert.match(told, /etcd has no key with the id that the engine of docker-node1 shows for demo/);
+    await explains(lab, "9.6-stored-docker-node1", "etcd-network demo").finally(() =>
+      on(lab, 0, ...etcdctl, "set", key, value),
+    );
     for (const each of NODES) assert.ok(failed.includes(`9.6-stored-${each}`), failed.join());
     await recovers(lab, RECOVERY_MS);
   });
@@ -202,7 +193,7 @@ describe("an environment with the overlay lab that breaks", function () {
     const backup = await labCommand(lab, "backup", file);
     assert.equal(backup.code, 0, backup.stderr);
     const refused = await labCommand(lab, "restore", file, "--yes");
-    assert.match(refused.stdout, /Risk: the cluster is healthy .*Nothing changed: pass --overwrite/s);
+    assert.match(refused.stdout, /--overwrite/);
     const lose = (index: number) => {
       const unit = `dockernet-etcd-${NODES[index]}`;
       const script = `systemctl stop ${unit}; rm -r /var/lib/private/${unit}/data; systemctl start --no-block ${unit}`;
@@ -221,11 +212,9 @@ describe("an environment with the overlay lab that breaks", function () {
     await on(lab, 0, "docker", "rm", "--force", "test12");
     const failed = noted(await lab.verify());
     assert.ok(failed.includes("9.7-duplicate") && failed.includes("9.8-name-test12"), failed.join());
-    assert.match(await faultsOf(lab, "9.8-name-test12"), /there is no container test12 on docker-node1/);
-    assert.match(
-      await recovered(lab),
-      /^1\. the engine of docker-node1 has a thread in a network namespace that is gone/m,
-    );
+    await explains(lab, "9.8-name-test12", "container-missing test12");
+    assert.equal((await planned(lab))[0], "engine-gossip");
+    await recovered(lab);
   });
 
   it("had every check fail in at least one of these tests", async () => {

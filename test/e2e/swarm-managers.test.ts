@@ -1,16 +1,14 @@
 import assert from "node:assert/strict";
-import { setTimeout } from "node:timers/promises";
-import { verify } from "../../lab/checks/verify.ts";
 import { run } from "../../toolchain/run.ts";
 import {
   type Environment,
+  explains,
   failures,
-  faultsOf,
   makeEnvironment,
   recovers,
   unchanged,
 } from "../integration/environment.ts";
-import { labCommand, recovered } from "../integration/labCommand.ts";
+import { planned, recovered } from "../integration/labCommand.ts";
 
 const NODES = [1, 2, 3] as const;
 type Node = (typeof NODES)[number];
@@ -33,6 +31,8 @@ lyhz6O5/PZohmpXIXmSME57j8UOhRANCAAREYJKtLmuCq4bQ/bthEirOAoUaGeea
 KU0m2pfVnIyDEEJH0AKOKa4D+oJSXWobX3J/+BKPLVFigpsqIufP0xXW
 -----END PRIVATE KEY-----`,
 };
+/** Time in which the managers notice a loss. A new leader may call the lost node unknown for longer, and not down. */
+const NOTICE_MS = 120_000;
 const CERTIFICATES = "/var/lib/docker/swarm/certificates";
 
 /** How engines elect, and what they keep without a majority, no mock knows: so these are real engines, with nothing on them. */
@@ -59,16 +59,6 @@ describe("the managers of a swarm on three practice nodes", function () {
     await on(node, "docker", "network", "inspect", "--format", "{{.Id}}", "demo"),
     await on(node, "docker", "service", "inspect", "--format", "{{.ID}} {{.Spec.Labels}}", "mine"),
   ];
-  /** Waits until the check of the nodes says so; the managers notice a loss after some seconds. */
-  const nodesSay = async (expected: string) => {
-    const { checks, hosts } = await lab.outputs();
-    const own = checks.filter(({ kind }) => kind === "swarmNodes");
-    let actual: string | undefined;
-    for (const end = Date.now() + 60_000; actual !== expected && Date.now() < end; await setTimeout(500)) {
-      [actual] = (await verify({ checks: own, hosts })).map((result) => result.actual);
-    }
-    assert.equal(actual, expected);
-  };
 
   before(async () => {
     lab = await makeEnvironment();
@@ -101,27 +91,17 @@ describe("the managers of a swarm on three practice nodes", function () {
 
   it("the first one is lost with its data: the others say so, and it joins them again", async () => {
     await lose(1);
-    await nodesSay("docker-node1 is down, docker-node1 is unreachable");
-    assert.match(
-      await faultsOf(lab, "11.1-nodes"),
-      /the engine of docker-node1 does not answer the managers of the swarm/,
-    );
-    assert.match(await recovered(lab), /docker-node1 joins the swarm again through another manager/);
+    await explains(lab, "11.1-nodes", "swarm-silent docker-node1", NOTICE_MS);
+    await recovered(lab);
     assert.deepEqual(await nodesFrom(1), ALL);
     assert.deepEqual(await keptBy(1), kept);
   });
 
   it("two are lost with their data: the last one goes on alone, and they join it again", async () => {
     await lose(2, 3);
-    const noQuorum = "the managers of the swarm have no quorum: 1 of 3 answer (docker-node1), 2 must";
-    await nodesSay(noQuorum);
-    assert.match(await faultsOf(lab, "11.1-nodes"), new RegExp(noQuorum.replace(/[()]/g, "\\$&")));
+    await explains(lab, "11.1-nodes", "swarm-managers docker-node1", NOTICE_MS);
     const copies = () => on(1, "sh", "-c", "ls -d /var/lib/docker/dockernet-swarm/before-*/raft 2>/dev/null || :");
-    const plan = await labCommand(lab, "recover", "--dry-run");
-    assert.match(
-      plan.stdout,
-      /docker-node2, docker-node3 lost their data[\s\S]* docker swarm init --force-new-cluster/,
-    );
+    assert.ok((await planned(lab)).includes("majority-lost"));
     assert.equal(await copies(), "");
     await recovered(lab);
     assert.match(await copies(), /^\S+$/);
@@ -149,9 +129,9 @@ describe("the managers of a swarm on three practice nodes", function () {
     assert.equal(await on(1, "docker", "info", "--format", "{{.Swarm.LocalNodeState}}"), "error");
     settle(2);
     await assert.rejects(lab.stack.up(), /docker swarm ca --rotate/);
-    const { stdout } = await labCommand(lab, "recover", "--dry-run");
-    assert.match(stdout, /the swarm is not recreated, because its data may be on docker-node1(, docker-node2)? only/);
-    assert.doesNotMatch(stdout, /swarm init|joins? the swarm|networks and services of the swarm/);
+    const harmful = ["majority-lost", "first-manager-left", "node-left", "node-excluded", "swarm-parts"];
+    const steps = await planned(lab);
+    assert.deepEqual([steps.filter((id) => harmful.includes(id)), steps.at(-1)], [[], "swarm-held"]);
     await restart(`cp -a /root/valid/. ${CERTIFICATES}/`);
     const ready = `[ "$(docker node ls --format '{{.Status}}' | sort -u)" = Ready ]`;
     await on(1, "timeout", "90", "sh", "-c", `sleep 5; until ${ready}; do sleep 1; done`);

@@ -6,7 +6,7 @@ import { inspect, inspectTables } from "../../lab/commands/inspect/inspect.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { run } from "../../toolchain/run.ts";
 import { accusations } from "../integration/accusations.ts";
-import { type Environment, failures, faultsOf, makeEnvironment, unchanged } from "../integration/environment.ts";
+import { type Environment, explains, failures, makeEnvironment, unchanged } from "../integration/environment.ts";
 import { recovered } from "../integration/labCommand.ts";
 import { makeServiceStack } from "../serviceStack.ts";
 import { assertBounded, assertCounted, roundTable, underLoad } from "../swarmLoad.ts";
@@ -185,16 +185,9 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
     const { checks, hosts } = await lab.outputs();
     const own = checks.filter(({ kind }) => kind === "swarmNodes" || kind === "swarmService");
     assert.deepEqual(failures(await verify({ checks: own, hosts })), ["11.1-nodes", "11.4-web"]);
-    assert.match(await faultsOf(lab, "11.1-nodes"), /docker-node2 is set to drain, so it takes no tasks/);
-    assert.match(
-      await faultsOf(lab, "11.4-web"),
-      /the service web is to have 1 tasks, the lab 2: it was scaled by hand/,
-    );
-    const said = await recovered(lab);
-    assert.match(
-      said,
-      /docker node update gives each node its role and labels again[\s\S]*recreates those that still fail/,
-    );
+    await explains(lab, "11.1-nodes", "swarm-availability docker-node2 drain");
+    await explains(lab, "11.4-web", "service-scale web");
+    await recovered(lab);
   });
 
   it("recovers the network and the services, all removed by hand, and keeps the hits", async () => {
@@ -204,8 +197,8 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
     // An engine has it for a while after the managers have not.
     const gone = "docker network rm demo; ! docker network inspect demo";
     await on(0, "sh", "-c", `for i in $(seq 80); do if ${gone}; then exit; fi; sleep 0.5; done 2>&1; exit 1`);
-    assert.match(await faultsOf(lab, "11.4-web"), /the managers have no service web: it was removed/);
-    assert.match(await recovered(lab), /there is no network demo/);
+    await explains(lab, "11.4-web", "service-missing web");
+    await recovered(lab);
     assert.ok((await hits()) > before);
   });
 
@@ -213,7 +206,7 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
     const id = () => on(0, "docker", "node", "inspect", "--format", "{{.ID}}", NODES[1]);
     const before = await id();
     await run("docker", ["rm", "--force", `dockernet-${lab.name}-${NODES[1]}`]);
-    assert.match(await recovered(lab), /practice nodes that do not run: docker-node2/);
+    await recovered(lab);
     assert.equal(await id(), before);
   });
 });

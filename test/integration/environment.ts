@@ -99,11 +99,18 @@ export async function recovers(environment: Environment, withinMs: number): Prom
   }
 }
 
-/** The faults that `lab explain` reports for a check or an object, a line each. */
-export const faultsOf = async (environment: Environment, object: string): Promise<string> => {
-  const { text } = await explain(environment.name, await environment.outputs(), object, 80);
-  return text.match(/^(Fault|Cause): .*$/gm)?.join("\n") ?? "";
-};
+/**
+ * Asserts that `lab explain` finds a fault of a check or an object: its id, then words that it must name. With `withinMs` it
+ * asks until the hosts have noticed.
+ */
+export async function explains(environment: Environment, object: string, fault: string, withinMs = 0): Promise<void> {
+  const [id, ...names] = fault.split(" ");
+  for (const end = Date.now() + withinMs; ; await setTimeout(1_000)) {
+    const { faults, text } = await explain(environment.name, await environment.outputs(), object, 80);
+    if (faults.some((each) => each.id === id && names.every((name) => each.what.includes(name)))) return;
+    assert.ok(Date.now() < end, `no ${fault}:\n${text}`);
+  }
+}
 
 /** Ids of the failed checks. */
 export const failures = (results: readonly Result[]): string[] =>

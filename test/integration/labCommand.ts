@@ -30,3 +30,10 @@ export async function recovered(lab: Environment): Promise<string> {
   assert.equal(code, 0);
   return stdout;
 }
+
+/** Ids of the steps that `lab recover` would take. */
+export async function planned(lab: Environment): Promise<string[]> {
+  const { stdout, stderr } = await labCommand(lab, "recover", "--json");
+  assert.notEqual(stdout, "", stderr);
+  return JSON.parse(stdout).steps.map(({ id }: { id: string }) => id);
+}

@@ -67,9 +67,9 @@ const planJson = (environment: string, { steps, first, foreign }: Plan): string 
   JSON.stringify(
     {
       environment,
-      first: first.map(({ what, fix }) => ({ what, fix })),
-      steps: steps.map(({ what, fix }) => ({ found: what, does: fix })),
-      foreign: foreign.map(({ what, fix }) => ({ what, fix })),
+      first: first.map(({ id, what, fix }) => ({ id, what, fix })),
+      steps: steps.map(({ id, what, fix }) => ({ id, found: what, does: fix })),
+      foreign: foreign.map(({ id, what, fix }) => ({ id, what, fix })),
     },
     undefined,
     2,

@@ -150,7 +150,7 @@ const updateSteps = (
     repair: () => up(environment, isRefreshed),
   }),
   step({
-    id: "unseen-changes",
+    id: holders.length > 0 ? "swarm-held" : "unseen-changes",
     what: "changes that Pulumi does not see, if checks still fail",
     fix:
       "npx pulumi up --replace recreates lost etcd members if the others have a quorum, then containers of the labs, then all of these; " +

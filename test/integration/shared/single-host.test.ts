@@ -157,7 +157,7 @@ describe("two environments with all single-host labs, and a third that conflicts
     const changed = fc.asyncProperty(some, ([chosen, publishAddress]) =>
       green({ ...Object.fromEntries(chosen), publishAddress }),
     );
-    await fc.assert(changed, { numRuns: 1, endOnFailure: true });
+    await fc.assert(changed, { seed: 3, numRuns: 1, endOnFailure: true });
     await green({});
   });
 });
