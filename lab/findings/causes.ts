@@ -3,7 +3,7 @@ import { hostOf } from "../../components/lib/nodeId.ts";
 import type { Source, Target } from "../checks/fields.ts";
 import { type Check, participantsOf } from "../checks/kinds.ts";
 import { endOf } from "../checks/participants.ts";
-import { unfitFaults, unfitOn } from "../observe/engineVerdicts.ts";
+import { unfitOn } from "../observe/engineVerdicts.ts";
 import { distinct, type Finding, fault } from "../observe/finding.ts";
 import { observe } from "../observe/observe.ts";
 import { type Context, environmentHost, namesOf } from "./context.ts";
@@ -28,7 +28,7 @@ export async function causesOf(context: Context, check: Check): Promise<Finding[
   if (faults.some((each) => !isSymptom(each))) return distinct(faults);
   const hosts = [...new Set(participants.map(({ on }) => environmentHost(context, on)))];
   const unfit = (await Promise.all(hosts.map(({ session }) => unfitOn(session, check.lab)))).flat();
-  if (unfit.length > 0) return distinct([...unfitFaults(unfit), ...faults]);
+  if (unfit.length > 0) return distinct([...unfit, ...faults]);
   const gossip = await gossipFaults(hosts);
   if (gossip.length > 0) return distinct([...gossip, ...faults]);
   const rest = await Promise.all(objectsOf(context, check.lab).map((each) => objectFaults(context, each)));

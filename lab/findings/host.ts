@@ -69,12 +69,12 @@ export async function memberFaults(context: Context, host: EnvironmentHost): Pro
   const stopped = await stoppedFaults(host, own.name);
   if (stopped.length > 0) return crowded.length > 0 ? crowded : stopped;
   const others = await Promise.all(silent.map((each) => stoppedFaults(environmentHost(context, each.on), each.name)));
-  const certificates = judgeCertificates((await hostCertificates(session)) ?? [], addressOf(own.client), new Date());
+  const certificates = judgeCertificates((await hostCertificates(session)) ?? [], addressOf(own.client));
   const store = await clusterStore(session);
   return [
     ...crowded,
     ...others.flat(),
-    ...(certificates?.problems ?? []).map((what) => fault("etcd-certificate", `${name}: ${what}`, RENEW)),
+    ...certificates.flatMap((each) => (each.level === "problem" ? { ...each, what: `${name}: ${each.what}` } : [])),
     ...((await etcdHealthy(session))
       ? []
       : [
@@ -103,11 +103,7 @@ async function stoppedFaults({ session, name }: EnvironmentHost, member: string)
   return [fault("etcd-stopped", what, `on ${name}: systemctl start dockernet-etcd-${member}`)];
 }
 
-/** How certificates are renewed. */
-export const RENEW =
-  "set another word for rotation in dockernet:overlay: {certificates: {rotation: WORD}}, then npx pulumi up";
-
-export const addressOf = (url: string): string => URL.parse(url)?.hostname ?? "";
+const addressOf = (url: string): string => URL.parse(url)?.hostname ?? "";
 
 const curesOf = (environment: string, host: string, haveQuorum: boolean): Readonly<Record<string, string>> => ({
   "etcd-free": `on ${host}: free disk space, such as that of journalctl --vacuum-size=50M; etcd then starts by itself`,

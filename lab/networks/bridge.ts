@@ -1,6 +1,6 @@
 import { hostAddress } from "../../components/lib/cidr.ts";
 import { engineSettingsOf, restartOf, settingOf } from "../observe/engineSettings.ts";
-import { unfitFaults, unfitOf } from "../observe/engineVerdicts.ts";
+import { unfitOf } from "../observe/engineVerdicts.ts";
 import { type Finding, fault } from "../observe/finding.ts";
 import { isolationOf, lostBy, masquerade, type Service } from "../observe/firewall/needed.ts";
 import { type Interface, stateInWords } from "../observe/interfaces.ts";
@@ -107,7 +107,7 @@ async function ruleFaults({ session }: Host, network: Network): Promise<Finding[
   const services = lost.find((each) => each.network.id === network.id)?.services ?? [];
   if (services.length === 0) return [];
   const settings = await engineSettingsOf(session);
-  if (settings && settingOf(settings, "iptables") === "false") return unfitFaults(unfitOf(undefined, settings));
+  if (settings && settingOf(settings, "iptables") === "false") return unfitOf(undefined, settings);
   const fix = restartOf(settings);
   return services.map((service) => fault("engine-rules", WITHOUT[service].replace("NAME", network.name), fix));
 }

@@ -8,12 +8,11 @@ import { type Finding, fault } from "./finding.ts";
 import type { HostSession } from "./session.ts";
 
 /** An engine setting that breaks labs. */
-export interface Unfit {
+export interface Unfit extends Finding {
   /** The setting and its value as in dockerd(8): `icc: false`. */
   readonly setting: string;
   /** Its effect. */
   readonly why: string;
-  readonly fix: string;
   /** Labs with checks that fail because of it. */
   readonly labs: readonly LabName[];
   /** Whether image build steps, which run on docker0, reach nothing outside. */
@@ -77,9 +76,9 @@ export function unfitOf(info: EngineInfo | undefined, settings: EngineSettings):
     applies
       ? [
           {
+            ...fault("engine-setting", `the engine runs with ${name}: ${value}: ${why}`, fixOf(settings, name, value)),
             setting: `${name}: ${value}`,
             why,
-            fix: fixOf(settings, name, value),
             labs: LAB_NAMES.filter((lab) => describedLab(lab).needs.spoiledBy?.includes(name)),
             stopsBuilds: STOPS_BUILDS.includes(name),
           },
@@ -113,6 +112,3 @@ export async function unfitOn(session: HostSession, lab: string): Promise<Unfit[
 /** Same, from the facts of a host. Other engines than Docker's do not have its settings. */
 export const unfitIn = (facts: Facts): Unfit[] =>
   otherEngine(facts) === undefined ? unfitOf(engineInfo(facts), readEngineSettings(facts)) : [];
-
-export const unfitFaults = (unfit: readonly Unfit[]): Finding[] =>
-  unfit.map(({ setting, why, fix }) => fault("engine-setting", `the engine runs with ${setting}: ${why}`, fix));

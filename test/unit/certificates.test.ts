@@ -4,9 +4,7 @@ import { X509Certificate } from "node:crypto";
 import { assignments, readScript, withVerbs } from "../../components/host-script/scriptText.ts";
 import { certificatesIn, credentialsProblem, readCertificates } from "../../components/lib/certificates.ts";
 import { unframed } from "../../components/lib/frame.ts";
-import { judgeHostCertificates } from "../../lab/commands/doctor/host.ts";
 import { type HostCertificate, judgeCertificates } from "../../lab/observe/etcd/certificates.ts";
-import { readFacts } from "../../lab/observe/facts.ts";
 
 const SCRIPT = new URL("../../components/etcd-cluster/certificates.sh", import.meta.url);
 const DAY_MS = 86_400_000;
@@ -80,38 +78,26 @@ describe("the certificates of an etcd cluster", () => {
       certificate: made.members.node1?.certificate ?? "",
       ca,
     });
-    const problems = (each: HostCertificate, address = "10.0.0.1", at = now) =>
-      judgeCertificates([each], address, at)?.problems;
     const later = (days: number) => new Date(now.getTime() + days * DAY_MS);
 
-    it("are judged in one sentence each", () => {
-      const other = readCertificates(printed({}));
-      assert.deepEqual(problems(own()), []);
-      assert.match(
-        problems(own(), "10.0.0.1", later(366))?.join() ?? "",
-        /^the certificate of etcd has expired on \d{4}-\d\d-\d\d$/,
+    const levels = (each: HostCertificate, days = 0, address = "10.0.0.1") =>
+      judgeCertificates([each], address, later(days))
+        .map(({ level }) => level)
+        .join();
+
+    it("are a problem outside of their time, and a warning in its last 30 days", () => {
+      assert.deepEqual(
+        [-1, 300, 340, 366].map((days) => levels(own(), days)),
+        ["problem", "ok", "warning", "problem"],
       );
-      assert.match(
-        problems(own(), "10.0.0.1", later(-1))?.join() ?? "",
-        /^the certificate of etcd is not valid before /,
-      );
-      assert.deepEqual(problems(own("engine", other.ca)), [
-        "the engine's certificate for etcd is of another CA than the cluster's",
-      ]);
-      assert.deepEqual(problems(own(), "10.0.0.7"), [
-        "the certificate of etcd is valid for 10.0.0.1, 127.0.0.1, not 10.0.0.7",
-      ]);
-      assert.deepEqual(problems({ ...own(), certificate: "" }), ["the certificate of etcd is damaged"]);
-      assert.equal(judgeCertificates([], "10.0.0.1", now), undefined);
     });
 
-    it("are a warning for lab doctor from 30 days before their end", () => {
-      const base64 = (text: string) => Buffer.from(text).toString("base64");
-      const facts = readFacts(`certificate etcd ${base64(own().certificate)} ${base64(made.ca)}`);
-      const levels = [300, 340, 366].map((days) => judgeHostCertificates(facts, later(days))[0]?.level);
-      assert.deepEqual(levels, ["ok", "warning", "problem"]);
-      assert.match(judgeHostCertificates(facts, later(340))[0]?.what ?? "", /are valid until \S+, 24 days$/);
-      assert.deepEqual(judgeHostCertificates(readFacts("")), []);
+    it("are a problem if they are of another CA, for another address, or damaged; none are none", () => {
+      assert.equal(levels(own("engine"), 0, "10.0.0.7"), "ok");
+      assert.equal(levels(own("engine", readCertificates(printed({})).ca)), "problem");
+      assert.equal(levels(own(), 0, "10.0.0.7"), "problem");
+      assert.equal(levels({ ...own(), certificate: "" }), "problem");
+      assert.deepEqual(judgeCertificates([]), []);
     });
   });
 });

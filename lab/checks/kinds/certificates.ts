@@ -14,10 +14,9 @@ export default checkKind("certificates", fields, {
   async probe({ on, address }, sessions) {
     const found = await hostCertificates(sessions(on));
     if (!found) return { passed: false, actual: `${on} does not answer` };
-    const verdict = judgeCertificates(found, address, new Date());
-    if (!verdict) return { passed: false, actual: `etcd on ${on} has no certificate` };
-    const { problems, days, until, soon } = verdict;
-    const left = `valid until ${until}, ${days} days${soon ? ": renew them with another rotation" : ""}`;
-    return { passed: problems.length === 0, actual: problems.join("; ") || left };
+    if (found.length === 0) return { passed: false, actual: `etcd on ${on} has no certificate` };
+    const findings = judgeCertificates(found, address);
+    const said = findings.map(({ level, what, fix }) => (level === "warning" ? `${what}: ${fix}` : what));
+    return { passed: findings.every(({ level }) => level !== "problem"), actual: said.join("; ") };
   },
 });

@@ -1,10 +1,10 @@
 import { sourceVariables } from "../../../components/lib/etcd.ts";
 import { ownerOf } from "../../../components/lib/identity.ts";
+import { PORTS } from "../../../components/lib/ports.ts";
 import type { HostAccess } from "../../../stacks/checks/schema.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import type { Config } from "../../../stacks/settings/config.ts";
 import { hostNames } from "../../../stacks/settings/hostNames.ts";
-import { RENEW } from "../../findings/host.ts";
 import { SETTINGS_FACTS } from "../../observe/engineSettings.ts";
 import { CERTIFICATE_FACTS, certificatesOf, judgeCertificates } from "../../observe/etcd/certificates.ts";
 import { type FactScript, type Facts, HOST_FACTS, readFacts, shellScript } from "../../observe/facts.ts";
@@ -14,7 +14,7 @@ import { enter } from "./access.ts";
 import { LOOK_SEC, reservationFacts } from "./addresses.ts";
 import { judgeEngine } from "./engine.ts";
 import { judgeSettings } from "./engineSettings.ts";
-import { found, ok, problem, skipped, warning } from "./finding.ts";
+import { found, ok, problem, skipped } from "./finding.ts";
 import { judgeFirewall } from "./firewall.ts";
 import { judgeProxies, judgeSystem } from "./system.ts";
 
@@ -54,21 +54,10 @@ export async function lookAtHost(config: Config, host: Host, up: boolean): Promi
       ...facts.all("obstacle").map((what) => obstacle(what, lab)),
       ...judgeNoise(host.access, entered.noise),
     ]),
-    ...judgeHostCertificates(facts),
+    // For another address an `up` makes another certificate.
+    ...judgeCertificates(certificatesOf(facts)),
   ];
   return { host, facts, between, findings: found(host.name, findings) };
-}
-
-/** The certificates of etcd and the engine, if there are any. For another address an `up` makes another one. */
-export function judgeHostCertificates(facts: Facts, now = new Date()): Finding[] {
-  const verdict = judgeCertificates(certificatesOf(facts), undefined, now);
-  if (!verdict) return [];
-  const { problems, days, until, soon } = verdict;
-  const id = "certificates";
-  if (problems.length > 0) return problems.map((what) => problem(id, what, { fix: RENEW }));
-  const what = `its certificates for etcd are valid until ${until}, ${days} days`;
-  const why = "etcd and the engines refuse each other afterwards";
-  return [soon ? warning(id, what, { why, fix: RENEW }) : ok(id, what)];
 }
 
 const letsIn = ({ user, address, jump }: HostAccess): string =>
@@ -97,8 +86,8 @@ function scriptsOf(config: Config, { name, address, labs, access }: Host, up: bo
     variables: {
       NAME: name,
       ADDRESS: address,
-      CLIENT_PORT: "2379",
-      PEER_PORT: "2380",
+      CLIENT_PORT: String(PORTS.etcdClient),
+      PEER_PORT: String(PORTS.etcdPeer),
       TOKEN: "",
       OWNER: ownerOf(config.identity),
       SUPERVISOR: supervisor,

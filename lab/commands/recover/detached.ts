@@ -10,7 +10,7 @@ import { type Resource, readExport, urnsOf } from "../../state/stackExport.ts";
 import { stepFor } from "./step.ts";
 
 /** A container on a host of a swarm that runs, and is no longer on networks on which the state says that it is. */
-export interface Detached {
+interface Detached {
   readonly name: string;
   readonly on: string;
   readonly networks: readonly string[];

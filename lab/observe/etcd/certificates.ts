@@ -1,6 +1,7 @@
 import { readScript } from "../../../components/host-script/scriptText.ts";
 import { certificatesIn } from "../../../components/lib/certificates.ts";
 import { type FactScript, type Facts, readFacts } from "../facts.ts";
+import { type Finding, fault } from "../finding.ts";
 import type { HostSession } from "../session.ts";
 
 /** Certificates that end within this time should be renewed, in days. */
@@ -14,16 +15,8 @@ export interface HostCertificate {
   readonly ca: string;
 }
 
-/** What is known of a host's certificates together. */
-export interface Verdict {
-  /** What is wrong with them, each in words without a full stop; none if nothing is. */
-  readonly problems: readonly string[];
-  /** The days until the first of them ends, rounded down. */
-  readonly days: number;
-  /** The day on which the first of them ends. */
-  readonly until: string;
-  readonly soon: boolean;
-}
+const RENEW =
+  "set another word for rotation in dockernet:overlay: {certificates: {rotation: WORD}}, then npx pulumi up";
 
 /** Reads the certificates of a host; their facts are `certificate`. */
 export const CERTIFICATE_FACTS: FactScript = { script: new URL("ask.sh", import.meta.url), call: "certificates" };
@@ -43,20 +36,17 @@ export const certificatesOf = ({ all }: Facts): HostCertificate[] =>
 const text = (base64: string): string => Buffer.from(base64, "base64").toString("utf8");
 const day = (date: Date): string => date.toISOString().slice(0, 10);
 
-/** Judges the certificates of a host, and whether they are for the address at which the others reach it; undefined if it has none. */
-export function judgeCertificates(
-  found: readonly HostCertificate[],
-  address: string | undefined,
-  now: Date,
-): Verdict | undefined {
-  if (found.length === 0) return undefined;
+/** The problems of a host's certificates, or else when the first one ends. `address` is where the others reach the host. */
+export function judgeCertificates(found: readonly HostCertificate[], address?: string, now = new Date()): Finding[] {
+  if (found.length === 0) return [];
+  const id = "certificates";
   const problems = found.flatMap((each) => certificateProblem(each, address, now) ?? []);
-  const ends = found.flatMap(({ certificate }) => certificatesIn(certificate)?.[0]?.validToDate ?? []);
-  const first = new Date(Math.min(...ends.map(Number)));
-  const days = Math.floor((Number(first) - Number(now)) / DAY_MS);
-  return ends.length === 0
-    ? { problems, days: 0, until: "unknown", soon: true }
-    : { problems, days, until: day(first), soon: days < SOON_DAYS };
+  if (problems.length > 0) return problems.map((what) => fault(id, what, RENEW));
+  const first = Math.min(...found.map(({ certificate }) => Number(certificatesIn(certificate)?.[0]?.validToDate)));
+  const days = Math.floor((first - Number(now)) / DAY_MS);
+  const what = `its certificates for etcd are valid until ${day(new Date(first))}, ${days} days`;
+  if (days >= SOON_DAYS) return [{ id, level: "ok", what }];
+  return [{ id, level: "warning", what, why: "etcd and the engines refuse each other afterwards", fix: RENEW }];
 }
 
 function certificateProblem({ whose, certificate, ca }: HostCertificate, address: string | undefined, now: Date) {

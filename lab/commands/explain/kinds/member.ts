@@ -1,7 +1,7 @@
 import { nodeId } from "../../../../components/lib/nodeId.ts";
 import { labelled } from "../../../cli/table.ts";
 import { type Context, environmentHost } from "../../../findings/context.ts";
-import { addressOf, arithmetic, memberFaults, membersOf } from "../../../findings/host.ts";
+import { arithmetic, memberFaults, membersOf } from "../../../findings/host.ts";
 import { hostCertificates, judgeCertificates } from "../../../observe/etcd/certificates.ts";
 import { etcdHealthy, etcdMembers, etcdSelf, etcdVersion, storeKeys } from "../../../observe/etcd.ts";
 import type { Finder } from "../finder.ts";
@@ -28,7 +28,7 @@ async function explainMember(context: Context, name: string): Promise<Explanatio
     Promise.all(members.map(({ client }) => etcdVersion(session, client))),
   ]);
   const answering = answers.filter((answer) => answer !== undefined).length;
-  const verdict = judgeCertificates(certificates, addressOf(own?.client ?? ""), new Date());
+  const [validity] = judgeCertificates(certificates);
   const faults = await memberFaults(context, host);
   return explanation(
     faults,
@@ -40,7 +40,7 @@ async function explainMember(context: Context, name: string): Promise<Explanatio
       ["knows", known.map((each) => `${each.name} (${each.clientURLs.join(", ")})`).join(", ") || "no members"],
       ["quorum", `${healthy ? "there is one" : "there is none"}: ${arithmetic(members.length, answering)}`],
       ["keys", `${keys.length} below /docker`],
-      ["certificates", verdict ? `valid until ${verdict.until}, ${verdict.days} days` : "none: without TLS"],
+      ["certificates", validity?.what ?? "none: without TLS"],
       ...faultRows(faults),
     ]),
   );
