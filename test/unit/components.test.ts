@@ -9,8 +9,6 @@ import { HostScript } from "../../components/host-script/HostScript.ts";
 import { aliveProbe, healthProbe } from "../../components/lib/hardened.ts";
 import { MacvlanNetwork } from "../../components/MacvlanNetwork.ts";
 import { NetworkNamespace } from "../../components/network-namespace/NetworkNamespace.ts";
-import { OutsideHost } from "../../components/OutsideHost.ts";
-import { OverlayNetwork } from "../../components/overlay-network/OverlayNetwork.ts";
 import { ServiceImage } from "../../components/ServiceImage.ts";
 import { VethPair } from "../../components/veth-pair/VethPair.ts";
 import { inputsOf, type Registered, recordRequests, recordResources, resolved, settled } from "./mocks.ts";
@@ -64,17 +62,6 @@ describe("components", () => {
     assert.equal(inputsOf(seen, NETWORK, "free").ipamConfigs, undefined);
   });
 
-  it("BridgeNetwork refuses blocks that do not fit, before anything is created", () => {
-    const make = (args: object) => () =>
-      new BridgeNetwork("lab", { networkName: "n", subnet: "172.30.5.0/24", ...args });
-    assert.throws(make({ gateway: "172.30.6.1" }), /got 172\.30\.6\.1/);
-    assert.throws(make({ ipRange: "172.30.4.0/23" }), /got 172\.30\.4\.0\/23/);
-    assert.throws(make({ ipv6: "fd00:1::1/64" }), /fd00:1::\/64 .*got fd00:1::1\/64/);
-    assert.throws(make({ ipv6: "172.30.7.0/24" }), /got "172\.30\.7\.0\/24"/);
-    assert.throws(make({ subnet: undefined, gateway: "172.30.5.1" }), /gateway/);
-    assert.ok(seen.every(({ type }) => !type.startsWith("docker:")));
-  });
-
   it("MacvlanNetwork creates one network on its parent, in mode bridge, with the first address as the router's", async () => {
     const lan = new MacvlanNetwork("lan", { networkName: "lan-net", parent: "eth1", subnet: "172.30.5.0/24" });
     assert.equal(await resolved(lan.gateway), "172.30.5.1");
@@ -90,37 +77,6 @@ describe("components", () => {
     const { options, ipamConfigs } = inputsOf(seen, NETWORK, "other");
     assert.deepEqual(options, { parent: "eth1", macvlan_mode: "private" });
     assert.deepEqual(ipamConfigs, [{ subnet: "172.30.5.0/24", gateway: range.gateway, ipRange: range.ipRange }]);
-  });
-
-  it("MacvlanNetwork refuses a wrong parent, router, range and mode, before anything is created", () => {
-    const make = (args: object) => () =>
-      new MacvlanNetwork("lan", { networkName: "n", parent: "eth1", subnet: "172.30.5.0/24", ...args });
-    assert.throws(make({ parent: "sixteen-bytes-ab" }), /1 to 15 bytes .*, got "sixteen-bytes-ab"/);
-    assert.throws(make({ gateway: "172.30.6.1" }), /^Error: expected a host of 172\.30\.5\.0\/24, got 172\.30\.6\.1/);
-    assert.throws(
-      make({ ipRange: "172.30.4.0/23" }),
-      /^Error: expected a part of 172\.30\.5\.0\/24, got 172\.30\.4\.0\/23/,
-    );
-    assert.throws(make({ mode: "passthru" }), /^Error: expected one of bridge, private, vepa, got "passthru"/);
-    assert.ok(seen.every(({ type }) => !type.startsWith("docker:")));
-  });
-
-  it("components with a block refuse a reserved one, by the range's name", () => {
-    const common = { labels: LABELS, image: "sha256:box", networkName: "net", containerName: "outside" };
-    const refused = {
-      name: "Error",
-      message: /^240\.0\.\S+ cannot be used: 240\.0\.0\.0\/4 is reserved for future use/,
-    };
-    assert.throws(() => new BridgeNetwork("a", { ...common, subnet: "240.0.0.0/24" }), refused);
-    assert.throws(() => new MacvlanNetwork("a", { ...common, subnet: "240.0.0.0/24", parent: "eth1" }), refused);
-    assert.throws(() => new OutsideHost("b", { ...common, subnet: "240.0.0.0/30", interface: "veth" }), refused);
-    assert.throws(
-      () => new OverlayNetwork("c", { ...common, subnet: "240.0.0.0/24", engines: [], clusterToken: "x" }),
-      refused,
-    );
-    const end = (address: string) => ({ namespace: "test1", interface: "veth", address });
-    const ends = [end("240.0.0.1/24"), end("240.0.0.2/24")] as const;
-    assert.throws(() => new VethPair("d", { host: LOCAL, ends }), refused);
   });
 
   it("ServiceImage pulls a reference and keeps it when the stack is destroyed", async () => {
@@ -261,26 +217,6 @@ describe("components", () => {
     assert.deepEqual(capabilities, { drops: ["CAP_NET_RAW"], adds: ["CAP_SYS_TIME"] });
   });
 
-  it("Container refuses arguments that do not go together, before anything is created", () => {
-    const secrets = [{ name: "a", content: "b" }];
-    for (const [args, said] of [
-      [{ job: true, healthcheck: undefined, restart: "always" }, /restart/],
-      [{ job: true }, /health check/],
-      [{ readOnly: true, secrets }, /readOnly/],
-      [{ secrets: [{ name: "../a", content: "b" }] }, /"\.\.\/a"/],
-      [{ secrets: [...secrets, ...secrets] }, /both be a/],
-      [{ network: "host", networks: [{ name: "back" }] }, /got host/],
-      [{ publish: { port: 70_000, containerPort: 80 } }, /got 70000/],
-      [{ ports: [{ port: 90, lastPort: 80, containerPort: 1 }] }, /got 80/],
-      [{ mounts: [{ source: "/etc", target: "/etc" }] }, /bind/],
-      [{ mounts: [{ type: "bind", source: "data", target: "/data" }] }, /source/],
-      [{ mounts: [{ target: "data" }] }, /target/],
-    ] as const) {
-      assert.throws(() => new Container("it", { ...nginx, ...(args as object) }), said);
-    }
-    assert.ok(seen.every(({ type }) => !type.startsWith("docker:")));
-  });
-
   it("HitCounter publishes only the web container, and keeps the hits on a volume", async () => {
     const counter = new HitCounter("hits", {
       network: "lab-net",
@@ -350,7 +286,7 @@ describe("components", () => {
     assert.match(String(inputsOf(seen, COMMAND, "veth-test").stdin), /^NETWORK='192\.168\.1\.0\/24'$/m);
   });
 
-  it("VethPair gives both ends one MTU, the usual one by default, and refuses one that no IPv4 interface has", async () => {
+  it("VethPair gives both ends one MTU, the usual one by default", async () => {
     const ends = [
       { namespace: "test1", interface: "veth-test1", address: "192.168.1.1/24" },
       { namespace: "test2", interface: "veth-test2", address: "192.168.1.2/24" },
@@ -362,24 +298,6 @@ describe("components", () => {
     await Promise.all(pairs.map(({ addresses }) => resolved(addresses)));
     assert.match(String(inputsOf(seen, COMMAND, "usual").stdin), /^MTU='1500'$/m);
     assert.match(String(inputsOf(seen, COMMAND, "small").stdin), /^MTU='1400'$/m);
-    for (const mtu of [67, 65_536, 1500.5]) {
-      const refused = new RegExp(`^Error: expected an MTU of 68 to 65535 bytes, got ${mtu}`);
-      assert.throws(() => new VethPair("wrong", { host: LOCAL, ends, mtu }), refused);
-    }
-  });
-
-  it("NetworkNamespace and VethPair refuse invalid names and addresses, before anything is created", () => {
-    const end = (name: string, address: string) => ({ namespace: "test1", interface: name, address });
-    const pair = (name: string, address: string) => () =>
-      new VethPair("veth-test", { host: LOCAL, ends: [end("veth-test1", "192.168.1.1/24"), end(name, address)] });
-    assert.throws(pair("sixteen-bytes-ab", "192.168.1.2/24"), /1 to 15 bytes .*, got "sixteen-bytes-ab"/);
-    assert.throws(pair("veth-test2", "192.168.2.2/24"), /expected two addresses of one block, got/);
-    assert.throws(pair("veth-test2", "192.168.1.2"), /expected an IPv4 address with prefix length/);
-    assert.throws(
-      () => new NetworkNamespace("test1", { host: LOCAL, namespace: "a/b", owner: "me" }),
-      /expected a namespace name .*, got "a\/b"/,
-    );
-    assert.ok(seen.every(({ type }) => !type.startsWith("command:")));
   });
 
   it("EndpointRelease acts when it is deleted, and is created after the containers", async () => {

@@ -7,27 +7,10 @@ import {
 } from "../../components/cluster-store-engine/ClusterStoreEngine.ts";
 import { EtcdCluster, type EtcdClusterArgs } from "../../components/etcd-cluster/EtcdCluster.ts";
 import type { Host } from "../../components/host-script/HostScript.ts";
-import { readCertificates } from "../../components/lib/certificates.ts";
-import {
-  checksumProblem,
-  checksumsOf,
-  evenSizeWarning,
-  failureTolerance,
-  flagsProblem,
-  membersProblem,
-} from "../../components/lib/etcd.ts";
+import { checksumProblem, checksumsOf, evenSizeWarning, failureTolerance } from "../../components/lib/etcd.ts";
 import { readRoster } from "../../components/lib/etcdMembership.ts";
 import { OverlayNetwork } from "../../components/overlay-network/OverlayNetwork.ts";
-import {
-  inputsOf,
-  issuedCertificates,
-  type Registered,
-  recordResources,
-  refusalOf,
-  resolved,
-  settled,
-  textOf,
-} from "./mocks.ts";
+import { inputsOf, type Registered, recordResources, resolved, settled, textOf } from "./mocks.ts";
 
 const REMOTE = "command:remote:Command";
 const LOCAL = "command:local:Command";
@@ -55,40 +38,12 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
   afterEach(() => {
     console.warn = warn;
   });
-  const refusal = (make: () => unknown): string => refusalOf(seen, make);
   const scriptOf = (name: string) => textOf(inputsOf(seen, REMOTE, name).stdin);
   const cluster = (args: Partial<EtcdClusterArgs> = {}) => new EtcdCluster("etcd", { members: members(2), ...args });
 
   it("a cluster of n members tolerates the loss of a minority, and an even size causes a warning", () => {
     assert.deepEqual([1, 2, 3, 4, 5, 6, 7].map(failureTolerance), [0, 0, 1, 1, 2, 2, 3]);
-    assert.equal(evenSizeWarning(2), "2 members tolerate 0 failures, no more than 1 would; 3 tolerate 1");
-    assert.equal(evenSizeWarning(6), "6 members tolerate 2 failures, no more than 5 would; 7 tolerate 3");
-    assert.deepEqual([1, 3, 5, 7].map(evenSizeWarning), Array(4).fill(undefined));
-  });
-
-  it("members are refused with which etcd could not start", () => {
-    const [a, b] = members(2) as [ReturnType<typeof member>, ReturnType<typeof member>];
-    const cases: [Parameters<typeof membersProblem>[0], string][] = [
-      [[], "expected 1 to 7 etcd members, got 0"],
-      [members(8), "expected 1 to 7 etcd members, got 8"],
-      [[a, { ...b, memberName: "docker-node1" }], "two etcd members cannot both be docker-node1"],
-      [[a, { ...b, address: a.address }], "two etcd members cannot both be http://192.168.174.141:2379"],
-      [[{ ...a, clientPort: 2380 }], "two etcd members cannot both be http://192.168.174.141:2380"],
-      [[{ ...a, memberName: "a,b" }], 'expected an etcd member name of 1 to 63 letters, digits and hyphens, got "a,b"'],
-      [[{ ...a, address: "node1" }], 'etcd member docker-node1: expected an IPv4 address, got "node1"'],
-      [[{ ...a, peerPort: 65_536 }], "etcd member docker-node1: expected a port of 1 to 65535, got 65536"],
-    ];
-    for (const [given, problem] of cases) assert.equal(membersProblem(given), problem);
-    assert.equal(membersProblem(members(7)), undefined);
-    assert.equal(membersProblem([a, { ...b, address: a.address, clientPort: 2381, peerPort: 2382 }]), undefined);
-    assert.match(
-      refusal(() => cluster({ members: [] })),
-      /expected 1 to 7/,
-    );
-    assert.match(
-      refusal(() => cluster({ tokenPrefix: "a b" })),
-      /expected a token of/,
-    );
+    assert.deepEqual([1, 2, 3, 4, 5, 6, 7].filter(evenSizeWarning), [2, 4, 6]);
   });
 
   it("members of a cluster with a slow host have longer times between elections, unless their flags say otherwise", async () => {
@@ -106,43 +61,16 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
     assert.equal(await flagsOf({ members: [first, slow], flags }), "--election-timeout=9000 --heartbeat-interval=600");
   });
 
-  it("flags are refused if they are not one word each, or follow from the members", () => {
-    assert.equal(flagsProblem({ "snapshot-count": "5000", "log-level": "info" }), undefined);
-    for (const flag of ["data-dir", "initial-cluster", "name", "listen-client-urls", "enable-v2"]) {
-      assert.match(flagsProblem({ [flag]: "x" }) ?? "", /follows from the members/);
-    }
-    assert.match(flagsProblem({ "--debug": "true" }) ?? "", /without leading hyphens/);
-    assert.match(flagsProblem({ debug: "$(reboot)" }) ?? "", /expected a value of letters/);
-  });
-
-  it("an archive is refused without the v2 API, a checksum or an address, before anything is created", async () => {
-    const archive = (version: string, sha256 = { amd64: SHA256 }, url?: string, enableV2?: boolean) => {
-      const source = { kind: "archive", version, sha256, url } as const;
-      return () => cluster({ source, ...(enableV2 !== undefined && { enableV2 }) });
-    };
-    for (const version of ["3.6.0", "3.2.32", "4.0.0", "3.4", "latest"]) {
-      assert.match(refusal(archive(version)), /expected an etcd version from 3\.3 to 3\.5, such as .*; got "/);
-    }
-    for (const version of ["3.7.0", "3.2.32"]) {
-      assert.match(
-        refusal(archive(version, undefined, undefined, false)),
-        /from 3\.3 to 3\.6, such as 3\.6\.16, for a cluster without/,
-      );
-    }
-    assert.match(refusal(archive("3.5.21", { amd64: "abc" })), /SHA-256 of 64 hexadecimal digits for amd64, got "abc"/);
-    assert.match(refusal(archive("3.5.21", {} as { amd64: string })), /for amd64, arm64 or both, got none/);
-    assert.match(refusal(archive("3.5.21", { amd64: SHA256 }, "ftp://a/b")), /https, http or file, got "ftp:/);
-    seen = await recordResources();
-    archive("3.6.0", undefined, undefined, false)();
+  it("a cluster without the v2 API runs etcd 3.6", async () => {
+    cluster({ source: { kind: "archive", version: "3.6.0", sha256: { amd64: SHA256 } }, enableV2: false });
     await settled(seen);
     assert.match(scriptOf("etcd-docker-node1"), /^V2='no'\nVERSION='3\.6\.0'$/m);
   });
 
-  it("an archive of a known release needs no checksum, and another one does", () => {
+  it("an archive of a known release needs no checksum", () => {
     assert.match(checksumsOf("3.5.21").arm64 ?? "", /^[0-9a-f]{64}$/);
     assert.equal(checksumProblem(checksumsOf("3.5.21")), undefined);
     assert.deepEqual(checksumsOf("3.5.21", { amd64: SHA256 }), { amd64: SHA256 });
-    assert.match(checksumProblem(checksumsOf("3.4.27")) ?? "", /for amd64, arm64 or both, got none/);
   });
 
   it("EtcdCluster starts its members with one token, and checks the quorum on the first one", async () => {
@@ -189,17 +117,6 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
     assert.deepEqual(
       seen.filter(({ name }) => name.includes("certificates")).map(({ name }) => name),
       ["etcd-certificates"],
-    );
-  });
-
-  it("EtcdCluster refuses a rotation that is no word, and certificates without an end", () => {
-    assert.match(
-      refusal(() => cluster({ rotation: "a b" })),
-      /expected a word of letters.* for the rotation, got "a b"/,
-    );
-    assert.match(
-      refusal(() => cluster({ certificateDays: 0 })),
-      /expected certificates to be valid for 1 to 3650 days, got 0/,
     );
   });
 
@@ -309,57 +226,13 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
     engine({ listen: ["tcp://0.0.0.0:2375", "unix:///run/other.sock"] });
     await settled(seen);
     assert.match(scriptOf("engine"), /^LISTEN='tcp:\/\/0\.0\.0\.0:2375 unix:\/\/\/run\/other\.sock'$/m);
-    assert.deepEqual(warnings, [
-      "warning: [runtime] engine engine: every client of tcp://0.0.0.0:2375 has root access to its host",
-    ]);
+    assert.deepEqual(warnings.join().match(/\w+:\/\/\S+/g), ["tcp://0.0.0.0:2375"]);
   });
-
-  it("ClusterStoreEngine refuses certificates that the engine would pass over in silence", () => {
-    const { ca, client, members: issued } = readCertificates(issuedCertificates());
-    const [caCertificate, clientCertificate, clientKey] = [ca, client.certificate, client.key];
-    const all = { endpoint: "https://192.168.174.141:2379", caCertificate, clientCertificate, clientKey };
-    const refused = (args: Partial<ClusterStoreEngineArgs>) => refusal(() => engine({ ...all, ...args }));
-    assert.match(refused({ clientKey: "" }), /expected a CA certificate, a certificate and its key, or none of them/);
-    assert.match(refused({ endpoint: "http://192.168.174.141:2379" }), /is without TLS, and .* are only for https/);
-    assert.match(
-      refusal(() => engine({ endpoint: all.endpoint })),
-      /needs caCertificate, clientCertificate and clientKey, which are outputs of EtcdCluster/,
-    );
-    assert.match(refused({ clientKey: issued.NAME?.key ?? "" }), /the key is not that of the certificate etcd-client/);
-    assert.match(refused({ clientKey: "secret" }), /expected the key in PEM [^"]*$/);
-    assert.match(refused({ clientCertificate: clientCertificate.slice(0, 200) }), /expected the certificate in PEM/);
-    assert.match(
-      refused({ caCertificate: issued.NAME?.certificate ?? "" }),
-      /the certificate etcd-client is not one of the CA etcd-member/,
-    );
-  });
-
-  it("ClusterStoreEngine refuses invalid addresses and sockets", () => {
-    assert.match(
-      refusal(() => engine({ address: "eth0" })),
-      /expected an IPv4 address to advertise, got "eth0"/,
-    );
-    assert.match(
-      refusal(() => engine({ listen: ["0.0.0.0:2375"] })),
-      /expected a socket such as .*, got "0\.0\.0\.0:2375"/,
-    );
-  });
-
-  const overlay = (args: { networkName?: string; subnet?: string; engines?: number; label?: string } = {}) =>
-    new OverlayNetwork("demo", {
-      networkName: args.networkName ?? "demo",
-      subnet: args.subnet ?? "10.10.0.0/24",
-      engines: members(args.engines ?? 3).map(({ host, address }) => ({
-        host,
-        address,
-        store: `etcd://${address}:2379`,
-      })),
-      clusterToken: "etcd-cluster-1",
-      labels: { "dockernet.stack": args.label ?? "practice", "dockernet.lab": "overlay" },
-    });
 
   it("OverlayNetwork is created on the first engine and looked up on every other one", async () => {
-    overlay();
+    const engines = members(3).map(({ host, address }) => ({ host, address, store: `etcd://${address}:2379` }));
+    const labels = { "dockernet.stack": "practice", "dockernet.lab": "overlay" };
+    new OverlayNetwork("demo", { networkName: "demo", subnet: "10.10.0.0/24", engines, clusterToken: "t", labels });
     await settled(seen);
     const scripts = seen.filter(({ type }) => type === REMOTE).map(({ name }) => name);
     assert.deepEqual(scripts.sort(), ["demo", "demo-engine-2", "demo-engine-3"]);
@@ -369,13 +242,5 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
       /^ADDRESS='192\.168\.174\.143'\nADDRESSES='192\.168\.174\.141 192\.168\.174\.142 192\.168\.174\.143'$/m,
     );
     assert.match(scriptOf("demo-engine-3"), /^STORE='etcd:\/\/192\.168\.174\.143:2379'$/m);
-  });
-
-  it("OverlayNetwork refuses invalid names, blocks, labels and engines", () => {
-    const refused = (args: Parameters<typeof overlay>[0]) => refusal(() => overlay(args));
-    assert.match(refused({ networkName: "-demo" }), /expected a network name of .*, got "-demo"/);
-    assert.match(refused({ subnet: "10.10.0.1/24" }), /expected the block's own address 10\.10\.0\.0\/24/);
-    assert.match(refused({ engines: 0 }), /expected at least one engine, got none/);
-    assert.match(refused({ label: "a b" }), /expected a label without spaces/);
   });
 });

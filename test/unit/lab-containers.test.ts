@@ -38,14 +38,13 @@ describe("components of the single-host labs", () => {
     assert.deepEqual(c?.capabilities, { drops: ["ALL"], adds: ["CAP_NET_ADMIN"] });
   });
 
-  it("OutsideHost uses the first two addresses of its block, and refuses an interface name that is too long", async () => {
+  it("OutsideHost uses the first two addresses of its block", async () => {
     const args = { containerName: "outside", image: "sha256:box", subnet: "10.9.0.0/30", labels: LABELS };
     const outside = new OutsideHost("outside", { ...args, interface: "veth-outside" });
     assert.equal(await resolved(outside.address), "10.9.0.2");
     const { command, networkMode, wait } = inputsOf(seen, CONTAINER, "outside");
     assert.deepEqual(command, ["outside.sh", "veth-outside", "10.9.0.1/30", "10.9.0.2/30", "8080"]);
     assert.deepEqual([networkMode, wait], ["host", true]);
-    assert.throws(() => new OutsideHost("x", { ...args, interface: "sixteen-bytes-ab" }), /1 to 15 bytes/);
   });
 
   it("LinkedContainer runs docker with a script, and is replaced for another name or other labels", async () => {

@@ -1,0 +1,236 @@
+import assert from "node:assert/strict";
+import type { ProbeResult } from "../../lab/checks/from.ts";
+import namesake from "../../lab/checks/kinds/namesake.ts";
+import swarmNetwork from "../../lab/checks/kinds/swarmNetwork.ts";
+import swarmNodes from "../../lab/checks/kinds/swarmNodes.ts";
+import swarmService from "../../lab/checks/kinds/swarmService.ts";
+import { type Container, containersByName } from "../../lab/observe/containers.ts";
+import { ProbeError } from "../../lab/observe/probeError.ts";
+import type { HostSession } from "../../lab/observe/session.ts";
+import { nodesOfAny } from "../../lab/observe/swarm.ts";
+
+describe("containers of services", () => {
+  const container = (name: string, running: boolean, service?: string) =>
+    ({ name, running, labels: service ? { "com.docker.swarm.service.name": service } : {} }) as unknown as Container;
+
+  it("go by the name of their service, one that runs before one that has ended", () => {
+    const found = containersByName([
+      container("web.1.a", false, "web"),
+      container("web.1.b", true, "web"),
+      container("other", true),
+    ]);
+    assert.equal(found.get("web")?.name, "web.1.b");
+    assert.deepEqual([...found.keys()].sort(), ["other", "web", "web.1.a"]);
+  });
+});
+
+describe("the checks of Swarm mode", () => {
+  const common = { id: "11.1-x", row: "11.1", lab: "swarm", title: "it does" };
+  const inspected = (
+    name: string,
+    role: string,
+    change: { readonly state?: string; readonly availability?: string; readonly labels?: object } = {},
+  ) => ({
+    ID: `id-${name}`,
+    Spec: {
+      Labels: { "dockernet.host": name, ...change.labels },
+      Role: role,
+      Availability: change.availability ?? "active",
+    },
+    Description: { Hostname: "other" },
+    Status: { State: change.state ?? "ready" },
+    ...(role === "manager" && { ManagerStatus: { Reachability: "reachable" } }),
+  });
+  const SSD = { disk: "ssd" };
+  const BOTH = [inspected("a", "manager"), inspected("b", "worker", { labels: SSD })];
+  /** A manager that prints this; a service is there if it has tasks. */
+  const session = (nodes: readonly object[] | string, tasks?: readonly object[]) => {
+    const text = typeof nodes === "string" ? nodes : JSON.stringify(nodes);
+    return (): HostSession =>
+      ({
+        say: async ([, kind]: readonly string[]) =>
+          kind === "service" && !tasks
+            ? { ok: false, text: "Error: no such service: web" }
+            : { ok: typeof nodes !== "string", text },
+        attempt: async () => JSON.stringify(tasks ?? []),
+      }) as unknown as HostSession;
+  };
+  const told = async (probe: Promise<ProbeResult>): Promise<string> => {
+    const { passed, actual } = await probe.catch((error): ProbeResult => {
+      if (error instanceof ProbeError) return { passed: false, actual: error.message };
+      throw error;
+    });
+    return `${passed ? "passed" : "FAILED"} ${actual}`;
+  };
+
+  const nodesCheck = {
+    ...common,
+    kind: "swarmNodes" as const,
+    on: "a",
+    expect: { a: "manager", b: "worker" } as const,
+    labels: { b: { disk: "ssd" } },
+  };
+  for (const [what, nodes, expected] of [
+    ["all as it should be", BOTH, "passed 2 nodes are ready, managers: a"],
+    [
+      "a node that is off",
+      [BOTH[0] ?? {}, inspected("b", "worker", { state: "down", labels: SSD })],
+      "FAILED b is down",
+    ],
+    [
+      "one that was drained",
+      [BOTH[0] ?? {}, inspected("b", "worker", { availability: "drain", labels: SSD })],
+      "FAILED b is set to drain",
+    ],
+    ["one that was promoted", [BOTH[0] ?? {}, inspected("b", "manager", { labels: SSD })], "FAILED b is a manager"],
+    [
+      "one whose label was removed",
+      [BOTH[0] ?? {}, inspected("b", "worker")],
+      "FAILED b does not have the label disk=ssd",
+    ],
+    ["one that has left", [BOTH[0] ?? {}], "FAILED b is no node"],
+    [
+      "one that joined a second time",
+      [...BOTH, inspected("b", "worker", { state: "down" })],
+      "FAILED b is two nodes, ready and down",
+    ],
+    ["a stranger", [...BOTH, inspected("c", "worker")], "FAILED c is a node, too"],
+    ["no swarm", "Error: This node is not a swarm manager.", "FAILED the engine is no manager of a swarm"],
+    [
+      "no quorum",
+      "The swarm does not have a leader.",
+      "FAILED the managers of the swarm have no quorum: 1 of 1 answer (a), 1 must",
+    ],
+  ] as const) {
+    it(`of the nodes: ${what}`, async () => {
+      assert.equal(await told(swarmNodes.probe(nodesCheck, session(nodes))), expected);
+    });
+  }
+
+  const task = (on: string, State = "running", Err = "") => ({
+    NodeID: `id-${on}`,
+    DesiredState: "running",
+    Status: { State, Err, Message: State },
+  });
+  const serviceCheck = { ...common, kind: "swarmService" as const, on: "a", service: "web", expect: ["a", "b"] };
+  /** Tasks, what the check says of them, and what it tells a repair. */
+  for (const [what, tasks, expected, ...found] of [
+    ["one task on each host", [task("b"), task("a")], "passed 2 of 2 run, on a, b"],
+    ["a task that is missing", [task("a")], "FAILED 1 of 2 run, on a", "other-tasks"],
+    ["two on one host", [task("a"), task("a")], "FAILED 2 of 2 run, on a, a", "other-tasks"],
+    ["one too many", [task("a"), task("b"), task("b")], "FAILED 3 of 2 run, on a, b, b", "other-tasks"],
+    [
+      "a task that waits",
+      [task("a"), task("", "pending", "no suitable node")],
+      "FAILED 1 of 2 run, on a; pending on no node (no suitable node)",
+      ...["other-tasks", "task-on-its-way "],
+    ],
+    [
+      "a task that starts",
+      [task("a"), task("b", "starting")],
+      "FAILED 1 of 2 run, on a; starting on b (starting)",
+      ...["other-tasks", "task-on-its-way b"],
+    ],
+    [
+      "a task that replaces one that failed, and another one",
+      [
+        task("a"),
+        { ...task("b", "ready"), DesiredState: "ready", CreatedAt: "3" },
+        { ...task("b", "rejected", "No such image"), DesiredState: "shutdown", CreatedAt: "2" },
+        { ...task("b", "failed", "exit (1)"), DesiredState: "shutdown", CreatedAt: "1" },
+      ],
+      "FAILED 1 of 2 run, on a; ready on b (the one before: No such image)",
+      ...["other-tasks", "no-image b"],
+    ],
+    [
+      "a task that failed a moment ago, and one of before",
+      [
+        { ...task("a"), Slot: 1 },
+        { ...task("b", "failed", "disk full"), Slot: 2, DesiredState: "shutdown", CreatedAt: "2" },
+        { ...task("b", "failed", "exit (1)"), Slot: 2, DesiredState: "shutdown", CreatedAt: "1" },
+        { ...task("a", "failed", "exit (1)"), Slot: 1, DesiredState: "shutdown", CreatedAt: "1" },
+      ],
+      "FAILED 1 of 2 run, on a; failed on b (disk full)",
+      "other-tasks",
+    ],
+    ["no service", undefined, "FAILED there is no service web", "no-service"],
+  ] as const) {
+    it(`of a service: ${what}`, async () => {
+      const probe = () => swarmService.probe(serviceCheck, session(BOTH, tasks));
+      assert.equal(await told(probe()), expected);
+      const ids = (await probe()).found?.map((each) => ("on" in each ? `${each.id} ${each.on ?? ""}` : each.id));
+      assert.deepEqual(ids ?? [], found);
+    });
+  }
+
+  const networkCheck = {
+    ...common,
+    kind: "swarmNetwork" as const,
+    ...{ on: "a", network: "demo", expect: { subnet: "10.10.0.0/24", attachable: true } },
+  };
+  for (const [what, found, expected] of [
+    ["the network of the lab", {}, "passed scope swarm, attachable, block 10.10.0.0/24"],
+    ["one of a single host", { Scope: "local" }, "FAILED scope local, attachable, block 10.10.0.0/24"],
+    ["one for tasks only", { Attachable: false }, "FAILED scope swarm, for tasks only, block 10.10.0.0/24"],
+    ["another block", { IPAM: { Config: null } }, "FAILED scope swarm, attachable, block none"],
+    ["none", undefined, "FAILED there is no network demo"],
+    ["none, of an engine that is cut off from its swarm", null, "FAILED the engine is no manager of a swarm"],
+  ] as const) {
+    it(`of a network: ${what}`, async () => {
+      const network = { Scope: "swarm", Attachable: true, IPAM: { Config: [{ Subnet: "10.10.0.0/24" }] }, ...found };
+      const say = async ([program]: readonly string[]) => {
+        if (program === "sh")
+          return { ok: found !== null, text: found === null ? "This node is not a swarm manager." : "[]" };
+        return found
+          ? { ok: true, text: JSON.stringify([network]) }
+          : { ok: false, text: "Error response from daemon: network demo not found" };
+      };
+      const there = { say } as unknown as HostSession;
+      assert.equal(await told(swarmNetwork.probe(networkCheck, () => there)), expected);
+    });
+  }
+
+  const namesakeCheck = {
+    ...common,
+    kind: "namesake" as const,
+    ...{ on: "b", network: "demo", container: "test12", holder: "a", like: "test13" },
+  };
+  for (const [what, said, expected] of [
+    ["both addresses", "let in 10.10.0.2 10.10.0.9", "passed let in: test12 is 10.10.0.2 and 10.10.0.9"],
+    ["one address", "let in 10.10.0.9", "FAILED let in: test12 is 10.10.0.9"],
+    [
+      "a refusal",
+      "docker: endpoint with name test12 already exists",
+      "FAILED not let in: docker: endpoint with name test12 already exists",
+    ],
+    ["no answer", undefined, "FAILED not let in: no answer"],
+  ] as const) {
+    it(`of a second container of one name: ${what}`, async () => {
+      const there = (name: string) =>
+        ({
+          containers: async () => new Map([[name, { name, running: true, addresses: { demo: "10.10.0.2" } }]]),
+          attempt: async () => said,
+        }) as unknown as HostSession;
+      const sessions = (on: string | undefined) => there(on === "a" ? "test12" : "test13");
+      assert.equal(await told(namesake.probe(namesakeCheck, sessions)), expected);
+    });
+  }
+});
+
+describe("the managers of a swarm", () => {
+  const managers = ["a", "b", "c"];
+  const says =
+    (text: string) =>
+    (name: string | undefined): HostSession =>
+      ({
+        say: async () => (name === "b" ? { ok: false, text } : { ok: false, text: "ssh: No route to host" }),
+      }) as unknown as HostSession;
+
+  it("say that they have no quorum, with the managers that are missing", async () => {
+    await assert.rejects(nodesOfAny(says("The swarm does not have a leader"), managers), (error: Error) => {
+      assert.equal(error.message, "the managers of the swarm have no quorum: 1 of 3 answer (b), 2 must");
+      return error instanceof ProbeError;
+    });
+    await assert.rejects(nodesOfAny(says("ssh: connection refused"), managers), /^Error: the manager does not answer/);
+  });
+});
