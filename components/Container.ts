@@ -168,10 +168,8 @@ export interface ContainerArgs extends Limits {
 /**
  * A hardened container: no new privileges, and only the listed capabilities. For the keys of a Compose file see docs/compose.md.
  *
- * Every container of a user-defined network except the first must depend on the previous one (`dependsOn`), so that it
- * starts when that one is ready, and is removed before it. Engines up to 28.0 that remove two containers from one
- * network at the same time may lose count of its endpoints, and then refuse to remove the network
- * (docs/design.md).
+ * Let each container of a user-defined network depend on the previous one (`dependsOn`), or engines up to 28.0 may refuse to remove
+ * the network (docs/design.md).
  *
  * All outputs are known once the container is ready: its health check passes, or without one it has stayed up for 3 seconds. A
  * container that does not get there fails the `up`.

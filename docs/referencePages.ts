@@ -80,11 +80,7 @@ ${example}
 ## Arguments
 
 ${args}
-
-## Outputs
-
-${list(name, members, known)}
-`;
+${members.length === 0 ? "" : `\n## Outputs\n\n${list(name, members, known)}\n`}`;
 
 const typesPage = (types: readonly PublicItem[], list: Lister): string =>
   `# Types

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { ENGINE_FACTS, type FactScript, type Facts, readFacts, shellScript } from "./facts.ts";
+import { type FactScript, type Facts, shellScript } from "./facts.ts";
 import { parsed } from "./readJson.ts";
 import type { HostSession } from "./session.ts";
 
@@ -10,7 +10,6 @@ const Info = z.object({
   OperatingSystem: z.string().default(""),
   /** Its storage driver, and what that tells of itself, in rows. */
   Driver: z.string().default(""),
-  DriverStatus: z.array(z.array(z.string())).nullish(),
   Swarm: z.object({ LocalNodeState: z.string().default("") }).nullish(),
   SecurityOptions: z.array(z.string()).nullish(),
   FirewallBackend: z.object({ Driver: z.string() }).nullish(),
@@ -39,12 +38,6 @@ export function otherEngine(facts: Facts): string | undefined {
 export function engineApi(facts: Facts): { readonly newest: string; readonly oldest: string } | undefined {
   const [newest, oldest] = facts.get("engine.speaks")?.split(" ") ?? [];
   return newest === undefined || oldest === undefined ? undefined : { newest, oldest };
-}
-
-/** What facts.sh prints of the engine of a host; undefined where nothing can be seen. */
-export async function engineFacts(session: HostSession): Promise<Facts | undefined> {
-  const printed = await session.read(["sh", "-c", shellScript([ENGINE_FACTS])]);
-  return printed === undefined ? undefined : readFacts(printed);
 }
 
 /** Version of the engine of a host; undefined where it does not answer. */

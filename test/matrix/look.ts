@@ -1,19 +1,16 @@
 import { writeFileSync } from "node:fs";
 import * as z from "zod";
 import { runDoctor } from "../../lab/commands/doctor/doctor.ts";
-import { engineApi, engineFacts, engineInfo } from "../../lab/observe/engineInfo.ts";
-import { unfitOn } from "../../lab/observe/engineVerdicts.ts";
-import { here } from "../../lab/observe/sessions.ts";
 import type { LabName } from "../../stacks/labs/index.ts";
 import { PRESETS } from "../../stacks/settings/presets.ts";
 import { setUp } from "../../toolchain/machine.ts";
 import { main } from "../../toolchain/main.ts";
-import { errorTail } from "../../toolchain/run.ts";
+import { errorTail, run } from "../../toolchain/run.ts";
 import { accusations } from "../integration/accusations.ts";
 import { type Environment, makeEnvironment } from "../integration/environment.ts";
 
 /** Facts that the engine reports about itself. */
-export const Self = z.object({ version: z.string(), api: z.string(), store: z.string(), firewall: z.string() });
+export const Self = z.object({ version: z.string(), store: z.string() });
 
 /** Result of all labs on an engine. */
 export const Whole = z.object({
@@ -26,8 +23,6 @@ export const Whole = z.object({
 /** Result of each lab alone on an engine with a setting that makes some fail. */
 export const Each = z.object({
   self: Self,
-  /** The settings that the doctor names. */
-  settings: z.array(z.string()),
   /** The labs that the doctor says cannot pass, and those that did not pass. */
   said: z.array(z.string()),
   seen: z.array(z.string()),
@@ -36,17 +31,9 @@ export const Each = z.object({
 });
 
 async function self(): Promise<z.infer<typeof Self>> {
-  const facts = await engineFacts(here());
-  const [info, api] = facts ? [engineInfo(facts), engineApi(facts)] : [];
-  if (!info || !api) throw new Error("the engine does not report its version");
-  const { ServerVersion, Driver, DriverStatus, FirewallBackend } = info;
-  const isContainerd = DriverStatus?.flat().some((word) => word.startsWith("io.containerd.snapshotter"));
-  return {
-    version: ServerVersion,
-    api: `${api.oldest} to ${api.newest}`,
-    store: isContainerd ? `containerd (${Driver})` : Driver,
-    firewall: FirewallBackend?.Driver ?? "iptables",
-  };
+  const { ServerVersion, Driver, DriverStatus } = JSON.parse(await run("docker", ["info", "--format", "{{json .}}"]));
+  const isContainerd = String(DriverStatus).includes("io.containerd.snapshotter");
+  return { version: ServerVersion, store: isContainerd ? `containerd (${Driver})` : Driver };
 }
 
 /** Every lab in one environment, like `practice`: up, checks, a second preview, explanations, destroy. */
@@ -83,9 +70,8 @@ function errorsOf(error: Error): string[] {
 const SINGLE_HOST: readonly LabName[] = ["bridge", "links", "ports", "isolation", "counter"];
 
 async function each(): Promise<z.infer<typeof Each>> {
-  const [settings, said, seen, wrong] = [new Set<string>(), [] as string[], [] as string[], [] as string[]];
+  const [said, seen, wrong] = [[] as string[], [] as string[], [] as string[]];
   for (const lab of [...SINGLE_HOST, "overlay"] as const) {
-    for (const { setting } of await unfitOn(here(), lab)) settings.add(setting);
     const environment = await makeEnvironment({ labs: [lab] });
     const findings = await runDoctor(environment.name, environment.env);
     if (findings.some(({ level }) => level === "problem")) said.push(lab);
@@ -94,7 +80,7 @@ async function each(): Promise<z.infer<typeof Each>> {
     wrong.push(...found.map((each) => `${lab}: ${each}`));
     await environment.remove();
   }
-  return { self: await self(), settings: [...settings], said, seen, wrong };
+  return { self: await self(), said, seen, wrong };
 }
 
 async function problemsOf({ stack, verify }: Environment): Promise<string[]> {

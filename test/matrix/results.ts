@@ -2,7 +2,6 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type * as z from "zod";
 import { PROJECT } from "../../toolchain/environment.ts";
-import { ENGINES } from "./engines.ts";
 import type { Each, Whole } from "./look.ts";
 import { FIT, type Row, UNFIT } from "./rows.ts";
 
@@ -36,14 +35,14 @@ export function writeDocs(): void {
     `# Engines that the labs run on
 
 \`npm run matrix\` brings up every lab on engines of four generations, as root and in a few minutes per row, and writes these tables;
-\`-- --list\` lists the rows. Written from runs of ${days}, with the source-built CLI and providers. Practice nodes are Debian 12 with
-engine 20.10.24, which the cluster store needs.
+\`-- --list\` lists the rows. Written from runs of ${days}, with the source-built CLI and providers.
+Engines are Debian's, 29 is built from source, and practice nodes have 20.10.24.
 
 Green means: the doctor reports no problem, \`up\` succeeds, every check passes, a second preview with a refresh shows no change,
 \`lab explain\` reports no fault, and \`destroy\` leaves nothing behind.
 
-| engine | from | \`daemon.json\` | API | image store | firewall | result |
-|---|---|---|---|---|---|---|
+| engine | \`daemon.json\` | image store | result |
+|---|---|---|---|
 ${fit}
 
 ## Engine settings that make labs fail
@@ -51,14 +50,13 @@ ${fit}
 \`lab doctor\` names them before the first \`up\`, \`lab explain\` as the cause of a failed check. An engine with \`iptables\`, \`ip-masq\`
 or \`bridge\` off cannot build images, so the doctor also names the labs whose images are missing: here 29.1.3 started without images.
 
-| engine | from | \`daemon.json\` | the doctor names | labs that fail | result |
-|---|---|---|---|---|---|
+| engine | \`daemon.json\` | labs that fail | result |
+|---|---|---|---|
 ${unfit}
 
 ## Not in these tables
 
-- The official plugins, which the command uses where the set-up finds them. The source-built docker provider uses the engine's API 1.41, or up to 1.44 if the engine accepts nothing older;
-  [its README](../offline/docker/README.md) lists what else it lacks.
+- The official plugins ([differences](../offline/docker/README.md)).
 - Systems other than Debian 12 on amd64 with cgroup v1. On Docker Desktop, labs that look at interfaces of the host fail.
 `,
   );
@@ -66,17 +64,16 @@ ${unfit}
 
 function rowOf({ engine, settings }: Row, result: Result | undefined): string {
   const daemon = `\`${JSON.stringify(settings)}\``;
-  const from = ENGINES[engine].from;
-  if (!result) return `| not run yet | ${from} | ${daemon} |`;
+  if (!result) return `| ${engine} | ${daemon} | | not run yet |`;
   const { look } = result;
   const cells =
     "passed" in look
       ? [
-          ...[look.self.version, from, daemon, look.self.api, look.self.store, look.self.firewall],
+          ...[look.self.version, daemon, look.self.store],
           look.wrong.length === 0 ? `green, ${look.passed} checks` : look.wrong.join("; "),
         ]
       : [
-          ...[look.self.version, from, daemon, look.settings.map((each) => `\`${each}\``).join(), look.seen.join(", ")],
+          ...[look.self.version, daemon, look.seen.join(", ")],
           isRight(result) ? "as the doctor says" : `the doctor says ${look.said.join(", ")}`,
         ];
   return `| ${cells.join(" | ")} |`;
