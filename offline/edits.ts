@@ -10,6 +10,17 @@ const refusal = (scheme: string): string =>
 const isCloud = (url: string): string =>
   ["s3", "gs", "azblob"].map((name) => `${url}.Scheme == "${name}"`).join(" || ");
 const CONTAINERS = "internal/provider/resource_docker_container_funcs.go";
+/** All steps that wait for the state to be saved share one write. None goes on before its change is written. */
+const SHARED_WRITE = `waiting, changed := []mutationRequest{request}, request.mutator()
+for more := true; more; {
+	select {
+	case next := <-mutationRequests:
+		waiting, changed = append(waiting, next), next.mutator() || changed
+	default:
+		more = false
+	}
+}
+if changed {`;
 
 /** What is changed in a copy of each dependency before the build. A pattern without a match fails it. */
 export const EDITS: Readonly<Record<string, readonly Edit[]>> = {
@@ -43,6 +54,8 @@ export const EDITS: Readonly<Record<string, readonly Edit[]>> = {
       block(/if err := cmdutil\.InitOtelReceiver/),
       'if verbose > 0 || otelTracesFlag != "" {\n$&}\n',
     ],
+    ["backend/snapshot.go", /if request\.mutator\(\) \{/g, SHARED_WRITE],
+    ["backend/snapshot.go", /request\.result <- err/g, "for _, request := range waiting {\n$&\n}"],
     // Of `pulumi env`, too: every start of the CLI would load their lexers and a second list of passwords.
     ["cmd/esc/cli/env_get.go", /theme := style\.Chroma[^}]*/g, "return nil\n"],
     ["cmd/esc/cli/env_get.go", lines(/chroma\/v2\//)],
