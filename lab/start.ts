@@ -46,13 +46,17 @@ await main(async () => {
   const resources = await recordedResources({ stack: environment });
   const moved = movedHosts(environment, resources);
   if (moved.length > 0 && (await pulumi(environment, ["up"])) !== 0) return 1;
-  const findings = await runDoctor(environment);
+  const findings = await runDoctor(environment, {}, { quick: true });
   console.log(`\n${report(findings)}\n`);
   if (hasProblem(findings)) return 1;
   if (resources.length === 0 && !(await hasStack(environment))) await makeStack(environment);
   // The refresh also repairs what was stopped or removed by hand.
   const code = (await startNodes(environment, resources)) || (await pulumi(environment, ["up", "--refresh"]));
-  if (code !== 0) return code;
+  if (code !== 0) {
+    const causes = await runDoctor(environment);
+    if (hasProblem(causes)) console.log(`\n${report(causes)}`);
+    return code;
+  }
   const outputs = await readOutputs(environment);
   const results = await verifyInSight(outputs);
   const broken = results.filter((each) => !each.passed && !isAcrossHosts([each]));

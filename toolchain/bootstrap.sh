@@ -1,6 +1,6 @@
 #!/bin/sh
 # Installs the npm packages, with a Node.js that runs TypeScript, then runs a script:
-#   bootstrap.sh SCRIPT [ARG ...]
+#   bootstrap.sh [OPTION OF NODE ...] SCRIPT [ARG ...]
 set -eu
 cd "$(dirname "$0")/.."
 

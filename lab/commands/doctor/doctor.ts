@@ -39,9 +39,14 @@ const MISPLACED: ReadonlySet<string> = new Set<Refusal["id"]>([
 
 /**
  * Checks whether an environment can come up on its hosts, and changes nothing. The variables in `env` are passed to Pulumi,
- * which reads the settings and the existing resources.
+ * which reads the settings and the existing resources. A `quick` look leaves out practice nodes that share this host's kernel and disk
+ * and have no certificates that could end.
  */
-export async function runDoctor(environment: string, env: NodeJS.ProcessEnv = {}): Promise<Finding[]> {
+export async function runDoctor(
+  environment: string,
+  env: NodeJS.ProcessEnv = {},
+  { quick = false } = {},
+): Promise<Finding[]> {
   const file = readSettingsFile(environment);
   if (file && file.problems.length > 0) return found("settings", [wrong(file.problems.join("\n"))]);
   const state = await readDeployment(environment, env);
@@ -53,7 +58,8 @@ export async function runDoctor(environment: string, env: NodeJS.ProcessEnv = {}
   if (state.findings.some(({ id }) => MISPLACED.has(id))) return pulumi;
   const { config } = checked;
   const own = config.hosts.length > 0;
-  const hosts = own ? ownHosts(config) : practiceNodes(config, state.hosts);
+  const skipsNodes = quick && !onVms(config) && !config.settings.overlay.tls;
+  const hosts = own ? ownHosts(config) : practiceNodes(config, skipsNodes ? {} : state.hosts);
   const [here, addresses, there] = await Promise.all([
     lookHere(config, onVms(config) ? hosts.map(({ name }) => name) : []),
     lookAtAddresses(config),
