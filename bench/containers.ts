@@ -13,7 +13,7 @@ import { BENCH_LABEL, COMMAND } from "./sleeper.ts";
 const SUBNETS = "10.64.0.0/12";
 
 /** N sleeping containers on a network of their own, by Pulumi, by Docker Compose and by the docker command. */
-export async function containers(benchmark: Run, sizes: readonly number[], withDocker = true): Promise<Timing[]> {
+export async function containers(benchmark: Run, sizes: readonly number[]): Promise<Timing[]> {
   const [image, compose] = [await sleeperImage(), await composeCommand()];
   let made = process.pid % 2048;
   const workload = (size: number): Workload => {
@@ -25,7 +25,7 @@ export async function containers(benchmark: Run, sizes: readonly number[], withD
     sizes,
     (size) => byPulumi(workload(size), benchmark),
     (size) => byCompose(workload(size), benchmark, compose),
-    ...(withDocker ? [(size: number) => byHand(workload(size))] : []),
+    (size) => byHand(workload(size)),
   );
 }
 
@@ -76,7 +76,7 @@ function byCompose(workload: Workload, { work }: Run, command: readonly string[]
   };
 }
 
-/** The docker command, as typed by hand. */
+/** The docker command, in an order that is safe on every engine. */
 function byHand(workload: Workload): Subject {
   const { id, size, image, subnet } = workload;
   const names = Array.from({ length: size }, (_, i) => `bench-${id}-${i + 1}`);
@@ -92,8 +92,9 @@ function byHand(workload: Workload): Subject {
         }
       },
       async down() {
+        for (const name of names) await run("docker", ["network", "disconnect", network, name]);
         await run("docker", ["rm", "--force", ...names]);
-        await run("docker", ["network", "rm", network]).catch(unlessStuck);
+        await run("docker", ["network", "rm", network]);
       },
     },
     check: checkOf(workload),

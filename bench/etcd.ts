@@ -77,7 +77,7 @@ export async function backup(benchmark: Run): Promise<Timing[]> {
     const save = `etcdctl snapshot save ${plain}.db; etcdctl snapshot restore ${plain}.db --data-dir ${plain}`;
     const other: Subject = {
       name: "etcdctl",
-      tasks: { backup: () => onNode(save) },
+      tasks: { backup: () => onNode(save), list: () => onNode("etcdctl get '' --prefix -w json >/dev/null") },
       after: () => onNode(`rm -rf ${plain} ${plain}.db`),
     };
     return await compare(

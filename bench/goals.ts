@@ -15,11 +15,11 @@ interface Goal {
   readonly own: Timed;
   readonly beside: Timed;
   readonly most: readonly [number, "s" | "times"];
-  /** Where the time goes; printed if the goal is missed. */
-  readonly cause: string;
+  /** Where the time goes; printed if the goal is missed. `time` gives the seconds of a task in the same run. */
+  readonly cause: (time: (...timed: Timed) => string) => string;
 }
 
-const many = (run: Run) => containers(run, [MANY], false);
+const many = (run: Run) => containers(run, [MANY]);
 
 const GOALS: readonly Goal[] = [
   {
@@ -28,7 +28,7 @@ const GOALS: readonly Goal[] = [
     own: ["npm start", "first"],
     beside: ["npm start", "unchanged"],
     most: [300, "s"],
-    cause: "Go compiles the CLI and the providers, and apt builds seven images",
+    cause: () => "Go compiles the CLI and the providers, and apt builds seven images",
   },
   {
     what: "npm start, unchanged",
@@ -36,7 +36,7 @@ const GOALS: readonly Goal[] = [
     own: ["npm start", "unchanged"],
     beside: ["pulumi up", "unchanged"],
     most: [8, "s"],
-    cause: "the doctor must end before Pulumi begins, and after it checks wait 3 s to prove silence",
+    cause: (time) => `Pulumi takes ${time("pulumi up", "unchanged")}, and then checks wait 3 s to prove silence`,
   },
   {
     what: "overlay lab, up",
@@ -44,8 +44,7 @@ const GOALS: readonly Goal[] = [
     own: ["Pulumi", "up"],
     beside: ["script", "up"],
     most: [1, "times"],
-    cause:
-      "Pulumi starts and saves its state at each step, and each step checks its host first; the script does neither",
+    cause: (time) => `Pulumi takes ${time("Pulumi", "up, nothing to do")} with nothing to do`,
   },
   {
     what: `destroy, ${MANY} containers`,
@@ -53,8 +52,7 @@ const GOALS: readonly Goal[] = [
     own: ["Pulumi", "down"],
     beside: ["Compose", "down"],
     most: [1.3, "times"],
-    cause:
-      "containers leave their network one by one, or old engines cannot remove it; Pulumi saves its whole state twice for each",
+    cause: (time) => `old engines need containers to leave one by one: ${time("docker", "down")} without Pulumi`,
   },
   {
     what: `preview --refresh, ${MANY} containers`,
@@ -62,7 +60,7 @@ const GOALS: readonly Goal[] = [
     own: ["Pulumi", "preview --refresh"],
     beside: ["Pulumi", "preview, nothing to do"],
     most: [MANY * 0.05, "s"],
-    cause: "most of it is the preview itself, which takes that long without a refresh",
+    cause: (time) => `a preview takes ${time("Pulumi", "preview, nothing to do")} without a refresh`,
   },
   {
     what: "backup of etcd, 100 MB",
@@ -70,8 +68,8 @@ const GOALS: readonly Goal[] = [
     own: ["lab backup", "backup"],
     beside: ["etcdctl", "backup"],
     most: [3, "times"],
-    cause:
-      "it compares every value of the cluster and of a member started from the copy, and fetches the copy; etcdctl does neither",
+    cause: (time) =>
+      `to prove the copy it lists the keys twice, and etcdctl takes ${time("etcdctl", "list")} for each list`,
   },
 ];
 
@@ -88,7 +86,10 @@ export async function goals(run: Run): Promise<string> {
           .map(({ seconds }) => seconds) ?? [],
       ) ?? Number.NaN;
     const [seconds, ratio] = [time(own), time(own) / time(beside)];
-    const result = (unit === "s" ? seconds : ratio) <= most ? "met" : `missed: ${cause}`;
+    const result =
+      (unit === "s" ? seconds : ratio) <= most
+        ? "met"
+        : `missed: ${cause((...timed) => `${time(timed).toFixed(1)} s`)}`;
     return [what, seconds.toFixed(1), `${ratio.toFixed(2)} times ${beside.join(", ")}`, `${most} ${unit}`, result];
   });
   return markdown(["what", "seconds", "ratio", "goal", "result"], rows);

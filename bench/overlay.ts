@@ -19,13 +19,16 @@ export async function overlay(benchmark: Run): Promise<Timing[]> {
 
 function byPulumi(): Subject {
   let environment: Environment;
+  const up = () =>
+    run("pulumi", ["up", "--yes", "--skip-preview", "--stack", environment.name], { env: environment.env });
   return {
     name: "Pulumi",
     async before() {
       environment = await makeEnvironment({ labs: ["overlay"] });
     },
     tasks: {
-      up: () => run("pulumi", ["up", "--yes", "--skip-preview", "--stack", environment.name], { env: environment.env }),
+      up,
+      "up, nothing to do": up,
       async "lab verify"() {
         const failed = failures(await environment.verify());
         if (failed.length > 0) throw new SetupError(`the checks ${failed.join(", ")} failed`);
