@@ -3,11 +3,11 @@ import { randomBytes } from "node:crypto";
 import { defaultPort, defaultSubnet } from "../../components/lib/identity.ts";
 import { type Checkout, checkOut } from "./checkout.ts";
 import { writeProgram } from "./program.ts";
-import { RELEASES } from "./releases.ts";
+import { commitsToTry } from "./releases.ts";
 
 const SETTINGS = { labs: ["ports", "counter", "overlay"] };
 
-for (const { commit, keeps, backs, builds } of RELEASES) {
+for (const { commit, keeps, backs, builds } of commitsToTry()) {
   describe(`what was made at ${commit}, continued with this checkout`, function () {
     this.timeout(20 * 60_000);
     const name = `old-${randomBytes(3).toString("hex")}`;

@@ -14,3 +14,8 @@ export const RELEASES: readonly Release[] = [
   { commit: "81c5658", keeps: "docker-node", backs: false, builds: ":" },
   { commit: "5f900d0", keeps: "[0-9a-f]-redis|web|docker-node", backs: true, builds: "npm run build" },
 ];
+
+/** The commits to continue from: the releases, or the one in CANDIDATE, which is to become the next. */
+export function commitsToTry(candidate = process.env.CANDIDATE): readonly Release[] {
+  return candidate ? RELEASES.slice(-1).map((newest) => ({ ...newest, commit: candidate })) : RELEASES;
+}
