@@ -1,8 +1,9 @@
 import { parseArgs } from "node:util";
 import { keepCopies } from "../toolchain/copies.ts";
 import { main } from "../toolchain/main.ts";
-import { prepareFor } from "./state/engineIdentity.ts";
-import { environments } from "./state/environments.ts";
+import { prepareFor, UPDATES } from "./state/engineIdentity.ts";
+import { environments, isOtherProject } from "./state/environments.ts";
+import { upgradeState } from "./state/firstRelease.ts";
 import { refuseDamaged } from "./state/lost.ts";
 import { refuseMoved } from "./state/movedHosts.ts";
 import { hasStack, makeStack } from "./state/pulumi.ts";
@@ -44,9 +45,18 @@ await main(async () => {
   const text = (value: unknown) => (typeof value === "string" && value !== "" ? value : undefined);
   const stack = text(values.stack) ?? text(process.env.PULUMI_STACK);
   const given = (known: ReadonlySet<string>) => args.some((each) => known.has(each));
+  const cwd = text(values.cwd);
+  const own = args.slice(0, [...args.map((each) => GROUPS.has(each)), true].indexOf(true));
 
   // The file's name leaves out the organization and project that a backend puts before a stack's name.
   const name = stack?.split("/").at(-1) ?? "";
+  if (isOtherProject(cwd)) {
+    // Its components may be of the first release, too.
+    const updates = own.some((each) => UPDATES.includes(each));
+    if (updates)
+      await upgradeState(name || "program", await recordedResources({ stack, cwd: cwd ?? "." }), { stack, cwd });
+    return 0;
+  }
   if (given(READ_SETTINGS)) refuseBrokenSettings(name);
   // Settings come before the first `up`, and Pulumi sets none without a stack.
   const sets = args.includes("config") && given(SET) && environments().includes(name);
@@ -55,12 +65,10 @@ await main(async () => {
     await makeStack(stack);
   }
   if (given(CHANGE_STATE)) keepCopies();
-  const own = args.slice(0, [...args.map((each) => GROUPS.has(each)), true].indexOf(true));
   if (stack !== undefined && own.some((each) => READ_STATE.has(each))) refuseDamaged(stack);
   const refreshes = values.refresh === true || values.refresh === "true";
   const previews = (refreshes && own.some((each) => PREVIEW.has(each))) || args.includes("--preview-only");
   const uses = previews ? "refresh" : own.find((each) => USE_ENGINE.has(each));
-  const cwd = text(values.cwd);
   if (uses !== undefined) await prepareFor(uses, { stack, cwd });
   if (stack !== undefined && (refreshes || own.some((each) => USE_ADDRESSES.has(each)))) {
     refuseMoved(name, await recordedResources({ stack, cwd }));

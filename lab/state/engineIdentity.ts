@@ -91,7 +91,7 @@ export async function requireEngine(environment: string): Promise<void> {
 }
 
 /** Commands that run the program. */
-const UPDATES = ["up", "update", "watch"];
+export const UPDATES = ["up", "update", "watch"];
 const DESTROYS = ["destroy", "down", "dn"];
 
 /**

@@ -1,5 +1,6 @@
-import { readdirSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { parseDocument } from "yaml";
 import type { Identity } from "../../components/lib/identity.ts";
 import { PRESETS } from "../../stacks/settings/presets.ts";
 import { PROJECT, PROJECT_NAME } from "../../toolchain/environment.ts";
@@ -23,4 +24,11 @@ export const environments = (): string[] => {
 export function requireSettings(environment: string): void {
   if (environments().includes(environment)) return;
   throw new LabError(`there is no environment ${environment} in stacks/; there are ${environments().join(", ")}`);
+}
+
+/** Whether Pulumi finds another project from a folder, whose stacks are no environments whatever their names. */
+export function isOtherProject(folder = "."): boolean {
+  const file = ["Pulumi.yaml", "Pulumi.yml", "Pulumi.json"].map((name) => resolve(folder, name)).find(existsSync);
+  if (file) return parseDocument(readFileSync(file, "utf8")).get("name") !== PROJECT_NAME;
+  return resolve(folder) !== "/" && isOtherProject(resolve(folder, ".."));
 }

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { presentCli } from "../../toolchain/cli.ts";
@@ -53,6 +53,21 @@ describe("a clean checkout with the user's own CLI, plugins, backend and engine,
     await pulumi("up", "--yes", "--skip-preview");
     assert.match(await lab("verify", STACK), /^\d+ passed, 0 failed$/m);
     await pulumi("preview", "--expect-no-changes");
+  });
+
+  it("leaves a stack of the same name in another project to Pulumi", async () => {
+    const other = join(folder, "other");
+    mkdirSync(other);
+    writeFileSync(
+      join(other, "Pulumi.yaml"),
+      "name: other\nruntime: { name: nodejs, options: { typescript: false } }\nmain: main.cjs\n",
+    );
+    writeFileSync(join(other, "main.cjs"), "exports.answer = 42;\n");
+    const inOther = (...words: string[]) =>
+      command("sh", "toolchain/commands/pulumi.sh", ...words, "-C", other, "-s", STACK);
+    await inOther("stack", "init");
+    await inOther("up", "--yes", "--skip-preview");
+    assert.equal(await inOther("stack", "output", "answer"), "42");
   });
 
   it("works with the other lab commands, and no set-up ran", async () => {
