@@ -13,7 +13,7 @@ import { hasProblem, report } from "./commands/doctor/report.ts";
 import { checkSettings } from "./commands/doctor/settings.ts";
 import { containerTable, inspect } from "./commands/inspect/inspect.ts";
 import { isAcrossHosts, labsOf } from "./commands/recover/plan.ts";
-import { runScripts } from "./commands/recover/rebuild.ts";
+import { rebuild, runScripts } from "./commands/recover/rebuild.ts";
 import { requireEngine } from "./state/engineIdentity.ts";
 import { environments } from "./state/environments.ts";
 import { endDrill, readJournal } from "./state/journal.ts";
@@ -59,10 +59,18 @@ await main(async () => {
   }
   const outputs = await readOutputs(environment);
   const results = await verifyInSight(outputs);
-  const broken = results.filter((each) => !each.passed && !isAcrossHosts([each]));
-  const ranAgain = await runScripts(environment, labsOf(broken));
-  return show(environment, outputs, ranAgain ? await verifyInSight(outputs) : results, words.includes(VERBOSE));
+  const failed = results.filter(({ passed }) => !passed);
+  const repaired = await repair(environment, failed, moved.length > 0);
+  return show(environment, outputs, repaired ? await verifyInSight(outputs) : results, words.includes(VERBOSE));
 });
+
+/** Repairs what a refresh cannot see, if its cause is known; returns whether it did. */
+async function repair(environment: string, failed: readonly Result[], hasMoved: boolean): Promise<boolean> {
+  const ranScripts = await runScripts(environment, labsOf(failed.filter((each) => !isAcrossHosts([each]))));
+  if (!hasMoved || !labsOf(failed).includes("overlay")) return ranScripts;
+  console.log("\nThe engines look for containers at the old address: restarting them, and recreating the overlay lab.");
+  return (await rebuild(environment, ["overlay"], "everything")) === 0;
+}
 
 /**
  * Whether the settings ask for virtual machines. Errors in the settings are reported later, with the doctor's findings.

@@ -220,7 +220,11 @@ up() {
     cp "$STATE/drop-in" "$DROP_IN"
     systemctl daemon-reload
   else
-    if [ -e "$DROP_IN" ]; then cp "$DROP_IN" "$STATE/previous"; fi
+    if [ -e "$DROP_IN" ]; then
+      cp "$DROP_IN" "$STATE/previous"
+      # After a move it would take its own old address for a neighbor.
+      [ "$(setting advertise)" = "$ADDRESS:$PORT" ] || etcd 2 rm "/docker/nodes/$(setting advertise)" >/dev/null 2>&1 || :
+    fi
     cp "$STATE/drop-in" "$DROP_IN"
     { restart && await_joined && meet_others; } || roll_back
     rm -f "$STATE/previous"

@@ -45,7 +45,8 @@ export function pulumiAnywhere(environment: string, [command = "", ...args]: rea
 }
 
 /** A line for a resource that is the same, or whose change or refresh has only begun: `~  TYPE NAME refreshing (0s)`. */
-const UNCHANGED = /^.{4}\w+:[\w/]+:\w+ \S+ +(\w+ing( \([\d.]+m?s\).*)?|refresh \([\d.]+m?s\))? *$/;
+const UNCHANGED =
+  /^.{4}\w+:[\w/]+:\w+ \S+ +(\w+ing( original| replacement)?( \([\d.]+m?s\).*)?|refresh \([\d.]+m?s\))? *$/;
 
 /** Deletes resources and their dependents from the state, without looking at the actual objects. */
 export async function forget(environment: string, urns: readonly string[]): Promise<void> {

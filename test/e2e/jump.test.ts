@@ -237,11 +237,7 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
     );
     hosts[1] = { ...hosts[1], address };
     settle();
-    const inCheckout = (...args: string[]) => attempt(process.execPath, args, { env: lab.env, cwd: PROJECT });
-    // The engines look for each other's containers where they were, until these are recreated.
-    await inCheckout("lab/start.ts", lab.name);
-    assert.equal(await etcdctl(2, "get --print-value-only kept"), "yes");
-    await inCheckout("lab/main.js", "recover", lab.name, "--yes");
+    await run(process.execPath, ["lab/start.ts", lab.name], { env: lab.env, cwd: PROJECT });
     assert.deepEqual(failures(await lab.verify()), []);
     assert.equal(await etcdctl(2, "get --print-value-only kept"), "yes");
   });
