@@ -60,9 +60,9 @@ describe("a clean checkout with the user's own CLI, plugins, backend and engine,
     mkdirSync(other);
     writeFileSync(
       join(other, "Pulumi.yaml"),
-      "name: other\nruntime: { name: nodejs, options: { typescript: false } }\nmain: main.cjs\n",
+      "name: other\nruntime: { name: nodejs, options: { typescript: false } }\nmain: main.js\n",
     );
-    writeFileSync(join(other, "main.cjs"), "exports.answer = 42;\n");
+    writeFileSync(join(other, "main.js"), "export const answer = 42;\n");
     const inOther = (...words: string[]) =>
       command("sh", "toolchain/commands/pulumi.sh", ...words, "-C", other, "-s", STACK);
     await inOther("stack", "init");
