@@ -69,7 +69,7 @@ const GOALS: readonly Goal[] = [
     beside: ["etcdctl", "backup"],
     most: [3, "times"],
     cause: (time) =>
-      `to prove the copy it lists the keys twice, and etcdctl takes ${time("etcdctl", "list")} for each list`,
+      `it starts two members, fetches two copies, and lists all keys twice as proof (${time("etcdctl", "list")} each by etcdctl)`,
   },
 ];
 
