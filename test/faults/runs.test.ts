@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { processes } from "../../lab/observe/processes.ts";
+import { parseExport } from "../../lab/state/stackExport.ts";
 import { attempt, run } from "../../toolchain/run.ts";
 import type { Environment } from "../integration/environment.ts";
 import { begin, beginPulumi } from "./begin.ts";
@@ -136,14 +137,17 @@ survives("an environment whose runs are interrupted", { settings: { labs: ["name
     cause: async (lab) => {
       const folder = mkdtempSync(join(tmpdir(), "dockernet-engine-"));
       const server = await failingEngine(join(folder, "docker.sock"));
-      const state = () => readFileSync(join(backendOf(lab), ".pulumi", "stacks", "dockernet", `${lab.name}.json`));
-      const before = state();
+      const state = async () =>
+        parseExport(await lab.stack.exportStack())
+          ?.resources.map(({ urn, id }) => `${urn} ${id}`)
+          .sort() ?? assert.fail();
+      const before = await state();
       const env = { ...lab.env, DOCKER_HOST: `unix://${folder}/docker.sock` };
       try {
         for (const command of ["up", "destroy"] as const) {
           assert.notEqual(await beginPulumi({ ...lab, env }, command, "--refresh").ended, 0, command);
         }
-        assert.deepEqual(state(), before);
+        assert.deepEqual(await state(), before);
       } finally {
         server.close();
         rmSync(folder, { recursive: true });

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { explain } from "../../lab/commands/explain/explain.ts";
-import { type Environment, makeEnvironment, recovers, unchanged } from "../integration/environment.ts";
+import { type Environment, explains, makeEnvironment, recovers, unchanged } from "../integration/environment.ts";
 import { labCommand } from "../integration/labCommand.ts";
 
 /** Something that goes wrong in an environment, which must be whole again afterwards, with its data. */
@@ -56,20 +55,14 @@ export function survives(title: string, { settings, fill, kept }: World, faults:
     });
     after(remove);
 
-    for (const { title: what, cause, finds: [object, id] = [], repair } of faults) {
+    for (const { title: what, cause, finds, repair } of faults) {
       it(what, async () => {
         const lab = await whole();
         const has = async () => [await lab.objects(), await kept?.(lab)];
         const before = await has();
         const end = await cause(lab);
         try {
-          if (object !== undefined) {
-            const { faults: found, text } = await explain(lab.name, await lab.outputs(), object, 80);
-            assert.ok(
-              found.some((each) => each.id === id),
-              `${found.map((each) => each.id).join()} instead of ${id}:\n${text}`,
-            );
-          }
+          if (finds) await explains(lab, ...finds);
         } finally {
           if (typeof end === "function") await end();
         }

@@ -18,9 +18,11 @@ const prints = (lab: Environment, node: number, command: string, pattern: string
   const wait = 'until sh -c "$0" 2>&1 | grep -Eq -e "$1"; do sleep 0.5; done';
   return run("docker", ["exec", containerOf(lab, node), "timeout", "120", "sh", "-c", wait, command, pattern]);
 };
+/** A new leader may call a lost node unknown for long. */
+const STATES = { ready: "ready", down: "down|unknown" };
 /** Waits until a manager says that a node is `ready` or `down`. */
 const says = (lab: Environment, manager: number, node: number, state: "ready" | "down") =>
-  prints(lab, manager, `docker node inspect --format '{{.Status.State}}' docker-node${node}`, state);
+  prints(lab, manager, `docker node inspect --format '{{.Status.State}}' docker-node${node}`, STATES[state]);
 
 const ENGINE = "docker.socket docker";
 /** Changes the data of a node's engine while it is stopped. */
