@@ -1,8 +1,10 @@
 import * as z from "zod";
 import { failureTolerance } from "../../components/lib/etcd.ts";
+import { errorTail } from "../../toolchain/run.ts";
 import { ProbeError } from "./probeError.ts";
 import { readJson } from "./readJson.ts";
 import type { HostSession, HostSessions } from "./session.ts";
+import { inspected } from "./sessions.ts";
 
 export interface SwarmNode {
   readonly id: string;
@@ -138,14 +140,17 @@ export async function swarmTasks(session: HostSession, service: string): Promise
   const { ok, text } = await session.say(["docker", "service", "inspect", "--format", "{{.ID}}", service]);
   if (!ok && /no such service|service \S+ not found/i.test(text)) return undefined;
   if (!ok) throw unanswered(text);
-  const ids = `ids=$(docker service ps --quiet --no-trunc "$0"); test -n "$ids"`;
-  const printed = await session.attempt([
-    "sh",
-    "-c",
-    `${ids} && docker inspect --type task $ids || echo '[]'`,
-    service,
-  ]);
-  const all = readJson(z.array(Task), printed ?? "", "docker inspect --type task");
+  const listed = await session.run(["docker", "service", "ps", "--quiet", "--no-trunc", service]).catch((error) => {
+    throw unanswered(errorTail(error, 1));
+  });
+  // Managers forget the old tasks of a failing service at any moment.
+  const printed = await inspected(
+    "the manager",
+    (command, ms) => session.run(command, ms),
+    "task",
+    listed.match(/\w+/g) ?? [],
+  );
+  const all = readJson(z.array(Task), printed, "docker inspect --type task");
   const ended = all.filter((task) => !isWanted(task)).sort((a, b) => (a.CreatedAt < b.CreatedAt ? 1 : -1));
   const wanted = all.filter(isWanted);
   const failed = ended.filter(

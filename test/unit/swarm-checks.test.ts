@@ -52,7 +52,7 @@ describe("the checks of Swarm mode", () => {
           kind === "service" && !tasks
             ? { ok: false, text: "Error: no such service: web" }
             : { ok: typeof nodes !== "string", text },
-        attempt: async () => JSON.stringify(tasks ?? []),
+        run: async ([, verb]: readonly string[]) => (verb === "inspect" ? JSON.stringify(tasks) : "t1"),
       }) as unknown as HostSession;
   };
   const told = async (probe: Promise<ProbeResult>): Promise<string> => {
@@ -162,6 +162,17 @@ describe("the checks of Swarm mode", () => {
       assert.deepEqual(ids ?? [], found);
     });
   }
+
+  it("of a service: a task that is forgotten meanwhile is gone, and a failed look says nothing", async () => {
+    const probe = (failing: string, stderr: string) => {
+      const stdout = JSON.stringify([task("a"), task("b")]);
+      const run = async ([, verb]: readonly string[]) => (verb === failing ? Promise.reject({ stdout, stderr }) : "t1");
+      return swarmService.probe(serviceCheck, () => ({ ...session(BOTH, [])(), run }));
+    };
+    assert.equal((await probe("inspect", "Error response from daemon: task t1 not found")).passed, true);
+    for (const verb of ["service", "inspect"])
+      await assert.rejects(probe(verb, "Error: deadline exceeded"), ProbeError);
+  });
 
   const networkCheck = {
     ...common,

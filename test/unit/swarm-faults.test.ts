@@ -21,8 +21,9 @@ describe("what is wrong with a swarm", () => {
   const contextOf = (nodes: readonly object[], self: object = {}, tasks: readonly object[] = []): Context => {
     const session = {
       say: async () => ({ ok: true, text: JSON.stringify(nodes) }),
-      run: async () => JSON.stringify(self),
-      attempt: async ([program]: readonly string[]) => (program === "sh" ? JSON.stringify(tasks) : "2"),
+      run: async ([, verb]: readonly string[]) =>
+        verb === "service" ? "t1" : JSON.stringify(verb === "info" ? self : tasks),
+      attempt: async () => "2",
     } as unknown as HostSession;
     const hosts = ["a", "b"].map((on) => ({ name: on, on, session }));
     const [here] = hosts;
