@@ -53,8 +53,7 @@ await main(async () => {
   // The refresh also repairs what was stopped or removed by hand.
   const code = (await startNodes(environment, resources)) || (await pulumi(environment, ["up", "--refresh"]));
   if (code !== 0) {
-    const causes = await runDoctor(environment);
-    if (hasProblem(causes)) console.log(`\n${report(causes)}`);
+    console.log(`\n${report(await runDoctor(environment))}`);
     return code;
   }
   const outputs = await readOutputs(environment);
@@ -67,7 +66,10 @@ await main(async () => {
 /** Repairs what a refresh cannot see, if its cause is known; returns whether it did. */
 async function repair(environment: string, failed: readonly Result[], hasMoved: boolean): Promise<boolean> {
   const ranScripts = await runScripts(environment, labsOf(failed.filter((each) => !isAcrossHosts([each]))));
-  if (!hasMoved || !labsOf(failed).includes("overlay")) return ranScripts;
+  const kinds = failed.flatMap(({ check }) => (check.lab === "overlay" ? check.kind : []));
+  // A host or a member that does not answer is no reason to remove anything.
+  const losesPackets = kinds.length > 0 && kinds.every((kind) => kind === "ping" || kind === "vxlan");
+  if (!hasMoved || !losesPackets) return ranScripts;
   console.log("\nThe engines look for containers at the old address: restarting them, and recreating the overlay lab.");
   return (await rebuild(environment, ["overlay"], "everything")) === 0;
 }

@@ -222,8 +222,8 @@ up() {
   else
     if [ -e "$DROP_IN" ]; then
       cp "$DROP_IN" "$STATE/previous"
-      # After a move it would take its own old address for a neighbor.
-      [ "$(setting advertise)" = "$ADDRESS:$PORT" ] || etcd 2 rm "/docker/nodes/$(setting advertise)" >/dev/null 2>&1 || :
+      # In a subshell, because it sets TLS.
+      [ "$(setting advertise)" = "$ADDRESS:$PORT" ] || (forget_engine "$(store_url)" "$(setting advertise)")
     fi
     cp "$STATE/drop-in" "$DROP_IN"
     { restart && await_joined && meet_others; } || roll_back

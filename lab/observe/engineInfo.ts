@@ -8,7 +8,7 @@ const Info = z.object({
   ServerErrors: z.array(z.string()).default([]),
   OSType: z.string().default(""),
   OperatingSystem: z.string().default(""),
-  /** Its storage driver, and what that tells of itself, in rows. */
+  /** Its storage driver. */
   Driver: z.string().default(""),
   Swarm: z.object({ LocalNodeState: z.string().default("") }).nullish(),
   SecurityOptions: z.array(z.string()).nullish(),

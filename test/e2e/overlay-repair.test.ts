@@ -136,7 +136,12 @@ describe("an environment with the overlay lab that breaks", function () {
     try {
       const failed = noted(await lab.verify());
       await explains(lab, "9.3-health-docker-node1", "etcd-quorum docker-node1");
-      for (const id of ["9.1-version", "9.2-member-docker-node2", "9.3-health-docker-node2"]) {
+      for (const id of [
+        "9.1-version",
+        "9.2-member-docker-node2",
+        "9.3-health-docker-node1",
+        "9.3-health-docker-node2",
+      ]) {
         assert.ok(failed.includes(id), `${id} among ${failed.join()}`);
       }
       assert.ok(!failed.some((id) => /^9\.8-(name|full)/.test(id)), failed.join());
@@ -194,6 +199,7 @@ describe("an environment with the overlay lab that breaks", function () {
     assert.equal(backup.code, 0, backup.stderr);
     const refused = await labCommand(lab, "restore", file, "--yes");
     assert.match(refused.stdout, /--overwrite/);
+    assert.notEqual(refused.code, 0);
     const lose = (index: number) => {
       const unit = `dockernet-etcd-${NODES[index]}`;
       const script = `systemctl stop ${unit}; rm -r /var/lib/private/${unit}/data; systemctl start --no-block ${unit}`;

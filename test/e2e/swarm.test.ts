@@ -187,7 +187,7 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
     assert.deepEqual(failures(await verify({ checks: own, hosts })), ["11.1-nodes", "11.4-web"]);
     await explains(lab, "11.1-nodes", "swarm-availability docker-node2 drain");
     await explains(lab, "11.4-web", "service-scale web");
-    await recovered(lab);
+    await recovered(lab, "swarm-nodes", "swarm-parts");
   });
 
   it("recovers the network and the services, all removed by hand, and keeps the hits", async () => {
@@ -198,7 +198,7 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
     const gone = "docker network rm demo; ! docker network inspect demo";
     await on(0, "sh", "-c", `for i in $(seq 80); do if ${gone}; then exit; fi; sleep 0.5; done 2>&1; exit 1`);
     await explains(lab, "11.4-web", "service-missing web");
-    await recovered(lab);
+    await recovered(lab, "swarm-parts");
     assert.ok((await hits()) > before);
   });
 
@@ -206,7 +206,7 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
     const id = () => on(0, "docker", "node", "inspect", "--format", "{{.ID}}", NODES[1]);
     const before = await id();
     await run("docker", ["rm", "--force", `dockernet-${lab.name}-${NODES[1]}`]);
-    await recovered(lab);
+    await recovered(lab, "node-stopped");
     assert.equal(await id(), before);
   });
 });

@@ -7,6 +7,7 @@ import { setTimeout } from "node:timers/promises";
 import { LocalWorkspace, type PreviewOptions } from "@pulumi/pulumi/automation/index.js";
 import { type Result, verify } from "../../lab/checks/verify.ts";
 import { explain } from "../../lab/commands/explain/explain.ts";
+import type { Explanation } from "../../lab/commands/explain/format.ts";
 import { labelled } from "../../lab/observe/labels.ts";
 import { here } from "../../lab/observe/sessions.ts";
 import { type Outputs, readOutputs } from "../../lab/state/outputs.ts";
@@ -92,23 +93,28 @@ export async function unchanged({ stack }: Environment, options: PreviewOptions 
 export async function recovers(environment: Environment, withinMs: number): Promise<void> {
   const end = Date.now() + withinMs;
   for (;;) {
-    const failed = failures(await environment.verify());
+    const failed = (await environment.verify()).filter(({ passed }) => !passed);
     if (failed.length === 0) return;
-    if (Date.now() > end) assert.fail(`still failing: ${failed.join()}`);
+    if (Date.now() > end)
+      assert.fail(`still failing: ${failed.map(({ check, actual }) => `${check.id} (${actual})`).join()}`);
     await setTimeout(1_000);
   }
 }
 
-/**
- * Asserts that `lab explain` finds a fault of a check or an object: its id, then words that it must name. With `withinMs` it
- * asks until the hosts have noticed.
- */
-export async function explains(environment: Environment, object: string, fault: string, withinMs = 0): Promise<void> {
+/** The fault that an explanation shows, by its id and then words that it must name. */
+export function faultIn({ faults, text }: Explanation, fault: string) {
   const [id, ...names] = fault.split(" ");
+  return faults.find(
+    ({ id: own, what }) => own === id && text.includes(what) && names.every((name) => what.includes(name)),
+  );
+}
+
+/** Asserts that `lab explain` shows such a fault. With `withinMs` it asks until the hosts have noticed. */
+export async function explains(environment: Environment, object: string, fault: string, withinMs = 0): Promise<void> {
   for (const end = Date.now() + withinMs; ; await setTimeout(1_000)) {
-    const { faults, text } = await explain(environment.name, await environment.outputs(), object, 80);
-    if (faults.some((each) => each.id === id && names.every((name) => each.what.includes(name)))) return;
-    assert.ok(Date.now() < end, `no ${fault}:\n${text}`);
+    const told = await explain(environment.name, await environment.outputs(), object, 80);
+    if (faultIn(told, fault)) return;
+    assert.ok(Date.now() < end, `no ${fault}:\n${told.text}`);
   }
 }
 

@@ -23,12 +23,16 @@ export async function labCommand({ name, env }: Environment, command: string, ..
   return { code, stdout, stderr };
 }
 
-/** Runs `lab recover`, after which every check must pass; returns its output. */
-export async function recovered(lab: Environment): Promise<string> {
+/** Runs `lab recover`, after which every check must pass. Its plan must have these steps, in this order. */
+export async function recovered(lab: Environment, ...steps: string[]): Promise<void> {
+  const plan = steps.length > 0 ? await planned(lab) : [];
+  assert.deepEqual(
+    plan.filter((id) => steps.includes(id)),
+    steps,
+  );
   const { code, stdout, stderr } = await labCommand(lab, "recover", "--yes");
   assert.match(stdout, / recovered: \d+ passed, 0 failed/, stdout + stderr);
   assert.equal(code, 0);
-  return stdout;
 }
 
 /** Ids of the steps that `lab recover` would take. */

@@ -4,7 +4,8 @@ import { X509Certificate } from "node:crypto";
 import { assignments, readScript, withVerbs } from "../../components/host-script/scriptText.ts";
 import { certificatesIn, credentialsProblem, readCertificates } from "../../components/lib/certificates.ts";
 import { unframed } from "../../components/lib/frame.ts";
-import { type HostCertificate, judgeCertificates } from "../../lab/observe/etcd/certificates.ts";
+import { certificatesOf, type HostCertificate, judgeCertificates } from "../../lab/observe/etcd/certificates.ts";
+import { readFacts } from "../../lab/observe/facts.ts";
 
 const SCRIPT = new URL("../../components/etcd-cluster/certificates.sh", import.meta.url);
 const DAY_MS = 86_400_000;
@@ -90,6 +91,11 @@ describe("the certificates of an etcd cluster", () => {
         [-1, 300, 340, 366].map((days) => levels(own(), days)),
         ["problem", "ok", "warning", "problem"],
       );
+    });
+
+    it("are read from the facts of a host, with the days that are left", () => {
+      const facts = readFacts(`certificate etcd ${btoa(own().certificate)} ${btoa(made.ca)}`);
+      assert.match(judgeCertificates(certificatesOf(facts), undefined, later(340))[0]?.what ?? "", /\b24 days/);
     });
 
     it("are a problem if they are of another CA, for another address, or damaged; none are none", () => {

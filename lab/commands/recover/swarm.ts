@@ -79,7 +79,7 @@ async function replaceParts(environment: string, parts: readonly Result[]): Prom
   const results = await settledParts({ ...outputs, checks: parts.map(({ check }) => check) });
   // The plan may not have seen it, and without its image a service that is deleted does not come back.
   const bare = results.flatMap(hostsWithoutImage);
-  if (bare.length > 0) await rerun(environment, imageScripts(bare, resources));
+  if (bare.length > 0 && (await rerun(environment, imageScripts(bare, resources))) !== 0) return;
   await replace(environment, urnsOf(failedParts(results, resources)));
 }
 

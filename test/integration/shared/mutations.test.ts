@@ -4,7 +4,7 @@ import { explain, explainWay } from "../../../lab/commands/explain/explain.ts";
 import type { Outputs } from "../../../lab/state/outputs.ts";
 import { attempt, run } from "../../../toolchain/run.ts";
 import { accusations, namesIn } from "../accusations.ts";
-import { type Environment, failures } from "../environment.ts";
+import { type Environment, failures, faultIn } from "../environment.ts";
 import { mutationsOf } from "../mutations.ts";
 import { sharedEnvironment } from "./environment.ts";
 
@@ -28,11 +28,8 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
     return to === undefined ? explain(lab.name, outputs, from, 80) : explainWay(lab.name, outputs, from, to);
   };
   const names = async (objects: string, cause: string) => {
-    const [id, ...values] = cause.split(" ");
-    const { faults, text } = await tell(objects);
-    const found = faults.find((each) => each.id === id && values.every((value) => each.what.includes(value)));
-    assert.ok(found && text.includes(found.what), text);
-    return found;
+    const told = await tell(objects);
+    return faultIn(told, cause) ?? assert.fail(told.text);
   };
 
   before(async () => {

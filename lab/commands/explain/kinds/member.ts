@@ -18,7 +18,7 @@ async function explainMember(context: Context, name: string): Promise<Explanatio
   const own = members.find((each) => each.name === name);
   const host = environmentHost(context, own?.on);
   const { session } = host;
-  const [self, version, healthy, known = [], keys, certificates = [], answers] = await Promise.all([
+  const [self, version, healthy, known = [], keys, certificates, answers] = await Promise.all([
     etcdSelf(session),
     etcdVersion(session),
     etcdHealthy(session),
@@ -28,7 +28,7 @@ async function explainMember(context: Context, name: string): Promise<Explanatio
     Promise.all(members.map(({ client }) => etcdVersion(session, client))),
   ]);
   const answering = answers.filter((answer) => answer !== undefined).length;
-  const [validity] = judgeCertificates(certificates);
+  const validity = certificates ? judgeCertificates(certificates)[0]?.what : "they could not be read";
   const faults = await memberFaults(context, host);
   return explanation(
     faults,
@@ -40,7 +40,7 @@ async function explainMember(context: Context, name: string): Promise<Explanatio
       ["knows", known.map((each) => `${each.name} (${each.clientURLs.join(", ")})`).join(", ") || "no members"],
       ["quorum", `${healthy ? "there is one" : "there is none"}: ${arithmetic(members.length, answering)}`],
       ["keys", `${keys.length} below /docker`],
-      ["certificates", validity?.what ?? "none: without TLS"],
+      ["certificates", validity ?? "none: without TLS"],
       ...faultRows(faults),
     ]),
   );
