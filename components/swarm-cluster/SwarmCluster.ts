@@ -158,15 +158,29 @@ export class SwarmCluster extends pulumi.ComponentResource {
       },
       childOptions(opts, { parent: this }),
     );
+    const demoted = nodes
+      .filter((member) => member !== first)
+      .map(
+        ({ nodeName, host, role = "worker" }) =>
+          new HostScript(
+            `${name}-role-of-${nodeName}`,
+            {
+              host,
+              script: new URL("demoted.sh", import.meta.url),
+              variables: { ROLE: role, WITHIN: String(readyTimeoutSec) },
+            },
+            childOptions(opts, { parent: this, dependsOn: [roles.command] }),
+          ).stdout,
+      );
 
-    this.clusterId = gated(cluster, roles.stdout);
+    this.size = gated(roles.stdout, pulumi.all(demoted));
+    this.clusterId = gated(cluster, this.size);
     this.nodeIds = gated(
       pulumi
         .all(ids)
         .apply((all) => Object.fromEntries(nodes.map(({ nodeName }, index) => [nodeName, all[index] ?? ""]))),
-      roles.stdout,
+      this.size,
     );
-    this.size = roles.stdout;
     this.registerOutputs({ clusterId: this.clusterId, nodeIds: this.nodeIds, size: this.size });
   }
 }

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { X509Certificate } from "node:crypto";
 import { run } from "../../toolchain/run.ts";
 import {
   type Environment,
@@ -92,7 +93,7 @@ describe("the managers of a swarm on three practice nodes", function () {
   it("the first one is lost with its data: the others say so, and it joins them again", async () => {
     await lose(1);
     await explains(lab, "11.1-nodes", "swarm-silent docker-node1", NOTICE_MS);
-    await recovered(lab);
+    await recovered(lab, "first-manager-left");
     assert.deepEqual(await nodesFrom(1), ALL);
     assert.deepEqual(await keptBy(1), kept);
   });
@@ -109,9 +110,13 @@ describe("the managers of a swarm on three practice nodes", function () {
     assert.deepEqual(await keptBy(1), kept);
   });
 
-  it("three become one", async () => {
+  it("three become one, and the others cannot come back as managers", async () => {
     settle(1);
     const { stdout } = await lab.stack.up();
+    for (const node of [2, 3] as const) {
+      const { subject } = new X509Certificate(await on(node, "cat", `${CERTIFICATES}/swarm-node.crt`));
+      assert.match(subject, /^OU=swarm-worker$/m);
+    }
     assert.match(stdout, ONLY_UPDATED);
     await green();
     await unchanged(lab);
