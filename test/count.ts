@@ -30,8 +30,10 @@ export async function timed(name: string, work: () => Promise<Count>): Promise<R
   return { name, seconds: (performance.now() - began) / 1000, ...count };
 }
 
-/** Maximum number of lines of a reason; the full reason is printed above. */
-const LINES = 50;
+/** Lines of each end of a reason: an assertion says it first, Pulumi last. The full reason is printed above. */
+const LINES = 25;
+const ends = (lines: readonly string[]): readonly string[] =>
+  lines.length > 2 * LINES ? [...lines.slice(0, LINES), "…", ...lines.slice(-LINES)] : lines;
 
 /** Summary of a run: times, slowest first, failures with reasons, and the count. */
 export function summary(results: readonly Result[]): string {
@@ -39,8 +41,6 @@ export function summary(results: readonly Result[]): string {
     .toSorted((a, b) => b.seconds - a.seconds)
     .map(({ name, seconds }) => `${seconds.toFixed(1).padStart(7)} s  ${name}`);
   const count = sum(results);
-  const failed = count.failures.map(({ title, reason }) =>
-    [`✘ ${title}`, ...reason.split("\n").slice(0, LINES)].join("\n    "),
-  );
+  const failed = count.failures.map(({ title, reason }) => [`✘ ${title}`, ...ends(reason.split("\n"))].join("\n    "));
   return ["", ...times, "", ...failed, show(count)].join("\n");
 }

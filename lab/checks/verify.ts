@@ -1,6 +1,9 @@
+import { setTimeout } from "node:timers/promises";
 import pMap from "p-map";
 import type { HostAccess } from "../../stacks/checks/schema.ts";
 import { LabError } from "../cli/errors.ts";
+import { statusOf } from "../observe/containers.ts";
+import type { HostSessions } from "../observe/session.ts";
 import { engineAnswers, hostSessions } from "../observe/sessions.ts";
 import type { ProbeResult } from "./from.ts";
 import { type Check, kindOf } from "./kinds.ts";
@@ -43,11 +46,7 @@ const atOnce = (hosts: Environment["hosts"]): number =>
 /** Proves every check, side by side, and after all others those that count, of each kind one by one. */
 export async function verify({ checks, hosts }: Environment, options: VerifyOptions = {}): Promise<Result[]> {
   if (!(await engineAnswers())) throw new LabError("no Docker engine answers, so nothing can be verified");
-  const tasks = checks.some(({ kind }) => kind === "swarmService");
-  const looked = hostSessions(hosts, { containers: valuesOf(checks, ["container", "of", "like"]), tasks });
-  // All want to know this: the time that it takes is no check's own.
-  const wanted = [undefined, ...valuesOf(checks, ["on", "host", "hosts"])].map(looked);
-  await Promise.allSettled(wanted.flatMap((session) => [session.containers(), session.networks()]));
+  const looked = await lookAt({ checks, hosts });
   const limitSec = timeLimit(hosts, options.timeoutSec);
   const prove = async (check: Check): Promise<Result> => {
     options.observer?.begins(check);
@@ -68,6 +67,23 @@ export async function verify({ checks, hosts }: Environment, options: VerifyOpti
     );
   const counted = await pMap(alone, oneByOne);
   return [...results, ...counted.flat()].sort((a, b) => checks.indexOf(a.check) - checks.indexOf(b.check));
+}
+
+/** How long checks wait for containers of this host that are starting: an `up` waits for new ones, but not for those that were stopped. */
+const STARTING_MS = 15_000;
+
+/** Sessions that know their containers and networks. All checks want to know these: the time that it takes is no check's own. */
+async function lookAt({ checks, hosts }: Environment): Promise<HostSessions> {
+  const tasks = checks.some(({ kind }) => kind === "swarmService");
+  for (const end = Date.now() + STARTING_MS; ; await setTimeout(500)) {
+    const looked = hostSessions(hosts, { containers: valuesOf(checks, ["container", "of", "like"]), tasks });
+    const wanted = [undefined, ...valuesOf(checks, ["on", "host", "hosts"])].map(looked);
+    await Promise.allSettled(wanted.flatMap((session) => [session.containers(), session.networks()]));
+    const own = await looked(undefined)
+      .containers()
+      .catch(() => []);
+    if (Date.now() > end || ![...own.values()].some((each) => statusOf(each) === "starting")) return looked;
+  }
 }
 
 const isSlow = (check: Check): boolean => kindOf(check).isSlow?.(check) ?? false;

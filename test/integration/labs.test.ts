@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { run } from "../../toolchain/run.ts";
 import { refused } from "../badSettings.ts";
-import { type Environment, failures, makeEnvironment, recovers, unchanged } from "./environment.ts";
+import { type Environment, failures, makeEnvironment, unchanged } from "./environment.ts";
 
 interface Resource {
   readonly urn: string;
@@ -96,7 +96,7 @@ describe("an environment with the ports and counter labs", function () {
     await run("docker", ["rm", "--force", named("redis"), named("web-unpublished")]);
     await run("docker", ["stop", named("flask-redis")]);
     await lab.stack.up({ refresh: true });
-    await recovers(lab, 60_000);
+    assert.deepEqual(failures(await lab.verify()), []);
     assert.ok((await visits()) > before);
   });
 
