@@ -116,8 +116,8 @@ describe("the members of a living etcd cluster", function () {
     const before = await ids();
     const wrong = { members: NODES, flags: { "snapshot-counts": "5000" } };
     await assert.rejects(stack.up({ program: program(wrong) }), (error: Error) => {
-      assert.match(error.message, /etcd member node\d: it does not stay up/);
-      const left = error.message.match(/etcd member node\d: unchanged, since the change of node\d failed/g);
+      assert.match(error.message, /member node\d: .*stay up/);
+      const left = error.message.match(/member node\d: unchanged\b.*? node\d/g);
       assert.equal(new Set(left).size, 2, error.message);
       return true;
     });

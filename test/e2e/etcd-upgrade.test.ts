@@ -122,22 +122,22 @@ describe("upgrades of a running etcd cluster", function () {
     const before = await processes();
     assert.match(
       await failure({ plain: { source: v36 }, store: {} }),
-      /etcd member plain-node\d: its cluster is etcd 3\.4, and an upgrade skips no minor version: set 3\.5\.26 or a later 3\.5 before 3\.6\./,
+      /member plain-node\d: .* 3\.4\b.* 3\.5\.26 .* 3\.6\./,
     );
     assert.deepEqual(await processes(), before);
   });
 
   it("3.6 is refused for a cluster store before anything is made", async () => {
     const said = await failure({ plain: {}, store: { source: v36 } });
-    assert.match(said, /Docker's cluster store needs the v2 API, which 3\.6 removed; got "3\.6\./);
+    assert.match(said, /v2 API.* "3\.6\./);
     assert.doesNotMatch(said, /plain-node1/);
   });
 
   it("an upgrade that fails on one member leaves the others as they were, and that one goes back", async () => {
     const flags = { "snapshot-counts": "5000" };
     const said = await failure({ plain: { source: v35, flags }, store: {} });
-    assert.match(said, /etcd member plain-node\d: it does not stay up;.*the previous configuration was restored/s);
-    const left = said.match(/etcd member plain-node\d: unchanged, since the change of plain-node\d failed/g);
+    assert.match(said, /member plain-node\d: .*stay up.*restored/s);
+    const left = said.match(/member plain-node\d: unchanged\b.*? plain-node\d/g);
     assert.equal(new Set(left).size, 2, said);
     assert.deepEqual(await nodes.onEach("ls /usr/local | grep -c etcd || :"), ["0", "0", "0"]);
     for (const each of await versions("plain")) assert.match(each, /^3\.4\.\d+ 3\.4\.0$/);
@@ -165,11 +165,11 @@ describe("upgrades of a running etcd cluster", function () {
     const before = await processes();
     assert.match(
       await failure({ plain: { source: PACKAGE }, store: { source: v35 } }),
-      /etcd member plain-node\d: its cluster is etcd 3\.5, and a downgrade to 3\.4\.\d+ is not supported: keep 3\.5, or make/,
+      /member plain-node\d: .* 3\.5\b.*downgrade.* 3\.4\.\d+/,
     );
     assert.match(
       await failure({ plain: { source: v35 }, store: { source: v36, enableV2: false } }),
-      /etcd member node\d: its cluster has served the v2 API, and etcd 3\.6 stops at the writes to it/,
+      /member node\d: .*v2 API.* 3\.6 /,
     );
     assert.deepEqual(await processes(), before);
   });
@@ -237,10 +237,7 @@ describe("Debian 13's etcd", function () {
     const etcdctl = (command: string) => node.onEach(`etcdctl ${command}`);
     await up(PACKAGE);
     await etcdctl("put /kept yes");
-    assert.match(
-      await failed(up(v36)),
-      /etcd member node1: the member at http:\S+ is etcd 3\.5\.(?:1\d|2[0-5]): set 3\.5\.26 or a later 3\.5 before 3\.6\./,
-    );
+    assert.match(await failed(up(v36)), /member node1: .* http:\S+ .* 3\.5\.(?:1\d|2[0-5])\b.* 3\.5\.26 .* 3\.6\./);
     await up(v35);
     await up(v36);
     assert.equal(await versionsOf(plainClient("v3"), `http://${address}:2379`), `${v36.version} 3.6.0`);

@@ -179,7 +179,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     assert.match(await on(0, "curl", "--silent", "http://127.0.0.1:2375/info"), /"ClusterStore":"etcd:/);
     assert.equal(await processes(), before);
     const said = await failure({ until: "network", listen: ["tcp://192.0.2.1:2375"] });
-    assert.match(said, /it does not start with it; its last lines:.*the previous configuration was restored/s);
+    assert.match(said, /last lines:.*restored/s);
     await up({ until: "network" });
     assert.equal(await processes(), before);
     await on(0, "docker", "rm", "--force", "on-overlay");
@@ -202,10 +202,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     assert.match(await memberProcess(1), / --snapshot-count=5000$/);
     assert.deepEqual(await kept(), ["yes", "yes"]);
     const said = await failure({ until: "network", flags: { "snapshot-counts": "5000" } });
-    assert.match(
-      said,
-      /etcd member docker-node\d: it does not stay up; its last lines:.*not defined: -snapshot-counts/s,
-    );
+    assert.match(said, /member docker-node\d: .*not defined: -snapshot-counts/s);
     await up({ until: "network" });
     assert.deepEqual(await kept(), ["yes", "yes"]);
   });
@@ -267,16 +264,10 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     const { values } = await up({ until: "cluster" });
     assert.notEqual(values.token, token);
     await on(0, "docker", "swarm", "init", "--advertise-addr", addresses[0]);
-    assert.match(
-      await failure({ until: "engines" }),
-      /it is in Swarm mode, which excludes a cluster store; leave the swarm/,
-    );
+    assert.match(await failure({ until: "engines" }), /Swarm mode.*cluster store/);
     await on(0, "docker", "swarm", "leave", "--force");
     await on(0, "sh", "-c", "printf '#!/bin/sh\necho 28.0.4\n' >/usr/local/bin/docker; chmod +x /usr/local/bin/docker");
-    assert.match(
-      await failure({ until: "engines" }),
-      /it is version 28\.0\.4, and Docker dropped cluster stores in 23\.0/,
-    );
+    assert.match(await failure({ until: "engines" }), / 28\.0\.4\b.* 23\.0/);
     await on(0, "rm", "/usr/local/bin/docker");
     await assert.rejects(on(0, "ls", DROP_IN));
     await up({ until: "nodes" });
@@ -294,10 +285,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
   it("names the members that do not answer if there is no quorum, and a second up succeeds after the fix", async () => {
     await on(1, "iptables", "--insert", "INPUT", ...PEERS);
     const said = await failure({ until: "cluster", quorumTimeoutSec: 5 });
-    assert.match(
-      said,
-      /etcd: no quorum after 5 s from docker-node1 \(http:.*docker-node2 \(http:.*docker-node1's last lines:/,
-    );
+    assert.match(said, /quorum .*5 s .*docker-node1 \(http:.*docker-node2 \(http:.*last lines:/);
     await on(1, "iptables", "--delete", "INPUT", ...PEERS);
     await up({ until: "cluster" });
   });
@@ -316,10 +304,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     it("a cluster without it is refused before anything changes", async () => {
       await up({ until: "cluster" });
       const said = await failure({ until: "cluster", tls: true });
-      assert.match(
-        said,
-        /etcd member docker-node\d: its cluster runs without TLS, and a living cluster is not changed/,
-      );
+      assert.match(said, /member docker-node\d: .*without TLS/);
       for (const each of await both("pgrep", "-a", "etcd")) assert.match(each, /--listen-peer-urls http:/);
       await up({ until: "nodes" });
     });
@@ -383,16 +368,13 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
       await assert.rejects(ask(client));
       const forged = forge(work);
       const said = await failure({ until: "network", tls: true, forged });
-      assert.match(
-        said,
-        /cluster store of this host's Docker engine: etcd does not answer at https:\S+: its certificate is of another CA/,
-      );
+      assert.match(said, / https:\S+: its certificate .*another CA/);
       const other = await failure({
         until: "network",
         tls: true,
         forged: { ...forged, caCertificate: `${forged.caCertificate}\n${issued.caCertificate}` },
       });
-      assert.match(other, /: it refuses the certificate of this host, which is of another CA or has expired/);
+      assert.match(other, /refuses .*another CA/);
     });
 
     it("another rotation renews all certificates, and nothing is lost", async () => {

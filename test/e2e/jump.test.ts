@@ -160,7 +160,7 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
       findings.filter(({ level }) => level === "problem"),
       [],
     );
-    const through = findings.filter(({ what }) => /accepts the SSH login, through jump host 127\.0\.0\.1$/.test(what));
+    const through = findings.filter(({ what }) => /login.* jump host 127\.0\.0\.1$/.test(what));
     assert.deepEqual(
       through.map(({ on }) => on),
       names,

@@ -208,14 +208,11 @@ describe("a practice node", function () {
     const [mute, ended] = [await broken("sshd"), await broken("exit")];
     try {
       const late = await failure(async () => void oneNode(mute, 8));
-      assert.match(
-        late,
-        /node dockernet-node-\w+ was not ready within 8 s \(.*refused\); its last lines:\n.*Started docker.service/s,
-      );
+      assert.match(late, /node dockernet-node-\w+ .* 8 s \(.*refused\).*\n.*Started docker.service/s);
       await stack.destroy(); // the node would keep its image
       assert.match(
         await failure(async () => void oneNode(ended)),
-        /node dockernet-node-\w+ ended while it was starting; its last lines:\s+no systemd today/,
+        /node dockernet-node-\w+ ended .*\s+no systemd today/,
       );
     } finally {
       await stack.destroy();

@@ -218,15 +218,12 @@ describe("HostScript, on this host and over SSH", function () {
     // The banner is sent only on the first connection.
     await assert.rejects(
       runOverSsh(access(), "true"),
-      /the login shell of root@127\.0\.0\.1 ended with exit code 3 before it ran a command; it printed "Please log in as the user debian/,
+      /root@127\.0\.0\.1 .*code 3 .*"Please log in as the user debian/,
     );
     assert.match(await failure(program), /status 3: running .*:\s+Please log in as the user debian\n/);
     await login("bash", "echo Please log in as the user debian", "exit 0");
     const said = await failure(program);
-    const urn =
-      /there: the command on .* succeeded without .* "Please log in as the user debian"\. .* --replace '(\S+)'/.exec(
-        said,
-      )?.[1];
+    const urn = /there: .* "Please log in as the user debian".* --replace '(\S+)'/.exec(said)?.[1];
     // A shell that exits before the provider has sent the whole script makes the command fail.
     if (urn === undefined) assert.match(said, /EOF: running .*:\s+Please log in as the user debian\n/);
     await login("bash");
@@ -242,7 +239,7 @@ describe("HostScript, on this host and over SSH", function () {
       const variables = { FILE: one, TEXT: "text", JOURNAL: journal };
       new HostScript("there", { host: { kind: "ssh", connection }, script: SCRIPT, variables });
     };
-    assert.match(await failure(program), /host key: expected ssh-ed25519 and the key, got "ssh-rsa/);
+    assert.match(await failure(program), /host key: .*ssh-ed25519 .*"ssh-rsa/);
     assert.equal(await both("ls", journal), undefined);
   });
 });

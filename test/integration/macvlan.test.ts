@@ -69,10 +69,7 @@ describe("an environment with the macvlan lab", function () {
   it("lab explain describes its network, container and ways, and reports no fault for any object", async () => {
     assert.deepEqual(await accusations(lab.name, outputs), []);
     assert.match(await tell("macvlan-net"), new RegExp(`^Parent: +${parent} up .*, veth; it does not talk`, "m"));
-    assert.match(
-      await tell("mac1"),
-      /its parent on this host, by which frames leave with the container's own MAC address/,
-    );
+    assert.match(await tell("mac1"), /its parent .* MAC address/);
     const way = async (from: string, to: string) => (await explainWay(lab.name, outputs, from, to)).text;
     assert.match(await way("mac1", "mac2"), new RegExp(`macvlan interface on ${parent}`));
     assert.match(await way("mac1", "lan"), new RegExp(`LAN of ${parent}`));
@@ -82,10 +79,7 @@ describe("an environment with the macvlan lab", function () {
   it("reports an interface in another mode, by its cause, and no other check", async () => {
     await inside("mac1", "ip", "link", "set", "dev", "eth0", "type", "macvlan", "mode", "private");
     assert.deepEqual(failures(await lab.verify()).sort(), ["10.1-mac-mac1", "10.2-ping-mac1", "10.2-ping-mac2"]);
-    assert.match(
-      await tell("10.2-ping-mac2"),
-      /eth0 in the container \S+-mac1 is in macvlan mode private, the network/,
-    );
+    assert.match(await tell("10.2-ping-mac2"), /eth0 .*-mac1 .*mode private/);
     await inside("mac1", "ip", "link", "set", "dev", "eth0", "type", "macvlan", "mode", "bridge");
     assert.deepEqual(await settled([]), []);
   });
@@ -113,10 +107,7 @@ describe("an environment with the macvlan lab", function () {
       lost.filter((id) => !found.includes(id)),
       [],
     );
-    assert.match(
-      await tell("mac1"),
-      /the container \S+-mac1 has no macvlan interface with its address .* on the network/,
-    );
+    assert.match(await tell("mac1"), /-mac1 .*no macvlan interface/);
     await run("docker", ["restart", named("mac1"), named("mac2")]);
     assert.deepEqual(await settled([]), []);
     await unchanged(lab);

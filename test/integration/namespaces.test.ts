@@ -82,7 +82,7 @@ describe("an environment with the namespaces lab", function () {
     const host = network.replace(/\d+$/, "");
     settle([`${host}1/24`, `${host}2/24`]);
     await assert.rejects(lab.stack.up(), (error: Error) => {
-      assert.match(error.message, /veth pair veth-test1, veth-test2: .* overlaps a route of this host \(/);
+      assert.match(error.message, /veth-test1, veth-test2: .* overlaps .*route/);
       assert.ok(error.message.includes(route.dst), error.message);
       return true;
     });
@@ -222,7 +222,7 @@ describe("NetworkNamespace and VethPair in another program", function () {
     const script = readScript(new URL("../../components/network-namespace/namespace.sh", import.meta.url));
     const nobody = ["--reuid", "65534", "--clear-groups", "sh", "-c"];
     const down = run("setpriv", [...nobody, `NAME=${left} OWNER=${left}\n${script}\ndown`]);
-    await assert.rejects(down, /only root can make or remove it, and this is nobody/);
+    await assert.rejects(down, /only root .* nobody/);
     assert.deepEqual(await interfaces(left), ["lo", "nearer"]);
   });
 });

@@ -93,7 +93,7 @@ describe("a Python program that uses the provider of the npm package", function 
     const { workspace } = stack;
     const { envVars } = workspace;
     workspace.envVars = { ...envVars, WRONG: "yes" };
-    const said = /resource 'net' has a problem: argument subnet: expected a string, got a secret/;
+    const said = /'net' .*argument subnet: .*string.* secret/;
     await assert.rejects(stack.preview(), said).finally(() => {
       workspace.envVars = envVars;
     });

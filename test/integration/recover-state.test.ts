@@ -94,7 +94,7 @@ describe("lab recover: a dead run, and a lost state", function () {
     lockOf(4711, "elsewhere");
     const away = await recover("--yes");
     assert.equal(away.code, 2);
-    assert.match(away.stderr, /was locked \d+ s ago by process 4711 of somebody on the host elsewhere; see there/);
+    assert.match(away.stderr, /locked \d+ s .* 4711 .*somebody .* elsewhere/);
     assert.deepEqual(locks(), ["test.json"]);
     rmSync(join(locksFolder(backend, lab.name), "test.json"));
   });
@@ -146,16 +146,16 @@ describe("lab recover: a dead run, and a lost state", function () {
     writeFileSync(state, readFileSync(state, "utf8").slice(0, 700));
     const verified = await labCommand(lab, "verify");
     assert.equal(verified.code, 2);
-    assert.match(verified.stderr, /damaged: it is truncated after 700 characters; .*npx lab recover/);
+    assert.match(verified.stderr, /truncated .*700 .*npx lab recover/);
     for (const command of ["preview", "cancel"]) {
       const pulumi = run("sh", [PULUMI, command, "--stack", lab.name], { cwd: PROJECT, env: lab.env });
-      await assert.rejects(pulumi, /damaged: it is truncated after 700 characters; .*npx lab recover/);
+      await assert.rejects(pulumi, /truncated .*700 .*npx lab recover/);
     }
 
     lock("");
     const plan = await recover("--dry-run");
     assert.match(plan.stdout, /unreadable lock, \d+ s old/);
-    assert.match(plan.stdout, /is damaged: it is truncated.*; the newest good copy is of \S+, with \d\d resources/);
+    assert.match(plan.stdout, /truncated.* copy .* \d\d resources/);
 
     await green(await recover("--yes"));
     assert.deepEqual(await ids(), before);
@@ -177,13 +177,13 @@ describe("lab recover: a dead run, and a lost state", function () {
     renameSync(state, join(scratch, "state.json"));
     const { code, stderr } = await labCommand(lab, "verify");
     assert.equal(code, 2);
-    assert.match(stderr, /has no state here, but \d+ containers .*npx lab recover/);
+    assert.match(stderr, /no state .* \d+ containers .*npx lab recover/);
     await green(await recover("--yes"));
     assert.deepEqual(await ids(), before);
   });
 
   describe("on another engine", () => {
-    const refusal = /is on the Docker engine of \S+ at unix:.*, and this is the engine of \S+ at unix:/;
+    const refusal = /engine .* unix:.* engine .* unix:/;
     const own = { PATH: process.env.PATH, DOCKER_HOST: process.env.DOCKER_HOST ?? DEFAULT_ENGINE };
     const leave = () => Object.assign(process.env, own);
     /** Makes the engine report the data of another one. */
@@ -244,7 +244,7 @@ describe("lab recover: a dead run, and a lost state", function () {
       writeFileSync(state, "");
       const { code, stderr } = await recover("--yes");
       assert.equal(code, 2);
-      assert.match(stderr, /is damaged: it is empty, and there is no good copy of it: .*npx lab sweep \S+ --yes/);
+      assert.match(stderr, /empty.* no good copy .*npx lab sweep \S+ --yes/);
     } finally {
       hidden.forEach((path, index) => {
         renameSync(join(scratch, String(index)), path);

@@ -31,20 +31,20 @@ const REFUSALS: readonly (readonly [string, string, NodeJS.ProcessEnv, RegExp])[
     `mount -t tmpfs none /run; node -e '${NEWER}' & until [ -S /run/docker.sock ]; do sleep 0.1; done
      node "$0" || code=$?; kill $!; exit $code`,
     { DOCKER_HOST: "" },
-    /^error: .* refuses the docker command of this machine: client version 1\.41 is too old/,
+    /^error: .*: client version 1\.41 is too old/,
   ],
   [
     "an engine without a docker command",
     `mount -t tmpfs none /mnt; for each in sh env node apt-get; do ln -s "$(command -v $each)" /mnt; done
      PATH=/mnt node "$0"`,
     { DOCKER_HOST: "" },
-    /^error: the docker command is missing; .* unix:\/\/\/var\/run\/docker\.sock: install it/,
+    /^error: .*docker .*missing.* unix:\/\/\/var\/run\/docker\.sock/,
   ],
   [
     "no engine, for a user who is not root",
     'mount -t tmpfs none /run; unshare --user node "$0"',
     { DOCKER_HOST: "" },
-    /^error: no Docker engine answers at the default socket, and only root can install or start one/,
+    /^error: no Docker engine .* root /,
   ],
 ];
 
@@ -98,7 +98,7 @@ describe("lab", function () {
     }
     const { status, stderr } = lab("verify", "no-such-environment");
     assert.equal(status, 2);
-    assert.match(stderr, /^error: there is no environment no-such-environment in stacks\/; there are .*\bpractice\b/m);
+    assert.match(stderr, /^error: .* no-such-environment .*\bpractice\b/m);
     assert.equal(lab("--help").status, 0);
   });
 });

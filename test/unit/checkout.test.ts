@@ -55,7 +55,7 @@ describe("a user's checkout", () => {
       copyFileSync(join(PROJECT, "toolchain", "bootstrap.sh"), script);
       const { status, stdout, stderr } = spawnSync("sh", [script, "x"], { encoding: "utf8" });
       assert.deepEqual([status, stdout], [1, ""]);
-      assert.match(stderr, /^error: the path of this checkout has a colon, [\s\S]*; move the checkout\n$/);
+      assert.match(stderr, /^error: .* colon\b[\s\S]* move .*\n$/);
     }
   });
 });

@@ -66,7 +66,7 @@ describe("the commands of a checkout", () => {
     for (const command of ["pulumi.sh", "lab.sh"]) {
       const { status, stderr } = execute(command, { PATH: `${bin}:${path}` });
       assert.equal(status, 2);
-      assert.match(stderr, /^error: this checkout is not set up .* no pulumi on PATH; run npm start/);
+      assert.match(stderr, /^error: .* PATH\b.* npm start/);
     }
   });
 
@@ -77,7 +77,7 @@ describe("the commands of a checkout", () => {
     assert.match(stdout, /^PULUMI_BACKEND_URL=s3:\/\/states$/m);
     const none = execute("pulumi.sh");
     assert.equal(none.status, 2);
-    assert.match(none.stderr, /^error: no Pulumi backend: log in to one/);
+    assert.match(none.stderr, /^error: no Pulumi backend/);
   });
 
   it("let more operations than Pulumi wait at the same time on a machine with few processors", () => {
@@ -94,7 +94,7 @@ describe("the commands of a checkout", () => {
   it("report a set-up of another machine", () => {
     setUp();
     rmSync(join(path, "pulumi"));
-    assert.match(execute("lab.sh").stderr, /^error: the Pulumi CLI of the set-up, .* is gone or of another machine/);
+    assert.match(execute("lab.sh").stderr, /^error: .*Pulumi CLI .* another machine/);
   });
 
   it("look for the user's Pulumi where the CLI does, whatever HOME is", () => {

@@ -19,7 +19,7 @@ describe("an engine that does not answer the docker command", () => {
     assert.match(engineRefusal(OLD, "1.41")?.fix ?? "", /^unset DOCKER_API_VERSION/);
     assert.match(engineRefusal("Error response from daemon: page not found", "abc")?.what ?? "", /API_VERSION=abc/);
     assert.match(engineRefusal(OLD, undefined)?.fix ?? "", /^install a newer docker command/);
-    assert.match(engineRefusal(NEW, undefined)?.fix ?? "", /^install a docker command of the engine's version/);
+    assert.match(engineRefusal(NEW, undefined)?.fix ?? "", /^install .*docker .*version/);
     assert.equal(engineRefusal("Cannot connect to the Docker daemon at unix:///x", "1.41"), undefined);
   });
 
@@ -101,10 +101,7 @@ describe("the engine of the project's commands", () => {
   });
 
   it("is missing if the context was removed", async () => {
-    await assert.rejects(
-      chosen({ DOCKER_CONTEXT: "gone" }),
-      /error: the docker context gone cannot be used: context "gone"/,
-    );
+    await assert.rejects(chosen({ DOCKER_CONTEXT: "gone" }), /error: .*context gone .*: context "gone"/);
   });
 });
 

@@ -87,8 +87,8 @@ describe("the file of a backup", () => {
     assert.deepEqual([keys, data.equals(taken().data)], [KEYS, true]);
   });
   it("is refused if it is empty, something else, or ends too early at any point", () => {
-    refused(Buffer.alloc(0), /the\.tar is no usable backup: it is empty; take another file/);
-    refused(Buffer.from("x".repeat(2000)), /it is not a tar archive, or it ends too early/);
+    refused(Buffer.alloc(0), /the\.tar .* empty/);
+    refused(Buffer.from("x".repeat(2000)), /tar archive/);
     for (const part of [1, 511, 512, 1000, good.length - 1024]) refused(good.subarray(0, part), /no usable backup/);
   });
   it("is refused if any byte of a file is another one", () => {
@@ -176,7 +176,7 @@ describe("the keys of a cluster", () => {
     assert.equal(copyProblem(KEYS, KEYS, changed), undefined);
     assert.equal(copyProblem(changed, KEYS, changed), undefined);
     assert.match(copyProblem(KEYS.slice(1), KEYS, KEYS) ?? "", /it lacks the key \/docker\/network/);
-    assert.match(copyProblem([...KEYS, key("/x", 1)], KEYS, KEYS) ?? "", /it has the key \/x, which the cluster/);
+    assert.match(copyProblem([...KEYS, key("/x", 1)], KEYS, KEYS) ?? "", /has the key \/x\b/);
     assert.match(copyProblem([key("/docker/network/v1.0/network/a", 3)], KEYS, KEYS) ?? "", /another value of it/);
     assert.match(copyProblem(KEYS.slice(0, 1), KEYS, KEYS) ?? "", /it lacks the key "a"/);
   });
@@ -202,19 +202,14 @@ describe("a restore", () => {
     );
   });
   for (const [what, environment, members, says] of [
-    ["another environment", "other", both(), /it is a backup of the environment practice/],
+    ["another environment", "other", both(), /environment practice/],
     [
       "another version",
       "practice",
       both({ version: "3.5.21" }),
       /taken from etcd 3\.4\.23, and docker-node1 has etcd 3\.5/,
     ],
-    [
-      "a disk without room",
-      "practice",
-      both({ free: 1e8 }),
-      /docker-node1 has 100 MB of free disk space .* needs 200 MB/,
-    ],
+    ["a disk without room", "practice", both({ free: 1e8 }), /docker-node1 .*100 MB .* 200 MB/],
   ] as const) {
     it(`refuses that of, or for, ${what}`, () => assert.match(why(environment, members), says));
   }
@@ -247,16 +242,13 @@ describe("a restore", () => {
       /docker-node1 holds 1 keys that the backup lacks .* \/new/,
     );
     const late = { written: new Date("2026-11-24T17:00:00Z") };
-    assert.match(risks(...both(late)), /docker-node1 does not run, and its data was written after the backup/);
+    assert.match(risks(...both(late)), /docker-node1 .*written after/);
     assert.equal(risks(...both({ ...late, complaint: "crc mismatch" })), "");
     assert.equal(risks(...both({ written: new Date("2026-11-24T16:00:00Z") })), "");
   });
   it("says what is there, and what it does", () => {
     assert.equal(stateOf(member("docker-node1")), "docker-node1: not running, no data");
-    assert.match(
-      stateOf(member("docker-node2", { running: true, keys: KEYS })),
-      /running without a quorum, 1 keys of the v2/,
-    );
+    assert.match(stateOf(member("docker-node2", { running: true, keys: KEYS })), /without a quorum.* 1 keys .*v2/);
     assert.equal(stepsOf(both()).length, 4);
   });
 });

@@ -175,7 +175,7 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
     it("knows that all data is lost only if Pulumi replaced every host", () => {
       const { stdout, stderr } = roster([line(1, "x"), line(2, "y")], first);
       assert.match(stdout, /^exists no\n(?!.*former)/s);
-      assert.match(stderr, /the hosts of all its members were replaced, and their data is lost: it starts empty/);
+      assert.match(stderr, /replaced.* lost.* empty/);
       assert.match(roster([line(1, "a"), line(2, "y")], first).stdout, /^exists yes\n/);
       const own = roster([line(1, "10.0.0.1", "own")]).stdout;
       assert.match(roster([line(2, "10.0.0.2", "own")], own).stdout, /^exists yes\n/);

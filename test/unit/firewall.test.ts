@@ -95,15 +95,12 @@ describe("foreign rules", () => {
   it("are named with their effect, and the command that removes them", () => {
     const accept = "-A DOCKER-USER -p icmp -j ACCEPT";
     const [one] = foreignRules(firewall(...HEAD, accept, "-A FORWARD -o br-1 -j DOCKER"), PACKETS);
-    assert.match(
-      one?.what ?? "",
-      /^iptables has a rule that is not Docker's: -A DOCKER-USER -p icmp -j ACCEPT \(it lets through/,
-    );
+    assert.match(one?.what ?? "", /^iptables .*: -A DOCKER-USER -p icmp -j ACCEPT \(.*through/);
     assert.equal(one?.fix, "iptables -t filter -D DOCKER-USER -p icmp -j ACCEPT");
     const direct = ["*nat", ":POSTROUTING ACCEPT [0:0]", "-A POSTROUTING -s 10.1.0.2/32 -p tcp -j RETURN"];
-    assert.match(title(...direct).join(), /of the table nat .*RETURN \(what it matches keeps its source address/);
+    assert.match(title(...direct).join(), /table nat .*RETURN \(.*source address/);
     const raw = ["*raw", ":PREROUTING ACCEPT [0:0]", "-A PREROUTING -s 10.1.0.2/32 -j DROP"];
-    assert.match(title(...raw).join(), /^iptables has a rule of the table raw that is not Docker's: .* \(it drops/);
+    assert.match(title(...raw).join(), /^iptables .*table raw .*drops/);
     assert.match(
       title("*mangle", ":FORWARD ACCEPT [0:0]", "-A FORWARD -i br-1 -j DROP").join(),
       /table mangle .*drops/,

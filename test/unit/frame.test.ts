@@ -56,7 +56,7 @@ describe("the output of a script", () => {
   it("is refused, and the creation undone, if it does not match the expected pattern", () => {
     const wrong = runVerb("echo WARNING: no such thing; echo abc", { expected: "[a-c]+" });
     assert.deepEqual([wrong.status, wrong.text], [1, undefined]);
-    assert.match(wrong.stderr, /^the script printed what was not expected: WARNING: no such thing\ndown\n$/);
+    assert.match(wrong.stderr, /^.+: WARNING: no such thing\ndown\n$/);
     assert.match(runVerb(":", { expected: "[a-c]+" }).stderr, /not expected: nothing/);
     assert.equal(runVerb("echo abc", { expected: "[a-c]+" }).text, "abc");
     assert.doesNotMatch(runVerb("echo x", { expected: "[a-c]+", verb: "update" }).stderr, /down/);

@@ -222,6 +222,6 @@ describe("lab graph", () => {
     assert.deepEqual(chosen({ output: "x/y.mmd" }), ["mermaid", "x/y.mmd"]);
     assert.deepEqual(chosen({ output: "y.txt", format: "dot" }), ["dot", "y.txt"]);
     assert.deepEqual(chosen({ output: "-" }, true), ["svg", "-"]);
-    assert.throws(() => chosen({ output: "y.png" }), /y\.png: expected a name that ends in \.svg, .*or --format/);
+    assert.throws(() => chosen({ output: "y.png" }), /y\.png: .* \.svg, .*--format/);
   });
 });

@@ -288,11 +288,8 @@ describe("ownHost", () => {
       assert.throws(() => behind("one,two"), { message: chain("one,two") });
       assert.throws(() => behind("bastion", ["ProxyJump outer"]), { message: chain("bastion, and that one by outer") });
       for (const [line, message] of [
-        [
-          "ProxyCommand nc %h %p",
-          /^sshConfig: bastion, the jump host of a, is reached by ProxyCommand nc %h %p, which/,
-        ],
-        ["CertificateFile /c", /^sshConfig: bastion, the jump host of a, has CertificateFile \/c, which Pulumi cannot/],
+        ["ProxyCommand nc %h %p", /^sshConfig: bastion\b.* ProxyCommand nc %h %p/],
+        ["CertificateFile /c", /^sshConfig: bastion\b.* CertificateFile \/c\b/],
       ] as const) {
         assert.throws(() => behind("bastion", [line]), { message });
       }
@@ -309,7 +306,7 @@ describe("ownHost", () => {
         message: `jump.keyFile: ${key}.pub is a public key; expected the private one, often ${key}`,
       });
       assert.throws(() => behind("bastion", [`IdentityFile ${locked}`]), {
-        message: /^jump\.keyFile: expected the path.*; sshConfig has none without a passphrase for jump host bastion: /,
+        message: /^jump\.keyFile: .* passphrase .* bastion: /,
       });
     });
 

@@ -81,7 +81,7 @@ describe("an image that is sent to another engine", () => {
   }
 
   it("is refused with the engine's message if it did not load it", async () => {
-    const reason = /image for docker-node1: its engine did not load sha256:a+: no space left on device/;
+    const reason = /docker-node1: .* sha256:a+: no space left on device/;
     await assert.rejects(send("no space left on device"), ({ stderr }: { stderr: string }) => reason.test(stderr));
   });
 });

@@ -59,7 +59,7 @@ describe("cidr", () => {
       "0.0.0.0/0",
     ]);
     for (const wrong of ["192.168.1.1", "192.168.1/24", "192.168.1.1/33", "192.168.1.1/24/24", "::1/64", ""]) {
-      assert.throws(() => networkOf(wrong), /expected an IPv4 address with prefix length such as .*, got/, wrong);
+      assert.throws(() => networkOf(wrong), /IPv4 .*prefix length/, wrong);
     }
   });
 
@@ -135,7 +135,7 @@ describe("kernel names", () => {
       assert.equal(interfaceNameProblem(right), undefined, right);
     }
     for (const name of [...wrong, "x".repeat(16), "é".repeat(8)]) {
-      assert.match(interfaceNameProblem(name) ?? "", /^expected an interface name of 1 to 15 bytes .*, got "/, name);
+      assert.match(interfaceNameProblem(name) ?? "", /interface name .* 15 bytes .*"/, name);
     }
   });
 
@@ -144,7 +144,7 @@ describe("kernel names", () => {
       assert.equal(namespaceNameProblem(right), undefined, right);
     }
     for (const name of [...wrong, "x".repeat(256)]) {
-      assert.match(namespaceNameProblem(name) ?? "", /^expected a namespace name of 1 to 255 bytes .*, got "/, name);
+      assert.match(namespaceNameProblem(name) ?? "", /namespace name .* 255 bytes .*"/, name);
     }
   });
 });

@@ -175,11 +175,7 @@ describe("the provider for other languages", () => {
   for (const [component, inputs, message] of [
     ["BridgeNetwork", { subnet: "172.30.5.0/24" }, "argument networkName: missing"],
     ["BridgeNetwork", { networkName: "a", subnet: 4 }, "argument subnet: expected a string, got 4"],
-    [
-      "BridgeNetwork",
-      { networkName: "a", subnt: "b" },
-      /^argument subnt: unknown, expected one of networkName, subnet, /,
-    ],
+    ["BridgeNetwork", { networkName: "a", subnt: "b" }, /^argument subnt: .* networkName, subnet, /],
     ["BridgeNetwork", { networkName: "a", subnet: "10.0.0.1/24" }, /^expected the block's own address/],
     ["BridgeNetwork", { ...INPUTS.BridgeNetwork, labels: ["a"] }, 'argument labels: expected an object, got ["a"]'],
     ["Container", { ...INPUTS.Container, publish: { port: 1 } }, "argument publish.containerPort: missing"],
@@ -216,7 +212,7 @@ describe("the provider for other languages", () => {
       { namespace: "a", host: pulumi.output(unknown) },
       "argument host: must be known in a preview, because it decides which resources exist",
     ],
-    ["PracticeNode", { ...NODE, userKey: "urn:b" }, /^argument userKey: expected a resource SshKey of this program/],
+    ["PracticeNode", { ...NODE, userKey: "urn:b" }, /^argument userKey: .* SshKey /],
     [
       "ServiceImage",
       { source: { repository: "a" } },

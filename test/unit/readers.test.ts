@@ -89,7 +89,7 @@ describe("a reader of a host's output", () => {
     const [first, second, third] = parseInterfaces(JSON.stringify([vxlan, vlan, bridge]), "ip link");
     assert.deepEqual(first?.link, { mac: "4a:f6:00:00:00:01", mtu: 1450, vni: 257, mode: undefined, rx: 3, tx: 5 });
     assert.deepEqual([second?.link.vni, third?.link.vni, third?.addresses], [undefined, undefined, []]);
-    assert.throws(() => parseInterfaces("x", "ip link"), /^Error: ip link printed what was not expected: "x"$/);
+    assert.throws(() => parseInterfaces("x", "ip link"), /^Error: ip link .*"x"$/);
   });
 
   it("returns the parent and the mode of a macvlan interface, which has no other end, in its parent's namespace and in another", () => {

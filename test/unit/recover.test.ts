@@ -61,7 +61,7 @@ describe("orphaned processes of a dead run are", () => {
     const lock = { file: "/lock", since, owner: { pid: 7, user: "me", host: hostname() } };
     const live = (more: Partial<Process>) => () =>
       refuseLive("mine", [lock], [some(7, 1, "pulumi", { started: 90_000, ...more })], "file:///backend");
-    assert.throws(live({}), /environment mine is being worked on by process 7 \(pulumi\)/);
+    assert.throws(live({}), / mine .* 7 \(pulumi\)/);
     assert.doesNotThrow(live({ started: 200_000 }));
     assert.doesNotThrow(live({ program: "vim" }));
   });

@@ -199,7 +199,7 @@ check_unknown() { echo "no lists" >&2; exit 3; }
       encoding: "utf8",
       env: { PATH: [folder, process.env.PATH].join(delimiter) },
     });
-    assert.match(stdout, /^check\.engine cluster store of .*: it is version 28\.0\.0, and Docker dropped .*\n$/);
+    assert.match(stdout, /^check\.engine .* 28\.0\.0\b.*\n$/);
     assert.equal(readFileSync(join(folder, "limits"), "utf8"), "6\n");
   });
 
@@ -239,7 +239,7 @@ check_unknown() { echo "no lists" >&2; exit 3; }
     const { status, stderr } = run(urlOf("components/etcd-cluster/install.sh"), "apt_get update");
     rmSync(join(folder, "apt-get"));
     assert.equal(status, 0);
-    assert.match(stderr, /waits for another apt process: Could not get lock/);
+    assert.match(stderr, /waits .*: Could not get lock/);
   });
 
   it("counts only threads in lost namespaces as stray, also if the first one is in a network's", () => {

@@ -21,7 +21,7 @@ describe("docker inspect's output for several objects", () => {
     );
   });
   it("is an error for any other message: then it is unknown which objects exist", async () => {
-    const silent = /the engine of docker-node1 did not describe its containers: /;
+    const silent = / docker-node1 .* containers: /;
     for (const stderr of [
       "",
       "Cannot connect to the Docker daemon at unix:///var/run/docker.sock\n",

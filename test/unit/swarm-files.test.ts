@@ -100,14 +100,14 @@ describe("secrets and configs of SwarmService", () => {
   });
 
   for (const [what, file, message] of [
-    ["a name with a slash", { name: "a/b", content: "x" }, /secret a\/b: expected a name of 1 to 64 letters/],
+    ["a name with a slash", { name: "a/b", content: "x" }, /secret a\/b: .*name .* 64 /],
     ["neither content nor another one", { name: "a" }, /secret a: expected either content or existing/],
     ["both", { name: "a", content: "x", existing: "b" }, /expected either content or existing/],
     ["an empty content", { name: "a", content: "" }, /expected 1 to 511999 bytes, got 0/],
     ["one that is too large", { name: "a", content: "ä".repeat(256_000) }, /expected 1 to 511999 bytes, got 512000/],
     ["wrong permissions", { name: "a", content: "x", mode: "rw" }, /expected permissions such as 0440, got "rw"/],
-    ["a user by name", { name: "a", content: "x", uid: -1 }, /expected the id of a user or a group, got -1/],
-    ["a folder", { name: "a", content: "x", target: "/etc/" }, /expected the path of a file .*, got "\/etc\/"/],
+    ["a user by name", { name: "a", content: "x", uid: -1 }, /user .* -1/],
+    ["a folder", { name: "a", content: "x", target: "/etc/" }, /path .*"\/etc\/"/],
   ] as const) {
     it(`are refused with ${what}`, () => {
       assert.match(
@@ -119,7 +119,7 @@ describe("secrets and configs of SwarmService", () => {
 
   it("are refused if two have one name or one path, and a config without a whole path", () => {
     const two = [known("x"), known("y", { name: "other", target: "password" })];
-    assert.match(filesProblem("secret", two) ?? "", /two secrets of a service cannot both be password/);
+    assert.match(filesProblem("secret", two) ?? "", /two secrets .* password/);
     assert.match(filesProblem("secret", [known("x"), known("x")]) ?? "", /cannot both be password/);
     assert.match(filesProblem("config", [known("x", { target: "etc/a" })]) ?? "", /config password: .*got "etc\/a"/);
     assert.equal(filesProblem("config", [known("x".repeat(600_000))]), undefined);

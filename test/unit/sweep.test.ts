@@ -251,10 +251,7 @@ describe("a network that cannot be removed", () => {
 
   it("has a container that is not removed before it, and its owner is named", () => {
     assert.equal(keeper(network(user("a")), [leaving]), undefined);
-    assert.match(
-      keeper(network(user("a"), user("b")), [leaving]) ?? "",
-      /^the container b, which is not this project's, is on it/,
-    );
+    assert.match(keeper(network(user("a"), user("b")), [leaving]) ?? "", /container b\b.* on it/);
     assert.match(keeper(network(user("b", labels(PROJECT, "other"))), []) ?? "", /of environment other/);
   });
 

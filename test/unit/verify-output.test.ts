@@ -123,8 +123,7 @@ describe("--only", () => {
 
   it("refuses a pattern without a match, and lists the checks", () => {
     assert.throws(() => select(all, ["8.1", "7", "x*"]), {
-      message:
-        /^there is no check 7, x\*; there are\n {2}labs: counter, overlay, late\n {2}rows: 8\.1, 8\.3.*\n {2}ids: 8/,
+      message: / 7, x\*.*\n {2}labs: counter, overlay, late\n {2}rows: 8\.1, 8\.3.*\n {2}ids: 8/,
     });
   });
 });

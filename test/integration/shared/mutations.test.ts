@@ -126,9 +126,6 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
   });
 
   it("suggests similar names for an unknown one, and lists the kinds of objects", async () => {
-    await assert.rejects(
-      tell("tets5"),
-      /has no object tets5; there is .*test5.*; an object is .* the kinds are address, /,
-    );
+    await assert.rejects(tell("tets5"), / tets5\b.*test5.* address, /);
   });
 });

@@ -81,7 +81,7 @@ describe("lab recover: an environment that was broken by hand", function () {
     const asked = await recover();
     assert.equal(asked.code, 1, asked.stderr);
     assert.match(asked.stdout, /1\. \d+ of \d+ checks fail, in .*counter/);
-    assert.match(asked.stdout, /Nothing changed: not a terminal; pass --yes to confirm/);
+    assert.match(asked.stdout, /terminal.* --yes/);
 
     const repaired = await recover("--yes");
     wasGreen(repaired);

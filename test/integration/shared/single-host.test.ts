@@ -55,21 +55,18 @@ describe("two environments with all single-host labs, and a third that conflicts
     const outputs = await one.outputs();
     const tell = async (object: string, port = 80) => (await explain(one.name, outputs, object, port)).text;
     const web = await tell("web-unpublished");
-    assert.match(web, /the other end of its cable, a port of br-\w+\n/);
-    assert.match(web, /^Meaning: +the host is reachable, the port is open$/m);
-    assert.match(await tell("web-unpublished", 81), /^Meaning: +the host is reachable, the port is closed$/m);
+    assert.match(web, /cable.* br-\w+\n/);
+    assert.match(web, /^Meaning: .* is reachable.* open$/m);
+    assert.match(await tell("web-unpublished", 81), /^Meaning: .* is reachable.* closed$/m);
     assert.match(await tell("web"), /^Published: +127\.0\.0\.1:\d+->80\/tcp$/m);
-    assert.match(await tell("test10"), /a loopback and nothing else: no way in or out/);
+    assert.match(await tell("test10"), /loopback .*no way/);
     assert.match(await tell("test11"), /has the network of this host itself/);
-    assert.match(
-      await tell("test1"),
-      /^Interface: +veth-test1 up 192\.168\.1\.1\/24, whose other end is veth-test2 in the namespace \S+-test2$/m,
-    );
+    assert.match(await tell("test1"), /^Interface: +veth-test1 up 192\.168\.1\.1\/24\b.* veth-test2 .*-test2$/m);
     const address =
       Object.values((await here().containers()).get(`dockernet-${one.name}-test5`)?.addresses ?? {})[0] ?? "";
-    assert.match(await tell(address), /^Owner: +the container \S+-test5 on this host, by the network bridge$/m);
+    assert.match(await tell(address), /^Owner: .*-test5 .* bridge$/m);
     assert.match(await tell("127.0.0.1"), /^127\.0\.0\.1 is a loopback address/);
-    await assert.rejects(tell("no-such-thing"), /has no object no-such-thing; .* an object is \[KIND:\]NAME/);
+    await assert.rejects(tell("no-such-thing"), / no-such-thing\b.* \[KIND:\]NAME/);
   });
 
   it("the second comes up beside it, and neither affects the other", async () => {

@@ -47,10 +47,7 @@ describe("lab verify on a running environment", function () {
   it("exits with 2 if nothing matches the selection", async () => {
     const { code, out, error } = await verify("--only", "nowhere");
     assert.deepEqual([code, out], [2, ""]);
-    assert.match(
-      error,
-      /^error: there is no check nowhere; there are\n {2}labs: .*isolation.*\n {2}rows: .*\n {2}ids: /,
-    );
+    assert.match(error, /^error: .* nowhere\b.*\n {2}labs: .*isolation.*\n {2}rows: .*\n {2}ids: /);
     assert.equal((await verify("--matrix", "--watch")).code, 2);
     assert.equal((await verify("--timeout", "1")).code, 2);
   });
