@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import type { Found } from "../../lab/checks/from.ts";
 import type { Result } from "../../lab/checks/verify.ts";
-import { containerUrns, detachedContainers, detachedSteps } from "../../lab/commands/recover/detached.ts";
-import { type FoundNode, losesQuorum, lossesOf, type NodeState } from "../../lab/commands/recover/losses.ts";
+import { containerUrns, detachedSteps } from "../../lab/commands/recover/detached.ts";
 import { lossSteps } from "../../lab/commands/recover/managers.ts";
 import { failedParts, imageScripts, swarmSteps } from "../../lab/commands/recover/swarm.ts";
+import { type FoundNode, losesQuorum, type NodeState } from "../../lab/commands/recover/swarmNodes.ts";
 import type { HostSession } from "../../lab/observe/session.ts";
 import type { Outputs } from "../../lab/state/outputs.ts";
 import { withStale } from "../../lab/state/rerun.ts";
@@ -12,20 +12,37 @@ import type { Resource } from "../../lab/state/stackExport.ts";
 import type { Check } from "../../stacks/checks/schema.ts";
 
 describe("lab recover of a swarm that has lost nodes", () => {
-  const losses = (hasQuorum: boolean, ...states: NodeState[]) =>
-    lossesOf(["a", "b", "c"], new Map(states.map((state, index) => ["abcdefg"[index] ?? "", state])), { hasQuorum });
-  const found = (...of: Parameters<typeof losses>) =>
-    lossSteps("s", losses(...of)).map(({ id, what }) => `${id} ${what.match(/\b[a-d]\b(?=,|$)/g)}`);
+  // The states of the managers a, b and c and of the worker d, whether they have a quorum, and the findings.
+  const CASES: [states: string, hasQuorum: boolean, ...found: string[]][] = [
+    ["there there there", true],
+    ["there there silent", true],
+    ["there there removed", true],
+    ["there there removed left", true, "node-left d"],
+    ["there there excluded excluded", true, "node-excluded c, d", "node-left c, d"],
+    ["left there there", true, "first-manager-left a"],
+    ["excluded there there", true, "node-excluded a", "first-manager-left a"],
+    ["there apart apart", true, "swarm-held b, c"],
+    ["there removed left", false, "majority-lost a", "node-left c"],
+    ["removed left there", false, "majority-lost c", "first-manager-left a", "node-left b"],
+    ["left silent there", false, "first-manager-left a", "swarm-held b, c"],
+    ["there removed silent", false, "swarm-held a, c"],
+    ["there silent silent", false, "swarm-held a, b, c"],
+    ["there silent excluded", false, "swarm-held a, b, c"],
+    ["there excluded excluded", false, "swarm-held a, b, c"],
+    ["silent removed removed", false, "swarm-held a"],
+    ["excluded left silent", false, "node-left b", "swarm-held a, c"],
+    ["left left removed", false, "node-left a, b"],
+    ["left left left", false, "node-left a, b, c"],
+  ];
+  const found = (words: string, hasQuorum: boolean, managers = [..."abc"]) => {
+    const states = new Map(words.split(" ").map((state, index) => ["abcd".charAt(index), state as NodeState]));
+    return lossSteps("s", { managers, states, hasQuorum, off: [] }).map(({ id, on }) => `${id} ${on}`);
+  };
 
-  it("lets a manager go on alone only if so many others have lost their data that there is no majority again", () => {
-    const alone = (...of: Parameters<typeof losses>) => losses(...of).majority;
-    assert.deepEqual(alone(false, "there", "removed", "left"), { survivor: "a", others: [], lost: ["b", "c"] });
-    assert.deepEqual(alone(false, "removed", "left", "there"), { survivor: "c", others: [], lost: ["a", "b"] });
-    assert.equal(alone(false, "there", "removed", "silent"), undefined);
-    assert.equal(alone(false, "there", "silent", "silent"), undefined);
-    assert.equal(alone(false, "silent", "removed", "removed"), undefined);
-    assert.equal(alone(true, "there", "there", "removed"), undefined);
-  });
+  for (const [states, hasQuorum, ...expected] of CASES) {
+    it(`${states}, ${hasQuorum ? "with" : "without"} a quorum`, () =>
+      assert.deepEqual(found(states, hasQuorum), expected));
+  }
   it("takes a swarm for one without a quorum while its leader, which has not noticed, still lists the managers", () => {
     const listed = ["a", "b", "c", "d"].map((name) => ({
       id: `id-${name}`,
@@ -39,43 +56,8 @@ describe("lab recover of a swarm that has lost nodes", () => {
     assert.equal(loses({ a: there("a"), b: there("b"), c: { state: "left" }, d: { state: "left" } }), false);
     assert.equal(loses({ a: there("a"), b: { state: "silent" }, c: { state: "silent" } }), false);
   });
-  it("lets nodes leave that are in no list or whose data is damaged, but only while a majority keeps everything", () => {
-    assert.deepEqual(losses(true, "there", "there", "excluded", "excluded").left, ["c", "d"]);
-    assert.deepEqual(losses(false, "there", "silent", "excluded").left, []);
-    assert.equal(losses(false, "there", "excluded", "excluded").majority, undefined);
-    assert.equal(losses(true, "excluded", "there", "there").first, "a");
-    assert.match(found(true, "there", "there", "excluded")[0] ?? "", /^node-excluded c$/);
-  });
-  it("never recreates a swarm whose data may be on one manager only", () => {
-    assert.deepEqual(losses(true, "there", "there", "silent").holders, []);
-    assert.deepEqual(losses(false, "excluded", "left", "silent").holders, ["a", "c"]);
-    assert.deepEqual(losses(false, "left", "left", "removed").holders, []);
-    assert.deepEqual(losses(false, "there", "left", "removed").holders, []);
-    // Another manager has created a second swarm.
-    assert.deepEqual(losses(true, "there", "apart", "apart"), {
-      ...losses(true, "there", "there", "there"),
-      holders: ["b", "c"],
-    });
-  });
   it("lets the other managers that are left of an even number join again, which know only those of before", () => {
-    const states = new Map<string, NodeState>([
-      ["a", "there"],
-      ["b", "there"],
-      ["c", "left"],
-      ["d", "left"],
-    ]);
-    const { majority } = lossesOf([...states.keys()], states, { hasQuorum: false });
-    assert.deepEqual(majority, { survivor: "a", others: ["b"], lost: ["c", "d"] });
-  });
-  it("lets nodes join again that left", () => {
-    assert.deepEqual(found(true, "there", "there", "there"), []);
-    assert.deepEqual(found(true, "there", "there", "removed", "left"), ["node-left d"]);
-  });
-  it("lets the first manager join through another one, and creates a new swarm only if there is no other", () => {
-    const joins = "first-manager-left a";
-    assert.deepEqual(found(true, "left", "there", "there"), [joins]);
-    assert.deepEqual(found(false, "left", "silent", "there"), [joins]);
-    assert.deepEqual(found(false, "left", "left", "left"), ["node-left a,b,c"]);
+    assert.deepEqual(found("there there left left", false, [..."abcd"]), ["majority-lost a", "node-left c, d, b"]);
   });
 });
 
@@ -127,12 +109,12 @@ describe("lab recover of a swarm", () => {
     };
     const running = (name: string, addresses: object) => [name, { name, running: true, addresses }] as const;
     const seen = { containers: async () => new Map([running("t1", { demo: "10.0.0.2" }), running("t2", {})]) };
-    const detached = await detachedContainers(
+    const [detached] = await detachedSteps(
+      "s",
       { checks: [nodes], topology, hosts: {} } as unknown as Outputs,
       () => seen as unknown as HostSession,
     );
-    assert.deepEqual(detached, [{ name: "t2", on: "a", networks: ["demo"] }]);
-    assert.match(detachedSteps("s", detached)[0]?.what ?? "", /: t2 on a \(demo\)$/);
+    assert.equal(detached?.on, "container:t2@a");
     const of = (urn: string, name: string, on: string) =>
       ({
         urn,
@@ -141,7 +123,7 @@ describe("lab recover of a swarm", () => {
         provider: `urn::${on}::id`,
       }) as unknown as Resource;
     const all = [of("1", "t1", "a"), of("2", "t2", "a"), of("3", "t2", "b")];
-    assert.deepEqual(containerUrns(detached, all), ["2"]);
+    assert.deepEqual(containerUrns([detached.on], all), ["2"]);
   });
 
   it("sends images again to hosts that lack one", () => {

@@ -1,3 +1,4 @@
+import { failureTolerance } from "../../../components/lib/etcd.ts";
 import { ownerOf } from "../../../components/lib/identity.ts";
 import { hostId } from "../../../components/lib/nodeId.ts";
 import { errorTail } from "../../../toolchain/run.ts";
@@ -12,67 +13,79 @@ import { type Outputs, readOutputs } from "../../state/outputs.ts";
 import { pulumi } from "../../state/pulumi.ts";
 import { rerun } from "../../state/rerun.ts";
 import { type Resource, readExport, scriptNameOf } from "../../state/stackExport.ts";
-import type { LostMajority, SwarmLosses } from "./losses.ts";
-import { step, stepFor } from "./step.ts";
+import { stepOn } from "./step.ts";
+import type { FoundSwarm, NodeState } from "./swarmNodes.ts";
 
 const NODE = new URL("../../../components/swarm-cluster/node.sh", import.meta.url);
 /** Time limit of a verb of that script on a host of usual speed. */
 const NODE_MS = 240_000;
 const LEAVE_MS = 60_000;
 
-/** The steps after which Pulumi can give each node of a swarm its place again. */
-export function lossSteps(environment: string, losses: SwarmLosses | undefined): Finding[] {
-  if (!losses) return [];
-  const { majority, off, first, left, excluded } = losses;
-  const firsts = first === undefined ? [] : [first];
-  const rejoining = [...left, ...(majority?.others ?? [])];
+/** The steps after which Pulumi can give each node of a swarm its place again, and {@link isHeld} if it must not be recreated. */
+export function lossSteps(environment: string, swarm: FoundSwarm | undefined): Finding[] {
+  if (!swarm) return [];
+  const { managers, states, hasQuorum, off } = swarm;
+  const all = [...states.keys()];
+  const are = (names: readonly string[], ...wanted: NodeState[]) =>
+    names.filter((name) => wanted.includes(states.get(name) ?? "silent"));
+  const lost = are(managers, "left", "removed");
+  const [survivor = "", ...others] = are(managers, "there");
+  const goesAlone = !hasQuorum && lost.length > failureTolerance(managers.length) && survivor !== "";
+  // Data without a majority may be the last copy.
+  const excluded = hasQuorum ? are(all, "excluded") : [];
+  const [first = ""] = managers;
+  const rejoins = survivor !== "" && [...lost, ...excluded].includes(first);
+  const out = [...are(all, "left"), ...excluded, ...(goesAlone ? others : [])];
+  const left = out.filter((name) => !(rejoins && name === first));
+  const holders =
+    hasQuorum || goesAlone ? are(managers, "apart") : are(managers, "there", "apart", "excluded", "silent");
   return [
-    ...(majority ? [aloneStep(environment, majority)] : []),
-    ...stepFor(off, {
+    ...stepOn(goesAlone ? [survivor] : [], {
+      id: "majority-lost",
+      what: `no quorum of managers: ${lost.join(", ")} lost their data, so there is no majority again`,
+      fix:
+        `copies the managers' data on ${survivor}, then docker swarm init --force-new-cluster there makes it the only manager; ` +
+        "services and networks are kept, and the others join again",
+      repair: () => goOnAlone(environment, survivor, others),
+    }),
+    ...stepOn(off, {
       id: "node-stopped",
       what: `practice nodes that do not run: ${off.join(", ")}`,
       fix: "npx pulumi up --target starts them again, with their data if that is left",
       repair: () => recreate(environment, off),
     }),
-    ...stepFor(excluded, {
+    ...stepOn(excluded, {
       id: "node-excluded",
       what: `engines with the data of a node that the managers do not list, or that is damaged: ${excluded.join(", ")}`,
       fix: "docker swarm leave --force there, since the others have a quorum and keep everything",
       repair: () => leave(environment, excluded),
     }),
-    ...firsts.map((name) =>
-      step({
-        id: "first-manager-left",
-        what: `${name}, which lets the other nodes into the swarm, is in none itself`,
-        fix: `${name} joins the swarm again through another manager`,
-        repair: () => rejoin(environment, name),
-      }),
-    ),
-    ...stepFor(rejoining, {
+    ...stepOn(rejoins ? [first] : [], {
+      id: "first-manager-left",
+      what: `${first}, which lets the other nodes into the swarm, is in none itself`,
+      fix: `${first} joins the swarm again through another manager`,
+      repair: () => rejoin(environment, first),
+    }),
+    ...stepOn(left, {
       id: "node-left",
-      what: `nodes whose engines are not in the swarm any more: ${rejoining.join(", ")}`,
+      what: `nodes whose engines are not in the swarm any more: ${left.join(", ")}`,
       fix: "npx pulumi up runs their scripts again, which makes them join with the current token",
-      repair: () => joinAgain(environment, rejoining),
+      repair: () => joinAgain(environment, left),
+    }),
+    ...stepOn(holders, {
+      id: "swarm-held",
+      what: `the swarm is not recreated, because its data may be on ${holders.join(", ")} only`,
+      fix:
+        "start the managers there (docker info says what is wrong), or if nothing is needed, " +
+        `docker swarm leave --force on each, then npx lab recover ${environment}`,
     }),
   ];
 }
 
-/** Why a swarm is not recreated. */
-export const heldSwarm = (environment: string, holders: readonly string[]): string =>
-  `the swarm is not recreated, because its data may be on ${holders.join(", ")} only: start the managers there ` +
-  `(docker info says what is wrong), or if nothing is needed, docker swarm leave --force on each, then npx lab recover ${environment}`;
+/** The finding that keeps a swarm from being recreated, and from no other repair. */
+export const isHeld = ({ id }: Finding): boolean => id === "swarm-held";
 
-const aloneStep = (environment: string, majority: LostMajority): Finding =>
-  step({
-    id: "majority-lost",
-    what: `no quorum of managers: ${majority.lost.join(", ")} lost their data, so there is no majority again`,
-    fix:
-      `copies the managers' data on ${majority.survivor}, then docker swarm init --force-new-cluster there makes it the only manager; ` +
-      "services and networks are kept, and the others join again",
-    repair: () => goOnAlone(environment, majority),
-  });
-
-async function goOnAlone(environment: string, { survivor, others }: LostMajority): Promise<void> {
+async function goOnAlone(environment: string, survivor: string, others: readonly string[]): Promise<void> {
   const outputs = await readOutputs(environment);
   const copy = (await onNode(outputs, survivor, "go_alone")).get("copy");
   console.log(`${survivor} is the only manager of the swarm; the data of before is in ${copy} there`);

@@ -16,18 +16,18 @@ import { markOf } from "../../state/ours.ts";
 import { type Outputs, readOutputs } from "../../state/outputs.ts";
 import { pulumi } from "../../state/pulumi.ts";
 import { NO_STACK, readExport } from "../../state/stackExport.ts";
-import { detachedContainers, detachedSteps } from "./detached.ts";
+import { detachedSteps } from "./detached.ts";
 import { endpointSteps } from "./endpoints.ts";
 import { crowdedSteps } from "./etcd.ts";
 import { foreigners } from "./foreign.ts";
 import { deadRunSteps, lostStep, moveStep, refreshStep } from "./interrupted.ts";
 import { refuseLive } from "./locks.ts";
-import { type SwarmLosses, swarmLosses } from "./losses.ts";
 import { machineSteps } from "./machines.ts";
-import { heldSwarm, lossSteps } from "./managers.ts";
+import { isHeld, lossSteps } from "./managers.ts";
 import { restartSteps } from "./restarts.ts";
 import { step } from "./step.ts";
 import { swarmSteps } from "./swarm.ts";
+import { findSwarm } from "./swarmNodes.ts";
 
 /** What is wrong with an environment. */
 export interface Plan {
@@ -93,8 +93,8 @@ export async function planFor(environment: string, moves = false, afterDrill = f
   const isOff = machines.some(({ state }) => state !== "unsupervised");
   const results = isOff || !outputs ? [] : await verify(outputs);
   const failed = results.filter(({ passed }) => !passed);
-  const losses = outputs && failed.length > 0 ? await swarmLosses(environment, outputs) : undefined;
-  const damage = outputs && failed.length > 0 ? await damageSteps(environment, outputs, failed, losses) : [];
+  const findings = outputs && failed.length > 0 ? await damageSteps(environment, outputs, failed) : [];
+  const damage = findings.filter((each) => !isHeld(each));
   const repairs = [...deadRun, ...machineSteps(environment, machines), ...damage, ...halfDone];
   const first = damage.filter(({ repair }) => !repair);
   const isWell = repairs.length === 0 && results.length > 0 && failed.length === 0;
@@ -103,7 +103,7 @@ export async function planFor(environment: string, moves = false, afterDrill = f
     steps:
       isWell || first.length > 0
         ? []
-        : [...repairs, ...updateSteps(environment, found, halfDone.length > 0, losses?.holders)],
+        : [...repairs, ...updateSteps(environment, found, halfDone.length > 0, findings.find(isHeld))],
     first,
     foreign: outputs ? await foreigners(environment, outputs, results) : [],
     checks: results.length,
@@ -111,18 +111,13 @@ export async function planFor(environment: string, moves = false, afterDrill = f
 }
 
 /** Repairs of what Pulumi does not see or cannot change. */
-const damageSteps = async (
-  environment: string,
-  outputs: Outputs,
-  failed: readonly Result[],
-  losses: SwarmLosses | undefined,
-): Promise<Finding[]> => [
+const damageSteps = async (environment: string, outputs: Outputs, failed: readonly Result[]): Promise<Finding[]> => [
   ...(await restartSteps(environment, outputs)),
   ...(await crowdedSteps(environment, outputs)),
   ...(await endpointSteps(outputs)),
-  ...lossSteps(environment, losses),
+  ...lossSteps(environment, await findSwarm(environment, outputs)),
   ...swarmSteps(environment, failed),
-  ...detachedSteps(environment, await detachedContainers(outputs)),
+  ...(await detachedSteps(environment, outputs)),
 ];
 
 async function faultyMachines(environment: string, { topology }: Outputs): Promise<HostMachine[]> {
@@ -135,12 +130,7 @@ async function faultyMachines(environment: string, { topology }: Outputs): Promi
 const UNKNOWN = "checks cannot run yet";
 
 /** The last steps of every plan. The last one only says what recover.ts does, since the one before shows which labs still fail. */
-const updateSteps = (
-  environment: string,
-  what: string,
-  isRefreshed: boolean,
-  holders: readonly string[] = [],
-): Finding[] => [
+const updateSteps = (environment: string, what: string, isRefreshed: boolean, held?: Finding): Finding[] => [
   step({
     id: "checks",
     what,
@@ -150,13 +140,11 @@ const updateSteps = (
     repair: () => up(environment, isRefreshed),
   }),
   step({
-    id: holders.length > 0 ? "swarm-held" : "unseen-changes",
+    id: held?.id ?? "unseen-changes",
     what: "changes that Pulumi does not see, if checks still fail",
     fix:
       "npx pulumi up --replace recreates lost etcd members if the others have a quorum, then containers of the labs, then all of these; " +
-      (holders.length > 0
-        ? heldSwarm(environment, holders)
-        : "volumes, practice nodes, etcd and the swarm are kept with their data"),
+      (held ? `${held.what}: ${held.fix}` : "volumes, practice nodes, etcd and the swarm are kept with their data"),
   }),
 ];
 

@@ -5,13 +5,13 @@ import { LabError } from "../../cli/errors.ts";
 import { verifyInSight } from "../../cli/progress.ts";
 import type { Finding } from "../../observe/finding.ts";
 import { type Outputs, readOutputs } from "../../state/outputs.ts";
-import { detachedContainers, detachedSteps } from "./detached.ts";
+import { detachedSteps } from "./detached.ts";
 import { foreigners } from "./foreign.ts";
-import { swarmLosses } from "./losses.ts";
-import { heldSwarm, lossSteps } from "./managers.ts";
+import { isHeld, lossSteps } from "./managers.ts";
 import { lostMemberSteps } from "./members.ts";
 import { isAcrossHosts, labsOf } from "./plan.ts";
 import { hasNodes, rebuild, renewNodes } from "./rebuild.ts";
+import { findSwarm } from "./swarmNodes.ts";
 
 /** Time between two rounds of the checks that fail, in ms. */
 const AGAIN_MS = 10_000;
@@ -24,8 +24,9 @@ const PATIENCE_MS = { here: 10_000, acrossHosts: 90_000 };
  */
 const LATER: readonly ((environment: string, outputs: Outputs) => Promise<readonly Finding[]>)[] = [
   lostMemberSteps,
-  async (environment, outputs) => lossSteps(environment, await swarmLosses(environment, outputs)),
-  async (environment, outputs) => detachedSteps(environment, await detachedContainers(outputs)),
+  async (environment, outputs) =>
+    lossSteps(environment, await findSwarm(environment, outputs)).filter((each) => !isHeld(each)),
+  detachedSteps,
 ];
 
 /** What a round of checks found. */
@@ -68,9 +69,9 @@ export async function recover(environment: string, steps: readonly Finding[], ne
   if (!hasPassed(last)) last = await settled(last);
   if (hasPassed(last)) return end();
 
-  const { holders = [] } = (await swarmLosses(environment, last.outputs)) ?? {};
-  if (holders.length > 0) console.log(`\n${heldSwarm(environment, holders)}`);
-  const labs = labsOf(failedIn(last)).filter((lab) => lab !== "swarm" || holders.length === 0);
+  const held = lossSteps(environment, await findSwarm(environment, last.outputs)).find(isHeld);
+  if (held) console.log(`\n${held.what}: ${held.fix}`);
+  const labs = labsOf(failedIn(last)).filter((lab) => lab !== "swarm" || !held);
   if (labs.length === 0) return end();
   const what = "checks still fail";
   for (const extent of ["containers", "everything"] as const) {

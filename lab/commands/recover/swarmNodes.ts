@@ -15,61 +15,22 @@ import type { Outputs } from "../../state/outputs.ts";
  */
 export type NodeState = "there" | "left" | "apart" | "excluded" | "silent" | "removed";
 
-/** A majority of managers that is lost with its data. */
-export interface LostMajority {
-  /** The manager that goes on alone. */
-  readonly survivor: string;
-  /** Other managers that are in the swarm. */
-  readonly others: readonly string[];
-  readonly lost: readonly string[];
-}
-
-/** What a swarm has lost. */
-export interface SwarmLosses {
-  readonly majority: LostMajority | undefined;
+/** The nodes of a swarm as they were found. */
+export interface FoundSwarm {
+  /** Begins with the one that lets the others in. */
+  readonly managers: readonly string[];
+  readonly states: ReadonlyMap<string, NodeState>;
+  readonly hasQuorum: boolean;
   /** Practice nodes whose containers do not run. */
   readonly off: readonly string[];
-  /** The manager that lets the others in, if it is in no swarm while other managers are. */
-  readonly first: string | undefined;
-  /** All other nodes whose engine is in no swarm. */
-  readonly left: readonly string[];
-  /** Nodes that must leave before they can join again, the first manager among them. */
-  readonly excluded: readonly string[];
-  /** Managers that may have the only copy of a swarm's data, so that the swarm must not be recreated. */
-  readonly holders: readonly string[];
 }
 
 /** How long a leader may answer without the others, on a host of usual speed, and the time between two looks. */
 const LEADER_MS = 30_000;
 const LOOK_MS = 1_000;
 
-/** {@link SwarmLosses}, from the states of the nodes. `managers` begins with the first one. */
-export function lossesOf(
-  managers: readonly string[],
-  states: ReadonlyMap<string, NodeState>,
-  { hasQuorum, off = [] }: { readonly hasQuorum: boolean; readonly off?: readonly string[] },
-): SwarmLosses {
-  const are = (names: readonly string[], ...wanted: NodeState[]) =>
-    names.filter((name) => wanted.includes(states.get(name) ?? "silent"));
-  const lost = are(managers, "left", "removed");
-  const [survivor, ...others] = are(managers, "there");
-  const isForGood = lost.length > failureTolerance(managers.length);
-  // Data without a majority may be the last copy.
-  const excluded = hasQuorum ? are([...states.keys()], "excluded") : [];
-  const first = [...lost, ...excluded].find((name) => name === managers[0] && survivor !== undefined);
-  const majority = !hasQuorum && isForGood && survivor !== undefined ? { survivor, others, lost } : undefined;
-  return {
-    majority,
-    off,
-    first,
-    left: [...are([...states.keys()], "left"), ...excluded].filter((name) => name !== first),
-    excluded,
-    holders: hasQuorum || majority ? are(managers, "apart") : are(managers, "there", "apart", "excluded", "silent"),
-  };
-}
-
-/** What the swarm of an environment has lost; undefined if it has no swarm. */
-export async function swarmLosses(environment: string, outputs: Outputs): Promise<SwarmLosses | undefined> {
+/** Undefined if the environment has no swarm. */
+export async function findSwarm(environment: string, outputs: Outputs): Promise<FoundSwarm | undefined> {
   const check = outputs.checks.find(({ kind }) => kind === "swarmNodes");
   if (check?.kind !== "swarmNodes") return undefined;
   const context = contextOf(environment, outputs);
@@ -85,7 +46,7 @@ export async function swarmLosses(environment: string, outputs: Outputs): Promis
   const off = running ? names.filter((name) => isOff(context, name, running)) : [];
   const hasQuorum =
     nodes !== undefined && !(losesQuorum(nodes, found) && (await isLeaderless(ask, slowest(outputs.hosts))));
-  return lossesOf(managers, states, { hasQuorum, off });
+  return { managers, states, hasQuorum, off };
 }
 
 /** What was found on the host of a node. */
