@@ -6,8 +6,8 @@
 # counts in the index of the v2 keys, so that later writes on condition of an index, as Docker's all are, would fail in the
 # copy. So a first scratch member reads the whole log and writes a snapshot of raft, and `etcdctl backup` copies that.
 # Removes everything that it creates. Variables: NAME; MAX_BYTES of the copy.
-# shellcheck source=lab/observe/etcd/client.sh
-. ../observe/etcd/client.sh
+# shellcheck source=lab/etcd/scratch.sh
+. ./scratch.sh
 
 end() {
   end_etcd
@@ -52,10 +52,12 @@ revision() { ctl "$OWN_MEMBER" get none --keys-only -w fields | grep '^"Revision
 
 take() {
   copy || copy || copy || refuse "etcd wrote snapshots of its own all the time; try again"
+  compress <"$WORK/snapshot" >"$WORK/snapshot.gz"
   # The last 32 bytes are the SHA-256 of the others.
-  head -c "$(($(stat -c %s "$WORK/snapshot") - 32))" "$WORK/snapshot" >"$WORK/raw/member/snap/db"
+  truncate --size -32 "$WORK/snapshot"
+  mv "$WORK/snapshot" "$WORK/raw/member/snap/db"
   scratch "$WORK/raw" --snapshot-count 1
-  for _ in 1 2 3 4 5; do settle "$SCRATCH_URL"; done
+  for _ in 1 2 3 4 5; do beside settle "$SCRATCH_URL"; done
   end_etcd
   # It copies files and asks no member.
   ETCDCTL_API=2 "$(program_folder)/etcdctl" backup --with-v3 --data-dir "$WORK/raw" --backup-dir "$WORK/data" \
@@ -65,22 +67,12 @@ take() {
   rm -rf "$WORK/data" "$WORK/data.tar"
 }
 
-# scratch FOLDER FLAG...: starts a scratch member and waits for it
-scratch() {
-  folder=$1
-  shift
-  solo "$folder" "$WORK/log" "$@"
-  # etcdctl would wait a second after a refused connection.
-  for _ in $(seq 20); do if listens "${SCRATCH_URL##*:}"; then break; else sleep 0.05; fi; done
-  await_healthy "$SCRATCH_URL" "$SCRATCH_PID" || refuse "no member starts from the copy: $(tail -n 3 "$WORK/log")"
-}
-
 # A copy is good once a member has started from it.
 try() {
   mkdir "$WORK/scratch"
   tar -C "$WORK/scratch" -xzf "$WORK/data.tgz"
   scratch "$WORK/scratch/data"
-  keys scratch "$SCRATCH_URL"
+  beside keys scratch "$SCRATCH_URL"
   end_etcd
 }
 
@@ -97,8 +89,6 @@ backup() {
   cat "$WORK/before"
   keys_v2 after "$OWN_MEMBER"
   if [ "$(revision)" = "$first" ]; then sed -n 's/^before\.v3/after.v3/p' "$WORK/before"; else keys_v3 after "$OWN_MEMBER"; fi
-  compress <"$WORK/snapshot" >"$WORK/snapshot.gz"
-  rm "$WORK/snapshot"
   size=$(cat "$WORK/data.tgz" "$WORK/snapshot.gz" | wc -c)
   [ "$size" -le "${MAX_BYTES:?}" ] || refuse "the copy has $size bytes, and lab backup takes at most $MAX_BYTES; use etcdctl snapshot save"
   try

@@ -195,8 +195,16 @@ describe("an environment with the overlay lab that breaks", function () {
     const before = await networkId();
     const folder = mkdtempSync(join(tmpdir(), "dockernet-backup-"));
     const file = join(folder, "etcd.tar");
+    // Members do not run as root, and scratch members do: they must call nobody.
+    const calls = "OUTPUT -p tcp --dport 2380 --syn -m owner --uid-owner 0".split(" ");
+    for (const index of [0, 1]) await on(lab, index, "iptables", "-I", ...calls);
     const backup = await labCommand(lab, "backup", file);
     assert.equal(backup.code, 0, backup.stderr);
+    for (const index of [0, 1]) {
+      const counted = await on(lab, index, "iptables", "-vS", "OUTPUT");
+      await on(lab, index, "iptables", "-D", ...calls);
+      assert.match(counted, /--uid-owner 0 -c 0 0$/m);
+    }
     const refused = await labCommand(lab, "restore", file, "--yes");
     assert.match(refused.stdout, /--overwrite/);
     assert.notEqual(refused.code, 0);

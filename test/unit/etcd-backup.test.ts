@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -16,6 +17,7 @@ import {
 import { cautions, isOther, type MemberLook, refusals, stateOf, stepsOf } from "../../lab/etcd/restorePlan.ts";
 import { copyProblem, digestOf, type EtcdKey, readKeys } from "../../lab/observe/etcd/keys.ts";
 import { readRoom, roomProblems } from "../../lab/observe/etcd/room.ts";
+import { etcdText } from "../../lab/observe/etcd/script.ts";
 import { readFacts } from "../../lab/observe/facts.ts";
 import { attempt } from "../../toolchain/run.ts";
 
@@ -170,6 +172,24 @@ describe("the keys of a cluster", () => {
     assert.equal(readKeys(JSON.stringify(v2), undefined), undefined);
     assert.equal(readKeys("{}", JSON.stringify(v3)), undefined);
   });
+  it("are the same from protobuf as from JSON, and unknown if the answer is cut short", () => {
+    const script = etcdText(new URL("../../lab/observe/etcd/client.sh", import.meta.url), "digested_range", {
+      NAME: "a",
+    });
+    const read = (input: Buffer) =>
+      readKeys('{"node":{"dir":true}}', String(spawnSync("sh", ["-c", script], { input }).stdout));
+    // A header; a=b at revision 300; e without a value; l with a lease; and their count.
+    const answer = Buffer.from(
+      "0a021802 12090a016118ac022a0162 12050a01651803 12070a016c18043007 2003".replaceAll(" ", ""),
+      "hex",
+    );
+    const kvs = [
+      { key: "YQ==", mod_revision: 300, value: "Yg==" },
+      { key: "ZQ==", mod_revision: 3 },
+    ];
+    assert.deepEqual(read(answer), readKeys('{"node":{"dir":true}}', JSON.stringify({ kvs })) ?? assert.fail());
+    for (const length of [0, 14, 15, -2, -1]) assert.equal(read(answer.subarray(0, length)), undefined);
+  }).timeout(30_000);
   it("are in a good copy: each one that did not change meanwhile, and no other", () => {
     assert.equal(copyProblem(KEYS, KEYS, KEYS), undefined);
     const changed = [key("/docker/network/v1.0/network/a", 9, "new"), ...KEYS.slice(1)];

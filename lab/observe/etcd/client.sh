@@ -51,11 +51,40 @@ json.dump(json.load(sys.stdin, object_hook=digested), sys.stdout)
 ' 2>/dev/null
 }
 
+# The same from a RangeResponse of etcd's rpc.proto, which etcdctl prints four times as fast as JSON. Nothing, unless it is whole.
+digested_range() {
+  python3 -I -c '
+import base64, hashlib, io, json, sys
+def number(stream):
+    byte = stream.read(1)[0]
+    return byte if byte < 128 else byte - 128 + 128 * number(stream)
+def fields(stream):
+    while stream.peek(1):
+        tag, value = number(stream), number(stream)
+        yield tag >> 3, stream.read(value) if tag & 7 == 2 else value
+HEADER, KVS, COUNT = 1, 2, 4
+KEY, MOD_REVISION, VALUE, LEASE = 1, 3, 5, 6
+kvs, rest = [], {}
+for field, content in fields(sys.stdin.buffer):
+    if field != KVS:
+        rest[field] = content
+        continue
+    kv = dict(fields(io.BufferedReader(io.BytesIO(content))))
+    kvs.append({"key": base64.b64encode(kv[KEY]).decode(), "mod_revision": kv[MOD_REVISION], "lease": kv.get(LEASE, 0),
+                "sha256": hashlib.sha256(base64.b64encode(kv.get(VALUE, b""))).hexdigest()})
+if HEADER in rest and rest.get(COUNT, 0) == len(kvs):
+    print(json.dumps({"kvs": kvs}))
+' 2>/dev/null
+}
+
 # Prints all keys as JSON, a line for each API. keys PREFIX URL [local]: `local` asks the member alone, without a quorum.
 keys() { keys_v2 "$@" && keys_v3 "$@"; }
 # printf, since echo of sh resolves the backslashes of JSON.
 keys_v2() { printf '%s\n' "$1.v2 $(api "$2/v2/keys/?recursive=true$([ -n "${3-}" ] || echo '&quorum=true')" | digested)"; }
-keys_v3() { printf '%s\n' "$1.v3 $(ctl "$2" get '' --prefix ${3:+--consistency=s} -w json | digested)"; }
+keys_v3() {
+  if command -v python3 >/dev/null; then format=protobuf reader=digested_range; else format=json reader='cat'; fi
+  printf '%s\n' "$1.v3 $(ctl "$2" get '' --prefix ${3:+--consistency=s} -w "$format" | "$reader")"
+}
 
 healthy() { PATIENCE=3s ctl "$1" endpoint health 2>&1 | quorate | grep -q .; }
 
@@ -66,42 +95,6 @@ await_healthy() {
     if [ "$(date +%s)" -ge "$end" ] || { [ -n "${2-}" ] && ! kill -0 "$2" 2>/dev/null; }; then return 1; fi
     sleep 0.2
   done
-}
-
-listens() { [ -n "$(ss -H -ltn "sport = :$1")" ]; }
-
-# A TCP port of the loopback interface on which nothing listens.
-free_port() {
-  while
-    port=$((20000 + $(od -An -N2 -tu2 /dev/urandom) % 12000))
-    listens "$port"
-  do :; done
-  echo "$port"
-}
-
-# solo FOLDER LOG FLAG...: starts an etcd on data in FOLDER that asks no other member, at SCRATCH_URL and as SCRATCH_PID
-solo() {
-  folder=$1 log=$2
-  shift 2
-  SCRATCH_URL=$(scheme)://127.0.0.1:$(free_port)
-  own_peer=http://127.0.0.1:$(free_port)
-  # Alone it has nobody to wait for before it elects itself.
-  start_etcd "$folder" "$log" --heartbeat-interval 10 --election-timeout 100 \
-    --force-new-cluster --listen-peer-urls "$own_peer" --initial-advertise-peer-urls "$own_peer" \
-    --initial-cluster "$NAME=$own_peer" --listen-client-urls "$SCRATCH_URL" --advertise-client-urls "$SCRATCH_URL" "$@"
-}
-
-# start_etcd FOLDER LOG FLAG...: starts an etcd of this script, as SCRATCH_PID
-start_etcd() {
-  folder=$1 log=$2
-  shift 2
-  if [ -n "$TLS" ]; then
-    set -- "$@" --cert-file "$TLS/cert.pem" --key-file "$TLS/key.pem" --trusted-ca-file "$TLS/ca.pem" --client-cert-auth
-  fi
-  # shellcheck disable=SC2046 # no word or more
-  env NO_PROXY='*' $(architecture_variable) "$(program_folder)/etcd" --name "$NAME" --data-dir "$folder" \
-    $(v2_flag "$(program_folder)") "$@" </dev/null >"$log" 2>&1 &
-  SCRATCH_PID=$!
 }
 
 end_etcd() {
