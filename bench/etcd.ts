@@ -1,8 +1,10 @@
+import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import pMap from "p-map";
+import { sshShell } from "../lab/observe/overSsh.ts";
 import { type Environment, makeEnvironment } from "../test/integration/environment.ts";
 import { labCommand } from "../test/integration/labCommand.ts";
 import { run } from "../toolchain/run.ts";
@@ -75,9 +77,16 @@ export async function backup(benchmark: Run): Promise<Timing[]> {
       run("docker", ["exec", `dockernet-${environment.name}-${NODE}`, "sh", "-euc", script]);
     const plain = "/var/tmp/bench-plain";
     const save = `etcdctl snapshot save ${plain}.db; etcdctl snapshot restore ${plain}.db --data-dir ${plain}`;
+    const access = (await environment.outputs()).hosts[NODE] ?? assert.fail(NODE);
+    // The least that the promises of a backup take: the keys of cluster and copy, and both files of its format on this disk.
+    const least = async () => {
+      const list = "etcdctl get '' --prefix -w protobuf >/dev/null";
+      const input = `set -e; rm -r ${plain}; { ${list}; ${save}; ${list}; } >&2; cat ${plain}.db ${plain}/member/snap/db`;
+      await run("sh", ["-euc", 'ssh "$@" >"$0"; sync "$0"; rm "$0"', file, ...sshShell(access)], { input });
+    };
     const other: Subject = {
       name: "etcdctl",
-      tasks: { backup: () => onNode(save), list: () => onNode("etcdctl get '' --prefix -w json >/dev/null") },
+      tasks: { backup: () => onNode(save), "proved and fetched": least },
       after: () => onNode(`rm -rf ${plain} ${plain}.db`),
     };
     return await compare(

@@ -69,7 +69,7 @@ const GOALS: readonly Goal[] = [
     beside: ["etcdctl", "backup"],
     most: [3, "times"],
     cause: (time) =>
-      `it starts two members, fetches two copies, and lists all keys twice as proof (${time("etcdctl", "list")} each by etcdctl)`,
+      `etcdctl and ssh take ${time("etcdctl", "proved and fetched")} with two lists of keys and the download; then two scratch members and gzip`,
   },
 ];
 

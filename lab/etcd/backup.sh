@@ -1,11 +1,12 @@
 # shellcheck shell=sh
 # Copies what the etcd member NAME on this host holds, restores the copy into a scratch member, and prints facts: version,
-# token, the copy (data, snapshot) in base64, and the keys of the cluster before and after it, and of the scratch member.
+# token, the keys of the cluster before and after the copy and of the scratch member, and the sizes of two files (data, snapshot),
+# whose bytes follow the frame.
 # `etcdctl snapshot save` has the v3 keys alone. The v2 keys are in the snapshots and the log of raft. `etcdctl backup` copies
 # both, and draws the id of a new cluster for the copy, but it leaves out what the log says of members. Each such entry
 # counts in the index of the v2 keys, so that later writes on condition of an index, as Docker's all are, would fail in the
 # copy. So a first scratch member reads the whole log and writes a snapshot of raft, and `etcdctl backup` copies that.
-# Removes everything that it creates. Variables: NAME; MAX_BYTES of the copy.
+# Removes everything that it creates. Variables: NAME; MAX_BYTES of the copy; BEGIN and END, the marks of the frame.
 # shellcheck source=lab/etcd/scratch.sh
 . ./scratch.sh
 
@@ -81,6 +82,7 @@ backup() {
   WORK=$(mktemp -d /var/tmp/dockernet-etcd-backup.XXXXXX) || refuse "no folder could be made in /var/tmp"
   trap end EXIT
   trap 'exit 1' INT TERM HUP
+  printf '\n%s\n' "${BEGIN:?}"
   echo "version $(version)"
   echo "token $(cat "$STATE/token")"
   first=$(revision) || refuse "it has no quorum"
@@ -89,16 +91,10 @@ backup() {
   cat "$WORK/before"
   keys_v2 after "$OWN_MEMBER"
   if [ "$(revision)" = "$first" ]; then sed -n 's/^before\.v3/after.v3/p' "$WORK/before"; else keys_v3 after "$OWN_MEMBER"; fi
-  size=$(cat "$WORK/data.tgz" "$WORK/snapshot.gz" | wc -c)
+  data=$(stat -c %s "$WORK/data.tgz") snapshot=$(stat -c %s "$WORK/snapshot.gz")
+  size=$((data + snapshot))
   [ "$size" -le "${MAX_BYTES:?}" ] || refuse "the copy has $size bytes, and lab backup takes at most $MAX_BYTES; use etcdctl snapshot save"
   try
-  send data "$WORK/data.tgz"
-  send snapshot "$WORK/snapshot.gz"
-}
-
-# send KEY FILE: prints a fact without holding it in the shell, which is slow with large texts
-send() {
-  printf '%s ' "$1"
-  base64 -w 0 "$2"
-  echo
+  printf '%s\n' "data $data" "snapshot $snapshot" "${END:?}"
+  cat "$WORK/data.tgz" "$WORK/snapshot.gz"
 }

@@ -1,10 +1,11 @@
 import { resolve } from "node:path";
+import { BEGIN, END } from "../../components/lib/frame.ts";
 import { elapsed } from "../../toolchain/step.ts";
 import { LabError } from "../cli/errors.ts";
 import { contextOf, type EnvironmentHost, environmentHost } from "../findings/context.ts";
 import { membersOf } from "../findings/host.ts";
 import { copyProblem, digestOf, inKeys } from "../observe/etcd/keys.ts";
-import { etcdScript, keysIn } from "../observe/etcd/script.ts";
+import { etcdDownload, keysIn } from "../observe/etcd/script.ts";
 import { etcdMember } from "../observe/etcd.ts";
 import type { Facts } from "../observe/facts.ts";
 import type { Outputs } from "../state/outputs.ts";
@@ -12,7 +13,7 @@ import { backupName, backupsFolder, packBackup, type Taken, unpackedBytes, write
 
 const SCRIPT = new URL("backup.sh", import.meta.url);
 
-/** Maximum size of the copy: a host sends it as one text, of which Node.js holds half a gibibyte. */
+/** Maximum size of the copy, which is held in memory. */
 const MAX_BYTES = 300 * 2 ** 20;
 
 /** Prints one step of a command. */
@@ -27,12 +28,20 @@ export async function takeBackup(environment: string, outputs: Outputs, report: 
   const hosts = members.map(({ on }) => environmentHost(context, on));
   const source = await sourceOf(environment, hosts);
   report(`copying the data of ${source.name}, and starting a scratch member from the copy`);
-  const facts = await etcdScript(source, SCRIPT, "backup", { NAME: source.name, MAX_BYTES: String(MAX_BYTES) });
+  const access = outputs.hosts[source.name];
+  if (!access) throw new LabError(`there is no host ${source.name} in this environment`);
+  const variables = { NAME: source.name, MAX_BYTES: String(MAX_BYTES), BEGIN, END };
+  const { facts, bytes } = await etcdDownload(source.name, access, SCRIPT, "backup", variables);
+  const file = (key: string, from: number) => {
+    const size = Number(facts.get(key));
+    if (size > 0 && from + size <= bytes.length) return bytes.subarray(from, from + size);
+    throw new LabError(`${source.name} did not send the whole ${key} of its etcd; try again`);
+  };
   const keys = (when: string) => keysIn(facts, when, source.name);
   const copy = keys("scratch");
   const problem = copyProblem(copy, keys("before"), keys("after"));
   if (problem) throw new LabError(`the copy of ${source.name} is not good: ${problem}; nothing was written, try again`);
-  const data = Buffer.from(factOf(facts, "data", source.name), "base64");
+  const data = file("data", 0);
   await unpackedBytes({ data });
   return {
     environment,
@@ -43,7 +52,7 @@ export async function takeBackup(environment: string, outputs: Outputs, report: 
     members: Object.fromEntries(members.map(({ name, peer }) => [name, peer])),
     keys: copy,
     data,
-    snapshot: Buffer.from(factOf(facts, "snapshot", source.name), "base64"),
+    snapshot: file("snapshot", data.length),
   };
 }
 

@@ -15,7 +15,7 @@ const SNAPSHOT = "snapshot.db.gz";
 const KEYS = "keys.json";
 const MANIFEST = "manifest.json";
 const FORMAT = 1;
-/** Maximum size of a backup. A host sends what is in it as one text, of which Node.js holds half a gibibyte. */
+/** Maximum size of a backup, which is held in memory. */
 const MAX_GIB = 0.5;
 /** Maximum size of the unpacked data. A database has 2 GiB, unless its quota is another one, and logs come with it. */
 const MAX_UNPACKED_GIB = 3;
