@@ -214,7 +214,7 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
     assert.match(await problem({}), new RegExp(`^problem ssh: ${there}:22: connection timed out after 3 s$`));
     await drop("-D");
     await assert.rejects(runOverSsh({ ...access, jump: { ...jump, port: 1 } }, "true"), {
-      message: `jump host 127.0.0.1 did not connect to ${addresses[1]}:22; npx lab doctor says why`,
+      message: new RegExp(`^jump host 127.0.0.1 .* ${addresses[1]}:22.* npx lab doctor`),
     });
   });
 

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import fc from "fast-check";
 import { processes } from "../../lab/observe/processes.ts";
 import { parseExport } from "../../lab/state/stackExport.ts";
 import { attempt, run } from "../../toolchain/run.ts";
@@ -70,7 +71,8 @@ survives("an environment whose runs are interrupted", { settings: { labs: ["name
       await lab.stack.destroy();
       const up = beginPulumi(lab, "up");
       await up.saw(/ creating/);
-      await setTimeout(Math.random() * LONGEST_UP_MS);
+      const seed = Number(process.env.SEED_OF_KILL ?? 1);
+      await setTimeout(fc.sample(fc.noBias(fc.nat(LONGEST_UP_MS)), { seed, numRuns: 1 })[0]);
       process.kill(up.pid, "SIGKILL");
       await up.ended;
     },

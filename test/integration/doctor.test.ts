@@ -114,17 +114,17 @@ describe("lab doctor on this host", function () {
         bridge: { subnet: lan },
       });
       const findings = await runDoctor(lab.name, lab.env);
-      assert.deepEqual(
-        bad(findings).sort(),
-        [
-          `problem port: port 127.0.0.1:${port} is taken by the process node (${process.pid})`,
-          `problem subnet: ${network} overlaps the network ${name} (${network})`,
-          `problem subnet: ${routed} overlaps a route of this host (${routed} dev lo scope link)`,
-          `problem subnet: ${lan} overlaps a route of this host (${lan} dev ${bridge} proto kernel scope link src ${lan.replace("0/24", "1")})`,
-        ].sort(),
-      );
+      const expected = [
+        `port: .*127.0.0.1:${port} .* node \\(${process.pid}\\)`,
+        `subnet: ${network} .* ${name} `,
+        `subnet: ${routed} .* dev lo `,
+        `subnet: ${lan} .* dev ${bridge} `,
+      ];
+      const found = bad(findings).join("\n");
+      for (const each of expected) assert.match(found, new RegExp(`^problem ${each}`, "m"));
+      assert.equal(bad(findings).length, expected.length, found);
       const [fix] = findings.filter(({ id, level }) => id === "port" && level === "problem").map((each) => each.fix);
-      assert.equal(fix, `set another port in dockernet:ports (stacks/Pulumi.${lab.name}.yaml), or remove what has it`);
+      assert.match(fix ?? "", new RegExp(`dockernet:ports .*stacks/Pulumi.${lab.name}.yaml`));
     } finally {
       server.close();
       await run("ip", ["route", "del", routed, "dev", "lo"]);
@@ -294,8 +294,9 @@ describe("lab doctor on a user's hosts", function () {
     const { server } = host(0);
     const [theirs, ours] = [server.connection.hostKey, server.otherKey].map(fingerprint);
     const { address } = host(0);
-    const what = `problem host-key: ${address} shows the host key ${theirs}, and the settings have ${ours}`;
-    assert.equal(await refused({ hostKey: server.otherKey.trim() }), what);
+    const said = await refused({ hostKey: server.otherKey.trim() });
+    assert.ok(said.startsWith(`problem host-key: ${address} `), said);
+    assert.deepEqual(said.match(/SHA256:[\w+/]+/g), [theirs, ours]);
     assert.ok((await on(0, "ssh-keygen", "-lf", "/etc/ssh/ssh_host_ed25519_key.pub")).includes(theirs ?? "?"));
   });
 

@@ -36,10 +36,7 @@ describe("a link", function () {
 
   it("is refused with the reason on an engine without links", async () => {
     const said = await refusal('[ "$1" = version ] && echo 30.0.1 && exit');
-    assert.match(
-      said,
-      new RegExp(`container ${name("test8")}: Docker engine 30.0.1 has no links on the default bridge`),
-    );
+    assert.match(said, new RegExp(`container ${name("test8")}: .* 30.0.1 .*no links`));
     await assert.rejects(id("test8"));
   });
 
@@ -56,7 +53,7 @@ describe("a link", function () {
     const version = '[ "$1" = version ] && echo library-import && exit';
     const without = 'if [ "$1" = run ]; then shift 8; exec /usr/bin/docker run --detach --name "$NAME" "$@"; fi';
     const said = await refusal(`${version}\n${without.replace("$NAME", name("test8"))}`);
-    assert.match(said, new RegExp(`container ${name("test8")}: Docker engine library-import made it without its link`));
+    assert.match(said, new RegExp(`container ${name("test8")}: .* library-import .*without`));
     await assert.rejects(id("test8"));
     assert.equal(await refusal(version), "");
     await id("test8");

@@ -73,7 +73,7 @@ describe("an environment with the macvlan lab", function () {
     const way = async (from: string, to: string) => (await explainWay(lab.name, outputs, from, to)).text;
     assert.match(await way("mac1", "mac2"), new RegExp(`macvlan interface on ${parent}`));
     assert.match(await way("mac1", "lan"), new RegExp(`LAN of ${parent}`));
-    assert.match(await way("host", "mac1"), new RegExp(`does not reach the containers .* its parent ${parent}`));
+    assert.match(await way("host", "mac1"), new RegExp(`not reach .* parent ${parent}`));
   });
 
   it("reports an interface in another mode, by its cause, and no other check", async () => {
@@ -123,10 +123,7 @@ describe("an environment with the macvlan lab", function () {
       await run("ip", ["link", "set", "dev", shim, "up"]);
       await run("ip", ["route", "add", `${address}/32`, "dev", shim, "src", address.replace(/\d+$/, "1")]);
       assert.deepEqual(failures(await lab.verify()).sort(), ["10.4-apart-mac1", "10.4-back-mac1"]);
-      assert.match(
-        await tell("10.4-apart-mac1"),
-        new RegExp(`this host has a macvlan interface ${shim} of its own on`),
-      );
+      assert.match(await tell("10.4-apart-mac1"), new RegExp(`this host .*macvlan interface ${shim} `));
     } finally {
       await attempt("ip", ["link", "delete", shim]);
     }

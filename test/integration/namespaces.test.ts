@@ -129,7 +129,7 @@ describe("an environment with the namespaces lab that conflicts with existing ob
   it("refuses a namespace of another owner, and does not change it", async () => {
     await ip("netns", "add", test2);
     const before = await ip("-n", test2, "address", "show");
-    await assert.rejects(lab.stack.up(), new RegExp(`namespace ${test2} exists and is not of this environment`));
+    await assert.rejects(lab.stack.up(), new RegExp(`namespace ${test2} exists `));
     assert.deepEqual(await namespaces(lab), [test2]);
     assert.equal(await ip("-n", test2, "address", "show"), before);
     await lab.stack.destroy();

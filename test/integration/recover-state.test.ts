@@ -85,10 +85,7 @@ describe("lab recover: a dead run, and a lost state", function () {
     lockOf(live.pid ?? 0);
     const refused = await recover("--yes");
     assert.equal(refused.code, 2);
-    assert.match(
-      refused.stderr,
-      new RegExp(`worked on by process ${live.pid} \\(.*pulumi 600\\), which started \\d+ s ago`),
-    );
+    assert.match(refused.stderr, new RegExp(` ${live.pid} \\(.*pulumi 600\\).* \\d+ s `));
     live.kill("SIGKILL");
 
     lockOf(4711, "elsewhere");

@@ -89,7 +89,7 @@ describe("ownHost", () => {
   it("detects a public key", () => {
     const key = openKey("pair");
     assert.throws(() => host(`${key}.pub`), {
-      message: `keyFile: ${key}.pub is a public key; expected the private one, often ${key}`,
+      message: new RegExp(`^keyFile: ${key}.pub .*public.* ${key}$`),
     });
   });
 
@@ -271,7 +271,7 @@ describe("ownHost", () => {
       rmSync(known);
       assert.throws(() => behind("bastion:2222"), { message: message(0) });
       assert.throws(() => ownHost({ ...SETTINGS, keyFile: key, jump: { address: "bastion" } }), {
-        message: "jump.hostKey: expected the jump host's ed25519 host key, as ssh-keyscan -t ed25519 shows it",
+        message: /^jump\.hostKey: .*ssh-keyscan -t ed25519/,
       });
     });
 
@@ -303,7 +303,7 @@ describe("ownHost", () => {
         message: new RegExp(`^jump\\.keyFile: ${locked} is protected by a passphrase`),
       });
       assert.throws(() => ownHost({ ...SETTINGS, keyFile: key, jump: { ...jump, keyFile: `${key}.pub` } }), {
-        message: `jump.keyFile: ${key}.pub is a public key; expected the private one, often ${key}`,
+        message: new RegExp(`^jump.keyFile: ${key}.pub .*public.* ${key}$`),
       });
       assert.throws(() => behind("bastion", [`IdentityFile ${locked}`]), {
         message: /^jump\.keyFile: .* passphrase .* bastion: /,

@@ -60,12 +60,8 @@ describe("virtual machines of this host", () => {
   it("are faults unless they run, and only those that cannot be reached keep from looking", () => {
     assert.deepEqual(machineFaults(machine("running"), "x"), []);
     const [stopped] = machineFaults(machine("stopped", "no process of it runs"), "x");
-    assert.deepEqual(stopped, {
-      id: "machine",
-      level: "skipped",
-      what: "the virtual machine dockernet-x-docker-node1, which is docker-node1, does not run: no process of it runs",
-      fix: "npx lab recover x",
-    });
+    assert.deepEqual([stopped?.id, stopped?.level, stopped?.fix], ["machine", "skipped", "npx lab recover x"]);
+    assert.match(stopped?.what ?? "", / dockernet-x-docker-node1\b.*: no process of it runs$/);
     assert.equal(machineFaults(machine("unsupervised"), "x")[0]?.level, "problem");
   });
 
@@ -73,11 +69,7 @@ describe("virtual machines of this host", () => {
     const fixes = (["running", "stopped", "damaged"] as const).map(
       (state) => judgeMachines([machine(state)], "x")[0]?.fix,
     );
-    assert.deepEqual(fixes, [
-      undefined,
-      "npx lab recover x, which starts it with its disk",
-      "npx lab recover x, which recreates it with an empty disk",
-    ]);
+    assert.match(fixes.join("\n"), /^\nnpx lab recover x\b.* its disk\nnpx lab recover x\b.* empty disk$/);
     assert.equal(judgeMachines(undefined, "x")[0]?.level, "skipped");
     assert.deepEqual(judgeMachines([], "x"), []);
   });

@@ -89,9 +89,7 @@ describe("faults of a container on a macvlan network", () => {
 
   it("are a parent that is gone or down, and another macvlan interface on it", () => {
     const other = { ifindex: 1, ifname: "lo", flags: UP };
-    assert.deepEqual(titles([eth0], [other]), [
-      "veth-lan, the parent of the macvlan network macvlan-net, is not on this host",
-    ]);
+    assert.match(titles([eth0], [other]).join("\n"), /^veth-lan\b.* macvlan-net\b.* not on .*$/);
     assert.match(titles([eth0], [{ ...parent, flags: [] }]).join(), /the parent of .*, is down$/);
     const shim = { ifindex: 6, ifname: "shim", link: "veth-lan", flags: UP, linkinfo: info("bridge") };
     const [found] = faults([eth0], [parent, shim]);

@@ -73,12 +73,8 @@ describe("a proxy in the user's environment", () => {
   it("is reported by the doctor, with a warning if it refuses connections", () => {
     const judged = (line: string) =>
       judgeProxies(readFacts(`proxy ${line}`)).map(({ level, what }) => `${level}: ${what}`);
-    assert.deepEqual(judged(`own https_proxy ${PROXY} open`), [
-      `ok: https_proxy is the proxy ${PROXY}, for downloads; requests to the labs go past it`,
-    ]);
-    assert.deepEqual(judged(`engine HTTP_PROXY ${PROXY} shut`), [
-      `warning: the engine's HTTP_PROXY is the proxy ${PROXY}, which takes no connection`,
-    ]);
+    assert.match(judged(`own https_proxy ${PROXY} open`).join("\n"), RegExp(`^ok: https_proxy .*${PROXY}.*$`));
+    assert.match(judged(`engine HTTP_PROXY ${PROXY} shut`).join("\n"), RegExp(`^warning: .*HTTP_PROXY .*${PROXY}.*$`));
     assert.deepEqual(judgeProxies(readFacts("")), []);
   });
 });

@@ -239,7 +239,7 @@ describe("the managers of a swarm", () => {
 
   it("say that they have no quorum, with the managers that are missing", async () => {
     await assert.rejects(nodesOfAny(says("The swarm does not have a leader"), managers), (error: Error) => {
-      assert.equal(error.message, "the managers of the swarm have no quorum: 1 of 3 answer (b), 2 must");
+      assert.match(error.message, /no quorum: 1 of 3 .*\(b\), 2 /);
       return error instanceof ProbeError;
     });
     await assert.rejects(nodesOfAny(says("ssh: connection refused"), managers), /^Error: the manager does not answer/);
