@@ -8,6 +8,7 @@ import { copyProblem, digestOf, inKeys } from "../observe/etcd/keys.ts";
 import { etcdDownload, keysIn } from "../observe/etcd/script.ts";
 import { etcdMember } from "../observe/etcd.ts";
 import type { Facts } from "../observe/facts.ts";
+import { hostNamed } from "../observe/sessions.ts";
 import type { Outputs } from "../state/outputs.ts";
 import { backupName, backupsFolder, packBackup, type Taken, unpackedBytes, writeBackup } from "./backupFile.ts";
 
@@ -28,8 +29,7 @@ export async function takeBackup(environment: string, outputs: Outputs, report: 
   const hosts = members.map(({ on }) => environmentHost(context, on));
   const source = await sourceOf(environment, hosts);
   report(`copying the data of ${source.name}, and starting a scratch member from the copy`);
-  const access = outputs.hosts[source.name];
-  if (!access) throw new LabError(`there is no host ${source.name} in this environment`);
+  const access = hostNamed(outputs.hosts, source.name);
   const variables = { NAME: source.name, MAX_BYTES: String(MAX_BYTES), BEGIN, END };
   const { facts, bytes } = await etcdDownload(source.name, access, SCRIPT, "backup", variables);
   const file = (key: string, from: number) => {

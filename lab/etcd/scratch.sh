@@ -23,7 +23,7 @@ scratch() {
     </dev/null >"$folder.log" 2>&1 &
   SCRATCH_PID=$!
   # etcdctl would wait a second after a refused connection.
-  until scratch_listens || ! kill -0 "$SCRATCH_PID" 2>/dev/null; do sleep 0.05; done
+  for _ in $(seq 20); do if scratch_listens; then break; else sleep 0.05; fi; done
   beside await_healthy "$SCRATCH_URL" "$SCRATCH_PID" || refuse "no member starts from the copy: $(tail -n 3 "$folder.log")"
 }
 

@@ -146,15 +146,15 @@ export function hostSessions(
   options: Pick<LookOptions, "containers" | "tasks"> = {},
 ): HostSessions {
   const own = here(options.containers);
-  const known = new Map(
+  const known = Object.fromEntries(
     Object.entries(hosts).map(([name, access]) => [name, openSession(name, overSsh(access), options)]),
   );
-  return (name) => {
-    if (name === undefined) return own;
-    const session = known.get(name);
-    if (!session) throw new LabError(`there is no host ${name} in this environment`);
-    return session;
-  };
+  return (name) => (name === undefined ? own : hostNamed(known, name));
+}
+
+export function hostNamed<T>(hosts: Readonly<Record<string, T>>, name: string): T {
+  if (Object.hasOwn(hosts, name)) return hosts[name] as T;
+  throw new LabError(`there is no host ${name} in this environment`);
 }
 
 const overSsh =

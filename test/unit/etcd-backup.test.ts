@@ -173,11 +173,11 @@ describe("the keys of a cluster", () => {
     assert.equal(readKeys("{}", JSON.stringify(v3)), undefined);
   });
   it("are the same from protobuf as from JSON, and unknown if the answer is cut short", () => {
-    const script = etcdText(new URL("../../lab/observe/etcd/client.sh", import.meta.url), "digested_range", {
-      NAME: "a",
-    });
-    const read = (input: Buffer) =>
-      readKeys('{"node":{"dir":true}}', String(spawnSync("sh", ["-c", script], { input }).stdout));
+    const client = new URL("../../lab/observe/etcd/client.sh", import.meta.url);
+    const read = (input: Buffer, call = "digested_range") => {
+      const { stdout } = spawnSync("sh", ["-c", etcdText(client, call, { NAME: "a" })], { input });
+      return readKeys('{"node":{"dir":true}}', String(stdout));
+    };
     // A header; a=b at revision 300; e without a value; l with a lease; and their count.
     const answer = Buffer.from(
       "0a021802 12090a016118ac022a0162 12050a01651803 12070a016c18043007 2003".replaceAll(" ", ""),
@@ -189,6 +189,11 @@ describe("the keys of a cluster", () => {
     ];
     assert.deepEqual(read(answer), readKeys('{"node":{"dir":true}}', JSON.stringify({ kvs })) ?? assert.fail());
     for (const length of [0, 14, 15, -2, -1]) assert.equal(read(answer.subarray(0, length)), undefined);
+    const headerThen = (code: number) => {
+      const call = `ctl() { cat; return ${code}; }; keys_v3 own url | cut -d ' ' -f 2-`;
+      return read(answer.subarray(0, 4), call);
+    };
+    assert.deepEqual([headerThen(0), headerThen(1)], [[], undefined]);
   }).timeout(30_000);
   it("are in a good copy: each one that did not change meanwhile, and no other", () => {
     assert.equal(copyProblem(KEYS, KEYS, KEYS), undefined);

@@ -34,10 +34,11 @@ describe("lab recover of a swarm that has lost nodes", () => {
     ["left left removed", false, "node-left a, b"],
     ["left left left", false, "node-left a, b, c"],
   ];
-  const found = (words: string, hasQuorum: boolean, managers = [..."abc"]) => {
+  const steps = (words: string, hasQuorum: boolean, managers = [..."abc"]) => {
     const states = new Map(words.split(" ").map((state, index) => ["abcd".charAt(index), state as NodeState]));
-    return lossSteps("s", { managers, states, hasQuorum, off: [] }).map(({ id, on }) => `${id} ${on}`);
+    return lossSteps("s", { managers, states, hasQuorum, off: [] });
   };
+  const found = (...of: Parameters<typeof steps>) => steps(...of).map(({ id, on }) => `${id} ${on}`);
 
   for (const [states, hasQuorum, ...expected] of CASES) {
     it(`${states}, ${hasQuorum ? "with" : "without"} a quorum`, () =>
@@ -58,6 +59,7 @@ describe("lab recover of a swarm that has lost nodes", () => {
   });
   it("lets the other managers that are left of an even number join again, which know only those of before", () => {
     assert.deepEqual(found("there there left left", false, [..."abcd"]), ["majority-lost a", "node-left c, d, b"]);
+    assert.match(steps("there there left removed", false, [..."abcd"])[0]?.what ?? "", /: c, d /);
   });
 });
 
@@ -115,6 +117,7 @@ describe("lab recover of a swarm", () => {
       () => seen as unknown as HostSession,
     );
     assert.equal(detached?.on, "container:t2@a");
+    assert.match(detached.what, /: t2 on a \(demo\)$/);
     const of = (urn: string, name: string, on: string) =>
       ({
         urn,

@@ -6,7 +6,7 @@ import { LabError } from "../../cli/errors.ts";
 import { type Facts, readFacts, shellScript } from "../../observe/facts.ts";
 import type { Finding } from "../../observe/finding.ts";
 import { runOverSsh } from "../../observe/overSsh.ts";
-import { hostSessions } from "../../observe/sessions.ts";
+import { hostNamed, hostSessions } from "../../observe/sessions.ts";
 import { managersOf } from "../../observe/swarm.ts";
 import { identityOf } from "../../state/environments.ts";
 import { type Outputs, readOutputs } from "../../state/outputs.ts";
@@ -152,8 +152,7 @@ async function onNode(
   verb: "go_alone" | "rejoin",
   variables: Readonly<Record<string, string>> = {},
 ): Promise<Facts> {
-  const access = outputs.hosts[name];
-  if (!access) throw new LabError(`there is no host ${name} in this environment`);
+  const access = hostNamed(outputs.hosts, name);
   const address = lanAddress(outputs, name);
   const all = { ADDRESS: address, DATA_ADDRESS: address, ...variables };
   const { slowness = 1 } = access;

@@ -83,7 +83,8 @@ keys() { keys_v2 "$@" && keys_v3 "$@"; }
 keys_v2() { printf '%s\n' "$1.v2 $(api "$2/v2/keys/?recursive=true$([ -n "${3-}" ] || echo '&quorum=true')" | digested)"; }
 keys_v3() {
   if command -v python3 >/dev/null; then format=protobuf reader=digested_range; else format=json reader='cat'; fi
-  printf '%s\n' "$1.v3 $(ctl "$2" get '' --prefix ${3:+--consistency=s} -w "$format" | "$reader")"
+  # An answer that ends after its header would be an empty list, so a failure adds a byte with which no answer ends.
+  printf '%s\n' "$1.v3 $({ ctl "$2" get '' --prefix ${3:+--consistency=s} -w "$format" || printf '\377'; } | "$reader")"
 }
 
 healthy() { PATIENCE=3s ctl "$1" endpoint health 2>&1 | quorate | grep -q .; }
