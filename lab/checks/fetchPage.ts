@@ -1,7 +1,7 @@
 import { PATIENCE_SEC } from "./from.ts";
 
 /** Timeout of a request to a page that has to ask its back end first. */
-export const PAGE_MS = 2 * PATIENCE_SEC * 1_000;
+const PAGE_MS = 2 * PATIENCE_SEC * 1_000;
 
 /** Tells a page that nobody has visited it: the hit counter (images/web) counts such requests apart. */
 export const CHECK_HEADER = { "lab-check": "1" };

@@ -35,7 +35,7 @@ describe("probes", () => {
       hits += 1;
       response.end(`I have been seen ${hits} times`);
     });
-    assert.deepEqual(await probe(counting(port)), { passed: true, actual: "50 different numbers from 1001 to 1050" });
+    assert.deepEqual(await probe(counting(port)), { passed: true, actual: "50 different numbers from 1002 to 1051" });
   });
 
   it("counts: makes each visit over a new connection, which no server has closed in the meantime", async () => {
@@ -47,33 +47,27 @@ describe("probes", () => {
       response.end(`seen ${hits} times`);
     });
     for (const _ of [1, 2]) assert.equal((await probe(counting(port))).passed, true);
-    assert.equal(ports.size, 100);
+    assert.equal(ports.size, 102);
   });
 
-  it("counts: fails when two visits get one number, when one is counted twice, and when one is not answered", async () => {
-    let [shared, skipping, refusing] = [0, 0, 0];
-    const ports = await Promise.all([
-      serve((_, response) => {
-        shared += 1;
-        response.end(`seen ${shared === 7 ? 6 : shared} times`);
-      }),
-      serve((_, response) => {
-        skipping += skipping === 7 ? 2 : 1;
-        response.end(`seen ${skipping} times`);
-      }),
-      serve((_, response) => {
-        refusing += 1;
-        response.statusCode = refusing === 7 ? 500 : 200;
-        response.end(`seen ${refusing} times`);
-      }),
-    ]);
-    const findings = await Promise.all(ports.map((port) => probe(counting(port))));
-    assert.deepEqual(findings, [
-      { passed: false, actual: "49 different numbers from 1 to 50" },
-      { passed: false, actual: "50 different numbers from 1 to 51" },
-      { passed: false, actual: "49 of 50 visits answered" },
-    ]);
-  });
+  const answers: [string, (visit: number) => number | undefined, passed: boolean, visits: number][] = [
+    ["two visits get one number", (visit) => (visit === 7 ? 6 : visit), false, 51],
+    ["some visits are counted twice", (visit) => visit + Math.floor(visit / 20), false, 157],
+    ["all visits are counted twice", (visit) => 2 * visit, false, 151],
+    ["one visit is not answered", (visit) => (visit === 7 ? undefined : visit), false, 51],
+    ["no visit is answered", () => undefined, false, 1],
+    ["other visits come in between, and then no more", (visit) => (visit < 20 ? visit : visit + 7), true, 103],
+  ];
+  for (const [what, numberOf, ...expected] of answers) {
+    it(`counts: ${expected[0] ? "passes" : "fails"} when ${what}`, async () => {
+      let visits = 0;
+      const port = await serve((_, response) => {
+        visits += 1;
+        response.writeHead(numberOf(visits) ? 200 : 500).end(`seen ${numberOf(visits)} times`);
+      });
+      assert.deepEqual([(await probe(counting(port))).passed, visits], expected);
+    });
+  }
 
   it("counts: passes while others visit, too, whose visits are counted in between", async () => {
     let hits = 0;

@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import * as z from "zod";
-import { fetchPage, PAGE_MS } from "../fetchPage.ts";
+import { fetchPage } from "../fetchPage.ts";
 import { Target } from "../fields.ts";
 import { addressOf, PATIENCE_SEC } from "../from.ts";
 import { checkKind } from "../kind.ts";
@@ -9,6 +9,8 @@ import { checkKind } from "../kind.ts";
 const VISIT_MS = 5 * PATIENCE_SEC * 1_000;
 /** Time between two visits in which those of others are seen. */
 const LOOK_MS = 500;
+/** A gap in the numbers is the counter's fault if it comes back so often: a visitor who has left, such as another check, makes one, too. */
+const ROUNDS = 3;
 
 const fields = {
   to: Target,
@@ -23,42 +25,29 @@ export default checkKind("counts", fields, {
   runsAlone: true,
   async probe({ to, port, requests }, sessions, signal) {
     const url = `http://${await addressOf(sessions, to)}:${port}/`;
-    const hits = await visitTogether(url, requests, signal);
-    const answered = hits.filter((hit) => !Number.isNaN(hit));
-    if (answered.length < requests)
-      return { passed: false, actual: `${answered.length} of ${requests} visits answered` };
-    const [least, most] = [Math.min(...hits), Math.max(...hits)];
-    const distinct = new Set(hits).size;
-    const found = `${distinct} different numbers from ${least} to ${most}`;
-    if (distinct < requests || most - least === requests - 1) return { passed: distinct === requests, actual: found };
-    return (await isVisited(url, signal))
-      ? { passed: true, actual: `${found}, between those of other visitors` }
-      : { passed: false, actual: found };
+    // A server that cannot answer would queue all visits, and work through them long after this check.
+    if (Number.isNaN(await visit(url, signal))) return { passed: false, actual: `no count at ${url}` };
+    for (let round = 1; ; round += 1) {
+      const hits = await Promise.all(Array.from({ length: requests }, () => visit(url, signal, VISIT_MS)));
+      const answered = hits.filter((hit) => !Number.isNaN(hit)).length;
+      if (answered < requests) return { passed: false, actual: `${answered} of ${requests} visits answered` };
+      const [least, most] = [Math.min(...hits), Math.max(...hits)];
+      const distinct = new Set(hits).size;
+      const actual = `${distinct} different numbers from ${least} to ${most}`;
+      if (distinct < requests || most - least === requests - 1) return { passed: distinct === requests, actual };
+      const isDoubled = hits.every((hit) => (hit - least) % 2 === 0);
+      if (!isDoubled && (await isVisited(url, signal)))
+        return { passed: true, actual: `${actual}, between those of other visitors` };
+      if (round === ROUNDS) return { passed: false, actual };
+    }
   },
 });
-
-/** The number that each of many concurrent visits gets. As soon as one is answered, the others may take their time. */
-async function visitTogether(url: string, visits: number, signal: AbortSignal): Promise<number[]> {
-  const silent = new AbortController();
-  const timer = globalThis.setTimeout(() => silent.abort(), PAGE_MS);
-  const ended = AbortSignal.any([signal, silent.signal]);
-  const counted = async () => {
-    const hit = await visit(url, ended, VISIT_MS);
-    if (!Number.isNaN(hit)) clearTimeout(timer);
-    return hit;
-  };
-  try {
-    return await Promise.all(Array.from({ length: visits }, counted));
-  } finally {
-    clearTimeout(timer);
-  }
-}
 
 /** The number that a visit gets; NaN without an answer. */
 const visit = async (url: string, signal: AbortSignal, timeoutMs?: number): Promise<number> =>
   Number(/seen (\d+) times/.exec((await fetchPage(url, signal, timeoutMs)) ?? "")?.[1] ?? Number.NaN);
 
-/** Whether others visit the page: numbers are missing between two visits. Otherwise a visit is counted twice. */
+/** Whether others visit the page: numbers are missing between two visits. */
 async function isVisited(url: string, signal: AbortSignal): Promise<boolean> {
   const first = await visit(url, signal);
   await setTimeout(LOOK_MS, undefined, { signal });
