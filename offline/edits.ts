@@ -10,6 +10,10 @@ const refusal = (scheme: string): string =>
 const isCloud = (url: string): string =>
   ["s3", "gs", "azblob"].map((name) => `${url}.Scheme == "${name}"`).join(" || ");
 const CONTAINERS = "internal/provider/resource_docker_container_funcs.go";
+const RECORD = `return RecordContainer(d, container)
+}
+func RecordContainer(d *schema.ResourceData, container types.ContainerJSON) diag.Diagnostics {
+var err error`;
 /** All steps that wait for the state to be saved share one write. None goes on before its change is written. */
 const SHARED_WRITE = `waiting, changed := []mutationRequest{request}, request.mutator()
 for more := true; more; {
@@ -65,6 +69,8 @@ export const EDITS: Readonly<Record<string, readonly Edit[]>> = {
     // It logs each container twice, and each of those 500 lines is a request to the CLI.
     [CONTAINERS, lines(/jsonObj|"encoding\/json"/)],
     ["internal/provider/resource_docker_image_funcs.go", block(/for id := range data\.DockerImages/)],
+    // Its read waits, and removes a container that has stopped. The rest of it becomes a function.
+    [CONTAINERS, /^\tif !container\.State\.Running \{\n\t\td\.Set\("exit_code"/gm, `${RECORD}\n$&`],
     // To read one container it lists all of them.
     [CONTAINERS, /ContainerListOptions\{All: true/g, '$&, Filters: filters.NewArgs(filters.Arg("id", ID))'],
     [CONTAINERS, /^import \(/gm, '$&\n"github.com/docker/docker/api/types/filters"'],

@@ -35,7 +35,7 @@ func alignContainer(r *schema.Resource) {
 	check["test"].Required, check["test"].Optional = false, true
 	r.Schema["network_data"].Elem.(*schema.Resource).Schema["mac_address"] = &schema.Schema{Type: schema.TypeString, Computed: true}
 	r.Schema["cpus"] = &schema.Schema{Type: schema.TypeString, Optional: true, ForceNew: true}
-	c := container{r.CreateContext, r.ReadContext, r.UpdateContext, r.DeleteContext}
+	c := container{r.CreateContext, r.UpdateContext, r.DeleteContext}
 	r.CreateContext, r.ReadContext, r.UpdateContext, r.DeleteContext = c.create, c.read, c.update, c.delete
 	r.Importer.StateContext = importContainer(r.Schema)
 }
@@ -51,7 +51,6 @@ func bridgeMode(mode string) string {
 // container holds the functions of 2.23.0 that those below stand on.
 type container struct {
 	upstreamCreate schema.CreateContextFunc
-	upstreamRead   schema.ReadContextFunc
 	upstreamUpdate schema.UpdateContextFunc
 	upstreamDelete schema.DeleteContextFunc
 }
@@ -149,13 +148,12 @@ func (c container) read(ctx context.Context, d *schema.ResourceData, meta any) d
 	if err != nil {
 		return diag.Errorf("Unable to inspect container: %s", err)
 	}
-	d.SetId(found.ID) // an import may name the container
 	image := d.Get("image").(string)
 	devices, ports, networks := d.Get("devices").(*schema.Set), d.Get("ports"), d.Get("network_data")
 	if !found.State.Running {
 		d.Set("must_run", false)
 	}
-	if diags := c.upstreamRead(ctx, d, meta); diags.HasError() || d.Id() == "" {
+	if diags := shim.RecordContainer(d, found); diags.HasError() {
 		return diags
 	}
 	values := map[string]any{"ports": ports, "network_data": networks}

@@ -46,7 +46,18 @@ func providerInfo() tfbridge.ProviderInfo {
 	}
 	info.MustComputeTokens(tokens.SingleModule("docker_", "index", tokens.MakeStandard("docker")))
 	info.SetAutonaming(255, "-")
+	nameAll(info.P.ResourcesMap().Get("docker_container").Schema(), info.Resources["docker_container"].Fields)
 	return info
+}
+
+// nameAll writes down the names that the bridge's rules give. To find one property it would work out those of all, each time:
+// two fifths of a refresh.
+func nameAll(known tfshim.SchemaMap, infos fields) {
+	for tfName := range known.Range {
+		if infos[tfName] == nil {
+			infos[tfName] = &tfbridge.SchemaInfo{Name: tfbridge.TerraformToPulumiNameV2(tfName, known, infos)}
+		}
+	}
 }
 
 // refusals says, a sentence each, which properties the schema has no place for.

@@ -356,6 +356,24 @@ describe("the source-built docker provider", function () {
       engine.close();
     }
   });
+
+  it("keeps a container that stops while it is refreshed", async () => {
+    const [stack, name] = [await makeStack("stopping"), `${prefix}-stopping`];
+    const engine = await startEngineProxy(join(work, "late.sock"));
+    try {
+      const program = async () => {
+        const there = new docker.Provider("engine", { host: `unix://${engine.socket}` });
+        new docker.Container("stopping", { name, image }, { provider: there });
+      };
+      await stack.up({ program });
+      engine.afterInspection = () => run("docker", ["stop", "--time", "0", name]);
+      await stack.refresh();
+      assert.equal(await inspect(name, "{{.State.Status}}"), "exited");
+      await stack.destroy();
+    } finally {
+      engine.close();
+    }
+  });
 });
 
 /** A container's options: the engine fills these in from its daemon.json, and a refresh reads them back. */
@@ -385,9 +403,9 @@ async function makeImage(work: string, image: string): Promise<void> {
   await run("sh", ["-euc", script, "sh", image], { cwd: work });
 }
 
-/** A proxy for the engine on a separate socket, which can fail requests about networks. */
+/** A proxy for the engine on a separate socket, which can fail requests about networks, and act before an answer arrives. */
 async function startEngineProxy(socket: string) {
-  const engine = { socket, failing: false, close: () => server.close() };
+  const engine = { socket, failing: false, afterInspection: async () => "", close: () => server.close() };
   const socketPath = (await engineHost()).replace("unix://", "");
   const server = createServer((incoming, outgoing) => {
     if (engine.failing && incoming.url?.includes("/networks/")) {
@@ -395,7 +413,8 @@ async function startEngineProxy(socket: string) {
       return;
     }
     const { method, url, headers } = incoming;
-    const forwarded = request({ socketPath, method, path: url, headers }, (answer) => {
+    const forwarded = request({ socketPath, method, path: url, headers }, async (answer) => {
+      if (/containers\/\w+\/json/.test(url ?? "")) await engine.afterInspection();
       outgoing.writeHead(answer.statusCode ?? 500, answer.headers);
       answer.pipe(outgoing);
     });

@@ -14,3 +14,6 @@ func NewProvider(version string) *schema.Provider { return provider.New(version)
 
 // Client returns the engine's client from what the provider hands to its resources.
 func Client(meta any) *client.Client { return meta.(*provider.ProviderConfig).DockerClient }
+
+// RecordContainer writes an inspected container into its state (../../edits.ts).
+var RecordContainer = provider.RecordContainer
