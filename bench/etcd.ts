@@ -78,11 +78,18 @@ export async function backup(benchmark: Run): Promise<Timing[]> {
     const plain = "/var/tmp/bench-plain";
     const save = `etcdctl snapshot save ${plain}.db; etcdctl snapshot restore ${plain}.db --data-dir ${plain}`;
     const access = (await environment.outputs()).hosts[NODE] ?? assert.fail(NODE);
-    // The least that the promises of a backup take: the keys of cluster and copy, and both files of its format on this disk.
+    // What a backup promises, by etcd's tools alone and without the v2 keys: a member starts from the copy and has the cluster's keys,
+    // and both files of the format are on this disk, with a checksum.
     const least = async () => {
       const list = "etcdctl get '' --prefix -w protobuf >/dev/null";
-      const input = `set -e; rm -r ${plain}; { ${list}; ${save}; ${list}; } >&2; cat ${plain}.db ${plain}/member/snap/db`;
-      await run("sh", ["-euc", 'ssh "$@" >"$0"; sync "$0"; rm "$0"', file, ...sshShell(access)], { input });
+      const url = "http://127.0.0.1:12379";
+      const input = `set -e; rm -r ${plain}; { ${list}; ${save}; } >&2
+        etcd --data-dir ${plain} --heartbeat-interval 10 --election-timeout 100 --listen-peer-urls http://127.0.0.1:12380 \\
+          --listen-client-urls ${url} --advertise-client-urls ${url} >/dev/null 2>&1 &
+        until ss -Hltn sport = :12379 | grep -q .; do kill -0 $!; sleep 0.02; done
+        ${list} --endpoints ${url}; kill -9 $!; cat ${plain}.db ${plain}/member/snap/db`;
+      const fetch = 'ssh "$@" | tee "$0" | openssl sha256; sync "$0"; rm "$0"';
+      await run("bash", ["-euo", "pipefail", "-c", fetch, file, ...sshShell(access)], { input });
     };
     const other: Subject = {
       name: "etcdctl",

@@ -69,7 +69,7 @@ const GOALS: readonly Goal[] = [
     beside: ["etcdctl", "backup"],
     most: [3, "times"],
     cause: (time) =>
-      `etcdctl and ssh take ${time("etcdctl", "proved and fetched")} with two lists of keys and the download; then two scratch members and gzip`,
+      `to prove a copy of the v3 keys and fetch it, etcd's tools and ssh alone take ${time("etcdctl", "proved and fetched")}`,
   },
 ];
 
