@@ -11,8 +11,10 @@ verb=${1:?usage: world.sh up|run|down FOLDER [COMMAND]}
 folder=${2:?usage: world.sh up|run|down FOLDER [COMMAND]}
 shift 2
 name=lane-$(echo "$folder" | cksum | cut -d ' ' -f 1 | cut -c 1-6)
-# In the block for network benchmarks (RFC 2544), which no lab uses.
-block=198.18.$((${name#*-} % 256))
+# One of the 32768 /30 in the block for network benchmarks (RFC 2544), which no lab uses.
+slot=$((${name#*-} % 32768))
+block=198.$((18 + slot / 16384)).$((slot / 64 % 256))
+near=$block.$((slot % 64 * 4 + 1)) far=$block.$((slot % 64 * 4 + 2))
 
 inside() {
   pid=$(cat "$folder/pid")
@@ -21,7 +23,7 @@ inside() {
 
 # rules -I|-D: inserts or deletes the iptables rules that let packets out of it and back.
 rules() {
-  iptables -t nat "$1" POSTROUTING -s "$block.2" ! -o "$name" -j MASQUERADE
+  iptables -t nat "$1" POSTROUTING -s "$far" ! -o "$name" -j MASQUERADE
   iptables "$1" FORWARD -i "$name" -j ACCEPT
   iptables "$1" FORWARD -o "$name" -j ACCEPT
 }
@@ -45,12 +47,12 @@ up() {
   [ -z "${SEED:-}" ] || seed
   ip netns add "$name"
   ip link add "$name" type veth peer name eth0 netns "$name"
-  ip address add "$block.1/30" dev "$name"
+  ip address add "$near/30" dev "$name"
   ip link set "$name" up
   ip -n "$name" link set lo up
-  ip -n "$name" address add "$block.2/30" dev eth0
+  ip -n "$name" address add "$far/30" dev eth0
   ip -n "$name" link set eth0 up
-  ip -n "$name" route add default via "$block.1"
+  ip -n "$name" route add default via "$near"
   # Engines with nftables do not set this themselves, and do not start with IPv6 without it.
   [ ! -e /proc/sys/net/ipv6 ] || ip netns exec "$name" sysctl -qw net.ipv6.conf.all.forwarding=1 net.ipv6.conf.default.forwarding=1
   sysctl -qw net.ipv4.ip_forward=1

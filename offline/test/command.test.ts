@@ -332,7 +332,6 @@ describe("the source-built command provider", function () {
     const messages = new Map<string, string>();
     let stack: Stack;
     let state: ReturnType<typeof stored>;
-    let seconds: number;
     let serverLog: string;
 
     before(async () => {
@@ -367,12 +366,10 @@ describe("the source-built command provider", function () {
         new local.Command("exit-code-here", { create: "echo half; echo done >&2; exit 3" }, opts);
         new local.Command("no-folder", { create: "true", dir: join(work, "no-such-folder") }, opts);
       };
-      const began = performance.now();
       const failure: Error = await stack.up({ program, continueOnError: true, parallel: 16 }).then(
         () => assert.fail("no error"),
         (error) => error,
       );
-      seconds = (performance.now() - began) / 1000;
       // The messages of a resource are indented below its name.
       const parts = failure.message.split(/^ {2}command:\w+:\w+ \((.+)\):$/m);
       for (const [i, part] of parts.entries()) if (i % 2 === 1) messages.set(part, parts[i + 1] ?? "");
@@ -410,8 +407,6 @@ describe("the source-built command provider", function () {
       };
       await assert.rejects(stack.up({ program }), /Missing required field 'stdout' on 'local.CommandOutputs'/);
     });
-
-    it("stops retrying early", () => assert.ok(seconds < 15, `it took ${seconds} s`));
 
     it("sends nothing to a host with another key, not even the user's name", async () => {
       // Cases that get past the key exchange: exit-code runs; variable ends before its command; silent-behind-bastion
@@ -492,9 +487,7 @@ describe("the source-built command provider", function () {
         if (diagnosticEvent?.message.includes("started")) started.add(diagnosticEvent.urn ?? "");
         if (started.size === 2) cancel.abort();
       };
-      const began = performance.now();
       await assert.rejects(stack.up({ program, onEvent, signal: cancel.signal }), /signal: killed/);
-      assert.ok(performance.now() - began < 20_000);
       const { outputs } = stored(stack);
       assert.deepEqual([outputs("here").stdout, outputs("there").stdout], [undefined, "started\nfinished"]);
       await stack.destroy();

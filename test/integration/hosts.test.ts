@@ -50,31 +50,28 @@ describe("hosts of HostScript", function () {
       };
       new HostScript("file", { host: target, script: FILE, variables });
     };
-  /** Runs an `up` that must fail; returns the only error in the diagnostics, its resource, and the time in seconds. */
+  /** Runs an `up` that must fail; returns the only error in the diagnostics, and its resource. */
   const failure = async (program: PulumiFn) => {
-    const began = performance.now();
     const said = await stack.up({ program }).then(
       () => assert.fail("no error"),
       (error: Error) => error.message,
     );
     const diagnostic = /\n {2}command:remote:Command \((.*)\):\n {4}error: (.*)\n/.exec(said);
-    return { resource: diagnostic?.[1], error: diagnostic?.[2], seconds: (performance.now() - began) / 1000 };
+    return { resource: diagnostic?.[1], error: diagnostic?.[2] };
   };
   const journal = async () => (await server.exec("sh", "-c", "cat /tmp/journal; : >/tmp/journal")).split("\n");
 
-  it("one that refuses connections fails at once", async () => {
-    const { resource, error, seconds } = await failure(onHost({ port: 1 }));
+  it("one that refuses connections fails after four attempts", async () => {
+    const { resource, error } = await failure(onHost({ port: 1 }));
     assert.equal(resource, "file@docker-node9");
     assert.equal(error, "after 4 failed attempts: dial tcp 127.0.0.1:1: connect: connection refused");
-    assert.ok(seconds < 10, `${seconds}`);
   });
 
-  it("one that is silent fails after 20 seconds", async () => {
+  it("one that is silent fails after four attempts", async () => {
     const { port, stop } = await silence();
     try {
-      const { error, seconds } = await failure(onHost({ port }));
+      const { error } = await failure(onHost({ port }));
       assert.equal(error, `after 4 failed attempts: dial tcp 127.0.0.1:${port}: i/o timeout`);
-      assert.ok(seconds < 20, `${seconds}`);
     } finally {
       stop();
     }

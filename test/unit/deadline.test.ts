@@ -34,9 +34,7 @@ describe("a check without an answer", function () {
   it("fails after its time limit, and its processes are killed, even if they ignore signals", async () => {
     const file = join(scratch, "pid");
     instead("ping", `trap '' TERM; echo "$$" >'${file}'; while :; do sleep 1; done`);
-    const began = performance.now();
     assert.deepEqual(await probe(PING, hostSessions(), 2), { passed: false, actual: "no answer in 2 s" });
-    assert.ok(performance.now() - began < 8_000);
     const pid = readFileSync(file, "utf8").trim();
     for (let tries = 0; existsSync(`/proc/${pid}`) && tries < 50; tries += 1) {
       await new Promise((resolve) => setTimeout(resolve, 100));

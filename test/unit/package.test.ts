@@ -34,7 +34,7 @@ pulumi.runtime.setMocks({
 }).then(() => {
   new BridgeNetwork("net", { networkName: "my-net", subnet: "172.30.5.0/24" });
   new SshKey("key", {});
-  setTimeout(() => console.log(JSON.stringify(seen)), 200);
+  process.once("beforeExit", () => console.log(JSON.stringify(seen)));
 });
 `;
 const MADE = [
@@ -245,7 +245,7 @@ describe("the npm package", function () {
       const newResource = ({ type, name, inputs }) => (seen.add(type), { id: name, state: { ...inputs, ...outputs } });
       await pulumi.runtime.setMocks({ newResource, call: () => ({}) });
       for (const file of ${JSON.stringify(files.map((file) => `./${file}`))}) await import(file);
-      setTimeout(() => console.log(JSON.stringify([...seen])), 500);`,
+      process.once("beforeExit", () => console.log(JSON.stringify([...seen])));`,
     );
     const seen: string[] = JSON.parse(await node(runner));
     const components = examples.map(({ name }) => name).filter((name) => name !== "HostScript");
