@@ -11,6 +11,8 @@ export interface Fault {
   readonly finds?: readonly [object: string, id: string];
   /** The command that repairs it. @default - none: it recovers by itself */
   readonly repair?: keyof typeof REPAIRS;
+  /** Rejects unless something that no check sees is true as soon as it is repaired. */
+  readonly holds?: (lab: Environment) => Promise<unknown>;
 }
 
 const REPAIRS = {
@@ -55,7 +57,7 @@ export function survives(title: string, { settings, fill, kept }: World, faults:
     });
     after(remove);
 
-    for (const { title: what, cause, finds, repair } of faults) {
+    for (const { title: what, cause, finds, repair, holds } of faults) {
       it(what, async () => {
         const lab = await whole();
         const has = async () => [await lab.objects(), await kept?.(lab)];
@@ -68,6 +70,7 @@ export function survives(title: string, { settings, fill, kept }: World, faults:
         }
         if (repair) await REPAIRS[repair](lab);
         else await recovers(lab, RECOVERY_MS);
+        await holds?.(lab);
         // It finds locks, processes and operations of killed runs, too.
         const { code, stdout, stderr } = await labCommand(lab, "recover");
         assert.equal(code, 0, stdout + stderr);

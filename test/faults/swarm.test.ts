@@ -1,3 +1,5 @@
+import assert from "node:assert/strict";
+import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { run } from "../../toolchain/run.ts";
 import type { Environment } from "../integration/environment.ts";
@@ -121,6 +123,20 @@ survives(
       },
       finds: [NODES, "swarm-role"],
       repair: "lab recover",
+    },
+    {
+      title: "a worker is promoted by hand",
+      cause: async (lab) => {
+        await on(lab, 1, "docker node promote docker-node4");
+        await prints(lab, 4, "docker info --format '{{.Swarm.ControlAvailable}}'", "true");
+      },
+      finds: [NODES, "swarm-role"],
+      repair: "lab recover",
+      holds: async (lab) =>
+        assert.match(
+          new X509Certificate(await on(lab, 4, `cat ${DATA}/certificates/swarm-node.crt`)).subject,
+          /^OU=swarm-worker$/m,
+        ),
     },
     {
       title: "the engines of all nodes stop at once",

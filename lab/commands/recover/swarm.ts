@@ -96,6 +96,7 @@ async function settledParts(outputs: Outputs): Promise<readonly Result[]> {
 /** Nodes that do not answer, or have left, are not among them (managers.ts). */
 async function settleNodes(environment: string, wrong: readonly Result[]): Promise<void> {
   const sessions = hostSessions((await readOutputs(environment)).hosts);
+  const demoted: string[] = [];
   for (const { check } of wrong) {
     if (check.kind !== "swarmNodes") continue;
     const manager = await managerOf(sessions, managersOf(check));
@@ -105,8 +106,16 @@ async function settleNodes(environment: string, wrong: readonly Result[]): Promi
       const labels = Object.entries(check.labels?.[name] ?? {}).flatMap((each) => ["--label-add", each.join("=")]);
       const wanted = ["--role", role, "--availability", "active", ...labels];
       if (node) await manager?.session.run(["docker", "node", "update", ...wanted, node.id]);
+      if (node?.role === "manager" && role === "worker") demoted.push(name);
     }
   }
+  if (demoted.length === 0) return;
+  // These scripts wait until a node cannot come back as a manager.
+  const urns = urnsOf((await readExport(environment)).resources);
+  await rerun(
+    environment,
+    urns.filter((urn) => demoted.some((name) => urn.includes(`-role-of-${name}@`))),
+  );
 }
 
 /** A manager that has a quorum, and the nodes that it knows; undefined without one. */
