@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { labelled } from "./labels.ts";
 import { readJson } from "./readJson.ts";
 
 export interface Container {
@@ -127,6 +128,15 @@ export function containersByName(containers: readonly Container[]): ReadonlyMap<
   }
   return found;
 }
+
+/** The name of a container in the topology. */
+export const nameInTopology = ({ name, labels }: Container): string => labels[SERVICE_LABEL] ?? name;
+
+/** The containers with these labels, under the names that they go by; without tasks that have ended and were replaced. */
+export const ownContainers = (all: ReadonlyMap<string, Container>, labels: Container["labels"]): Container[] => {
+  const current = [...all].filter(([name, each]) => each.running || nameInTopology(each) === name);
+  return labelled(new Map(current.map(([name, each]) => [name, { ...each, name }])), labels);
+};
 
 /** Whether a container runs, and how healthy it is where it has a health check, in a word. */
 export const statusOf = ({ running, health }: Pick<Container, "running" | "health">): string =>

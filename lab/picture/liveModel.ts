@@ -3,6 +3,7 @@ import { hostId, hostOf, nodeId } from "../../components/lib/nodeId.ts";
 import type { Topology, TopologyLink, TopologyNode } from "../../stacks/environment/topology.ts";
 import { verify } from "../checks/verify.ts";
 import { contextOf } from "../findings/context.ts";
+import { ownContainers } from "../observe/containers.ts";
 import { labelled } from "../observe/labels.ts";
 import { type Host, observe } from "../observe/observe.ts";
 import { identityOf } from "../state/environments.ts";
@@ -69,7 +70,7 @@ async function withUnexpected(environment: string, topology: Topology, hosts: re
       return true;
     };
     for (const { name, driver } of labelled(await networks(), labels)) add("network", name, { driver });
-    for (const { name, addresses } of labelled(await containers(), labels)) {
+    for (const { name, addresses } of ownContainers(await containers(), labels)) {
       if (!add("container", name, {})) continue;
       const from = nodeId("container", name, on);
       const cables = Object.keys(addresses).map(

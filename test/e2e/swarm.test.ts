@@ -3,11 +3,12 @@ import { setTimeout } from "node:timers/promises";
 import { verify } from "../../lab/checks/verify.ts";
 import { runDoctor } from "../../lab/commands/doctor/doctor.ts";
 import { inspect, inspectTables } from "../../lab/commands/inspect/inspect.ts";
+import { liveModel } from "../../lab/picture/liveModel.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { run } from "../../toolchain/run.ts";
 import { accusations } from "../integration/accusations.ts";
 import { type Environment, explains, failures, makeEnvironment, unchanged } from "../integration/environment.ts";
-import { recovered } from "../integration/labCommand.ts";
+import { labCommand, recovered } from "../integration/labCommand.ts";
 import { makeServiceStack } from "../serviceStack.ts";
 import { assertBounded, assertCounted, roundTable, underLoad } from "../swarmLoad.ts";
 
@@ -62,6 +63,20 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
     ]) {
       assert.match(text, line);
     }
+  });
+
+  it("is drawn by lab graph --live with everything up", async () => {
+    const { nodes, links } = await liveModel(lab.name, await lab.outputs());
+    assert.deepEqual(
+      [...nodes, ...links].flatMap(({ id, state }) => (state === "up" ? [] : `${id} ${state}`)),
+      [],
+    );
+  });
+
+  it("has a way from one task to another, by the names of their services", async () => {
+    const { code, stdout, stderr } = await labCommand(lab, "explain", `web@${NODES[1]}`, "redis");
+    assert.equal(code, 0, stdout + stderr);
+    assert.match(stdout, /reply from ([\d.]+)\n.* redis .*\1$/m);
   });
 
   it("has no fault for lab explain, whatever the object", async () => {

@@ -7,6 +7,7 @@ import { labelled } from "../../cli/table.ts";
 import { type Context, type EnvironmentHost, environmentHost } from "../../findings/context.ts";
 import { objectFaults } from "../../findings/object.ts";
 import { firewallFaults } from "../../findings/packet.ts";
+import { SERVICE_LABEL } from "../../observe/containers.ts";
 import { distinct, type Finding } from "../../observe/finding.ts";
 import { observe } from "../../observe/observe.ts";
 import { type Path, pathBetween } from "../../topology/paths.ts";
@@ -74,10 +75,13 @@ async function pingedFrom(context: Context, start: TopologyNode, address: string
 /** Whether a container resolves another one by its name on the network. */
 async function nameRow(context: Context, start: TopologyNode, end: TopologyNode): Promise<string[][]> {
   if (start.kind !== "container" || end.kind !== "container") return [];
-  const details = (await observe(placeOf(context, end).session).containers()).get(end.name)?.details;
-  if (!details) return [];
-  const [name = details.hostname] = Object.values(details.aliases).flat();
-  const asked = ["docker", "exec", start.name, "getent", "ahostsv4", name];
+  const [asking, other] = await Promise.all(
+    [start, end].map(async (node) => (await observe(placeOf(context, node).session).containers()).get(node.name)),
+  );
+  if (!asking || !other) return [];
+  const { aliases, hostname } = other.details;
+  const name = other.labels[SERVICE_LABEL] ?? Object.values(aliases).flat()[0] ?? hostname;
+  const asked = ["docker", "exec", asking.name, "getent", "ahostsv4", name];
   const { ok, text } = await placeOf(context, start).session.say(asked);
   // Not every image has getent.
   if (/executable file not found/.test(text)) return [];

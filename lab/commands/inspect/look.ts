@@ -1,6 +1,6 @@
 import { ownerOf, stackLabels } from "../../../components/lib/identity.ts";
 import { hostId } from "../../../components/lib/nodeId.ts";
-import { type Container, SERVICE_LABEL } from "../../observe/containers.ts";
+import { type Container, ownContainers } from "../../observe/containers.ts";
 import { clusterStore, engineVersion } from "../../observe/engineInfo.ts";
 import { etcdMember, storeKeys } from "../../observe/etcd.ts";
 import type { Interface } from "../../observe/interfaces.ts";
@@ -88,7 +88,7 @@ async function objectsOn(environment: string, { topology }: Outputs, on: string 
     on === undefined ? [] : storeKeys(session),
     on === undefined ? machinesOf(session, ownerOf(identity), machineNames(topology)) : [],
   ]);
-  const own = labelled(shownIn(containers), labels).map(({ details: _, ...container }) => container);
+  const own = ownContainers(containers, labels).map(({ details: _, ...container }) => container);
   const networks = await Promise.all(
     labelled(all, labels).map(async (network) => {
       const count = [...containers.values()].filter(({ addresses }) => network.name in addresses).length;
@@ -129,17 +129,6 @@ async function objectsOn(environment: string, { topology }: Outputs, on: string 
 
 const without = (all: readonly Named[], some: readonly Named[]): Named[] =>
   all.filter(({ kind, name }) => !some.some((each) => each.kind === kind && each.name === name));
-
-/** The containers under the names that they go by, without those of tasks that have ended, which the swarm replaces. */
-const shownIn = (containers: ReadonlyMap<string, Container>): ReadonlyMap<string, Container> =>
-  new Map(
-    [...containers]
-      .filter(
-        ([name, { labels, running }]) =>
-          running || labels[SERVICE_LABEL] === undefined || labels[SERVICE_LABEL] === name,
-      )
-      .map(([name, container]) => [name, { ...container, name }]),
-  );
 
 /** The namespaces that the state has, and those whose loopback says that they are the environment's. */
 async function namespacesOf(session: HostSession, owner: string, expected: readonly Named[]) {

@@ -54,7 +54,7 @@ async function ownerOf({ hosts, outputs: { topology } }: Context, address: strin
 
 async function ownerOn({ name: host, on, session }: EnvironmentHost, address: string): Promise<Owner | undefined> {
   const { containers, interfaces, namespaces, inside } = observe(session);
-  for (const { name, addresses } of (await containers()).values()) {
+  for (const [name, { addresses }] of await containers()) {
     const network = Object.keys(addresses).find((each) => addresses[each] === address);
     if (network === undefined) continue;
     const what = `the container ${name} on ${host}, by the network ${network}`;

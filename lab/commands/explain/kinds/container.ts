@@ -4,7 +4,7 @@ import { containerFaults } from "../../../findings/container.ts";
 import type { Context, EnvironmentHost } from "../../../findings/context.ts";
 import { driverOf } from "../../../networks/drivers.ts";
 import { addressClass } from "../../../observe/addresses.ts";
-import { type Container, SERVICE_LABEL } from "../../../observe/containers.ts";
+import { type Container, nameInTopology, SERVICE_LABEL } from "../../../observe/containers.ts";
 import { type Cable, observe } from "../../../observe/observe.ts";
 import { onHosts } from "../finder.ts";
 import { type Explanation, explanation, faultRows, picture } from "../format.ts";
@@ -14,7 +14,7 @@ export const findContainer = onHosts("container", async (context, host, names) =
   const containers = await observe(host.session).containers();
   const found = names.map((each) => containers.get(each)).find(Boolean);
   if (!found) return undefined;
-  const { name } = found;
+  const name = nameInTopology(found);
   // Of the container that keeps a host of the outside, paths lead to the namespace in it.
   const kept = context.outputs.topology.nodes.find((each) => each.kind === "namespace" && each.name === name);
   const id = kept?.id ?? nodeId("container", name, host.on);
@@ -28,7 +28,7 @@ async function explainContainer(
   port: number,
 ): Promise<Explanation> {
   const { addresses, published, running, labels } = container;
-  const { [SERVICE_LABEL]: service = container.name, "dockernet.lab": lab } = labels;
+  const [service, lab] = [nameInTopology(container), labels["dockernet.lab"]];
   const faults = await containerFaults(context, host, service);
   const task = service === container.name ? "" : `, a task of the service ${service},`;
   const head = `${container.name} is a container${task} on ${host.name}${lab ? `, of the lab ${lab}` : ""}, ${running ? "running" : "stopped"}`;
