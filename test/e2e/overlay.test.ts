@@ -7,7 +7,7 @@ import { inspect, inspectTables } from "../../lab/commands/inspect/inspect.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { accusations } from "../integration/accusations.ts";
 import { type Environment, failures, makeEnvironment, unchanged } from "../integration/environment.ts";
-import { NODES, node, on } from "./nodes.ts";
+import { keepsLatecomer, NODES, node, on } from "./nodes.ts";
 
 describe("an environment with the overlay lab, on practice nodes", function () {
   this.timeout(400_000);
@@ -28,6 +28,8 @@ describe("an environment with the overlay lab, on practice nodes", function () {
     assert.equal(results.length, 18);
     for (const options of [{}, { refresh: true }]) await unchanged(lab, options);
   });
+
+  it("keeps a container that gets the name which a check is about to try", () => keepsLatecomer(lab, "duplicate"));
 
   it("has no problem for lab doctor, except that two members tolerate no failure", async () => {
     const findings = await runDoctor(lab.name, lab.env);

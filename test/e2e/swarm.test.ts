@@ -11,8 +11,8 @@ import { type Environment, explains, failures, makeEnvironment, unchanged } from
 import { labCommand, recovered } from "../integration/labCommand.ts";
 import { makeServiceStack } from "../serviceStack.ts";
 import { assertBounded, assertCounted, roundTable, underLoad } from "../swarmLoad.ts";
+import { keepsLatecomer, NODES } from "./nodes.ts";
 
-const NODES = ["docker-node1", "docker-node2"] as const;
 const SECRET = "hush-5f1c";
 
 describe("an environment with the swarm lab, on practice nodes of Debian 13", function () {
@@ -193,6 +193,8 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
     await on(1, "docker", "rm", "--force", "test12");
     assert.deepEqual(failed, ["9.8-outsider", "11.3-namesake"]);
   });
+
+  it("keeps a container that gets the name which a check is about to try", () => keepsLatecomer(lab, "namesake"));
 
   it("explains a service that was scaled and a node that was drained by hand, and recovers both", async () => {
     await on(0, "docker", "service", "scale", "--detach", "web=1");

@@ -34,9 +34,10 @@ export default checkKind("duplicate", fields, {
     // So check last, and again, that the container runs.
     const holds = await sessions(holder).attempt(["docker", "inspect", "--format", "{{.State.Running}}", container]);
     if (holds !== "true") throw new ProbeError(`the container ${container} does not run`);
-    // Remove it before printing, since the reader may have exited by then.
-    const script = `said=$(docker run --name "$0" --network "$1" --ip "$3" "$2" true 2>&1); code=$?
-    docker rm --force "$0" >/dev/null; echo "$said"; echo "exit code $code"`;
+    // It is removed by its id, since the name may be another one's by now, and before printing, since the reader may have exited.
+    const script = `{ id=$(docker create --name "$0" --network "$1" --ip "$3" "$2" true); } 2>&1 || exit 0
+      said=$(docker start "$id" 2>&1); code=$?
+    docker rm --force --volumes "$id" >/dev/null; echo "$said"; echo "exit code $code"`;
     const said = await session.attempt(["sh", "-c", script, container, network, image?.split("\n")[0] ?? "", address]);
     const refused = new RegExp(`endpoint with name ${container} already exists in network ${network}`).exec(said ?? "");
     return { passed: refused !== null, actual: refused?.[0] ?? `not refused: ${said?.slice(-80) ?? "no answer"}` };

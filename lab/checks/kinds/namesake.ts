@@ -31,17 +31,19 @@ export default checkKind("namesake", fields, {
       throw new ProbeError(`${on} has a container ${container}, so no second one can be tried`);
     }
     // The names of other hosts arrive a moment later. nslookup is BusyBox's, which prints its server's address with a port.
-    const script = `said=$(timeout ${JOIN_SEC} docker run --detach --name "$0" --network "$1" "$(docker inspect --format '{{.Image}}' "$2")" sleep 60 2>&1)
+    const script = `image=$(docker inspect --format '{{.Image}}' "$2")
+      { id=$(docker create --name "$0" --network "$1" "$image" sleep 60); } 2>&1 || exit 0
+      said=$(timeout ${JOIN_SEC} docker start "$id" 2>&1)
     code=$?
     for _ in 1 2 3 4 5 6 7 8 9 10; do
       found=$(docker exec "$2" nslookup "$0" 2>/dev/null | sed -n 's/^Address[^:]*: *\\([0-9.]*\\)$/\\1/p' | sort -u)
       if [ "$code" -ne 0 ] || [ "$(echo "$found" | grep -c .)" -ge 2 ]; then break; fi
       sleep 0.3
     done
-    docker rm --force "$0" >/dev/null 2>&1
+    docker rm --force --volumes "$id" >/dev/null 2>&1
     if [ "$code" -eq 0 ]; then echo "let in" $found; else echo "$said" | tail -n 1; fi`;
     const said = (await session.attempt(["sh", "-c", script, container, network, neighbour])) ?? "no answer";
-    const addresses = /^let in (.*)$/.exec(said)?.[1]?.split(" ");
+    const addresses = /^let in (.*)$/m.exec(said)?.[1]?.split(" ");
     if (!addresses) return { passed: false, actual: `not let in: ${said.slice(-120)}` };
     const isFirst = addresses.includes(first.addresses[network] ?? "");
     return { passed: isFirst && addresses.length === 2, actual: `let in: ${container} is ${addresses.join(" and ")}` };
