@@ -1,7 +1,7 @@
 import { bridgeFaults } from "../networks/bridge.ts";
 import { parentedFaults } from "../networks/onParent.ts";
 import type { Container } from "../observe/containers.ts";
-import { type Finding, fault } from "../observe/finding.ts";
+import { type Finding, problem } from "../observe/finding.ts";
 import { type Interface, isOnParent } from "../observe/interfaces.ts";
 import { netnsExecOfProcess } from "../observe/netnsExec.ts";
 import { type Cable, hasAddress, observe } from "../observe/observe.ts";
@@ -37,13 +37,13 @@ export async function cableFaults(
   return [
     ...strange.map((each) => {
       const what = `the container ${name} has an unexpected interface: ${each.name}, ${each.kind ?? "of no kind"}, ${each.state}`;
-      return fault("interface-extra", what, `${enter} ip link delete ${each.name}`);
+      return problem("interface-extra", what, `${enter} ip link delete ${each.name}`);
     }),
     ...inside
       .filter((each) => each.name === "lo" && each.state === "down")
-      .map(() => fault("interface-down", `the loopback of ${name} is down`, `${enter} ip link set dev lo up`)),
+      .map(() => problem("interface-down", `the loopback of ${name} is down`, `${enter} ip link set dev lo up`)),
     ...(cables.length === 0 && cabled.length > 0
-      ? [fault("cable-missing", `no cable leads to the container ${name}: it has no eth0`)]
+      ? [problem("cable-missing", `no cable leads to the container ${name}: it has no eth0`)]
       : []),
     ...cables
       .filter(
@@ -66,23 +66,23 @@ function endFaults(
   const end = `the other end of ${own.name} of ${container}`;
   if (own.state === "down") {
     const what = `${own.name} in the container ${container} is down, so nothing goes in or out by it`;
-    return [fault("interface-down", what, `${enter} ip link set dev ${own.name} up`)];
+    return [problem("interface-down", what, `${enter} ip link set dev ${own.name} up`)];
   }
   if (!peer)
-    return [fault("cable-missing", `${end} is not on ${host.name}, which has no interface number ${own.peer}`)];
+    return [problem("cable-missing", `${end} is not on ${host.name}, which has no interface number ${own.peer}`)];
   if (peer.state === "down") {
     const what = `${peer.name}, ${end}, is down: the cable is unplugged`;
-    return [fault("interface-down", what, `ip link set dev ${peer.name} up`)];
+    return [problem("interface-down", what, `ip link set dev ${peer.name} up`)];
   }
   if (!network) return [];
   const fix = `ip link set dev ${peer.name} master ${network.bridge}`;
   if (peer.master === undefined) {
     const what = `${peer.name}, ${end}, is not a port of any bridge, so nothing leaves the container by it`;
-    return [fault("cable-unplugged", what, fix)];
+    return [problem("cable-unplugged", what, fix)];
   }
   if (peer.master !== network.bridge) {
     const what = `${peer.name}, ${end}, is a port of ${peer.master}, and the bridge of the network ${network.name} is ${network.bridge}`;
-    return [fault("cable-elsewhere", what, fix)];
+    return [problem("cable-elsewhere", what, fix)];
   }
   return bridgeFaults(network, outside);
 }

@@ -4,7 +4,7 @@ import type { Source, Target } from "../checks/fields.ts";
 import { type Check, participantsOf } from "../checks/kinds.ts";
 import { endOf } from "../checks/participants.ts";
 import { unfitOn } from "../observe/engineVerdicts.ts";
-import { distinct, type Finding, fault } from "../observe/finding.ts";
+import { distinct, type Finding, problem } from "../observe/finding.ts";
 import { observe } from "../observe/observe.ts";
 import { type Context, environmentHost, namesOf } from "./context.ts";
 import { gossipFaults, memberFaults, storedFaults } from "./host.ts";
@@ -111,5 +111,5 @@ async function extraInterface(context: Context, at: Source, name: string): Promi
   const found = (await observe(host.session).interfaces()).find((each) => each.name === name);
   if (!found) return [];
   const what = `${host.name} has an interface ${name} of its own (number ${found.index}, ${found.kind ?? "of no kind"}, ${found.state}), and the lab's is in a namespace: created by hand`;
-  return [fault("interface-extra", what, `ip link delete ${name}`)];
+  return [problem("interface-extra", what, `ip link delete ${name}`)];
 }

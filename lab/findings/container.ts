@@ -1,6 +1,6 @@
 import { GWBRIDGE } from "../../components/lib/dockerNames.ts";
 import type { Container } from "../observe/containers.ts";
-import { type Finding, fault, onHost, symptom } from "../observe/finding.ts";
+import { type Finding, onHost, problem, warning } from "../observe/finding.ts";
 import { observe } from "../observe/observe.ts";
 import { cableFaults } from "./cable.ts";
 import { type Context, type EnvironmentHost, upAgain } from "./context.ts";
@@ -19,8 +19,8 @@ export async function containerFaults(context: Context, host: EnvironmentHost, n
     const down = await hostFaults(host);
     if (down.length > 0) return down;
     return isLostTask
-      ? [symptom("task-missing", `no task of the service ${name} runs on ${host.name}`)]
-      : [fault("container-missing", `there is no container ${name} on ${host.name}`, upAgain(context))];
+      ? [warning("task-missing", `no task of the service ${name} runs on ${host.name}`)]
+      : [problem("container-missing", `there is no container ${name} on ${host.name}`, upAgain(context))];
   }
   const { details } = container;
   const own = expected ? ownerFaults(context, container) : [];
@@ -28,10 +28,10 @@ export async function containerFaults(context: Context, host: EnvironmentHost, n
     const why = details.error === "" ? `ended with exit code ${details.exitCode}` : `could not start: ${details.error}`;
     return onHost(host.on, [
       ...own,
-      fault("container-stopped", `the container ${name} does not run: it ${why}`, `docker start ${name}`),
+      problem("container-stopped", `the container ${name} does not run: it ${why}`, `docker start ${name}`),
     ]);
   }
-  const paused = fault("container-paused", `the container ${name} is paused`, `docker unpause ${name}`);
+  const paused = problem("container-paused", `the container ${name} is paused`, `docker unpause ${name}`);
   return onHost(host.on, [
     ...own,
     ...(container.paused ? [paused] : []),
@@ -47,7 +47,7 @@ export async function containerFaults(context: Context, host: EnvironmentHost, n
 function ownerFaults(context: Context, { name, labels }: Container): Finding[] {
   if (labels["dockernet.stack"] === context.environment) return [];
   const what = `the container ${name} was not made by this environment, whose labels it lacks`;
-  return [fault("container-foreign", what, `docker rm --force ${name} && ${upAgain(context)}`)];
+  return [problem("container-foreign", what, `docker rm --force ${name} && ${upAgain(context)}`)];
 }
 
 /** The engine does not list a container of an overlay network on the bridge for its way out. */
@@ -68,16 +68,16 @@ function networkFaults(context: Context, container: Container, expected: Expecte
   const extra = found.filter((network) => !wanted.includes(network));
   if (details.networkMode === "host" && missing.length > 0) {
     const what = `the container ${name} runs with the host's network, the state says ${missing.join(", ")}`;
-    return [fault("container-network", what, upAgain(context))];
+    return [problem("container-network", what, upAgain(context))];
   }
   if (missing.length > 0) {
     const is = extra.length > 0 ? `is on the network ${extra.join(", ")}` : "is on no network";
     const what = `the container ${name} ${is}, the state says ${missing.join(", ")}`;
-    return [fault("container-network", what, upAgain(context))];
+    return [problem("container-network", what, upAgain(context))];
   }
   return extra.map((network) => {
     const what = `the container ${name} is on the network ${network}, too, the state says only ${wanted.join(", ")}: it has an interface more, and the name server of a user-defined network`;
-    return fault("container-network", what, `docker network disconnect ${network} ${name}`);
+    return problem("container-network", what, `docker network disconnect ${network} ${name}`);
   });
 }
 
@@ -86,9 +86,9 @@ function publishFaults({ name, published }: Container, expected: Expected): Find
   const extra = published.filter((each) => !expected.published.includes(each));
   const missing = expected.published.filter((each) => !published.includes(each));
   return [
-    ...extra.map((each) => fault("port-extra", `${each} is published for ${name}, the lab publishes ${lab}`)),
+    ...extra.map((each) => problem("port-extra", `${each} is published for ${name}, the lab publishes ${lab}`)),
     ...missing.map((each) =>
-      fault("port-missing", `${each} is not published for ${name}, so no port of the host leads to it`),
+      problem("port-missing", `${each} is not published for ${name}, so no port of the host leads to it`),
     ),
   ];
 }
@@ -105,7 +105,7 @@ function nameFaults({ outputs }: Context, { name, addresses, details }: Containe
   return [...new Set(asked)].map((wanted) => {
     const what = `no name server knows the container ${name} by the name ${wanted}: on the network ${network} its names are ${known.join(", ")}`;
     const again = `docker network connect --alias ${wanted} ${network} ${name}`;
-    return fault("container-name", what, `docker network disconnect ${network} ${name} && ${again}`);
+    return problem("container-name", what, `docker network disconnect ${network} ${name} && ${again}`);
   });
 }
 
@@ -116,7 +116,7 @@ function environmentFaults(context: Context, { name, details }: Container): Find
     if (found === `${check.variable}=${check.expect}`) return [];
     const made = found ?? `no variable ${check.variable}`;
     const what = `the container ${name} was made with ${made}, the lab has ${check.variable}=${check.expect}`;
-    return [fault("container-environment", what, upAgain(context))];
+    return [problem("container-environment", what, upAgain(context))];
   });
 }
 
@@ -124,5 +124,5 @@ function healthFaults({ name, health, details }: Container): Finding[] {
   if (health !== "unhealthy" && health !== "starting") return [];
   const said = details.health === "" ? "has printed nothing" : `printed last: ${details.health.split("\n").at(-1)}`;
   const what = `the container ${name} is ${health}: its health check ${said}`;
-  return [symptom("container-health", what, `docker logs ${name}`)];
+  return [warning("container-health", what, `docker logs ${name}`)];
 }

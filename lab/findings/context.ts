@@ -1,9 +1,10 @@
-import { objectName, ownerOf } from "../../components/lib/identity.ts";
+import { objectName } from "../../components/lib/identity.ts";
 import type { Finding } from "../observe/finding.ts";
 import { expectedMachines, machineNames, readMachines } from "../observe/machines.ts";
 import type { Host } from "../observe/observe.ts";
 import { hostSessions } from "../observe/sessions.ts";
 import { identityOf } from "../state/environments.ts";
+import { markOf } from "../state/ours.ts";
 import type { Outputs } from "../state/outputs.ts";
 import { machineFaults } from "./machine.ts";
 
@@ -27,7 +28,7 @@ export function contextOf(environment: string, outputs: Outputs): Context {
   const machines = machineNames(outputs.topology);
   const machine = (host: string) => async () => {
     const seen = await readMachines(here.session);
-    const owner = ownerOf(identityOf(environment));
+    const owner = markOf(environment);
     const found = expectedMachines(machines, owner, seen)?.find((each) => each.host === host);
     return found ? machineFaults(found, environment) : [];
   };

@@ -6,7 +6,7 @@ import { enginesOf, hindrances, restartOf } from "../observe/engineSettings.ts";
 import { hostCertificates, judgeCertificates } from "../observe/etcd/certificates.ts";
 import { etcdRoom, roomProblems } from "../observe/etcd/room.ts";
 import { etcdHealthy, etcdVersion, storedNetwork } from "../observe/etcd.ts";
-import { type Finding, fault, hidden, onHost } from "../observe/finding.ts";
+import { type Finding, onHost, problem, skipped } from "../observe/finding.ts";
 import { ProbeError } from "../observe/probeError.ts";
 import { type Context, type EnvironmentHost, environmentHost } from "./context.ts";
 
@@ -16,7 +16,7 @@ async function reachFaults({ session, name, machine }: EnvironmentHost): Promise
   const own = (await machine?.()) ?? [];
   if (own.length > 0) return own;
   const what = `${name} does not answer by SSH: it is off, its address leads elsewhere, or its host key is another one`;
-  return [hidden("ssh", what)];
+  return [skipped("ssh", what)];
 }
 
 /** Why an object of that kind cannot be seen on its host; none when it can, or is not there. */
@@ -34,7 +34,7 @@ export async function hostFaults(host: EnvironmentHost): Promise<Finding[]> {
   } catch (error) {
     if (!(error instanceof ProbeError)) throw error;
     const runs = await session.containers().then(Boolean, () => false);
-    return onHost(on, [hidden("engine", error.message, runs ? undefined : "systemctl start docker")]);
+    return onHost(on, [skipped("engine", error.message, runs ? undefined : "systemctl start docker")]);
   }
 }
 
@@ -43,7 +43,7 @@ export async function gossipFaults(hosts: readonly EnvironmentHost[]): Promise<F
   const engines = await enginesOf(hosts.filter(({ on }) => on !== undefined));
   const found = hindrances(engines);
   return [...engines].flatMap(([name, settings]) =>
-    (found.get(name) ?? []).map((what) => fault("engine-gossip", what, `on ${name}: ${restartOf(settings)}`)),
+    (found.get(name) ?? []).map((what) => problem("engine-gossip", what, `on ${name}: ${restartOf(settings)}`)),
   );
 }
 
@@ -64,7 +64,7 @@ export async function memberFaults(context: Context, host: EnvironmentHost): Pro
   const silent = members.filter((_, index) => answers[index] === undefined);
   const cures = curesOf(context.environment, name, silent.length <= failureTolerance(members.length));
   const crowded = (room ? roomProblems(room) : []).map(({ id, what }) =>
-    fault(id, `etcd on ${name}: ${what}`, cures[id]),
+    problem(id, `etcd on ${name}: ${what}`, cures[id]),
   );
   const stopped = await stoppedFaults(host, own.name);
   if (stopped.length > 0) return crowded.length > 0 ? crowded : stopped;
@@ -78,15 +78,17 @@ export async function memberFaults(context: Context, host: EnvironmentHost): Pro
     ...((await etcdHealthy(session))
       ? []
       : [
-          fault(
+          problem(
             "etcd-quorum",
             `the member ${own.name} has no quorum: ${arithmetic(members.length, members.length - silent.length)}`,
           ),
         ]),
-    ...silent.map((each) => fault("etcd-silent", `the member ${each.name} does not answer ${name} at ${each.client}`)),
+    ...silent.map((each) =>
+      problem("etcd-silent", `the member ${each.name} does not answer ${name} at ${each.client}`),
+    ),
     ...(store?.url === ""
       ? [
-          fault(
+          problem(
             "engine-store",
             `the engine of ${name} has no cluster store, so it knows no network of the others`,
             `npx pulumi up -s ${context.environment} --refresh`,
@@ -100,7 +102,7 @@ async function stoppedFaults({ session, name }: EnvironmentHost, member: string)
   const [pid, answer] = await Promise.all([session.read(["pidof", "etcd"]), session.read(["true"])]);
   if (pid !== undefined || answer === undefined) return [];
   const what = `no etcd runs on ${name}, so it has no part in the quorum`;
-  return [fault("etcd-stopped", what, `on ${name}: systemctl start dockernet-etcd-${member}`)];
+  return [problem("etcd-stopped", what, `on ${name}: systemctl start dockernet-etcd-${member}`)];
 }
 
 const addressOf = (url: string): string => URL.parse(url)?.hostname ?? "";
@@ -123,7 +125,7 @@ export async function storedFaults(
   const stored = await storedNetwork(session, known.id);
   if (stored?.id === known.id) return [];
   const what = `etcd has no key with the id that the engine of ${name} shows for ${network}, ${known.id}: removed or changed by hand`;
-  return [fault("etcd-network", what, `npx lab recover ${environment}`)];
+  return [problem("etcd-network", what, `npx lab recover ${environment}`)];
 }
 
 export const membersOf = ({ outputs: { topology } }: Context) =>

@@ -1,6 +1,6 @@
 import { isAddress } from "../../components/lib/cidr.ts";
 import type { Container } from "../observe/containers.ts";
-import { type Finding, fault } from "../observe/finding.ts";
+import { type Finding, problem } from "../observe/finding.ts";
 import { type Host, observe } from "../observe/observe.ts";
 
 /** Returns the faults of a container's /etc/hosts (hosts(5)), which Docker writes when the container starts. */
@@ -35,17 +35,17 @@ export async function hostsFileFaults(
       .filter(([address, ...names]) => !written.has(address) && !isOwn(names))
       .map((entry) => {
         const what = `/etc/hosts in the container ${name} has an entry that Docker did not write: ${entry.join(" ")}`;
-        return fault("hosts-file", what, fix);
+        return problem("hosts-file", what, fix);
       }),
     ...expected
       .filter((alias) => !details.links.has(alias))
       .map((alias) =>
-        fault("link-missing", `the container ${name} has no link by the name ${alias}, the state says one`),
+        problem("link-missing", `the container ${name} has no link by the name ${alias}, the state says one`),
       ),
     ...links
       .filter(({ alias, address }) => !entries.some(([at, ...names]) => at === address && names.includes(alias)))
       .map(({ alias, address = "the other container has no address" }) =>
-        fault(
+        problem(
           "hosts-file",
           `/etc/hosts in the container ${name} lacks the entry of its link ${alias}: ${address}`,
           fix,

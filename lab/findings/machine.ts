@@ -1,4 +1,4 @@
-import { type Finding, fault, hidden } from "../observe/finding.ts";
+import { type Finding, problem, skipped } from "../observe/finding.ts";
 import type { HostMachine } from "../observe/machines.ts";
 
 const STATES: Readonly<Record<HostMachine["state"], string>> = {
@@ -16,6 +16,6 @@ export const machineTitle = ({ host, name, state, what }: HostMachine): string =
 /** What is wrong with a host's virtual machine. An unsupervised one still runs, until it exits. */
 export function machineFaults(machine: HostMachine, environment: string): Finding[] {
   if (machine.state === "running") return [];
-  const found = machine.state === "unsupervised" ? fault : hidden;
+  const found = machine.state === "unsupervised" ? problem : skipped;
   return [found("machine", machineTitle(machine), `npx lab recover ${environment}`)];
 }

@@ -1,4 +1,4 @@
-import { type Finding, fault, onHost } from "../observe/finding.ts";
+import { type Finding, onHost, problem } from "../observe/finding.ts";
 import type { Interface } from "../observe/interfaces.ts";
 import { netnsExec } from "../observe/netnsExec.ts";
 import { observe } from "../observe/observe.ts";
@@ -16,7 +16,7 @@ export async function namespaceFaults(context: Context, host: EnvironmentHost, n
     if (unseen.length > 0) return unseen;
     const again = ["**Namespace**:Command::*", "**VethPair**:Command::*"].map((urn) => `--replace '${urn}'`).join(" ");
     const what = `there is no network namespace ${name} on ${host.name}: it was deleted, or the host was rebooted`;
-    return [fault("namespace-missing", what, `npx pulumi up -s ${context.environment} ${again}`)];
+    return [problem("namespace-missing", what, `npx pulumi up -s ${context.environment} ${again}`)];
   }
   const inside = await seen.inside(name);
   // A namespace that cannot be inspected is not a fault; it is listed separately.
@@ -29,7 +29,7 @@ export async function namespaceFaults(context: Context, host: EnvironmentHost, n
     ...ends.flatMap((end) => [...carrierFaults(name, inside, end), ...addressFaults(name, inside, end)]),
     ...strange.map((each) => {
       const what = `the namespace ${name} has an unexpected interface: ${each.name}`;
-      return fault("interface-extra", what, `ip -n ${name} link delete ${each.name}`);
+      return problem("interface-extra", what, `ip -n ${name} link delete ${each.name}`);
     }),
     ...(await neighbourFaults(host, name, netnsExec(name))),
   ]);
@@ -40,7 +40,7 @@ const carrierFaults = (name: string, inside: readonly Interface[], { interface: 
     .filter((each) => each.name === own && each.state === "unplugged")
     .map(() => {
       const what = `${own} in the namespace ${name} is up without a carrier: the other end of its cable is down, ${other.interface} in the namespace ${other.namespace}`;
-      return fault("interface-down", what, `ip -n ${other.namespace} link set ${other.interface} up`);
+      return problem("interface-down", what, `ip -n ${other.namespace} link set ${other.interface} up`);
     });
 
 /** Returns the faults of an interface that must exist, be up, and have exactly one address. */
@@ -53,7 +53,7 @@ function addressFaults(
   const is = `${wanted.interface} in the namespace ${namespace}`;
   if (!found) {
     const what = `${is} is not there: a cable goes as a whole with either of its ends, or with a namespace that has one`;
-    return [fault("interface-missing", what)];
+    return [problem("interface-missing", what)];
   }
   const { state, addresses } = found;
   const counted =
@@ -64,7 +64,7 @@ function addressFaults(
   return [
     ...(state === "down"
       ? [
-          fault(
+          problem(
             "interface-down",
             `${is} is down, so nothing goes in or out by it`,
             `${ip} link set ${wanted.interface} up`,
@@ -74,7 +74,7 @@ function addressFaults(
     ...(addresses.includes(wanted.address)
       ? []
       : [
-          fault(
+          problem(
             "address-missing",
             `${is} lacks the address ${wanted.address}`,
             `${ip} address add ${wanted.address} dev ${wanted.interface}`,
@@ -83,7 +83,7 @@ function addressFaults(
     ...addresses
       .filter((each) => each !== wanted.address)
       .map((each) =>
-        fault(
+        problem(
           "address-extra",
           `${counted}: ${each} is not the lab's`,
           `${ip} address del ${each} dev ${wanted.interface}`,

@@ -1,6 +1,6 @@
 import { nodeId } from "../../components/lib/nodeId.ts";
 import { driverOf } from "../networks/drivers.ts";
-import { type Finding, fault, onHost } from "../observe/finding.ts";
+import { type Finding, onHost, problem } from "../observe/finding.ts";
 import { observe } from "../observe/observe.ts";
 import { type Context, type EnvironmentHost, upAgain } from "./context.ts";
 import { hostFaults } from "./host.ts";
@@ -10,7 +10,7 @@ export async function networkFaults(context: Context, host: EnvironmentHost, nam
   if (!network) {
     const down = await hostFaults(host);
     const what = `there is no network ${name} on ${host.name}`;
-    return down.length > 0 ? down : [fault("network-missing", what, upAgain(context))];
+    return down.length > 0 ? down : [problem("network-missing", what, upAgain(context))];
   }
   const { findings } = driverOf(network);
   if (!findings) return [];
@@ -18,7 +18,7 @@ export async function networkFaults(context: Context, host: EnvironmentHost, nam
   const [block, expected] = [network.subnets.join(", "), node?.facts.subnet];
   const another = `the network ${name} has the block ${block}, the state says ${expected}`;
   return [
-    ...(expected === undefined || expected === block ? [] : [fault("network-block", another, upAgain(context))]),
+    ...(expected === undefined || expected === block ? [] : [problem("network-block", another, upAgain(context))]),
     ...onHost(host.on, await findings(host, network)),
   ];
 }

@@ -1,4 +1,4 @@
-import { type Finding, fault, onHost } from "../observe/finding.ts";
+import { type Finding, onHost, problem } from "../observe/finding.ts";
 import { type Failure, foreignRules } from "../observe/firewall/foreignRules.ts";
 import { between } from "../observe/firewall/ways.ts";
 import { HOST_PORTS } from "../observe/hostPorts.ts";
@@ -39,7 +39,7 @@ export async function firewallFaults({ session, on }: Host, traffic: Traffic): P
   const rules = foreignRules(firewall, { ...between(all, bridges, others), ...kind }, failure, own);
   return onHost(
     on,
-    rules.map(({ what, fix }) => fault("firewall-rule", what, fix)),
+    rules.map(({ what, fix }) => problem("firewall-rule", what, fix)),
   );
 }
 
@@ -50,7 +50,7 @@ export async function listenerFaults({ session }: Host, name: string, port: numb
   const found = await Promise.all(pids.map((pid) => listeners(session, port, netnsExecOfProcess(Number(pid)))));
   return [...new Set(found.flat())].map((program) => {
     const what = `${program} listens on port ${port}, where the lab expects no listener`;
-    return fault("port-listener", what, `docker restart ${name}`);
+    return problem("port-listener", what, `docker restart ${name}`);
   });
 }
 

@@ -1,5 +1,5 @@
 import { HERE } from "../../components/lib/topologyParts.ts";
-import { type Finding, fault } from "../observe/finding.ts";
+import { type Finding, problem } from "../observe/finding.ts";
 import { listeners } from "../observe/listeners.ts";
 import { type Host, observe } from "../observe/observe.ts";
 import { containerFaults } from "./container.ts";
@@ -34,12 +34,12 @@ export async function portFaults(context: Context, port: number): Promise<Findin
   const faults = await Promise.all(meant.map(({ container }) => containerFaults(context, context.here, container)));
   return [
     ...taken.map((program) =>
-      fault("port-taken", `port ${port} of this host is held by ${program}, and not for the lab's container`),
+      problem("port-taken", `port ${port} of this host is held by ${program}, and not for the lab's container`),
     ),
     ...found
       .filter(({ container }) => !meant.some((each) => each.container === container.name))
       .map((each) =>
-        fault(
+        problem(
           "port-elsewhere",
           `port ${each.address}:${port} leads to ${each.container.name}, the state says otherwise`,
         ),

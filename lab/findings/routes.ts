@@ -1,4 +1,4 @@
-import { type Finding, fault } from "../observe/finding.ts";
+import { type Finding, problem } from "../observe/finding.ts";
 import type { Cable, Host } from "../observe/observe.ts";
 
 /** ARP entries that someone has fixed in a container or namespace, which `enter` enters. No lab has any. */
@@ -6,7 +6,7 @@ export async function neighbourFaults({ session }: Host, name: string, enter: re
   const printed = await session.read([...enter, "ip", "-4", "neigh", "show", "nud", "permanent"]);
   return [...(printed ?? "").matchAll(/^([\d.]+) dev ([\w.-]+) lladdr (\S+)/gm)].map(([, address, device, mac]) => {
     const what = `${name} has a permanent ARP entry: it sends to ${mac}, whoever has ${address}`;
-    return fault("neighbour-fixed", what, `${enter.join(" ")} ip neigh del ${address} dev ${device}`);
+    return problem("neighbour-fixed", what, `${enter.join(" ")} ip neigh del ${address} dev ${device}`);
   });
 }
 
@@ -20,5 +20,5 @@ export async function routeFaults(
   const gateway = cables.find(({ network }) => network?.driver === "bridge" && !network.internal)?.network?.gateway;
   if (gateway === undefined || (await session.read([...enter, "ip", "route", "show", "default"])) !== "") return [];
   const what = `the container ${name} has no default route, so it reaches only its own subnet`;
-  return [fault("route-missing", what, `${enter.join(" ")} ip route add default via ${gateway}`)];
+  return [problem("route-missing", what, `${enter.join(" ")} ip route add default via ${gateway}`)];
 }

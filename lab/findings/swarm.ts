@@ -1,4 +1,4 @@
-import { type Finding, fault, symptom } from "../observe/finding.ts";
+import { type Finding, problem, warning } from "../observe/finding.ts";
 import { ProbeError } from "../observe/probeError.ts";
 import {
   managersOf,
@@ -24,7 +24,7 @@ export const isTask = ({ outputs: { checks } }: Context, name: string): boolean 
 /** Faults that a manager tells of, or the fault that it does not answer. */
 const unlessUnanswered = (context: Context, ask: () => Promise<Finding[]>): Promise<Finding[]> =>
   ask().catch((error) => {
-    if (error instanceof ProbeError) return [fault("swarm-managers", error.message, again(context))];
+    if (error instanceof ProbeError) return [problem("swarm-managers", error.message, again(context))];
     throw error;
   });
 
@@ -40,7 +40,7 @@ export async function swarmNodeFaults(context: Context, names: readonly string[]
     const faults = names.map(async (name): Promise<Finding[]> => {
       const own = nodes.filter((node) => node.name === name);
       const [node] = own;
-      const wrong = (id: string, what: string) => [fault(id, `${name} ${what}`, again(context))];
+      const wrong = (id: string, what: string) => [problem(id, `${name} ${what}`, again(context))];
       if (!node) return wrong("swarm-removed", "is no node of the swarm: its engine has left, or was removed");
       if (own.length > 1) return wrong("swarm-twice", "is two nodes of the swarm: its engine has joined a second time");
       return [...(node.state === "ready" ? [] : [await silentFault(context, name)]), ...changedFaults(context, node)];
@@ -54,12 +54,12 @@ async function silentFault(context: Context, name: string): Promise<Finding> {
   const self = await swarmSelf(environmentHost(context, name).session);
   if (self?.state === "inactive") {
     const what = `${name} is in no swarm: its engine has left, or lost the data of the swarm`;
-    return fault("swarm-left", what, again(context));
+    return problem("swarm-left", what, again(context));
   }
   if (self?.state === "error") {
-    return fault("swarm-error", `${name} cannot take part in the swarm: ${self.problem}`, again(context));
+    return problem("swarm-error", `${name} cannot take part in the swarm: ${self.problem}`, again(context));
   }
-  return symptom("swarm-silent", `the engine of ${name} does not answer the managers of the swarm`);
+  return warning("swarm-silent", `the engine of ${name} does not answer the managers of the swarm`);
 }
 
 /** What was changed of a node by hand. */
@@ -71,14 +71,14 @@ function changedFaults(context: Context, { name, role, availability, labels }: S
   return [
     ...(availability === "active"
       ? []
-      : [fault("swarm-availability", `${name} is set to ${availability}, so it takes no tasks`, fix)]),
+      : [problem("swarm-availability", `${name} is set to ${availability}, so it takes no tasks`, fix)]),
     ...roles
       .filter((wanted) => wanted !== role)
       .map((wanted) =>
-        fault("swarm-role", `${name} is a ${role}, the lab has a ${wanted}: it was changed by hand`, fix),
+        problem("swarm-role", `${name} is a ${role}, the lab has a ${wanted}: it was changed by hand`, fix),
       ),
     ...missing.map((label) =>
-      fault("swarm-label", `${name} does not have the label ${label}, by which tasks are placed`, fix),
+      problem("swarm-label", `${name} does not have the label ${label}, by which tasks are placed`, fix),
     ),
   ];
 }
@@ -95,12 +95,12 @@ export async function serviceFaults(
     const replicas = await swarmReplicas(session, service);
     const names = new Map((await swarmNodes(session)).map(({ id, name }) => [id, name]));
     if (!found)
-      return [fault("service-missing", `the managers have no service ${service}: it was removed`, again(context))];
+      return [problem("service-missing", `the managers have no service ${service}: it was removed`, again(context))];
     return [
       ...(replicas === undefined || replicas === tasks
         ? []
         : [
-            fault(
+            problem(
               "service-scale",
               `the service ${service} is to have ${replicas} tasks, the lab ${tasks}: it was scaled by hand`,
               again(context),
@@ -116,13 +116,13 @@ export async function serviceFaults(
 function taskFault(
   context: Context,
   service: string,
-  { state, problem }: Pick<SwarmTask, "state" | "problem">,
+  { state, problem: why }: Pick<SwarmTask, "state" | "problem">,
   on: string | undefined,
 ): Finding {
-  if (on !== undefined && NO_IMAGE.test(problem)) {
-    const what = `${on} has no image of the service ${service} (${problem}): it was removed`;
-    return fault("service-image", what, again(context));
+  if (on !== undefined && NO_IMAGE.test(why)) {
+    const what = `${on} has no image of the service ${service} (${why}): it was removed`;
+    return problem("service-image", what, again(context));
   }
   const where = on === undefined ? "" : ` on ${on}`;
-  return symptom("service-task", `a task of the service ${service}${where} is ${state}: ${problem}`);
+  return warning("service-task", `a task of the service ${service}${where} is ${state}: ${why}`);
 }

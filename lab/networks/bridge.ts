@@ -1,7 +1,7 @@
 import { hostAddress } from "../../components/lib/cidr.ts";
 import { engineSettingsOf, restartOf, settingOf } from "../observe/engineSettings.ts";
 import { unfitOf } from "../observe/engineVerdicts.ts";
-import { type Finding, fault } from "../observe/finding.ts";
+import { type Finding, problem } from "../observe/finding.ts";
 import { isolationOf, lostBy, masquerade, type Service } from "../observe/firewall/needed.ts";
 import { type Interface, stateInWords } from "../observe/interfaces.ts";
 import type { Network } from "../observe/networks.ts";
@@ -75,12 +75,12 @@ async function ownersOf(session: Host["session"], { name }: Network): Promise<Re
 export function bridgeFaults({ name, bridge, gateway, subnets }: Network, outside: readonly Interface[]): Finding[] {
   const found = outside.find((each) => each.name === bridge);
   const whose = `${bridge}, the bridge of the network ${name},`;
-  if (!found) return [fault("bridge-missing", `${whose} is not there`)];
-  const down = fault("interface-down", `${whose} is down`, `ip link set dev ${bridge} up`);
+  if (!found) return [problem("bridge-missing", `${whose} is not there`)];
+  const down = problem("interface-down", `${whose} is down`, `ip link set dev ${bridge} up`);
   const [subnet] = subnets;
   // An engine may report no gateway for docker0: then it is the block's first address, unless its settings set another.
   const expected = gateway ?? (name === "bridge" && subnet !== undefined ? hostAddress(subnet, 1) : undefined);
-  const lost = fault(
+  const lost = problem(
     "address-missing",
     `${whose} does not have the address ${expected}, which is its containers' gateway`,
     `ip address add ${expected}/${subnet?.split("/")[1]} broadcast + dev ${bridge}`,
@@ -109,5 +109,5 @@ async function ruleFaults({ session }: Host, network: Network): Promise<Finding[
   const settings = await engineSettingsOf(session);
   if (settings && settingOf(settings, "iptables") === "false") return unfitOf(undefined, settings);
   const fix = restartOf(settings);
-  return services.map((service) => fault("engine-rules", WITHOUT[service].replace("NAME", network.name), fix));
+  return services.map((service) => problem("engine-rules", WITHOUT[service].replace("NAME", network.name), fix));
 }

@@ -1,6 +1,6 @@
 import { aDriver, type PARENT_DRIVERS } from "../../components/lib/topologyParts.ts";
 import type { Container } from "../observe/containers.ts";
-import { type Finding, fault } from "../observe/finding.ts";
+import { type Finding, problem } from "../observe/finding.ts";
 import { type Interface, inWords, isOnParent } from "../observe/interfaces.ts";
 import { netnsExecOfProcess } from "../observe/netnsExec.ts";
 import type { Network } from "../observe/networks.ts";
@@ -61,17 +61,17 @@ export function parentedFaults(
     const own = inside.find(({ kind, addresses }) => kind === driver && addresses.includes(withPrefix));
     if (!own) {
       const what = `the container ${name} has no ${driver} interface with its address ${address} on the network ${on}`;
-      return [fault("interface-missing", what, `docker restart ${name}`), ...parent];
+      return [problem("interface-missing", what, `docker restart ${name}`), ...parent];
     }
     if (own.state === "down") {
       const what = `${own.name} in the container ${name} is down, so nothing goes in or out by it`;
-      return [fault("interface-down", what, `${enter} ip link set dev ${own.name} up`), ...parent];
+      return [problem("interface-down", what, `${enter} ip link set dev ${own.name} up`), ...parent];
     }
     const [is, mode] = [own.link.mode, modeOf(network)];
     if (is === undefined || mode === undefined || is === mode) return parent;
     const what = `${own.name} in the container ${name} is in ${driver} mode ${is}, the network ${on} has mode ${mode}`;
     const fix = `${enter} ip link set dev ${own.name} type ${driver} mode ${mode}`;
-    return [fault(`${driver}-mode`, what, fix), ...parent];
+    return [problem(`${driver}-mode`, what, fix), ...parent];
   });
 }
 
@@ -82,15 +82,15 @@ function parentFaults({ name: host }: Pick<Host, "name">, network: Network, outs
   const { parent = "" } = options;
   const found = outside.find((each) => each.name === parent);
   const whose = `${parent}, the parent of the ${driver} network ${name},`;
-  if (!found) return [fault("parent-missing", `${whose} is not on ${host}`)];
+  if (!found) return [problem("parent-missing", `${whose} is not on ${host}`)];
   const up = `ip link set dev ${parent} up`;
   return [
-    ...(found.state === "up" ? [] : [fault("interface-down", `${whose} is ${found.state}`, up)]),
+    ...(found.state === "up" ? [] : [problem("interface-down", `${whose} is ${found.state}`, up)]),
     ...outside
       .filter((each) => each.parent === found.index)
       .map((each) => {
         const what = `${host} has ${aDriver(driver)} interface ${each.name} of its own on ${parent}, by which it may reach containers of the network ${name}: created by hand`;
-        return fault("interface-extra", what, `ip link delete ${each.name}`);
+        return problem("interface-extra", what, `ip link delete ${each.name}`);
       }),
   ];
 }

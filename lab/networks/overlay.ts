@@ -1,6 +1,6 @@
 import { PORTS } from "../../components/lib/ports.ts";
 import { storeKeys } from "../observe/etcd.ts";
-import { fault } from "../observe/finding.ts";
+import { problem } from "../observe/finding.ts";
 import { portsInWords } from "../observe/hostPorts.ts";
 import { interfacesOf } from "../observe/interfaces.ts";
 import { observe } from "../observe/observe.ts";
@@ -33,7 +33,7 @@ export const overlay: Driver = {
     const loose = (await interfacesOf(session, enter)).filter(({ kind, master }) => kind === "vxlan" && !master);
     return loose.map((tunnel) => {
       const what = `${tunnel.name}, the tunnel of ${name} on ${on}, is not a port of the network's bridge`;
-      return fault("tunnel-unplugged", what, `${enter.join(" ")} ip link set dev ${tunnel.name} master br0`);
+      return problem("tunnel-unplugged", what, `${enter.join(" ")} ip link set dev ${tunnel.name} master br0`);
     });
   },
 

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { type FactScript, type Facts, readFacts, shellScript } from "./facts.ts";
+import { type FactScript, type Facts, factsOn } from "./facts.ts";
 import { type Network, readNetworks } from "./networks.ts";
 import { parsed } from "./readJson.ts";
 import type { HostSession } from "./session.ts";
@@ -46,8 +46,8 @@ const readDaemon = (text: string | undefined): z.infer<typeof Daemon> => Daemon.
 
 /** Returns how the engine of a host was started; undefined if the host cannot be inspected. */
 export async function engineSettingsOf(session: HostSession): Promise<EngineSettings | undefined> {
-  const printed = await session.read(["sh", "-c", shellScript([SETTINGS_FACTS])]);
-  return printed === undefined ? undefined : readEngineSettings(readFacts(printed));
+  const facts = await factsOn(session, SETTINGS_FACTS);
+  return facts && readEngineSettings(facts);
 }
 
 /** How the engines of hosts were started, by the names of the hosts; without those that cannot be inspected. */
@@ -124,7 +124,7 @@ export function restartOf(settings: EngineSettings | undefined): string {
   const again =
     isUnit || pid === undefined || command === undefined
       ? "systemctl restart docker"
-      : `kill ${pid}, wait until it has ended, then start it was: ${command.join(" ")}`;
+      : `kill ${pid}, wait until it has ended, then start it as it was: ${command.join(" ")}`;
   return settings && isLive(settings)
     ? `${again} (running containers go on: live-restore is on)`
     : `${again} (it stops all containers, other people's, too; those with a restart policy start again)`;

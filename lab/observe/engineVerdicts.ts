@@ -3,8 +3,8 @@ import { describedLab, LAB_NAMES, type LabName } from "../../stacks/labs/index.t
 import { privateRange } from "./addresses.ts";
 import { type EngineInfo, engineInfo, otherEngine } from "./engineInfo.ts";
 import { type EngineSettings, readEngineSettings, restartOf, SETTINGS_FACTS, settingOf } from "./engineSettings.ts";
-import { ENGINE_FACTS, type Facts, readFacts, shellScript } from "./facts.ts";
-import { type Finding, fault } from "./finding.ts";
+import { ENGINE_FACTS, type Facts, factsOn } from "./facts.ts";
+import { type Finding, problem } from "./finding.ts";
 import type { HostSession } from "./session.ts";
 
 /** An engine setting that breaks labs. */
@@ -76,7 +76,11 @@ export function unfitOf(info: EngineInfo | undefined, settings: EngineSettings):
     applies
       ? [
           {
-            ...fault("engine-setting", `the engine runs with ${name}: ${value}: ${why}`, fixOf(settings, name, value)),
+            ...problem(
+              "engine-setting",
+              `the engine runs with ${name}: ${value}: ${why}`,
+              fixOf(settings, name, value),
+            ),
             setting: `${name}: ${value}`,
             why,
             labs: LAB_NAMES.filter((lab) => describedLab(lab).needs.spoiledBy?.includes(name)),
@@ -103,10 +107,8 @@ function fixOf(settings: EngineSettings, name: string, value: string): string {
 
 /** Returns the settings of a host's engine that break a lab. */
 export async function unfitOn(session: HostSession, lab: string): Promise<Unfit[]> {
-  const printed = await session.read(["sh", "-c", shellScript([ENGINE_FACTS, SETTINGS_FACTS])]);
-  return printed === undefined
-    ? []
-    : unfitIn(readFacts(printed)).filter(({ labs }) => labs.some((each) => each === lab));
+  const facts = await factsOn(session, ENGINE_FACTS, SETTINGS_FACTS);
+  return facts ? unfitIn(facts).filter(({ labs }) => labs.some((each) => each === lab)) : [];
 }
 
 /** Same, from the facts of a host. Other engines than Docker's do not have its settings. */

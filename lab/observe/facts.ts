@@ -1,6 +1,7 @@
 import { assignments, readScript } from "../../components/host-script/scriptText.ts";
 import type { Needs } from "../../stacks/labs/describe.ts";
 import { describedLab, LAB_NAMES } from "../../stacks/labs/index.ts";
+import type { HostSession } from "./session.ts";
 
 /** Lines `KEY VALUE`, as scripts print what they have found. */
 export interface Facts {
@@ -37,6 +38,12 @@ export const shellScript = (scripts: readonly FactScript[], slowness = 1): strin
 // A shell reads all of a subshell before it runs it, so no command in it can swallow the rest of the input.
 const inSubshell = ({ script, variables = {}, call }: FactScript): string =>
   ["(", "set -u", assignments(variables), readScript(script), call, ") </dev/null"].join("\n");
+
+/** What scripts find on a host, read once in a session; undefined if it does not answer. */
+export async function factsOn(session: HostSession, ...scripts: readonly FactScript[]): Promise<Facts | undefined> {
+  const printed = await session.read(["sh", "-c", shellScript(scripts)]);
+  return printed === undefined ? undefined : readFacts(printed);
+}
 
 const modulesAskedOf = ({ modules, without = {} }: Needs) => [...modules, ...Object.keys(without)];
 

@@ -35,16 +35,20 @@ export interface Finding {
   readonly repair?: () => Promise<unknown>;
 }
 
+/** The third argument is the fix, alone or with more. */
 const finding =
   (level: Level) =>
-  (id: string, what: string, fix?: string): Finding => ({ id, level, what, ...(fix !== undefined && { fix }) });
+  (id: string, what: string, more?: string | Pick<Finding, "why" | "fix">): Finding => ({
+    id,
+    level,
+    what,
+    ...(typeof more === "string" ? { fix: more } : more),
+  });
 
-/** Something is not as the environment wants it. */
-export const fault = finding("problem");
-/** Something else causes it. */
-export const symptom = finding("warning");
-/** It hides what else may be wrong. */
-export const hidden = finding("skipped");
+export const problem = finding("problem");
+export const warning = finding("warning");
+export const skipped = finding("skipped");
+export const ok = finding("ok");
 
 export const distinct = (findings: readonly Finding[]): Finding[] => [
   ...new Map(findings.map((each) => [each.what, each])).values(),

@@ -1,15 +1,15 @@
 import { assignments, readScript } from "../../components/host-script/scriptText.ts";
 import { DEFAULT_ENGINE } from "../../components/lib/dockerNames.ts";
 import { unframed } from "../../components/lib/frame.ts";
-import { ownerOf } from "../../components/lib/identity.ts";
 import { attempt, errorTail, run } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
+import { type Finding, problem } from "../observe/finding.ts";
 import { engineAnswers } from "../observe/sessions.ts";
-import { identityOf } from "./environments.ts";
 import { upgradeState } from "./firstRelease.ts";
 import { endDrill } from "./journal.ts";
 import { labelledObjects } from "./labelled.ts";
 import { stateProblem } from "./lost.ts";
+import { markOf } from "./ours.ts";
 import { rejoinNetworks } from "./rejoin.ts";
 import { isMade, type Resource, recordedResources, type StackOptions } from "./stackExport.ts";
 
@@ -18,12 +18,9 @@ const SCRIPT = new URL("../../components/engine-identity/identity.sh", import.me
 /** What the script refuses, by its exit code. */
 const REFUSALS = { 1: "other-engine", 3: "no-engine", 4: "failing-engine", 5: "renamed" } as const;
 
-/** Why an environment must not be changed from here. */
-export interface Refusal {
-  readonly id: (typeof REFUSALS)[keyof typeof REFUSALS] | "other-state";
-  readonly what: string;
-  readonly fix: string | undefined;
-}
+/** Whether a finding says that what is on this engine is not the environment's, or not by its name. */
+export const isMisplaced = ({ id }: Finding): boolean =>
+  id !== "no-engine" && [...Object.values(REFUSALS), "other-state"].includes(id);
 
 /** What the script checks: before an `up` also whether the stack was renamed. */
 export type Question = "check" | "same_engine";
@@ -44,13 +41,13 @@ export async function engineProblem(
   resources: readonly Resource[],
   question: Question = "same_engine",
   env: NodeJS.ProcessEnv = {},
-): Promise<Refusal | undefined> {
+): Promise<Finding | undefined> {
   if (question === "check" && !resources.some(isMade)) {
     return (await engineAnswers()) ? secondState(environment) : undefined;
   }
   const printed = engineRecord(resources)?.outputs?.stdout;
   if (typeof printed !== "string") return undefined;
-  const OWNER = ownerOf(identityOf(environment));
+  const OWNER = markOf(environment);
   // Older versions did not record the owner with the engine.
   const record = (unframed(printed) ?? printed).split(" ").slice(0, 4);
   const known = [...record, recordedOwner(resources) ?? OWNER].join(" ");
@@ -65,7 +62,7 @@ export async function engineProblem(
       const said = errorTail(error).split("\n");
       // Before them are warnings of the docker command.
       const [what = "", fix] = said.slice(said.findLastIndex((line) => line.startsWith("environment ")));
-      return { id, what, fix };
+      return problem(id, what, fix);
     },
   );
 }
@@ -74,20 +71,20 @@ export async function engineProblem(
  * Refuses to begin a state while another one has made objects of the environment: everything would exist twice. Undefined if there
  * are none.
  */
-export async function secondState(environment: string): Promise<Refusal | undefined> {
+export async function secondState(environment: string): Promise<Finding | undefined> {
   const { length } = await labelledObjects(environment);
   if (length === 0) return undefined;
   const what = stateProblem(environment, { kind: "missing" }, length);
   const fix = `use the backend that has it (npx pulumi login, or logout), or restore a lost one: npx lab recover ${environment}`;
-  return { id: "other-state", what, fix };
+  return problem("other-state", what, fix);
 }
 
-export const refused = ({ what, fix }: Refusal): LabError => new LabError(fix === undefined ? what : `${what}: ${fix}`);
+export const refused = ({ what, fix }: Finding): LabError => new LabError(fix === undefined ? what : `${what}: ${fix}`);
 
 /** Refuses to look at an environment that is on another engine, or on one that fails requests. */
 export async function requireEngine(environment: string): Promise<void> {
-  const problem = await engineProblem(environment, await recordedResources({ stack: environment }));
-  if (problem !== undefined && problem.id !== "no-engine") throw refused(problem);
+  const found = await engineProblem(environment, await recordedResources({ stack: environment }));
+  if (found && isMisplaced(found)) throw refused(found);
 }
 
 /** Commands that run the program. */
@@ -108,8 +105,8 @@ export async function prepareFor(command: string, options: StackOptions): Promis
   // Without a stack Pulumi asks for one.
   if (environment === undefined) return;
   const updates = UPDATES.includes(command);
-  const problem = await engineProblem(environment, resources, updates ? "check" : "same_engine");
-  if (problem !== undefined) throw refused(problem);
+  const found = await engineProblem(environment, resources, updates ? "check" : "same_engine");
+  if (found) throw refused(found);
   if (updates || DESTROYS.includes(command)) await endDrill(environment);
   if (!updates) return;
   await upgradeState(environment, resources, options);

@@ -1,6 +1,7 @@
 import { stackLabels } from "../../components/lib/identity.ts";
 import { errorTail } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
+import { labelFilters } from "../observe/labels.ts";
 import { hostSessions } from "../observe/sessions.ts";
 import { identityOf } from "./environments.ts";
 import { type OwnHosts, ownHosts } from "./ownHosts.ts";
@@ -17,8 +18,7 @@ const TIMEOUT_MS = 30_000;
  * Excludes volumes, which never conflict: a new one of the same name is the old one with its data.
  */
 export async function labelledObjects(environment: string): Promise<string[]> {
-  const labels = Object.entries(stackLabels(identityOf(environment)));
-  const filters = labels.flatMap(([key, value]) => ["--filter", `label=${key}=${value}`]);
+  const filters = labelFilters(stackLabels(identityOf(environment)));
   const hosts = hostsOf(environment);
   const sessions = hostSessions(hosts);
   const looks = [undefined, ...Object.keys(hosts)].flatMap((host) =>

@@ -1,6 +1,7 @@
 import * as z from "zod";
 import { stackLabels } from "../../components/lib/identity.ts";
 import { attempt, run } from "../../toolchain/run.ts";
+import { labelFilters } from "../observe/labels.ts";
 import { identityOf } from "./environments.ts";
 
 const Inspected = z.array(
@@ -26,8 +27,8 @@ const words = (text = ""): string[] => text.split("\n").filter((word) => word !=
  * looks for its network by id, and would not find the one that the next `up` creates.
  */
 export async function rejoinNetworks(environment: string): Promise<void> {
-  const labels = Object.entries(stackLabels(identityOf(environment))).map(([key, value]) => `label=${key}=${value}`);
-  const filters = ["status=exited", "status=created", ...labels].flatMap((filter) => ["--filter", filter]);
+  const own = labelFilters(stackLabels(identityOf(environment)));
+  const filters = ["--filter", "status=exited", "--filter", "status=created", ...own];
   const stopped = words(await attempt("docker", ["ps", "--all", "--quiet", ...filters]));
   if (stopped.length === 0) return;
   const networks = words(await run("docker", ["network", "ls", "--quiet", "--no-trunc"]));

@@ -8,7 +8,7 @@ import { LocalWorkspace, type PreviewOptions } from "@pulumi/pulumi/automation/i
 import { type Result, verify } from "../../lab/checks/verify.ts";
 import { explain } from "../../lab/commands/explain/explain.ts";
 import type { Explanation } from "../../lab/commands/explain/format.ts";
-import { labelled } from "../../lab/observe/labels.ts";
+import { labelFilters, labelled } from "../../lab/observe/labels.ts";
 import { here } from "../../lab/observe/sessions.ts";
 import { type Outputs, readOutputs } from "../../lab/state/outputs.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
@@ -76,8 +76,7 @@ export async function makeEnvironment(
 
 async function listObjects(name: string): Promise<string[]> {
   const labels = { "dockernet.project": "dockernet", "dockernet.stack": name };
-  const filters = Object.entries(labels).flatMap(([key, value]) => ["--filter", `label=${key}=${value}`]);
-  const list = (kind: string) => run("docker", [kind, "ls", "--format", "{{.Name}}", ...filters]);
+  const list = (kind: string) => run("docker", [kind, "ls", "--format", "{{.Name}}", ...labelFilters(labels)]);
   const others = await Promise.all([list("network"), list("volume")]);
   const containers = labelled(await here().containers(), labels).map((container) => container.name);
   return [...containers, ...others.flatMap((text) => text.split("\n").filter((each) => each !== ""))].sort();

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { defaultPort, type Identity, objectName } from "../../components/lib/identity.ts";
 import { type LESSONS, output, retell } from "../../docs/lessons.ts";
-import { hostSessions } from "../../lab/observe/sessions.ts";
+import { here } from "../../lab/observe/sessions.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { difference, inbound, type Journey, type LessonEnvironment, outbound } from "../lessons.ts";
 import type { Environment } from "./environment.ts";
@@ -28,7 +28,7 @@ export async function shownAsPrinted(
   later: readonly string[] = [],
 ): Promise<void> {
   const page = readFileSync(join(PROJECT, "docs", `${lesson}.md`), "utf8");
-  const gateway = (await hostSessions()(undefined).networks()).get("bridge")?.gateway;
+  const gateway = (await here().networks()).get("bridge")?.gateway;
   assert.ok(gateway, "docker0 has an address");
   const identity = { project: "dockernet", stack: lab.name };
   const journey: Journey = {

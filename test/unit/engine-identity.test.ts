@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
-import { engineProblem, type Question, type Refusal } from "../../lab/state/engineIdentity.ts";
+import { engineProblem, type Question } from "../../lab/state/engineIdentity.ts";
 import { type Resource, recordedResources } from "../../lab/state/stackExport.ts";
 import { engineSettingProblem } from "../../stacks/settings/engineSetting.ts";
 
@@ -35,21 +35,20 @@ describe("an environment is changed only where its objects are, and under their 
     type: "docker:index/container:Container",
     id: "x",
   };
-  const cases: readonly [what: string, state: Resource[], answers: Record<string, string>, Question, Refusal["id"]?][] =
-    [
-      ["the same engine and name", made(DATA, "now"), { ps: "echo a" }, "check"],
-      ["a state of an older version", made(DATA, "now", 1), { ps: "echo a" }, "check"],
-      ["an up after a rename", made(DATA, "before"), {}, "check", "renamed"],
-      ["an up after a rename, in a state of an older version", made(DATA, "before", 1), {}, "check", "renamed"],
-      ["a destroy after a rename", made(DATA, "before"), {}, "same_engine"],
-      ["another engine", made(OTHER, "now"), {}, "same_engine", "other-engine"],
-      ["an engine that fails requests", made(DATA, "now"), { network: "exit 1" }, "same_engine", "failing-engine"],
-      ["no engine", made(DATA, "now"), { network: "echo dial unix; exit 1" }, "same_engine", "no-engine"],
-      ["a new state", [], {}, "check"],
-      ["a state without a record of the engine", [container], { ps: "echo a" }, "check"],
-      ["a new state beside containers of another one", [], { ps: "echo a" }, "check", "other-state"],
-      ["a new state beside networks of another one", [], { ls: "echo a" }, "check", "other-state"],
-    ];
+  const cases: readonly [what: string, state: Resource[], answers: Record<string, string>, Question, string?][] = [
+    ["the same engine and name", made(DATA, "now"), { ps: "echo a" }, "check"],
+    ["a state of an older version", made(DATA, "now", 1), { ps: "echo a" }, "check"],
+    ["an up after a rename", made(DATA, "before"), {}, "check", "renamed"],
+    ["an up after a rename, in a state of an older version", made(DATA, "before", 1), {}, "check", "renamed"],
+    ["a destroy after a rename", made(DATA, "before"), {}, "same_engine"],
+    ["another engine", made(OTHER, "now"), {}, "same_engine", "other-engine"],
+    ["an engine that fails requests", made(DATA, "now"), { network: "exit 1" }, "same_engine", "failing-engine"],
+    ["no engine", made(DATA, "now"), { network: "echo dial unix; exit 1" }, "same_engine", "no-engine"],
+    ["a new state", [], {}, "check"],
+    ["a state without a record of the engine", [container], { ps: "echo a" }, "check"],
+    ["a new state beside containers of another one", [], { ps: "echo a" }, "check", "other-state"],
+    ["a new state beside networks of another one", [], { ls: "echo a" }, "check", "other-state"],
+  ];
   for (const [what, state, answers, question, expected] of cases) {
     it(`${what}: ${expected ?? "accepted"}`, async () => {
       const { ps = ":", ls = ":", network = `echo ${DATA}` } = answers;

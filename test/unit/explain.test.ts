@@ -8,7 +8,7 @@ import { endsOf, expectedOf } from "../../lab/findings/expected.ts";
 import { memberFaults } from "../../lab/findings/host.ts";
 import { namespaceFaults } from "../../lab/findings/namespace.ts";
 import { networkFaults } from "../../lab/findings/network.ts";
-import { fault } from "../../lab/observe/finding.ts";
+import { problem } from "../../lab/observe/finding.ts";
 import { ProbeError } from "../../lab/observe/probeError.ts";
 import { openSession, type Runner } from "../../lab/observe/sessions.ts";
 import type { Topology } from "../../stacks/environment/topology.ts";
@@ -94,7 +94,7 @@ describe("an object that cannot be inspected", () => {
   });
   it("is reported in one sentence by every command", () => assert.ok(new ProbeError("") instanceof LabError));
   it("has its faults with their fixes in the JSON, in addition to the text", () => {
-    const told = explanation([fault("interface-down", "lo is down", "ip link set lo up")], "test1 is a namespace");
+    const told = explanation([problem("interface-down", "lo is down", "ip link set lo up")], "test1 is a namespace");
     assert.deepEqual(JSON.parse(explanationJson(told)), {
       faults: [{ id: "interface-down", title: "lo is down", fix: "ip link set lo up" }],
       code: 1,

@@ -4,10 +4,9 @@ import { jumpCommand } from "../../../components/lib/sshOptions.ts";
 import type { HostAccess, JumpAccess } from "../../../stacks/checks/schema.ts";
 import { agentProblem, isPublic } from "../../../stacks/settings/userKey.ts";
 import { attempt, errorTail, run } from "../../../toolchain/run.ts";
-import type { Finding } from "../../observe/finding.ts";
+import { type Finding, problem } from "../../observe/finding.ts";
 import { askOverSsh, inCheckout } from "../../observe/overSsh.ts";
 import { readSshBanner, type SshBanner } from "../../observe/sshBanner.ts";
-import { problem } from "./finding.ts";
 
 /** Time for a host to take a connection, and again to show its banner. */
 const BANNER_SEC = 3;

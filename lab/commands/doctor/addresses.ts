@@ -4,8 +4,7 @@ import { hostInterfaces } from "../../../stacks/environment/unlabelled.ts";
 import type { Config, Reservation } from "../../../stacks/settings/config.ts";
 import { attempt } from "../../../toolchain/run.ts";
 import { type FactScript, readFacts, shellScript } from "../../observe/facts.ts";
-import type { Finding } from "../../observe/finding.ts";
-import { ok, problem, skipped } from "./finding.ts";
+import { type Finding, ok, problem, skipped } from "../../observe/finding.ts";
 
 const TIMEOUT_MS = 10_000;
 /** How long one question to an engine may take, in seconds: the variable of scripts that only look (look.sh). */

@@ -2,10 +2,10 @@ import { evenSizeWarning } from "../../../components/lib/etcd.ts";
 import type { PracticeNodes } from "../../../stacks/settings/config.ts";
 import { engineInfo } from "../../observe/engineInfo.ts";
 import { type Facts, readFacts, shellScript } from "../../observe/facts.ts";
-import type { Finding } from "../../observe/finding.ts";
+import { type Finding, ok, problem, skipped, warning } from "../../observe/finding.ts";
 import { HOST_PORTS } from "../../observe/hostPorts.ts";
 import { enter } from "./access.ts";
-import { found, ok, problem, skipped, warning } from "./finding.ts";
+import { found } from "./finding.ts";
 import type { Looked } from "./host.ts";
 
 type OverlayLab = PracticeNodes["lab"];

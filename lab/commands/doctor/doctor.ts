@@ -9,17 +9,17 @@ import { errorTail, run } from "../../../toolchain/run.ts";
 import { LabError } from "../../cli/errors.ts";
 import { SETTINGS_FACTS } from "../../observe/engineSettings.ts";
 import { type Facts, HOST_FACTS, IMAGE_FACTS, readFacts, shellScript } from "../../observe/facts.ts";
-import type { Finding } from "../../observe/finding.ts";
+import { type Finding, ok, problem, skipped, warning } from "../../observe/finding.ts";
 import { FIREWALL_FACTS } from "../../observe/firewall/read.ts";
 import { expectedMachines, MACHINE_FACTS, parseMachines } from "../../observe/machines.ts";
-import type { Refusal } from "../../state/engineIdentity.ts";
+import { isMisplaced } from "../../state/engineIdentity.ts";
 import { requireSettings } from "../../state/environments.ts";
 import { readSettingsFile } from "../../state/settingsFile.ts";
 import { lookAtAddresses } from "./addresses.ts";
 import { judgeSize, lookBetween } from "./between.ts";
 import { judgeEngine } from "./engine.ts";
 import { judgeBuilds, judgeSettings } from "./engineSettings.ts";
-import { fixedBy, found, HERE, ok, problem, skipped, warning } from "./finding.ts";
+import { fixedBy, found, HERE } from "./finding.ts";
 import { judgeFirewall } from "./firewall.ts";
 import { type Host, lookAtHost, overlaysOf } from "./host.ts";
 import { labsHere, labsOfUser, labsOn, needEngine, onVms } from "./needs.ts";
@@ -29,13 +29,6 @@ import { judgeProxies, judgeRoot, judgeSystem } from "./system.ts";
 import { judgeMachines, judgeVms, VM_FACTS } from "./vms.ts";
 
 const TIMEOUT_MS = 20_000;
-/** Findings after which nothing else is worth a look: what is on this engine is not the environment's, or not by its name. */
-const MISPLACED: ReadonlySet<string> = new Set<Refusal["id"]>([
-  "other-engine",
-  "failing-engine",
-  "renamed",
-  "other-state",
-]);
 
 /**
  * Checks whether an environment can come up on its hosts, and changes nothing. The variables in `env` are passed to Pulumi,
@@ -55,7 +48,7 @@ export async function runDoctor(
   const checked = checkSettings(environment, { ...file?.values, ...state.settings });
   const pulumi = found("pulumi", state.findings);
   if ("wrong" in checked) return [...found("settings", [checked.wrong]), ...pulumi];
-  if (state.findings.some(({ id }) => MISPLACED.has(id))) return pulumi;
+  if (state.findings.some(isMisplaced)) return pulumi;
   const { config } = checked;
   const own = config.hosts.length > 0;
   const skipsNodes = quick && !onVms(config) && !config.settings.overlay.tls;

@@ -3,8 +3,7 @@ import { engineRefusal } from "../../../toolchain/engineRefusal.ts";
 import { pulumiHome } from "../../../toolchain/plugins.ts";
 import { type EngineInfo, engineApi, engineErrors, engineInfo, otherEngine } from "../../observe/engineInfo.ts";
 import type { Facts } from "../../observe/facts.ts";
-import type { Finding } from "../../observe/finding.ts";
-import { ok, problem, skipped, warning } from "./finding.ts";
+import { type Finding, ok, problem, skipped, warning } from "../../observe/finding.ts";
 import { needEngine, needsOf } from "./needs.ts";
 
 /**
@@ -63,10 +62,10 @@ function noAnswer(facts: Facts): Finding {
   if (refused) return { id: "engine", level: "problem", ...refused };
   if (/permission denied/i.test(said ?? "")) {
     const what = `user ${facts.get("user")?.split(" ")[1]} may not use the engine: permission denied on its socket`;
-    return problem("engine", what, { fix: "sudo usermod -aG docker $USER, then log in again; or run this as root" });
+    return problem("engine", what, "sudo usermod -aG docker $USER, then log in again; or run this as root");
   }
   const fix = "systemctl start docker; on this host npm run setup installs and starts one";
-  return problem("engine", `no engine answers: ${said ?? "timeout"}`, { fix });
+  return problem("engine", `no engine answers: ${said ?? "timeout"}`, fix);
 }
 
 /** The major version; undefined if the version is not a number, as in a build without version. */
@@ -86,7 +85,7 @@ function versions(version: string, labs: readonly LabName[]): Finding[] {
     }
     if (major < before.major) return [ok(id, `lab ${lab} is supported on engine ${version}`)];
     const fix = `take ${lab} out of dockernet:labs, or use an engine before ${before.major}`;
-    return [problem(id, `lab ${lab} is not supported on engine ${version}: ${before.because}`, { fix })];
+    return [problem(id, `lab ${lab} is not supported on engine ${version}: ${before.because}`, fix)];
   });
 }
 

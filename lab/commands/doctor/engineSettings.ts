@@ -3,8 +3,7 @@ import type { LabName } from "../../../stacks/labs/index.ts";
 import type { Config } from "../../../stacks/settings/config.ts";
 import { type Unfit, unfitIn } from "../../observe/engineVerdicts.ts";
 import type { Facts } from "../../observe/facts.ts";
-import type { Finding } from "../../observe/finding.ts";
-import { problem } from "./finding.ts";
+import { type Finding, problem } from "../../observe/finding.ts";
 import { imagesOf } from "./needs.ts";
 
 /** Whether an engine's settings let the checks of labs pass. */

@@ -1,15 +1,6 @@
-import type { Finding, Level } from "../../observe/finding.ts";
+import { type Finding, ok } from "../../observe/finding.ts";
 
 export const HERE = "this host";
-
-const finding =
-  (level: Level) =>
-  (id: string, what: string, more: Pick<Finding, "why" | "fix"> = {}): Finding => ({ id, level, what, ...more });
-
-export const problem = finding("problem");
-export const warning = finding("warning");
-export const skipped = finding("skipped");
-export const ok = finding("ok");
 
 /** Says of findings where they are. */
 export const found = (on: string, findings: readonly Finding[]): Finding[] => findings.map((each) => ({ ...each, on }));

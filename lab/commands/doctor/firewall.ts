@@ -1,14 +1,13 @@
 import { engineInfo, otherEngine } from "../../observe/engineInfo.ts";
 import { type EngineSettings, readEngineSettings, restartOf, settingOf } from "../../observe/engineSettings.ts";
 import type { Facts } from "../../observe/facts.ts";
-import type { Finding } from "../../observe/finding.ts";
+import { type Finding, ok, problem, skipped, warning } from "../../observe/finding.ts";
 import { dropping, foreignRules, isEngines } from "../../observe/firewall/foreignRules.ts";
 import { lostBy, lostInWords } from "../../observe/firewall/needed.ts";
 import { readFirewall } from "../../observe/firewall/read.ts";
 import type { Backend, Firewall } from "../../observe/firewall/rules.ts";
 import { type Packets, waysIn } from "../../observe/firewall/ways.ts";
 import type { Network } from "../../observe/networks.ts";
-import { ok, problem, skipped, warning } from "./finding.ts";
 
 const id = "firewall";
 
@@ -86,7 +85,7 @@ const unreadable = (failed: string | undefined): Finding => {
           `nft fails to list them (exit code ${failed})`,
           "use an nft that is as new as the engine's own: nft --version",
         ];
-  return skipped(id, `firewall not checked: the engine's rules are in nftables, and ${why}`, { fix });
+  return skipped(id, `firewall not checked: the engine's rules are in nftables, and ${why}`, fix);
 };
 
 const noRules = warning(id, "the engine has made no iptables rules", {

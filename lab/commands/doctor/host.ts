@@ -8,13 +8,13 @@ import { hostNames } from "../../../stacks/settings/hostNames.ts";
 import { SETTINGS_FACTS } from "../../observe/engineSettings.ts";
 import { CERTIFICATE_FACTS, certificatesOf, judgeCertificates } from "../../observe/etcd/certificates.ts";
 import { type FactScript, type Facts, HOST_FACTS, readFacts, shellScript } from "../../observe/facts.ts";
-import type { Finding } from "../../observe/finding.ts";
+import { type Finding, ok, problem, skipped } from "../../observe/finding.ts";
 import { FIREWALL_FACTS } from "../../observe/firewall/read.ts";
 import { enter } from "./access.ts";
 import { LOOK_SEC, reservationFacts } from "./addresses.ts";
 import { judgeEngine } from "./engine.ts";
 import { judgeSettings } from "./engineSettings.ts";
-import { found, ok, problem, skipped } from "./finding.ts";
+import { found } from "./finding.ts";
 import { judgeFirewall } from "./firewall.ts";
 import { judgeProxies, judgeSystem } from "./system.ts";
 
@@ -110,9 +110,7 @@ export function judgeHost(facts: Facts, labs: readonly LabName[]): Finding[] {
   const isRoot = uid === "0";
   const root = isRoot
     ? ok("root", "scripts run as root")
-    : problem("root", `scripts run as ${user}, and only root may do what they do`, {
-        fix: "set sudo: true, or user: root",
-      });
+    : problem("root", `scripts run as ${user}, and only root may do what they do`, "set sudo: true, or user: root");
   const unwritable = facts.all("unwritable").map((folder) =>
     problem("read-only", `${folder} is on a file system that is mounted read-only`, {
       why: "etcd, its data and the engine's settings are written there",
@@ -162,7 +160,7 @@ export const judgeChecks = (facts: Facts, lab: OverlayLab): Finding[] =>
     if (unseen !== undefined) return [skipped(id, unseen)];
     const said = facts.get(`check.${name}`);
     if (said === undefined) return [];
-    return [said === "" ? ok(id, `lab ${lab}, check ${name}: passed`) : problem(id, said, { fix })];
+    return [said === "" ? ok(id, `lab ${lab}, check ${name}: passed`) : problem(id, said, fix)];
   });
 
 /** What a login shell prints before the command that it is given. */

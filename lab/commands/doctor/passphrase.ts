@@ -2,8 +2,7 @@ import { createDecipheriv, pbkdf2 } from "node:crypto";
 import { promisify } from "node:util";
 import { readUserFile } from "../../../stacks/settings/userFile.ts";
 import { PASSPHRASE } from "../../../toolchain/environment.ts";
-import type { Finding } from "../../observe/finding.ts";
-import { problem } from "./finding.ts";
+import { type Finding, problem } from "../../observe/finding.ts";
 
 /** Rounds and sizes of the key that Pulumi derives from a passphrase (sdk/go/common/resource/config/crypt.go). */
 const [ROUNDS, KEY_BYTES, TAG_BYTES] = [1_000_000, 32, 16] as const;

@@ -1,9 +1,8 @@
 import { RunError } from "@pulumi/pulumi/errors.js";
 import { type Config, parseConfig } from "../../../stacks/settings/config.ts";
 import { withPreset } from "../../../stacks/settings/presets.ts";
-import type { Finding } from "../../observe/finding.ts";
+import { type Finding, problem } from "../../observe/finding.ts";
 import { identityOf } from "../../state/environments.ts";
-import { problem } from "./finding.ts";
 
 /** Returns the settings with their defaults, or the error that a preview would print. */
 export function checkSettings(
@@ -22,4 +21,4 @@ export function checkSettings(
 
 /** A problem of the settings, in one or more sentences. */
 export const wrong = (what: string): Finding =>
-  problem("settings", what, { fix: "the settings are explained in docs/settings.md" });
+  problem("settings", what, "the settings are explained in docs/settings.md");

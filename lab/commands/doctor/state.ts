@@ -1,22 +1,21 @@
 import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { dirname, join } from "node:path";
-import * as z from "zod";
 import { DEFAULT_ENGINE } from "../../../components/lib/dockerNames.ts";
 import type { HostAccess } from "../../../stacks/checks/schema.ts";
 import { engineSettingProblem } from "../../../stacks/settings/engineSetting.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { backendFolder } from "../../../toolchain/fileBackend.ts";
 import { errorTail, run } from "../../../toolchain/run.ts";
-import type { Finding } from "../../observe/finding.ts";
+import { type Finding, ok, problem, warning } from "../../observe/finding.ts";
 import { type Process, processes } from "../../observe/processes.ts";
-import { engineProblem, type Refusal } from "../../state/engineIdentity.ts";
+import { backendUrl } from "../../state/backend.ts";
+import { engineProblem, isMisplaced } from "../../state/engineIdentity.ts";
 import { settingsOf } from "../../state/environments.ts";
 import { holder, type Lock, readLocks } from "../../state/locks.ts";
 import { readSettingsFile } from "../../state/settingsFile.ts";
 import { configOf, parseStackConfig, valuesIn } from "../../state/stackConfig.ts";
 import { exportOf, hostsIn, NO_STACK, parseExport } from "../../state/stackExport.ts";
-import { ok, problem, warning } from "./finding.ts";
 import { judgePassphrase } from "./passphrase.ts";
 import { judgeWritable } from "./writable.ts";
 
@@ -37,12 +36,11 @@ export async function readDeployment(environment: string, env: NodeJS.ProcessEnv
       (text) => ({ text }),
       (error) => ({ failed: errorTail(error, 2) }),
     );
-  const [config, exported, whoami] = await Promise.all([
+  const [config, exported, backend] = await Promise.all([
     pulumi(...configOf(environment)),
     pulumi(...exportOf(environment)),
-    pulumi("whoami", "--json"),
+    backendUrl(env).catch(() => undefined),
   ]);
-  const backend = "text" in whoami ? z.object({ url: z.string() }).parse(JSON.parse(whoami.text)).url : undefined;
   const files = backend === undefined ? undefined : backendFolder(backend);
   const deployment = "text" in exported ? parseExport(JSON.parse(exported.text)) : undefined;
   const isKnown = !("failed" in exported) || NO_STACK.test(exported.failed);
@@ -55,6 +53,7 @@ export async function readDeployment(environment: string, env: NodeJS.ProcessEnv
     dirname(settingsOf(environment)),
     ...(home ? [home] : []),
   ];
+  const compared = isKnown && (await engineProblem(environment, deployment?.resources ?? [], "check", env));
   const findings = [
     readable(environment, "failed" in exported ? exported.failed : undefined, backend, deployment !== undefined),
     ...passphrase(backend, deployment?.secretsProvider, { ...process.env, ...env }),
@@ -62,7 +61,8 @@ export async function readDeployment(environment: string, env: NodeJS.ProcessEnv
     ...judgeWritable(written),
     ...(files ? judgeLocks(environment, readLocks(files, environment), processes()) : []),
     ...pending(environment, deployment?.pending.length ?? 0),
-    ...misplaced(isKnown ? await engineProblem(environment, deployment?.resources ?? [], "check", env) : undefined),
+    // An engine that does not answer is a finding of the host.
+    ...(compared && isMisplaced(compared) ? [compared] : []),
   ];
   const hosts = hostsIn(deployment?.resources ?? []);
   if (!("text" in config)) return { findings, settings: undefined, hosts };
@@ -83,7 +83,7 @@ function readable(
   if (failed === undefined) return ok(id, made ? `the state is readable, at ${backend}` : "the stack is empty");
   if (NO_STACK.test(failed)) return ok(id, `no stack ${environment} was made yet, at ${backend}`);
   const fix = "npx pulumi whoami --verbose shows the backend; npx pulumi login changes it";
-  return problem(id, `the state of ${environment} cannot be read: ${failed.replace(/^error: /, "")}`, { fix });
+  return problem(id, `the state of ${environment} cannot be read: ${failed.replace(/^error: /, "")}`, fix);
 }
 
 /** Self-managed backends encrypt secrets with a passphrase, unless the stack has another secrets provider. */
@@ -108,7 +108,7 @@ export function judgeLocks(environment: string, locks: readonly Lock[], all: rea
   return locks.map((lock): Finding => {
     const { owner, since, file } = lock;
     const time = since.toISOString().replace(/\..*/, "Z");
-    if (!owner) return problem("lock", `the stack has a lock since ${time} that cannot be read: ${file}`, { fix });
+    if (!owner) return problem("lock", `the stack has a lock since ${time} that cannot be read: ${file}`, fix);
     const { pid, user, host } = owner;
     const what = `the stack is locked by process ${pid} of ${user} on ${host}, since ${time}`;
     return host !== hostname() || holder(lock, all)
@@ -116,12 +116,6 @@ export function judgeLocks(environment: string, locks: readonly Lock[], all: rea
       : problem("lock", what, { why: "that process exited, and its changes may be incomplete", fix });
   });
 }
-
-/** An engine that does not answer is a finding of the host. */
-const misplaced = (refusal: Refusal | undefined): Finding[] =>
-  refusal === undefined || refusal.id === "no-engine"
-    ? []
-    : [problem(refusal.id, refusal.what, refusal.fix === undefined ? {} : { fix: refusal.fix })];
 
 function pending(environment: string, count: number): Finding[] {
   if (count === 0) return [];

@@ -1,7 +1,7 @@
 import type { LabName } from "../../../stacks/labs/index.ts";
 import type { Facts } from "../../observe/facts.ts";
-import type { Finding } from "../../observe/finding.ts";
-import { ok, problem, room, skipped, warning } from "./finding.ts";
+import { type Finding, ok, problem, skipped, warning } from "../../observe/finding.ts";
+import { room } from "./finding.ts";
 import { modulesOf, needEngine, needsOf } from "./needs.ts";
 
 /** Room on the engine's disk that images and containers of the labs need, and memory that they do. */
@@ -31,7 +31,7 @@ function withoutModule(name: string): Finding {
   // Without it packets between containers of one bridge pass no rules; the labs work all the same.
   const level = name === "br_netfilter" ? warning : problem;
   const fix = `install the kernel's full package (Debian: linux-image-amd64), then: modprobe ${name}`;
-  return level("kernel-module", `the kernel has no module ${name}`, { fix });
+  return level("kernel-module", `the kernel has no module ${name}`, fix);
 }
 
 /** Whether the labs whose scripts need root have it. */
@@ -42,7 +42,7 @@ export function judgeRoot(facts: Facts, labs: readonly LabName[]): Finding[] {
     if (root === undefined) return [];
     if (uid === "0") return [ok("root", `the lab ${lab} has root ${root}`)];
     const fix = `run this as root, or take ${lab} out of dockernet:labs`;
-    return [problem("root", `user ${name} is not root, which the lab ${lab} needs ${root}`, { fix })];
+    return [problem("root", `user ${name} is not root, which the lab ${lab} needs ${root}`, fix)];
   });
 }
 
@@ -69,10 +69,10 @@ function judgeRoom(facts: Facts): Finding[] {
   const [free, folder] = facts.get("disk")?.split(" ") ?? [];
   return [
     ...room(`free on the disk of ${folder}`, free, LEAST_DISK_MIB, (what) =>
-      problem("disk", what, { fix: "docker system df shows what takes it" }),
+      problem("disk", what, "docker system df shows what takes it"),
     ),
     ...room("free memory", facts.get("memory"), LEAST_MEMORY_MIB, (what) =>
-      warning("memory", what, { fix: "stop something, or give the host more" }),
+      warning("memory", what, "stop something, or give the host more"),
     ),
   ];
 }

@@ -1,9 +1,9 @@
 import { VM_DEFAULTS } from "../../../components/practice-vm/defaults.ts";
 import { machineTitle } from "../../findings/machine.ts";
 import type { FactScript, Facts } from "../../observe/facts.ts";
-import type { Finding } from "../../observe/finding.ts";
+import { type Finding, ok, problem, skipped, warning } from "../../observe/finding.ts";
 import type { HostMachine } from "../../observe/machines.ts";
-import { ok, problem, room, skipped, warning } from "./finding.ts";
+import { room } from "./finding.ts";
 
 /** The look at what virtual machines need of this host. */
 export const VM_FACTS: FactScript = { script: new URL("../../observe/vms.sh", import.meta.url), call: "vms" };
@@ -22,13 +22,15 @@ export function judgeVms(facts: Facts, count: number): Finding[] {
   const notRoot = `user ${name} is not root, which virtual machines need for their interfaces`;
   const otherMachine = `virtual machines need an x86_64 host, and this is ${machine}`;
   return [
-    ...(uid === "0" ? [] : [problem("root", notRoot, { fix: `run this as root, or ${NO_VMS}` })]),
-    ...(machine === "x86_64" ? [] : [problem("vm", otherMachine, { fix: NO_VMS })]),
+    ...(uid === "0" ? [] : [problem("root", notRoot, `run this as root, or ${NO_VMS}`)]),
+    ...(machine === "x86_64" ? [] : [problem("vm", otherMachine, NO_VMS)]),
     missing.length === 0
       ? ok("vm", "QEMU is installed")
-      : problem("vm", `virtual machines need missing packages: ${missing.join(", ")}`, {
-          fix: `apt-get install --no-install-recommends ${missing.join(" ")}`,
-        }),
+      : problem(
+          "vm",
+          `virtual machines need missing packages: ${missing.join(", ")}`,
+          `apt-get install --no-install-recommends ${missing.join(" ")}`,
+        ),
     judgeKvm(facts.get("vm.kvm")),
     ...room(`free memory for ${count} virtual machines`, facts.get("memory"), count * VM_DEFAULTS.memoryMiB, (what) =>
       warning("memory", what, fewer),
@@ -51,7 +53,7 @@ export function judgeMachines(machines: readonly HostMachine[] | undefined, envi
     if (machine.state === "running") return ok(id, what);
     const isLost = machine.state === "damaged" || machine.state === "gone";
     const again = isLost ? "recreates it with an empty disk" : "starts it with its disk";
-    return problem(id, what, { fix: `npx lab recover ${environment}, which ${again}` });
+    return problem(id, what, `npx lab recover ${environment}, which ${again}`);
   });
 }
 

@@ -1,8 +1,7 @@
 import { accessSync, constants, existsSync, statfsSync } from "node:fs";
 import { dirname } from "node:path";
 import { systemProblem } from "../../../toolchain/systemProblem.ts";
-import type { Finding } from "../../observe/finding.ts";
-import { ok, problem } from "./finding.ts";
+import { type Finding, ok, problem } from "../../observe/finding.ts";
 
 /** Upper limit for the size of a state and its copies. */
 const NEEDED_BYTES = 16 * 2 ** 20;

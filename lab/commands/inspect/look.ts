@@ -4,7 +4,7 @@ import { type Container, ownContainers } from "../../observe/containers.ts";
 import { clusterStore, engineVersion } from "../../observe/engineInfo.ts";
 import { etcdMember, storeKeys } from "../../observe/etcd.ts";
 import type { Interface } from "../../observe/interfaces.ts";
-import { labelled } from "../../observe/labels.ts";
+import { labelFilters, labelled } from "../../observe/labels.ts";
 import { expectedMachines, type HostMachine, machineNames, readMachines } from "../../observe/machines.ts";
 import type { Network } from "../../observe/networks.ts";
 import { type Host, observe } from "../../observe/observe.ts";
@@ -150,8 +150,7 @@ async function machinesOf(
 }
 
 async function volumesOf(session: HostSession, labels: Readonly<Record<string, string>>): Promise<string[]> {
-  const filters = Object.entries(labels).flatMap(([key, value]) => ["--filter", `label=${key}=${value}`]);
-  const listed = await session.attempt(["docker", "volume", "ls", "--format", "{{.Name}}", ...filters]);
+  const listed = await session.attempt(["docker", "volume", "ls", "--format", "{{.Name}}", ...labelFilters(labels)]);
   if (listed === undefined) throw new ProbeError("the engine did not list its volumes");
   return listed.split("\n").filter((name) => name !== "");
 }

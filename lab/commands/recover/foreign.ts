@@ -1,14 +1,14 @@
 import { hostOf } from "../../../components/lib/nodeId.ts";
 import type { Result } from "../../checks/verify.ts";
 import type { Container } from "../../observe/containers.ts";
-import { type Finding, fault } from "../../observe/finding.ts";
+import { type Finding, problem } from "../../observe/finding.ts";
 import { foreignRules } from "../../observe/firewall/foreignRules.ts";
 import { firewallOf } from "../../observe/firewall/read.ts";
 import type { Firewall } from "../../observe/firewall/rules.ts";
 import { between } from "../../observe/firewall/ways.ts";
 import { type Interface, interfacesOf } from "../../observe/interfaces.ts";
 import type { Network } from "../../observe/networks.ts";
-import { hostSessions } from "../../observe/sessions.ts";
+import { here } from "../../observe/sessions.ts";
 import { environmentOf } from "../../state/ours.ts";
 import type { Outputs } from "../../state/outputs.ts";
 
@@ -24,7 +24,7 @@ export async function foreigners(
   results: readonly Result[],
 ): Promise<Finding[]> {
   if (results.every(({ passed }) => passed)) return [];
-  const session = hostSessions()(undefined);
+  const session = here();
   const [containers, networks] = [await session.containers(), await session.networks()];
   const ours = [...containers.values()].filter((each) => environmentOf(each) === environment);
   const blocks = [
@@ -54,7 +54,7 @@ export function inTheWay(
   // The default networks are the engine's, and the environment's only to use.
   const own = named("network").filter((name) => !["bridge", "host", "none"].includes(name));
   const taken = (kind: "container" | "network", fix: string) => (name: string) =>
-    fault(
+    problem(
       `${kind}-foreign`,
       `a ${kind} that is not this project's (it has none of its labels) has the name ${name}`,
       `${fix} ${name}`,
@@ -79,12 +79,12 @@ export function interfacesInTheWay(results: readonly Result[], interfaces: reado
     const what = other
       ? `this host has a cable with the ends ${name} and ${other.name}, which should be in namespaces`
       : `this host has an interface ${name}, which should be in a namespace`;
-    return [fault("interface-extra", what, `ip link delete ${name}`)];
+    return [problem("interface-extra", what, `ip link delete ${name}`)];
   });
 }
 
 /** The rules of the firewall that are neither the engine's nor this project's, and concern these blocks and bridges. */
 export const rulesInTheWay = (firewall: Firewall, blocks: readonly string[], bridges: readonly string[]): Finding[] =>
   foreignRules(firewall, between(blocks, bridges)).map(({ rule, fix }) =>
-    fault("firewall-rule", `a firewall rule that is neither the engine's nor this project's: ${rule}`, fix),
+    problem("firewall-rule", `a firewall rule that is neither the engine's nor this project's: ${rule}`, fix),
   );

@@ -1,5 +1,4 @@
 import { failureTolerance } from "../../../components/lib/etcd.ts";
-import { ownerOf } from "../../../components/lib/identity.ts";
 import { hostId } from "../../../components/lib/nodeId.ts";
 import { errorTail } from "../../../toolchain/run.ts";
 import { LabError } from "../../cli/errors.ts";
@@ -8,7 +7,7 @@ import type { Finding } from "../../observe/finding.ts";
 import { runOverSsh } from "../../observe/overSsh.ts";
 import { hostNamed, hostSessions } from "../../observe/sessions.ts";
 import { managersOf } from "../../observe/swarm.ts";
-import { identityOf } from "../../state/environments.ts";
+import { markOf } from "../../state/ours.ts";
 import { type Outputs, readOutputs } from "../../state/outputs.ts";
 import { pulumi } from "../../state/pulumi.ts";
 import { rerun } from "../../state/rerun.ts";
@@ -118,7 +117,7 @@ async function rejoin(environment: string, first: string): Promise<void> {
     await onNode(outputs, first, "rejoin", {
       TOKEN,
       JOIN: lanAddress(outputs, through),
-      OWNER: ownerOf(identityOf(environment)),
+      OWNER: markOf(environment),
     });
     await joinAgain(environment, []);
     return;

@@ -6,9 +6,9 @@ import { LabError } from "../../cli/errors.ts";
 import type { Finding } from "../../observe/finding.ts";
 import { expectedMachines, type HostMachine, machineNames, readMachines } from "../../observe/machines.ts";
 import { orphans, processes } from "../../observe/processes.ts";
-import { hostSessions } from "../../observe/sessions.ts";
+import { here } from "../../observe/sessions.ts";
 import { backendUrl } from "../../state/backend.ts";
-import { engineProblem, engineRecord, refused } from "../../state/engineIdentity.ts";
+import { engineProblem, engineRecord, isMisplaced, refused } from "../../state/engineIdentity.ts";
 import { endDrill, readJournal } from "../../state/journal.ts";
 import { readLocks } from "../../state/locks.ts";
 import { lostState, notUp } from "../../state/lost.ts";
@@ -74,7 +74,7 @@ export async function planFor(environment: string, moves = false, afterDrill = f
   if (problem?.id === "other-engine" && moves) {
     return unseen(moveStep(environment, problem.what, engineRecord(resources)?.urn ?? ""), ...halfDone);
   }
-  if (problem !== undefined && problem.id !== "no-engine") throw refused(problem);
+  if (problem && isMisplaced(problem)) throw refused(problem);
   // Any other repair would be aimed at the drill's symptoms.
   const drill = afterDrill ? undefined : readJournal(environment)?.drill;
   if (drill !== undefined) {
@@ -123,7 +123,7 @@ const damageSteps = async (environment: string, outputs: Outputs, failed: readon
 async function faultyMachines(environment: string, { topology }: Outputs): Promise<HostMachine[]> {
   const names = machineNames(topology);
   if (names.size === 0) return [];
-  const seen = await readMachines(hostSessions()(undefined));
+  const seen = await readMachines(here());
   return (expectedMachines(names, markOf(environment), seen) ?? []).filter(({ state }) => state !== "running");
 }
 

@@ -1,7 +1,6 @@
-import { readScript } from "../../../components/host-script/scriptText.ts";
 import { certificatesIn } from "../../../components/lib/certificates.ts";
-import { type FactScript, type Facts, readFacts } from "../facts.ts";
-import { type Finding, fault } from "../finding.ts";
+import { type FactScript, type Facts, factsOn } from "../facts.ts";
+import { type Finding, problem } from "../finding.ts";
 import type { HostSession } from "../session.ts";
 
 /** Certificates that end within this time should be renewed, in days. */
@@ -23,8 +22,8 @@ export const CERTIFICATE_FACTS: FactScript = { script: new URL("ask.sh", import.
 
 /** The certificates of etcd and the engine on a host; none without TLS, undefined if the host does not answer. */
 export async function hostCertificates(session: HostSession): Promise<HostCertificate[] | undefined> {
-  const text = await session.read(["sh", "-c", `${readScript(CERTIFICATE_FACTS.script)}\n${CERTIFICATE_FACTS.call}`]);
-  return text === undefined ? undefined : certificatesOf(readFacts(text));
+  const facts = await factsOn(session, CERTIFICATE_FACTS);
+  return facts && certificatesOf(facts);
 }
 
 export const certificatesOf = ({ all }: Facts): HostCertificate[] =>
@@ -41,7 +40,7 @@ export function judgeCertificates(found: readonly HostCertificate[], address?: s
   if (found.length === 0) return [];
   const id = "certificates";
   const problems = found.flatMap((each) => certificateProblem(each, address, now) ?? []);
-  if (problems.length > 0) return problems.map((what) => fault(id, what, RENEW));
+  if (problems.length > 0) return problems.map((what) => problem(id, what, RENEW));
   const first = Math.min(...found.map(({ certificate }) => Number(certificatesIn(certificate)?.[0]?.validToDate)));
   const days = Math.floor((first - Number(now)) / DAY_MS);
   const what = `its certificates for etcd are valid until ${day(new Date(first))}, ${days} days`;

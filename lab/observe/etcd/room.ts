@@ -1,5 +1,5 @@
 import { type Facts, readFacts } from "../facts.ts";
-import { type Finding, fault } from "../finding.ts";
+import { type Finding, problem } from "../finding.ts";
 import type { HostSession } from "../session.ts";
 import { etcdText } from "./script.ts";
 
@@ -67,23 +67,25 @@ export function roomProblems({
 }: EtcdRoom): Finding[] {
   const problems: Finding[] = [];
   if (free !== undefined && free < LEAST_FREE) {
-    problems.push(fault("etcd-free", `${megabytes(free)} free in ${folder}, and etcd needs ${megabytes(LEAST_FREE)}`));
+    problems.push(
+      problem("etcd-free", `${megabytes(free)} free in ${folder}, and etcd needs ${megabytes(LEAST_FREE)}`),
+    );
   }
   if (gone) {
-    problems.push(fault("etcd-replace", `there is no data in ${folder}: its disk is not mounted, or it was deleted`));
+    problems.push(problem("etcd-replace", `there is no data in ${folder}: its disk is not mounted, or it was deleted`));
   } else if (complaint !== "") {
     const what = `etcd does not work with the data in ${folder}, which is lost, corrupt or of another cluster (${complaint})`;
-    problems.push(fault("etcd-replace", what));
+    problems.push(problem("etcd-replace", what));
   }
   if (alarms.includes("CORRUPT") || hashes > 1) {
     const why = hashes > 1 ? "its members hold different v3 keys" : "a member found its data corrupt";
-    problems.push(fault("etcd-restore", alarms.includes("CORRUPT") ? `alarm CORRUPT: ${why}` : why));
+    problems.push(problem("etcd-restore", alarms.includes("CORRUPT") ? `alarm CORRUPT: ${why}` : why));
   }
   const used = `the database has ${megabytes(database)} of its quota of ${megabytes(quota)}`;
   if (alarms.includes("NOSPACE")) {
-    problems.push(fault("etcd-compact", `alarm NOSPACE: ${used}, and the v3 API refuses writes`));
+    problems.push(problem("etcd-compact", `alarm NOSPACE: ${used}, and the v3 API refuses writes`));
   } else if (quota > 0 && database > MOST_USED * quota) {
-    problems.push(fault("etcd-compact", used));
+    problems.push(problem("etcd-compact", used));
   }
   return problems;
 }

@@ -1,4 +1,4 @@
-import { type FactScript, type Facts, readFacts, shellScript } from "../facts.ts";
+import { type FactScript, type Facts, factsOn } from "../facts.ts";
 import type { HostSession } from "../session.ts";
 import { readIptables } from "./iptables.ts";
 import { readNftables } from "./nftables.ts";
@@ -27,6 +27,6 @@ export function readFirewall(facts: Facts): Firewall | undefined {
 
 /** Returns all rules of a host; undefined without permission to list them. */
 export async function firewallOf(session: HostSession): Promise<Firewall | undefined> {
-  const printed = await session.read(["sh", "-c", shellScript([FIREWALL_FACTS])]);
-  return printed === undefined ? undefined : readFirewall(readFacts(printed));
+  const facts = await factsOn(session, FIREWALL_FACTS);
+  return facts && readFirewall(facts);
 }

@@ -1,7 +1,7 @@
 import { labelled } from "../../../cli/table.ts";
 import { type Context, upAgain } from "../../../findings/context.ts";
 import { behind, meantAt, portFaults } from "../../../findings/port.ts";
-import { fault } from "../../../observe/finding.ts";
+import { problem } from "../../../observe/finding.ts";
 import { publishing } from "../../../observe/firewall/needed.ts";
 import { listeners } from "../../../observe/listeners.ts";
 import { observe } from "../../../observe/observe.ts";
@@ -47,7 +47,7 @@ async function explainPort(context: Context, port: number): Promise<Explanation>
     ["TCP probe", `${at}:${port} is ${await probeTcp(at, port, PATIENCE_SEC)}`],
   ];
   const silent = `no process listens on port ${port}, which the lab publishes for ${meant[0]?.container}`;
-  const missing = meant.length > 0 && programs.length === 0 ? [fault("port-listener", silent, upAgain(context))] : [];
+  const missing = meant.length > 0 && programs.length === 0 ? [problem("port-listener", silent, upAgain(context))] : [];
   const found = await portFaults(context, port);
   const faults = found.some(({ level }) => level === "skipped") ? found : [...missing, ...found];
   return explanation(
