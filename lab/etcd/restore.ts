@@ -52,7 +52,7 @@ export type Networks = Target | "backup" | "none";
 /** Restores a backup on all members. On failure, puts the previous data back and throws a LabError. */
 export async function restore(
   targets: readonly Target[],
-  { keys, data }: Backup,
+  { keys, data }: Pick<Backup, "keys" | "data">,
   networks: Networks,
   report: (line: string) => void,
 ): Promise<void> {
@@ -67,8 +67,8 @@ export async function restore(
   const halted: Target[] = [];
   try {
     for (const target of targets) {
+      halted.push(target); // also if its answer is lost
       const aside = (await on(target, "halt", { STAMP })).get("aside");
-      halted.push(target);
       report(`stopped ${target.name}${aside ? `; its data is in ${aside}` : ", which has no data"}`);
     }
     const found = keysIn(
@@ -87,8 +87,12 @@ export async function restore(
     }
     for (const target of targets) await on(target, "finish");
   } catch (error) {
-    await putBack(targets, halted, STAMP, report);
-    throw new LabError(`the restore failed, and the data of before was put back: ${(error as Error).message}`);
+    const left = await putBack(halted, STAMP, report);
+    const outcome =
+      left.length === 0
+        ? "the data of before was put back"
+        : `the data of ${left.join(", ")} may still be set aside, in data.before-${STAMP}`;
+    throw new LabError(`the restore failed, and ${outcome}: ${(error as Error).message}`);
   }
   await on(first, "drop", { STAMP });
 }
@@ -105,16 +109,14 @@ async function send(target: Target, data: Buffer, STAMP: string): Promise<void> 
   }
 }
 
-async function putBack(
-  targets: readonly Target[],
-  halted: readonly Target[],
-  STAMP: string,
-  report: (line: string) => void,
-): Promise<void> {
-  for (const target of targets) {
-    const verb = halted.includes(target) ? "put_back" : "start_member";
-    await on(target, verb, { STAMP }).catch((error) =>
-      report(`${target.name} could not be put back: ${error.message}`),
-    );
+/** Returns the names of the members on which that fails. */
+async function putBack(halted: readonly Target[], STAMP: string, report: (line: string) => void): Promise<string[]> {
+  const left: string[] = [];
+  for (const target of halted) {
+    await on(target, "put_back", { STAMP }).catch((error) => {
+      report(`${target.name} could not be put back: ${error.message}`);
+      left.push(target.name);
+    });
   }
+  return left;
 }

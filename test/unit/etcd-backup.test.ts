@@ -14,11 +14,13 @@ import {
   unpackedBytes,
   writeBackup,
 } from "../../lab/etcd/backupFile.ts";
+import { restore } from "../../lab/etcd/restore.ts";
 import { cautions, isOther, type MemberLook, refusals, stateOf, stepsOf } from "../../lab/etcd/restorePlan.ts";
 import { copyProblem, digestOf, type EtcdKey, readKeys } from "../../lab/observe/etcd/keys.ts";
 import { readRoom, roomProblems } from "../../lab/observe/etcd/room.ts";
 import { etcdText } from "../../lab/observe/etcd/script.ts";
 import { readFacts } from "../../lab/observe/facts.ts";
+import { openSession } from "../../lab/observe/sessions.ts";
 import { attempt } from "../../toolchain/run.ts";
 
 const key = (name: string, index: number, value = "v", api: EtcdKey["api"] = "v2"): EtcdKey => ({
@@ -301,4 +303,31 @@ describe("the room of an etcd member", () => {
         id ? [[id, true]] : [],
       ));
   }
+});
+
+describe("a restore whose connection breaks", () => {
+  /** The verbs that two hosts got, of which the first fails at these, and the error. */
+  async function restored(...failing: string[]) {
+    const verbs: string[] = [];
+    const targets = ["one", "two"].map((name) => {
+      const session = openSession(name, async (_command, _ms, _signal, input = "") => {
+        const verb = input.split("\n").at(-2) ?? "";
+        verbs.push(`${verb} ${name}`);
+        if (name === "one" && failing.includes(verb)) throw new Error("broken pipe");
+        return "";
+      });
+      return { name, peer: "", session };
+    });
+    const said = await restore(targets, { keys: [], data: Buffer.from("x") }, "backup", () => {}).catch(String);
+    return { verbs, said: String(said) };
+  }
+
+  it("puts back data that was set aside without an answer, and leaves the members that it has not reached", async () => {
+    assert.deepEqual((await restored("halt")).verbs, ["part one", "halt one", "put_back one"]);
+  });
+
+  it("says where the data is that it could not put back", async () => {
+    assert.doesNotMatch((await restored("halt")).said, /data\.before-/);
+    assert.match((await restored("halt", "put_back")).said, / one .*data\.before-\d{4}/);
+  });
 });
