@@ -40,11 +40,9 @@ damage() {
   fi
   checked=0
   said=$(qemu-img check -q -f qcow2 "$disk" 2>&1) || checked=$?
-  case $checked in
-  0 | 3) ;;
-  2) echo "its disk is corrupt: $(printf '%s\n' "$said" | grep . | head -n 1)" ;;
-  # QEMU has started in the meantime.
-  *) case $said in *lock*) ;; *) echo "its disk cannot be read: $(printf '%s\n' "$said" | grep . | head -n 1)" ;; esac ;;
+  # A damaged machine loses its disk, so a check that fails for another reason, or does not run, says nothing.
+  case "$checked $said" in
+  2\ * | 1\ *"qcow2 format"* | 1\ *"qcow2 header"*) echo "its disk is corrupt: $(printf '%s\n' "$said" | grep . | head -n 1)" ;;
   esac
 }
 

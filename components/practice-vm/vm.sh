@@ -122,6 +122,7 @@ END
 
 # The owner's mark is the first file created and the last one removed.
 up() {
+  [ ! -e "$VMS/$NAME/disk.qcow2" ] || existed
   umask 077
   mkdir -p "$VMS/$NAME"
   cd "$VMS/$NAME" || exit

@@ -229,6 +229,7 @@ await_token() {
 }
 
 up() {
+  [ "$state" = inactive ] || existed
   mkdir -p "$STATE"
   note_networks
   echo "${OWNER-}" >"$STATE/owner"

@@ -107,6 +107,7 @@ up() {
     down
     id=
   fi
+  [ -z "$id" ] || existed
   each_file create_file
   if [ -n "$id" ]; then
     # The engine waits after each task.

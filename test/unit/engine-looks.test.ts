@@ -100,6 +100,12 @@ describe("a script that asks an engine", () => {
       assert.deepEqual(changes("inactive"), { ok: true, changed: ["swarm init"] });
     });
 
+    it("stays in a swarm that the state does not know yet, if the first up fails", () => {
+      assert.deepEqual(changes("pending", { verb: "up" }), { ok: false, changed: [] });
+      const variables = { JOIN: OTHER, TOKEN: "t", CLUSTER: "c2" };
+      assert.deepEqual(changes("active", { verb: "up", variables }), { ok: false, changed: [] });
+    });
+
     it("creates no second swarm while another manager is silent, which may have the first", () => {
       const curl = `echo "* connect to ${OTHER} port 2377 failed: No route to host"; exit 7`;
       assert.deepEqual(changes("inactive", { curl }), { ok: false, changed: [] });
@@ -115,6 +121,33 @@ describe("a script that asks an engine", () => {
       assert.deepEqual(changes("active", { variables: joins }), { ok: true, changed: [] });
       assert.deepEqual(changes("active", { variables: { ...joins, CLUSTER: "c2" } }), { ok: false, changed: [] });
     });
+  });
+
+  it("keeps a service that the state does not know yet, if the first up fails", () => {
+    const variables = { NAME: "web", OWNER: MINE, CLUSTER: "c1", SPEC: "{}", WITHIN: "1", STAY: "1", DELAY: "0" };
+    const programs = { docker: `echo 1 id ${MINE}`, curl: "echo '[]'" };
+    const { status, changed } = run("swarm-service/service.sh", "up", variables, programs);
+    assert.deepEqual([status, changed], [1, []]);
+  });
+
+  it("calls the disk of a virtual machine damaged only if qemu-img has looked at it", () => {
+    mkdirSync(join(folder, "vm"));
+    for (const file of ["disk.qcow2", "disk.raw", "vmlinuz", "initrd", "arguments", "settings.tar"])
+      writeFileSync(join(folder, "vm", file), "x");
+    const script = `cd ${PROJECT}/components/practice-vm; . ./machines.sh; . ./health.sh; VMS=${folder} NAME=vm; machine_state`;
+    for (const [code, said, expected] of [
+      [0, "", "stopped"],
+      [2, "ERROR refcount block 0 is outside image", "damaged"],
+      [1, "Could not open 'disk.qcow2': Image is not in qcow2 format", "damaged"],
+      [1, "Could not open 'disk.qcow2': qcow2 header too short", "damaged"],
+      [1, "Could not open 'disk.qcow2': Too many open files", "stopped"],
+      [127, "qemu-img: not found", "stopped"],
+      [137, "", "stopped"],
+    ]) {
+      program("qemu-img", `echo "${said}" >&2; exit ${code}`);
+      const { stdout } = spawnSync("sh", ["-c", script], { env: { PATH: [folder, process.env.PATH].join(delimiter) } });
+      assert.equal(String(stdout).split(" ")[0], expected, `${code} ${said}`);
+    }
   });
 
   it("starts only containers again that the engine stopped in its start, and none if that time is not known", () => {
