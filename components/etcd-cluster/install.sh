@@ -5,6 +5,8 @@
 
 # Packages that were installed for members on this host. They are removed with the last member.
 PACKAGES=/var/lib/dockernet-etcd.packages
+# Exists if the host had a user or settings for etcd before them.
+HAD_ETCD=$PACKAGES.shared
 # Links to the programs of an archive. etcdutl is part of etcd since 3.5.
 LINKS="/usr/local/bin/etcd /usr/local/bin/etcdctl /usr/local/bin/etcdutl"
 
@@ -88,13 +90,15 @@ locked() {
 install_package() {
   [ -x /usr/bin/etcd ] && [ -x /usr/bin/etcdctl ] && return
   missing=$(for each in etcd-server etcd-client; do dpkg-query -W -f '${Status}' "$each" 2>/dev/null | grep -q 'ok installed$' || echo "$each"; done)
+  if id etcd >/dev/null 2>&1 || [ -e /etc/default/etcd ]; then : >"$HAD_ETCD"; fi
+  was=$(systemctl is-enabled etcd.service 2>/dev/null || :)
   echo "$missing" >>"$PACKAGES"
   # Debian's package starts a member of its own at installation, on the same ports.
   systemctl mask --runtime --quiet etcd.service 2>/dev/null || true
   # shellcheck disable=SC2086 # one word a package
   apt_get install --no-install-recommends $missing
   systemctl unmask --runtime --quiet etcd.service
-  systemctl disable --quiet etcd.service 2>/dev/null
+  [ "$was" = enabled ] || systemctl disable --quiet etcd.service 2>/dev/null
 }
 
 # An interrupted download stays in /var/tmp, which is cleared by age, and the next attempt continues it.
@@ -156,9 +160,12 @@ prune() {
     done
     rm -rf "$home"
   done
-  if [ -s "$PACKAGES" ] && ! grep -Fqsx /usr/bin /var/lib/dockernet-etcd-*/program; then
+  if grep -Fqsx /usr/bin /var/lib/dockernet-etcd-*/program; then return; fi
+  if [ -s "$PACKAGES" ]; then
+    # A purge deletes that user, those settings and /var/lib/etcd, where no member of this project keeps anything.
+    if [ -e "$HAD_ETCD" ] || { [ -e /var/lib/etcd ] && ! rmdir /var/lib/etcd 2>/dev/null; }; then removal=remove; else removal=purge; fi
     # shellcheck disable=SC2046 # one word a package
-    apt_get purge $(cat "$PACKAGES")
+    apt_get "$removal" $(cat "$PACKAGES")
   fi
-  grep -Fqsx /usr/bin /var/lib/dockernet-etcd-*/program || rm -f "$PACKAGES"
+  rm -f "$PACKAGES" "$HAD_ETCD"
 }

@@ -280,6 +280,24 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     assert.equal(await on(1, "systemctl", "is-enabled", "etcd").catch(() => "disabled"), "disabled");
     await up({ until: "nodes" });
     await assert.rejects(on(1, "ls", "/usr/bin/etcd"));
+    await assert.rejects(on(1, "id", "etcd"));
+  });
+
+  it("removes the package without the data and the unit of another etcd", async () => {
+    const unit = "/etc/systemd/system/etcd.service";
+    const text = "[Service]\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target";
+    await on(
+      1,
+      "sh",
+      "-ec",
+      `mkdir /var/lib/etcd; echo theirs >/var/lib/etcd/db; echo "$0" >${unit}; systemctl enable etcd`,
+      text,
+    );
+    await up({ until: "cluster" });
+    await up({ until: "nodes" });
+    await assert.rejects(on(1, "ls", "/usr/bin/etcd"));
+    assert.equal(await on(1, "sh", "-c", "cat /var/lib/etcd/db; systemctl is-enabled etcd"), "theirs\nenabled");
+    await on(1, "sh", "-ec", `systemctl disable etcd; rm ${unit}; apt-get purge --yes etcd-server`);
   });
 
   it("names the members that do not answer if there is no quorum, and a second up succeeds after the fix", async () => {
