@@ -49,7 +49,9 @@ export function settle({ cli, plugins, images }: Machine): void {
     DOCKERNET_HOME: plugins.built ? plugins.home : "",
   };
   const lines = Object.entries(known).map(([key, value]) => `${key}=${quote(value)}\n`);
-  writeFileSync(join(OWN, "machine"), lines.join(""));
+  const [file, text] = [join(OWN, "machine"), lines.join("")];
+  // Another command may be reading it.
+  if (!existsSync(file) || readFileSync(file, "utf8") !== text) writeFileSync(file, text);
 }
 
 /** The image source that the set-up chose; undefined if this checkout was not set up, or not by this user. */
