@@ -27,7 +27,7 @@ export interface HitCounterArgs {
    */
   readonly publish?: Pick<Publish, "address" | "port">;
   /**
-   * Labels of the containers and of the volume.
+   * Labels of the containers and of a new volume.
    * @default - none
    */
   readonly labels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
@@ -72,10 +72,8 @@ export class HitCounter extends pulumi.ComponentResource {
     const hits = new docker.Volume(
       `${name}-hits`,
       { name: args.names.volume, labels: labelInputs(labels) },
-      childOptions(opts, {
-        parent: this,
-        deleteBeforeReplace: true,
-      }),
+      // With other labels it would be a new one, without the hits.
+      childOptions(opts, { parent: this, deleteBeforeReplace: true, ignoreChanges: ["labels"] }),
     );
     this.redis = new Container(
       `${name}-redis`,

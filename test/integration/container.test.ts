@@ -3,7 +3,9 @@ import { randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { BridgeNetwork } from "../../components/BridgeNetwork.ts";
 import { Container, type ContainerArgs } from "../../components/Container.ts";
+import { HitCounter } from "../../components/HitCounter.ts";
 import { ServiceImage } from "../../components/ServiceImage.ts";
 import { run } from "../../toolchain/run.ts";
 import { sourceHere } from "../examples.ts";
@@ -50,4 +52,21 @@ describe("a container of one's own", function () {
       await assert.rejects(stack.up({ program }), said);
     });
   }
+
+  it("keeps the hits of a HitCounter that gets other labels", async () => {
+    const [redis, web] = [await sourceHere("redis"), await sourceHere("web")];
+    const names = { redis: `${name}-redis`, web: `${name}-web`, volume: name };
+    const labelled = (team: string) => async () => {
+      const network = new BridgeNetwork("net", { networkName: name }).networkName;
+      const images = {
+        redis: new ServiceImage("redis", { source: redis }).imageId,
+        web: new ServiceImage("web", { source: web }).imageId,
+      };
+      new HitCounter("hits", { network, images, names, labels: { team } });
+    };
+    for (const count of ["1", "2"]) {
+      await stack.up({ program: labelled(count) });
+      assert.equal(await run("docker", ["exec", names.redis, "redis-cli", "incr", "hits"]), count);
+    }
+  });
 });
