@@ -39,12 +39,17 @@ export interface RunOptions {
 }
 
 /** Runs a command and returns its standard output, trimmed; throws if it fails or exceeds `timeoutMs`. */
-export async function run(command: string, args: readonly string[], options: RunOptions = {}): Promise<string> {
+export const run = async (command: string, args: readonly string[], options?: RunOptions): Promise<string> =>
+  String(await runForBytes(command, args, options)).trim();
+
+/** Like {@link run}, but returns the output as it is. */
+export async function runForBytes(command: string, args: readonly string[], options: RunOptions = {}): Promise<Buffer> {
   const { cwd, env, timeoutMs, input, signal } = options;
   const running = execFileAsync(command, args, {
     cwd,
     env: { ...process.env, ...env },
     timeout: timeoutMs,
+    encoding: "buffer",
     maxBuffer: 500 * 2 ** 20, // of a string, Node.js holds 2^29 characters
   });
   if (input !== undefined) {
@@ -58,12 +63,13 @@ export async function run(command: string, args: readonly string[], options: Run
   const late = (cause?: unknown) => new Error(`${command} was not done in ${timeoutMs} ms`, { cause });
   const { stdout } = await running
     .catch((error) => {
+      Object.assign(error, { stdout: String(error.stdout), stderr: String(error.stderr) });
       throw error.killed && !signal?.aborted ? late(error) : error;
     })
     .finally(() => signal?.removeEventListener("abort", end));
   // A command that handles the signal and exits with 0, as docker does, must not count as success.
   if (running.child.killed) throw late();
-  return stdout.trim();
+  return stdout;
 }
 
 /** Like {@link run}, but returns undefined if the command fails or does not exist. */

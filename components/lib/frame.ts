@@ -1,5 +1,5 @@
 /** The marks of host-script/frame.sh. */
-export const [BEGIN, END, FOLD] = ["<dockernet:1>", "</dockernet:1>", "<dockernet:fold>"];
+const [BEGIN, END, FOLD] = ["<dockernet:1>", "</dockernet:1>", "<dockernet:fold>"];
 
 /** The output of a script between the marks, with long lines joined; undefined if a mark is missing. */
 export function unframed(printed: string | undefined): string | undefined {
@@ -15,10 +15,8 @@ export function unframed(printed: string | undefined): string | undefined {
 /** The output before the first mark, for example from a login shell. */
 export const noiseBefore = (printed: string): string => printed.split(`${BEGIN}\n`)[0]?.trim() ?? "";
 
-/** Splits output into the text between the marks and the bytes after them; undefined if a mark is missing. */
-export function withAttachment(printed: Buffer): { readonly text: string; readonly bytes: Buffer } | undefined {
-  const last = `\n${END}\n`;
-  const end = printed.indexOf(last) + last.length;
-  const text = unframed(printed.toString("utf8", 0, end));
-  return text === undefined ? undefined : { text, bytes: printed.subarray(end) };
+/** The bytes between the marks of `run_framed`; undefined if a mark is missing. */
+export function unframedBytes(printed: Buffer): Buffer | undefined {
+  const [from, to] = [printed.indexOf(`${BEGIN}\n`), printed.lastIndexOf(`\n${END}`)];
+  return from < 0 || to < from ? undefined : printed.subarray(from + BEGIN.length + 1, to);
 }

@@ -1,12 +1,12 @@
 # shellcheck shell=sh
 # Copies what the etcd member NAME on this host holds, restores the copy into a scratch member, and prints facts: version,
 # token, the keys of the cluster before and after the copy and of the scratch member, and the sizes of two files (data, snapshot),
-# whose bytes follow the frame.
+# whose bytes follow a NUL.
 # `etcdctl snapshot save` has the v3 keys alone. The v2 keys are in the snapshots and the log of raft. `etcdctl backup` copies
 # both, and draws the id of a new cluster for the copy, but it leaves out what the log says of members. Each such entry
 # counts in the index of the v2 keys, so that later writes on condition of an index, as Docker's all are, would fail in the
 # copy. So a first scratch member reads the whole log and writes a snapshot of raft, and `etcdctl backup` copies that.
-# Removes everything that it creates. Variables: NAME; MAX_BYTES of the copy; BEGIN and END, the marks of the frame.
+# Removes everything that it creates. Variables: NAME; MAX_BYTES of the copy.
 # shellcheck source=lab/etcd/scratch.sh
 . ./scratch.sh
 
@@ -82,7 +82,6 @@ backup() {
   WORK=$(mktemp -d /var/tmp/dockernet-etcd-backup.XXXXXX) || refuse "no folder could be made in /var/tmp"
   trap end EXIT
   trap 'exit 1' INT TERM HUP
-  printf '\n%s\n' "${BEGIN:?}"
   echo "version $(version)"
   echo "token $(cat "$STATE/token")"
   first=$(revision) || refuse "it has no quorum"
@@ -95,6 +94,6 @@ backup() {
   size=$((data + snapshot))
   [ "$size" -le "${MAX_BYTES:?}" ] || refuse "the copy has $size bytes, and lab backup takes at most $MAX_BYTES; use etcdctl snapshot save"
   try
-  printf '%s\n' "data $data" "snapshot $snapshot" "${END:?}"
+  printf 'data %s\nsnapshot %s\n\0' "$data" "$snapshot"
   cat "$WORK/data.tgz" "$WORK/snapshot.gz"
 }

@@ -1,5 +1,4 @@
 import { resolve } from "node:path";
-import { BEGIN, END } from "../../components/lib/frame.ts";
 import { elapsed } from "../../toolchain/step.ts";
 import { LabError } from "../cli/errors.ts";
 import { contextOf, type EnvironmentHost, environmentHost } from "../findings/context.ts";
@@ -30,7 +29,7 @@ export async function takeBackup(environment: string, outputs: Outputs, report: 
   const source = await sourceOf(environment, hosts);
   report(`copying the data of ${source.name}, and starting a scratch member from the copy`);
   const access = hostNamed(outputs.hosts, source.name);
-  const variables = { NAME: source.name, MAX_BYTES: String(MAX_BYTES), BEGIN, END };
+  const variables = { NAME: source.name, MAX_BYTES: String(MAX_BYTES) };
   const { facts, bytes } = await etcdDownload(source.name, access, SCRIPT, "backup", variables);
   const file = (key: string, from: number) => {
     const size = Number(facts.get(key));

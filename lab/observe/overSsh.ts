@@ -1,11 +1,11 @@
 import { resolve } from "node:path";
 import { readScript } from "../../components/host-script/scriptText.ts";
-import { noiseBefore, unframed } from "../../components/lib/frame.ts";
+import { noiseBefore, unframed, unframedBytes } from "../../components/lib/frame.ts";
 import { quote } from "../../components/lib/quote.ts";
 import { KEPT_SEC, type SshTarget, sshOptions } from "../../components/lib/sshOptions.ts";
 import type { HostAccess } from "../../stacks/checks/schema.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
-import { attempt, errorTail, type RunOptions, run } from "../../toolchain/run.ts";
+import { attempt, errorTail, type RunOptions, runForBytes } from "../../toolchain/run.ts";
 
 const FRAME = readScript(new URL("../../components/host-script/frame.sh", import.meta.url));
 /** Exit code of ssh if ssh itself failed (ssh(1)). */
@@ -26,20 +26,32 @@ export const runOverSsh = async (...asked: Parameters<typeof askOverSsh>): Promi
  * fails. The text and the error exclude what the login shell itself prints. `first` are ssh options that take
  * precedence.
  */
-export async function askOverSsh(
+export async function askOverSsh(...asked: Parameters<typeof printedOverSsh>): Promise<Answer> {
+  const printed = String(await printedOverSsh(...asked)).trim();
+  const text = unframed(printed);
+  if (text === undefined) throw loginShellEnded(asked[0], 0, printed);
+  return { text: text.trim(), noise: noiseBefore(printed) };
+}
+
+/** The same for a script whose output is not text. */
+export async function bytesOverSsh(...asked: Parameters<typeof printedOverSsh>): Promise<Buffer> {
+  const printed = await printedOverSsh(...asked);
+  const bytes = unframedBytes(printed);
+  if (bytes === undefined) throw loginShellEnded(asked[0], 0, String(printed));
+  return bytes;
+}
+
+async function printedOverSsh(
   access: HostAccess,
   script: string,
   options: Omit<RunOptions, "input"> = {},
   first: readonly string[] = [],
-): Promise<Answer> {
+): Promise<Buffer> {
   const input = `LC_ALL=C; export LC_ALL\n${FRAME}\nbody() {\n${script}\n}\nrun_framed body\n`;
   if (access.jump && first.length === 0 && !options.signal?.aborted) await opened(loginTo(access), options.signal);
-  const printed = await run("ssh", [...first, ...sshShell(access)], { ...options, input }).catch((error) => {
+  return runForBytes("ssh", [...first, ...sshShell(access)], { ...options, input }).catch((error) => {
     throw onItsOwn(access, error);
   });
-  const text = unframed(printed);
-  if (text === undefined) throw loginShellEnded(access, 0, printed);
-  return { text: text.trim(), noise: noiseBefore(printed) };
 }
 
 function loginTo(access: HostAccess): string[] {

@@ -11,6 +11,7 @@ import { lookAtHost } from "../../lab/commands/doctor/host.ts";
 import { explain } from "../../lab/commands/explain/explain.ts";
 import { inspect } from "../../lab/commands/inspect/inspect.ts";
 import { findLeftovers } from "../../lab/commands/sweep/survey.ts";
+import { readBackup } from "../../lab/etcd/backupFile.ts";
 import { runOverSsh } from "../../lab/observe/overSsh.ts";
 import { readSshBanner } from "../../lab/observe/sshBanner.ts";
 import type { HostAccess } from "../../stacks/checks/schema.ts";
@@ -18,6 +19,7 @@ import { parseConfig } from "../../stacks/settings/config.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { attempt, run } from "../../toolchain/run.ts";
 import { type Environment, failures, makeEnvironment, unchanged } from "../integration/environment.ts";
+import { labCommand } from "../integration/labCommand.ts";
 import { containerOf, makePracticeNodes, type PracticeNodes } from "../practiceNodes.ts";
 import { type SshServer, startSshServer } from "../sshServer.ts";
 
@@ -178,6 +180,13 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
     assert.ok((await logins()) - before <= 2);
     assert.match((await explain(lab.name, outputs, "test13", 80)).text, /^Fault: +none found$/m);
     assert.deepEqual(await findLeftovers(lab.name, lab.env), []);
+  });
+
+  it("takes a backup through the jump host, with sudo and TLS", async () => {
+    const file = join(work, "etcd.tar");
+    const { code, stderr } = await labCommand(lab, "backup", file);
+    assert.equal(code, 0, stderr);
+    assert.ok(readBackup(file).keys.some(({ key }) => key === btoa("dockernet/token")));
   });
 
   it("lab doctor reports which of the two hosts causes a problem, and why", async () => {

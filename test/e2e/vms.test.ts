@@ -3,9 +3,7 @@ import { randomBytes, randomInt } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readBackup } from "../../lab/etcd/backupFile.ts";
 import { type Environment, failures, makeEnvironment, unchanged } from "../integration/environment.ts";
-import { labCommand } from "../integration/labCommand.ts";
 import { makePracticeNodes, type PracticeNodes } from "../practiceNodes.ts";
 
 /** Everything that a lab could leave on a host. */
@@ -57,13 +55,6 @@ describe("an environment with the overlay lab, on existing hosts", function () {
     assert.deepEqual(failures(results), []);
     assert.equal(results.length, 20);
     await unchanged(lab);
-  });
-
-  it("takes a backup there, with sudo and TLS", async () => {
-    const file = join(work, "etcd.tar");
-    const { code, stderr } = await labCommand(lab, "backup", file);
-    assert.equal(code, 0, stderr);
-    assert.ok(readBackup(file).keys.some(({ key }) => key === btoa("dockernet/token")));
   });
 
   it("moves to another host when a host's address changes, and restores the old one", async () => {

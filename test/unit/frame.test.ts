@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { withVerbs } from "../../components/host-script/scriptText.ts";
-import { unframed, withAttachment } from "../../components/lib/frame.ts";
+import { unframed, unframedBytes } from "../../components/lib/frame.ts";
 import { quote } from "../../components/lib/quote.ts";
 
 /** Runs a verb of a script with these commands as its `up`, like HostScript. */
@@ -76,11 +76,16 @@ describe("the output of a script", () => {
   });
 });
 
-describe("bytes after a frame", () => {
+describe("bytes in a frame", () => {
   it("arrive unchanged, also if they look like marks", () => {
     const frame = "noise\n<dockernet:1>\nsize é\n</dockernet:1>\n";
     const bytes = Buffer.concat([Buffer.from([0, 255, 128]), Buffer.from(`${frame}<dockernet:fold>\n`)]);
-    assert.deepEqual(withAttachment(Buffer.concat([Buffer.from(frame), bytes])), { text: "size é", bytes });
-    assert.equal(withAttachment(Buffer.from(frame.slice(0, -3))), undefined);
+    const printed = spawnSync(
+      "sh",
+      ["-c", `echo noise; . components/host-script/frame.sh; (run_framed cat); echo bye`],
+      { input: bytes },
+    ).stdout;
+    assert.deepEqual(unframedBytes(printed), bytes);
+    assert.equal(unframedBytes(Buffer.from(frame.slice(0, -3))), undefined);
   });
 });
