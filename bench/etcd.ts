@@ -19,7 +19,7 @@ const CONNECTED_MS = 6_000;
 
 export async function members(benchmark: Run): Promise<Timing[]> {
   const { work, signal } = benchmark;
-  const nodes = await makeNodes(work, 3, "node");
+  const nodes = await makeNodes(3, "node");
   const hosts = nodes.addresses.map(
     (address, index): EtcdHost => ({ name: `node${index + 1}`, address, hostKey: nodes.hostKeys[index] ?? "" }),
   );

@@ -14,7 +14,7 @@ const TASKS = 100;
 
 /** Services on seven practice nodes, by Pulumi, by `docker stack deploy` and by `docker service create`. */
 export async function swarm(benchmark: Run): Promise<string> {
-  const nodes = await makeNodes(benchmark.work, NODES, "node13");
+  const nodes = await makeNodes(NODES, "node13");
   try {
     benchmark.signal.throwIfAborted();
     const made = await makeSwarm(benchmark.work, nodes, MANAGERS);

@@ -1,4 +1,4 @@
-import { LocalWorkspace, type PulumiFn } from "@pulumi/pulumi/automation/index.js";
+import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { BridgeNetwork } from "../components/BridgeNetwork.ts";
 import { hostAddress } from "../components/lib/cidr.ts";
 import { PracticeNode } from "../components/practice-node/PracticeNode.ts";
@@ -7,18 +7,12 @@ import { SshKey } from "../components/ssh-key/SshKey.ts";
 import { imageSource } from "../stacks/environment/images.ts";
 import { run } from "../toolchain/run.ts";
 import { imagesFrom } from "./imageOrigin.ts";
-import { testStack } from "./stack.ts";
+import { inlineStack } from "./inlineStack.ts";
+import { scratchFolder, type Workshop } from "./workshop.ts";
 
 export interface PracticeNodesArgs {
-  /** Name of their LAN; the containers' names append the host's number, from 1. */
-  readonly name: string;
-  readonly subnet: string;
-  /** Folder for the state of the stack that creates them. */
-  readonly work: string;
   /** Their hostnames. */
   readonly names: readonly string[];
-  /** File of the key that the user `lab` accepts. */
-  readonly keyFile: string;
   /** @default 60 */
   readonly readyTimeoutSec?: number;
   /** Their image: of Debian 12, or of Debian 13. @default "node" */
@@ -34,9 +28,12 @@ export interface PracticeNodes {
   readonly remove: () => Promise<void>;
 }
 
-/** Creates practice nodes that stand in for a user's hosts. */
-export async function makePracticeNodes(args: PracticeNodesArgs): Promise<PracticeNodes> {
-  const { name, subnet, work, names, keyFile, readyTimeoutSec, image: service = "node" } = args;
+/** Creates practice nodes that stand in for a user's hosts. Their containers are `NAME-1` and so on. */
+export async function makePracticeNodes(
+  { name, subnet, keyFile }: Workshop,
+  args: PracticeNodesArgs,
+): Promise<PracticeNodes> {
+  const { names, readyTimeoutSec, image: service = "node" } = args;
   const addresses = names.map((_, index) => hostAddress(subnet, index + 11));
   const program: PulumiFn = async () => {
     const labels = { "dockernet.test": name };
@@ -65,13 +62,8 @@ export async function makePracticeNodes(args: PracticeNodesArgs): Promise<Practi
     }
     return Object.fromEntries(nodes.map(({ host }, index) => [names[index], host.connection.hostKey]));
   };
-  const stack = testStack(
-    await LocalWorkspace.createStack(
-      { stackName: "hosts", projectName: "hosts", program },
-      { workDir: work, envVars: { PULUMI_BACKEND_URL: `file://${work}`, PULUMI_CONFIG_PASSPHRASE: "test" } },
-    ),
-  );
-  await stack.up().catch(async (error) => {
+  const stack = await inlineStack("hosts", "hosts", scratchFolder());
+  await stack.up({ program }).catch(async (error) => {
     await stack.destroy();
     throw error;
   });

@@ -8,23 +8,11 @@ import { SshKey } from "../components/ssh-key/SshKey.ts";
 import { imageSource } from "../stacks/environment/images.ts";
 import { imagesFrom } from "./imageOrigin.ts";
 import { inlineStack } from "./inlineStack.ts";
-import { testStack } from "./stack.ts";
+import type { Workshop } from "./workshop.ts";
 
 /** The releases of Debian that machines can be of, and the images that they and their disks are made of. */
 const IMAGES = { bookworm: ["node", "vm"], trixie: ["node13", "vm13"] } as const;
 type Release = keyof typeof IMAGES;
-
-export interface PracticeVmsArgs {
-  /** Name of their LAN, of 13 bytes at most; those of the machines and their interfaces append the machine's number, from 1. */
-  readonly name: string;
-  readonly subnet: string;
-  /** Folder for the state of the stack that creates them. */
-  readonly work: string;
-  /** Their hostnames, and the release of Debian that each is of. */
-  readonly releases: Readonly<Record<string, Release>>;
-  /** File of the key that the user `lab` accepts. */
-  readonly keyFile: string;
-}
 
 /** A virtual machine that stands in for one of the user's. */
 export interface PracticeVmHost {
@@ -40,14 +28,11 @@ export interface PracticeVms {
   readonly remove: () => Promise<void>;
 }
 
-/** Creates virtual machines that stand in for a user's. */
-export async function makePracticeVms({
-  name,
-  subnet,
-  work,
-  releases,
-  keyFile,
-}: PracticeVmsArgs): Promise<PracticeVms> {
+/** Creates virtual machines that stand in for a user's: by hostname, the release of each. `name` has 13 bytes at most. */
+export async function makePracticeVms(
+  { name, subnet, work, keyFile }: Workshop,
+  releases: Readonly<Record<string, Release>>,
+): Promise<PracticeVms> {
   const origin = imagesFrom();
   const names = Object.keys(releases);
   const program: PulumiFn = async () => {
@@ -82,7 +67,7 @@ export async function makePracticeVms({
       ]),
     );
   };
-  const stack = testStack(await inlineStack("hosts", name, work));
+  const stack = await inlineStack("hosts", name, work);
   const remove = async () => void (await stack.destroy());
   await stack.up({ program }).catch(async (error) => {
     await remove();

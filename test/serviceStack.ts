@@ -7,7 +7,6 @@ import { SwarmService, type SwarmServiceArgs } from "../components/swarm-service
 import type { HostAccess } from "../stacks/checks/schema.ts";
 import { PROJECT } from "../toolchain/environment.ts";
 import { inlineStack } from "./inlineStack.ts";
-import { testStack } from "./stack.ts";
 
 /** A service in a program of a user's own on the manager of a swarm. */
 export interface ServiceStack {
@@ -30,7 +29,7 @@ export async function makeServiceStack(
   common: Pick<SwarmServiceArgs, "serviceName" | "clusterId" | "image">,
 ): Promise<ServiceStack> {
   const work = await mkdtemp(join(tmpdir(), "dockernet-service-"));
-  const stack = testStack(await inlineStack("service", "test", work));
+  const stack = await inlineStack("service", "test", work);
   const sleeps = { command: ["sleep", "2147483647"], replicas: 1, constraints: ["node.role==manager"] };
   return {
     up: async (args) => {

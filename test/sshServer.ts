@@ -1,9 +1,10 @@
+import assert from "node:assert/strict";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { debianImage } from "../stacks/environment/images.ts";
 import { run } from "../toolchain/run.ts";
+import { eventually } from "./assertions.ts";
 import { imagesFrom } from "./imageOrigin.ts";
 
 const SSHD = fileURLToPath(new URL("images/sshd", import.meta.url));
@@ -45,7 +46,7 @@ export async function startSshServer(container: string, work: string, password: 
   const exec = (...command: string[]) => run("docker", ["exec", container, ...command]);
   const read = async (file: string) => `${await exec("cat", file)}\n`;
   const log = () => run("sh", ["-c", `docker logs ${container} 2>&1`]);
-  while (!(await log()).includes("Server listening")) await setTimeout(100);
+  await eventually(async () => assert.match(await log(), /Server listening/));
 
   const port = Number((await run("docker", ["port", container, "22/tcp"])).split(":").at(-1));
   const [privateKey, hostKey] = [await read("/keys/user"), await read("/etc/ssh/ssh_host_ed25519_key.pub")];

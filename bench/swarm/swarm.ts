@@ -50,8 +50,8 @@ export async function makeSwarm(
     return { clusterId, network: network.networkName, image: copies[0]?.imageId };
   };
   const stack = await inlineStack("bench-nodes", "swarm", work);
-  const { outputs } = await stack.up({ program });
-  const { clusterId, network, image } = outputs;
+  await stack.up({ program });
+  const { clusterId, network, image } = await stack.outputs();
   return {
     address: addresses[0] ?? "",
     hostKey: hostKeys[0] ?? "",

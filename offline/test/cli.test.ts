@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { scratchFolder } from "../../test/workshop.ts";
 import { errorTail, run } from "../../toolchain/run.ts";
 import { build, goProgramNamed } from "../build.ts";
 
@@ -10,7 +10,7 @@ describe("the source-built CLI", function () {
 
   it("refuses a cloud's backend or key service in one line, and creates no stack", async () => {
     const cli = await build(goProgramNamed("cli"));
-    const cwd = mkdtempSync(join(tmpdir(), "dockernet-cli-"));
+    const cwd = scratchFolder();
     writeFileSync(join(cwd, "Pulumi.yaml"), "name: example\nruntime: nodejs\n");
     const stack = (backend: string, ...args: string[]) =>
       run(cli, ["stack", ...args], {
@@ -19,15 +19,8 @@ describe("the source-built CLI", function () {
       });
     const names = (scheme: string) => (error: unknown) =>
       new RegExp(`^.*${scheme}://.*npm run setup$`).test(errorTail(error));
-    try {
-      for (const scheme of ["s3", "gs", "azblob"]) await assert.rejects(stack(`${scheme}://none`, "ls"), names(scheme));
-      await assert.rejects(
-        stack(`file://${cwd}`, "init", "one", "--secrets-provider", "awskms://none"),
-        names("awskms"),
-      );
-      assert.equal(await stack(`file://${cwd}`, "ls", "--json"), "[]");
-    } finally {
-      rmSync(cwd, { recursive: true });
-    }
+    for (const scheme of ["s3", "gs", "azblob"]) await assert.rejects(stack(`${scheme}://none`, "ls"), names(scheme));
+    await assert.rejects(stack(`file://${cwd}`, "init", "one", "--secrets-provider", "awskms://none"), names("awskms"));
+    assert.equal(await stack(`file://${cwd}`, "ls", "--json"), "[]");
   });
 });

@@ -7,6 +7,7 @@ import { local, remote, types } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import type { EngineEvent, PulumiFn, Stack } from "@pulumi/pulumi/automation/index.js";
 import { type SshServer, startSshServer } from "../../test/sshServer.ts";
+import { uniqueName } from "../../test/workshop.ts";
 import { attempt, run } from "../../toolchain/run.ts";
 import { VERSIONS } from "../../toolchain/versions.ts";
 import { declared, type Schema, specified } from "./commandShape.ts";
@@ -18,7 +19,7 @@ const SILENT = "192.0.2.1";
 describe("the source-built command provider", function () {
   this.timeout(60_000);
 
-  const container = `dockernet-command-${randomBytes(6).toString("hex")}`;
+  const container = uniqueName("dockernet-command");
   const work = join(tmpdir(), container);
   const password = randomBytes(12).toString("hex");
   let provider: BuiltProvider;

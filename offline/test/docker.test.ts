@@ -7,6 +7,7 @@ import { join } from "node:path";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import type { PulumiFn, Stack } from "@pulumi/pulumi/automation/index.js";
+import { uniqueName } from "../../test/workshop.ts";
 import { engineHost } from "../../toolchain/engine.ts";
 import { attempt, run } from "../../toolchain/run.ts";
 import { VERSIONS } from "../../toolchain/versions.ts";
@@ -16,7 +17,7 @@ import { type BuiltProvider, bringProvider } from "./harness.ts";
 describe("the source-built docker provider", function () {
   this.timeout(120_000);
 
-  const prefix = `dockernet-docker-${randomBytes(4).toString("hex")}`;
+  const prefix = uniqueName("dockernet-docker");
   const image = `${prefix}:1`;
   const subnet = (host: string) => `10.${SECOND_BYTE}.${THIRD_BYTE}.${host}`;
   const work = join(tmpdir(), prefix);

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import type { Stack } from "@pulumi/pulumi/automation/index.js";
-import { inlineStack } from "../../test/inlineStack.ts";
+import { plainStack } from "../../test/inlineStack.ts";
 import { presentCli } from "../../toolchain/cli.ts";
 import { run } from "../../toolchain/run.ts";
 import { build, goProgramNamed } from "../build.ts";
@@ -43,7 +43,7 @@ export async function bringProvider(
   return {
     path,
     work,
-    makeStack: (stackName) => inlineStack(`${name}-provider`, stackName, mkdtempSync(join(work, "program-")), env),
+    makeStack: (stackName) => plainStack(`${name}-provider`, stackName, mkdtempSync(join(work, "program-")), env),
     // In a folder that is a program and a package, as this project, the CLI refuses to choose one.
     schema: () => run("pulumi", ["package", "get-schema", path], { env, cwd: work }),
     close: () => {

@@ -1,20 +1,20 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout } from "node:timers/promises";
 import type { Report } from "../../lab/capture/report.ts";
 import { processes } from "../../lab/observe/processes.ts";
 import { run } from "../../toolchain/run.ts";
+import { eventually } from "../assertions.ts";
 import { type Environment, makeEnvironment } from "../integration/environment.ts";
 import { labCommand } from "../integration/labCommand.ts";
+import { scratchFolder } from "../workshop.ts";
 import { on } from "./nodes.ts";
 
 describe("lab capture, here and on practice nodes", function () {
   this.timeout(400_000);
-  const folder = mkdtempSync(join(tmpdir(), "dockernet-capture-"));
+  const folder = scratchFolder();
   const file = join(folder, "ping.pcapng");
   let lab: Environment;
 
@@ -22,10 +22,7 @@ describe("lab capture, here and on practice nodes", function () {
     lab = await makeEnvironment({ labs: ["bridge", "overlay"] });
     await lab.stack.up();
   });
-  after(async () => {
-    rmSync(folder, { recursive: true });
-    await lab.remove();
-  });
+  after(() => lab.remove());
 
   async function captured(...args: string[]): Promise<Report[]> {
     const { code, stdout, stderr } = await labCommand(lab, "capture", ...args, "--json");
@@ -108,8 +105,7 @@ describe("lab capture, here and on practice nodes", function () {
         [before, ...(await once(child, "exit"))],
         signal === "SIGINT" ? [6, 0, null] : [6, null, signal],
       );
-      for (let tries = 0; tries < 100 && running() > 0; tries += 1) await setTimeout(200);
-      assert.equal(running(), 0);
+      await eventually(() => assert.equal(running(), 0));
     });
   }
 });

@@ -1,7 +1,4 @@
 import assert from "node:assert/strict";
-import { randomBytes, randomInt } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { BridgeNetwork } from "../../components/BridgeNetwork.ts";
@@ -14,7 +11,8 @@ import { imageSource } from "../../stacks/environment/images.ts";
 import { run } from "../../toolchain/run.ts";
 import { type EtcdClient, memberNames, startWriter, tlsClient, type Writer, written } from "../etcdClient.ts";
 import { inlineStack } from "../inlineStack.ts";
-import { type TestStack, testStack } from "../stack.ts";
+import type { TestStack } from "../stack.ts";
+import { workshop } from "../workshop.ts";
 
 const NODES = [1, 2, 3] as const;
 type Node = (typeof NODES)[number];
@@ -27,9 +25,7 @@ interface Options {
 
 describe("the members of a living etcd cluster", function () {
   this.timeout(300_000);
-  const name = `dockernet-members-${randomBytes(4).toString("hex")}`;
-  const subnet = `10.${randomInt(64, 128)}.${randomInt(256)}.0/24`;
-  const work = mkdtempSync(join(tmpdir(), "dockernet-members-"));
+  const { name, subnet, work } = workshop("dockernet-members");
   const address = (node: Node) => hostAddress(subnet, 10 + node);
   const container = (node: Node) => `${name}-${node}`;
   const url = (node: Node) => `https://${address(node)}:2379`;
@@ -80,7 +76,7 @@ describe("the members of a living etcd cluster", function () {
   };
 
   before(async () => {
-    stack = testStack(await inlineStack("members", "test", work));
+    stack = await inlineStack("members", "test", work);
     await up({ members: [1] });
     token = (await stack.outputs()).token?.value;
     writer = startWriter(client, NODES.map(url));
@@ -88,7 +84,6 @@ describe("the members of a living etcd cluster", function () {
   after(async () => {
     await writer?.stop();
     await stack.destroy();
-    rmSync(work, { recursive: true });
   });
 
   it("one becomes three, and the preview says what that does to the quorum", async () => {

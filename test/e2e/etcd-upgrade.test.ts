@@ -1,13 +1,11 @@
 import assert from "node:assert/strict";
-import { randomBytes, randomInt } from "node:crypto";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { readFileSync } from "node:fs";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { EtcdCluster, type EtcdClusterArgs } from "../../components/etcd-cluster/EtcdCluster.ts";
 import type { Host } from "../../components/host-script/HostScript.ts";
 import { hostAddress } from "../../components/lib/cidr.ts";
 import type { EtcdArchive, EtcdPackage } from "../../components/lib/etcd.ts";
+import { messageOf } from "../assertions.ts";
 import { type PackedEtcd, packEtcd, serveArchives } from "../etcdArchive.ts";
 import {
   type EtcdClient,
@@ -21,7 +19,8 @@ import {
 } from "../etcdClient.ts";
 import { inlineStack } from "../inlineStack.ts";
 import { makePracticeNodes, type PracticeNodes } from "../practiceNodes.ts";
-import { type TestStack, testStack } from "../stack.ts";
+import type { TestStack } from "../stack.ts";
+import { workshop } from "../workshop.ts";
 
 const NODES = ["node1", "node2", "node3"] as const;
 const PACKAGE: EtcdPackage = { kind: "package" };
@@ -41,19 +40,10 @@ const sshHost = (host: string, hostKey: string, keyFile: string): Host => ({
   sudo: true,
 });
 
-/** Fails unless an update fails; returns what it says. */
-const failed = (update: Promise<unknown>): Promise<string> =>
-  update.then(
-    () => assert.fail("no error"),
-    (error: Error) => error.message,
-  );
-
 describe("upgrades of a running etcd cluster", function () {
   this.timeout(300_000);
-  const name = `dockernet-upgrade-${randomBytes(4).toString("hex")}`;
-  const subnet = `10.${randomInt(64, 128)}.${randomInt(256)}.0/24`;
-  const work = mkdtempSync(join(tmpdir(), "dockernet-upgrade-"));
-  const keyFile = join(work, "keys", "id_ed25519");
+  const shop = workshop("dockernet-upgrade");
+  const { subnet, work, keyFile } = shop;
   const addresses = NODES.map((_, index) => hostAddress(subnet, 11 + index));
   const urls = {
     plain: addresses.map((each) => `https://${each}:3379`),
@@ -85,20 +75,19 @@ describe("upgrades of a running etcd cluster", function () {
     };
   const up = async (options: Options) => (await stack.up({ program: program(options) })).stdout;
   const unchanged = (options: Options) => stack.preview({ program: program(options), expectNoChanges: true });
-  const failure = (options: Options) => failed(up(options));
+  const failure = (options: Options) => messageOf(up(options));
   const versions = (which: "plain" | "store") => Promise.all(urls[which].map((url) => versionsOf(clients[which], url)));
   const processes = () => nodes.onEach("pgrep -a etcd | sort -n");
 
   before(async () => {
-    mkdirSync(join(work, "hosts"));
     let packed: PackedEtcd[];
     [packed, nodes] = await Promise.all([
       Promise.all((["3.5", "3.6"] as const).map((minor) => packEtcd(minor, work))),
-      makePracticeNodes({ name, subnet, work: join(work, "hosts"), names: NODES, keyFile }),
+      makePracticeNodes(shop, { names: NODES }),
     ]);
     archives = await serveArchives(packed, hostAddress(subnet, 1));
     [v35, v36] = packed.map(archives.sourceOf) as [EtcdArchive, EtcdArchive];
-    stack = testStack(await inlineStack("upgrade", "test", work));
+    stack = await inlineStack("upgrade", "test", work);
     await up({ plain: { source: PACKAGE }, store: { source: PACKAGE } });
     const { ca, cert, key } = await stack.outputs();
     clients = {
@@ -115,7 +104,6 @@ describe("upgrades of a running etcd cluster", function () {
     archives?.close();
     await stack?.destroy();
     await nodes?.remove();
-    rmSync(work, { recursive: true });
   });
 
   it("an upgrade that skips a minor version is refused, and changes no member", async () => {
@@ -194,32 +182,21 @@ describe("upgrades of a running etcd cluster", function () {
 
 describe("Debian 13's etcd", function () {
   this.timeout(300_000);
-  const name = `dockernet-upgrade-${randomBytes(4).toString("hex")}`;
-  const subnet = `10.${randomInt(64, 128)}.${randomInt(256)}.0/24`;
-  const work = mkdtempSync(join(tmpdir(), "dockernet-upgrade-"));
-  const keyFile = join(work, "keys", "id_ed25519");
+  const shop = workshop("dockernet-upgrade");
+  const { subnet, work, keyFile } = shop;
   const address = hostAddress(subnet, 11);
   let node: PracticeNodes;
   let stack: TestStack;
   let archives: Awaited<ReturnType<typeof serveArchives>>;
 
   before(async () => {
-    mkdirSync(join(work, "hosts"));
-    node = await makePracticeNodes({
-      name,
-      subnet,
-      work: join(work, "hosts"),
-      names: ["node1"],
-      keyFile,
-      image: "node13",
-    });
-    stack = testStack(await inlineStack("upgrade", "test", work));
+    node = await makePracticeNodes(shop, { names: ["node1"], image: "node13" });
+    stack = await inlineStack("upgrade", "test", work);
   });
   after(async () => {
     archives?.close();
     await stack?.destroy();
     await node?.remove();
-    rmSync(work, { recursive: true });
   });
 
   it("goes to 3.6 by a later patch release only, and keeps its keys", async () => {
@@ -237,7 +214,7 @@ describe("Debian 13's etcd", function () {
     const etcdctl = (command: string) => node.onEach(`etcdctl ${command}`);
     await up(PACKAGE);
     await etcdctl("put /kept yes");
-    assert.match(await failed(up(v36)), /member node1: .* http:\S+ .* 3\.5\.(?:1\d|2[0-5])\b.* 3\.5\.26 .* 3\.6\./);
+    assert.match(await messageOf(up(v36)), /member node1: .* http:\S+ .* 3\.5\.(?:1\d|2[0-5])\b.* 3\.5\.26 .* 3\.6\./);
     await up(v35);
     await up(v36);
     assert.equal(await versionsOf(plainClient("v3"), `http://${address}:2379`), `${v36.version} 3.6.0`);

@@ -1,11 +1,9 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { createHash, randomBytes, randomInt } from "node:crypto";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { mkdirSync, readFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout } from "node:timers/promises";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { BridgeNetwork } from "../../components/BridgeNetwork.ts";
 import { ClusterStoreEngine } from "../../components/cluster-store-engine/ClusterStoreEngine.ts";
@@ -19,8 +17,10 @@ import { ServiceImage } from "../../components/ServiceImage.ts";
 import { SshKey } from "../../components/ssh-key/SshKey.ts";
 import { imageSource } from "../../stacks/environment/images.ts";
 import { run } from "../../toolchain/run.ts";
+import { eventually, messageOf } from "../assertions.ts";
 import { inlineStack } from "../inlineStack.ts";
-import { type TestStack, testStack } from "../stack.ts";
+import type { TestStack } from "../stack.ts";
+import { workshop } from "../workshop.ts";
 
 const IMAGE = new URL("image.sh", import.meta.url);
 const NAMES = ["docker-node1", "docker-node2"] as const;
@@ -57,9 +57,7 @@ interface Credentials {
 
 describe("an etcd cluster, engines that keep their networks in it, and an overlay network", function () {
   this.timeout(300_000);
-  const name = `dockernet-etcd-${randomBytes(4).toString("hex")}`;
-  const subnet = `10.${randomInt(64, 128)}.${randomInt(256)}.0/24`;
-  const work = mkdtempSync(join(tmpdir(), "dockernet-etcd-"));
+  const { name, subnet, work } = workshop("dockernet-etcd");
   const addresses = [hostAddress(subnet, 11), hostAddress(subnet, 12)] as const;
   const labels = { "dockernet.test": name };
   let stack: TestStack;
@@ -112,26 +110,19 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     const outputs = await stack.outputs();
     return { values: Object.fromEntries(Object.entries(outputs).map(([key, { value }]) => [key, value])), stdout };
   };
-  const failure = (options: Options): Promise<string> =>
-    stack.up({ program: program(options) }).then(
-      () => assert.fail("no error"),
-      (error: Error) => error.message,
-    );
+  const failure = (options: Options) => messageOf(stack.up({ program: program(options) }));
   /** A key that exists in the cluster since the first test. */
   const kept = () => both("env", "ETCDCTL_API=2", "etcdctl", "get", "/kept");
   const memberProcess = (index: number) => on(index, "pgrep", "-a", "etcd");
 
   before(async () => {
-    stack = testStack(await inlineStack("etcd", "test", work));
+    stack = await inlineStack("etcd", "test", work);
     await up({ until: "nodes" });
     // One engine with custom settings, one without.
     await on(0, "sh", "-c", `echo '{ "log-level": "info" }' >/etc/docker/daemon.json`);
     clean = await both("sh", "-c", TRACES);
   });
-  after(async () => {
-    await stack.destroy();
-    rmSync(work, { recursive: true });
-  });
+  after(() => stack.destroy());
 
   let token: string;
   let networkId: string;
@@ -189,10 +180,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     await Promise.all(containers.map((container) => run("docker", ["restart", container])));
     const seen = () =>
       both("timeout", "5", "docker", "network", "inspect", "--format", "{{.Id}}", "demo").catch(() => []);
-    for (let tries = 0; (await seen()).join() !== [networkId, networkId].join(); tries += 1) {
-      assert.ok(tries < 60, "the network does not come back");
-      await setTimeout(500);
-    }
+    await eventually(async () => assert.deepEqual(await seen(), [networkId, networkId]), 120_000, 500);
     assert.deepEqual(await kept(), ["yes", "yes"]);
     await stack.preview({ program: program({ until: "network" }), expectNoChanges: true });
   });

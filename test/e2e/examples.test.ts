@@ -1,7 +1,5 @@
 import assert from "node:assert/strict";
-import { randomBytes, randomInt } from "node:crypto";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
 import { builtImage } from "../../stacks/environment/images.ts";
@@ -10,6 +8,7 @@ import { sourceHere } from "../examples.ts";
 import { imagesFrom } from "../imageOrigin.ts";
 import { moduleFromGit, templateFromTarball } from "../installed.ts";
 import { type TestStack, testStack } from "../stack.ts";
+import { leftOf, workshop } from "../workshop.ts";
 
 const COMPONENTS = new URL("../../components/", import.meta.url);
 
@@ -25,10 +24,9 @@ const changed = (text: string, ...texts: readonly (readonly [from: string, to: s
   }, text);
 
 /** Names, a folder and a stack for a program. */
-function workshop() {
-  const name = `dockernet-example-${randomBytes(4).toString("hex")}`;
-  const work = mkdtempSync(join(tmpdir(), "dockernet-example-"));
-  const block = `10.${randomInt(64, 128)}.${randomInt(256)}.`;
+function project() {
+  const { name, subnet, work } = workshop("dockernet-example");
+  const block = subnet.replace("0/24", "");
   const workDir = join(work, "project");
   const write = (source: string) => writeFileSync(join(workDir, "index.ts"), source);
   const begin = async (install: typeof templateFromTarball, source: string) => {
@@ -37,18 +35,12 @@ function workshop() {
     const envVars = { PULUMI_BACKEND_URL: `file://${work}`, PULUMI_CONFIG_PASSPHRASE: "test" };
     return testStack(await LocalWorkspace.createStack({ stackName: "test", workDir }, { envVars }));
   };
-  const left = async () => {
-    const lists = ["container", "network", "volume"].map((kind) =>
-      run("docker", [kind, "ls", "--quiet", "--filter", `name=${name}`]),
-    );
-    return (await Promise.all(lists)).filter((ids) => ids !== "");
-  };
-  return { name, work, block, begin, write, left };
+  return { name, work, block, begin, write };
 }
 
 describe("the example of OverlayNetwork, as an ES module from git: practice nodes, etcd, engines, a network and containers", function () {
   this.timeout(900_000);
-  const { name, work, block, begin, write, left } = workshop();
+  const { name, work, block, begin, write } = project();
   const nodes = [`${name}-1`, `${name}-2`] as const;
   let stack: TestStack;
   let text = "";
@@ -69,10 +61,7 @@ describe("the example of OverlayNetwork, as an ES module from git: practice node
     );
     stack = await begin(moduleFromGit, text);
   });
-  after(async () => {
-    await stack.destroy();
-    rmSync(work, { recursive: true });
-  });
+  after(() => stack.destroy());
 
   it("is up at once, and then unchanged", async () => {
     await stack.up();
@@ -104,13 +93,13 @@ describe("the example of OverlayNetwork, as an ES module from git: practice node
 
   it("leaves nothing when it is destroyed", async () => {
     await stack.destroy();
-    assert.deepEqual(await left(), []);
+    assert.deepEqual(await leftOf(name), []);
   });
 });
 
 describe("the example of SwarmService, as CommonJS from the tarball, on a practice node", function () {
   this.timeout(900_000);
-  const { name, work, block, begin, left } = workshop();
+  const { name, work, block, begin } = project();
   let stack: TestStack;
   let text = "";
 
@@ -134,10 +123,7 @@ describe("the example of SwarmService, as CommonJS from the tarball, on a practi
     text = `${host}\n${example}`;
     stack = await begin(templateFromTarball, text);
   });
-  after(async () => {
-    await stack.destroy();
-    rmSync(work, { recursive: true });
-  });
+  after(() => stack.destroy());
 
   it("answers after the first up, and is then unchanged", async () => {
     await stack.up();
@@ -147,6 +133,6 @@ describe("the example of SwarmService, as CommonJS from the tarball, on a practi
 
   it("leaves nothing when it is destroyed", async () => {
     await stack.destroy();
-    assert.deepEqual(await left(), []);
+    assert.deepEqual(await leftOf(name), []);
   });
 });

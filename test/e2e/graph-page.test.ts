@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Page } from "playwright-core";
@@ -12,6 +11,7 @@ import { parseConfig } from "../../stacks/settings/config.ts";
 import { type Browser, openBrowser } from "../browser.ts";
 import { TOGETHER } from "../together.ts";
 import { recordResources, settled } from "../unit/mocks.ts";
+import { scratchFolder } from "../workshop.ts";
 
 const require = createRequire(import.meta.url);
 /** WCAG 2.2 at level AA, and best practices. */
@@ -91,7 +91,7 @@ const hostile = (): Model => {
 
 describe("the page of an environment", function () {
   this.timeout(120_000);
-  const folder = mkdtempSync(join(tmpdir(), "dockernet-page-"));
+  const folder = scratchFolder();
   let browser: Browser;
   let page: Page;
   let model: Model;
@@ -121,10 +121,7 @@ describe("the page of an environment", function () {
   });
   beforeEach(() => page.setViewportSize({ width: 1280, height: 800 }));
   afterEach(() => assert.deepEqual(browser.complaints(), []));
-  after(async () => {
-    await browser.close();
-    rmSync(folder, { recursive: true });
-  });
+  after(() => browser.close());
 
   it("requests no resource but itself", async () => {
     browser.requests();

@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
-import { randomBytes, randomInt } from "node:crypto";
+import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { hostAddress } from "../../components/lib/cidr.ts";
 import { runDoctor } from "../../lab/commands/doctor/doctor.ts";
@@ -22,6 +21,7 @@ import { type Environment, failures, makeEnvironment, unchanged } from "../integ
 import { labCommand } from "../integration/labCommand.ts";
 import { containerOf, makePracticeNodes, type PracticeNodes } from "../practiceNodes.ts";
 import { type SshServer, startSshServer } from "../sshServer.ts";
+import { workshop } from "../workshop.ts";
 
 /** Everything that the lab could leave on a host. */
 const TRACES = `ls -d /etc/systemd/system/*etcd* /var/lib/dockernet* /run/dockernet* /etc/docker/daemon.json* 2>/dev/null
@@ -29,11 +29,9 @@ const TRACES = `ls -d /etc/systemd/system/*etcd* /var/lib/dockernet* /run/docker
 
 describe("an environment on hosts behind a jump host, one key of which is in an SSH agent", function () {
   this.timeout(300_000);
-  const name = `dockernet-jump-${randomBytes(4).toString("hex")}`;
+  const shop = workshop("dockernet-jump");
+  const { name, subnet, work, keyFile } = shop;
   const bastion = `${name}-bastion`;
-  const subnet = `10.${randomInt(64, 128)}.${randomInt(256)}.0/24`;
-  const work = mkdtempSync(join(tmpdir(), "dockernet-jump-"));
-  const keyFile = join(work, "keys", "id_ed25519");
   /** A path that ssh and every shell must quote correctly. */
   const jumpKey = join(work, "the bastion's 100% %h", "key");
   const known = join(work, "known hosts");
@@ -56,7 +54,7 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
     await once(agent.stdout, "data");
     process.env.SSH_AUTH_SOCK = socket;
     await Promise.all([
-      makePracticeNodes({ name, subnet, work, names, keyFile }).then((made) => {
+      makePracticeNodes(shop, { names }).then((made) => {
         nodes = made;
       }),
       startSshServer(bastion, mkdtempSync(join(work, "server-")), randomBytes(12).toString("hex")).then((started) => {
@@ -110,7 +108,6 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
       await nodes.remove();
       delete process.env.SSH_AUTH_SOCK;
       agent.kill();
-      rmSync(work, { recursive: true });
     }
   });
 

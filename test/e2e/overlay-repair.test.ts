@@ -1,7 +1,5 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { defaultSubnet } from "../../components/lib/identity.ts";
 import type { Result } from "../../lab/checks/verify.ts";
@@ -17,6 +15,7 @@ import {
 } from "../integration/environment.ts";
 import { labCommand, planned, recovered } from "../integration/labCommand.ts";
 import { PUT_ENDPOINT_BACK, TAKE_ENDPOINT } from "../integration/storedEndpoint.ts";
+import { scratchFolder } from "../workshop.ts";
 import { NODES, node, on } from "./nodes.ts";
 
 /** Time for all checks to pass again. */
@@ -193,7 +192,7 @@ describe("an environment with the overlay lab that breaks", function () {
 
   it("is restored from a backup after all members lost their data, with the same network", async () => {
     const before = await networkId();
-    const folder = mkdtempSync(join(tmpdir(), "dockernet-backup-"));
+    const folder = scratchFolder();
     const file = join(folder, "etcd.tar");
     // Members do not run as root, and scratch members do: they must call nobody.
     const calls = "OUTPUT -p tcp --dport 2380 --syn -m owner --uid-owner 0".split(" ");
@@ -219,7 +218,6 @@ describe("an environment with the overlay lab that breaks", function () {
     assert.match(stdout, / restored: 18 passed, 0 failed/);
     assert.equal(await networkId(), before);
     await unchanged(lab, { refresh: true });
-    rmSync(folder, { recursive: true });
   });
 
   it("recreates a container that was removed by hand, once the engine has no thread in its network namespace", async () => {

@@ -1,9 +1,7 @@
 import assert from "node:assert/strict";
-import { randomBytes, randomInt } from "node:crypto";
-import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
-import { homedir, tmpdir } from "node:os";
+import { existsSync, readFileSync, renameSync, statSync } from "node:fs";
+import { homedir } from "node:os";
 import { join } from "node:path";
-import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import * as docker from "@pulumi/docker";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
@@ -16,8 +14,10 @@ import { ServiceImage } from "../../components/ServiceImage.ts";
 import { SshKey } from "../../components/ssh-key/SshKey.ts";
 import { imageSource } from "../../stacks/environment/images.ts";
 import { attempt, run } from "../../toolchain/run.ts";
+import { eventually, messageOf } from "../assertions.ts";
 import { inlineStack } from "../inlineStack.ts";
-import { type TestStack, testStack } from "../stack.ts";
+import type { TestStack } from "../stack.ts";
+import { workshop } from "../workshop.ts";
 
 const FILE = new URL("../integration/file.sh", import.meta.url);
 const IMAGE = new URL("image.sh", import.meta.url);
@@ -25,21 +25,15 @@ const BROKEN = fileURLToPath(new URL("../images/broken-node", import.meta.url));
 
 describe("a practice node", function () {
   this.timeout(300_000);
-  const name = `dockernet-node-${randomBytes(4).toString("hex")}`;
-  const subnet = `10.${randomInt(64, 128)}.${randomInt(256)}.0/24`;
-  const work = mkdtempSync(join(tmpdir(), "dockernet-node-"));
-  const keyFile = join(work, "keys", "id_ed25519");
+  const { name, subnet, work, keyFile } = workshop("dockernet-node");
   const labels = { "dockernet.test": name };
   let stack: TestStack;
   let nodeImage: string;
 
   before(async () => {
-    stack = testStack(await inlineStack("practice-node", "test", work));
+    stack = await inlineStack("practice-node", "test", work);
   });
-  after(async () => {
-    await stack.destroy();
-    rmSync(work, { recursive: true });
-  });
+  after(() => stack.destroy());
 
   /** One node; its image is the project's own unless another image id is given. */
   const oneNode = (other?: string, readyTimeoutSec?: number) => {
@@ -88,11 +82,7 @@ describe("a practice node", function () {
     return (await Promise.all(kinds.map((kind) => run("docker", [...kind, ...filter])))).join("");
   };
   const readStateFile = () => readFileSync(join(work, ".pulumi", "stacks", "practice-node", "test.json"), "utf8");
-  const failure = (program: PulumiFn): Promise<string> =>
-    stack.up({ program }).then(
-      () => assert.fail("no error"),
-      (error: Error) => error.message,
-    );
+  const failure = (program: PulumiFn) => messageOf(stack.up({ program }));
 
   it("comes up with systemd, sshd and its own engine, for root and for a user with sudo", async () => {
     await stack.up({ program });
@@ -129,15 +119,8 @@ describe("a practice node", function () {
 
   it("is unchanged after its container is restarted", async () => {
     await run("docker", ["restart", name]);
-    for (
-      let tries = 0;
-      (await attempt("docker", ["exec", name, "docker", "ps", "--quiet"])) === undefined;
-      tries += 1
-    ) {
-      assert.ok(tries < 60, "the node's engine does not come back");
-      await setTimeout(500);
-    }
-    assert.equal(await onNode("docker", "ps", "--format", "{{.Names}}"), "on-node");
+    const running = () => onNode("docker", "ps", "--format", "{{.Names}}").catch(String);
+    await eventually(async () => assert.equal(await running(), "on-node"));
     assert.equal(await onNode("cat", "/root/made"), "by lab");
     await stack.preview({ program, expectNoChanges: true });
   });
@@ -149,10 +132,7 @@ describe("a practice node", function () {
     );
     await stack.preview({ program });
     assert.equal(existsSync(`${socket}-root`), true);
-    for (let tries = 0; existsSync(`${socket}-root`); tries += 1) {
-      assert.ok(tries < 30, "the socket is still there");
-      await setTimeout(1000);
-    }
+    await eventually(() => assert.equal(existsSync(`${socket}-root`), false));
   });
 
   it("needs its key file for its engine, and writes a lost one again", async () => {

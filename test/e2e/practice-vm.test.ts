@@ -1,9 +1,6 @@
 import assert from "node:assert/strict";
-import { randomBytes, randomInt } from "node:crypto";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout } from "node:timers/promises";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { BridgeNetwork } from "../../components/BridgeNetwork.ts";
 import { HostScript } from "../../components/host-script/HostScript.ts";
@@ -14,30 +11,24 @@ import { ServiceImage } from "../../components/ServiceImage.ts";
 import { SshKey } from "../../components/ssh-key/SshKey.ts";
 import { imageSource } from "../../stacks/environment/images.ts";
 import { attempt, run } from "../../toolchain/run.ts";
+import { eventually } from "../assertions.ts";
 import { inlineStack } from "../inlineStack.ts";
-import { type TestStack, testStack } from "../stack.ts";
+import type { TestStack } from "../stack.ts";
+import { workshop } from "../workshop.ts";
 
 const FILE = new URL("../integration/file.sh", import.meta.url);
 
 describe("a virtual machine as a practice node", function () {
   this.timeout(900_000);
-  const suffix = randomBytes(4).toString("hex");
-  const name = `vmtest-${suffix}`;
-  const tap = `vt-${suffix}`;
+  const { name, subnet, work, keyFile } = workshop("vt");
   const folder = `/var/lib/dockernet-vms/${name}`;
-  const subnet = `10.${randomInt(64, 128)}.${randomInt(256)}.0/24`;
   const address = hostAddress(subnet, 11);
-  const work = mkdtempSync(join(tmpdir(), "dockernet-vm-"));
-  const keyFile = join(work, "keys", "id_ed25519");
   let stack: TestStack;
 
   before(async () => {
-    stack = testStack(await inlineStack("practice-vm", "test", work));
+    stack = await inlineStack("practice-vm", "test", work);
   });
-  after(async () => {
-    await stack.destroy();
-    rmSync(work, { recursive: true });
-  });
+  after(() => stack.destroy());
 
   const program: PulumiFn = async () => {
     const network = new BridgeNetwork("lan", { networkName: name, subnet, labels: { "dockernet.test": name } });
@@ -51,7 +42,7 @@ describe("a virtual machine as a practice node", function () {
       disk,
       acceleration,
       network: network.networkName,
-      tapName: tap,
+      tapName: name,
       address,
       userKey,
       owner: "practice-vm/test",
@@ -95,10 +86,7 @@ describe("a virtual machine as a practice node", function () {
     await onVm("sync");
     const before = await qemu();
     await run("kill", ["-KILL", before ?? "none"]);
-    for (let tries = 0; [undefined, before].includes(await qemu()); tries += 1) {
-      assert.ok(tries < 20, "QEMU is not started again");
-      await setTimeout(500);
-    }
+    await eventually(async () => assert.ok(![undefined, before].includes(await qemu()), "QEMU is not started again"));
     // Waits for the machine, whose resources are unchanged.
     await stack.up({ program, replace: ["**:Command::vm-ready"] });
     assert.equal(await onVm("cat", "/root/made"), "by lab");
@@ -108,7 +96,7 @@ describe("a virtual machine as a practice node", function () {
   it("leaves nothing behind: no process, no interface, no disk", async () => {
     await stack.destroy();
     assert.deepEqual(await processes(), []);
-    assert.equal(existsSync(`/sys/class/net/${tap}`), false);
+    assert.equal(existsSync(`/sys/class/net/${name}`), false);
     assert.equal(existsSync(folder), false);
   });
 });

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { setTimeout } from "node:timers/promises";
 import { verify } from "../../lab/checks/verify.ts";
 import { runDoctor } from "../../lab/commands/doctor/doctor.ts";
 import { inspect, inspectTables } from "../../lab/commands/inspect/inspect.ts";
 import { liveModel } from "../../lab/picture/liveModel.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { run } from "../../toolchain/run.ts";
+import { eventually } from "../assertions.ts";
 import { accusations } from "../integration/accusations.ts";
 import { type Environment, explains, failures, makeEnvironment, unchanged } from "../integration/environment.ts";
 import { labCommand, recovered } from "../integration/labCommand.ts";
@@ -175,11 +175,11 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
     const before = await on(0, ...running);
     await loaded("engine of a worker killed", 120, async () => {
       await on(1, "sh", "-c", "kill -9 $(pidof dockerd)");
-      const end = Date.now() + 120_000;
-      while ((await on(0, ...running)) === before || failures(await verify({ checks: own, hosts })).length > 0) {
-        assert.ok(Date.now() < end, "not all replicas answer again");
-        await setTimeout(500);
-      }
+      const answerAgain = async () => {
+        assert.notEqual(await on(0, ...running), before);
+        assert.deepEqual(failures(await verify({ checks: own, hosts })), []);
+      };
+      await eventually(answerAgain, 120_000, 500);
     });
     // The engine stopped it when it came back, and takes that for the will of a user (unless-stopped).
     await on(1, "docker", "start", "test13");

@@ -1,12 +1,9 @@
 import assert from "node:assert/strict";
-import { randomBytes, randomInt } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { removeLeftovers } from "../../lab/commands/sweep/remove.ts";
 import { findLeftovers } from "../../lab/commands/sweep/survey.ts";
 import { type Environment, makeEnvironment } from "../integration/environment.ts";
 import { makePracticeNodes, type PracticeNodes } from "../practiceNodes.ts";
+import { workshop } from "../workshop.ts";
 
 /** Everything that a lab could leave on a host, except its image, which stays. */
 const TRACES = `ls -d /etc/systemd/system/*etcd* /etc/systemd/system/docker.service.d /var/lib/dockernet* /var/lib/private \
@@ -20,10 +17,8 @@ const LOOK_ALIKES = `mkdir -p /var/lib/dockernet-etcd-other /var/lib/dockernet-e
 
 describe("lab sweep on a user's host whose environment has lost its state", function () {
   this.timeout(600_000);
-  const name = `dockernet-sweep-${randomBytes(4).toString("hex")}`;
-  const subnet = `10.${randomInt(64, 128)}.${randomInt(256)}.0/24`;
-  const work = mkdtempSync(join(tmpdir(), "dockernet-sweep-"));
-  const keyFile = join(work, "keys", "id_ed25519");
+  const shop = workshop("dockernet-sweep");
+  const { keyFile } = shop;
   const node = "docker-node1";
   let nodes: PracticeNodes;
   let lab: Environment;
@@ -33,7 +28,7 @@ describe("lab sweep on a user's host whose environment has lost its state", func
   const left = async () => (await findLeftovers(lab.name, lab.env)).map(({ kind, name: what }) => `${kind} ${what}`);
 
   before(async () => {
-    nodes = await makePracticeNodes({ name, subnet, work, names: [node], keyFile, readyTimeoutSec: 180 });
+    nodes = await makePracticeNodes(shop, { names: [node], readyTimeoutSec: 180 });
     await nodes.onEach(LOOK_ALIKES);
     clean = await traces();
     const [address, hostKey] = [nodes.addresses[0], nodes.hostKeys[0]];
@@ -48,7 +43,6 @@ describe("lab sweep on a user's host whose environment has lost its state", func
   after(async () => {
     await lab.remove();
     await nodes.remove();
-    rmSync(work, { recursive: true });
   });
 
   it("finds nothing while the state knows everything", async () => {

@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
-import { randomBytes, randomInt } from "node:crypto";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Environment, failures, makeEnvironment, unchanged } from "../integration/environment.ts";
 import { makePracticeNodes, type PracticeNodes } from "../practiceNodes.ts";
+import { workshop } from "../workshop.ts";
 
 /** Everything that a lab could leave on a host. */
 const TRACES = `ls -d /etc/systemd/system/*etcd* /etc/systemd/system/docker.service.d /var/lib/dockernet* /var/lib/private \
@@ -14,10 +13,8 @@ const TRACES = `ls -d /etc/systemd/system/*etcd* /etc/systemd/system/docker.serv
 
 describe("an environment with the overlay lab, on existing hosts", function () {
   this.timeout(900_000);
-  const name = `dockernet-vms-${randomBytes(4).toString("hex")}`;
-  const subnet = `10.${randomInt(64, 128)}.${randomInt(256)}.0/24`;
-  const work = mkdtempSync(join(tmpdir(), "dockernet-vms-"));
-  const keyFile = join(work, "keys", "id_ed25519");
+  const shop = workshop("dockernet-vms");
+  const { work, keyFile } = shop;
   const configFile = join(work, "ssh-config");
   const names = ["docker-node1", "docker-node2", "spare"] as const;
   let nodes: PracticeNodes;
@@ -31,7 +28,7 @@ describe("an environment with the overlay lab, on existing hosts", function () {
 
   before(async () => {
     // One host more than the lab uses.
-    nodes = await makePracticeNodes({ name, subnet, work, names, keyFile });
+    nodes = await makePracticeNodes(shop, { names });
     clean = await traces();
     const { addresses, hostKeys } = nodes;
     // The second host is described like Vagrant does: `vagrant ssh-config`.
@@ -46,7 +43,6 @@ describe("an environment with the overlay lab, on existing hosts", function () {
   after(async () => {
     await lab.remove();
     await nodes.remove();
-    rmSync(work, { recursive: true });
   });
 
   it("passes its checks as a user with sudo, over SSH alone, and a second preview shows no change", async () => {

@@ -5,6 +5,7 @@ import { setTimeout } from "node:timers/promises";
 import { build, goProgramNamed } from "../../offline/build.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { run } from "../../toolchain/run.ts";
+import { eventually } from "../assertions.ts";
 import { type Environment, failures, makeEnvironment } from "../integration/environment.ts";
 import { type Operation, readLocally, startClients, takesPart } from "./historyClients.ts";
 import { firewall, on } from "./onNode.ts";
@@ -95,10 +96,8 @@ describe("what clients of an etcd cluster see while its members are lost, cut of
       for (const [what, disturb] of Object.entries(DISTURBANCES)) {
         const before = operations.length;
         await disturb();
-        for (const end = Date.now() + SETTLING_MS; !(await Promise.all(urls.map(takesPart))).every(Boolean); ) {
-          assert.ok(Date.now() < end, `${what}: a member does not take part again`);
-          await setTimeout(200);
-        }
+        const allTakePart = async () => assert.ok((await Promise.all(urls.map(takesPart))).every(Boolean), what);
+        await eventually(allTakePart, SETTLING_MS);
         assert.ok(operations.length - before > 100, `${what}: ${operations.length - before} operations`);
       }
     } finally {

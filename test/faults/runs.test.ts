@@ -1,7 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
@@ -10,6 +8,7 @@ import { processes } from "../../lab/observe/processes.ts";
 import { parseExport } from "../../lab/state/stackExport.ts";
 import { attempt, run } from "../../toolchain/run.ts";
 import type { Environment } from "../integration/environment.ts";
+import { scratchFolder } from "../workshop.ts";
 import { begin, beginPulumi } from "./begin.ts";
 import { type Fault, survives } from "./survives.ts";
 
@@ -137,7 +136,7 @@ survives("an environment whose runs are interrupted", { settings: { labs: ["name
   {
     title: "an engine that fails all requests: nothing counts as deleted",
     cause: async (lab) => {
-      const folder = mkdtempSync(join(tmpdir(), "dockernet-engine-"));
+      const folder = scratchFolder();
       const server = await failingEngine(join(folder, "docker.sock"));
       const state = async () =>
         parseExport(await lab.stack.exportStack())
@@ -152,7 +151,6 @@ survives("an environment whose runs are interrupted", { settings: { labs: ["name
         assert.deepEqual(await state(), before);
       } finally {
         server.close();
-        rmSync(folder, { recursive: true });
       }
     },
   },

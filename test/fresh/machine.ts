@@ -1,14 +1,15 @@
-import { randomBytes } from "node:crypto";
+import assert from "node:assert/strict";
 import { realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { setTimeout } from "node:timers/promises";
 import { CAPABILITIES } from "../../components/practice-node/PracticeNode.ts";
 import { debianImage } from "../../stacks/environment/images.ts";
 import { imageOrigin } from "../../toolchain/baseImage.ts";
 import { cacheFolder } from "../../toolchain/cache.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { attempt, run, which } from "../../toolchain/run.ts";
+import { eventually } from "../assertions.ts";
 import { PACK } from "../clone.ts";
+import { uniqueName } from "../workshop.ts";
 
 /** Path of the project on the machine, for its users to clone. */
 const ORIGIN = "/srv/dockernet";
@@ -25,12 +26,14 @@ export interface FreshMachine {
 }
 
 export async function freshMachine(): Promise<FreshMachine> {
-  const name = `dockernet-fresh-${randomBytes(4).toString("hex")}`;
+  const name = uniqueName("dockernet-fresh");
   const image = await buildImage();
   await run("docker", ["run", "--detach", "--tty", "--name", name, "--hostname", "fresh", ...OPTIONS, image]);
   const remove = async () => void (await run("docker", ["rm", "--force", "--volumes", name]));
   try {
-    await until(() => attempt("docker", ["exec", name, "systemctl", "is-system-running", "--wait"]));
+    await eventually(async () =>
+      assert.ok(await attempt("docker", ["exec", name, "systemctl", "is-system-running", "--wait"])),
+    );
     await handIn(name);
   } catch (error) {
     await remove();
@@ -98,11 +101,4 @@ async function handIn(name: string): Promise<void> {
     cd ${ORIGIN} && git init --quiet && git add --all &&
       git -c user.name=test -c user.email=test@localhost commit --quiet --message 'as it is'`;
   await run("docker", ["exec", name, "sh", "-euc", inside, "sh", registry]);
-}
-
-async function until(done: () => Promise<unknown>): Promise<void> {
-  for (let tries = 60; (await done()) === undefined; tries -= 1) {
-    if (tries === 0) throw new Error("the machine did not come up within a minute");
-    await setTimeout(1000);
-  }
 }

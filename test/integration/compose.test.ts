@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { randomBytes, randomInt } from "node:crypto";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { BridgeNetwork } from "../../components/BridgeNetwork.ts";
 import { Container, type ContainerArgs } from "../../components/Container.ts";
@@ -10,18 +9,20 @@ import { ServiceImage } from "../../components/ServiceImage.ts";
 import { attempt, run } from "../../toolchain/run.ts";
 import { sourceHere } from "../examples.ts";
 import { inlineStack } from "../inlineStack.ts";
-import { type TestStack, testStack } from "../stack.ts";
+import type { TestStack } from "../stack.ts";
+import { leftOf, scratchFolder, uniqueName } from "../workshop.ts";
+import { unchanged } from "./environment.ts";
 
 describe("containers with what a Compose service takes", function () {
   this.timeout(300_000);
-  const name = `test-${randomBytes(4).toString("hex")}`;
+  const name = uniqueName("test");
   const identity = { project: "compose", stack: name };
   const [front, back] = [0, 1].map((index) => defaultSubnet(identity, index)) as [string, string];
   const port = defaultPort(identity, 0);
   const at = (subnet: string, host: number) => subnet.replace(/0\/24$/, String(host));
   const half = (subnet: string) => subnet.replace("0/24", "128/25");
   const secret = randomBytes(12).toString("hex");
-  const work = mkdtempSync(join(tmpdir(), "dockernet-compose-"));
+  const work = scratchFolder();
   const sleep = ["sleep", "1000"];
   const randomPart = randomInt(1, 65_535).toString(16);
   let stack: TestStack;
@@ -101,7 +102,7 @@ describe("containers with what a Compose service takes", function () {
 
   before(async () => {
     source = await sourceHere("box");
-    stack = testStack(await inlineStack(identity.project, name, work));
+    stack = await inlineStack(identity.project, name, work);
     reference = `${name}:1`;
     const { repository } = source as { readonly repository: string };
     const [built = assert.fail()] = (await run("docker", ["images", "--quiet", repository])).split("\n");
@@ -113,10 +114,7 @@ describe("containers with what a Compose service takes", function () {
     await stack.destroy();
     await attempt("docker", ["volume", "rm", `${name}-data`]);
     await attempt("docker", ["image", "rm", reference]);
-    for (const list of ["ps --all", "network ls"]) {
-      assert.equal(await run("docker", [...list.split(" "), "--quiet", "--filter", `name=${name}`]), "");
-    }
-    rmSync(work, { recursive: true });
+    assert.deepEqual(await leftOf(name), []);
   });
 
   /** What an engine says of a container, without what differs between any two. */
@@ -136,10 +134,6 @@ describe("containers with what a Compose service takes", function () {
         .sort(),
       process: [config.User, config.WorkingDir, config.Entrypoint, config.Cmd, config.Env],
     };
-  };
-  const unchanged = async () => {
-    const { changeSummary, stdout } = await stack.preview({ program, diff: true });
-    assert.deepEqual(Object.keys(changeSummary), ["same"], stdout);
   };
 
   it("are what docker run makes of the same options", async () => {
@@ -185,8 +179,8 @@ describe("containers with what a Compose service takes", function () {
   });
 
   it("show no change, also after a refresh", async () => {
-    await unchanged();
+    await unchanged({ stack }, { program });
     await stack.refresh();
-    await unchanged();
+    await unchanged({ stack }, { program });
   });
 });

@@ -1,8 +1,4 @@
 import assert from "node:assert/strict";
-import { randomBytes } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { BridgeNetwork } from "../../components/BridgeNetwork.ts";
 import { Container, type ContainerArgs } from "../../components/Container.ts";
 import { HitCounter } from "../../components/HitCounter.ts";
@@ -10,23 +6,23 @@ import { ServiceImage } from "../../components/ServiceImage.ts";
 import { run } from "../../toolchain/run.ts";
 import { sourceHere } from "../examples.ts";
 import { inlineStack } from "../inlineStack.ts";
-import { type TestStack, testStack } from "../stack.ts";
+import type { TestStack } from "../stack.ts";
+import { scratchFolder, uniqueName } from "../workshop.ts";
 
 describe("a container of one's own", function () {
   this.timeout(180_000);
-  const name = `test-${randomBytes(4).toString("hex")}`;
-  const work = mkdtempSync(join(tmpdir(), "dockernet-container-"));
+  const name = uniqueName("test");
+  const work = scratchFolder();
   let stack: TestStack;
   let images: Record<"box" | "nginx", Awaited<ReturnType<typeof sourceHere>>>;
 
   before(async () => {
     images = { box: await sourceHere("box"), nginx: await sourceHere("nginx") };
-    stack = testStack(await inlineStack("container", name, work));
+    stack = await inlineStack("container", name, work);
   });
   after(async () => {
     await stack.destroy();
     assert.equal(await run("docker", ["ps", "--all", "--quiet", "--filter", `name=${name}`]), "");
-    rmSync(work, { recursive: true });
   });
 
   /** A program with one container. */

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { randomBytes, randomInt } from "node:crypto";
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:net";
-import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { fingerprint } from "../../lab/commands/doctor/access.ts";
 import { lookBetween } from "../../lab/commands/doctor/between.ts";
@@ -15,6 +14,7 @@ import { parseConfig } from "../../stacks/settings/config.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { attempt, run, which } from "../../toolchain/run.ts";
 import { type SshServer, startSshServer } from "../sshServer.ts";
+import { scratchFolder, uniqueName } from "../workshop.ts";
 import { type Environment, makeEnvironment } from "./environment.ts";
 
 /** Findings other than `ok`, as lines `level id: what`. */
@@ -30,17 +30,14 @@ const listener = async (greeting = ""): Promise<{ port: number; server: Server }
 describe("lab doctor on this host", function () {
   this.timeout(180_000);
   const subnet = `10.${randomInt(64, 128)}.${randomInt(256)}.0/24`;
-  const work = mkdtempSync(join(tmpdir(), "dockernet-doctor-"));
+  const work = scratchFolder();
   const path = process.env.PATH ?? "";
   let lab: Environment;
 
   before(async () => {
     lab = await makeEnvironment({ labs: ["ports", "links"] });
   });
-  after(async () => {
-    await lab.remove();
-    rmSync(work, { recursive: true });
-  });
+  after(() => lab.remove());
   afterEach(() => {
     process.env.PATH = path;
     lab.settle({ labs: ["ports", "links"] });
@@ -98,11 +95,11 @@ describe("lab doctor on this host", function () {
   it("names the holder of a port, a subnet or a route, and the setting that chooses another", async () => {
     const { port, server } = await listener();
     const [network, routed] = [subnet, subnet.replace(/^10\.\d+/, "10.63")];
-    const name = `dockernet-doctor-${randomBytes(4).toString("hex")}`;
+    const name = uniqueName("dockernet-doctor");
     await run("docker", ["network", "create", "--subnet", network, name]);
     await run("ip", ["route", "add", routed, "dev", "lo"]);
     const lan = subnet.replace(/^10\.\d+/, "10.62");
-    const bridge = `br-${randomBytes(4).toString("hex")}`;
+    const bridge = uniqueName("br");
     await run("ip", ["link", "add", bridge, "type", "bridge"]);
     try {
       await run("ip", ["address", "add", lan.replace("0/24", "1/24"), "dev", bridge]);
@@ -196,7 +193,7 @@ describe("lab doctor on this host", function () {
 
 describe("lab doctor on a user's hosts", function () {
   this.timeout(400_000);
-  const work = mkdtempSync(join(tmpdir(), "dockernet-doctor-"));
+  const work = scratchFolder();
   const names = [1, 2].map((number) => `dockernet-doctor-${randomBytes(4).toString("hex")}-${number}`);
   const hosts: { server: SshServer; address: string; pid: string }[] = [];
   const keyFile = join(work, "key");
@@ -215,7 +212,6 @@ describe("lab doctor on a user's hosts", function () {
   });
   after(async () => {
     for (const name of names) await attempt("docker", ["rm", "--force", name]);
-    rmSync(work, { recursive: true });
   });
 
   const host = (index: number) => hosts[index] ?? assert.fail();
@@ -244,7 +240,7 @@ describe("lab doctor on a user's hosts", function () {
   };
   const refused = async (change: Partial<HostAccess>) => bad((await look(0, change)).findings).join("\n");
   const file = (text: string, mode: number) => {
-    const path = join(work, `key-${randomBytes(4).toString("hex")}`);
+    const path = join(work, uniqueName("key"));
     writeFileSync(path, text);
     chmodSync(path, mode);
     return path;

@@ -1,10 +1,5 @@
 import assert from "node:assert/strict";
-import { randomBytes } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import * as docker from "@pulumi/docker";
-import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
 import { BridgeNetwork } from "../../components/BridgeNetwork.ts";
 import { EndpointRelease } from "../../components/endpoint-release/EndpointRelease.ts";
 import { defaultSubnet } from "../../components/lib/identity.ts";
@@ -12,7 +7,9 @@ import { labelList } from "../../components/lib/labels.ts";
 import { debianImage } from "../../stacks/environment/images.ts";
 import { attempt, run } from "../../toolchain/run.ts";
 import { imagesFrom } from "../imageOrigin.ts";
-import { type TestStack, testStack } from "../stack.ts";
+import { inlineStack } from "../inlineStack.ts";
+import type { TestStack } from "../stack.ts";
+import { scratchFolder, uniqueName } from "../workshop.ts";
 
 const SIZE = 5;
 
@@ -23,8 +20,8 @@ interface Event {
 
 describe("EndpointRelease", function () {
   this.timeout(120_000);
-  const name = `test-${randomBytes(4).toString("hex")}`;
-  const scratch = mkdtempSync(join(tmpdir(), "dockernet-release-"));
+  const name = uniqueName("test");
+  const scratch = scratchFolder();
   const labels = { "dockernet.test": name };
   const label = `dockernet.test=${name}`;
   let stack: TestStack;
@@ -50,19 +47,12 @@ describe("EndpointRelease", function () {
   };
 
   before(async () => {
-    const envVars = { PULUMI_BACKEND_URL: `file://${scratch}`, PULUMI_CONFIG_PASSPHRASE: "test" };
-    stack = testStack(
-      await LocalWorkspace.createStack(
-        { stackName: name, projectName: "release", program },
-        { workDir: scratch, envVars },
-      ),
-    );
-    await stack.up();
+    stack = await inlineStack("release", name, scratch);
+    await stack.up({ program });
   });
   after(async () => {
     await attempt("docker", ["rm", "--force", `${name}-stranger`]);
     await stack.destroy();
-    rmSync(scratch, { recursive: true });
   });
 
   it("disconnects its containers from the network before any is removed, and leaves other containers on it", async () => {

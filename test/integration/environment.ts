@@ -1,9 +1,7 @@
 import assert from "node:assert/strict";
-import { randomBytes } from "node:crypto";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout } from "node:timers/promises";
 import { LocalWorkspace, type PreviewOptions } from "@pulumi/pulumi/automation/index.js";
 import { type Result, verify } from "../../lab/checks/verify.ts";
 import { explain } from "../../lab/commands/explain/explain.ts";
@@ -13,7 +11,9 @@ import { here } from "../../lab/observe/sessions.ts";
 import { type Outputs, readOutputs } from "../../lab/state/outputs.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { run } from "../../toolchain/run.ts";
+import { eventually } from "../assertions.ts";
 import { type TestStack, testStack } from "../stack.ts";
+import { uniqueName } from "../workshop.ts";
 
 /** An environment of this project on the real engine, with its own name and its state in a temporary folder. */
 export interface Environment {
@@ -38,7 +38,7 @@ export async function makeEnvironment(
   settings: Readonly<Record<string, unknown>> = {},
   prefix = "test",
 ): Promise<Environment> {
-  const name = `${prefix}-${randomBytes(4).toString("hex")}`;
+  const name = uniqueName(prefix);
   const scratch = mkdtempSync(join(tmpdir(), "dockernet-state-"));
   // A backend at the same path as a checkout's, so that copies of its states are kept.
   const backend = join(scratch, ".dockernet", "state");
@@ -83,21 +83,18 @@ async function listObjects(name: string): Promise<string[]> {
 }
 
 /** Asserts that a preview shows no change. */
-export async function unchanged({ stack }: Environment, options: PreviewOptions = {}): Promise<void> {
+export async function unchanged({ stack }: Pick<Environment, "stack">, options: PreviewOptions = {}): Promise<void> {
   const { changeSummary, stdout } = await stack.preview({ diff: true, ...options });
   assert.deepEqual(Object.keys(changeSummary), ["same"], stdout);
 }
 
 /** Waits until all checks pass, for at most this time. */
 export async function recovers(environment: Environment, withinMs: number): Promise<void> {
-  const end = Date.now() + withinMs;
-  for (;;) {
+  const allPass = async () => {
     const failed = (await environment.verify()).filter(({ passed }) => !passed);
-    if (failed.length === 0) return;
-    if (Date.now() > end)
-      assert.fail(`still failing: ${failed.map(({ check, actual }) => `${check.id} (${actual})`).join()}`);
-    await setTimeout(1_000);
-  }
+    assert.equal(failed.map(({ check, actual }) => `${check.id} (${actual})`).join("\n"), "");
+  };
+  await eventually(allPass, withinMs, 1_000);
 }
 
 /** The fault that an explanation shows, by its id and then words that it must name. */
@@ -110,11 +107,11 @@ export function faultIn({ faults, text }: Explanation, fault: string) {
 
 /** Asserts that `lab explain` shows such a fault. With `withinMs` it asks until the hosts have noticed. */
 export async function explains(environment: Environment, object: string, fault: string, withinMs = 0): Promise<void> {
-  for (const end = Date.now() + withinMs; ; await setTimeout(1_000)) {
+  const shows = async () => {
     const told = await explain(environment.name, await environment.outputs(), object, 80);
-    if (faultIn(told, fault)) return;
-    assert.ok(Date.now() < end, `no ${fault}:\n${told.text}`);
-  }
+    assert.ok(faultIn(told, fault), `no ${fault}:\n${told.text}`);
+  };
+  await eventually(shows, withinMs, 1_000);
 }
 
 /** Ids of the failed checks. */

@@ -8,9 +8,11 @@ import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { type Host, HostScript } from "../../components/host-script/HostScript.ts";
 import { runOverSsh, scriptOf } from "../../lab/observe/overSsh.ts";
 import { attempt, run } from "../../toolchain/run.ts";
+import { messageOf } from "../assertions.ts";
 import { inlineStack } from "../inlineStack.ts";
 import { type SshServer, startSshServer } from "../sshServer.ts";
-import { type TestStack, testStack } from "../stack.ts";
+import type { TestStack } from "../stack.ts";
+import { uniqueName } from "../workshop.ts";
 
 /** Resets the connections to the server. */
 const CUT = "kill -9 $(grep -l '^sshd: root' /proc/[0-9]*/cmdline | cut -d / -f 3)";
@@ -20,7 +22,7 @@ const SCRIPT = new URL("file.sh", import.meta.url);
 
 describe("HostScript, on this host and over SSH", function () {
   this.timeout(120_000);
-  const container = `dockernet-host-script-${randomBytes(6).toString("hex")}`;
+  const container = uniqueName("dockernet-host-script");
   // The same paths on both sides; the server is a container, so they do not collide.
   const work = join(tmpdir(), container);
   const [one, two, journal] = ["one", "two", "journal"].map((file) => join(work, file)) as [string, string, string];
@@ -31,7 +33,7 @@ describe("HostScript, on this host and over SSH", function () {
     mkdirSync(work, { mode: 0o700 });
     server = await startSshServer(container, work, randomBytes(12).toString("hex"));
     await server.exec("mkdir", "-p", work);
-    stack = testStack(await inlineStack("host-script", "test", work));
+    stack = await inlineStack("host-script", "test", work);
   });
   after(async () => {
     await attempt("docker", ["rm", "--force", container]);
@@ -63,11 +65,7 @@ describe("HostScript, on this host and over SSH", function () {
     await Promise.all([run("rm", ["-f", journal]), server.exec("rm", "-f", journal)]);
     return lines.replaceAll(`${work}/`, "").split("\n");
   };
-  const failure = (program: PulumiFn): Promise<string> =>
-    stack.up({ program, continueOnError: true }).then(
-      () => assert.fail("no error"),
-      (error: Error) => error.message,
-    );
+  const failure = (program: PulumiFn) => messageOf(stack.up({ program, continueOnError: true }));
 
   it("up creates it, for any value of a variable, without standard input", async () => {
     const text = `it's "$(touch ${work}/no)" \\\n; exit 1`;

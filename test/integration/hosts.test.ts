@@ -2,26 +2,27 @@ import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync } from "node:fs";
 import { connect, createServer, type Socket } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { local } from "@pulumi/command";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { HostScript, type SshHost } from "../../components/host-script/HostScript.ts";
 import { attempt } from "../../toolchain/run.ts";
+import { messageOf } from "../assertions.ts";
 import { inlineStack } from "../inlineStack.ts";
 import { type SshServer, startSshServer } from "../sshServer.ts";
-import { type TestStack, testStack } from "../stack.ts";
+import type { TestStack } from "../stack.ts";
+import { scratchFolder, uniqueName } from "../workshop.ts";
 
 const FILE = new URL("file.sh", import.meta.url);
 const GENERATE = new URL("../../components/ssh-key/generate.sh", import.meta.url);
 
 describe("hosts of HostScript", function () {
   this.timeout(120_000);
-  const container = `dockernet-hosts-${randomBytes(6).toString("hex")}`;
-  const work = mkdtempSync(join(tmpdir(), "dockernet-hosts-"));
+  const container = uniqueName("dockernet-hosts");
+  const work = scratchFolder();
   let server: SshServer;
   let stack: TestStack;
 
@@ -30,12 +31,9 @@ describe("hosts of HostScript", function () {
   });
   beforeEach(async () => {
     const state = mkdtempSync(join(work, "state-"));
-    stack = testStack(await inlineStack("hosts", "test", state));
+    stack = await inlineStack("hosts", "test", state);
   });
-  after(async () => {
-    await attempt("docker", ["rm", "--force", container]);
-    rmSync(work, { recursive: true });
-  });
+  after(() => attempt("docker", ["rm", "--force", container]));
 
   /** A program that creates a file on the server, or on a host that differs from it. */
   const onHost =
@@ -52,10 +50,7 @@ describe("hosts of HostScript", function () {
     };
   /** Runs an `up` that must fail; returns the only error in the diagnostics, and its resource. */
   const failure = async (program: PulumiFn) => {
-    const said = await stack.up({ program }).then(
-      () => assert.fail("no error"),
-      (error: Error) => error.message,
-    );
+    const said = await messageOf(stack.up({ program }));
     const diagnostic = /\n {2}command:remote:Command \((.*)\):\n {4}error: (.*)\n/.exec(said);
     return { resource: diagnostic?.[1], error: diagnostic?.[2] };
   };

@@ -1,21 +1,18 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { run } from "../../toolchain/run.ts";
+import { scratchFolder } from "../workshop.ts";
 import { type Environment, failures, makeEnvironment, unchanged } from "./environment.ts";
 
 describe("a link", function () {
   this.timeout(180_000);
-  const shim = mkdtempSync(join(tmpdir(), "dockernet-shim-"));
+  const shim = scratchFolder();
   let lab: Environment;
   before(async () => {
     lab = await makeEnvironment({ labs: ["links"] });
   });
-  after(async () => {
-    await lab.remove();
-    rmSync(shim, { recursive: true });
-  });
+  after(() => lab.remove());
   const name = (base: string) => `dockernet-${lab.name}-${base}`;
   const id = (base: string) => run("docker", ["inspect", "--format", "{{.Id}}", name(base)]);
 

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { setTimeout as sleep } from "node:timers/promises";
 import { interfaceName, ownerOf } from "../../components/lib/identity.ts";
 import { explain, explainWay } from "../../lab/commands/explain/explain.ts";
 import type { Outputs } from "../../lab/state/outputs.ts";
 import { attempt, run } from "../../toolchain/run.ts";
+import { eventually } from "../assertions.ts";
 import { accusations } from "./accusations.ts";
-import { type Environment, failures, makeEnvironment, unchanged } from "./environment.ts";
+import { type Environment, failures, makeEnvironment, recovers, unchanged } from "./environment.ts";
 import { shownAsPrinted } from "./lesson.ts";
 
 describe("an environment with the macvlan lab", function () {
@@ -20,14 +20,6 @@ describe("an environment with the macvlan lab", function () {
   const inside = async (base: string, ...command: string[]) =>
     run("nsenter", ["--net", "--target", await inspect(base, "{{.State.Pid}}"), ...command]);
   const tell = async (object: string) => (await explain(lab.name, outputs, object, 80)).text;
-  /** Waits until exactly the wanted checks fail, at most 60 seconds; returns those that fail. */
-  const settled = async (wanted: readonly string[]) => {
-    let found = failures(await lab.verify());
-    for (const end = Date.now() + 60_000; Date.now() < end && found.join() !== wanted.join(); await sleep(500)) {
-      found = failures(await lab.verify());
-    }
-    return found;
-  };
   const links = async () => {
     const all = JSON.parse(await run("ip", ["-j", "link", "show"])) as { ifname: string; ifalias?: string }[];
     return all.filter(({ ifname }) => ifname === parent);
@@ -43,8 +35,7 @@ describe("an environment with the macvlan lab", function () {
   after(async () => {
     await lab.remove();
     // The kernel deletes a namespace, with its end of the veth pair, some time after its last process has exited.
-    for (const end = Date.now() + 10_000; Date.now() < end && (await links()).length > 0; await sleep(100));
-    assert.deepEqual(await links(), []);
+    await eventually(async () => assert.deepEqual(await links(), []));
   });
 
   it("passes its checks, and a second preview shows no change", async () => {
@@ -81,7 +72,7 @@ describe("an environment with the macvlan lab", function () {
     assert.deepEqual(failures(await lab.verify()).sort(), ["10.1-mac-mac1", "10.2-ping-mac1", "10.2-ping-mac2"]);
     assert.match(await tell("10.2-ping-mac2"), /eth0 .*-mac1 .*mode private/);
     await inside("mac1", "ip", "link", "set", "dev", "eth0", "type", "macvlan", "mode", "bridge");
-    assert.deepEqual(await settled([]), []);
+    await recovers(lab, 60_000);
   });
 
   it("reports that the source address of a container is translated, and no other check", async () => {
@@ -94,7 +85,7 @@ describe("an environment with the macvlan lab", function () {
     assert.deepEqual(failures(await lab.verify()).sort(), ["10.1-address-mac1", "10.3-source-mac1"]);
     await inside("mac1", "ip", "route", "replace", block, "dev", "eth0", "scope", "link", "src", address);
     await inside("mac1", "ip", "address", "delete", `${other}/32`, "dev", "eth0");
-    assert.deepEqual(await settled([]), []);
+    await recovers(lab, 60_000);
   });
 
   it("reports interfaces that went with their parent, and is repaired by a restart of their containers", async () => {
@@ -109,7 +100,7 @@ describe("an environment with the macvlan lab", function () {
     );
     assert.match(await tell("mac1"), /-mac1 .*no macvlan interface/);
     await run("docker", ["restart", named("mac1"), named("mac2")]);
-    assert.deepEqual(await settled([]), []);
+    await recovers(lab, 60_000);
     await unchanged(lab);
   });
 
@@ -127,7 +118,7 @@ describe("an environment with the macvlan lab", function () {
     } finally {
       await attempt("ip", ["link", "delete", shim]);
     }
-    assert.deepEqual(await settled([]), []);
+    await recovers(lab, 60_000);
   });
 
   it("docs/macvlan.md shows what its commands print", () => shownAsPrinted("macvlan", lab));
@@ -135,7 +126,7 @@ describe("an environment with the macvlan lab", function () {
   it("is replaced as a whole if the machine that keeps the parent is", async () => {
     const before = await inspect("mac1", "{{.Id}}");
     await lab.stack.up({ replace: ["**/container:Container::lan"] });
-    assert.deepEqual(await settled([]), []);
+    await recovers(lab, 60_000);
     assert.notEqual(await inspect("mac1", "{{.Id}}"), before);
     await unchanged(lab);
   });

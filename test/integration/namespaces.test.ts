@@ -1,15 +1,13 @@
 import assert from "node:assert/strict";
-import { randomBytes } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { LocalWorkspace, type PulumiFn } from "@pulumi/pulumi/automation/index.js";
+import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { readScript } from "../../components/host-script/scriptText.ts";
 import { NetworkNamespace } from "../../components/network-namespace/NetworkNamespace.ts";
 import { VethPair } from "../../components/veth-pair/VethPair.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { attempt, run } from "../../toolchain/run.ts";
-import { testStack } from "../stack.ts";
+import { inlineStack } from "../inlineStack.ts";
+import type { TestStack } from "../stack.ts";
+import { scratchFolder, uniqueName } from "../workshop.ts";
 import { type Environment, failures, makeEnvironment, unchanged } from "./environment.ts";
 
 const ADDRESSES = ["192.168.1.1/24", "192.168.1.2/24"];
@@ -159,11 +157,8 @@ describe("an environment with the namespaces lab that conflicts with existing ob
 
 describe("NetworkNamespace and VethPair in another program", function () {
   this.timeout(120_000);
-  const work = mkdtempSync(join(tmpdir(), "dockernet-namespaces-"));
-  const [left, right] = ["left", "right"].map((name) => `test-${randomBytes(4).toString("hex")}-${name}`) as [
-    string,
-    string,
-  ];
+  const work = scratchFolder();
+  const [left, right] = [uniqueName("left"), uniqueName("right")];
   const host = { kind: "local" } as const;
   const program =
     (second: string, name: string): PulumiFn =>
@@ -182,22 +177,18 @@ describe("NetworkNamespace and VethPair in another program", function () {
     };
   const interfaces = async (namespace: string) =>
     JSON.parse(await ip("-n", namespace, "-j", "link", "show")).map(({ ifname }: { ifname: string }) => ifname);
-  const makeStack = async () =>
-    testStack(
-      await LocalWorkspace.createOrSelectStack(
-        { stackName: "test", projectName: "namespaces", program: program(right, "near") },
-        { workDir: work, envVars: { PULUMI_BACKEND_URL: `file://${work}`, PULUMI_CONFIG_PASSPHRASE: "test" } },
-      ),
-    );
+  let stack: TestStack;
+
+  before(async () => {
+    stack = await inlineStack("namespaces", "test", work);
+  });
   after(async () => {
-    await (await makeStack()).destroy();
-    rmSync(work, { recursive: true });
+    await stack.destroy();
     assert.doesNotMatch(await ip("netns", "list"), new RegExp(left));
   });
 
   it("replace the veth pair for a new name of an interface, and of a namespace", async () => {
-    const stack = await makeStack();
-    await stack.up();
+    await stack.up({ program: program(right, "near") });
     assert.deepEqual(await interfaces(left), ["lo", "near"]);
     await stack.up({ program: program(right, "nearer") });
     assert.deepEqual(

@@ -1,8 +1,4 @@
 import assert from "node:assert/strict";
-import { randomBytes } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import * as command from "@pulumi/command";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
@@ -13,7 +9,8 @@ import { defaultSubnet } from "../../components/lib/identity.ts";
 import { NetworkNamespace } from "../../components/network-namespace/NetworkNamespace.ts";
 import { attempt, run } from "../../toolchain/run.ts";
 import { inlineStack } from "../inlineStack.ts";
-import { type TestStack, testStack } from "../stack.ts";
+import type { TestStack } from "../stack.ts";
+import { scratchFolder, uniqueName } from "../workshop.ts";
 
 const NETWORK = "docker:index/network:Network";
 const COMMAND = "command:local:Command";
@@ -52,9 +49,9 @@ const ignoring: pulumi.ResourceTransform = ({ type, props, opts }) =>
 
 describe("Pulumi's resource options on components", function () {
   this.timeout(120_000);
-  const name = `test-${randomBytes(4).toString("hex")}`;
+  const name = uniqueName("test");
   const subnet = defaultSubnet({ project: "options", stack: name }, 0);
-  const work = mkdtempSync(join(tmpdir(), "dockernet-options-"));
+  const work = scratchFolder();
   const env = { PULUMI_BACKEND_URL: `file://${work}`, PULUMI_CONFIG_PASSPHRASE: "test" };
   let stack: TestStack;
   let made: string;
@@ -83,14 +80,13 @@ describe("Pulumi's resource options on components", function () {
   };
 
   before(async () => {
-    stack = testStack(await inlineStack("options", name, work, env));
+    stack = await inlineStack("options", name, work, env);
   });
   after(async () => {
     await attempt("pulumi", ["state", "unprotect", "--all", "--yes", "--stack", name], { cwd: work, env });
     await stack.destroy();
     assert.equal(await attempt("docker", ["network", "inspect", name]), undefined);
     assert.equal(await attempt("stat", [`/run/netns/${name}`]), undefined);
-    rmSync(work, { recursive: true });
   });
 
   it("transforms and transformations change the children", async () => {

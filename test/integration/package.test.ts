@@ -1,7 +1,5 @@
 import assert from "node:assert/strict";
-import { randomBytes } from "node:crypto";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
 import { defaultPort, defaultSubnet } from "../../components/lib/identity.ts";
@@ -9,6 +7,8 @@ import { attempt, run } from "../../toolchain/run.ts";
 import { type ExampleProgram, sourceHere, writeExamples } from "../examples.ts";
 import { moduleFromGit, templateFromTarball, writeProject } from "../installed.ts";
 import { type TestStack, testStack } from "../stack.ts";
+import { leftOf, scratchFolder, uniqueName } from "../workshop.ts";
+import { unchanged } from "./environment.ts";
 
 /** A program with a published nginx; what differs between machines is in its environment. */
 const NGINX = `
@@ -28,7 +28,7 @@ new Container("web", {
 
 describe("a program of one's own that uses the npm package", function () {
   this.timeout(900_000); // npm installs what compiles the package
-  const name = `test-${randomBytes(4).toString("hex")}`;
+  const name = uniqueName("test");
   const identity = { project: "package", stack: name };
   const port = defaultPort(identity, 0);
   let scratch: string;
@@ -37,7 +37,7 @@ describe("a program of one's own that uses the npm package", function () {
   let env: Record<string, string>;
 
   before(async () => {
-    scratch = mkdtempSync(join(tmpdir(), "dockernet-package-"));
+    scratch = scratchFolder();
     [module, project] = [join(scratch, "module"), join(scratch, "project")];
     env = {
       PULUMI_BACKEND_URL: `file://${scratch}`,
@@ -50,23 +50,15 @@ describe("a program of one's own that uses the npm package", function () {
     await moduleFromGit(module);
     await templateFromTarball(project, name);
   });
-  after(() => rmSync(scratch, { recursive: true }));
 
   /** What is left on the engine, and of namespaces. */
   const left = async () => {
-    const lists = ["ps --all", "network ls", "volume ls"].map((list) =>
-      run("docker", [...list.split(" "), "--quiet", "--filter", `name=${name}`]),
-    );
     const namespaces = (await run("ip", ["netns", "list"])).split("\n").filter((each) => each.includes(name));
-    return [...(await Promise.all(lists)).filter((ids) => ids !== ""), ...namespaces];
+    return [...(await leftOf(name)), ...namespaces];
   };
   const stackIn = async (workDir: string, stackName: string): Promise<TestStack> =>
     testStack(await LocalWorkspace.createStack({ stackName, workDir }, { envVars: env }));
   const fetched = (at: number) => run("curl", ["-fsS", "--noproxy", "*", `http://127.0.0.1:${at}/`]);
-  const unchanged = async (stack: TestStack) => {
-    const { changeSummary } = await stack.preview();
-    assert.deepEqual(Object.keys(changeSummary), ["same"], JSON.stringify(changeSummary));
-  };
 
   it("gets the same package from git and from the tarball", async () => {
     const packages = [module, project].map((folder) => join(folder, "node_modules", "dockernet"));
@@ -89,7 +81,7 @@ describe("a program of one's own that uses the npm package", function () {
     it("publishes nginx, and a second preview shows no change", async () => {
       await stack.up();
       assert.match(await fetched(port), /Welcome to nginx!/);
-      await unchanged(stack);
+      await unchanged({ stack });
     });
   });
 
@@ -114,7 +106,7 @@ describe("a program of one's own that uses the npm package", function () {
     it("counts visits, and a second preview shows no change", async () => {
       await stack.up();
       assert.match(await fetched(port), /I have been seen 1 times/);
-      await unchanged(stack);
+      await unchanged({ stack });
     });
   });
 
@@ -154,7 +146,7 @@ describe("a program of one's own that uses the npm package", function () {
       assert.match(await fetched(examples.web), /Welcome to nginx!/);
       assert.match(await fetched(examples.hits), /I have been seen 1 times/);
       assert.deepEqual(await links(), [examples.made]);
-      await unchanged(stack);
+      await unchanged({ stack });
     });
   });
 });

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { homedir, tmpdir } from "node:os";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { homedir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { presentCli } from "../../toolchain/cli.ts";
 import { run } from "../../toolchain/run.ts";
 import { makeClone } from "../clone.ts";
+import { scratchFolder } from "../workshop.ts";
 
 const STACK = "plain";
 const SETTINGS = { config: { "dockernet:labs": ["bridge", "counter"] } };
@@ -25,7 +26,7 @@ describe("a clean checkout with the user's own CLI, plugins, backend and engine,
 
   before(async () => {
     ({ folder, remove: removeClone } = await makeClone());
-    state = mkdtempSync(join(tmpdir(), "dockernet-state-"));
+    state = scratchFolder();
     writeFileSync(join(folder, "stacks", `Pulumi.${STACK}.yaml`), JSON.stringify(SETTINGS));
     const cli = (await presentCli())?.pulumi ?? assert.fail("there is no CLI");
     const { DOCKER_HOST = "", DOCKERNET_IMAGES = "", PULUMI_HOME = "" } = process.env;
@@ -45,7 +46,6 @@ describe("a clean checkout with the user's own CLI, plugins, backend and engine,
     await pulumi("destroy", "--yes", "--skip-preview");
     const left = await run("docker", ["ps", "--all", "--quiet", "--filter", `label=dockernet.stack=${STACK}`]);
     removeClone();
-    rmSync(state, { recursive: true });
     assert.equal(left, "");
   });
 

@@ -1,16 +1,6 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import {
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
-import { tmpdir } from "node:os";
+import { copyFileSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
@@ -20,13 +10,14 @@ import { run } from "../../toolchain/run.ts";
 import { sourceHere } from "../examples.ts";
 import { installPackage } from "../package.ts";
 import { type TestStack, testStack } from "../stack.ts";
+import { leftOf, scratchFolder, uniqueName } from "../workshop.ts";
 import { installPythonSdk, pythonToolchain } from "./python/toolchain.ts";
 
 const PROGRAM = fileURLToPath(new URL("python/__main__.py", import.meta.url));
 
 describe("a Python program that uses the provider of the npm package", function () {
   this.timeout(600_000); // the toolchain for Python is built at first
-  const name = `test-${randomBytes(4).toString("hex")}`;
+  const name = uniqueName("test");
   const identity = { project: "python", stack: name };
   const [port, subnet] = [defaultPort(identity, 0), defaultSubnet(identity, 0)];
   const token = randomBytes(12).toString("hex");
@@ -34,7 +25,7 @@ describe("a Python program that uses the provider of the npm package", function 
   let stack: TestStack;
 
   before(async () => {
-    scratch = mkdtempSync(join(tmpdir(), "dockernet-python-"));
+    scratch = scratchFolder();
     const [folder, sdk, state] = ["program", "sdk", "state"].map((each) => join(scratch, each)) as [
       string,
       string,
@@ -70,17 +61,13 @@ describe("a Python program that uses the provider of the npm package", function 
   after(async () => {
     await stack?.destroy();
     assert.deepEqual(await made(), []);
-    rmSync(scratch, { recursive: true });
   });
 
   /** Objects of the program on the engine, and the files of its key. */
-  const made = async () => {
-    const lists = ["ps --all", "network ls", "volume ls"].map((list) =>
-      run("docker", [...list.split(" "), "--quiet", "--filter", `name=${name}`]),
-    );
-    const ids = (await Promise.all(lists)).filter((list) => list !== "");
-    return [...ids, ...["", ".pub"].map((end) => `${join(scratch, "id_ed25519")}${end}`).filter(existsSync)];
-  };
+  const made = async () => [
+    ...(await leftOf(name)),
+    ...["", ".pub"].map((end) => join(scratch, `id_ed25519${end}`)).filter(existsSync),
+  ];
 
   it("names the hosts of unfinished nodes in its first preview, which changes nothing", async () => {
     const { stdout, changeSummary } = await stack.preview();

@@ -1,18 +1,8 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
-import {
-  copyFileSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
-import { hostname, tmpdir } from "node:os";
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { hostname } from "node:os";
 import { delimiter, join } from "node:path";
-import { setTimeout } from "node:timers/promises";
 import { DEFAULT_ENGINE } from "../../components/lib/dockerNames.ts";
 import { labelled } from "../../lab/observe/labels.ts";
 import { orphans, processes } from "../../lab/observe/processes.ts";
@@ -20,10 +10,11 @@ import { here } from "../../lab/observe/sessions.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { backendFolder, locksFolder, stacksFolder } from "../../toolchain/fileBackend.ts";
 import { run, which } from "../../toolchain/run.ts";
+import { eventually } from "../assertions.ts";
+import { scratchFolder } from "../workshop.ts";
 import { type Environment, failures, makeEnvironment } from "./environment.ts";
 import { labCommand, type Outcome } from "./labCommand.ts";
 
-const PATIENCE_MS = 60_000;
 /** The project's own `pulumi` command. */
 const PULUMI = join(PROJECT, "toolchain", "commands", "pulumi.sh");
 
@@ -54,11 +45,7 @@ describe("lab recover: a dead run, and a lost state", function () {
   const lockOf = (pid: number, host = hostname()) =>
     lock(JSON.stringify({ pid, username: "somebody", hostname: host, timestamp: new Date() }));
   const locks = () => readdirSync(locksFolder(backend, lab.name)).filter((name) => name.endsWith(".json"));
-  const until = async (what: string, met: () => boolean) => {
-    for (const deadline = Date.now() + PATIENCE_MS; !met(); await setTimeout(50)) {
-      assert.ok(Date.now() < deadline, `${what} within ${PATIENCE_MS} ms`);
-    }
-  };
+  const until = (what: string, met: () => boolean) => eventually(() => assert.ok(met(), what), 60_000, 50);
   /** A program that only waits, with another program's name. */
   const waiting = (program: string) => {
     const file = join(scratch, program);
@@ -71,11 +58,10 @@ describe("lab recover: a dead run, and a lost state", function () {
     await lab.stack.up();
     backend = backendFolder(lab.env.PULUMI_BACKEND_URL ?? "") ?? assert.fail("no backend");
     state = join(stacksFolder(backend), `${lab.name}.json`);
-    scratch = mkdtempSync(join(tmpdir(), "dockernet-recover-test-"));
+    scratch = scratchFolder();
   });
   after(async () => {
     for (const child of stand) child.kill("SIGKILL");
-    rmSync(scratch, { recursive: true });
     await lab.remove();
   });
 

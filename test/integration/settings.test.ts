@@ -1,13 +1,12 @@
 import assert from "node:assert/strict";
-import { randomBytes } from "node:crypto";
-import { mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { settingsOf } from "../../lab/state/environments.ts";
 import { parseSettingsFile, readSettingsFile } from "../../lab/state/settingsFile.ts";
 import { configOf, parseStackConfig } from "../../lab/state/stackConfig.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { run } from "../../toolchain/run.ts";
+import { scratchFolder, uniqueName } from "../workshop.ts";
 
 /** Unquoted values, some of which YAML 1.1, YAML 1.2 and Pulumi read in different ways. */
 const WRITTEN = [
@@ -23,7 +22,7 @@ const SAVED = [TEXT, TEXT.replaceAll("\r\n", "\r"), `\ufeff${TEXT}`, UTF16, Buff
 
 describe("a settings file and the real Pulumi", function () {
   this.timeout(120_000);
-  const cwd = mkdtempSync(join(tmpdir(), "dockernet-settings-"));
+  const cwd = scratchFolder();
   const env = { PULUMI_BACKEND_URL: `file://${cwd}`, PULUMI_CONFIG_PASSPHRASE: "" };
   const file = join(cwd, "Pulumi.mine.yaml");
   const pulumi = (...args: string[]) => run("pulumi", [...args, "--non-interactive"], { cwd, env });
@@ -36,7 +35,6 @@ describe("a settings file and the real Pulumi", function () {
     writeFileSync(join(cwd, "Pulumi.yaml"), "name: dockernet\nruntime: nodejs\n");
     await pulumi("stack", "init", "mine");
   });
-  after(() => rmSync(cwd, { recursive: true }));
 
   it("have the same values, or the file is refused", async () => {
     const lines = WRITTEN.map((value, at) => `  dockernet:a${at}: ${value}\n  dockernet:b${at}: { k: ${value} }\n`);
@@ -56,7 +54,7 @@ describe("a settings file and the real Pulumi", function () {
   });
 
   it("take a setting before the first start, and a file that is too large is refused", async () => {
-    const environment = `test-${randomBytes(4).toString("hex")}`;
+    const environment = uniqueName("test");
     const own = settingsOf(environment);
     writeFileSync(own, "config: {}\n");
     try {

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { randomInt } from "node:crypto";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { interfaceName } from "../../components/lib/identity.ts";
 import { removeLeftovers } from "../../lab/commands/sweep/remove.ts";
 import { findLeftovers, survey } from "../../lab/commands/sweep/survey.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { attempt, run } from "../../toolchain/run.ts";
+import { scratchFolder } from "../workshop.ts";
 import { type Environment, makeEnvironment } from "./environment.ts";
 
 interface Ended {
@@ -27,7 +27,7 @@ describe("lab sweep", function () {
   let cable: string;
   let untouched: string;
   /** A backend that does not know the environment. */
-  const empty = mkdtempSync(join(tmpdir(), "dockernet-sweep-"));
+  const empty = scratchFolder();
   const elsewhere = { PULUMI_BACKEND_URL: `file://${empty}`, PULUMI_CONFIG_PASSPHRASE: "test" };
 
   const sweep = (args: readonly string[], env: NodeJS.ProcessEnv): Promise<Ended> =>
@@ -94,7 +94,6 @@ describe("lab sweep", function () {
     await attempt("docker", ["network", "rm", ...networks]);
     await attempt("docker", ["volume", "rm", ...volumes]);
     for (const name of namespaces) await attempt("ip", ["netns", "delete", name]);
-    rmSync(empty, { recursive: true });
     await lab.remove();
   });
   afterEach(async () => assert.equal(await lookAlikes(), untouched));

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { chmodSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { shellScript } from "../../lab/observe/facts.ts";
+import { scratchFolder } from "../workshop.ts";
 
 const RESERVATION = new URL("../../components/address-reservation/reservation.sh", import.meta.url);
 /** Output of an engine and a host without conflicts. */
@@ -25,13 +25,12 @@ const ROUTES = [
 const RULES = ["0:\tfrom all lookup local", "32766:\tfrom all lookup main", "32767:\tfrom all lookup default"];
 
 describe("the check for conflicting addresses", () => {
-  const folder = mkdtempSync(join(tmpdir(), "dockernet-reservation-"));
+  const folder = scratchFolder();
   const program = (name: string, script: string) => {
     writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`);
     chmodSync(join(folder, name), 0o755);
   };
   const print = (lines: readonly string[]) => `cat <<'END'\n${lines.join("\n")}\nEND`;
-  after(() => rmSync(folder, { recursive: true }));
 
   const run = (variables: Record<string, string>) => {
     const env = { PATH: `${folder}${delimiter}${process.env.PATH}` };

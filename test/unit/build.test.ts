@@ -1,19 +1,10 @@
 import assert from "node:assert/strict";
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
-import { tmpdir } from "node:os";
+import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join, relative } from "node:path";
 import { build, GO_PROGRAMS, type GoProgram, goProgramNamed, isBuilt } from "../../offline/build.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { SetupError } from "../../toolchain/step.ts";
+import { scratchFolder } from "../workshop.ts";
 
 /** A fake Go that records its calls, and copies the module's main.go as the program. */
 const GO = `#!/bin/sh
@@ -35,7 +26,7 @@ describe("a program that is built from source", () => {
   let program: GoProgram;
 
   beforeEach(() => {
-    scratch = mkdtempSync(join(tmpdir(), "dockernet-build-"));
+    scratch = scratchFolder();
     const folder = join(scratch, "module");
     for (const each of [folder, join(scratch, "bin")]) mkdirSync(each);
     writeFileSync(join(scratch, "bin", "go"), GO);
@@ -52,7 +43,6 @@ describe("a program that is built from source", () => {
   afterEach(() => {
     for (const name of ["DOCKERNET_CACHE", "GO_JOURNAL", "GO_VERSION"]) delete process.env[name];
     process.env.PATH = PATH;
-    rmSync(scratch, { recursive: true });
   });
 
   const builds = () =>

@@ -1,14 +1,13 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { copyFileSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { copyFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { sshOptions } from "../../components/lib/sshOptions.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
+import { scratchFolder } from "../workshop.ts";
 
 describe("a user's checkout", () => {
-  const work = mkdtempSync(join(tmpdir(), "dockernet-checkout-"));
-  after(() => rmSync(work, { recursive: true }));
+  const work = scratchFolder();
 
   it("gives its files fixed modes in images, whatever its umask", () => {
     const files = globSync("{images,test/images}/*/Dockerfile", { cwd: PROJECT });

@@ -1,28 +1,18 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, existsSync, mkdirSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { accountHome } from "../../toolchain/home.ts";
 import { run, stream, which } from "../../toolchain/run.ts";
 import { systemProblem } from "../../toolchain/systemProblem.ts";
+import { scratchFolder } from "../workshop.ts";
 
 describe("the commands of a checkout", () => {
   let checkout: string;
   let path: string;
   beforeEach(() => {
-    checkout = realpathSync(mkdtempSync(join(tmpdir(), "dockernet-checkout-")));
+    checkout = realpathSync(scratchFolder());
     path = join(checkout, "path");
     for (const folder of ["toolchain", "path", "home"]) mkdirSync(join(checkout, folder));
     cpSync(join(PROJECT, "toolchain", "commands"), join(checkout, "toolchain", "commands"), { recursive: true });
@@ -30,7 +20,6 @@ describe("the commands of a checkout", () => {
       symlinkSync(which(program) ?? "", join(path, program));
     }
   });
-  afterEach(() => rmSync(checkout, { recursive: true }));
 
   /** A fake CLI that prints its arguments. */
   const bringPulumi = (folder: string) => {
@@ -116,39 +105,35 @@ describe("the commands of a checkout", () => {
 
 describe("bootstrap.sh", () => {
   it("installs all packages whatever the user's npm settings omit, and only once", () => {
-    const checkout = realpathSync(mkdtempSync(join(tmpdir(), "dockernet-bootstrap-")));
-    try {
-      mkdirSync(join(checkout, "toolchain"));
-      for (const name of ["bootstrap.sh", "commands"]) {
-        cpSync(join(PROJECT, "toolchain", name), join(checkout, "toolchain", name), { recursive: true });
-      }
-      for (const name of ["needed", "dev"]) {
-        mkdirSync(join(checkout, name));
-        const bin = { [`${name}-command`]: "run.js" };
-        writeFileSync(join(checkout, name, "package.json"), JSON.stringify({ name, version: "1.0.0", bin }));
-        writeFileSync(join(checkout, name, "run.js"), "");
-      }
-      const own = { name: "own", version: "1.0.0", dependencies: { needed: "file:needed" } };
-      writeFileSync(join(checkout, "package.json"), JSON.stringify({ ...own, devDependencies: { dev: "file:dev" } }));
-      writeFileSync(join(checkout, "script.js"), "console.log(42)");
-      const hostile = { NODE_ENV: "production", npm_config_omit: "dev", npm_config_bin_links: "false" };
-      const npm = (...args: string[]) => spawnSync("npm", args, { cwd: checkout, encoding: "utf8" });
-      npm("install", "--package-lock-only", "--offline", "--no-audit");
-      const start = () =>
-        spawnSync("sh", [join(checkout, "toolchain", "bootstrap.sh"), "script.js"], {
-          encoding: "utf8",
-          env: { ...process.env, ...hostile, npm_config_offline: "true" },
-        });
-      const first = start();
-      assert.match(first.stdout, /npm packages installed in/, first.stderr);
-      assert.ok(existsSync(join(checkout, "node_modules", ".bin", "dev-command")));
-      assert.equal(start().stdout, "42\n");
-      // Packages that npm removes later are installed again.
-      npm("prune", "--omit=dev", "--offline", "--no-audit");
-      assert.match(start().stdout, /installing the npm packages/);
-    } finally {
-      rmSync(checkout, { recursive: true });
+    const checkout = realpathSync(scratchFolder());
+    mkdirSync(join(checkout, "toolchain"));
+    for (const name of ["bootstrap.sh", "commands"]) {
+      cpSync(join(PROJECT, "toolchain", name), join(checkout, "toolchain", name), { recursive: true });
     }
+    for (const name of ["needed", "dev"]) {
+      mkdirSync(join(checkout, name));
+      const bin = { [`${name}-command`]: "run.js" };
+      writeFileSync(join(checkout, name, "package.json"), JSON.stringify({ name, version: "1.0.0", bin }));
+      writeFileSync(join(checkout, name, "run.js"), "");
+    }
+    const own = { name: "own", version: "1.0.0", dependencies: { needed: "file:needed" } };
+    writeFileSync(join(checkout, "package.json"), JSON.stringify({ ...own, devDependencies: { dev: "file:dev" } }));
+    writeFileSync(join(checkout, "script.js"), "console.log(42)");
+    const hostile = { NODE_ENV: "production", npm_config_omit: "dev", npm_config_bin_links: "false" };
+    const npm = (...args: string[]) => spawnSync("npm", args, { cwd: checkout, encoding: "utf8" });
+    npm("install", "--package-lock-only", "--offline", "--no-audit");
+    const start = () =>
+      spawnSync("sh", [join(checkout, "toolchain", "bootstrap.sh"), "script.js"], {
+        encoding: "utf8",
+        env: { ...process.env, ...hostile, npm_config_offline: "true" },
+      });
+    const first = start();
+    assert.match(first.stdout, /npm packages installed in/, first.stderr);
+    assert.ok(existsSync(join(checkout, "node_modules", ".bin", "dev-command")));
+    assert.equal(start().stdout, "42\n");
+    // Packages that npm removes later are installed again.
+    npm("prune", "--omit=dev", "--offline", "--no-audit");
+    assert.match(start().stdout, /installing the npm packages/);
   }).timeout(120_000);
 });
 

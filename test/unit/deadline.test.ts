@@ -1,12 +1,13 @@
 import assert from "node:assert/strict";
-import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import type { AddressInfo } from "node:net";
 import { createServer, type Server } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { probe } from "../../lab/checks/probe.ts";
 import { hostSessions } from "../../lab/observe/sessions.ts";
 import type { Check } from "../../stacks/checks/schema.ts";
+import { eventually } from "../assertions.ts";
+import { scratchFolder } from "../workshop.ts";
 
 const common = { id: "1.1-x", row: "1.1", lab: "bridge", title: "it does", from: "host" } as const;
 const to = { address: "127.0.0.1" };
@@ -15,11 +16,10 @@ const PING: Check = { ...common, kind: "ping", to, expect: "silence" };
 describe("a check without an answer", function () {
   this.timeout(20_000);
   const path = process.env.PATH;
-  const scratch = mkdtempSync(join(tmpdir(), "dockernet-deadline-"));
+  const scratch = scratchFolder();
   let server: Server | undefined;
   after(() => {
     server?.close();
-    rmSync(scratch, { recursive: true });
   });
   afterEach(() => {
     process.env.PATH = path;
@@ -36,10 +36,7 @@ describe("a check without an answer", function () {
     instead("ping", `trap '' TERM; echo "$$" >'${file}'; while :; do sleep 1; done`);
     assert.deepEqual(await probe(PING, hostSessions(), 2), { passed: false, actual: "no answer in 2 s" });
     const pid = readFileSync(file, "utf8").trim();
-    for (let tries = 0; existsSync(`/proc/${pid}`) && tries < 50; tries += 1) {
-      await new Promise((resolve) => setTimeout(resolve, 100));
-    }
-    assert.ok(!existsSync(`/proc/${pid}`));
+    await eventually(() => assert.ok(!existsSync(`/proc/${pid}`)), 10_000);
   });
 
   it("fails if a server accepts a connection and does not respond", async () => {

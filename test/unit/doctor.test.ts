@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { judgeAddresses } from "../../lab/commands/doctor/addresses.ts";
@@ -24,6 +23,7 @@ import type { LabName } from "../../stacks/labs/index.ts";
 import { type Config, parseConfig } from "../../stacks/settings/config.ts";
 import { ENGINES, inspectedNetwork, NETWORKS, recorded } from "../firewall.ts";
 import { TOGETHER } from "../together.ts";
+import { scratchFolder } from "../workshop.ts";
 
 /** Findings that are not fine, as `LEVEL ID`. */
 const bad = (findings: readonly Finding[]) =>
@@ -318,8 +318,7 @@ describe("lab doctor judges the requirements of Pulumi:", () => {
 });
 
 describe("lab doctor", () => {
-  const folder = mkdtempSync(join(tmpdir(), "dockernet-doctor-"));
-  after(() => rmSync(folder, { recursive: true }));
+  const folder = scratchFolder();
 
   it("reads settings as Pulumi prints them, and reports problems in a preview's words", () => {
     const raw = parseStackConfig(

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { assignments, readScript } from "../../components/host-script/scriptText.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
+import { scratchFolder } from "../workshop.ts";
 
 const SCRIPT = pathToFileURL(join(PROJECT, "components/cluster-store-engine/endpoints.sh"));
 const HERE = "10.0.0.11";
@@ -18,12 +18,11 @@ interface Endpoint {
 }
 
 describe("endpoints in a cluster store", () => {
-  const folder = mkdtempSync(join(tmpdir(), "dockernet-endpoints-"));
+  const folder = scratchFolder();
   const program = (name: string, text: string) => {
     writeFileSync(join(folder, name), `#!/bin/sh\n${text}\n`);
     chmodSync(join(folder, name), 0o755);
   };
-  after(() => rmSync(folder, { recursive: true }));
 
   /**
    * What the engine is asked to do if the store has these endpoints, `running` are on the network, those and `later` at the

@@ -1,21 +1,20 @@
 import assert from "node:assert/strict";
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { chmodSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { engineProblem, type Question } from "../../lab/state/engineIdentity.ts";
 import { type Resource, recordedResources } from "../../lab/state/stackExport.ts";
 import { engineSettingProblem } from "../../stacks/settings/engineSetting.ts";
+import { scratchFolder } from "../workshop.ts";
 
 const [DATA, OTHER] = ["ab".repeat(32), "cd".repeat(32)];
 const ENGINE = { DOCKER_HOST: "unix:///engine" };
 
 describe("an environment is changed only where its objects are, and under their name:", () => {
-  const folder = mkdtempSync(join(tmpdir(), "dockernet-identity-"));
+  const folder = scratchFolder();
   const { PATH } = process.env;
   before(() => Object.assign(process.env, { PATH: `${folder}${delimiter}${PATH}` }));
   after(() => {
     process.env.PATH = PATH;
-    rmSync(folder, { recursive: true });
   });
 
   /** A state whose engine had this data, made by a stack of this name; version 1 did not print the owner. */

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { assignments, readScript, withVerbs } from "../../components/host-script/scriptText.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
+import { scratchFolder } from "../workshop.ts";
 
 const SILENT = "Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?";
 const MINE = "dockernet/practice";
@@ -13,7 +13,7 @@ const MINE = "dockernet/practice";
 const CHANGES = /\b(rm|disconnect|leave|init|join(?!-)|create|rename|run|update)\b/;
 
 describe("a script that asks an engine", () => {
-  const folder = mkdtempSync(join(tmpdir(), "dockernet-looks-"));
+  const folder = scratchFolder();
   const data = join(folder, "data");
   const log = join(folder, "log");
   const program = (name: string, text: string) => {
@@ -25,7 +25,6 @@ describe("a script that asks an engine", () => {
     program("sleep", "");
     program("ip", "echo '1: eth0 inet 10.0.0.11/24 brd 10.0.0.255'");
   });
-  after(() => rmSync(folder, { recursive: true }));
 
   /** Runs a verb of a script with these programs; returns its exit code, its output and what it changed. */
   function run(file: string, verb: string, variables: Record<string, string>, { docker = "", curl = "exit 7" }) {

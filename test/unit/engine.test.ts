@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:net";
-import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { apartFrom, readEngineSettings } from "../../lab/observe/engineSettings.ts";
 import { readFacts } from "../../lab/observe/facts.ts";
@@ -9,6 +8,7 @@ import { engineRefusal } from "../../toolchain/engineRefusal.ts";
 import { askSocket } from "../../toolchain/engineSocket.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { run } from "../../toolchain/run.ts";
+import { scratchFolder } from "../workshop.ts";
 
 describe("an engine that does not answer the docker command", () => {
   const NEW = "Error response from daemon: client version 9.99 is too new. Maximum supported API version is 1.41";
@@ -27,12 +27,11 @@ describe("an engine that does not answer the docker command", () => {
     let folder: string;
     let server: Server | undefined;
     beforeEach(() => {
-      folder = mkdtempSync(join(tmpdir(), "dockernet-socket-"));
+      folder = scratchFolder();
     });
     afterEach(() => {
       server?.close();
       server = undefined;
-      rmSync(folder, { recursive: true });
     });
 
     const listen = (greeting: string | undefined) =>
@@ -68,7 +67,7 @@ describe("an engine that does not answer the docker command", () => {
 describe("the engine of the project's commands", () => {
   let folder: string;
   before(() => {
-    folder = mkdtempSync(join(tmpdir(), "dockernet-context-"));
+    folder = scratchFolder();
     mkdirSync(join(folder, "tls", "docker"), { recursive: true });
     // Two contexts as printed by `docker context inspect`, one of them with certificates.
     const docker = `#!/bin/sh
@@ -81,7 +80,6 @@ describe("the engine of the project's commands", () => {
     chmodSync(join(folder, "docker"), 0o755);
     writeFileSync(join(folder, "config.json"), JSON.stringify({ currentContext: "current" }));
   });
-  after(() => rmSync(folder, { recursive: true }));
 
   const chosen = (env: NodeJS.ProcessEnv) => {
     const shown = "printenv DOCKER_HOST DOCKER_CONTEXT DOCKER_TLS_VERIFY DOCKER_CERT_PATH | xargs";

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { packArchive, unpackArchive, unpackedLength } from "../../lab/etcd/archive.ts";
@@ -22,6 +21,7 @@ import { etcdText } from "../../lab/observe/etcd/script.ts";
 import { readFacts } from "../../lab/observe/facts.ts";
 import { openSession } from "../../lab/observe/sessions.ts";
 import { attempt } from "../../toolchain/run.ts";
+import { scratchFolder } from "../workshop.ts";
 
 const key = (name: string, index: number, value = "v", api: EtcdKey["api"] = "v2"): EtcdKey => ({
   api,
@@ -53,10 +53,9 @@ describe("the archive of a backup", () => {
     ];
     const archive = packArchive(files, new Date(TIME));
     assert.deepEqual(unpackArchive(archive), files);
-    const folder = mkdtempSync(join(tmpdir(), "dockernet-tar-"));
+    const folder = scratchFolder();
     writeFileSync(join(folder, "a.tar"), archive);
     assert.equal(await attempt("tar", ["-tf", join(folder, "a.tar")]), "one\nnone\nblock");
-    rmSync(folder, { recursive: true });
   });
 });
 
@@ -111,7 +110,7 @@ describe("the file of a backup", () => {
     }
   });
   it("is written readable by its owner only, and never over a file", () => {
-    const folder = mkdtempSync(join(tmpdir(), "dockernet-backup-"));
+    const folder = scratchFolder();
     const file = join(folder, "deep", "etcd.tar");
     writeBackup(file, good);
     assert.equal(statSync(file).mode & 0o777, 0o600);
@@ -123,16 +122,14 @@ describe("the file of a backup", () => {
     assert.throws(() => readBackup(folder), /is not a file/);
     truncateSync(file, 2 ** 30);
     assert.throws(() => readBackup(file), /0\.5 GiB/);
-    rmSync(folder, { recursive: true });
   });
   it("stays if it is among the newest, and other files stay always", () => {
-    const folder = mkdtempSync(join(tmpdir(), "dockernet-backup-"));
+    const folder = scratchFolder();
     const names = [1, 2, 3].map((day) => backupName(new Date(`2026-11-0${day}T01:02:03.456Z`)));
     for (const name of [...names, "mine.tar"]) writeFileSync(join(folder, name), "");
     assert.deepEqual(names[0], "etcd-2026-11-01T01-02-03Z.tar");
     assert.deepEqual(prune(folder, 2), [join(folder, names[0] ?? "")]);
     assert.deepEqual(readdirSync(folder).sort(), [names[1], names[2], "mine.tar"]);
-    rmSync(folder, { recursive: true });
   });
 });
 

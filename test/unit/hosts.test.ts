@@ -1,18 +1,18 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { homedir, tmpdir } from "node:os";
+import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { homedir } from "node:os";
 import { join } from "node:path";
 import type { HostSettings } from "../../stacks/settings/fields.ts";
 import { accessToOwn, type OwnHost, ownHost } from "../../stacks/settings/hosts.ts";
 import { knownHosts, type Last, nodesProblem } from "../../stacks/settings/knownHosts.ts";
+import { scratchFolder } from "../workshop.ts";
 
 const SETTINGS = { name: "a", address: "10.0.0.1", hostKey: "ssh-ed25519 AAAA", sudo: false, slowness: 1, gone: false };
 
 describe("ownHost", () => {
-  const folder = mkdtempSync(join(tmpdir(), "dockernet-hosts-"));
-  after(() => rmSync(folder, { recursive: true }));
+  const folder = scratchFolder();
 
   const host = (keyFile: string) => ownHost({ ...SETTINGS, keyFile });
   const makeKey = (name: string, ...options: string[]) => {

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { readScript } from "../../components/host-script/scriptText.ts";
 import { run } from "../../toolchain/run.ts";
+import { scratchFolder } from "../workshop.ts";
 
 const SCRIPT = new URL("../../components/image-copy/send.sh", import.meta.url);
 /** An engine that knows images by file names, and another one behind ssh, whose `docker load` prints LOADS. */
@@ -25,14 +25,13 @@ const [manifest = "", config = "", other = "", loaded = ""] = ["a", "b", "c", "d
 describe("an image that is sent to another engine", () => {
   let scratch: string;
   beforeEach(() => {
-    scratch = mkdtempSync(join(tmpdir(), "dockernet-image-"));
+    scratch = scratchFolder();
     for (const each of ["bin", "store", "archive"]) mkdirSync(join(scratch, each));
     for (const [name, text] of Object.entries({ docker: DOCKER, ssh: SSH }))
       writeFileSync(join(scratch, "bin", name), text, { mode: 0o755 });
     writeFileSync(join(scratch, "journal"), "");
     archive([{ Config: `blobs/sha256/${config}`, RepoTags: ["dockernet:tiny"] }]);
   });
-  afterEach(() => rmSync(scratch, { recursive: true }));
 
   const archive = (images: readonly object[]) =>
     writeFileSync(join(scratch, "archive", "manifest.json"), JSON.stringify(images));

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import {
@@ -19,6 +18,7 @@ import { defaultPort, defaultSubnet, objectName, ownerLabels } from "../../compo
 import { interfaceNameProblem, namespaceNameProblem } from "../../components/lib/kernelNames.ts";
 import { labelList } from "../../components/lib/labels.ts";
 import { quote } from "../../components/lib/quote.ts";
+import { scratchFolder } from "../workshop.ts";
 
 describe("cidr", () => {
   it("refuses values that are not IPv4 blocks", () => {
@@ -152,12 +152,11 @@ describe("kernel names", () => {
 describe("contentHash", () => {
   let folder: string;
   before(() => {
-    folder = mkdtempSync(join(tmpdir(), "dockernet-hash-"));
+    folder = scratchFolder();
     mkdirSync(join(folder, "sub"));
     writeFileSync(join(folder, "a"), "1");
     writeFileSync(join(folder, "sub", "b"), "2");
   });
-  after(() => rmSync(folder, { recursive: true }));
 
   it("changes with a content, a name, a path and the salt, and with nothing else", () => {
     const first = contentHash(folder);
@@ -187,42 +186,38 @@ describe("quote", () => {
 
 describe("the health check of a container", () => {
   it("runs at once until it passes, then waits before the next probe, until one fails", () => {
-    const folder = mkdtempSync(join(tmpdir(), "dockernet-probe-"));
-    try {
-      const up = join(folder, "it's up");
-      const [, command = ""] = healthProbe(`[ -e ${quote(up)} ]`).tests;
-      // A folder stands for the container's /dev/shm, and sleeps are recorded.
-      const script = `sleep() { echo "slept $1"; }; ${command.replaceAll("/dev/shm", folder)}`;
-      const probe = () => {
-        const { status, stdout } = spawnSync("sh", ["-c", script], { encoding: "utf8" });
-        return [status === 0, stdout.trim()];
-      };
-      assert.deepEqual(
-        [probe(), probe()],
-        [
-          [false, ""],
-          [false, ""],
-        ],
-      );
-      writeFileSync(up, "");
-      assert.deepEqual(
-        [probe(), probe()],
-        [
-          [true, ""],
-          [true, "slept 28"],
-        ],
-      );
-      rmSync(up);
-      assert.deepEqual(
-        [probe(), probe()],
-        [
-          [false, "slept 28"],
-          [false, ""],
-        ],
-      );
-      assert.equal(existsSync(join(folder, "passed")), false);
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+    const folder = scratchFolder();
+    const up = join(folder, "it's up");
+    const [, command = ""] = healthProbe(`[ -e ${quote(up)} ]`).tests;
+    // A folder stands for the container's /dev/shm, and sleeps are recorded.
+    const script = `sleep() { echo "slept $1"; }; ${command.replaceAll("/dev/shm", folder)}`;
+    const probe = () => {
+      const { status, stdout } = spawnSync("sh", ["-c", script], { encoding: "utf8" });
+      return [status === 0, stdout.trim()];
+    };
+    assert.deepEqual(
+      [probe(), probe()],
+      [
+        [false, ""],
+        [false, ""],
+      ],
+    );
+    writeFileSync(up, "");
+    assert.deepEqual(
+      [probe(), probe()],
+      [
+        [true, ""],
+        [true, "slept 28"],
+      ],
+    );
+    rmSync(up);
+    assert.deepEqual(
+      [probe(), probe()],
+      [
+        [false, "slept 28"],
+        [false, ""],
+      ],
+    );
+    assert.equal(existsSync(join(folder, "passed")), false);
   });
 });

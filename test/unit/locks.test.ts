@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { hostname, tmpdir } from "node:os";
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { hostname } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { judgeLocks } from "../../lab/commands/doctor/state.ts";
@@ -9,10 +9,10 @@ import type { Process } from "../../lab/observe/processes.ts";
 import { type Lock, readLocks } from "../../lab/state/locks.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { backendFolder, locksFolder } from "../../toolchain/fileBackend.ts";
+import { scratchFolder } from "../workshop.ts";
 
 describe("locks of a file backend", () => {
-  const backend = mkdtempSync(join(tmpdir(), "dockernet-locks-"));
-  after(() => rmSync(backend, { recursive: true }));
+  const backend = scratchFolder();
 
   it("are read with their owners, and unreadable ones as such", () => {
     const folder = locksFolder(backend, "mine");

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { parseConfig } from "../../stacks/settings/config.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
+import { scratchFolder } from "../workshop.ts";
 
 const PAGE = readFileSync(join(PROJECT, "docs", "vms.md"), "utf8");
 const HOST_KEY = `ssh-ed25519 ${"AAAAC3NzaC1lZDI1NTE5AAAAI".padEnd(68, "B")}`;
@@ -41,7 +41,7 @@ const vagrant = (node: string, key: string) => `Host ${node}
 `;
 
 describe("the page on virtual machines of the user's", () => {
-  const folder = mkdtempSync(join(tmpdir(), "dockernet-own-vms-"));
+  const folder = scratchFolder();
   const key = join(folder, "key");
   before(() => {
     execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]);
@@ -49,7 +49,6 @@ describe("the page on virtual machines of the user's", () => {
     for (const node of nodes) writeFileSync(join(folder, node), lima(node, key));
     writeFileSync(join(folder, "vagrant.ssh"), nodes.map((node) => vagrant(node, key)).join(""));
   });
-  after(() => rmSync(folder, { recursive: true }));
 
   it("has settings that pulumi up accepts, and hosts whose SSH configuration gives address, port and user", () => {
     const found = [...PAGE.matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, block = ""]) => {

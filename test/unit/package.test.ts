@@ -1,15 +1,5 @@
 import assert from "node:assert/strict";
-import {
-  copyFileSync,
-  existsSync,
-  globSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
-import { tmpdir } from "node:os";
+import { copyFileSync, existsSync, globSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { publint } from "publint";
@@ -21,6 +11,7 @@ import { PROJECT } from "../../toolchain/environment.ts";
 import { errorTail, run } from "../../toolchain/run.ts";
 import { FORWARD } from "../examples.ts";
 import { type Installed, installPackage } from "../package.ts";
+import { scratchFolder } from "../workshop.ts";
 
 /** A program's body: makes two components under Pulumi's mocks and prints what was registered. */
 const BODY = `
@@ -89,11 +80,10 @@ describe("the npm package", function () {
     });
 
   before(async () => {
-    scratch = mkdtempSync(join(tmpdir(), "dockernet-package-"));
+    scratch = scratchFolder();
     installed = await installPackage(scratch);
     api = publicApi(installed.unpacked);
   });
-  after(() => rmSync(scratch, { recursive: true }));
 
   it("has modules with declarations and maps, and nothing that its components do not need", () => {
     const modules = paths().flatMap((path) => /^dist\/(.*)\.js$/.exec(path)?.[1] ?? []);

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript, type SshHost } from "../../components/host-script/HostScript.ts";
@@ -10,6 +9,7 @@ import { dialLimits } from "../../components/lib/dialLimits.ts";
 import { PracticeNode } from "../../components/practice-node/PracticeNode.ts";
 import { RemoteEngine } from "../../components/RemoteEngine.ts";
 import { SshKey } from "../../components/ssh-key/SshKey.ts";
+import { scratchFolder } from "../workshop.ts";
 import { inputsOf, type Registered, recordRequests, recordResources, settled } from "./mocks.ts";
 
 type Inputs = Record<string, unknown>;
@@ -93,7 +93,7 @@ describe("practice nodes, and similar hosts", () => {
   });
 
   it("SshKey refuses a file that it has not written, and removes its own with the folders made for it", () => {
-    const work = mkdtempSync(join(tmpdir(), "dockernet-key-"));
+    const work = scratchFolder();
     const text = withVerbs(readScript(new URL("../../components/ssh-key/file.sh", import.meta.url)));
     const run = (verb: string, FILE: string, KEY: string, PULUMI_COMMAND_STDOUT = "") => {
       const input = `${assignments({ FILE, KEY })}\n${text}`;
@@ -103,20 +103,16 @@ describe("practice nodes, and similar hosts", () => {
         env: { ...process.env, PULUMI_COMMAND_STDOUT },
       });
     };
-    try {
-      const [theirs, own] = [join(work, "id_ed25519"), join(work, "new", "keys", "id")];
-      writeFileSync(theirs, "theirs");
-      assert.match(run("up", theirs, "ours").stderr, /id_ed25519: it exists already/);
-      assert.equal(run("down", theirs, "ours").status, 0);
-      assert.equal(readFileSync(theirs, "utf8"), "theirs");
-      const made = run("up", own, "one").stdout;
-      const changed = run("update", own, "two", made).stdout;
-      assert.equal(readFileSync(own, "utf8"), "two");
-      assert.equal(run("down", own, "two", changed).status, 0);
-      assert.deepEqual(readdirSync(work), ["id_ed25519"]);
-    } finally {
-      rmSync(work, { recursive: true });
-    }
+    const [theirs, own] = [join(work, "id_ed25519"), join(work, "new", "keys", "id")];
+    writeFileSync(theirs, "theirs");
+    assert.match(run("up", theirs, "ours").stderr, /id_ed25519: it exists already/);
+    assert.equal(run("down", theirs, "ours").status, 0);
+    assert.equal(readFileSync(theirs, "utf8"), "theirs");
+    const made = run("up", own, "one").stdout;
+    const changed = run("update", own, "two", made).stdout;
+    assert.equal(readFileSync(own, "utf8"), "two");
+    assert.equal(run("down", own, "two", changed).status, 0);
+    assert.deepEqual(readdirSync(work), ["id_ed25519"]);
   });
 
   const script = (host: Host) =>
@@ -213,7 +209,7 @@ describe("practice nodes, and similar hosts", () => {
   });
 
   it("gives up an SSH login that neither ends nor fails, as when the host vanishes", () => {
-    const folder = mkdtempSync(join(tmpdir(), "dockernet-answers-"));
+    const folder = scratchFolder();
     writeFileSync(join(folder, "ssh"), "#!/bin/sh\nexec sleep 20\n", { mode: 0o755 });
     const script = readScript(new URL("../../components/practice-node/answers.sh", import.meta.url));
     const access = { NODE: "node1", ADDRESS: "10.0.0.11", HOST_KEY: "ssh-ed25519 AAAA", KEY_FILE: "/keys/id" };
@@ -223,7 +219,6 @@ describe("practice nodes, and similar hosts", () => {
       env: { PATH: [folder, process.env.PATH].join(delimiter) },
       timeout: 10_000,
     });
-    rmSync(folder, { recursive: true });
     assert.equal(status, 1);
     assert.match(stderr, /^node node1 .* 1 s \(SSH .* 1 s\)/);
   });

@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
@@ -14,6 +13,7 @@ import messages from "@pulumi/pulumi/proto/provider_pb.js";
 import { DockernetProvider } from "../../components/provider/provider.ts";
 import { componentOf, SCHEMA_TEXT } from "../../components/provider/schema.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
+import { scratchFolder } from "../workshop.ts";
 import {
   inputsOf,
   type Registered,
@@ -246,7 +246,7 @@ const STARTS = {
 describe("the project's folder as a package for pulumi package add", () => {
   for (const [who, start] of Object.entries(STARTS)) {
     it(`is a provider that ${who} can start, also for a program with a tsconfig of its own`, async () => {
-      const cwd = mkdtempSync(join(tmpdir(), "dockernet-plugin-"));
+      const cwd = scratchFolder();
       writeFileSync(join(cwd, "tsconfig.json"), '{ "compilerOptions": { "module": "commonjs" }, "files": [] }');
       // The engine's address is for creations only.
       const plugin = spawn(process.execPath, [start, PROJECT, "none"], { cwd, stdio: ["ignore", "pipe", "inherit"] });
@@ -262,7 +262,6 @@ describe("the project's folder as a package for pulumi package add", () => {
         assert.equal(schema, SCHEMA_TEXT);
       } finally {
         plugin.kill();
-        rmSync(cwd, { recursive: true });
       }
     }).timeout(120_000);
   }

@@ -1,15 +1,6 @@
 import assert from "node:assert/strict";
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  utimesSync,
-  writeFileSync,
-} from "node:fs";
-import { hostname, tmpdir } from "node:os";
+import { mkdirSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from "node:fs";
+import { hostname } from "node:os";
 import { join } from "node:path";
 import type { Result } from "../../lab/checks/verify.ts";
 import { inTheWay, interfacesInTheWay, rulesInTheWay } from "../../lab/commands/recover/foreign.ts";
@@ -25,6 +16,7 @@ import type { Resource } from "../../lab/state/stackExport.ts";
 import { keepCopies } from "../../toolchain/copies.ts";
 import { backendFolder, countResources, stacksFolder } from "../../toolchain/fileBackend.ts";
 import { firewall } from "../firewall.ts";
+import { scratchFolder } from "../workshop.ts";
 
 const checkpoint = (...ids: string[]) =>
   JSON.stringify({ version: 3, checkpoint: { latest: { resources: ids.map((id) => ({ id })) } } });
@@ -92,12 +84,11 @@ describe("copies of states", () => {
   };
 
   beforeEach(() => {
-    root = mkdtempSync(join(tmpdir(), "dockernet-copies-"));
+    root = scratchFolder();
     backend = join(root, ".dockernet", "state");
     mkdirSync(stacksFolder(backend), { recursive: true });
     state = join(stacksFolder(backend), "mine.json");
   });
-  afterEach(() => rmSync(root, { recursive: true }));
 
   it("keep each good content once, the newest 20, readable only for the owner", () => {
     for (let index = 1; index <= 25; index += 1) write(checkpoint("a", String(index)), index);

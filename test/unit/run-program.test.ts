@@ -1,18 +1,17 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { PROJECT } from "../../toolchain/environment.ts";
+import { scratchFolder } from "../workshop.ts";
 
 const START = join(PROJECT, "toolchain", "runProgram.cjs");
 
 describe("the start of a program by the language host", () => {
   let project: string;
   beforeEach(() => {
-    project = mkdtempSync(join(tmpdir(), "dockernet-program-"));
+    project = scratchFolder();
   });
-  afterEach(() => rmSync(project, { recursive: true }));
 
   const start = (runtime: string, cwd = project) => {
     writeFileSync(join(project, "Pulumi.yaml"), `name: a\n${runtime}\n`);

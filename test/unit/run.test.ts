@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { attempt, run, which } from "../../toolchain/run.ts";
+import { scratchFolder } from "../workshop.ts";
 
 describe("run", () => {
   it("returns the output of a command, and throws that of a failed one", async () => {
@@ -18,11 +18,10 @@ describe("run", () => {
 });
 
 describe("which", () => {
-  const scratch = mkdtempSync(join(tmpdir(), "dockernet-which-"));
+  const scratch = scratchFolder();
   const path = process.env.PATH;
   after(() => {
     process.env.PATH = path;
-    rmSync(scratch, { recursive: true });
   });
 
   it("finds the first program on PATH that can be run, without the folders to pass over", () => {

@@ -4,19 +4,18 @@ import {
   chmodSync,
   existsSync,
   lstatSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { assignments, readScript, withVerbs } from "../../components/host-script/scriptText.ts";
 import { shellScript } from "../../lab/observe/facts.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
+import { scratchFolder } from "../workshop.ts";
 
 const SHARED = ["prelude", "look", "owned", "engineObjects"].map((name) => `components/host-script/${name}.sh`);
 const urlOf = (file: string) => pathToFileURL(join(PROJECT, file));
@@ -35,7 +34,7 @@ const scripts = ["components", "lab"]
   .filter((file) => file !== VERBS);
 
 describe("the text of a script", () => {
-  const folder = mkdtempSync(join(tmpdir(), "dockernet-script-"));
+  const folder = scratchFolder();
   const file = (name: string, text: string) => {
     writeFileSync(join(folder, name), text);
     return pathToFileURL(join(folder, name));
@@ -52,7 +51,6 @@ describe("the text of a script", () => {
     });
     return { status, stdout, stderr };
   };
-  after(() => rmSync(folder, { recursive: true }));
 
   it("has each included file in the place of its line, relative to the including one, without directives", () => {
     file("inner.sh", "# shellcheck shell=sh\ninner() { :; }\n\n");

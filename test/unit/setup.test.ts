@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { aptInstall } from "../../toolchain/apt.ts";
 import { bring, type Step, type StepState } from "../../toolchain/step.ts";
+import { scratchFolder } from "../workshop.ts";
 
 describe("the set-up", () => {
   let lines: string[];
@@ -50,7 +50,7 @@ describe("the set-up", () => {
   });
 
   it("waits for another apt process, as on a machine that has just started", async () => {
-    const [folder, path] = [mkdtempSync(join(tmpdir(), "dockernet-apt-")), process.env.PATH];
+    const [folder, path] = [scratchFolder(), process.env.PATH];
     const held = `[ -e ${folder}/waited ] || { touch ${folder}/waited; echo 'E: Could not get lock /x' >&2; exit 100; }`;
     const script = `#!/bin/sh\ncase "$*" in *--simulate*) ;; *) ${held} ;; esac\n`;
     writeFileSync(join(folder, "apt-get"), script, { mode: 0o755 });
@@ -60,7 +60,6 @@ describe("the set-up", () => {
       assert.deepEqual(lines, ["set-up: apt-get install waits for another apt process: Could not get lock /x"]);
     } finally {
       process.env.PATH = path;
-      rmSync(folder, { recursive: true });
     }
   });
 

@@ -1,17 +1,16 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { jumpCommand, loginProblem, sshOptions } from "../../components/lib/sshOptions.ts";
 import { which } from "../../toolchain/run.ts";
+import { scratchFolder } from "../workshop.ts";
 
 const TARGET = { address: "10.0.0.9", hostKey: "ssh-ed25519 AAAAtarget a comment" };
 const JUMP = { address: "192.0.2.7", user: "ann", port: 2222, hostKey: "ssh-ed25519 AAAAjump", keyFile: "/keys/jump" };
 
 describe("sshOptions", () => {
-  const work = mkdtempSync(join(tmpdir(), "dockernet-ssh-options-"));
-  after(() => rmSync(work, { recursive: true }));
+  const work = scratchFolder();
 
   const socket = (options: readonly string[]) => options.find((each) => each.startsWith("ControlPath="));
   /** The options as parsed by ssh. */

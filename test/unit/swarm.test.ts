@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import type { Host } from "../../components/host-script/HostScript.ts";
 import { readScript } from "../../components/host-script/scriptText.ts";
 import { type ServiceShape, serviceParts, updateDelaySec } from "../../components/lib/serviceSpec.ts";
@@ -14,6 +12,7 @@ import { buildLabs } from "../../stacks/environment/buildLabs.ts";
 import { parseConfig } from "../../stacks/settings/config.ts";
 import { publicAddresses } from "../../stacks/settings/publicAddresses.ts";
 import { run } from "../../toolchain/run.ts";
+import { scratchFolder } from "../workshop.ts";
 import { inputsOf, type Registered, recordResources, resolved, settled, textOf } from "./mocks.ts";
 
 const REMOTE = "command:remote:Command";
@@ -202,8 +201,7 @@ describe("the components of Swarm mode", () => {
 });
 
 describe("the lab swarm on hosts of the user's", () => {
-  const keyFile = join(mkdtempSync(join(tmpdir(), "dockernet-swarm-")), "key");
-  after(() => rmSync(dirname(keyFile), { recursive: true }));
+  const keyFile = join(scratchFolder(), "key");
 
   it("needs free names there, and publishes its port, which is open to all, only if publishAddress is", async () => {
     spawnSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", keyFile]);

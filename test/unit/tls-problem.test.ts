@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readScript } from "../../components/host-script/scriptText.ts";
 import { run } from "../../toolchain/run.ts";
+import { scratchFolder } from "../workshop.ts";
 
 const SCRIPT = new URL("../../components/etcd-cluster/etcdctl.sh", import.meta.url);
 const REFUSED = "error #0: remote error: tls: bad certificate";
@@ -14,9 +14,8 @@ const IN_WORDS = "it refuses the certificate of this host, which is of another C
 describe("why a member of etcd with TLS does not answer", () => {
   let folder: string;
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), "dockernet-tls-"));
+    folder = scratchFolder();
   });
-  afterEach(() => rmSync(folder, { recursive: true }));
 
   /** Runs tls_problem with an etcdctl that fails with these texts, one a call; returns what it says and the number of calls. */
   const told = async (...texts: string[]) => {

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { createServer, type RequestListener, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { probe as probeOn } from "../../lab/checks/probe.ts";
 import { verify } from "../../lab/checks/verify.ts";
 import { resultJson, resultTable } from "../../lab/cli/results.ts";
 import { hostSessions } from "../../lab/observe/sessions.ts";
 import type { Check, LabCheck } from "../../stacks/checks/schema.ts";
+import { scratchFolder } from "../workshop.ts";
 
 const probe = (check: Check) => probeOn(check, hostSessions());
 const HERE = { address: "127.0.0.1" };
@@ -89,7 +89,7 @@ describe("probes", () => {
       visits += 1;
       setTimeout(() => response.end("page"), (visits % 4) * 5);
     });
-    const folder = mkdtempSync(join(tmpdir(), "dockernet-verify-"));
+    const folder = scratchFolder();
     writeFileSync(join(folder, "docker"), "#!/bin/sh\n", { mode: 0o755 });
     const path = process.env.PATH;
     process.env.PATH = `${folder}:${path}`;
@@ -109,7 +109,6 @@ describe("probes", () => {
       assert.deepEqual([results.map(({ check }) => check), most], [checks, 8]);
     } finally {
       process.env.PATH = path;
-      rmSync(folder, { recursive: true });
     }
   });
 

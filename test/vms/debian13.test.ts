@@ -1,14 +1,11 @@
 import assert from "node:assert/strict";
-import { randomBytes, randomInt } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { EMULATED_SLOWNESS } from "../../components/practice-vm/defaults.ts";
 import { runDoctor } from "../../lab/commands/doctor/doctor.ts";
 import { runOverSsh } from "../../lab/observe/overSsh.ts";
 import type { HostAccess } from "../../stacks/checks/schema.ts";
 import { type Environment, failures, makeEnvironment, unchanged } from "../integration/environment.ts";
 import { makePracticeVms, type PracticeVmHost, type PracticeVms } from "../practiceVms.ts";
+import { workshop } from "../workshop.ts";
 
 /** What a container shares with its host and a machine has of its own: kernel modules that this host's kernel may lack. */
 const MODULES = ["ip_vs", "ipvlan", "wireguard", "sch_netem", "dummy"];
@@ -17,11 +14,8 @@ const TRACES =
 
 describe("a virtual machine of Debian 13 as a host of the user's", function () {
   this.timeout(900_000);
-  const suffix = randomBytes(3).toString("hex");
-  const name = `vt-${suffix}`;
-  const subnet = `10.${randomInt(64, 128)}.${randomInt(256)}.0/24`;
-  const work = mkdtempSync(join(tmpdir(), "dockernet-vm-"));
-  const keyFile = join(work, "keys", "id_ed25519");
+  const shop = workshop("vt");
+  const { keyFile } = shop;
   let machines: PracticeVms;
   let guest: PracticeVmHost;
   let lab: Environment;
@@ -42,7 +36,7 @@ describe("a virtual machine of Debian 13 as a host of the user's", function () {
     (await runDoctor(lab.name, lab.env)).filter(({ level }) => level === "problem").map(({ what }) => what);
 
   before(async () => {
-    machines = await makePracticeVms({ name, subnet, work, releases: { guest: "trixie" }, keyFile });
+    machines = await makePracticeVms(shop, { guest: "trixie" });
     guest = machines.hosts[0] ?? assert.fail("no machine");
     lab = await makeEnvironment();
     // Before the traces are taken, since dummy makes an interface.
@@ -52,7 +46,6 @@ describe("a virtual machine of Debian 13 as a host of the user's", function () {
   after(async () => {
     await lab?.remove();
     await machines?.remove();
-    rmSync(work, { recursive: true });
   });
 
   it("has the kernel, the engine and the cgroups of its release, and the modules that this host may lack", async () => {

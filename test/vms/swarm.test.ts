@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
-import { randomBytes, randomInt } from "node:crypto";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { randomInt } from "node:crypto";
+import { readFileSync } from "node:fs";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import type { SshHost } from "../../components/host-script/HostScript.ts";
 import { ImageCopy } from "../../components/image-copy/ImageCopy.ts";
@@ -16,7 +14,8 @@ import { imageSource } from "../../stacks/environment/images.ts";
 import { run } from "../../toolchain/run.ts";
 import { inlineStack } from "../inlineStack.ts";
 import { makePracticeVms, type PracticeVmHost, type PracticeVms } from "../practiceVms.ts";
-import { type TestStack, testStack } from "../stack.ts";
+import type { TestStack } from "../stack.ts";
+import { workshop } from "../workshop.ts";
 
 /** Each task answers with its own hostname, which is the id of its container. */
 const ANSWER = "mkdir /www && hostname >/www/index.html && exec httpd -f -p 8000 -h /www";
@@ -27,11 +26,9 @@ const REQUESTS = 6;
 
 describe("Swarm mode on kernels with ip_vs and ESP, on two virtual machines of Debian 13", function () {
   this.timeout(1_200_000);
-  const name = `vs-${randomBytes(3).toString("hex")}`;
-  const lan = `10.${randomInt(64, 128)}.${randomInt(256)}.0/24`;
+  const shop = workshop("vs");
+  const { work, keyFile } = shop;
   const sealed = `10.${randomInt(128, 192)}.${randomInt(256)}.0/24`;
-  const work = mkdtempSync(join(tmpdir(), "dockernet-vm-"));
-  const keyFile = join(work, "keys", "id_ed25519");
   let machines: PracticeVms;
   let stack: TestStack;
   let image: string;
@@ -90,15 +87,14 @@ describe("Swarm mode on kernels with ip_vs and ESP, on two virtual machines of D
   };
 
   before(async () => {
-    machines = await makePracticeVms({ name, subnet: lan, work, releases: { vm1: "trixie", vm2: "trixie" }, keyFile });
-    stack = testStack(await inlineStack("swarm", "test", work));
+    machines = await makePracticeVms(shop, { vm1: "trixie", vm2: "trixie" });
+    stack = await inlineStack("swarm", "test", work);
     await stack.up({ program });
     image = (await stack.outputs()).image?.value;
   });
   after(async () => {
     await stack?.destroy();
     await machines?.remove();
-    rmSync(work, { recursive: true });
   });
 
   const fetched = (address: string, port: number) =>

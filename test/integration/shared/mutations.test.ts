@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { setTimeout as sleep } from "node:timers/promises";
 import { explain, explainWay } from "../../../lab/commands/explain/explain.ts";
 import type { Outputs } from "../../../lab/state/outputs.ts";
 import { attempt, run } from "../../../toolchain/run.ts";
+import { eventually } from "../../assertions.ts";
 import { accusations, namesIn } from "../accusations.ts";
 import { type Environment, failures, faultIn } from "../environment.ts";
 import { mutationsOf } from "../mutations.ts";
@@ -18,10 +18,7 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
   const settled = async () => {
     const filters = ["starting", "unhealthy"].flatMap((health) => ["--filter", `health=${health}`]);
     const named = ["--filter", `name=dockernet-${lab.name}-`];
-    for (const end = Date.now() + 60_000; Date.now() < end; await sleep(200)) {
-      if ((await run("docker", ["ps", "--quiet", ...named, ...filters])) === "") return;
-    }
-    assert.fail("containers are not healthy again");
+    await eventually(async () => assert.equal(await run("docker", ["ps", "--quiet", ...named, ...filters]), ""));
   };
   const tell = (objects: string) => {
     const [from = "", to] = objects.split(" ");

@@ -6,6 +6,7 @@ import { Parser } from "tap-parser";
 import { isAsExpected, type Pair, reachMatrix } from "../../../lab/commands/verify/matrix.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { run } from "../../../toolchain/run.ts";
+import { eventually } from "../../assertions.ts";
 import type { Environment } from "../environment.ts";
 import { sharedEnvironment } from "./environment.ts";
 
@@ -86,24 +87,12 @@ describe("lab verify on a running environment", function () {
     const child = verifying("--watch", "1", "--only", "7.2-socket", "7.2-stack");
     const lines: string[] = [];
     child.stdout.on("data", (data) => lines.push(...String(data).trim().split("\n")));
-    const until = async (pattern: RegExp) => {
-      for (let tries = 0; !pattern.test(lines.at(-1) ?? ""); tries += 1) {
-        assert.ok(tries < 600, lines.join("\n"));
-        await new Promise((resolve) => setTimeout(resolve, 100));
-      }
-    };
+    const until = (pattern: RegExp) => eventually(() => assert.match(lines.join("\n"), new RegExp(pattern, "m")));
     await until(/^\d\d:\d\d:\d\d {2}2 checks: 2 passed, 0 failed$/);
     await run("docker", ["stop", "--time", "1", named("test11")]);
     await until(/^\d\d:\d\d:\d\d {2}FAILED {2}7\.2-(socket|stack): .*(refused|does not run)$/);
     await run("docker", ["start", named("test11")]);
-    await until(/^\d\d:\d\d:\d\d {2}passed {2}7\.2-(socket|stack): /);
-    for (const id of ["stack", "socket"]) {
-      const changes = () => lines.filter((line) => line.includes(`passed  7.2-${id}:`)).length;
-      for (let tries = 0; changes() === 0; tries += 1) {
-        assert.ok(tries < 600, lines.join("\n"));
-        await new Promise((resolve) => setTimeout(resolve, 100));
-      }
-    }
+    for (const id of ["stack", "socket"]) await until(new RegExp(`^[\\d:]{8}  passed  7.2-${id}: `));
     child.kill("SIGINT");
     const [code] = await once(child, "exit");
     assert.equal(code, 0, lines.join("\n"));
