@@ -118,12 +118,12 @@ describe("options of a component", () => {
       transformations: [
         ({ type, props, opts }) =>
           type === COMMAND || CHILDREN.includes(type)
-            ? { props, opts: pulumi.mergeOptions(opts, { ignoreChanges: ["labels"], replaceOnChanges: ["mine"] }) }
+            ? { props, opts: pulumi.mergeOptions(opts, { ignoreChanges: ["mine"], replaceOnChanges: ["mine"] }) }
             : undefined,
       ],
     });
     for (const request of children) {
-      assert.ok(request.getIgnorechangesList().includes("labels"), request.getName());
+      assert.ok(request.getIgnorechangesList().includes("mine"), request.getName());
       assert.ok(request.getReplaceonchangesList().includes("mine"), request.getName());
       if (request.getType() === "docker:index/container:Container") {
         assert.ok(request.getReplaceonchangesList().includes("healthcheck"));
@@ -138,9 +138,9 @@ describe("options of a component", () => {
   });
 
   it("ignoreChanges stays on the component, as for every component of Pulumi", async () => {
-    const { top, children } = await made({ ignoreChanges: ["labels"] });
-    for (const request of top) assert.deepEqual(request.getIgnorechangesList(), ["labels"]);
-    for (const request of children) assert.ok(!request.getIgnorechangesList().includes("labels"), request.getName());
+    const { top, children } = await made({ ignoreChanges: ["mine"] });
+    for (const request of top) assert.deepEqual(request.getIgnorechangesList(), ["mine"]);
+    for (const request of children) assert.ok(!request.getIgnorechangesList().includes("mine"), request.getName());
   });
 });
 
