@@ -1,10 +1,9 @@
-import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { Container, type Publish } from "./Container.ts";
+import { dataVolume } from "./data-volume/dataVolume.ts";
 import { childOptions, componentOptions } from "./lib/childOptions.ts";
 import { type After, withAfter } from "./lib/firstRelease.ts";
 import { REDIS, WEB } from "./lib/hitCounter.ts";
-import { labelInputs } from "./lib/labels.ts";
 import { containerPart, publishPart, type TopologyPart } from "./lib/topologyParts.ts";
 
 export interface HitCounterArgs {
@@ -13,8 +12,8 @@ export interface HitCounterArgs {
   /** Ids of the images. */
   readonly images: { readonly redis: pulumi.Input<string>; readonly web: pulumi.Input<string> };
   /**
-   * Names on the engine: of the two containers, and of the volume for the hits. An engine takes an existing volume for the new
-   * one; {@link AddressReservation} refuses it before.
+   * Names on the engine: of the two containers, and of the volume for the hits. An existing volume is refused, except with a
+   * provider of your own.
    */
   readonly names: {
     readonly redis: pulumi.Input<string>;
@@ -69,11 +68,11 @@ export class HitCounter extends pulumi.ComponentResource {
     opts = withAfter(opts, args.after);
     const { network, labels } = args;
 
-    const hits = new docker.Volume(
+    const hits = dataVolume(
+      this,
       `${name}-hits`,
-      { name: args.names.volume, labels: labelInputs(labels) },
-      // With other labels it would be a new one, without the hits.
-      childOptions(opts, { parent: this, deleteBeforeReplace: true, ignoreChanges: ["labels"] }),
+      { volumeName: args.names.volume, containerName: args.names.redis, labels },
+      opts,
     );
     this.redis = new Container(
       `${name}-redis`,

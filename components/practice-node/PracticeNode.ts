@@ -1,5 +1,6 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { dataVolume } from "../data-volume/dataVolume.ts";
 import { HostScript, type SshHost } from "../host-script/HostScript.ts";
 import { childOptions, componentOptions } from "../lib/childOptions.ts";
 import { containerOptions } from "../lib/containerOptions.ts";
@@ -25,8 +26,8 @@ export interface PracticeNodeArgs {
   /** IPv4 address of the node on that network. */
   readonly address: pulumi.Input<string>;
   /**
-   * Name of the volume for the data of its engine and of etcd, created and removed with the node. An engine takes an existing volume for the new
-   * one; {@link AddressReservation} refuses it before.
+   * Name of the volume for the data of its engine and of etcd, created and removed with the node. An existing
+   * one is refused.
    * @default - the container's name
    */
   readonly volumeName?: pulumi.Input<string>;
@@ -107,12 +108,8 @@ export class PracticeNode extends pulumi.ComponentResource {
       stopTimeout: 30,
       labels: labels.apply(labelList),
     };
-    // Its labels are those of its creation: with others it would be a new one, without the data.
-    const volume = new docker.Volume(
-      name,
-      { name: args.volumeName ?? args.containerName, labels: inputs.labels },
-      childOptions(opts, { parent: this, deleteBeforeReplace: true, ignoreChanges: ["labels"] }),
-    );
+    const { containerName, volumeName = containerName } = args;
+    const volume = dataVolume(this, name, { volumeName, containerName, labels }, opts);
     const container = new docker.Container(
       name,
       { ...inputs, volumes: [{ volumeName: volume.name, containerPath: "/var/lib/docker" }] },

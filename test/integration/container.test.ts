@@ -7,7 +7,7 @@ import { run } from "../../toolchain/run.ts";
 import { sourceHere } from "../examples.ts";
 import { inlineStack } from "../inlineStack.ts";
 import type { TestStack } from "../stack.ts";
-import { scratchFolder, uniqueName } from "../workshop.ts";
+import { leftOf, scratchFolder, uniqueName } from "../workshop.ts";
 
 describe("a container of one's own", function () {
   this.timeout(180_000);
@@ -22,7 +22,7 @@ describe("a container of one's own", function () {
   });
   after(async () => {
     await stack.destroy();
-    assert.equal(await run("docker", ["ps", "--all", "--quiet", "--filter", `name=${name}`]), "");
+    assert.deepEqual(await leftOf(name), []);
   });
 
   /** A program with one container. */
@@ -49,20 +49,36 @@ describe("a container of one's own", function () {
     });
   }
 
-  it("keeps the hits of a HitCounter that gets other labels", async () => {
-    const [redis, web] = [await sourceHere("redis"), await sourceHere("web")];
+  describe("a HitCounter", () => {
     const names = { redis: `${name}-redis`, web: `${name}-web`, volume: name };
+    const hit = () => run("docker", ["exec", names.redis, "redis-cli", "incr", "hits"]);
     const labelled = (team: string) => async () => {
       const network = new BridgeNetwork("net", { networkName: name }).networkName;
-      const images = {
-        redis: new ServiceImage("redis", { source: redis }).imageId,
-        web: new ServiceImage("web", { source: web }).imageId,
-      };
+      const image = async (service: "redis" | "web") =>
+        new ServiceImage(service, { source: await sourceHere(service) });
+      const images = { redis: (await image("redis")).imageId, web: (await image("web")).imageId };
       new HitCounter("hits", { network, images, names, labels: { team } });
     };
-    for (const count of ["1", "2"]) {
-      await stack.up({ program: labelled(count) });
-      assert.equal(await run("docker", ["exec", names.redis, "redis-cli", "incr", "hits"]), count);
-    }
+
+    it("refuses an existing volume, with or without a mark, which a destroy then leaves", async () => {
+      for (const labels of [[], ["--label", "dockernet.project=container", "--label", "dockernet.stack=other"]]) {
+        await run("docker", ["volume", "create", ...labels, name]);
+        await assert.rejects(stack.up({ program: labelled("1") }), new RegExp(`docker volume rm ${name}`));
+        await stack.destroy();
+        assert.equal(await run("docker", ["volume", "rm", name]), name);
+      }
+    });
+
+    it("keeps its hits when it gets other labels", async () => {
+      for (const count of ["1", "2"]) {
+        await stack.up({ program: labelled(count) });
+        assert.equal(await hit(), count);
+      }
+    });
+
+    it("keeps them when its look at the volume is repeated", async () => {
+      await stack.up({ program: labelled("2"), replace: ["**::hits-hits-free"] });
+      assert.equal(await hit(), "3");
+    });
   });
 });

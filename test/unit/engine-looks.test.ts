@@ -71,6 +71,26 @@ describe("a script that asks an engine", () => {
     });
   }
 
+  it("takes a volume only if there is none, it has the mark, or it has none and its container", () => {
+    const ENGINES = [
+      ["echo 'Error: No such volume: hits' >&2; exit 1", 0],
+      [`echo ${MINE}`, 0],
+      ["case $1 in ps) echo redis ;; *) echo / ;; esac", 0],
+      ["case $1 in ps) echo redis2 ;; *) echo / ;; esac", 1],
+      ["case $1 in ps) echo redis ;; *) echo other/stack ;; esac", 1],
+      [`echo '${SILENT}' >&2; exit 1`, 3],
+    ] as const;
+    for (const [docker, code] of ENGINES) {
+      const { status, changed } = run(
+        "data-volume/free.sh",
+        "up",
+        { NAME: "hits", OWNER: MINE, CONTAINER: "redis" },
+        { docker },
+      );
+      assert.deepEqual([status, changed], [code, []], docker);
+    }
+  });
+
   describe("of a swarm's node", () => {
     const OTHER = "10.0.0.12";
     const node = { ADDRESS: "10.0.0.11", DATA_ADDRESS: "10.0.0.11", OWNER: MINE, DATA_PORT: "4789", OTHERS: OTHER };

@@ -80,7 +80,8 @@ describe("options of a component", () => {
     const isOurs = (request: Request) => request.getType().startsWith("dockernet:");
     const top = requests.filter((request) => isOurs(request) && request.getParent() === "");
     const children = requests.filter((request) => !isOurs(request) && request.getParent() !== "");
-    assert.deepEqual([top.length, children.length], [3, 5]);
+    // With a provider of the user's, no script looks for a volume of another owner.
+    assert.deepEqual([top.length, children.length], [3, opts.provider || opts.providers ? 5 : 6]);
     return { top, children };
   }
 
