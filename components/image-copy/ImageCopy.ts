@@ -12,7 +12,7 @@ export interface ImageCopyArgs {
 
 /**
  * Sends an image to another host's engine over SSH (docker-save(1), docker-load(1)), for hosts without a registry and
- * for images that no registry has. Deleting this resource removes the image there, unless a container still uses it.
+ * for images that no registry has. Deleting this resource removes the image there, unless it has a name or a container.
  *
  * @example
  * ```ts

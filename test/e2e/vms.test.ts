@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { run } from "../../toolchain/run.ts";
 import { type Environment, failures, makeEnvironment, unchanged } from "../integration/environment.ts";
-import { makePracticeNodes, type PracticeNodes } from "../practiceNodes.ts";
+import { containerOf, makePracticeNodes, type PracticeNodes } from "../practiceNodes.ts";
 import { workshop } from "../workshop.ts";
 
 /** Everything that a lab could leave on a host. */
@@ -65,8 +66,11 @@ describe("an environment with the overlay lab, on existing hosts", function () {
     assert.equal((await traces())[2], clean[2]);
   });
 
-  it("restores the hosts to their previous state", async () => {
+  it("restores the hosts to their previous state, and keeps an image that has a name there", async () => {
+    const onFirst = (script: string) => run("docker", ["exec", containerOf(shop.name, 0), "sh", "-euc", script]);
+    await onFirst("docker tag $(docker inspect --format {{.Image}} test12) mine");
     await lab.stack.destroy();
+    await onFirst("docker image rm mine");
     assert.deepEqual(await traces(), clean);
   });
 });
