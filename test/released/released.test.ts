@@ -7,7 +7,7 @@ import { commitsToTry } from "./releases.ts";
 
 const SETTINGS = { labs: ["ports", "counter", "overlay"] };
 
-for (const { commit, keeps, backs, builds } of commitsToTry()) {
+for (const { commit, keeps, backs, swarms, builds } of commitsToTry()) {
   describe(`what was made at ${commit}, continued with this checkout`, function () {
     this.timeout(20 * 60_000);
     const name = `old-${randomBytes(3).toString("hex")}`;
@@ -22,7 +22,14 @@ for (const { commit, keeps, backs, builds } of commitsToTry()) {
     const port = defaultPort({ project: "program", stack: name }, 0);
     const program = (command: string) => `npx pulumi ${command} -C ../program -s ${name} --non-interactive`;
     const welcome = `curl -fsS http://127.0.0.1:${port}/`;
+    const swarm = `${name}-swarm`;
+    const onManager = (script: string) => `docker exec dockernet-${swarm}-docker-node1 sh -euc '${script}'`;
+    /** The swarm, its nodes, its network, and a secret of a user's own. */
+    const held = onManager(`docker info --format {{.Swarm.Cluster.ID}}; docker node ls --quiet | sort
+      docker network inspect --format {{.Id}} demo; docker secret ls --quiet --filter name=mine`);
+    const visit = onManager("curl -fsS http://127.0.0.1:5000/");
     let clone: Checkout;
+    let swarmHeld: string;
     let earlier: { readonly hits: number; readonly containers: string };
 
     before(async () => {
@@ -40,11 +47,19 @@ for (const { commit, keeps, backs, builds } of commitsToTry()) {
       writeProgram(clone, { name, block, port, image: `${name}:1` });
       await clone.shell(`${program("stack init")}; ${program("up --yes --skip-preview")}; ${welcome}`);
       earlier = { hits: Number(await clone.shell(hits)), containers: await clone.shell(containers) };
+      if (swarms) {
+        clone.settle(swarm, { labs: ["swarm"] });
+        await clone.shell(`npm start -- ${swarm}; ${onManager("echo 3 | docker secret create mine -")}`);
+        await clone.shell(onManager("docker exec $(docker ps --quiet --filter name=redis) redis-cli set hits 7000"));
+        swarmHeld = await clone.shell(held);
+      }
       await clone.pull();
     });
     after(async () => {
       await clone?.shell(`${program("destroy --yes --skip-preview")}`).catch(() => undefined);
-      await clone?.shell(`npx pulumi destroy --yes --refresh -s ${name}`).catch(() => undefined);
+      for (const each of swarms ? [name, swarm] : [name]) {
+        await clone?.shell(`npx pulumi destroy --yes --refresh -s ${each}`).catch(() => undefined);
+      }
       await clone?.shell(`docker image rm ${name}:1`).catch(() => undefined);
       clone?.remove();
     });
@@ -60,6 +75,16 @@ for (const { commit, keeps, backs, builds } of commitsToTry()) {
       if (backs) assert.match(await verify, /^[1-9]\d* passed, 0 failed$/m);
       else await assert.rejects(verify, new RegExp(`error: .* npm start -- ${name} `));
     });
+
+    if (swarms) {
+      it("continues its swarm with the same nodes, network, secret and hits, and is then unchanged", async () => {
+        assert.match(await clone.shell(`npm start -- ${swarm}`), /^[1-9]\d* passed, 0 failed$/m);
+        assert.equal(await clone.shell(held), swarmHeld);
+        assert.match(await clone.shell(visit), /seen 7001 times/);
+        await clone.shell(`npx pulumi preview --expect-no-changes -s ${swarm}; npx pulumi destroy --yes -s ${swarm}`);
+        assert.equal(await clone.shell(`docker volume ls --quiet --filter name=${swarm}`), "");
+      });
+    }
 
     it("starts green, with its data", async () => {
       assert.match(await clone.shell(`npm start -- ${name}`), /^[1-9]\d* passed, 0 failed$/m);

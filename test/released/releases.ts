@@ -5,14 +5,16 @@ export interface Release {
   readonly keeps: string;
   /** Whether it has `lab backup`. */
   readonly backs: boolean;
+  /** Whether it has the lab `swarm`. */
+  readonly swarms: boolean;
   /** What its README says before a program can import the components. */
   readonly builds: string;
 }
 
 /** Every released commit, the newest last. */
 export const RELEASES: readonly Release[] = [
-  { commit: "81c5658", keeps: "docker-node", backs: false, builds: ":" },
-  { commit: "5f900d0", keeps: "[0-9a-f]-redis|web|docker-node", backs: true, builds: "npm run build" },
+  { commit: "81c5658", keeps: "docker-node", backs: false, swarms: false, builds: ":" },
+  { commit: "5f900d0", keeps: "[0-9a-f]-redis|web|docker-node", backs: true, swarms: true, builds: "npm run build" },
 ];
 
 /** The commits to continue from: the releases, or the one in CANDIDATE, which is to become the next. */
