@@ -36,7 +36,8 @@ const GOALS: readonly Goal[] = [
     own: ["npm start", "unchanged"],
     beside: ["pulumi up", "unchanged"],
     most: [8, "s"],
-    cause: (time) => `Pulumi takes ${time("pulumi up", "unchanged")}, and then checks wait 3 s to prove silence`,
+    cause: (time) =>
+      `Pulumi takes ${time("pulumi up", "unchanged")}, and the checks after it ${time("lab verify", "unchanged")}, 3 s of which prove silence`,
   },
   {
     what: "overlay lab, up",
