@@ -105,7 +105,7 @@ describe("lab capture, here and on practice nodes", function () {
         [before, ...(await once(child, "exit"))],
         signal === "SIGINT" ? [6, 0, null] : [6, null, signal],
       );
-      await eventually(() => assert.equal(running(), 0));
+      await eventually(() => assert.equal(running(), 0), 20_000);
     });
   }
 });

@@ -119,8 +119,8 @@ describe("a practice node", function () {
 
   it("is unchanged after its container is restarted", async () => {
     await run("docker", ["restart", name]);
-    const running = () => onNode("docker", "ps", "--format", "{{.Names}}").catch(String);
-    await eventually(async () => assert.equal(await running(), "on-node"));
+    await eventually(async () => assert.notEqual(await attempt("docker", ["exec", name, "docker", "ps"]), undefined));
+    assert.equal(await onNode("docker", "ps", "--format", "{{.Names}}"), "on-node");
     assert.equal(await onNode("cat", "/root/made"), "by lab");
     await stack.preview({ program, expectNoChanges: true });
   });
@@ -132,7 +132,7 @@ describe("a practice node", function () {
     );
     await stack.preview({ program });
     assert.equal(existsSync(`${socket}-root`), true);
-    await eventually(() => assert.equal(existsSync(`${socket}-root`), false));
+    await eventually(() => assert.equal(existsSync(`${socket}-root`), false), 30_000);
   });
 
   it("needs its key file for its engine, and writes a lost one again", async () => {

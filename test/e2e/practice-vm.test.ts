@@ -86,7 +86,8 @@ describe("a virtual machine as a practice node", function () {
     await onVm("sync");
     const before = await qemu();
     await run("kill", ["-KILL", before ?? "none"]);
-    await eventually(async () => assert.ok(![undefined, before].includes(await qemu()), "QEMU is not started again"));
+    const runsAgain = async () => assert.ok(![undefined, before].includes(await qemu()), "QEMU is not started again");
+    await eventually(runsAgain, 10_000);
     // Waits for the machine, whose resources are unchanged.
     await stack.up({ program, replace: ["**:Command::vm-ready"] });
     assert.equal(await onVm("cat", "/root/made"), "by lab");

@@ -194,7 +194,7 @@ describe("lab doctor on this host", function () {
 describe("lab doctor on a user's hosts", function () {
   this.timeout(400_000);
   const work = scratchFolder();
-  const names = [1, 2].map((number) => `dockernet-doctor-${randomBytes(4).toString("hex")}-${number}`);
+  const names = [1, 2].map((number) => uniqueName(`dockernet-doctor-${number}`));
   const hosts: { server: SshServer; address: string; pid: string }[] = [];
   const keyFile = join(work, "key");
 

@@ -35,7 +35,7 @@ describe("an environment with the macvlan lab", function () {
   after(async () => {
     await lab.remove();
     // The kernel deletes a namespace, with its end of the veth pair, some time after its last process has exited.
-    await eventually(async () => assert.deepEqual(await links(), []));
+    await eventually(async () => assert.deepEqual(await links(), []), 10_000);
   });
 
   it("passes its checks, and a second preview shows no change", async () => {

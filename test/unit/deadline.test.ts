@@ -36,7 +36,7 @@ describe("a check without an answer", function () {
     instead("ping", `trap '' TERM; echo "$$" >'${file}'; while :; do sleep 1; done`);
     assert.deepEqual(await probe(PING, hostSessions(), 2), { passed: false, actual: "no answer in 2 s" });
     const pid = readFileSync(file, "utf8").trim();
-    await eventually(() => assert.ok(!existsSync(`/proc/${pid}`)), 10_000);
+    await eventually(() => assert.ok(!existsSync(`/proc/${pid}`)), 5_000);
   });
 
   it("fails if a server accepts a connection and does not respond", async () => {
