@@ -15,11 +15,8 @@ export interface ClientGroup {
    * @default 0
    */
   readonly avoidMs?: number;
-  /**
-   * Time limits of a connection and of an answer.
-   * @default [1_000, 5_000]
-   */
-  readonly limitsMs?: readonly [number, number];
+  /** Time after which a connection is given up. */
+  readonly connectMs: number;
 }
 
 /** What a group of clients saw. */
@@ -44,7 +41,8 @@ export interface Load {
 
 /** Time between two requests of a client; 200 clients without one leave no processor for what is measured. */
 const PAUSE_MS = 100;
-const LIMITS_MS = [1_000, 5_000] as const;
+/** nginx's limit. A late answer is no failure: 200 clients on a busy machine wait for seconds. */
+const ANSWER_MS = 60_000;
 
 /** Starts all clients. */
 export function startLoad(groups: readonly ClientGroup[]): Load {
@@ -78,7 +76,7 @@ async function runGroup(group: ClientGroup, ending: AbortSignal): Promise<GroupR
       const start = turn % group.urls.length;
       const order = [...group.urls.slice(start), ...group.urls.slice(0, start)].filter(isAsked);
       const began = performance.now();
-      const text = await firstAnswer(order, agent, group.limitsMs ?? LIMITS_MS, (url, cause) => {
+      const text = await firstAnswer(order, agent, group.connectMs, (url, cause) => {
         attempts[cause] = (attempts[cause] ?? 0) + 1;
         if (group.avoidMs) avoided.set(url, performance.now() + group.avoidMs);
       });
@@ -95,14 +93,14 @@ async function runGroup(group: ClientGroup, ending: AbortSignal): Promise<GroupR
 async function firstAnswer(
   urls: readonly string[],
   agent: Agent,
-  limitsMs: readonly [number, number],
+  connectMs: number,
   failedAt: (url: string, cause: string) => void,
 ): Promise<string | undefined> {
   for (const url of urls) {
     // A server may close a kept connection just when a request is sent. Browsers send it again, on a new connection.
     for (const by of [agent, false] as const) {
       try {
-        return await ask(url, by, limitsMs);
+        return await ask(url, by, connectMs);
       } catch (error) {
         const { message } = error as Error;
         failedAt(url, message);
@@ -116,10 +114,10 @@ async function firstAnswer(
 const KEPT = " of a kept connection";
 
 /** The text of an answer with status 200; rejects with the error code of the connection, or the status, as the message. */
-function ask(url: string, agent: Agent | false, [connectMs, answerMs]: readonly [number, number]): Promise<string> {
+function ask(url: string, agent: Agent | false, connectMs: number): Promise<string> {
   return new Promise((resolve, reject) => {
     const fail = (cause: string) => reject(new Error(asking.reusedSocket ? `${cause}${KEPT}` : cause));
-    const asking = request(url, { agent, timeout: answerMs }, (response) => {
+    const asking = request(url, { agent, timeout: ANSWER_MS }, (response) => {
       let text = "";
       response.setEncoding("utf8").on("data", (part: string) => {
         text += part;

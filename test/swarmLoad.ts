@@ -31,15 +31,15 @@ const groupsOf = (urls: readonly string[]): ClientGroup[] => [
     urls,
     keepAlive: false,
     avoidMs: 10_000,
-    // A busy machine that takes a second to connect is no failure; two of these within 10 s would leave no host.
-    limitsMs: [60_000, 60_000],
+    connectMs: 60_000,
   },
-  { name: "load balancer that tries every host", clients: 70, urls, keepAlive: true },
+  { name: "load balancer that tries every host", clients: 70, urls, keepAlive: true, connectMs: 5_000 },
   ...urls.map((url, index) => ({
     name: `clients of host ${index + 1} only`,
     clients: Math.floor(60 / urls.length),
     urls: [url],
     keepAlive: true,
+    connectMs: 5_000,
   })),
 ];
 

@@ -180,9 +180,9 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
         assert.deepEqual(failures(await verify({ checks: own, hosts })), []);
       };
       await eventually(answerAgain, 120_000, 500);
+      // The engine stopped it when it came back, and takes that for the will of a user (unless-stopped).
+      await on(1, "docker", "start", "test13");
     });
-    // The engine stopped it when it came back, and takes that for the will of a user (unless-stopped).
-    await on(1, "docker", "start", "test13");
   });
 
   it("detects an outsider on the network, and a second test12, which it does not remove", async () => {
