@@ -34,6 +34,10 @@ export function hostAddress(cidr: string, index: number): string {
   return block.offset(index).correctForm();
 }
 
+/** The same, counted from the end of the block. */
+export const lastHostAddress = (cidr: string, index: number): string =>
+  hostAddress(cidr, sizeOf(parseCidr(cidr).subnetMask) - 1 - index);
+
 /** An error message if a block has no `index`-th host address; undefined otherwise. */
 export function hostProblem(cidr: string, index: number): string | undefined {
   try {

@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { ImageCopy } from "../../components/image-copy/ImageCopy.ts";
-import { hostAddress } from "../../components/lib/cidr.ts";
+import { lastHostAddress } from "../../components/lib/cidr.ts";
 import { RemoteEngine } from "../../components/RemoteEngine.ts";
 import { OUTSIDER, overlayContainer, type Placed } from "../checks/overlay.ts";
 import { type ContainerHost, type ContainerSettings, ENGINE, type Lab, type Network } from "./lab.ts";
@@ -9,13 +9,11 @@ import { afterwards, type LabHost } from "./labHosts.ts";
 /** A host, and the image of its containers on its engine. */
 export type SuppliedHost = LabHost & { readonly tiny: ImageCopy };
 
-/** The number of its address in the network's block, after the gateway's. */
-const FIRST_PLACE = 2;
-
 /**
  * The tutorial's containers on an overlay network, one on each host, and an outsider on the first. The hosts' engines are used once
- * `there` is known. With the network's `block` each container has a fixed address, the first ones as the engine would choose them: a
- * lost host does not take back where its containers were, and engines go on looking there for whichever container has the address later.
+ * `there` is known. With the network's `block` each container has a fixed address: a lost host does not take back where its
+ * containers were, and engines go on looking there for whichever container has the address later. They are the block's last ones, since
+ * the engine gives the first free one to every other container, also to those of earlier releases that these replace.
  */
 export function overlayContainers(
   lab: Lab,
@@ -31,7 +29,7 @@ export function overlayContainers(
   const tiny = { image: "tiny", capabilities: ["NET_RAW"] } satisfies Partial<ContainerSettings>;
   const containers = engines.map((engine, index) => {
     const name = overlayContainer(index);
-    const address = block === undefined ? {} : { address: hostAddress(block, FIRST_PLACE + index) };
+    const address = block === undefined ? {} : { address: lastHostAddress(block, index + 1) };
     return {
       container: lab.container(name, { ...tiny, hostname: name, network, ...address }, engine).name,
       on: engine.on,

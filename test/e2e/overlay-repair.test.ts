@@ -220,6 +220,17 @@ describe("an environment with the overlay lab that breaks", function () {
     await unchanged(lab, { refresh: true });
   });
 
+  it("recreates a container beside a user's own, which got the first free addresses while it was gone", async () => {
+    const image = await on(lab, 1, "docker", "inspect", "--format", "{{.Image}}", "test13");
+    const joins = (name: string) => `docker run --detach --name ${name} --network demo ${image} sleep 1000`;
+    try {
+      await on(lab, 1, "sh", "-euc", `${joins("mine")}; docker rm --force test13; ${joins("also-mine")}`);
+      await start();
+    } finally {
+      await on(lab, 1, "docker", "rm", "--force", "mine", "also-mine");
+    }
+  });
+
   it("recreates a container that was removed by hand, once the engine has no thread in its network namespace", async () => {
     await on(lab, 0, "docker", "rm", "--force", "test12");
     const failed = noted(await lab.verify());

@@ -7,6 +7,7 @@ import {
   cableProblem,
   hostAddress,
   isHostOf,
+  lastHostAddress,
   networkOf,
   overlap,
   parseCidr,
@@ -38,6 +39,7 @@ describe("cidr", () => {
   it("returns host addresses, and refuses those outside", () => {
     assert.equal(hostAddress("172.30.5.0/24", 1), "172.30.5.1");
     assert.equal(hostAddress("10.0.0.0/8", 256), "10.0.1.0");
+    assert.equal(lastHostAddress("10.0.0.16/28", 1), "10.0.0.30");
     assert.throws(() => hostAddress("10.0.0.0/30", 3), /has no host 3/);
     assert.throws(() => hostAddress("10.0.0.0/30", 0), /has no host 0/);
   });
