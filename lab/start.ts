@@ -12,6 +12,7 @@ import { onVms } from "./commands/doctor/needs.ts";
 import { hasProblem, report } from "./commands/doctor/report.ts";
 import { checkSettings } from "./commands/doctor/settings.ts";
 import { containerTable, inspect } from "./commands/inspect/inspect.ts";
+import { stoppedMemberSteps } from "./commands/recover/members.ts";
 import { isAcrossHosts, labsOf } from "./commands/recover/plan.ts";
 import { rebuild, runScripts } from "./commands/recover/rebuild.ts";
 import { requireEngine } from "./state/engineIdentity.ts";
@@ -67,6 +68,8 @@ await main(async () => {
 async function repair(environment: string, failed: readonly Result[], hasMoved: boolean): Promise<boolean> {
   const ranScripts = await runScripts(environment, labsOf(failed.filter((each) => !isAcrossHosts([each]))));
   const kinds = failed.flatMap(({ check }) => (check.lab === "overlay" ? check.kind : []));
+  const [stopped] = kinds.length > 0 ? await stoppedMemberSteps(environment, await readOutputs(environment)) : [];
+  if (stopped) return (await stopped.repair?.()) === 0;
   // A host or a member that does not answer is no reason to remove anything.
   const losesPackets = kinds.length > 0 && kinds.every((kind) => kind === "ping" || kind === "vxlan");
   if (!hasMoved || !losesPackets) return ranScripts;

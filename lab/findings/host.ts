@@ -5,7 +5,7 @@ import { clusterStore } from "../observe/engineInfo.ts";
 import { enginesOf, hindrances, restartOf } from "../observe/engineSettings.ts";
 import { hostCertificates, judgeCertificates } from "../observe/etcd/certificates.ts";
 import { etcdRoom, roomProblems } from "../observe/etcd/room.ts";
-import { etcdHealthy, etcdVersion, storedNetwork } from "../observe/etcd.ts";
+import { etcdHealthy, etcdStopped, etcdVersion, storedNetwork } from "../observe/etcd.ts";
 import { type Finding, onHost, problem, skipped } from "../observe/finding.ts";
 import { ProbeError } from "../observe/probeError.ts";
 import { type Context, type EnvironmentHost, environmentHost } from "./context.ts";
@@ -66,9 +66,11 @@ export async function memberFaults(context: Context, host: EnvironmentHost): Pro
   const crowded = (room ? roomProblems(room) : []).map(({ id, what }) =>
     problem(id, `etcd on ${name}: ${what}`, cures[id]),
   );
-  const stopped = await stoppedFaults(host, own.name);
+  const stopped = await stoppedFaults(context, host, own.name);
   if (stopped.length > 0) return crowded.length > 0 ? crowded : stopped;
-  const others = await Promise.all(silent.map((each) => stoppedFaults(environmentHost(context, each.on), each.name)));
+  const others = await Promise.all(
+    silent.map((each) => stoppedFaults(context, environmentHost(context, each.on), each.name)),
+  );
   const certificates = judgeCertificates((await hostCertificates(session)) ?? [], addressOf(own.client));
   const store = await clusterStore(session);
   return [
@@ -98,11 +100,12 @@ export async function memberFaults(context: Context, host: EnvironmentHost): Pro
   ];
 }
 
-async function stoppedFaults({ session, name }: EnvironmentHost, member: string): Promise<Finding[]> {
-  const [pid, answer] = await Promise.all([session.read(["pidof", "etcd"]), session.read(["true"])]);
-  if (pid !== undefined || answer === undefined) return [];
-  const what = `no etcd runs on ${name}, so it has no part in the quorum`;
-  return [problem("etcd-stopped", what, `on ${name}: systemctl start dockernet-etcd-${member}`)];
+async function stoppedFaults(context: Context, { session, name }: EnvironmentHost, member: string): Promise<Finding[]> {
+  if (!(await etcdStopped(session))) return [];
+  const unit = `dockernet-etcd-${member}`;
+  const hasUnit = (await session.read(["systemctl", "cat", unit])) !== undefined;
+  const fix = hasUnit ? `on ${name}: systemctl start ${unit}` : `npx lab recover ${context.environment}`;
+  return [problem("etcd-stopped", `no etcd runs on ${name}, so it has no part in the quorum`, fix)];
 }
 
 const addressOf = (url: string): string => URL.parse(url)?.hostname ?? "";

@@ -24,6 +24,12 @@ export const etcdVersion = async (session: HostSession, url = ""): Promise<strin
 export const etcdHealthy = async (session: HostSession): Promise<boolean> =>
   (await read(session, `/v2/keys/?quorum=true`, Committed)) !== undefined;
 
+/** Whether a host answers, and no etcd runs on it. */
+export async function etcdStopped(session: HostSession): Promise<boolean> {
+  const [pid, answer] = await Promise.all([session.read(["pidof", "etcd"]), session.read(["true"])]);
+  return pid === undefined && answer !== undefined;
+}
+
 /** The members that a host's own one knows of, by name; undefined where it does not answer. */
 export const etcdMembers = async (session: HostSession) =>
   (await read(session, `/v2/members`, Members))?.members.sort((a, b) => (a.name < b.name ? -1 : 1));

@@ -129,7 +129,9 @@ describe("an environment with the overlay lab that breaks", function () {
     );
   });
 
-  it("reports the lost quorum when a member stops, while containers still reach each other, and recovers with it", async () => {
+  it("reports the lost quorum when a member stops, while containers still reach each other, and only starts it", async () => {
+    const containers = () => on(lab, 1, "docker", "ps", "--quiet");
+    const before = await containers();
     const unit = `dockernet-etcd-${NODES[1]}`;
     await on(lab, 1, "systemctl", "stop", unit);
     try {
@@ -146,10 +148,11 @@ describe("an environment with the overlay lab that breaks", function () {
       assert.ok(!failed.some((id) => /^9\.8-(name|full)/.test(id)), failed.join());
       await explains(lab, "9.2-member-docker-node2", "etcd-stopped docker-node2");
       await explains(lab, "9.3-health-docker-node1", "etcd-silent docker-node2");
+      await recovered(lab);
+      assert.equal(await containers(), before);
     } finally {
       await on(lab, 1, "systemctl", "start", unit);
     }
-    await recovers(lab, RECOVERY_MS);
   });
 
   it("detects an engine without its store, and with it again", async () => {

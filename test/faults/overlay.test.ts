@@ -1,6 +1,8 @@
+import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import type { Environment } from "../integration/environment.ts";
+import { labCommand } from "../integration/labCommand.ts";
 import { PUT_ENDPOINT_BACK, TAKE_ENDPOINT } from "../integration/storedEndpoint.ts";
 import { on } from "./onNode.ts";
 import { survives } from "./survives.ts";
@@ -44,6 +46,22 @@ survives(
           `for log in ${data(2)}/member/wal/*.wal; do printf X | dd of="$log" bs=1 seek=300 conv=notrunc; done`,
         ),
       finds: [health(2), "etcd-replace"],
+      repair: "lab recover",
+    },
+    {
+      title: "the data of two members is away for a while, in which lab recover removes nothing",
+      cause: async (lab) => {
+        const containers = () => on(lab, 1, "docker ps --quiet");
+        const moved = (from: string, to: string) =>
+          Promise.all(
+            [2, 3].map((each) => on(lab, each, `systemctl stop ${unit(each)}; cd ${data(each)}; mv ${from} ${to}`)),
+          );
+        const before = await containers();
+        await moved("member", "away");
+        assert.equal((await labCommand(lab, "recover", "--yes")).code, 1);
+        assert.equal(await containers(), before);
+        return () => moved("away", "member");
+      },
       repair: "lab recover",
     },
     {

@@ -1,15 +1,13 @@
 import { LabError } from "../../cli/errors.ts";
-import { contextOf, environmentHost } from "../../findings/context.ts";
-import { membersOf } from "../../findings/host.ts";
 import { etcdRoom, ROOM, roomProblems } from "../../observe/etcd/room.ts";
 import { etcdScript } from "../../observe/etcd/script.ts";
 import type { Finding } from "../../observe/finding.ts";
 import type { Outputs } from "../../state/outputs.ts";
+import { memberSessions } from "./members.ts";
 
 /** Makes room in the database of an etcd cluster that is at its quota. Keys keep their values. */
 export async function crowdedSteps(environment: string, outputs: Outputs): Promise<Finding[]> {
-  const context = contextOf(environment, outputs);
-  const members = membersOf(context).map((each) => ({ ...each, session: environmentHost(context, each.on).session }));
+  const members = memberSessions(environment, outputs);
   const clients = members.map(({ client }) => client);
   const fullness = async () => {
     const rooms = await Promise.all(members.map(({ name, session }) => etcdRoom(session, name, clients)));

@@ -24,6 +24,7 @@ import { deadRunSteps, lostStep, moveStep, refreshStep } from "./interrupted.ts"
 import { refuseLive } from "./locks.ts";
 import { machineSteps } from "./machines.ts";
 import { isHeld, lossSteps } from "./managers.ts";
+import { stoppedMemberSteps } from "./members.ts";
 import { restartSteps } from "./restarts.ts";
 import { step } from "./step.ts";
 import { swarmSteps } from "./swarm.ts";
@@ -112,6 +113,7 @@ export async function planFor(environment: string, moves = false, afterDrill = f
 
 /** Repairs of what Pulumi does not see or cannot change. */
 const damageSteps = async (environment: string, outputs: Outputs, failed: readonly Result[]): Promise<Finding[]> => [
+  ...(await stoppedMemberSteps(environment, outputs)),
   ...(await restartSteps(environment, outputs)),
   ...(await crowdedSteps(environment, outputs)),
   ...(await endpointSteps(outputs)),

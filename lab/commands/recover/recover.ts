@@ -8,7 +8,7 @@ import { type Outputs, readOutputs } from "../../state/outputs.ts";
 import { detachedSteps } from "./detached.ts";
 import { foreigners } from "./foreign.ts";
 import { isHeld, lossSteps } from "./managers.ts";
-import { lostMemberSteps } from "./members.ts";
+import { lostMemberSteps, lostQuorum, stoppedMemberSteps } from "./members.ts";
 import { isAcrossHosts, labsOf } from "./plan.ts";
 import { hasNodes, rebuild, renewNodes } from "./rebuild.ts";
 import { findSwarm } from "./swarmNodes.ts";
@@ -23,6 +23,7 @@ const PATIENCE_MS = { here: 10_000, acrossHosts: 90_000 };
  * has its data, and a node that joins its swarm again has left it before, which takes its containers off the networks.
  */
 const LATER: readonly ((environment: string, outputs: Outputs) => Promise<readonly Finding[]>)[] = [
+  stoppedMemberSteps,
   lostMemberSteps,
   async (environment, outputs) =>
     lossSteps(environment, await findSwarm(environment, outputs)).filter((each) => !isHeld(each)),
@@ -69,16 +70,19 @@ export async function recover(environment: string, steps: readonly Finding[], ne
   if (!hasPassed(last)) last = await settled(last);
   if (hasPassed(last)) return end();
 
-  const held = lossSteps(environment, await findSwarm(environment, last.outputs)).find(isHeld);
-  if (held) console.log(`\n${held.what}: ${held.fix}`);
-  const labs = labsOf(failedIn(last)).filter((lab) => lab !== "swarm" || !held);
-  if (labs.length === 0) return end();
+  /** What keeps a lab from being recreated. */
+  const holds: Readonly<Record<string, Finding | undefined>> = {
+    swarm: lossSteps(environment, await findSwarm(environment, last.outputs)).find(isHeld),
+    overlay: await lostQuorum(environment, last.outputs),
+  };
+  for (const held of Object.values(holds)) if (held) console.log(`\n${held.what}: ${held.fix}`);
+  const labs = labsOf(failedIn(last)).filter((lab) => !holds[lab]);
   const what = "checks still fail";
   for (const extent of ["containers", "everything"] as const) {
     const repair = () => rebuild(environment, labs, extent);
-    await mend({ what, fix: `recreates ${extent} of ${labs.join(", ")}`, repair });
+    if (labs.length > 0) await mend({ what, fix: `recreates ${extent} of ${labs.join(", ")}`, repair });
   }
-  if (!isAcrossHosts(failedIn(last)) || !(await hasNodes(environment))) return end();
+  if (holds.swarm || !isAcrossHosts(failedIn(last)) || !(await hasNodes(environment))) return end();
   if (newNodes) {
     const repair = () => renewNodes(environment, last.outputs);
     await mend({ what, fix: "recreates the practice nodes, with everything on them", repair });
