@@ -5,9 +5,10 @@ import { type Finding, problem } from "../observe/finding.ts";
 import { isolationOf, lostBy, masquerade, type Service } from "../observe/firewall/needed.ts";
 import { type Interface, stateInWords } from "../observe/interfaces.ts";
 import type { Network } from "../observe/networks.ts";
-import { type Host, hasAddress, observe } from "../observe/observe.ts";
+import { type Cable, type Host, hasAddress, observe } from "../observe/observe.ts";
 import { defaultRoute } from "../observe/routes.ts";
-import { addressRows, type Driver } from "./driver.ts";
+import { addressRows, type Driver, type Wired } from "./driver.ts";
+import { endFaults, missingCable, otherEnd } from "./veth.ts";
 
 const ONLY_ROOT = "only root can list the firewall's";
 
@@ -16,6 +17,12 @@ export const bridge = {
   findings: async (host, network) => [
     ...bridgeFaults(network, await observe(host.session).interfaces()),
     ...(await ruleFaults(host, network)),
+  ],
+  wiring: (host, wired) => [
+    ...missingCable(wired),
+    ...wired.cables
+      .filter(({ network }) => network?.id === wired.network.id)
+      .flatMap((cable) => plugFaults(host, wired, cable)),
   ],
 
   async look({ session }, network) {
@@ -70,6 +77,22 @@ async function ownersOf(session: Host["session"], { name }: Network): Promise<Re
     ),
   );
   return new Map((await Promise.all(found)).flat());
+}
+
+function plugFaults(host: Pick<Host, "name">, { container, network, outside }: Wired, cable: Cable): Finding[] {
+  const { peer } = cable;
+  const ends = endFaults(host, container, cable);
+  if (!peer || ends.length > 0) return ends;
+  if (peer.master === network.bridge) return bridgeFaults(network, outside);
+  const end = `${peer.name}, ${otherEnd(container, cable)},`;
+  const fix = `ip link set dev ${peer.name} master ${network.bridge}`;
+  if (peer.master === undefined) {
+    return [
+      problem("cable-unplugged", `${end} is not a port of any bridge, so nothing leaves the container by it`, fix),
+    ];
+  }
+  const what = `${end} is a port of ${peer.master}, and the bridge of the network ${network.name} is ${network.bridge}`;
+  return [problem("cable-elsewhere", what, fix)];
 }
 
 export function bridgeFaults({ name, bridge, gateway, subnets }: Network, outside: readonly Interface[]): Finding[] {

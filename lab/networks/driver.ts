@@ -1,5 +1,6 @@
 import type { Container } from "../observe/containers.ts";
 import type { Finding } from "../observe/finding.ts";
+import type { Interface } from "../observe/interfaces.ts";
 import type { Network } from "../observe/networks.ts";
 import type { Cable, Host } from "../observe/observe.ts";
 
@@ -8,6 +9,14 @@ export interface Attached {
   readonly container: Container;
   readonly network: Network;
   readonly cable: Cable | undefined;
+}
+
+/** A container with an address on a network, and the interfaces in it and on its host. */
+export interface Wired extends Omit<Attached, "cable"> {
+  /** All of the container's cables, also to other networks. */
+  readonly cables: readonly Cable[];
+  readonly inside: readonly Interface[];
+  readonly outside: readonly Interface[];
 }
 
 /** Everything that `lab` knows of the networks of one driver. Each is defined in the file of its name in this folder. */
@@ -19,6 +28,11 @@ export interface Driver {
    * @default - nothing can be
    */
   findings?(host: Host, network: Network): Promise<Finding[]>;
+  /**
+   * What is wrong with a container's connection to one.
+   * @default - nothing is known of it
+   */
+  wiring?(host: Pick<Host, "name">, wired: Wired): Finding[];
   /**
    * What a host has of one, as rows of a label and a value.
    * @default - nothing

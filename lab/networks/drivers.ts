@@ -1,6 +1,7 @@
 import type { Network } from "../observe/networks.ts";
+import { observe } from "../observe/observe.ts";
 import { bridge } from "./bridge.ts";
-import type { Driver } from "./driver.ts";
+import { addressRows, containerRows, type Driver } from "./driver.ts";
 import { host } from "./host.ts";
 import { ipvlan } from "./ipvlan.ts";
 import { macvlan } from "./macvlan.ts";
@@ -9,6 +10,17 @@ import { overlay } from "./overlay.ts";
 
 const DRIVERS: Readonly<Record<string, Driver>> = { bridge, host, ipvlan, macvlan, null: none, overlay };
 
-/** What `lab` knows of a network's driver; of one that no lab has, as much as of a bridge. */
-export const driverOf = ({ driver }: Pick<Network, "driver">): Driver =>
-  DRIVERS[driver] ?? { what: bridge.what, look: bridge.look, way: bridge.way };
+/** What `lab` knows of a network's driver. */
+export const driverOf = ({ driver }: Pick<Network, "driver">): Driver => DRIVERS[driver] ?? unknown(driver);
+
+/** Of a plug-in only what the engine tells is known, so nothing about it is called wrong. */
+const unknown = (driver: string): Driver => ({
+  what: `a network of the driver ${driver}`,
+  look: async ({ session }, network) => [
+    ...addressRows(network),
+    ...containerRows(await observe(session).containers(), network),
+  ],
+  way: async (_, { container: { name, addresses }, network }) => [
+    [name, `${addresses[network.name]}, on the network ${network.name} of the driver ${driver}`],
+  ],
+});

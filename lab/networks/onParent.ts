@@ -1,11 +1,11 @@
 import { aDriver, type PARENT_DRIVERS } from "../../components/lib/topologyParts.ts";
-import type { Container } from "../observe/containers.ts";
 import { type Finding, problem } from "../observe/finding.ts";
-import { type Interface, inWords, isOnParent } from "../observe/interfaces.ts";
+import { type Interface, inWords } from "../observe/interfaces.ts";
 import { netnsExecOfProcess } from "../observe/netnsExec.ts";
 import type { Network } from "../observe/networks.ts";
 import { type Host, observe } from "../observe/observe.ts";
-import { addressRows, containerRows, type Driver } from "./driver.ts";
+import { addressRows, containerRows, type Driver, type Wired } from "./driver.ts";
+import { interfaceDown } from "./veth.ts";
 
 /** How the drivers with a parent differ. */
 interface Own {
@@ -19,6 +19,7 @@ interface Own {
 export const onParent = (driver: (typeof PARENT_DRIVERS)[number], { mode, mac }: Own): Driver => ({
   what: `${aDriver(driver)} network, whose containers are on the LAN of its parent,`,
   findings: async (host, network) => parentFaults(host, network, await observe(host.session).interfaces()),
+  wiring: (host, wired) => [...interfaceFaults(wired), ...parentFaults(host, wired.network, wired.outside)],
   async look({ session }, network) {
     const { containers, interfaces } = observe(session);
     const { parent = "" } = network.options;
@@ -43,36 +44,21 @@ export const onParent = (driver: (typeof PARENT_DRIVERS)[number], { mode, mac }:
 
 const modeOf = ({ driver, options }: Network): string | undefined => options[`${driver}_mode`];
 
-/** What is wrong with a container's interfaces on networks with a parent, and with the parents. */
-export function parentedFaults(
-  host: Pick<Host, "name">,
-  { name, pid, addresses }: Container,
-  inside: readonly Interface[],
-  outside: readonly Interface[],
-  networks: ReadonlyMap<string, Network>,
-): Finding[] {
-  const enter = netnsExecOfProcess(pid).join(" ");
-  return Object.entries(addresses).flatMap(([on, address]): Finding[] => {
-    const network = networks.get(on);
-    if (!network || !isOnParent(network.driver) || address === "") return [];
-    const { driver, subnets } = network;
-    const parent = parentFaults(host, network, outside);
-    const withPrefix = `${address}/${subnets[0]?.split("/")[1]}`;
-    const own = inside.find(({ kind, addresses }) => kind === driver && addresses.includes(withPrefix));
-    if (!own) {
-      const what = `the container ${name} has no ${driver} interface with its address ${address} on the network ${on}`;
-      return [problem("interface-missing", what, `docker restart ${name}`), ...parent];
-    }
-    if (own.state === "down") {
-      const what = `${own.name} in the container ${name} is down, so nothing goes in or out by it`;
-      return [problem("interface-down", what, `${enter} ip link set dev ${own.name} up`), ...parent];
-    }
-    const [is, mode] = [own.link.mode, modeOf(network)];
-    if (is === undefined || mode === undefined || is === mode) return parent;
-    const what = `${own.name} in the container ${name} is in ${driver} mode ${is}, the network ${on} has mode ${mode}`;
-    const fix = `${enter} ip link set dev ${own.name} type ${driver} mode ${mode}`;
-    return [problem(`${driver}-mode`, what, fix), ...parent];
-  });
+function interfaceFaults({ container, network, inside }: Wired): Finding[] {
+  const [{ name, pid }, { driver, subnets, name: on }] = [container, network];
+  const address = container.addresses[on];
+  const withPrefix = `${address}/${subnets[0]?.split("/")[1]}`;
+  const own = inside.find(({ kind, addresses }) => kind === driver && addresses.includes(withPrefix));
+  if (!own) {
+    const what = `the container ${name} has no ${driver} interface with its address ${address} on the network ${on}`;
+    return [problem("interface-missing", what, `docker restart ${name}`)];
+  }
+  if (own.state === "down") return [interfaceDown(container, own.name)];
+  const [is, mode] = [own.link.mode, modeOf(network)];
+  if (is === undefined || mode === undefined || is === mode) return [];
+  const what = `${own.name} in the container ${name} is in ${driver} mode ${is}, the network ${on} has mode ${mode}`;
+  const fix = `${netnsExecOfProcess(pid).join(" ")} ip link set dev ${own.name} type ${driver} mode ${mode}`;
+  return [problem(`${driver}-mode`, what, fix)];
 }
 
 function parentFaults({ name: host }: Pick<Host, "name">, network: Network, outside: readonly Interface[]): Finding[] {

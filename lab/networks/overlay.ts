@@ -6,6 +6,7 @@ import { interfacesOf } from "../observe/interfaces.ts";
 import { observe } from "../observe/observe.ts";
 import { inOverlay, netnsExecOfOverlay } from "../observe/overlayFacts.ts";
 import { addressRows, containerRows, type Driver } from "./driver.ts";
+import { missingCable } from "./veth.ts";
 
 /** By the scope of an overlay network: who keeps it, what must be open between hosts, and what its loss comes to. */
 const GENERATIONS: Readonly<Record<string, string[][]>> = {
@@ -36,6 +37,9 @@ export const overlay: Driver = {
       return problem("tunnel-unplugged", what, `${enter.join(" ")} ip link set dev ${tunnel.name} master br0`);
     });
   },
+
+  // The other ends of its cables are in the network's own namespace.
+  wiring: (_, wired) => missingCable(wired),
 
   async look({ session }, network) {
     const seen = observe(session);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import macvlan from "../../lab/checks/kinds/macvlan.ts";
-import { parentedFaults } from "../../lab/networks/onParent.ts";
+import { driverOf } from "../../lab/networks/drivers.ts";
 import type { Container } from "../../lab/observe/containers.ts";
 import { parseInterfaces } from "../../lab/observe/interfaces.ts";
 import type { Network } from "../../lab/observe/networks.ts";
@@ -64,11 +64,10 @@ describe("faults of a container on a macvlan network", () => {
     subnets: ["10.1.2.0/24"],
     options: { parent: "veth-lan", macvlan_mode: "bridge" },
   } as unknown as Network;
-  const host = { name: "this host" } as unknown as Parameters<typeof parentedFaults>[0];
   const faults = (inside: readonly object[], outside: readonly object[] = [parent]) => {
-    const [own, others] = [inside, outside].map((each) => parseInterfaces(JSON.stringify(each)));
-    const networks = new Map([["macvlan-net", network]]);
-    return parentedFaults(host, container as unknown as Container, own ?? [], others ?? [], networks);
+    const [own = [], others = []] = [inside, outside].map((each) => parseInterfaces(JSON.stringify(each)));
+    const wired = { container: container as unknown as Container, network, cables: [], inside: own, outside: others };
+    return driverOf(network).wiring?.({ name: "this host" }, wired) ?? assert.fail();
   };
   const titles = (...args: Parameters<typeof faults>) => faults(...args).map(({ what }) => what);
 

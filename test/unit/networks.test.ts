@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
+import { cableFaults } from "../../lab/findings/cable.ts";
 import { driverOf } from "../../lab/networks/drivers.ts";
-import { parentedFaults } from "../../lab/networks/onParent.ts";
 import type { Container } from "../../lab/observe/containers.ts";
 import { parseInterfaces } from "../../lab/observe/interfaces.ts";
 import type { Network } from "../../lab/observe/networks.ts";
+import type { HostSession } from "../../lab/observe/session.ts";
 import { pathBetween } from "../../lab/topology/paths.ts";
 
 describe("a network of the driver ipvlan", () => {
@@ -17,11 +18,13 @@ describe("a network of the driver ipvlan", () => {
     addr_info: [{ family: "inet", local: "10.1.2.9", prefixlen: 24 }],
   });
   const faults = (...inside: readonly object[]) => {
-    const [own, outside] = [inside, [{ ifindex: 4, ifname: "eth1", flags }]].map((all) =>
+    const [own = [], outside = []] = [inside, [{ ifindex: 4, ifname: "eth1", flags }]].map((all) =>
       parseInterfaces(JSON.stringify(all)),
     );
-    const networks = new Map([["lan", network]]);
-    return parentedFaults({ name: "this host" }, container, own ?? [], outside ?? [], networks).map(({ id }) => id);
+    const wired = { container, network, cables: [], inside: own, outside };
+    return driverOf(network)
+      .wiring?.({ name: "this host" }, wired)
+      .map(({ id }) => id);
   };
 
   it("has a file of its own, and the faults of every network with a parent", () => {
@@ -50,4 +53,27 @@ describe("a network of the driver ipvlan", () => {
     assert.equal(pathBetween(topology, "a", "b").blocked, undefined);
     assert.match(pathBetween(topology, "host:", "a").blocked ?? "", /parent eth1/);
   });
+});
+
+describe("a container whose cable is a port of no bridge", () => {
+  const flags = ["UP", "LOWER_UP"];
+  const veth = { flags, linkinfo: { info_kind: "veth" } };
+  const address = [{ family: "inet", local: "10.1.2.9", prefixlen: 24 }];
+  const inside = [{ ...veth, ifindex: 2, ifname: "eth0", link_index: 9, link_netnsid: 0, addr_info: address }];
+  const outside = [{ ...veth, ifindex: 9, ifname: "veth1", link_index: 2, link_netnsid: 1 }];
+  const container = { name: "a", pid: 7, addresses: { net: "10.1.2.9" }, details: {} } as unknown as Container;
+
+  for (const [driver, ids] of Object.entries({ bridge: ["cable-unplugged"], overlay: [], "vendor/acme:latest": [] })) {
+    it(`has ${ids.length} faults on a network of the driver ${driver}`, async () => {
+      const session = {
+        networks: async () => new Map([["net", { id: "1", name: "net", driver, bridge: "br-1" }]]),
+        read: async (command: string[]) => JSON.stringify(command.includes("nsenter") ? inside : outside),
+      } as unknown as HostSession;
+      const faults = await cableFaults({ name: "b", on: "b", session }, container, undefined);
+      assert.deepEqual(
+        faults.map(({ id }) => id),
+        ids,
+      );
+    });
+  }
 });

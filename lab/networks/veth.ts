@@ -1,0 +1,37 @@
+import type { Container } from "../observe/containers.ts";
+import { type Finding, problem } from "../observe/finding.ts";
+import { netnsExecOfProcess } from "../observe/netnsExec.ts";
+import type { Cable, Host } from "../observe/observe.ts";
+import type { Wired } from "./driver.ts";
+
+export const missingCable = ({ container, cables }: Wired): Finding[] =>
+  cables.length === 0
+    ? [problem("cable-missing", `no cable leads to the container ${container.name}: it has no eth0`)]
+    : [];
+
+export const otherEnd = ({ name }: Container, { own }: Cable): string => `the other end of ${own.name} of ${name}`;
+
+/** What is wrong with the two ends of a cable between a container and its host. */
+export function endFaults(host: Pick<Host, "name">, container: Container, cable: Cable): Finding[] {
+  const { own, peer } = cable;
+  const end = otherEnd(container, cable);
+  if (own.state === "down") return [interfaceDown(container, own.name)];
+  if (!peer) {
+    return [problem("cable-missing", `${end} is not on ${host.name}, which has no interface number ${own.peer}`)];
+  }
+  if (peer.state !== "down") return [];
+  return [
+    problem(
+      "interface-down",
+      `${peer.name}, ${end}, is down: the cable is unplugged`,
+      `ip link set dev ${peer.name} up`,
+    ),
+  ];
+}
+
+export const interfaceDown = ({ name, pid }: Container, own: string): Finding =>
+  problem(
+    "interface-down",
+    `${own} in the container ${name} is down, so nothing goes in or out by it`,
+    `${netnsExecOfProcess(pid).join(" ")} ip link set dev ${own} up`,
+  );
