@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { BridgeNetwork } from "../../components/BridgeNetwork.ts";
+import { BridgeNetwork, type BridgeNetworkArgs } from "../../components/BridgeNetwork.ts";
 import { Container, type ContainerArgs } from "../../components/Container.ts";
 import { isEngineNetwork } from "../../components/lib/dockerNames.ts";
 import { type Identity, objectName, ownerLabels } from "../../components/lib/identity.ts";
@@ -122,12 +122,16 @@ export class Lab extends pulumi.ComponentResource {
   network(
     name: string,
     base: string,
-    { subnet, gateway }: { readonly subnet: string; readonly gateway: string },
+    {
+      subnet,
+      gateway,
+      options,
+    }: { readonly subnet: string; readonly gateway: string } & Pick<BridgeNetworkArgs, "options">,
   ): Network {
     const own = this.named(base);
     const { networkName } = new BridgeNetwork(
       name,
-      { networkName: own, subnet, gateway, labels: this.labels },
+      { networkName: own, subnet, gateway, options, labels: this.labels },
       { parent: this, dependsOn: this.ground.reservation },
     );
     this.record(networkPart(own, { driver: "bridge", subnet, gateway }));

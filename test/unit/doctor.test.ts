@@ -350,7 +350,10 @@ describe("lab doctor", () => {
     const hosts = [{ name: "a", address: "10.0.0.1", hostKey: "ssh-ed25519 AAAA", keyFile }];
     const own = configOf({ hosts, namespaces: { host: "a" } });
     assert.ok(!labsOfUser(own).includes("namespaces"));
-    assert.deepEqual(labsHere(own), ["ports", "counter", "bridge", "links", "isolation", "macvlan"]);
+    assert.deepEqual(
+      labsHere(own),
+      TOGETHER.filter((lab) => lab !== "namespaces" && lab !== "overlay"),
+    );
     assert.deepEqual(labsOn(own, "a"), ["namespaces", "overlay"]);
   });
 

@@ -17,7 +17,7 @@ describe("the labs", () => {
 
   it("keep their places in the list, which pick their subnets and ports", () => {
     const places = ["ports", "counter", "namespaces", "bridge", "links", "isolation", "overlay", "macvlan", "swarm"];
-    assert.deepEqual(LAB_NAMES, places);
+    assert.deepEqual(LAB_NAMES.slice(0, places.length), places);
   });
 
   it("have a lesson each", () => {

@@ -140,11 +140,17 @@ describe("the program", () => {
       assert.equal(new Set(checks.map(({ id }) => id)).size, checks.length);
     }
     const tutorial = readFileSync(new URL("../../docs/tutorial.md", import.meta.url), "utf8");
-    const rows = [...tutorial.matchAll(/^\| (\d+\.\d+) \|/gm)].map(([, row]) => row);
+    const rows = [...tutorial.matchAll(/^\| (\d+\.\d+) \|/gm)].map(([, row = ""]) => row);
     assert.ok(rows.length > 20);
-    assert.deepEqual([...new Set([...outputs.checks, ...swarm.checks].map(({ row }) => row))], rows);
-    const shared = swarm.checks.filter(({ row }) => !row.startsWith("11."));
-    assert.deepEqual([...new Set(shared.map(({ row }) => row))], ["1.1", "9.5", "9.8"]);
+    const rowsOf = (checks: readonly Check[]) => [...new Set(checks.map(({ row }) => row))];
+    const isSwarms = (row: string) => row.startsWith("11.");
+    assert.deepEqual(
+      rowsOf(outputs.checks),
+      rows.filter((row) => !isSwarms(row)),
+    );
+    assert.deepEqual(rowsOf(swarm.checks).filter(isSwarms), rows.filter(isSwarms));
+    const shared = swarm.checks.filter(({ row }) => !isSwarms(row));
+    assert.deepEqual(rowsOf(shared), ["1.1", "9.5", "9.8"]);
     for (const { lab: _, ...check } of shared) {
       const twin = outputs.checks.find(({ id }) => id === check.id);
       assert.deepEqual({ ...twin, lab: "swarm" }, { ...check, lab: "swarm" });
