@@ -119,14 +119,12 @@ describe("an environment with the overlay lab that breaks", function () {
   });
 
   it("recovers by itself when a stop without a quorum has left a container's endpoint in the store", async () => {
+    const since = `--since=@${Math.floor(Date.now() / 1000)}`;
     const stop = "systemctl stop docker.socket docker.service";
     const script = `${TAKE_ENDPOINT}; ${stop}; ${PUT_ENDPOINT_BACK}; systemctl start docker.service`;
     await on(lab, 1, "sh", "-c", script);
     await recovers(lab, RECOVERY_MS);
-    assert.match(
-      await on(lab, 1, "journalctl", "-u", "docker", "-n", "60"),
-      /endpoint with name test13 already exists/,
-    );
+    assert.match(await on(lab, 1, "journalctl", "-u", "docker", since), /endpoint with name test13 already exists/);
   });
 
   it("reports the lost quorum when a member stops, while containers still reach each other, and only starts it", async () => {
