@@ -24,11 +24,9 @@ export const etcdVersion = async (session: HostSession, url = ""): Promise<strin
 export const etcdHealthy = async (session: HostSession): Promise<boolean> =>
   (await read(session, `/v2/keys/?quorum=true`, Committed)) !== undefined;
 
-/** Whether a host answers, and no etcd runs on it. */
-export async function etcdStopped(session: HostSession): Promise<boolean> {
-  const [pid, answer] = await Promise.all([session.read(["pidof", "etcd"]), session.read(["true"])]);
-  return pid === undefined && answer !== undefined;
-}
+/** Whether a host says that no etcd runs on it: only the exit code 1 of pidof(8) does. */
+export const etcdStopped = async (session: HostSession): Promise<boolean> =>
+  (await session.read(["sh", "-c", "pidof etcd || [ $? = 1 ]"])) === "";
 
 /** The members that a host's own one knows of, by name; undefined where it does not answer. */
 export const etcdMembers = async (session: HostSession) =>

@@ -126,9 +126,9 @@ describe("an etcd member that does not run", () => {
   }));
   const outputs = { urls: {}, hosts: {}, checks: [], topology: { nodes, links: [] } };
   /** The fix for member a, if the others answer and its host shows this of its data. */
-  const fix = async (answering: readonly string[], data: string, hasUnit = true) => {
+  const fix = async (answering: readonly string[], data: string, works = ["pidof", "systemctl"]) => {
     const session = openSession("a", async (command) => {
-      if (command[0] === "true" || (hasUnit && command[0] === "systemctl")) return "";
+      if (command[0] === "true" || works.some((name) => command.some((word) => word.startsWith(name)))) return "";
       if (command.some((word) => word.endsWith("\nroom"))) return data;
       if (answering.some((name) => command.some((word) => word.includes(`${client(name)}/version`))))
         return '{"etcdserver":"3.4.23"}';
@@ -141,7 +141,10 @@ describe("an etcd member that does not run", () => {
 
   it("is to be started if it has its data", async () => {
     assert.deepEqual(await fix(["b", "c"], ""), ["on a: systemctl start dockernet-etcd-a"]);
-    assert.deepEqual(await fix(["b", "c"], "", false), ["npx lab recover mine"]);
+    assert.deepEqual(await fix(["b", "c"], "", ["pidof"]), ["npx lab recover mine"]);
+  });
+  it("is not to be started if its host could not list its processes", async () => {
+    assert.deepEqual((await fix(["b", "c"], "", ["systemctl"])).filter(Boolean), []);
   });
   it("is to be replaced if its data is gone, or the cluster restored if the others have no quorum", async () => {
     assert.deepEqual(await fix(["b", "c"], "gone yes"), ["npx lab recover mine"]);
