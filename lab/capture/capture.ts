@@ -17,13 +17,15 @@ export interface CaptureOptions {
   /** Runs once every tap listens. The capture ends with it, or with the signal. */
   readonly during: () => Promise<unknown>;
   readonly show: (journey: Journey) => void;
+  /** Whether packets are shown as they come. At the end, none is torn apart by a host that reports late. */
+  readonly isLive: boolean;
 }
 
 /** Captures at all taps at once. Returns the number of packets that kernels dropped. */
 export async function capture(
   { outputs: { hosts } }: Context,
   way: Way<Tap>,
-  { filter, signal, during, show }: CaptureOptions,
+  { filter, signal, during, show, isLive }: CaptureOptions,
 ): Promise<number> {
   const journeys = new Journeys(way);
   const gatherMs = GATHER_MS * slowest(hosts);
@@ -43,7 +45,7 @@ export async function capture(
   };
   const showing = async () => {
     while (!isOver) {
-      journeys.take(performance.now() - gatherMs).forEach(show);
+      if (isLive) journeys.take(performance.now() - gatherMs).forEach(show);
       await setTimeout(TICK_MS);
     }
   };

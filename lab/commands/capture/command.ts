@@ -10,6 +10,7 @@ import type { Journey } from "../../capture/journeys.ts";
 import { pcapngWriter } from "../../capture/pcapng.ts";
 import { reportOf, reportText } from "../../capture/report.ts";
 import { netnsExecOf, tapsAlong, tapsAt } from "../../capture/taps.ts";
+import { PATIENCE_SEC } from "../../checks/from.ts";
 import { sourceOf } from "../../checks/nodes.ts";
 import { LabError } from "../../cli/errors.ts";
 import { wholeNumber } from "../../cli/numbers.ts";
@@ -87,7 +88,7 @@ async function run(environment: string, object: string, other: string | undefine
     console.log(json ? JSON.stringify(reportOf(journey)) : reportText(reportOf(journey)));
     if (journey.number === count) stop();
   };
-  const dropped = await capture(context, way, { filter, signal, during, show }).finally(stop);
+  const dropped = await capture(context, way, { filter, signal, during, show, isLive: !send }).finally(stop);
   if (dropped > 0) console.error(`warning: ${dropped} frames came too fast to be captured; use --filter`);
 }
 
@@ -103,8 +104,10 @@ async function pinger(context: Context, start: TopologyNode, target: string | un
     context.outputs.topology.links.some(({ kind, from }) => kind === "shares" && from === start.id);
   return async () => {
     if (!isHosts) await session.attempt([...enter, "ip", "neigh", "flush", "all"]);
-    const said = await session.say([...enter, ...pingCommand(target, 1)]);
-    if (pingAnswer(said) === undefined) throw new LabError(`no ping was sent: ${said.text}`);
+    const said = await session.say([...enter, ...pingCommand(target, PATIENCE_SEC)]);
+    const answer = pingAnswer(said);
+    if (answer === undefined) throw new LabError(`no ping was sent: ${said.text}`);
+    if (answer === "silence") console.error(`No reply from ${target} in ${PATIENCE_SEC} s`);
   };
 }
 
