@@ -3,7 +3,9 @@ import { chmodSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import type { AddressInfo } from "node:net";
 import { createServer, type Server } from "node:net";
 import { join } from "node:path";
+import processKind from "../../lab/checks/kinds/process.ts";
 import { probe } from "../../lab/checks/probe.ts";
+import { ProbeError } from "../../lab/observe/probeError.ts";
 import { hostSessions } from "../../lab/observe/sessions.ts";
 import type { Check } from "../../stacks/checks/schema.ts";
 import { eventually } from "../assertions.ts";
@@ -53,6 +55,17 @@ describe("a check without an answer", function () {
     instead("ping", "echo 'ping: socket: Operation not permitted' >&2; exit 2");
     const finding = { passed: false, actual: "no ping was sent: ping: socket: Operation not permitted" };
     assert.deepEqual(await probe(PING, hostSessions()), finding);
+  });
+
+  it("is no proof that a program does not run if pidof fails", async () => {
+    const check = { ...common, kind: "process" as const, on: "a", program: "etcd", expect: [] };
+    const probed = (pidof: string) => {
+      instead("pidof", pidof);
+      return processKind.probe(check, () => hostSessions()(undefined));
+    };
+    assert.equal((await probed(`echo ${process.pid}`)).passed, true);
+    assert.equal((await probed("exit 1")).passed, false);
+    await assert.rejects(probed("exit 127"), ProbeError);
   });
 
   it("passes for silence if there is no route for a ping", async () => {
