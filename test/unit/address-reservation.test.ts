@@ -1,9 +1,7 @@
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { chmodSync, writeFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { readScript } from "../../components/host-script/scriptText.ts";
 import { shellScript } from "../../lab/observe/facts.ts";
-import { scratchFolder } from "../workshop.ts";
+import { fakePrograms } from "./fakes.ts";
 
 const RESERVATION = new URL("../../components/address-reservation/reservation.sh", import.meta.url);
 /** Output of an engine and a host without conflicts. */
@@ -25,19 +23,14 @@ const ROUTES = [
 const RULES = ["0:\tfrom all lookup local", "32766:\tfrom all lookup main", "32767:\tfrom all lookup default"];
 
 describe("the check for conflicting addresses", () => {
-  const folder = scratchFolder();
-  const program = (name: string, script: string) => {
-    writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`);
-    chmodSync(join(folder, name), 0o755);
-  };
+  const { program, sh } = fakePrograms();
   const print = (lines: readonly string[]) => `cat <<'END'\n${lines.join("\n")}\nEND`;
 
   const run = (variables: Record<string, string>) => {
-    const env = { PATH: `${folder}${delimiter}${process.env.PATH}` };
     const part = { script: RESERVATION, variables: { OWNER: "dockernet/mine", ...variables }, call: "obstacles" };
-    return execFileSync("sh", ["-s"], { input: shellScript([part]), env, encoding: "utf8" })
-      .split("\n")
-      .slice(0, -1);
+    const { status, stdout, stderr } = sh(shellScript([part]));
+    assert.equal(status, 0, stderr);
+    return stdout.split("\n").slice(0, -1);
   };
   const obstacles = (
     subnets: string,
@@ -185,6 +178,21 @@ describe("the check for conflicting addresses", () => {
     const managers = (said: string) => () => names([...existing.slice(0, 3), `service) echo "${said}" >&2; exit 1 ;;`]);
     assert.throws(managers("The swarm does not have a leader."));
     assert.equal(managers("This node is not a swarm manager.")().length, 4);
+  });
+
+  it("refuses values that another setting has used until now, and nothing else", () => {
+    const before = "ports.subnet 10.61.1.0/24\ncounter.subnet 10.61.2.0/24\nports.port 80\ncounter.port 5000";
+    const check = (SETTINGS: string, PULUMI_COMMAND_STDOUT = before) =>
+      sh(`set -eu\n${readScript(RESERVATION)}\ncheck`, { env: { OWNER: "p/s", SETTINGS, PULUMI_COMMAND_STDOUT } })
+        .stderr;
+    for (const name of ["docker", "ip"]) program(name, "");
+    assert.match(
+      check("ports.subnet 10.61.2.128/25\ncounter.subnet 10.61.5.0/24"),
+      /^.* ports\.subnet .*10\.61\.2\.128\/25.* counter\.subnet .*\n$/,
+    );
+    assert.match(check("counter.port 80"), /^.* counter\.port .*80.* ports\.port .*\n$/);
+    assert.equal(check("ports.subnet 10.61.1.0/25\ncounter.subnet 10.61.3.0/24\ncounter.port 800"), "");
+    assert.equal(check("counter.port 80", ""), "");
   });
 
   it("reports nothing if no engine answers, because it could not identify the engine's bridges", () => {

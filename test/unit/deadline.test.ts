@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { chmodSync, existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import type { AddressInfo } from "node:net";
 import { createServer, type Server } from "node:net";
 import { join } from "node:path";
@@ -9,7 +9,7 @@ import { ProbeError } from "../../lab/observe/probeError.ts";
 import { hostSessions } from "../../lab/observe/sessions.ts";
 import type { Check } from "../../stacks/checks/schema.ts";
 import { eventually } from "../assertions.ts";
-import { scratchFolder } from "../workshop.ts";
+import { fakeProgramsHere } from "./fakes.ts";
 
 const common = { id: "1.1-x", row: "1.1", lab: "bridge", title: "it does", from: "host" } as const;
 const to = { address: "127.0.0.1" };
@@ -17,25 +17,15 @@ const PING: Check = { ...common, kind: "ping", to, expect: "silence" };
 
 describe("a check without an answer", function () {
   this.timeout(20_000);
-  const path = process.env.PATH;
-  const scratch = scratchFolder();
+  const { folder, program } = fakeProgramsHere();
   let server: Server | undefined;
   after(() => {
     server?.close();
   });
-  afterEach(() => {
-    process.env.PATH = path;
-  });
-  /** Adds a program of this name at the front of PATH. */
-  const instead = (name: string, script: string) => {
-    writeFileSync(join(scratch, name), `#!/bin/sh\n${script}\n`);
-    chmodSync(join(scratch, name), 0o755);
-    process.env.PATH = `${scratch}:${path}`;
-  };
 
   it("fails after its time limit, and its processes are killed, even if they ignore signals", async () => {
-    const file = join(scratch, "pid");
-    instead("ping", `trap '' TERM; echo "$$" >'${file}'; while :; do sleep 1; done`);
+    const file = join(folder, "pid");
+    program("ping", `trap '' TERM; echo "$$" >'${file}'; while :; do sleep 1; done`);
     assert.deepEqual(await probe(PING, hostSessions(), 2), { passed: false, actual: "no answer in 2 s" });
     const pid = readFileSync(file, "utf8").trim();
     await eventually(() => assert.ok(!existsSync(`/proc/${pid}`)), 5_000);
@@ -52,7 +42,7 @@ describe("a check without an answer", function () {
   });
 
   it("is no proof of silence if no ping was sent", async () => {
-    instead("ping", "echo 'ping: socket: Operation not permitted' >&2; exit 2");
+    program("ping", "echo 'ping: socket: Operation not permitted' >&2; exit 2");
     const finding = { passed: false, actual: "no ping was sent: ping: socket: Operation not permitted" };
     assert.deepEqual(await probe(PING, hostSessions()), finding);
   });
@@ -60,7 +50,7 @@ describe("a check without an answer", function () {
   it("is no proof that a program does not run if pidof fails", async () => {
     const check = { ...common, kind: "process" as const, on: "a", program: "etcd", expect: [] };
     const probed = (pidof: string) => {
-      instead("pidof", pidof);
+      program("pidof", pidof);
       return processKind.probe(check, () => hostSessions()(undefined));
     };
     assert.equal((await probed(`echo ${process.pid}`)).passed, true);
@@ -69,7 +59,7 @@ describe("a check without an answer", function () {
   });
 
   it("passes for silence if there is no route for a ping", async () => {
-    instead("ping", "echo 'ping: connect: Network is unreachable' >&2; exit 2");
+    program("ping", "echo 'ping: connect: Network is unreachable' >&2; exit 2");
     assert.deepEqual(await probe(PING, hostSessions()), { passed: true, actual: "silence from 127.0.0.1" });
   });
 });

@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
-import { chmodSync, readFileSync, writeFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { assignments, readScript } from "../../components/host-script/scriptText.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
-import { scratchFolder } from "../workshop.ts";
+import { fakePrograms } from "./fakes.ts";
 
 const SCRIPT = pathToFileURL(join(PROJECT, "components/cluster-store-engine/endpoints.sh"));
 const HERE = "10.0.0.11";
@@ -18,11 +17,7 @@ interface Endpoint {
 }
 
 describe("endpoints in a cluster store", () => {
-  const folder = scratchFolder();
-  const program = (name: string, text: string) => {
-    writeFileSync(join(folder, name), `#!/bin/sh\n${text}\n`);
-    chmodSync(join(folder, name), 0o755);
-  };
+  const { folder, program, sh } = fakePrograms();
 
   /**
    * What the engine is asked to do if the store has these endpoints, `running` are on the network, those and `later` at the
@@ -55,11 +50,7 @@ describe("endpoints in a cluster store", () => {
       case "$*" in "ls --recursive /docker/network/v1.0/endpoint/n1") printf '%s\\n' ${keys.join(" ")} ;; ${values.join(" ")} *) exit 1 ;; esac`,
     );
     const variables = { STORE: `etcd://${HERE}:2379`, ADDRESS: HERE, ADDRESSES: addresses };
-    const { status, stderr } = spawnSync("sh", ["-s"], {
-      input: `set -eu\n${assignments(variables)}\n${readScript(SCRIPT)}\nrelease_endpoints n1\n`,
-      encoding: "utf8",
-      env: { PATH: [folder, process.env.PATH].join(delimiter) },
-    });
+    const { status, stderr } = sh(`set -eu\n${assignments(variables)}\n${readScript(SCRIPT)}\nrelease_endpoints n1\n`);
     assert.deepEqual([status, stderr], [0, ""]);
     return readFileSync(log, "utf8").trim().split("\n").filter(Boolean);
   }

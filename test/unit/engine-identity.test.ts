@@ -1,21 +1,14 @@
 import assert from "node:assert/strict";
-import { chmodSync, writeFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
 import { engineProblem, type Question } from "../../lab/state/engineIdentity.ts";
 import { type Resource, recordedResources } from "../../lab/state/stackExport.ts";
 import { engineSettingProblem } from "../../stacks/settings/engineSetting.ts";
-import { scratchFolder } from "../workshop.ts";
+import { fakeProgramsHere } from "./fakes.ts";
 
 const [DATA, OTHER] = ["ab".repeat(32), "cd".repeat(32)];
 const ENGINE = { DOCKER_HOST: "unix:///engine" };
 
 describe("an environment is changed only where its objects are, and under their name:", () => {
-  const folder = scratchFolder();
-  const { PATH } = process.env;
-  before(() => Object.assign(process.env, { PATH: `${folder}${delimiter}${PATH}` }));
-  after(() => {
-    process.env.PATH = PATH;
-  });
+  const { program } = fakeProgramsHere();
 
   /** A state whose engine had this data, made by a stack of this name; version 1 did not print the owner. */
   const made = (data: string, stack: string, version = 2): Resource[] => [
@@ -52,15 +45,13 @@ describe("an environment is changed only where its objects are, and under their 
     it(`${what}: ${expected ?? "accepted"}`, async () => {
       const { ps = ":", ls = ":", network = `echo ${DATA}` } = answers;
       const failure = "Error response from daemon: no store";
-      const script = `#!/bin/sh
-        case "$1 $2" in
+      const script = `case "$1 $2" in
         "network inspect") ${network === "exit 1" ? `echo "${failure}" >&2; exit 1` : network} ;;
         "network ls") ${ls} ;;
         info*) echo "id ${DATA} host unix:///engine"; echo "WARNING: No swap limit support" >&2 ;;
         ps*) ${ps} ;;
         esac`;
-      writeFileSync(join(folder, "docker"), script);
-      chmodSync(join(folder, "docker"), 0o755);
+      program("docker", script);
       assert.equal((await engineProblem("now", state, question, ENGINE))?.id, expected);
     });
   }
@@ -68,8 +59,7 @@ describe("an environment is changed only where its objects are, and under their 
   it("a state that cannot be read is not an empty one", async () => {
     const { PULUMI_BACKEND_URL } = process.env;
     const pulumi = (said: string) => {
-      writeFileSync(join(folder, "pulumi"), `#!/bin/sh\necho "error: ${said}" >&2; exit 255`);
-      chmodSync(join(folder, "pulumi"), 0o755);
+      program("pulumi", `echo "error: ${said}" >&2; exit 255`);
       return recordedResources({ stack: "now" });
     };
     process.env.PULUMI_BACKEND_URL = "s3://nowhere";

@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
-import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { assignments, readScript, withVerbs } from "../../components/host-script/scriptText.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
-import { scratchFolder } from "../workshop.ts";
+import { fakePrograms } from "./fakes.ts";
 
 const SILENT = "Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?";
 const MINE = "dockernet/practice";
@@ -13,13 +12,9 @@ const MINE = "dockernet/practice";
 const CHANGES = /\b(rm|disconnect|leave|init|join(?!-)|create|rename|run|update)\b/;
 
 describe("a script that asks an engine", () => {
-  const folder = scratchFolder();
+  const { folder, program, sh } = fakePrograms();
   const data = join(folder, "data");
   const log = join(folder, "log");
-  const program = (name: string, text: string) => {
-    writeFileSync(join(folder, name), `#!/bin/sh\n${text}\n`);
-    chmodSync(join(folder, name), 0o755);
-  };
   before(() => {
     program("id", "echo 0");
     program("sleep", "");
@@ -32,10 +27,9 @@ describe("a script that asks an engine", () => {
     program("docker", `echo "$*" >>${log}\n${docker}`);
     program("curl", curl);
     const script = pathToFileURL(join(PROJECT, "components", file));
-    const { status, stderr } = spawnSync("sh", ["-s", "--", verb], {
-      input: `${assignments(variables)}\n${withVerbs(readScript(script))}`,
-      encoding: "utf8",
-      env: { PATH: [folder, process.env.PATH].join(delimiter), TMPDIR: folder },
+    const { status, stderr } = sh(`${assignments(variables)}\n${withVerbs(readScript(script))}`, {
+      verb,
+      env: { TMPDIR: folder },
     });
     const changed = readFileSync(log, "utf8")
       .split("\n")
@@ -164,8 +158,7 @@ describe("a script that asks an engine", () => {
       [137, "", "stopped"],
     ]) {
       program("qemu-img", `echo "${said}" >&2; exit ${code}`);
-      const { stdout } = spawnSync("sh", ["-c", script], { env: { PATH: [folder, process.env.PATH].join(delimiter) } });
-      assert.equal(String(stdout).split(" ")[0], expected, `${code} ${said}`);
+      assert.equal(sh(script).stdout.split(" ")[0], expected, `${code} ${said}`);
     }
   });
 
@@ -181,8 +174,7 @@ describe("a script that asks an engine", () => {
         "docker",
         `case $1 in ps) echo now long ;; inspect) echo '${lines.join("\n")}' ;; *) echo "$*" >>${log} ;; esac`,
       );
-      const env = { PATH: [folder, process.env.PATH].join(delimiter), INVOCATION_ID: "1" };
-      spawnSync("sh", ["-s"], { input: script, env });
+      sh(script, { env: { INVOCATION_ID: "1" } });
       return readFileSync(log, "utf8");
     };
     assert.equal(started(`${ago(10).getTime() / 1000} host dockerd: starts\\n`), "start now\n");
@@ -198,7 +190,7 @@ describe("a script that asks an engine", () => {
     const check = (OWNER: string, TOKEN: string, kept: string) => {
       const places = `STATE=${folder}/none PRIVATE=${kept} UNIT_FILE=${unit}`;
       const input = `${assignments({ NAME: "a", TOKEN, OWNER })}\n${script}\n${places}\ncheck_data`;
-      return spawnSync("sh", ["-s"], { input }).status;
+      return sh(input).status;
     };
     assert.deepEqual([check(MINE, "", "/none"), check("dockernet/other", "", "/none")], [1, 0]);
     assert.deepEqual([check("dockernet/other", "ours", data), check("dockernet/other", "theirs", data)], [1, 0]);
@@ -221,7 +213,7 @@ describe("a script that asks an engine", () => {
       echo older >>${log}
       has ${older} "${older} 0"; begin; end`;
     writeFileSync(log, "");
-    spawnSync("sh", ["-c", script], { env: { PATH: [folder, process.env.PATH].join(delimiter) } });
+    sh(script);
     assert.equal(readFileSync(log, "utf8"), "network rm docker_gwbridge\nolder\n");
   });
 });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:net";
-import { delimiter, join } from "node:path";
+import { join } from "node:path";
 import { apartFrom, readEngineSettings } from "../../lab/observe/engineSettings.ts";
 import { readFacts } from "../../lab/observe/facts.ts";
 import { engineRefusal } from "../../toolchain/engineRefusal.ts";
@@ -9,6 +9,7 @@ import { askSocket } from "../../toolchain/engineSocket.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { run } from "../../toolchain/run.ts";
 import { scratchFolder } from "../workshop.ts";
+import { fakePrograms } from "./fakes.ts";
 
 describe("an engine that does not answer the docker command", () => {
   const NEW = "Error response from daemon: client version 9.99 is too new. Maximum supported API version is 1.41";
@@ -65,26 +66,22 @@ describe("an engine that does not answer the docker command", () => {
 });
 
 describe("the engine of the project's commands", () => {
-  let folder: string;
+  const { folder, program, PATH } = fakePrograms();
   before(() => {
-    folder = scratchFolder();
     mkdirSync(join(folder, "tls", "docker"), { recursive: true });
     // Two contexts as printed by `docker context inspect`, one of them with certificates.
-    const docker = `#!/bin/sh
-      case \${DOCKER_CONTEXT:-current} in
+    const docker = `case \${DOCKER_CONTEXT:-current} in
       far) echo 'tcp://10.0.0.1:2376 false ${folder}/tls' ;;
       current) echo 'ssh://ann@build false ${folder}/none' ;;
       *) echo "context \\"$DOCKER_CONTEXT\\": context not found" >&2; exit 1 ;;
       esac`;
-    writeFileSync(join(folder, "docker"), docker);
-    chmodSync(join(folder, "docker"), 0o755);
+    program("docker", docker);
     writeFileSync(join(folder, "config.json"), JSON.stringify({ currentContext: "current" }));
   });
 
   const chosen = (env: NodeJS.ProcessEnv) => {
     const shown = "printenv DOCKER_HOST DOCKER_CONTEXT DOCKER_TLS_VERIFY DOCKER_CERT_PATH | xargs";
     const own = { DOCKER_HOST: "", DOCKER_CONTEXT: "", DOCKER_CONFIG: "/nowhere" };
-    const PATH = `${folder}${delimiter}${process.env.PATH}`;
     return run("sh", ["-euc", `. ${PROJECT}/toolchain/commands/engine.sh; ${shown}`], {
       env: { ...own, PATH, ...env },
     });

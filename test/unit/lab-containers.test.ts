@@ -1,9 +1,7 @@
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
 import * as pulumi from "@pulumi/pulumi";
 import { AddressReservation } from "../../components/address-reservation/AddressReservation.ts";
 import { Container } from "../../components/Container.ts";
-import { readScript } from "../../components/host-script/scriptText.ts";
 import { interfaceName } from "../../components/lib/identity.ts";
 import { LinkedContainer } from "../../components/linked-container/LinkedContainer.ts";
 import { OutsideHost } from "../../components/OutsideHost.ts";
@@ -90,27 +88,6 @@ describe("components of the single-host labs", () => {
         "SUBNETS='10.0.0.0/24 10.0.1.0/24'",
       ],
     );
-  });
-
-  it("AddressReservation refuses values that another setting has used until now, and nothing else", () => {
-    const script = readScript(new URL("../../components/address-reservation/reservation.sh", import.meta.url));
-    const check = (settings: string, before: string) =>
-      spawnSync("sh", ["-s"], {
-        input: `set -eu\nOWNER=p/s\nSETTINGS='${settings}'\n${script}\ncheck`,
-        env: { ...process.env, PULUMI_COMMAND_STDOUT: before },
-        encoding: "utf8",
-      }).stderr.trim();
-    const before = "ports.subnet 10.61.1.0/24\ncounter.subnet 10.61.2.0/24\nports.port 80\ncounter.port 5000";
-    const refused = (setting: string, value: string, other: string) =>
-      `environment p/s: ${setting} is to get ${value}, which is of ${other} until this update is done; ` +
-      "change one of the two first, then the other";
-    assert.equal(
-      check("ports.subnet 10.61.2.128/25\ncounter.subnet 10.61.5.0/24", before),
-      refused("ports.subnet", "10.61.2.128/25", "counter.subnet"),
-    );
-    assert.equal(check("counter.port 80", before), refused("counter.port", "80", "ports.port"));
-    assert.equal(check("ports.subnet 10.61.1.0/25\ncounter.subnet 10.61.3.0/24\ncounter.port 800", before), "");
-    assert.equal(check("counter.port 80", ""), "");
   });
 });
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript, type SshHost } from "../../components/host-script/HostScript.ts";
 import { assignments, readScript, withVerbs } from "../../components/host-script/scriptText.ts";
@@ -10,6 +10,7 @@ import { PracticeNode } from "../../components/practice-node/PracticeNode.ts";
 import { RemoteEngine } from "../../components/RemoteEngine.ts";
 import { SshKey } from "../../components/ssh-key/SshKey.ts";
 import { scratchFolder } from "../workshop.ts";
+import { fakePrograms } from "./fakes.ts";
 import { inputsOf, type Registered, recordRequests, recordResources, settled } from "./mocks.ts";
 
 type Inputs = Record<string, unknown>;
@@ -209,14 +210,14 @@ describe("practice nodes, and similar hosts", () => {
   });
 
   it("gives up an SSH login that neither ends nor fails, as when the host vanishes", () => {
-    const folder = scratchFolder();
-    writeFileSync(join(folder, "ssh"), "#!/bin/sh\nexec sleep 20\n", { mode: 0o755 });
+    const { program, PATH } = fakePrograms();
+    program("ssh", "exec sleep 20");
     const script = readScript(new URL("../../components/practice-node/answers.sh", import.meta.url));
     const access = { NODE: "node1", ADDRESS: "10.0.0.11", HOST_KEY: "ssh-ed25519 AAAA", KEY_FILE: "/keys/id" };
     const { status, stderr } = spawnSync("sh", ["-s"], {
       input: `${assignments(access)}\n${script}\nended() { false; }; last_lines() { :; }; await_engine 1 20\n`,
       encoding: "utf8",
-      env: { PATH: [folder, process.env.PATH].join(delimiter) },
+      env: { PATH },
       timeout: 10_000,
     });
     assert.equal(status, 1);

@@ -1,21 +1,12 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import {
-  chmodSync,
-  existsSync,
-  lstatSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
-import { delimiter, join } from "node:path";
+import { existsSync, lstatSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { assignments, readScript, withVerbs } from "../../components/host-script/scriptText.ts";
 import { shellScript } from "../../lab/observe/facts.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
-import { scratchFolder } from "../workshop.ts";
+import { fakePrograms } from "./fakes.ts";
 
 const SHARED = ["prelude", "look", "owned", "engineObjects"].map((name) => `components/host-script/${name}.sh`);
 const urlOf = (file: string) => pathToFileURL(join(PROJECT, file));
@@ -34,23 +25,13 @@ const scripts = ["components", "lab"]
   .filter((file) => file !== VERBS);
 
 describe("the text of a script", () => {
-  const folder = scratchFolder();
+  const { folder, program, sh } = fakePrograms();
   const file = (name: string, text: string) => {
     writeFileSync(join(folder, name), text);
     return pathToFileURL(join(folder, name));
   };
-  const program = (name: string, text: string) => {
-    file(name, `#!/bin/sh\n${text}\n`);
-    chmodSync(join(folder, name), 0o755);
-  };
-  const run = (script: URL, call: string, variables: Record<string, string> = {}) => {
-    const { status, stdout, stderr } = spawnSync("sh", ["-s"], {
-      input: `${assignments(variables)}\n${readScript(script)}\n${call}\n`,
-      encoding: "utf8",
-      env: { PATH: [folder, process.env.PATH].join(delimiter) },
-    });
-    return { status, stdout, stderr };
-  };
+  const run = (script: URL, call: string, variables: Record<string, string> = {}) =>
+    sh(`${assignments(variables)}\n${readScript(script)}\n${call}\n`);
 
   it("has each included file in the place of its line, relative to the including one, without directives", () => {
     file("inner.sh", "# shellcheck shell=sh\ninner() { :; }\n\n");
@@ -167,7 +148,7 @@ check_unknown() { echo "no lists" >&2; exit 3; }
 
   it("never fails without a message", () => {
     const script = "check() { :; }\nup() { text=$(false); }\ndown() { :; }";
-    const { status, stderr } = spawnSync("sh", ["-s", "--", "up"], { input: withVerbs(script), encoding: "utf8" });
+    const { status, stderr } = sh(withVerbs(script), { verb: "up" });
     assert.equal(status, 1);
     assert.match(stderr, /exit code 1/);
   });
@@ -192,11 +173,7 @@ check_unknown() { echo "no lists" >&2; exit 3; }
       variables: { LOOK_SEC: "6" },
       call: "look engine",
     };
-    const { stdout } = spawnSync("sh", ["-s"], {
-      input: shellScript([look]),
-      encoding: "utf8",
-      env: { PATH: [folder, process.env.PATH].join(delimiter) },
-    });
+    const { stdout } = sh(shellScript([look]));
     assert.match(stdout, /^check\.engine .* 28\.0\.0\b.*\n$/);
     assert.equal(readFileSync(join(folder, "limits"), "utf8"), "6\n");
   });

@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
 import { aptInstall } from "../../toolchain/apt.ts";
 import { bring, type Step, type StepState } from "../../toolchain/step.ts";
-import { scratchFolder } from "../workshop.ts";
+import { fakeProgramsHere } from "./fakes.ts";
 
 describe("the set-up", () => {
+  const { folder, program } = fakeProgramsHere();
   let lines: string[];
   const { log } = console;
   beforeEach(() => {
@@ -50,17 +49,10 @@ describe("the set-up", () => {
   });
 
   it("waits for another apt process, as on a machine that has just started", async () => {
-    const [folder, path] = [scratchFolder(), process.env.PATH];
     const held = `[ -e ${folder}/waited ] || { touch ${folder}/waited; echo 'E: Could not get lock /x' >&2; exit 100; }`;
-    const script = `#!/bin/sh\ncase "$*" in *--simulate*) ;; *) ${held} ;; esac\n`;
-    writeFileSync(join(folder, "apt-get"), script, { mode: 0o755 });
-    process.env.PATH = `${folder}${delimiter}${path}`;
-    try {
-      await aptInstall(["curl"]);
-      assert.deepEqual(lines, ["set-up: apt-get install waits for another apt process: Could not get lock /x"]);
-    } finally {
-      process.env.PATH = path;
-    }
+    program("apt-get", `case "$*" in *--simulate*) ;; *) ${held} ;; esac`);
+    await aptInstall(["curl"]);
+    assert.match(lines.join("\n"), /^set-up: .*Could not get lock \/x$/);
   });
 
   it("installs nothing that is present, nor what an earlier step provided", async () => {

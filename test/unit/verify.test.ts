@@ -1,14 +1,12 @@
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
 import { createServer, type RequestListener, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { join } from "node:path";
 import { probe as probeOn } from "../../lab/checks/probe.ts";
 import { verify } from "../../lab/checks/verify.ts";
 import { resultJson, resultTable } from "../../lab/cli/results.ts";
 import { hostSessions } from "../../lab/observe/sessions.ts";
 import type { Check, LabCheck } from "../../stacks/checks/schema.ts";
-import { scratchFolder } from "../workshop.ts";
+import { fakeProgramsHere } from "./fakes.ts";
 
 const probe = (check: Check) => probeOn(check, hostSessions());
 const HERE = { address: "127.0.0.1" };
@@ -83,17 +81,16 @@ describe("probes", () => {
     assert.equal(found.passed, true);
   });
 
-  it("run in parallel up to a limit, with results in the order of the checks", async () => {
-    let visits = 0;
-    const port = await serve((_, response) => {
-      visits += 1;
-      setTimeout(() => response.end("page"), (visits % 4) * 5);
-    });
-    const folder = scratchFolder();
-    writeFileSync(join(folder, "docker"), "#!/bin/sh\n", { mode: 0o755 });
-    const path = process.env.PATH;
-    process.env.PATH = `${folder}:${path}`;
-    try {
+  describe("of many checks", () => {
+    const { program } = fakeProgramsHere();
+
+    it("run in parallel up to a limit, with results in the order of the checks", async () => {
+      let visits = 0;
+      const port = await serve((_, response) => {
+        visits += 1;
+        setTimeout(() => response.end("page"), (visits % 4) * 5);
+      });
+      program("docker", "");
       let [now, most] = [0, 0];
       const begins = () => {
         now += 1;
@@ -107,9 +104,7 @@ describe("probes", () => {
       });
       const results = await verify({ checks, hosts: {} }, { observer: { begins, ends } });
       assert.deepEqual([results.map(({ check }) => check), most], [checks, 8]);
-    } finally {
-      process.env.PATH = path;
-    }
+    });
   });
 
   it("http, tcp, ping, interface: say what was found on this host, and whether the check expects it", async () => {
