@@ -6,11 +6,8 @@ import { pathToFileURL } from "node:url";
 import type { Page } from "playwright-core";
 import { drawPage } from "../../lab/page/page.ts";
 import { type Model, offlineModel, ofLabs } from "../../lab/picture/model.ts";
-import { buildLabs } from "../../stacks/environment/buildLabs.ts";
-import { parseConfig } from "../../stacks/settings/config.ts";
 import { type Browser, openBrowser } from "../browser.ts";
-import { TOGETHER } from "../together.ts";
-import { recordResources, settled } from "../unit/mocks.ts";
+import { ALL_LABS, built } from "../unit/built.ts";
 import { scratchFolder } from "../workshop.ts";
 
 const require = createRequire(import.meta.url);
@@ -21,10 +18,7 @@ const PEER6 = "container:peer6";
 
 /** A snapshot of all labs: peer6 is stopped, and one of its checks fails. */
 async function everything(): Promise<Model> {
-  const identity = { project: "dockernet", stack: "practice" };
-  const seen = await recordResources(identity);
-  const { topology } = buildLabs(parseConfig(identity, { labs: JSON.stringify(TOGETHER) }, "debian"));
-  await settled(seen);
+  const { topology } = await built("practice", ALL_LABS);
   const model = offlineModel("practice", topology);
   const check = (row: string, passed: boolean, nodes: string[]) => ({
     ...{ id: `${row}-x`, row, lab: row === "6.1" ? "ports" : "bridge", title: `row ${row} is true`, passed },

@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
 import { readRoster, rosterLine } from "../../components/lib/etcdMembership.ts";
-import { run } from "../../toolchain/run.ts";
 
 const SCRIPT = new URL("../../components/etcd-cluster/roster.sh", import.meta.url);
-const TOKEN = "etcd-cluster-0123456789ab";
 
 const member = (number: number, hostId: string, { address = `10.0.0.${number}`, made = true } = {}) => {
   const place = { memberName: `node${number}`, address, clientPort: 2379, peerPort: 2380 };
@@ -11,52 +10,73 @@ const member = (number: number, hostId: string, { address = `10.0.0.${number}`, 
 };
 
 /** Runs the script for these members; `last` is what it printed the last time. */
-const roster = (members: readonly string[], last = "") =>
-  run("sh", ["-c", '. "$0" && up', SCRIPT.pathname], {
+const ran = (members: readonly string[], last = "", TOKEN = "etcd-cluster-0123456789ab") =>
+  spawnSync("sh", ["-c", '. "$0" && up', SCRIPT.pathname], {
     env: { ...process.env, MEMBERS: members.join("\n"), TOKEN, PULUMI_COMMAND_STDOUT: last },
+    encoding: "utf8",
   });
+
+function roster(...args: Parameters<typeof ran>): string {
+  const { status, stdout, stderr } = ran(...args);
+  assert.equal(status, 0, stderr);
+  return stdout;
+}
 
 describe("the roster of an etcd cluster", () => {
   const both = [member(1, "a"), member(2, "b")];
 
-  it("says that a cluster is the first one, and that it may be alive from then on", async () => {
-    const first = await roster(both);
+  it("says that a cluster is the first one, and that it may be alive from then on", () => {
+    const first = roster(both);
     assert.deepEqual(readRoster(first), { exists: false, alone: "", former: [] });
-    assert.deepEqual(readRoster(await roster(both, first)), { exists: true, alone: "", former: [] });
+    assert.deepEqual(readRoster(roster(both, first)), { exists: true, alone: "", former: [] });
   });
 
-  it("names the survivor of two, and goes on naming it", async () => {
-    const lost = await roster([member(1, "a"), member(2, "c")], await roster(both));
+  it("names the survivor of two, and goes on naming it", () => {
+    const lost = roster([member(1, "a"), member(2, "c")], roster(both));
     assert.equal(readRoster(lost).alone, "node1 lost-b");
-    const later = await roster([member(1, "a"), member(2, "c")], lost);
+    const later = roster([member(1, "a"), member(2, "c")], lost);
     assert.deepEqual(readRoster(later), { exists: true, alone: "node1 lost-b", former: [] });
-    assert.equal(readRoster(await roster([member(1, "d"), member(2, "c")], later)).alone, "node2 lost-a");
+    assert.equal(readRoster(roster([member(1, "d"), member(2, "c")], later)).alone, "node2 lost-a");
   });
 
-  it("names no survivor if the others have a quorum, if members are removed, or if a host is not one of Pulumi's", async () => {
+  it("names no survivor if the others have a quorum, if members are removed, or if a host is not one of Pulumi's", () => {
     const three = [...both, member(3, "c")];
-    const before = await roster(three);
-    assert.equal(readRoster(await roster([member(1, "x"), ...three.slice(1)], before)).alone, "");
-    assert.equal(readRoster(await roster(three.slice(0, 1), before)).alone, "");
+    const before = roster(three);
+    assert.equal(readRoster(roster([member(1, "x"), ...three.slice(1)], before)).alone, "");
+    assert.equal(readRoster(roster(three.slice(0, 1), before)).alone, "");
     const own = [member(1, "a", { made: false }), member(2, "b", { made: false })];
-    assert.equal(
-      readRoster(await roster([member(1, "x", { made: false }), own[1] ?? ""], await roster(own))).alone,
-      "",
-    );
+    assert.equal(readRoster(roster([member(1, "x", { made: false }), own[1] ?? ""], roster(own))).alone, "");
   });
 
-  it("says that a cluster is gone if the hosts of all members were replaced, with their addresses or without", async () => {
-    const before = await roster(both);
-    assert.equal(readRoster(await roster([member(1, "x"), member(2, "y")], before)).exists, false);
+  it("says that a cluster is gone if the hosts of all members were replaced, with their addresses or without", () => {
+    const before = roster(both);
+    const { stdout, stderr } = ran([member(1, "x"), member(2, "y")], before);
+    assert.deepEqual(readRoster(stdout), { exists: false, alone: "", former: [] });
+    assert.match(stderr, /replaced.* lost.* empty/);
     const moved = [member(1, "x", { address: "10.0.1.1" }), member(2, "y", { address: "10.0.1.2" })];
-    assert.equal(readRoster(await roster(moved, before)).exists, false);
+    assert.equal(readRoster(roster(moved, before)).exists, false);
   });
 
-  it("remembers former members by their addresses", async () => {
-    const moved = await roster([member(1, "a"), member(3, "c")], await roster(both));
-    assert.deepEqual(
-      readRoster(moved).former.map(({ memberName }) => memberName),
-      ["node2"],
+  it("says that a cluster may live while one host is left, or was not Pulumi's to replace", () => {
+    assert.equal(readRoster(roster([member(1, "a"), member(2, "y")], roster(both))).exists, true);
+    const own = (number: number) => [member(number, `10.0.0.${number}`, { made: false })];
+    assert.equal(readRoster(roster(own(2), roster(own(1)))).exists, true);
+  });
+
+  it("knows no member of a cluster with another token", () => {
+    assert.deepEqual(readRoster(roster([member(1, "a")], roster(both), "u")), { exists: false, alone: "", former: [] });
+  });
+
+  it("remembers former members by their addresses, in the form that states have", () => {
+    const line = (at: number, host: string) =>
+      `node${at} http://10.0.0.${at}:2379 http://10.0.0.${at}:2380 ${host} made`;
+    const moved = roster([member(1, "a"), member(3, "c")], roster(both, "", "t"), "t");
+    assert.equal(
+      moved,
+      `exists yes\ntoken t\nmember ${line(1, "a")}\nmember ${line(3, "c")}\nformer ${line(2, "b")}\n`,
     );
+    const former = { memberName: "node2", address: "10.0.0.2", clientPort: 2379, peerPort: 2380 };
+    assert.deepEqual(readRoster(moved).former, [former]);
+    assert.deepEqual(readRoster(moved.replaceAll("http:", "https:")).former, [{ ...former, tls: true }]);
   });
 });

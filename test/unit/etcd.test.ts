@@ -8,7 +8,6 @@ import {
 import { EtcdCluster, type EtcdClusterArgs } from "../../components/etcd-cluster/EtcdCluster.ts";
 import type { Host } from "../../components/host-script/HostScript.ts";
 import { checksumProblem, checksumsOf, evenSizeWarning, failureTolerance } from "../../components/lib/etcd.ts";
-import { readRoster } from "../../components/lib/etcdMembership.ts";
 import { OverlayNetwork } from "../../components/overlay-network/OverlayNetwork.ts";
 import { inputsOf, type Registered, recordResources, resolved, settled, textOf } from "./mocks.ts";
 
@@ -120,25 +119,12 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
     );
   });
 
-  it("EtcdCluster says what its quorum is, and asks all members that it had for the living cluster", async () => {
+  it("EtcdCluster says what its quorum is", async () => {
     const { quorum } = cluster({ members: members(3) });
     assert.equal(
       await resolved(quorum),
       "3 members (docker-node1, docker-node2, docker-node3): quorum 2, tolerates 1 failure",
     );
-    const roster = [
-      "exists yes",
-      "token t",
-      "former docker-node9 http://10.0.0.9:2379 http://10.0.0.9:2380 10.0.0.9 own",
-    ];
-    assert.deepEqual(readRoster(roster.join("\n")), {
-      exists: true,
-      alone: "",
-      former: [{ memberName: "docker-node9", address: "10.0.0.9", clientPort: 2379, peerPort: 2380 }],
-    });
-    const [secure] = readRoster(roster.join("\n").replaceAll("http:", "https:")).former;
-    assert.equal(secure?.tls, true);
-    assert.deepEqual(readRoster("exists no\ntoken t"), { exists: false, alone: "", former: [] });
   });
 
   it("a member of a host that is gone is no longer one, and another host checks the quorum", async () => {
@@ -150,40 +136,6 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
     assert.match(scriptOf("etcd-quorum"), /^NAME='docker-node2'$/m);
     assert.match(scriptOf("etcd-docker-node3"), /^MEMBERS='docker-node2=[^,]*,docker-node3=[^,]*'$/m);
     assert.match(scriptOf("etcd-docker-node3"), /^PEERS='docker-node3 .*\ndocker-node1 /m);
-  });
-
-  describe("the roster of a cluster", () => {
-    const line = (number: number, host: string, kind = "made") =>
-      `node${number} http://10.0.0.${number}:2379 http://10.0.0.${number}:2380 ${host} ${kind}`;
-    const roster = (now: readonly string[], last = "", token = "t") =>
-      spawnSync("sh", ["-c", ". ./roster.sh; up"], {
-        cwd: new URL("../../components/etcd-cluster/", import.meta.url),
-        env: { ...process.env, MEMBERS: now.join("\n"), TOKEN: token, PULUMI_COMMAND_STDOUT: last },
-        encoding: "utf8",
-      });
-    const first = roster([line(1, "a"), line(2, "b")]).stdout;
-
-    it("knows the first cluster, and later its former members", () => {
-      assert.equal(first, `exists no\ntoken t\nmember ${line(1, "a")}\nmember ${line(2, "b")}\n`);
-      const second = roster([line(2, "b"), line(3, "c")], first).stdout;
-      assert.equal(
-        second,
-        `exists yes\ntoken t\nmember ${line(2, "b")}\nmember ${line(3, "c")}\nformer ${line(1, "a")}\n`,
-      );
-    });
-
-    it("knows that all data is lost only if Pulumi replaced every host", () => {
-      const { stdout, stderr } = roster([line(1, "x"), line(2, "y")], first);
-      assert.match(stdout, /^exists no\n(?!.*former)/s);
-      assert.match(stderr, /replaced.* lost.* empty/);
-      assert.match(roster([line(1, "a"), line(2, "y")], first).stdout, /^exists yes\n/);
-      const own = roster([line(1, "10.0.0.1", "own")]).stdout;
-      assert.match(roster([line(2, "10.0.0.2", "own")], own).stdout, /^exists yes\n/);
-    });
-
-    it("knows no member of a cluster with another token", () => {
-      assert.match(roster([line(1, "a")], first, "u").stdout, /^exists no\ntoken u\n/);
-    });
   });
 
   it("the token of a cluster is kept, and another prefix draws another one", () => {

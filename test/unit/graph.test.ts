@@ -13,15 +13,11 @@ import { drawMermaid } from "../../lab/picture/mermaid.ts";
 import { Model, offlineModel, ofLabs } from "../../lab/picture/model.ts";
 import { drawSvg } from "../../lab/picture/svg.ts";
 import type { Check } from "../../stacks/checks/schema.ts";
-import { buildLabs } from "../../stacks/environment/buildLabs.ts";
 import type { Topology } from "../../stacks/environment/topology.ts";
-import { parseConfig } from "../../stacks/settings/config.ts";
 import { withPreset } from "../../stacks/settings/presets.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
-import { TOGETHER } from "../together.ts";
-import { recordResources, settled } from "./mocks.ts";
+import { built, EVERYTHING } from "./built.ts";
 
-const IDENTITY = { project: "dockernet", stack: "basics" };
 const HOSTILE = `"><script>alert('x')</script>]}\\N\\" | --> end & %% ; \`#quot;\``;
 
 let everything: Topology;
@@ -69,11 +65,7 @@ function readXml(svg: string) {
 
 describe("lab graph", () => {
   before(async () => {
-    const seen = await recordResources(IDENTITY);
-    const labs = JSON.stringify(TOGETHER);
-    const outputs = buildLabs(parseConfig(IDENTITY, { labs, namespaces: '{"host":"docker-node1"}' }, "debian"));
-    await settled(seen);
-    ({ topology: everything, checks } = outputs);
+    ({ topology: everything, checks } = await built("basics", EVERYTHING));
   });
 
   it("draws the same bytes for the same topology, in every format", async () => {
@@ -101,10 +93,7 @@ describe("lab graph", () => {
   });
 
   it("draws the environment practice as shown in docs/design.md", async () => {
-    const identity = { project: "dockernet", stack: "practice" };
-    const seen = await recordResources(identity);
-    const { topology } = buildLabs(parseConfig(identity, withPreset("practice", {}), "debian"));
-    await settled(seen);
+    const { topology } = await built("practice", withPreset("practice", {}));
     const shown = readFileSync(join(PROJECT, "docs/practice.svg"), "utf8");
     const again = "npx lab graph practice --output docs/practice.svg draws it anew";
     assert.ok((await drawSvg(offlineModel("practice", topology))) === shown, again);

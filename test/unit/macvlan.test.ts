@@ -6,9 +6,7 @@ import { parseInterfaces } from "../../lab/observe/interfaces.ts";
 import type { Network } from "../../lab/observe/networks.ts";
 import type { HostSession } from "../../lab/observe/session.ts";
 import { pathBetween } from "../../lab/topology/paths.ts";
-import { buildLabs } from "../../stacks/environment/buildLabs.ts";
-import { parseConfig } from "../../stacks/settings/config.ts";
-import { recordResources, settled } from "./mocks.ts";
+import { built } from "./built.ts";
 
 const UP = ["UP", "LOWER_UP"];
 const MAC = "02:42:0a:01:02:81";
@@ -99,10 +97,7 @@ describe("faults of a container on a macvlan network", () => {
 
 describe("the paths of the lab macvlan", () => {
   const path = async (from: string, to: string) => {
-    const identity = { project: "dockernet", stack: "practice" };
-    const seen = await recordResources(identity);
-    const { topology } = buildLabs(parseConfig(identity, { labs: '["bridge","macvlan"]' }, "debian"));
-    await settled(seen);
+    const { topology } = await built("practice", { labs: '["bridge","macvlan"]' });
     const { hops, blocked } = pathBetween(topology, from, to);
     return blocked ?? hops.map((hop) => hop.by).join("; ");
   };

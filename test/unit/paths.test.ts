@@ -2,11 +2,8 @@ import assert from "node:assert/strict";
 import { hostId, nodeId, parseNodeId } from "../../components/lib/nodeId.ts";
 import { pathBetween } from "../../lab/topology/paths.ts";
 import type { Check } from "../../stacks/checks/schema.ts";
-import { buildLabs } from "../../stacks/environment/buildLabs.ts";
 import type { Topology, TopologyLink, TopologyNode } from "../../stacks/environment/topology.ts";
-import { parseConfig } from "../../stacks/settings/config.ts";
-import { TOGETHER } from "../together.ts";
-import { recordResources, settled } from "./mocks.ts";
+import { built, EVERYTHING } from "./built.ts";
 
 const node = (id: string, inside?: string, facts: Record<string, string> = {}): TopologyNode => {
   const { kind, name } = parseNodeId(id);
@@ -48,16 +45,6 @@ const HOSTS: Topology = {
     link("publish", "port:127.0.0.1:81", "container:here"),
   ],
 };
-
-/** All labs, with the namespaces on a practice node. */
-async function everything() {
-  const identity = { project: "dockernet", stack: "practice" };
-  const seen = await recordResources(identity);
-  const raw = { labs: JSON.stringify(TOGETHER), namespaces: '{"host":"docker-node1"}' };
-  const outputs = buildLabs(parseConfig(identity, raw, "debian"));
-  await settled(seen);
-  return outputs;
-}
 
 const told = (topology: Topology, from: string, to: string): string => {
   const path = pathBetween(topology, from, to);
@@ -132,7 +119,7 @@ describe("the paths of all labs", () => {
   let topology: Topology;
   let checks: readonly Check[];
   before(async () => {
-    ({ topology, checks } = await everything());
+    ({ topology, checks } = await built("practice", EVERYTHING));
   });
 
   it("use existing links, each from the end of the previous one", () => {

@@ -5,13 +5,9 @@ import { explainPath } from "../../lab/commands/explain/path.ts";
 import type { Context, EnvironmentHost } from "../../lab/findings/context.ts";
 import { openSession, type Runner } from "../../lab/observe/sessions.ts";
 import { pathBetween } from "../../lab/topology/paths.ts";
-import { buildLabs } from "../../stacks/environment/buildLabs.ts";
 import type { Topology } from "../../stacks/environment/topology.ts";
-import { parseConfig } from "../../stacks/settings/config.ts";
-import { TOGETHER } from "../together.ts";
-import { recordResources, settled } from "./mocks.ts";
+import { built, EVERYTHING } from "./built.ts";
 
-const IDENTITY = { project: "dockernet", stack: "practice" };
 const ISOLATION = "DOCKER-ISOLATION-STAGE";
 
 /** A host with all that the topology has on it. Everything that it prints of itself carries its name, after a `~`. */
@@ -92,10 +88,7 @@ function hostWith({ nodes, links }: Topology, on: string | undefined): Environme
 
 describe("what lab explain prints of a way", () => {
   it("is on the host that it names, between all pairs of hosts and containers", async () => {
-    const seen = await recordResources(IDENTITY);
-    const raw = { labs: JSON.stringify(TOGETHER), namespaces: '{"host":"docker-node1"}' };
-    const outputs = { ...buildLabs(parseConfig(IDENTITY, raw, "debian")), hosts: {} };
-    await settled(seen);
+    const outputs = { ...(await built("practice", EVERYTHING)), hosts: {} };
     const { topology } = outputs;
     const names = new Set(topology.nodes.map(({ id }) => hostOf(id)));
     const hosts = [...names].map((on) => hostWith(topology, on));

@@ -9,20 +9,12 @@ import { LAB_NAMES } from "../../stacks/labs/index.ts";
 import { parseConfig } from "../../stacks/settings/config.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { TOGETHER } from "../together.ts";
-import { type Registered, recordRequests, recordResources, resolved, settled, textOf } from "./mocks.ts";
+import { ALL_LABS, built } from "./built.ts";
+import { type Registered, recordResources, resolved, settled, textOf } from "./mocks.ts";
 
-const PRACTICE = { project: "dockernet", stack: "practice" };
 const BASICS = { project: "dockernet", stack: "basics" };
 const SWARM = { project: "dockernet", stack: "swarm" };
-const ALL_LABS = { labs: JSON.stringify(TOGETHER) };
 const TUTORIAL_PORTS = { ports: '{"port":80}', counter: '{"port":5000}' };
-
-async function build(identity: typeof PRACTICE, raw: Record<string, string>, images: string) {
-  const seen = await recordResources(identity);
-  const outputs = buildLabs(parseConfig(identity, raw, images));
-  await settled(seen);
-  return { seen, outputs };
-}
 
 const namesOf = (seen: readonly Registered[]) =>
   seen.filter(({ type, inputs }) => type.startsWith("docker:") && inputs.labels).map(({ inputs }) => inputs.name);
@@ -30,7 +22,7 @@ const namesOf = (seen: readonly Registered[]) =>
 describe("the program", () => {
   for (const origin of ["official", "debian"]) {
     it(`gives every container, network and volume its owner's labels, and no input an unresolved output (${origin})`, async () => {
-      const { seen } = await build(PRACTICE, TUTORIAL_PORTS, origin);
+      const { seen } = await built("practice", TUTORIAL_PORTS, origin);
       const kinds = /^docker:.*:(Container|Network|Volume)$/;
       for (const { type, inputs } of seen.filter((each) => kinds.test(each.type))) {
         const labels = Object.fromEntries(
@@ -45,7 +37,7 @@ describe("the program", () => {
   }
 
   it("uses official images by tag and digest, and always builds the project's own", async () => {
-    const { seen } = await build(PRACTICE, {}, "official");
+    const { seen } = await built("practice", {}, "official");
     const images = seen.filter(({ type }) => type.endsWith(":RemoteImage"));
     const pulled = images.filter(({ inputs }) => !inputs.build);
     assert.deepEqual(
@@ -58,7 +50,7 @@ describe("the program", () => {
   for (const lab of LAB_NAMES) {
     it(`creates for the lab ${lab} the images that the doctor lists`, async () => {
       const raw = { labs: JSON.stringify([lab]) };
-      const { seen } = await build(BASICS, raw, "debian");
+      const { seen } = await built("basics", raw);
       assert.deepEqual(
         seen
           .filter(({ type }) => type.endsWith(":RemoteImage"))
@@ -70,8 +62,8 @@ describe("the program", () => {
   }
 
   it("uses the tutorial's names in practice, and unique names elsewhere", async () => {
-    const practice = namesOf((await build(PRACTICE, TUTORIAL_PORTS, "debian")).seen);
-    const basics = namesOf((await build(BASICS, {}, "debian")).seen);
+    const practice = namesOf((await built("practice", TUTORIAL_PORTS)).seen);
+    const basics = namesOf((await built("basics")).seen);
     assert.deepEqual([...practice].sort(), [
       ...["bridge-net", "counter-net", "flask-redis", "links-net", "outside", "peer5", "peer6", "peer7", "peer8"],
       ...["ports-net", "redis", "redis-hits", "test10", "test11", "test5", "test6", "test7", "web", "web-unpublished"],
@@ -88,11 +80,7 @@ describe("the program", () => {
     { labs: '["overlay"]', overlay: '{"practiceNodes":"vm"}' },
   ]) {
     it(`reserves the name of everything that it creates on this host and its engine, with ${JSON.stringify(settings)}`, async () => {
-      const seen = await recordResources(BASICS);
-      const requests = recordRequests();
-      const config = parseConfig(BASICS, settings, "debian");
-      buildLabs(config);
-      await settled(seen);
+      const { seen, requests, config } = await built("basics", settings);
       const local = requests.filter((each) => each.getType().startsWith("docker:") && each.getProvider() === "");
       const here = new Set(local.map((each) => each.getName()));
       const created = seen.flatMap(({ type, name, inputs }) => {
@@ -126,15 +114,15 @@ describe("the program", () => {
   });
 
   it("builds only the labs that the settings list", async () => {
-    const { seen, outputs } = await build(BASICS, { labs: '["ports"]' }, "debian");
+    const { seen, ...outputs } = await built("basics", { labs: '["ports"]' });
     assert.deepEqual(Object.keys(outputs.urls), ["web"]);
     assert.ok(seen.every(({ name }) => !name.includes("redis")));
   });
 
   it("declares checks that match their schema, have unique ids, and cover every row of docs/tutorial.md in order", async () => {
     const labs = JSON.stringify(TOGETHER.toReversed());
-    const { outputs } = await build(PRACTICE, { ...TUTORIAL_PORTS, labs }, "debian");
-    const swarm = (await build(SWARM, { labs: '["swarm"]' }, "debian")).outputs;
+    const outputs = await built("practice", { ...TUTORIAL_PORTS, labs });
+    const swarm = await built("swarm", { labs: '["swarm"]' });
     for (const { checks } of [outputs, swarm]) {
       for (const check of checks) assert.deepEqual(Check.parse(JSON.parse(JSON.stringify(check))), check);
       assert.equal(new Set(checks.map(({ id }) => id)).size, checks.length);
@@ -159,13 +147,13 @@ describe("the program", () => {
 
   it("builds two namespaces and their veth pair, with separate names in either environment, and covers row 3", async () => {
     const labs = { labs: '["namespaces"]' };
-    const { seen, outputs } = await build(BASICS, labs, "debian");
+    const { seen, ...outputs } = await built("basics", labs);
     assert.deepEqual(
       seen.filter(({ type }) => type.startsWith("command:")).map(({ type, name }) => [type, name]),
       ["addresses", "test1", "test2", "veth-test"].map((name) => ["command:local:Command", name]),
     );
     assert.match(JSON.stringify(seen), /A_NAMESPACE='dockernet-basics-test1'/);
-    assert.match(JSON.stringify((await build(PRACTICE, labs, "debian")).seen), /A_NAMESPACE='test1'/);
+    assert.match(JSON.stringify((await built("practice", labs)).seen), /A_NAMESPACE='test1'/);
     for (const check of outputs.checks) assert.deepEqual(Check.parse(JSON.parse(JSON.stringify(check))), check);
     assert.deepEqual(
       outputs.checks.map(({ row }) => row),
@@ -174,11 +162,7 @@ describe("the program", () => {
   });
 
   it("puts the containers of the lab macvlan on the parent that the lab creates, after it, with addresses of the upper half", async () => {
-    const { seen, outputs } = await build(
-      BASICS,
-      { labs: '["macvlan"]', macvlan: '{"subnet":"10.1.2.0/24"}' },
-      "debian",
-    );
+    const { seen, ...outputs } = await built("basics", { labs: '["macvlan"]', macvlan: '{"subnet":"10.1.2.0/24"}' });
     const inputsOf = (type: string, name: string) =>
       seen.find((each) => each.type === `docker:index/${type}` && each.name === name)?.inputs;
     const network = inputsOf("network:Network", "macvlan");
@@ -212,18 +196,18 @@ describe("the program", () => {
       /^ADDRESS='tcp:\/\/10\.1\.2\.3:2375'\nOWNER='dockernet\/basics'$/m,
     );
     assert.equal(stdin(elsewhere)?.inputs.addPreviousOutputInEnv, true);
-    const { seen } = await build(PRACTICE, ALL_LABS, "debian");
+    const { seen } = await built("practice", ALL_LABS);
     const made = seen.filter(({ type }) => /^(docker|command):/.test(type) && !type.endsWith(":RemoteImage"));
     assert.deepEqual(
       made.slice(0, 2).map(({ name }) => name),
       ["engine", "addresses"],
     );
-    const none = await build(BASICS, { labs: '["namespaces"]' }, "debian");
+    const none = await built("basics", { labs: '["namespaces"]' });
     assert.equal(stdin(none.seen), undefined);
   });
 
   it("does not contain the checkout's path, so that another clone shows no change", async () => {
-    const { seen, outputs } = await build(PRACTICE, ALL_LABS, "debian");
+    const { seen, ...outputs } = await built("practice", ALL_LABS);
     const hosts = await Promise.all(Object.values(outputs.hosts).map((host) => resolved(output(host))));
     assert.equal(hosts.length, 2);
     const text = JSON.stringify([seen.map(({ inputs }) => inputs), hosts]);
@@ -231,10 +215,7 @@ describe("the program", () => {
   });
 
   it("replaces a container for changes that no engine makes in place, not for its engine's own settings, and resources on a node's engine with its volume", async () => {
-    const seen = await recordResources(PRACTICE);
-    const requests = recordRequests();
-    buildLabs(parseConfig(PRACTICE, ALL_LABS, "debian"));
-    await settled(seen);
+    const { requests } = await built("practice", ALL_LABS);
     const containers = requests.filter((request) => request.getType() === "docker:index/container:Container");
     assert.ok(containers.length > 15);
     for (const request of containers) {
@@ -252,10 +233,7 @@ describe("the program", () => {
   });
 
   it("creates each lab below one component of its name, and shared resources beside the labs", async () => {
-    const seen = await recordResources(PRACTICE);
-    const requests = recordRequests();
-    buildLabs(parseConfig(PRACTICE, ALL_LABS, "debian"));
-    await settled(seen);
+    const { requests } = await built("practice", ALL_LABS);
     const top = requests
       .filter((request) => request.getParent() === "")
       .map((each) => [each.getType(), each.getName()]);
@@ -269,7 +247,7 @@ describe("the program", () => {
 
   it("makes practice nodes as virtual machines by one setting, each with the LAN's address that a container has", async () => {
     const vms = { labs: '["overlay"]', overlay: '{"practiceNodes":"vm","subnet":"10.9.0.0/24"}' };
-    const { seen, outputs } = await build(BASICS, vms, "debian");
+    const { seen, ...outputs } = await built("basics", vms);
     const types = seen.map(({ type }) => type);
     assert.equal(types.filter((type) => type === "dockernet:index:PracticeVm").length, 2);
     assert.equal(types.filter((type) => type === "dockernet:index:VmDisk").length, 1);
@@ -287,10 +265,7 @@ describe("the program", () => {
   });
 
   it("has each container of a network depend on the previous one", async () => {
-    const seen = await recordResources(PRACTICE);
-    const requests = recordRequests();
-    buildLabs(parseConfig(PRACTICE, ALL_LABS, "debian"));
-    await settled(seen);
+    const { requests } = await built("practice", ALL_LABS);
     const pairs = requests
       .filter((request) => request.getType() === "docker:index/container:Container")
       .flatMap((request) =>

@@ -1,13 +1,10 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { buildLabs } from "../../stacks/environment/buildLabs.ts";
-import { parseConfig } from "../../stacks/settings/config.ts";
-import { TOGETHER } from "../together.ts";
-import { type Request, recordRequests, recordResources, settled } from "./mocks.ts";
+import { ALL_LABS, built } from "./built.ts";
+import type { Request } from "./mocks.ts";
 
-const IDENTITY = { project: "dockernet", stack: "practice" };
 const SETTINGS: Readonly<Record<string, string>>[] = [
-  { labs: JSON.stringify(TOGETHER) },
+  ALL_LABS,
   { labs: '["swarm"]' },
   { labs: '["overlay"]', overlay: '{"practiceNodes":"vm"}' },
 ];
@@ -16,10 +13,7 @@ const SETTINGS: Readonly<Record<string, string>>[] = [
 async function names(): Promise<string[]> {
   const all = new Set<string>();
   for (const settings of SETTINGS) {
-    const seen = await recordResources(IDENTITY);
-    const requests = recordRequests();
-    buildLabs(parseConfig(IDENTITY, settings, "debian"));
-    await settled(seen);
+    const { requests } = await built("practice", settings);
     const typesOf = (each: Request): string => {
       // The mocks' URN of a parent has its own type, but not those of all around it.
       const [types = "", name] = each.getParent().split("::").slice(2);

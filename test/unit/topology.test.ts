@@ -1,20 +1,10 @@
 import assert from "node:assert/strict";
-import { buildLabs } from "../../stacks/environment/buildLabs.ts";
 import { Topology } from "../../stacks/environment/topology.ts";
-import { parseConfig } from "../../stacks/settings/config.ts";
 import { TOGETHER } from "../together.ts";
-import { type Registered, recordResources, settled } from "./mocks.ts";
+import { built, EVERYTHING } from "./built.ts";
+import type { Registered } from "./mocks.ts";
 
-const IDENTITY = { project: "dockernet", stack: "basics" };
-
-async function build(raw: Record<string, string>) {
-  const seen = await recordResources(IDENTITY);
-  const outputs = buildLabs(parseConfig(IDENTITY, raw, "debian"));
-  await settled(seen);
-  return { seen, ...outputs };
-}
-
-const everything = () => build({ labs: JSON.stringify(TOGETHER), namespaces: '{"host":"docker-node1"}' });
+const everything = () => built("basics", EVERYTHING);
 
 /** Values of a field, anywhere in the checks. */
 const valuesOf = (checks: unknown, field: string): string[] => {
@@ -81,10 +71,10 @@ describe("the topology", () => {
 
   it("assigns each object of a lab to the lab, and shared ones to none", async () => {
     for (const lab of TOGETHER) {
-      const { topology } = await build({ labs: JSON.stringify([lab]) });
+      const { topology } = await built("basics", { labs: JSON.stringify([lab]) });
       assert.deepEqual([...new Set(topology.nodes.flatMap((node) => node.lab ?? []))], [lab]);
     }
-    const { topology } = await build({ labs: '["bridge","links"]' });
+    const { topology } = await built("basics", { labs: '["bridge","links"]' });
     assert.deepEqual(
       topology.nodes.filter(({ lab }) => lab === undefined).map(({ id }) => id),
       ["host:", "network:bridge", "network:host"],
@@ -97,7 +87,7 @@ describe("the topology", () => {
     assert.equal(node?.in, "container:dockernet-basics-docker-node1");
     assert.equal(topology.nodes.find(({ id }) => id === node?.in)?.in, "host:");
     const hosts = [{ name: "vm", address: "10.9.9.9", hostKey: "ssh-ed25519 AAAA", keyFile: "x", gone: true }];
-    const own = await build({ labs: '["overlay"]', hosts: JSON.stringify(hosts) });
+    const own = await built("basics", { labs: '["overlay"]', hosts: JSON.stringify(hosts) });
     assert.equal(own.topology.nodes.find(({ id }) => id === "host:vm")?.in, undefined);
   });
 
@@ -109,7 +99,7 @@ describe("the topology", () => {
   });
 
   it("grows with the hosts: each pair of members and of bridges is linked once", async () => {
-    const { topology } = await build({ labs: '["overlay"]', overlay: '{"nodes":4}' });
+    const { topology } = await built("basics", { labs: '["overlay"]', overlay: '{"nodes":4}' });
     for (const kind of ["peer", "vxlan"]) assert.equal(topology.links.filter((link) => link.kind === kind).length, 6);
   });
 });
