@@ -8,6 +8,18 @@ export const messageOf = (failing: Promise<unknown>): Promise<string> =>
     (error: Error) => error.message,
   );
 
+/** For `assert.throws` and `assert.rejects`: an error whose message has these values, in this order and in any words. */
+export const naming =
+  (...values: readonly string[]) =>
+  ({ message }: Error): true => {
+    let rest = message;
+    for (const value of values) {
+      assert.ok(rest.includes(value), `no ${value} in its place: ${message}`);
+      rest = rest.slice(rest.indexOf(value) + value.length);
+    }
+    return true;
+  };
+
 /** Repeats assertions until they hold. Any other error ends it at once. */
 export async function eventually(assertions: () => unknown, withinMs = 60_000, pauseMs = 200): Promise<void> {
   for (const end = Date.now() + withinMs; ; await setTimeout(pauseMs)) {

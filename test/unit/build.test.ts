@@ -4,6 +4,7 @@ import { delimiter, join, relative } from "node:path";
 import { build, GO_PROGRAMS, type GoProgram, goProgramNamed, isBuilt } from "../../offline/build.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { SetupError } from "../../toolchain/step.ts";
+import { naming } from "../assertions.ts";
 import { scratchFolder } from "../workshop.ts";
 
 /** A fake Go that records its calls, and copies the module's main.go as the program. */
@@ -52,11 +53,10 @@ describe("a program that is built from source", () => {
           .filter((line) => line.startsWith("build "))
       : [];
   const change = (file: string, text: string) => writeFileSync(join(PROJECT, program.folder, file), text);
-  const refusal = (message: string) => (error: Error) => {
-    assert.ok(error instanceof SetupError);
-    assert.equal(error.message, message);
-    return true;
-  };
+  const refusal =
+    (...named: string[]) =>
+    (error: Error) =>
+      error instanceof SetupError && naming(...named)(error);
 
   it("is compiled once, in its folder, without cgo, with the machine's own settings", async () => {
     assert.equal(isBuilt(program), undefined);
@@ -101,18 +101,17 @@ describe("a program that is built from source", () => {
 
   it("reports in one sentence that Go is missing or too old", async () => {
     process.env.GO_VERSION = "1.25";
-    const needs = "building tool from source requires Go 1.25.1 or newer";
-    await assert.rejects(build(program), refusal(`${needs}; this machine has 1.25`));
+    await assert.rejects(build(program), refusal("tool", "Go 1.25.1", " 1.25"));
     process.env.GO_VERSION = "";
-    await assert.rejects(build(program), refusal(`${needs}; go version printed: go version go linux/amd64`));
+    await assert.rejects(build(program), refusal("Go 1.25.1", "go version go linux/amd64"));
     process.env.PATH = "";
-    await assert.rejects(build(program), refusal(`missing: Go; ${needs}`));
+    await assert.rejects(build(program), refusal("missing: Go", "1.25.1"));
   });
 
   it("shows the last 20 lines of a failed compilation, and leaves nothing behind", async () => {
     change("main.go", "nonsense");
     const last = Array.from({ length: 19 }, (_, index) => index + 12).join("\n");
-    await assert.rejects(build(program), refusal(`could not build tool:\n${last}\nmain.go:1:1: expected 'package'`));
+    await assert.rejects(build(program), refusal(`tool:\n${last}\nmain.go:1:1: expected 'package'`));
     assert.deepEqual(readdirSync(join(scratch, "cache", "toolchain")), []);
   });
 

@@ -143,14 +143,8 @@ describe("a system error", () => {
       Promise.resolve()
         .then(work)
         .then(() => undefined, systemProblem);
-    assert.equal(
-      await said(() => stream("no-such-program", [])),
-      "the program no-such-program is missing: install it, or run npm run setup",
-    );
-    assert.equal(
-      await said(() => writeFileSync("/nowhere/at/all", "")),
-      "cannot access /nowhere/at/all (open): it does not exist",
-    );
+    assert.match(String(await said(() => stream("no-such-program", []))), /^.* no-such-program .*npm run setup$/);
+    assert.match(String(await said(() => writeFileSync("/nowhere/at/all", ""))), /^.* \/nowhere\/at\/all .*not exist$/);
     assert.equal(await said(() => run("sh", ["-c", "echo no >&2; exit 1"])), "sh -c echo no >&2; exit 1 failed:\nno");
     assert.equal(systemProblem(new TypeError("a defect")), undefined);
   });

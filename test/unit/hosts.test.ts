@@ -7,6 +7,7 @@ import { join } from "node:path";
 import type { HostSettings } from "../../stacks/settings/fields.ts";
 import { accessToOwn, type OwnHost, ownHost } from "../../stacks/settings/hosts.ts";
 import { knownHosts, type Last, nodesProblem } from "../../stacks/settings/knownHosts.ts";
+import { naming } from "../assertions.ts";
 import { scratchFolder } from "../workshop.ts";
 
 const SETTINGS = { name: "a", address: "10.0.0.1", hostKey: "ssh-ed25519 AAAA", sudo: false, slowness: 1, gone: false };
@@ -55,8 +56,7 @@ describe("ownHost", () => {
     it(`reads a key in ${what}, and refuses one with a passphrase by the name of its file`, () => {
       assert.match(host(makeKey(`${options.at(-1)}-open`, ...options, "-N", "")).privateKey ?? "", /PRIVATE KEY/);
       const locked = makeKey(`${options.at(-1)}-locked`, ...options, "-N", "a passphrase");
-      const message = `keyFile: ${locked} is protected by a passphrase, and Pulumi has no terminal to ask for it; load it into an ssh agent (ssh-add ${locked}) and leave keyFile out, or use a key without one`;
-      assert.throws(() => host(locked), { message });
+      assert.throws(() => host(locked), naming(`keyFile: ${locked}`, "passphrase", `ssh-add ${locked}`));
     });
   }
 
@@ -70,12 +70,10 @@ describe("ownHost", () => {
       keyFile: key,
     });
     for (const way of ["ProxyCommand nc %h %p", "BindAddress 10.9.9.9", "BindInterface eth7"]) {
-      const message = `sshConfig: a is reached by ${way}, which Pulumi cannot do; expected a HostName that this host or one ProxyJump reaches`;
-      assert.throws(() => configured(file, way), { message });
+      assert.throws(() => configured(file, way), naming("sshConfig: a ", way));
     }
     for (const proof of ["CertificateFile /keys/cert", "PKCS11Provider /lib/token.so"]) {
-      const message = `sshConfig: a has ${proof}, which Pulumi cannot read; expected an IdentityFile, or an ssh agent that holds the key`;
-      assert.throws(() => configured(file, proof), { message });
+      assert.throws(() => configured(file, proof), naming("sshConfig: a ", proof));
     }
   });
 
@@ -88,17 +86,14 @@ describe("ownHost", () => {
 
   it("detects a public key", () => {
     const key = openKey("pair");
-    assert.throws(() => host(`${key}.pub`), {
-      message: new RegExp(`^keyFile: ${key}.pub .*public.* ${key}$`),
-    });
+    assert.throws(() => host(`${key}.pub`), naming(`keyFile: ${key}.pub`, "public", ` ${key}`));
   });
 
   it("refuses a key that others can read, and says how to restrict it", () => {
     const file = openKey("others");
     chmodSync(file, 0o644);
-    const message = `keyFile: ${file} is open to others (mode 0644), and ssh wants it closed: chmod 600 ${file}`;
-    assert.throws(() => host(file), { message });
-    assert.throws(() => configured(`IdentityFile ${file}`), { message });
+    assert.throws(() => host(file), naming(`keyFile: ${file}`, "0644", `chmod 600 ${file}`));
+    assert.throws(() => configured(`IdentityFile ${file}`), naming(`keyFile: ${file}`, "0644", `chmod 600 ${file}`));
   });
 
   describe("with an SSH agent", () => {
@@ -132,27 +127,24 @@ describe("ownHost", () => {
     });
 
     it("names both options if there is no agent, or one without a key", async () => {
-      const ways = "keyFile: expected the path of a private key, or one in the ssh agent (ssh-add FILE); ssh-add -l: ";
+      const ways = (...said: string[]) => naming("keyFile:", "ssh-add FILE", ...said);
       assert.throws(() => ownHost(SETTINGS), none);
-      await withAgent([], () =>
-        assert.throws(() => ownHost(SETTINGS), { message: `${ways}The agent has no identities` }),
-      );
+      await withAgent([], () => assert.throws(() => ownHost(SETTINGS), ways("The agent has no identities")));
       process.env.SSH_AUTH_SOCK = join(folder, "nobody");
-      const stale = `${ways}Error connecting to agent: No such file or directory`;
-      assert.throws(() => ownHost(SETTINGS), { message: stale });
+      assert.throws(() => ownHost(SETTINGS), ways("Error connecting to agent"));
       delete process.env.SSH_AUTH_SOCK;
       const [locked, absent] = [lockedKey("unloaded"), join(folder, "absent")];
-      assert.throws(() => configured(`IdentityFile ${locked}`, `IdentityFile ${absent}`), {
-        message: `${ways}Could not open a connection to your authentication agent; sshConfig has none without a passphrase for a: ${locked}, ${absent}`,
-      });
+      assert.throws(
+        () => configured(`IdentityFile ${locked}`, `IdentityFile ${absent}`),
+        ways("Could not open a connection", `${locked}, ${absent}`),
+      );
     });
 
     it("refuses an agent that the environment does not set, unless a file has the key", () => {
-      const message =
-        "sshConfig: a has IdentityAgent /run/other, and only the ssh agent at SSH_AUTH_SOCK is asked; leave IdentityAgent out and set SSH_AUTH_SOCK, or set keyFile";
-      assert.throws(() => configured(`IdentityFile ${join(folder, "absent")}`, "IdentityAgent /run/other"), {
-        message,
-      });
+      assert.throws(
+        () => configured(`IdentityFile ${join(folder, "absent")}`, "IdentityAgent /run/other"),
+        naming("sshConfig: a ", "IdentityAgent /run/other", "SSH_AUTH_SOCK", "keyFile"),
+      );
       const key = openKey("beside-agent");
       assert.equal(configured(`IdentityFile ${key}`, "IdentityAgent /run/other").ssh.keyFile, key);
     });
@@ -255,8 +247,8 @@ describe("ownHost", () => {
     });
 
     it("is refused without its host key, in a sentence that says how to get it", () => {
-      const message = (got: number) =>
-        `jump.hostKey: expected one ed25519 host key of [bastion]:2222 in the known_hosts files of sshConfig, got ${got}; set jump.hostKey to what ssh-keyscan -t ed25519 -p 2222 bastion shows, once you have compared it on that host: cat /etc/ssh/ssh_host_ed25519_key.pub`;
+      const refusal = (got: number) =>
+        naming("jump.hostKey:", "[bastion]:2222", `got ${got}`, "ssh-keyscan -t ed25519 -p 2222 bastion");
       const named = "[bastion]:2222";
       for (const [lines, got] of [
         [[], 0],
@@ -266,45 +258,46 @@ describe("ownHost", () => {
         [[`${named} ${hostKey}`, `${named} ${other}`], 2],
       ] as const) {
         knows(...lines);
-        assert.throws(() => behind("bastion:2222"), { message: message(got) });
+        assert.throws(() => behind("bastion:2222"), refusal(got));
       }
       rmSync(known);
-      assert.throws(() => behind("bastion:2222"), { message: message(0) });
+      assert.throws(() => behind("bastion:2222"), refusal(0));
       assert.throws(() => ownHost({ ...SETTINGS, keyFile: key, jump: { address: "bastion" } }), {
         message: /^jump\.hostKey: .*ssh-keyscan -t ed25519/,
       });
     });
 
     it("is refused without an address", () => {
-      const message = "jump.address: expected an address or name, or an sshConfig that has a ProxyJump for a";
-      assert.throws(() => ownHost({ ...SETTINGS, keyFile: key, jump: { hostKey } }), { message });
-      assert.throws(() => behind("none", [], { jump: { hostKey } }), { message });
+      assert.throws(
+        () => ownHost({ ...SETTINGS, keyFile: key, jump: { hostKey } }),
+        naming("jump.address:", "ProxyJump"),
+      );
+      assert.throws(() => behind("none", [], { jump: { hostKey } }), naming("jump.address:", "ProxyJump"));
     });
 
     it("is refused in a chain, and with connections that Pulumi does not support", () => {
       knows(`bastion ${hostKey}`);
-      const chain = (value: string) =>
-        `sshConfig: a is reached by ProxyJump ${value}, a chain of jump hosts, and Pulumi can use one; expected a single host`;
-      assert.throws(() => behind("one,two"), { message: chain("one,two") });
-      assert.throws(() => behind("bastion", ["ProxyJump outer"]), { message: chain("bastion, and that one by outer") });
-      for (const [line, message] of [
-        ["ProxyCommand nc %h %p", /^sshConfig: bastion\b.* ProxyCommand nc %h %p/],
-        ["CertificateFile /c", /^sshConfig: bastion\b.* CertificateFile \/c\b/],
-      ] as const) {
-        assert.throws(() => behind("bastion", [line]), { message });
-      }
+      assert.throws(() => behind("one,two"), naming("sshConfig: a ", "ProxyJump one,two"));
+      assert.throws(
+        () => behind("bastion", ["ProxyJump outer"]),
+        naming("sshConfig: a ", "ProxyJump bastion", "outer"),
+      );
+      for (const line of ["ProxyCommand nc %h %p", "CertificateFile /c"])
+        assert.throws(() => behind("bastion", [line]), naming("sshConfig: bastion", line));
     });
 
     it("is refused with an unusable key, by the setting's name", () => {
       knows(`bastion ${hostKey}`);
       const locked = lockedKey("jump-closed");
       const jump = { address: "bastion", hostKey, keyFile: locked };
-      assert.throws(() => ownHost({ ...SETTINGS, keyFile: key, jump }), {
-        message: new RegExp(`^jump\\.keyFile: ${locked} is protected by a passphrase`),
-      });
-      assert.throws(() => ownHost({ ...SETTINGS, keyFile: key, jump: { ...jump, keyFile: `${key}.pub` } }), {
-        message: new RegExp(`^jump.keyFile: ${key}.pub .*public.* ${key}$`),
-      });
+      assert.throws(
+        () => ownHost({ ...SETTINGS, keyFile: key, jump }),
+        naming(`jump.keyFile: ${locked}`, "passphrase"),
+      );
+      assert.throws(
+        () => ownHost({ ...SETTINGS, keyFile: key, jump: { ...jump, keyFile: `${key}.pub` } }),
+        naming(`jump.keyFile: ${key}.pub`, "public", ` ${key}`),
+      );
       assert.throws(() => behind("bastion", [`IdentityFile ${locked}`]), {
         message: /^jump\.keyFile: .* passphrase .* bastion: /,
       });

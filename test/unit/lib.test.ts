@@ -110,14 +110,10 @@ describe("identity", () => {
     );
   });
 
-  it("gives the same environment the same subnet and port every time", () => {
-    const basics = { project: "dockernet", stack: "basics" };
-    assert.deepEqual(
-      [defaultSubnet(basics, 0), defaultSubnet(basics, 0)],
-      [defaultSubnet(basics, 0), defaultSubnet(basics, 0)],
-    );
-    assert.notEqual(defaultSubnet(basics, 0), defaultSubnet({ project: "dockernet", stack: "basics2" }, 0));
-    assert.notEqual(defaultPort(basics, 0), defaultPort({ project: "dockernet", stack: "basics2" }, 0));
+  it("gives an environment the subnet and port that its state has", () => {
+    const first = (stack: string) => [defaultSubnet, defaultPort].map((of) => of({ project: "dockernet", stack }, 0));
+    assert.deepEqual(first("basics"), ["10.230.112.0/24", 27824]);
+    assert.deepEqual(first("basics2"), ["10.163.240.0/24", 23824]);
   });
 
   it("labels an object with its project, stack and lab, in a fixed order", () => {

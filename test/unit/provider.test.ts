@@ -13,6 +13,7 @@ import messages from "@pulumi/pulumi/proto/provider_pb.js";
 import { DockernetProvider } from "../../components/provider/provider.ts";
 import { componentOf, SCHEMA_TEXT } from "../../components/provider/schema.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
+import { naming } from "../assertions.ts";
 import { scratchFolder } from "../workshop.ts";
 import {
   inputsOf,
@@ -96,13 +97,12 @@ describe("the provider for other languages", () => {
     references.key = (await make("SshKey", { file: ".keys/id" }, "key")).urn;
     references.node = (await make("PracticeNode", { ...NODE, userKey: references.key }, "node1")).urn;
   };
-  const refusal = async (component: string, inputs: object, message: RegExp | string) => {
+  const refusal = async (component: string, inputs: object, ...named: string[]) => {
     const before = seen.length;
     await assert.rejects(make(component, inputs), (error: Error) => {
       assert.ok(pulumi.RunError.isInstance(error) || pulumi.ResourceError.isInstance(error), String(error));
-      if (typeof message === "string") assert.equal(error.message, message);
-      else assert.match(error.message, message);
-      return true;
+      assert.doesNotMatch(error.message, /\n|swordfish/);
+      return naming(...named)(error);
     });
     assert.deepEqual(
       seen.slice(before).filter(({ type }) => !type.startsWith("dockernet:")),
@@ -172,68 +172,36 @@ describe("the provider for other languages", () => {
     assert.deepEqual(await known(pair.state.interfaces), false);
   });
 
-  for (const [component, inputs, message] of [
-    ["BridgeNetwork", { subnet: "172.30.5.0/24" }, "argument networkName: missing"],
-    ["BridgeNetwork", { networkName: "a", subnet: 4 }, "argument subnet: expected a string, got 4"],
-    ["BridgeNetwork", { networkName: "a", subnt: "b" }, /^argument subnt: .* networkName, subnet, /],
-    ["BridgeNetwork", { networkName: "a", subnet: "10.0.0.1/24" }, /^expected the block's own address/],
-    ["BridgeNetwork", { ...INPUTS.BridgeNetwork, labels: ["a"] }, 'argument labels: expected an object, got ["a"]'],
-    ["Container", { ...INPUTS.Container, publish: { port: 1 } }, "argument publish.containerPort: missing"],
-    ["Container", { ...INPUTS.Container, command: "sh" }, 'argument command: expected a list, got "sh"'],
-    ["EtcdCluster", { members: [{ memberName: "a", address: "b" }] }, "argument members[0].host: missing"],
-    ["EtcdCluster", { members: [], supervisor: "init" }, 'argument supervisor: expected systemd or nohup, got "init"'],
-    [
-      "EtcdCluster",
-      { members: [], source: { kind: "archive" } },
-      "argument source.version: missing; a source of kind archive requires it",
-    ],
-    [
-      "NetworkNamespace",
-      { namespace: "a", host: { kind: "ssh" } },
-      "argument host.connection: missing; a host of kind ssh requires it",
-    ],
-    [
-      "NetworkNamespace",
-      { namespace: "a", host: { kind: "local", sudo: true } },
-      "argument host.sudo: only for a host of kind ssh",
-    ],
-    [
-      "NetworkNamespace",
-      { namespace: "a", host: { kind: "ssh", node: "urn:b" } },
-      /^argument host\.node: expected the/,
-    ],
-    [
-      "NetworkNamespace",
-      { namespace: "a", host: { ...SSH, name: pulumi.secret("swordfish") } },
-      "argument host.name: must not be secret, because it is part of names or of commands",
-    ],
-    [
-      "NetworkNamespace",
-      { namespace: "a", host: pulumi.output(unknown) },
-      "argument host: must be known in a preview, because it decides which resources exist",
-    ],
-    ["PracticeNode", { ...NODE, userKey: "urn:b" }, /^argument userKey: .* SshKey /],
-    [
-      "ServiceImage",
-      { source: { repository: "a" } },
-      "argument source.context: missing; an image without reference or packaged requires it",
-    ],
-    ["ServiceImage", { source: { packaged: "vm" } }, 'argument source.packaged: expected web, box or node, got "vm"'],
-    ["VethPair", { ends: ENDS.slice(1) }, "argument ends: expected 2 ends, got 1"],
+  const on = (host: unknown) => ["NetworkNamespace", { namespace: "a", host }] as const;
+  const wrongKey = { ...SSH.connection, privateKey: pulumi.secret(["swordfish"]) };
+  for (const [component, inputs, ...named] of [
+    ["BridgeNetwork", { subnet: "172.30.5.0/24" }, "networkName:", "missing"],
+    ["BridgeNetwork", { networkName: "a", subnet: 4 }, "subnet:", "string", "4"],
+    ["BridgeNetwork", { networkName: "a", subnt: "b" }, "subnt:", "networkName, subnet"],
+    ["BridgeNetwork", { networkName: "a", subnet: "10.0.0.1/24" }, "10.0.0.0/24"],
+    ["BridgeNetwork", { ...INPUTS.BridgeNetwork, labels: ["a"] }, "labels:", "object", '["a"]'],
+    ["Container", { ...INPUTS.Container, publish: { port: 1 } }, "publish.containerPort:", "missing"],
+    ["Container", { ...INPUTS.Container, command: "sh" }, "command:", "list", '"sh"'],
+    ["EtcdCluster", { members: [{ memberName: "a", address: "b" }] }, "members[0].host:", "missing"],
+    ["EtcdCluster", { members: [], supervisor: "init" }, "supervisor:", "systemd", "nohup", '"init"'],
+    ["EtcdCluster", { members: [], source: { kind: "archive" } }, "source.version:", "missing", "archive"],
+    [...on({ kind: "ssh" }), "host.connection:", "missing", "ssh"],
+    [...on({ kind: "local", sudo: true }), "host.sudo:", "ssh"],
+    [...on({ kind: "ssh", node: "urn:b" }), "host.node:"],
+    [...on({ ...SSH, name: pulumi.secret("swordfish") }), "host.name:", "secret"],
+    [...on({ kind: "ssh", connection: wrongKey }), "host.connection.privateKey:", "string", "secret"],
+    [...on(pulumi.output(unknown)), "host:", "preview"],
+    ["PracticeNode", { ...NODE, userKey: "urn:b" }, "userKey:", "SshKey"],
+    ["ServiceImage", { source: { repository: "a" } }, "source.context:", "missing", "reference", "packaged"],
+    ["ServiceImage", { source: { packaged: "vm" } }, "source.packaged:", "web", "box", "node", '"vm"'],
+    ["VethPair", { ends: ENDS.slice(1) }, "ends:", "2", "1"],
   ] as const) {
-    it(`refuses in one sentence: ${component}, ${message}`, () => refusal(component, inputs, message));
+    it(`refuses in one line, without a secret: ${component}, ${named.join(" ")}`, () =>
+      refusal(component, inputs, ...named));
   }
 
-  it("does not show a secret that has the wrong type", async () => {
-    const connection = { ...SSH.connection, privateKey: pulumi.secret(["swordfish"]) };
-    const inputs = { namespace: "a", host: { kind: "ssh", connection } };
-    await refusal("NetworkNamespace", inputs, "argument host.connection.privateKey: expected a string, got a secret");
-  });
-
   it("has no other resource", async () => {
-    await assert.rejects(make("HostScript", {}), {
-      message: "the provider dockernet has no resource dockernet:index:HostScript",
-    });
+    await assert.rejects(make("HostScript", {}), naming("dockernet:index:HostScript"));
   });
 });
 

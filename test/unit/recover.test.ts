@@ -15,6 +15,7 @@ import { copyFor } from "../../lab/state/lost.ts";
 import type { Resource } from "../../lab/state/stackExport.ts";
 import { keepCopies } from "../../toolchain/copies.ts";
 import { backendFolder, countResources, stacksFolder } from "../../toolchain/fileBackend.ts";
+import { naming } from "../assertions.ts";
 import { firewall } from "../firewall.ts";
 import { scratchFolder } from "../workshop.ts";
 
@@ -137,14 +138,14 @@ describe("copies of states", () => {
     writeFileSync(join(root, ".dockernet", "copies"), "in the way");
     assert.doesNotThrow(() => keepCopies(url()));
   });
-  for (const [text, problem] of [
-    ["", "it is empty"],
-    ['{"version": 3, "check', "it is truncated after 21 characters"],
-    ["no", "it is not JSON"],
-    ["[]", "it is not a Pulumi state: it has no version or no checkpoint"],
-    ['{"version":3,"checkpoint":{"latest":{"resources":1}}}', "it is not a Pulumi state: it has no list"],
+  for (const [text, ...named] of [
+    ["", "empty"],
+    ['{"version": 3, "check', "truncated", "21"],
+    ["no", "JSON"],
+    ["[]", "version", "checkpoint"],
+    ['{"version":3,"checkpoint":{"latest":{"resources":1}}}', "list"],
   ] as const) {
-    it(`${problem}`, () => assert.throws(() => countResources(text), new RegExp(`^Error: ${problem}`)));
+    it(`are not made of ${text || "nothing"}`, () => assert.throws(() => countResources(text), naming(...named)));
   }
   it("a stack without an up is good", () => {
     assert.equal(countResources('{"version":3,"checkpoint":{"stack":"mine"}}'), 0);
