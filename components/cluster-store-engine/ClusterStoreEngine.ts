@@ -8,6 +8,7 @@ import { isAddress } from "../lib/cidr.ts";
 import { socketProblem } from "../lib/dockerNames.ts";
 import { endpointProblem } from "../lib/etcd.ts";
 import { ownerOf } from "../lib/identity.ts";
+import { ownIdentity } from "../lib/ownLabels.ts";
 import { engineOf, takeTurn } from "../lib/turns.ts";
 
 export interface ClusterStoreEngineArgs {
@@ -112,9 +113,7 @@ export class ClusterStoreEngine extends pulumi.ComponentResource {
             }
             return sockets.join(" ");
           }),
-          OWNER: pulumi
-            .output(args.owner)
-            .apply((owner) => owner || ownerOf({ project: pulumi.getProject(), stack: pulumi.getStack() })),
+          OWNER: pulumi.output(args.owner).apply((owner) => owner || ownerOf(ownIdentity())),
           STARTED,
         },
         identity: ["CLUSTER"],

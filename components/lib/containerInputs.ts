@@ -14,6 +14,7 @@ import {
 import { isEngineNetwork } from "./dockerNames.ts";
 import { aliveProbe, healthProbe } from "./hardened.ts";
 import { labelInputs, withFingerprint } from "./labels.ts";
+import { listed } from "./lists.ts";
 
 /** The arguments of a component's container in the form of the Docker provider. */
 export function containerInputs(component: pulumi.Resource, args: ContainerArgs): docker.ContainerArgs {
@@ -170,6 +171,3 @@ const environmentList = (environment: Readonly<Record<string, pulumi.Input<strin
   Object.entries(environment)
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([key, value]) => pulumi.interpolate`${key}=${value}`);
-
-/** A list; undefined without entries, since the provider takes an empty one for a change. */
-const listed = <T>(list: readonly T[]): T[] | undefined => (list.length === 0 ? undefined : [...list]);

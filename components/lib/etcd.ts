@@ -1,4 +1,5 @@
 import { isAddress } from "./cidr.ts";
+import { counted, repeated } from "./lists.ts";
 import { PORTS } from "./ports.ts";
 
 /** Name, address and ports of an etcd member. */
@@ -29,9 +30,9 @@ const MAX_MEMBERS = 7;
 
 const scheme = ({ tls = false }: MemberIdentity): string => (tls ? "https" : "http");
 export const clientUrl = (member: MemberIdentity): string =>
-  `${scheme(member)}://${member.address}:${member.clientPort ?? 2379}`;
+  `${scheme(member)}://${member.address}:${member.clientPort ?? PORTS.etcdClient}`;
 export const peerUrl = (member: MemberIdentity): string =>
-  `${scheme(member)}://${member.address}:${member.peerPort ?? 2380}`;
+  `${scheme(member)}://${member.address}:${member.peerPort ?? PORTS.etcdPeer}`;
 /** The URL at which a member listens for its own host. */
 export const ownUrl = (member: MemberIdentity): string => clientUrl({ ...member, address: "127.0.0.1" });
 
@@ -50,7 +51,7 @@ export const failureTolerance = (size: number): number => size - (Math.floor(siz
 export function evenSizeWarning(size: number): string | undefined {
   if (size % 2 === 1) return undefined;
   const tolerated = failureTolerance(size);
-  return `${size} members tolerate ${tolerated} failures, no more than ${size - 1} would; ${size + 1} tolerate ${tolerated + 1}`;
+  return `${size} members tolerate ${counted(tolerated, "failure")}, no more than ${size - 1} would; ${size + 1} tolerate ${tolerated + 1}`;
 }
 
 /** An error message if the number of members is out of range; undefined otherwise. */
@@ -63,7 +64,7 @@ export function membersProblem(members: readonly MemberIdentity[]): string | und
   if (problem) return problem;
   const names = members.map(({ memberName }) => memberName);
   const sockets = members.flatMap((member) => [clientUrl(member), peerUrl(member)]);
-  const [twice] = [...repeated(names), ...repeated(sockets)];
+  const twice = repeated(names) ?? repeated(sockets);
   return members.map(memberProblem).find(Boolean) ?? (twice && `two etcd members cannot both be ${twice}`);
 }
 
@@ -227,5 +228,3 @@ export const flagList = (flags: Readonly<Record<string, string>>): string =>
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([flag, value]) => `--${flag}=${value}`)
     .join(" ");
-
-const repeated = (values: readonly string[]): string[] => values.filter((each, index) => values.indexOf(each) < index);

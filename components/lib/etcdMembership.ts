@@ -1,4 +1,5 @@
 import { failureTolerance, type MemberIdentity, memberLine } from "./etcd.ts";
+import { counted } from "./lists.ts";
 
 /** A member with its host, as a cluster's roster keeps it. */
 export interface RosterMember extends MemberIdentity {
@@ -41,7 +42,5 @@ function readMember(line: string): MemberIdentity | undefined {
 export function quorumText(members: readonly MemberIdentity[]): string {
   const size = members.length;
   const tolerated = failureTolerance(size);
-  return `${count(size, "member")} (${members.map(({ memberName }) => memberName).join(", ")}): quorum ${size - tolerated}, tolerates ${count(tolerated, "failure")}`;
+  return `${counted(size, "member")} (${members.map(({ memberName }) => memberName).join(", ")}): quorum ${size - tolerated}, tolerates ${counted(tolerated, "failure")}`;
 }
-
-const count = (number: number, what: string): string => `${number} ${what}${number === 1 ? "" : "s"}`;

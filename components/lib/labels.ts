@@ -36,3 +36,9 @@ export function withFingerprint(
     [FINGERPRINT]: createHash("sha256").update(JSON.stringify(known)).digest("hex").slice(0, 12),
   }));
 }
+
+/** Scripts split `labelLines` into words. */
+export function labelLinesProblem(labels: Readonly<Record<string, string>>): string | undefined {
+  const label = Object.entries(labels).find((each) => /\s/.test(each.join("")));
+  return label && `expected a label without spaces, got ${JSON.stringify(label)}`;
+}

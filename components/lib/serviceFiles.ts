@@ -1,4 +1,5 @@
 import { scryptSync } from "node:crypto";
+import { repeated } from "./lists.ts";
 
 /** What the containers of a service have as a file: a secret, kept encrypted by the managers and in memory by a node, or a config. */
 export type ServiceFileKind = "secret" | "config";
@@ -53,10 +54,6 @@ export function filesProblem(kind: ServiceFileKind, files: readonly KnownFile[])
   });
   return problems.find(Boolean) ?? (twice && `two ${kind}s of a service cannot both be ${twice}`);
 }
-
-/** The first value that is there twice. */
-export const repeated = (values: readonly string[]): string | undefined =>
-  values.find((value, index) => values.indexOf(value) < index);
 
 function fileProblem(kind: ServiceFileKind, file: KnownFile): string | undefined {
   const { name, content, existing, mode = "0444", uid = 0, gid = 0 } = file;

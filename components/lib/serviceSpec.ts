@@ -2,6 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { SwarmServiceArgs } from "../swarm-service/SwarmService.ts";
 import { capabilityName, type Mount, mountProblem, publishProblem } from "./containerParts.ts";
 import { healthProbe } from "./hardened.ts";
+import { listed } from "./lists.ts";
 import {
   fileLine,
   fileReference,
@@ -211,9 +212,6 @@ function resourcesOf({ memory, cpus, reservation }: ServiceShape) {
   });
   return { Limits: amounts({ memory, cpus }), Reservations: amounts(reservation) };
 }
-
-/** A list; undefined without entries. */
-const listed = <T>(list: readonly T[] = []): readonly T[] | undefined => (list.length === 0 ? undefined : list);
 
 function healthOf(command: string) {
   const { tests, interval, timeout, retries } = healthProbe(command);

@@ -1,7 +1,7 @@
 import { isAddress } from "./cidr.ts";
 import { failureTolerance } from "./etcd.ts";
+import { counted, repeated } from "./lists.ts";
 import { reservedProblem } from "./ranges.ts";
-import { repeated } from "./serviceFiles.ts";
 
 /** Name, address and role of a node of a swarm. */
 export interface SwarmPlace {
@@ -89,5 +89,5 @@ export const nodeLine = (
 export function managersWarning(count: number): string | undefined {
   if (count % 2 === 1) return undefined;
   const tolerated = failureTolerance(count);
-  return `${count} managers tolerate ${tolerated} failures, no more than ${count - 1} would`;
+  return `${count} managers tolerate ${counted(tolerated, "failure")}, no more than ${count - 1} would`;
 }

@@ -6,6 +6,7 @@ import { type After, withAfter } from "../lib/firstRelease.ts";
 import { gated } from "../lib/gated.ts";
 import { ownerOf } from "../lib/identity.ts";
 import { namespaceNameProblem } from "../lib/kernelNames.ts";
+import { ownIdentity } from "../lib/ownLabels.ts";
 
 export interface NetworkNamespaceArgs {
   /**
@@ -51,7 +52,7 @@ export class NetworkNamespace extends pulumi.ComponentResource {
         script: new URL("namespace.sh", import.meta.url),
         variables: {
           NAME: namespace,
-          OWNER: args.owner ?? ownerOf({ project: pulumi.getProject(), stack: pulumi.getStack() }),
+          OWNER: args.owner ?? ownerOf(ownIdentity()),
         },
         identity: ["NAME", "OWNER"],
       },

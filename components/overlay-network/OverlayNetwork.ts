@@ -4,7 +4,7 @@ import { checked } from "../lib/checked.ts";
 import { childOptions, componentOptions } from "../lib/childOptions.ts";
 import { networkNameProblem } from "../lib/dockerNames.ts";
 import { foreseen, gated } from "../lib/gated.ts";
-import { labelLines } from "../lib/labels.ts";
+import { labelLines, labelLinesProblem } from "../lib/labels.ts";
 import { ownLabels } from "../lib/ownLabels.ts";
 import { PORTS } from "../lib/ports.ts";
 import { reservedProblem } from "../lib/ranges.ts";
@@ -164,12 +164,7 @@ function overlayProblem({
   readonly subnet: string;
   readonly labels: Readonly<Record<string, string>>;
 }): string | undefined {
-  const label = Object.entries(labels).find((each) => /\s/.test(each.join("")));
-  return (
-    reservedProblem(subnet) ??
-    networkNameProblem(networkName) ??
-    (label && `expected a label without spaces, got ${JSON.stringify(label)}`)
-  );
+  return reservedProblem(subnet) ?? networkNameProblem(networkName) ?? labelLinesProblem(labels);
 }
 
 /** The network in a topology, on one of its hosts. */

@@ -4,7 +4,7 @@ import { checked } from "../lib/checked.ts";
 import { childOptions, componentOptions } from "../lib/childOptions.ts";
 import { networkNameProblem } from "../lib/dockerNames.ts";
 import { gated } from "../lib/gated.ts";
-import { labelLines } from "../lib/labels.ts";
+import { labelLines, labelLinesProblem } from "../lib/labels.ts";
 import { ownLabels } from "../lib/ownLabels.ts";
 import { reservedProblem } from "../lib/ranges.ts";
 
@@ -131,12 +131,11 @@ function networkProblem({
   mtu = 0,
   labels = {},
 }: pulumi.Unwrap<Omit<SwarmNetworkArgs, "manager" | "clusterId" | "users">>): string | undefined {
-  const label = Object.entries(labels).find((each) => /\s/.test(each.join("")));
   const isMtu = mtu === 0 || (Number.isInteger(mtu) && mtu >= 576 && mtu <= 65_485);
   return (
     networkNameProblem(networkName) ??
     (subnet === "" ? undefined : reservedProblem(subnet)) ??
     (isMtu ? undefined : `expected an MTU of 576 to 65485 bytes, got ${mtu}`) ??
-    (label && `expected a label without spaces, got ${JSON.stringify(label)}`)
+    labelLinesProblem(labels)
   );
 }

@@ -5,6 +5,7 @@ import { checked } from "../lib/checked.ts";
 import { childOptions, componentOptions } from "../lib/childOptions.ts";
 import { gated } from "../lib/gated.ts";
 import { ownerOf, stackLabels } from "../lib/identity.ts";
+import { ownIdentity } from "../lib/ownLabels.ts";
 import type { ServiceFilePlace } from "../lib/serviceFiles.ts";
 import {
   type ServicePolicy,
@@ -192,7 +193,7 @@ export class SwarmService extends pulumi.ComponentResource {
   constructor(name: string, args: SwarmServiceArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:SwarmService", name, {}, componentOptions(opts));
     const { manager, clusterId, healthTimeoutSec = 120, ...given } = args;
-    const own = { project: pulumi.getProject(), stack: pulumi.getStack() };
+    const own = ownIdentity();
     const known = checked(this, given, (shape) => serviceProblem(shape as ServiceShape));
     const parts = pulumi
       .all([given.secrets?.length || given.configs?.length ? pulumi.secret(known) : known, clusterId])

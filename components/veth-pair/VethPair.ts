@@ -5,6 +5,7 @@ import { childOptions, componentOptions } from "../lib/childOptions.ts";
 import { cableProblem, networkOf, withoutPrefix } from "../lib/cidr.ts";
 import { ownerOf } from "../lib/identity.ts";
 import { interfaceNameProblem } from "../lib/kernelNames.ts";
+import { ownIdentity } from "../lib/ownLabels.ts";
 import { reservedProblem } from "../lib/ranges.ts";
 import { type CableEnd, cable, node, type On, type TopologyPart } from "../lib/topologyParts.ts";
 
@@ -86,7 +87,7 @@ export class VethPair extends pulumi.ComponentResource {
           B_ADDRESS: addresses[1],
           NETWORK: addresses[0].apply(networkOf),
           MTU: mtu.apply(String),
-          OWNER: ownerOf({ project: pulumi.getProject(), stack: pulumi.getStack() }),
+          OWNER: ownerOf(ownIdentity()),
         },
         identity: ["A_NAMESPACE", "A_NAME", "B_NAMESPACE", "B_NAME"],
       },

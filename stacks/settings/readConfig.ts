@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { DEFAULT_ENGINE } from "../../components/lib/dockerNames.ts";
+import { ownIdentity } from "../../components/lib/ownLabels.ts";
 import { foundOrigin } from "../../toolchain/environment.ts";
 import { type Config, parseConfig } from "./config.ts";
 import { engineSettingProblem } from "./engineSetting.ts";
@@ -7,7 +8,7 @@ import { withPreset } from "./presets.ts";
 
 /** Reads the stack's settings. The only place in the program that reads Pulumi configuration or the environment. */
 export function readConfig(): Config {
-  const identity = { project: pulumi.getProject(), stack: pulumi.getStack() };
+  const identity = ownIdentity();
   const own = `${identity.project}:`;
   const all = pulumi.runtime.allConfig();
   const engine = process.env.DOCKER_HOST || DEFAULT_ENGINE;

@@ -1,5 +1,6 @@
 import * as z from "zod";
 import { failureTolerance } from "../../../components/lib/etcd.ts";
+import { counted } from "../../../components/lib/lists.ts";
 import { etcdRoom, roomProblems } from "../../observe/etcd/room.ts";
 import { etcdHealthy, etcdMembers, etcdVersion } from "../../observe/etcd.ts";
 import { checkKind } from "../kind.ts";
@@ -27,7 +28,9 @@ export default checkKind("quorum", fields, {
     const problems = (room ? roomProblems(room) : []).map(({ what }) => `; ${what}`).join("");
     const failed = (actual: string) => ({ passed: false, actual: `${actual}${problems}` });
     if (!healthy)
-      return failed(`no quorum: ${alive}, and ${names.length} tolerate ${failureTolerance(names.length)} failures`);
+      return failed(
+        `no quorum: ${alive}, and ${names.length} tolerate ${counted(failureTolerance(names.length), "failure")}`,
+      );
     if (room?.alarms === undefined) return failed(`quorum, ${alive}; its alarms cannot be read`);
     const isWhole = known.map(({ name }) => name).join() === names.join() && answering === names.length;
     return problems === "" ? { passed: isWhole, actual: `healthy, ${alive}` } : failed(`quorum, ${alive}`);

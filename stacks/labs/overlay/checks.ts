@@ -1,4 +1,5 @@
 import { clientUrl, type MemberIdentity, ownUrl, peerUrl } from "../../../components/lib/etcd.ts";
+import { PORTS } from "../../../components/lib/ports.ts";
 import { DEMO, overlayNetworkChecks, type Placed } from "../../checks/overlay.ts";
 import type { LabCheck } from "../../checks/schema.ts";
 
@@ -66,7 +67,7 @@ function memberChecks(own: MemberIdentity, members: readonly MemberIdentity[]): 
       title: `the engine of ${name} keeps its networks in etcd`,
       kind: "store",
       on: name,
-      expect: { store: `etcd://${address}:2379`, advertise: `${address}:2375` },
+      expect: { store: `etcd://${address}:${PORTS.etcdClient}`, advertise: `${address}:2375` },
     },
   ];
 }
