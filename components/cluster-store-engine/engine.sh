@@ -110,6 +110,7 @@ check() {
   check_engine
   check_store
   check_settings
+  require_program ss iproute2
   has_address "${ADDRESS:?}" ||
     refuse "no interface of this host has the address $ADDRESS, which the other engines would be told"
   check_etcd
@@ -196,6 +197,7 @@ moves() {
 # Waits until the engine has met all others, and restarts it if it is in another group: then it joins one of them, at random.
 meet_others() {
   for round in 1 2 3 4 5 last; do
+    await_gossip || return
     for _ in $(seq 10); do
       left=$(unmet)
       [ -n "$left" ] || return 0

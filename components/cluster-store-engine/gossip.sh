@@ -11,3 +11,14 @@ met() {
     sed -n 's/.*serf: EventMember\(Join\|Leave\|Failed\|Reap\): [^ ]* \([0-9.]*\).*/\1 \2/p' |
     awk '{ if ($1 == "Join") met[$2] = 1; else delete met[$2] } END { for (each in met) print each }' | sort
 }
+
+# await_gossip: waits until this engine's gossip listens. That starts when the engine sees itself in the store. It lists the store
+# and then watches it, so it can miss its own entry, until the next heartbeat of any engine, up to 20 s later.
+await_gossip() {
+  for _ in $(seq 120); do
+    if [ -n "$(ss -H -ltn 'sport = :7946')" ]; then return; fi
+    sleep 0.5
+  done
+  echo "it does not listen for gossip on port 7946 after 60 s" >&2
+  return 1
+}

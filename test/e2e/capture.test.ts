@@ -7,7 +7,7 @@ import type { Report } from "../../lab/capture/report.ts";
 import { processes } from "../../lab/observe/processes.ts";
 import { run } from "../../toolchain/run.ts";
 import { eventually } from "../assertions.ts";
-import { type Environment, makeEnvironment, recovers } from "../integration/environment.ts";
+import { type Environment, makeEnvironment } from "../integration/environment.ts";
 import { labCommand } from "../integration/labCommand.ts";
 import { scratchFolder } from "../workshop.ts";
 import { on } from "./nodes.ts";
@@ -21,7 +21,6 @@ describe("lab capture, here and on practice nodes", function () {
   before(async () => {
     lab = await makeEnvironment({ labs: ["bridge", "overlay"] });
     await lab.stack.up();
-    await recovers(lab, 60_000); // else a fault of the lab would look like one of the capture
   });
   after(() => lab.remove());
 

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import { join } from "node:path";
+import { readScript } from "../../components/host-script/scriptText.ts";
 import { apartFrom, readEngineSettings } from "../../lab/observe/engineSettings.ts";
 import { readFacts } from "../../lab/observe/facts.ts";
 import { engineRefusal } from "../../toolchain/engineRefusal.ts";
@@ -143,5 +144,24 @@ describe("the engines that an engine has met", () => {
     assert.equal((await met(...log)).trim(), "10.0.0.1");
     assert.equal((await met(...log, "EventMemberJoin: node2 10.0.0.2")).trim(), "10.0.0.1\n10.0.0.2");
     assert.equal((await met()).trim(), "");
+  });
+});
+
+describe("an engine that has joined its store", () => {
+  const { folder, program, sh } = fakePrograms();
+  const script = readScript(new URL("../../components/cluster-store-engine/engine.sh", import.meta.url));
+
+  /** Whether it counts as ready, and after how many pauses, if its gossip starts after this many. */
+  function awaited(pauses: number) {
+    writeFileSync(join(folder, "pauses"), "");
+    program("ss", `[ "$(wc -l <${folder}/pauses)" -lt ${pauses} ] || echo LISTEN`);
+    const host = `sleep() { echo >>${folder}/pauses; }; systemctl() { :; }; journalctl() { :; }`;
+    return [sh(`${script}\n${host}\nmeet_others`).status === 0, readFileSync(join(folder, "pauses")).length];
+  }
+
+  it("is ready when its gossip runs, which may be a heartbeat later", () => {
+    assert.deepEqual(awaited(0), [true, 0]);
+    assert.deepEqual(awaited(40), [true, 40]);
+    assert.equal(awaited(1_000)[0], false);
   });
 });
