@@ -1,3 +1,4 @@
+import { counted } from "../../../components/lib/lists.ts";
 import { table } from "../../cli/table.ts";
 import type { Finding, Level } from "../../observe/finding.ts";
 
@@ -18,8 +19,7 @@ export function report(findings: readonly Finding[], all = false): string {
     return [[level === "problem" ? "PROBLEM" : level, on ?? "", first], ...more.map((line) => ["", "", `  ${line}`])];
   });
   const count = (level: Level) => findings.filter((each) => each.level === level).length;
-  const counted = (level: Level) => `${count(level)} ${level}${count(level) === 1 ? "" : "s"}`;
-  const tally = `${counted("problem")}, ${counted("warning")}, ${count("skipped")} skipped, ${count("ok")} ok`;
+  const tally = `${counted(count("problem"), "problem")}, ${counted(count("warning"), "warning")}, ${count("skipped")} skipped, ${count("ok")} ok`;
   return [...(rows.length > 0 ? [table(rows), ""] : []), tally].join("\n");
 }
 

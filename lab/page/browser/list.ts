@@ -1,9 +1,10 @@
+import { counted } from "../../../components/lib/lists.ts";
 import type { ModelNode } from "../../picture/model.ts";
 import { byId, h, sign } from "./dom.ts";
 import { mark } from "./parts.ts";
 import type { State } from "./state.ts";
 import { makeTree } from "./tree.ts";
-import { count, factsOf, troubleOf, type View } from "./view.ts";
+import { factsOf, troubleOf, type View } from "./view.ts";
 import { kindsWords, kindWords, NODE_KIND_ORDER } from "./words.ts";
 
 /** Same as in page.css. */
@@ -91,8 +92,8 @@ export function makeList(view: View, choose: (id: string) => void) {
     }
     const narrowed = search.value !== "" || state.lab !== undefined;
     byId("matches").textContent = narrowed
-      ? `${count(matches, "object")} of ${items.size}`
-      : `${count(matches, "object")}`;
+      ? `${counted(matches, "object")} of ${items.size}`
+      : `${counted(matches, "object")}`;
     tree.settle();
   }
 

@@ -1,3 +1,4 @@
+import { counted } from "../../../components/lib/lists.ts";
 import { byId, h } from "./dom.ts";
 import { makeList } from "./list.ts";
 import { makePanel } from "./panel.ts";
@@ -6,7 +7,7 @@ import { makePicture } from "./picture.ts";
 import { makePlayer } from "./player.ts";
 import { parseFragment, type State, writeState } from "./state.ts";
 import { makeTheme } from "./theme.ts";
-import { count, type PageData, summaryOf, troubleOf, View } from "./view.ts";
+import { type PageData, summaryOf, troubleOf, View } from "./view.ts";
 import { kindWords } from "./words.ts";
 
 const data: PageData = JSON.parse(byId("data").textContent);
@@ -96,7 +97,7 @@ function words({ select, to }: State): string {
   const { steps, blocked, broken } = routeBetween(view, from.id, end.id);
   const verdict = blocked
     ? `No path: ${blocked}`
-    : `${count(steps.length, "hop")}${broken.length > 0 ? ", broken" : ""}`;
+    : `${counted(steps.length, "hop")}${broken.length > 0 ? ", broken" : ""}`;
   return `Path from ${view.label(from)} to ${view.label(end)}. ${verdict}`;
 }
 

@@ -1,3 +1,4 @@
+import { counted } from "../../../components/lib/lists.ts";
 import type { Model, ModelCheck, ModelLink, ModelNode } from "../../picture/model.ts";
 import { kindWords } from "./words.ts";
 
@@ -74,12 +75,9 @@ export const factsOf = ({ facts, live }: ModelNode | ModelLink): Readonly<Record
 export function troubleOf({ state, failed }: ModelNode | ModelLink): string {
   return [
     ...(state === "up" || state === "unknown" ? [] : [state]),
-    ...(failed.length > 0 ? [`${count(failed.length, "check")} failed`] : []),
+    ...(failed.length > 0 ? [`${counted(failed.length, "check")} failed`] : []),
   ].join(", ");
 }
-
-/** `1 check`, `2 checks`. */
-export const count = (number: number, noun: string): string => `${number} ${noun}${number === 1 ? "" : "s"}`;
 
 export function summaryOf({ model: { checks, live } }: View): string {
   const failed = checks.filter(({ passed }) => !passed).length;
