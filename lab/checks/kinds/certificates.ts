@@ -20,3 +20,9 @@ export default checkKind("certificates", fields, {
     return { passed: findings.every(({ level }) => level !== "problem"), actual: said.join("; ") };
   },
 });
+
+declare module "../kind.ts" {
+  interface Fields {
+    certificates: typeof fields;
+  }
+}

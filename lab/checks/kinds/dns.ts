@@ -29,3 +29,9 @@ export default checkKind("dns", fields, {
     return { passed: answer === wanted, actual: answer ? `${name} is ${answer}` : `${name} is unknown` };
   },
 });
+
+declare module "../kind.ts" {
+  interface Fields {
+    dns: typeof fields;
+  }
+}

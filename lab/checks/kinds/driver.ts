@@ -20,3 +20,9 @@ export default checkKind("driver", fields, {
     return { passed: found === expect, actual: `the network ${name} has driver ${found}` };
   },
 });
+
+declare module "../kind.ts" {
+  interface Fields {
+    driver: typeof fields;
+  }
+}

@@ -2,15 +2,19 @@ import * as z from "zod";
 import { runFrom } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
-export default checkKind(
-  "environment",
-  { container: z.string(), variable: z.string(), expect: z.string() },
-  {
-    how: "the variable is printed inside the container",
-    mayBe: "a container that was made with other --env options",
-    async probe({ container, variable, expect }, sessions) {
-      const value = await runFrom(sessions, { container }, ["printenv", variable]);
-      return { passed: value === expect, actual: value === undefined ? `${variable} unset` : `${variable}=${value}` };
-    },
+const fields = { container: z.string(), variable: z.string(), expect: z.string() };
+
+export default checkKind("environment", fields, {
+  how: "the variable is printed inside the container",
+  mayBe: "a container that was made with other --env options",
+  async probe({ container, variable, expect }, sessions) {
+    const value = await runFrom(sessions, { container }, ["printenv", variable]);
+    return { passed: value === expect, actual: value === undefined ? `${variable} unset` : `${variable}=${value}` };
   },
-);
+});
+
+declare module "../kind.ts" {
+  interface Fields {
+    environment: typeof fields;
+  }
+}

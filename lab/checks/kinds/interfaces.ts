@@ -25,3 +25,9 @@ export default checkKind("interfaces", fields, {
     }
   },
 });
+
+declare module "../kind.ts" {
+  interface Fields {
+    interfaces: typeof fields;
+  }
+}

@@ -28,3 +28,9 @@ export default checkKind("process", fields, {
     return { passed: missing.length === 0, actual };
   },
 });
+
+declare module "../kind.ts" {
+  interface Fields {
+    process: typeof fields;
+  }
+}

@@ -21,3 +21,9 @@ export default checkKind("store", fields, {
     };
   },
 });
+
+declare module "../kind.ts" {
+  interface Fields {
+    store: typeof fields;
+  }
+}

@@ -44,3 +44,9 @@ export default checkKind("swarmNetwork", fields, {
     return { passed, actual };
   },
 });
+
+declare module "../kind.ts" {
+  interface Fields {
+    swarmNetwork: typeof fields;
+  }
+}

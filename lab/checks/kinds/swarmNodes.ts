@@ -47,3 +47,9 @@ function problemOf(
     ...missingLabels(labels, node.labels).map((label) => `${name} does not have the label ${label}`),
   ];
 }
+
+declare module "../kind.ts" {
+  interface Fields {
+    swarmNodes: typeof fields;
+  }
+}
