@@ -36,11 +36,7 @@ export async function firewallFaults({ session, on }: Host, traffic: Traffic): P
   const kind = { protocol: protocol && [protocol], port: port === undefined ? undefined : [String(port)] };
   // Packets that are not for a container may leave through any interface that has an address.
   const others = addresses.length > 0 ? cables : [];
-  const rules = foreignRules(firewall, { ...between(all, bridges, others), ...kind }, failure, own);
-  return onHost(
-    on,
-    rules.map(({ what, fix }) => problem("firewall-rule", what, fix)),
-  );
+  return onHost(on, foreignRules(firewall, { ...between(all, bridges, others), ...kind }, failure, own));
 }
 
 /** Returns the listeners on a port that should be closed, in the namespace of a container's processes. */

@@ -1,6 +1,6 @@
 import { hostAddress } from "../../components/lib/cidr.ts";
-import { engineSettingsOf, restartOf, settingOf } from "../observe/engineSettings.ts";
-import { unfitOf } from "../observe/engineVerdicts.ts";
+import { engineSettingsOf, restartOf } from "../observe/engineSettings.ts";
+import { unfitOn } from "../observe/engineVerdicts.ts";
 import { type Finding, problem } from "../observe/finding.ts";
 import { isolationOf, lostBy, masquerade, type Service } from "../observe/firewall/needed.ts";
 import { type Interface, stateInWords } from "../observe/interfaces.ts";
@@ -129,8 +129,8 @@ async function ruleFaults({ session }: Host, network: Network): Promise<Finding[
   const lost = rules ? lostBy(rules, [...all.values()]) : [];
   const services = lost.find((each) => each.network.id === network.id)?.services ?? [];
   if (services.length === 0) return [];
-  const settings = await engineSettingsOf(session);
-  if (settings && settingOf(settings, "iptables") === "false") return unfitOf(undefined, settings);
-  const fix = restartOf(settings);
+  const unfit = await unfitOn(session, (setting) => setting === "iptables");
+  if (unfit.length > 0) return unfit;
+  const fix = restartOf(await engineSettingsOf(session));
   return services.map((service) => problem("engine-rules", WITHOUT[service].replace("NAME", network.name), fix));
 }

@@ -7,26 +7,11 @@ import { ENGINE_FACTS, type Facts, factsOn } from "./facts.ts";
 import { type Finding, problem } from "./finding.ts";
 import type { HostSession } from "./session.ts";
 
-/** An engine setting that breaks labs. */
-export interface Unfit extends Finding {
-  /** The setting and its value as in dockerd(8): `icc: false`. */
-  readonly setting: string;
-  /** Its effect. */
-  readonly why: string;
-  /** Labs with checks that fail because of it. */
-  readonly labs: readonly LabName[];
-  /** Whether image build steps, which run on docker0, reach nothing outside. */
-  readonly stopsBuilds: boolean;
-}
-
-/** Settings that cut containers on docker0 off from the outside. */
-const STOPS_BUILDS: readonly EngineSetting[] = ["bridge", "iptables", "ip-masq"];
-
 const DEFAULT = "bridge";
 const BRIDGE_OPTION = "com.docker.network.bridge";
 
-/** Returns the settings of an engine that break labs. */
-export function unfitOf(info: EngineInfo | undefined, settings: EngineSettings): Unfit[] {
+/** Returns a finding for each setting of an engine that breaks labs. */
+function unfitOf(info: EngineInfo | undefined, settings: EngineSettings): Map<EngineSetting, Finding> {
   const network = settings.networks?.find(({ name }) => name === DEFAULT);
   const option = (name: string) => network?.options[`${BRIDGE_OPTION}.${name}`];
   const subnet = network?.subnets.find((each) => each.includes("."));
@@ -72,23 +57,12 @@ export function unfitOf(info: EngineInfo | undefined, settings: EngineSettings):
       "no container may have the host's network, and a practice node not the rights that it needs",
     ],
   ];
-  return cases.flatMap(([applies, name, value, why]) =>
-    applies
-      ? [
-          {
-            ...problem(
-              "engine-setting",
-              `the engine runs with ${name}: ${value}: ${why}`,
-              fixOf(settings, name, value),
-            ),
-            setting: `${name}: ${value}`,
-            why,
-            labs: LAB_NAMES.filter((lab) => describedLab(lab).needs.spoiledBy?.includes(name)),
-            stopsBuilds: STOPS_BUILDS.includes(name),
-          },
-        ]
-      : [],
-  );
+  const unfit = new Map<EngineSetting, Finding>();
+  for (const [applies, name, value, why] of cases) {
+    const what = `the engine runs with ${name}: ${value}`;
+    if (applies) unfit.set(name, problem("engine-setting", what, { why, fix: fixOf(settings, name, value) }));
+  }
+  return unfit;
 }
 
 function fixOf(settings: EngineSettings, name: string, value: string): string {
@@ -105,12 +79,17 @@ function fixOf(settings: EngineSettings, name: string, value: string): string {
   return `take ${where}, then restart the engine: ${restartOf(settings)}`;
 }
 
-/** Returns the settings of a host's engine that break a lab. */
-export async function unfitOn(session: HostSession, lab: string): Promise<Unfit[]> {
-  const facts = await factsOn(session, ENGINE_FACTS, SETTINGS_FACTS);
-  return facts ? unfitIn(facts).filter(({ labs }) => labs.some((each) => each === lab)) : [];
-}
-
 /** Same, from the facts of a host. Other engines than Docker's do not have its settings. */
-export const unfitIn = (facts: Facts): Unfit[] =>
-  otherEngine(facts) === undefined ? unfitOf(engineInfo(facts), readEngineSettings(facts)) : [];
+export const unfitIn = (facts: Facts): Map<EngineSetting, Finding> =>
+  otherEngine(facts) === undefined ? unfitOf(engineInfo(facts), readEngineSettings(facts)) : new Map();
+
+/** The labs with checks that fail because of a setting. */
+export const labsSpoiledBy = (setting: EngineSetting): LabName[] =>
+  LAB_NAMES.filter((lab) => describedLab(lab).needs.spoiledBy?.includes(setting));
+
+/** Returns the chosen ones of the settings of a host's engine that break labs, each with its effect. */
+export async function unfitOn(session: HostSession, chosen: (setting: EngineSetting) => boolean): Promise<Finding[]> {
+  const facts = await factsOn(session, ENGINE_FACTS, SETTINGS_FACTS);
+  const unfit = [...(facts ? unfitIn(facts) : [])].filter(([setting]) => chosen(setting));
+  return unfit.map(([, each]) => ({ ...each, what: `${each.what}: ${each.why}` }));
+}

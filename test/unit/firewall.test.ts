@@ -34,7 +34,7 @@ describe("the firewall of an engine", () => {
       it("has no foreign rules, and everything that its networks need", () => {
         for (const failure of ["lost", "arrived", undefined] as const)
           assert.deepEqual(foreignRules(found, PACKETS, failure, true), []);
-        assert.deepEqual(dropping(found, waysIn(found), {}), []);
+        assert.deepEqual(dropping(found, {}), []);
         assert.deepEqual(lostBy(found, NETWORKS), []);
       });
       it("translates addresses, isolates bridges and forwards to published ports", () => {
@@ -111,6 +111,18 @@ describe("foreign rules", () => {
     );
     assert.equal(foreignRules(legacy, PACKETS)[0]?.fix, "iptables-legacy -t filter -D DOCKER-USER -j DROP");
   });
+  it("are those for a block, but not the engine's own for it", () => {
+    const nat = ["*nat", ":POSTROUTING ACCEPT [0:0]"];
+    const foreign = "-A POSTROUTING -s 10.1.0.9/32 -p tcp -j RETURN";
+    const engines = [
+      "-A POSTROUTING -s 10.1.0.0/24 ! -o br-1 -j MASQUERADE",
+      "-A POSTROUTING -s 10.1.0.2/32 -d 10.1.0.2/32 -p tcp -m tcp --dport 80 -j MASQUERADE",
+    ];
+    const fixes = (...blocks: string[]) =>
+      foreignRules(firewall(...nat, foreign, ...engines), between(blocks, ["br-1"])).map(({ fix }) => fix);
+    assert.deepEqual(fixes("10.1.0.0/24"), [`iptables -t nat ${foreign.replace("-A", "-D")}`]);
+    assert.deepEqual(fixes("10.2.0.0/24", "10.1.0.8"), []);
+  });
   it("accept packets that the engine would drop on its bridges only, and drop packets on any interface", () => {
     const packets = between(["10.1.0.2"], ["br-1"], ["eth0"]);
     const found = (condition: string) =>
@@ -173,10 +185,7 @@ describe("foreign rules", () => {
     for (const engine of ENGINES) {
       const lines = recorded(engine).filter((line) => !line.startsWith("rules.nftables "));
       const [one] = foreignRules(firewallIn(...lines, native("accept", [from("10.1.0.2"), { drop: null }])), PACKETS);
-      assert.equal(
-        one?.what,
-        "nftables has a rule of the table inet mine that is not Docker's: forward ip saddr 10.1.0.2 drop (it drops what it matches)",
-      );
+      assert.match(one?.what ?? "", /inet mine .*forward ip saddr 10\.1\.0\.2 drop/);
       assert.equal(one?.fix, "nft delete rule inet mine forward handle 1");
     }
     const harmless = native(

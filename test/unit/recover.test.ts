@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSy
 import { hostname } from "node:os";
 import { join } from "node:path";
 import type { Result } from "../../lab/checks/verify.ts";
-import { inTheWay, interfacesInTheWay, rulesInTheWay } from "../../lab/commands/recover/foreign.ts";
+import { inTheWay, interfacesInTheWay } from "../../lab/commands/recover/foreign.ts";
 import { age, refuseLive } from "../../lab/commands/recover/locks.ts";
 import { memberScript } from "../../lab/commands/recover/members.ts";
 import { ownedBy } from "../../lab/commands/recover/owned.ts";
@@ -16,7 +16,6 @@ import type { Resource } from "../../lab/state/stackExport.ts";
 import { keepCopies } from "../../toolchain/copies.ts";
 import { backendFolder, countResources, stacksFolder } from "../../toolchain/fileBackend.ts";
 import { naming } from "../assertions.ts";
-import { firewall } from "../firewall.ts";
 import { scratchFolder } from "../workshop.ts";
 
 const checkpoint = (...ids: string[]) =>
@@ -157,31 +156,6 @@ describe("copies of states", () => {
 });
 
 describe("objects of other owners", () => {
-  const rules = (table: string, ...lines: string[]) =>
-    firewall(
-      `*${table}`,
-      `:${table === "nat" ? "POSTROUTING" : "FORWARD"} ACCEPT [0:0]`,
-      ":DOCKER-USER - [0:0]",
-      ...lines,
-    );
-  const engines = [
-    "-A POSTROUTING -s 10.1.0.0/24 ! -o br-1 -j MASQUERADE",
-    "-A POSTROUTING -s 10.1.0.2/32 -d 10.1.0.2/32 -p tcp -m tcp --dport 80 -j MASQUERADE",
-    "-A POSTROUTING -s 172.17.0.0/16 ! -o docker0 -j MASQUERADE",
-  ];
-
-  it("rules: not the engine's, and not those for other addresses", () => {
-    assert.deepEqual(rulesInTheWay(rules("nat", ...engines), ["10.1.0.0/24"], ["br-1"]), []);
-    const foreign = "-A POSTROUTING -s 10.1.0.9/32 -p tcp -j RETURN";
-    const [found] = rulesInTheWay(rules("nat", foreign, ...engines), ["10.1.0.0/24"], ["br-1"]);
-    assert.equal(found?.fix, "iptables -t nat -D POSTROUTING -s 10.1.0.9/32 -p tcp -j RETURN");
-    assert.deepEqual(rulesInTheWay(rules("nat", foreign), ["10.2.0.0/24", "10.1.0.8"], []), []);
-  });
-  it("rules: in DOCKER-USER also those for every address", () => {
-    const chain = ["-A FORWARD -j DOCKER-USER", "-A DOCKER-USER -p icmp -j ACCEPT", "-A DOCKER-USER -j RETURN"];
-    const fixes = rulesInTheWay(rules("filter", ...chain), ["10.1.0.0/24"], ["br-1"]).map(({ fix }) => fix);
-    assert.deepEqual(fixes, ["iptables -t filter -D DOCKER-USER -p icmp -j ACCEPT"]);
-  });
   it("a container with the environment's name but without its labels; with labels it is its own", () => {
     const nodes = [{ id: "container:web", kind: "container" as const, name: "web", lab: "ports", facts: {} }];
     const fixes = (labels: Record<string, string>) =>

@@ -1,20 +1,24 @@
 import { builtImage } from "../../../stacks/environment/images.ts";
+import type { EngineSetting } from "../../../stacks/labs/describe.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import type { Config } from "../../../stacks/settings/config.ts";
-import { type Unfit, unfitIn } from "../../observe/engineVerdicts.ts";
+import { labsSpoiledBy, unfitIn } from "../../observe/engineVerdicts.ts";
 import type { Facts } from "../../observe/facts.ts";
-import { type Finding, problem } from "../../observe/finding.ts";
+import type { Finding } from "../../observe/finding.ts";
 import { imagesOf } from "./needs.ts";
 
 /** Whether an engine's settings let the checks of labs pass. */
 export function judgeSettings(facts: Facts, labs: readonly LabName[]): Finding[] {
-  return unfitIn(facts).flatMap((unfit): Finding[] => {
-    const concerned = labs.filter((lab) => unfit.labs.includes(lab));
+  return [...unfitIn(facts)].flatMap(([setting, unfit]): Finding[] => {
+    const concerned = labs.filter((lab) => labsSpoiledBy(setting).includes(lab));
     if (concerned.length === 0) return [];
-    const what = `the engine runs with ${unfit.setting}, with which ${listed(concerned)} cannot pass`;
-    return [problem("engine-settings", what, { why: unfit.why, fix: fixOf(unfit, concerned) })];
+    const what = `${unfit.what}, with which ${listed(concerned)} cannot pass`;
+    return [{ ...unfit, id: "engine-settings", what, fix: fixOf(unfit, concerned) }];
   });
 }
+
+/** Settings that cut containers on docker0, where the steps of a build run, off from the outside. */
+const STOPS_BUILDS: readonly EngineSetting[] = ["bridge", "iptables", "ip-masq"];
 
 /** Whether an engine's settings let it build the lab images that it lacks. */
 export function judgeBuilds(facts: Facts, labs: readonly LabName[], config: Config): Finding[] {
@@ -27,15 +31,15 @@ export function judgeBuilds(facts: Facts, labs: readonly LabName[], config: Conf
   if (concerned.length === 0) return [];
   const images = [...new Set(concerned.flatMap(lacking))].map((image) => image.replace(/:.*/, ""));
   const why = `the steps of a build reach no package mirror, and the engine lacks ${images.join(", ")}`;
-  return unfitIn(facts)
-    .filter(({ stopsBuilds }) => stopsBuilds)
-    .map((unfit) => {
-      const what = `the engine runs with ${unfit.setting}, with which the images of ${listed(concerned)} cannot be built`;
-      return problem("engine-builds", what, { why, fix: fixOf(unfit, concerned) });
+  return [...unfitIn(facts)]
+    .filter(([setting]) => STOPS_BUILDS.includes(setting))
+    .map(([, unfit]) => {
+      const what = `${unfit.what}, with which the images of ${listed(concerned)} cannot be built`;
+      return { ...unfit, id: "engine-builds", what, why, fix: fixOf(unfit, concerned) };
     });
 }
 
-const fixOf = ({ fix }: Unfit, labs: readonly LabName[]): string =>
+const fixOf = ({ fix }: Finding, labs: readonly LabName[]): string =>
   `${fix}; or take ${labs.join(", ")} out of dockernet:labs`;
 
 const listed = (labs: readonly LabName[]): string => `the lab${labs.length === 1 ? "" : "s"} ${labs.join(", ")}`;

@@ -1,8 +1,8 @@
 import { engineInfo, otherEngine } from "../../observe/engineInfo.ts";
 import { type EngineSettings, readEngineSettings, restartOf, settingOf } from "../../observe/engineSettings.ts";
 import type { Facts } from "../../observe/facts.ts";
-import { type Finding, ok, problem, skipped, warning } from "../../observe/finding.ts";
-import { dropping, foreignRules, isEngines } from "../../observe/firewall/foreignRules.ts";
+import { distinct, type Finding, ok, problem, skipped, warning } from "../../observe/finding.ts";
+import { dropping, isEngines, rulesThat } from "../../observe/firewall/foreignRules.ts";
 import { lostBy, lostInWords } from "../../observe/firewall/needed.ts";
 import { readFirewall } from "../../observe/firewall/read.ts";
 import type { Backend, Firewall } from "../../observe/firewall/rules.ts";
@@ -45,10 +45,10 @@ function judgeLost(firewall: Firewall, settings: EngineSettings): Finding[] {
 /** Mismatches between the backend of the engine's rules and the commands that list rules. */
 function judgePrograms(firewall: Firewall, engines: Backend, version: string): Finding[] {
   const used = version.includes("nf_tables") ? "nft" : "legacy";
-  const policies = dropping(firewall, waysIn(firewall), {}).map(({ what: drops, fix }): Finding => {
-    const what = `${drops}, and the engine's rules are in ${engines === "nftables" ? engines : `iptables-${engines}`}`;
+  const policies = dropping(firewall, {}).map((policy): Finding => {
+    const what = `${policy.what}, and the engine's rules are in ${engines === "nftables" ? engines : `iptables-${engines}`}`;
     const why = "a packet has to pass both, so that containers reach nothing outside of their bridge";
-    return problem(id, what, { why, fix });
+    return { ...policy, id, what, why };
   });
   if (engines === "nftables" || used === engines) return policies;
   const what = `the command iptables is ${used}, and the engine's rules are in iptables-${engines}`;
@@ -68,13 +68,9 @@ function judgeForeignRules(firewall: Firewall, networks: readonly Network[]): Fi
           { source: blocks, in: names },
           { destination: blocks, out: names },
         ];
-  const found = ways.flatMap((packets) => foreignRules(firewall, packets, "lost")).filter(({ isRule }) => isRule);
-  const rules = new Map(found.filter(({ stops }) => stops).map((each) => [each.rule, each]));
-  return [...rules.values()].map(({ rule, fix }): Finding => {
-    const what = `a rule for all containers refuses packets: ${rule}`;
-    const why = "packets pass it beside the engine's own rules, so that a lab's may be among those";
-    return warning(id, what, { why, fix });
-  });
+  const why = "packets pass it beside the engine's own rules, so that a lab's may be among those";
+  const rules = distinct(ways.flatMap((packets) => rulesThat(firewall, packets, ["stops"])));
+  return rules.map((rule) => ({ ...rule, id, level: "warning", why }));
 }
 
 const unreadable = (failed: string | undefined): Finding => {

@@ -4,7 +4,6 @@ import type { Container } from "../../observe/containers.ts";
 import { type Finding, problem } from "../../observe/finding.ts";
 import { foreignRules } from "../../observe/firewall/foreignRules.ts";
 import { firewallOf } from "../../observe/firewall/read.ts";
-import type { Firewall } from "../../observe/firewall/rules.ts";
 import { between } from "../../observe/firewall/ways.ts";
 import { type Interface, interfacesOf } from "../../observe/interfaces.ts";
 import type { Network } from "../../observe/networks.ts";
@@ -36,7 +35,7 @@ export async function foreigners(
   return [
     ...inTheWay(environment, outputs, containers, networks),
     ...interfacesInTheWay(results, await interfacesOf(session)),
-    ...(firewall ? rulesInTheWay(firewall, blocks, bridges) : []),
+    ...(firewall ? foreignRules(firewall, between(blocks, bridges)) : []),
   ];
 }
 
@@ -82,9 +81,3 @@ export function interfacesInTheWay(results: readonly Result[], interfaces: reado
     return [problem("interface-extra", what, `ip link delete ${name}`)];
   });
 }
-
-/** The rules of the firewall that are neither the engine's nor this project's, and concern these blocks and bridges. */
-export const rulesInTheWay = (firewall: Firewall, blocks: readonly string[], bridges: readonly string[]): Finding[] =>
-  foreignRules(firewall, between(blocks, bridges)).map(({ rule, fix }) =>
-    problem("firewall-rule", `a firewall rule that is neither the engine's nor this project's: ${rule}`, fix),
-  );

@@ -1,19 +1,6 @@
-import type { Chain, Firewall, Rule } from "./rules.ts";
+import { distinct, type Finding, problem } from "../finding.ts";
+import type { Firewall, Rule } from "./rules.ts";
 import { mayHold, onBridges, type Packets, type Way, waysIn } from "./ways.ts";
-
-/**
- * A rule or policy that this project did not create and that may interfere with packets, and the command to remove it.
- */
-export interface ForeignRule {
-  /** A sentence without a full stop. */
-  readonly what: string;
-  readonly fix: string;
-  readonly rule: string;
-  /** Whether it stops packets. */
-  readonly stops: boolean;
-  /** Whether it is a rule, not the policy of a chain. */
-  readonly isRule: boolean;
-}
 
 /** The iptables rules that Docker engines 20.10 to 29 write (libnetwork, iptables and drivers/bridge), by table. */
 const ENGINES: Readonly<Record<string, readonly RegExp[]>> = {
@@ -84,11 +71,28 @@ const PASSING: readonly string[] = ["ingress", "prerouting", "forward", "postrou
 const DECIDES: readonly string[] = ["ACCEPT", "DROP", "MASQUERADE", "DNAT"];
 const OWN: readonly string[] = ["input", "output"];
 
+/** The effects of a rule that may cause a failure. */
+const CAUSES: Readonly<Record<NonNullable<Failure>, readonly Effect["kind"][]>> = {
+  lost: ["stops", "changes"],
+  arrived: ["changes", "passes"],
+};
+
+/** Returns the rules and policies that are not the engine's and may be why packets are lost or arrive. */
+export const foreignRules = (firewall: Firewall, packets: Packets, failure?: Failure, own = false): Finding[] => [
+  ...rulesThat(firewall, packets, failure ? CAUSES[failure] : ["stops", "changes", "passes"], own),
+  ...(failure === "arrived" ? [] : dropping(firewall, packets)),
+];
+
 /**
- * Returns the rules that are not the engine's and may be why packets are lost or arrive. Excludes rules after the
- * engine's last rule in the same chain: the engine has already accepted or dropped the packets.
+ * Returns the rules that are not the engine's and have one of these effects. Excludes rules after the engine's last rule in
+ * the same chain: the engine has already accepted or dropped the packets.
  */
-export function foreignRules(firewall: Firewall, packets: Packets, failure?: Failure, own = false): ForeignRule[] {
+export function rulesThat(
+  firewall: Firewall,
+  packets: Packets,
+  effects: readonly Effect["kind"][],
+  own = false,
+): Finding[] {
   const all = waysIn(firewall);
   const hooks = own ? [...PASSING, ...OWN] : PASSING;
   const decides = ({ rule }: Way) => isEngines(rule) && DECIDES.includes(rule.target);
@@ -97,34 +101,32 @@ export function foreignRules(firewall: Firewall, packets: Packets, failure?: Fai
     const { rule, base, conditions } = way;
     const effect = effectOf(way);
     if (!effect || isEngines(rule) || !hooks.includes(way.hook) || !mayHold(conditions, packets)) return [];
-    if (failure === "lost" && effect.kind === "passes") return [];
+    if (!effects.includes(effect.kind)) return [];
     // It changes nothing for packets that the engine would accept anyway.
     if (effect.kind === "passes" && !mayHold(conditions, onBridges(packets))) return [];
-    if (failure === "arrived" && effect.kind === "stops") return [];
     if (index > (last.get(base) ?? index) && rule.backend !== "nftables") return [];
     return [foreignRule(rule, effect)];
   });
-  const policies = failure === "arrived" ? [] : dropping(firewall, all, packets);
-  return [...new Map([...rules, ...policies].map((each) => [each.what, each])).values()];
+  return distinct(rules);
 }
 
-function foreignRule({ backend, table, text, removal }: Rule, { kind, words }: Effect): ForeignRule {
+function foreignRule({ backend, table, text, removal }: Rule, { words }: Effect): Finding {
   const program = backend === "nftables" ? "nftables" : removal.split(" ", 1)[0];
   const where = table === "filter" ? "" : ` of the table ${table}`;
   const what = `${program} has a rule${where} that is not Docker's: ${text} (${words})`;
-  return { what, fix: removal, rule: text, stops: kind === "stops", isRule: true };
+  return problem("firewall-rule", what, removal);
 }
 
 /**
  * Returns the chains without engine rules whose policy drops what none of their rules accepts: a packet has to pass all
  * chains, of every backend.
  */
-export function dropping({ chains }: Firewall, all: readonly Way[], packets: Packets): ForeignRule[] {
-  const isOf = (chain: Chain) => (way: Way) => way.base === chain;
-  return chains
+export function dropping(firewall: Firewall, packets: Packets): Finding[] {
+  const all = waysIn(firewall);
+  return firewall.chains
     .filter((chain) => chain.hook === "forward" && chain.policy === "DROP")
     .filter((chain) => {
-      const own = all.filter(isOf(chain));
+      const own = all.filter(({ base }) => base === chain);
       return !own.some(
         ({ rule, conditions }) => isEngines(rule) || (rule.target === "ACCEPT" && mayHold(conditions, packets)),
       );
@@ -133,13 +135,6 @@ export function dropping({ chains }: Firewall, all: readonly Way[], packets: Pac
       const program = backend === "nftables" ? "nftables" : `iptables-${backend}`;
       const fix =
         backend === "nftables" ? `nft chain ${table} ${name} '{ policy accept; }'` : `${program} -P ${name} ACCEPT`;
-      const rule = `${table} ${name}`;
-      return {
-        what: `${program} drops by the policy of ${rule} what is passed on`,
-        fix,
-        rule,
-        stops: true,
-        isRule: false,
-      };
+      return problem("firewall-rule", `${program} drops by the policy of ${table} ${name} what is passed on`, fix);
     });
 }
