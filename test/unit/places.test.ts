@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { hostOf } from "../../components/lib/nodeId.ts";
-import { findNode } from "../../lab/commands/explain/objects.ts";
+import { findNode } from "../../lab/commands/explain/explain.ts";
 import { explainPath } from "../../lab/commands/explain/path.ts";
 import type { Context, EnvironmentHost } from "../../lab/findings/context.ts";
 import { openSession, type Runner } from "../../lab/observe/sessions.ts";

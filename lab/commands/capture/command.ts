@@ -19,7 +19,7 @@ import { pingAnswer, pingCommand } from "../../observe/ping.ts";
 import { requireEngine } from "../../state/engineIdentity.ts";
 import { readOutputs } from "../../state/outputs.ts";
 import { pathBetween } from "../../topology/paths.ts";
-import { findNode } from "../explain/objects.ts";
+import { findNode } from "../explain/explain.ts";
 import { targetOf } from "../explain/path.ts";
 
 interface Options {

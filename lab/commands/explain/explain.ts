@@ -1,9 +1,36 @@
-import { contextOf } from "../../findings/context.ts";
+import { distance } from "fastest-levenshtein";
+import { parseNodeId } from "../../../components/lib/nodeId.ts";
+import type { TopologyNode } from "../../../stacks/environment/topology.ts";
+import { LabError } from "../../cli/errors.ts";
+import { type Context, contextOf, namesOf } from "../../findings/context.ts";
 import type { Outputs } from "../../state/outputs.ts";
+import type { Finder, Found } from "./finder.ts";
 import type { Explanation } from "./format.ts";
-import { findNode, findObject } from "./objects.ts";
+import { findAddress } from "./kinds/address.ts";
+import { findCheck } from "./kinds/check.ts";
+import { findContainer } from "./kinds/container.ts";
+import { findHost } from "./kinds/host.ts";
+import { findInterface } from "./kinds/interface.ts";
+import { findMember } from "./kinds/member.ts";
+import { findNamespace } from "./kinds/namespace.ts";
+import { findNetwork } from "./kinds/network.ts";
+import { findPort } from "./kinds/port.ts";
 import { explainPath } from "./path.ts";
 
+/** Kinds of objects that can be explained, in order of priority. */
+const KINDS: Readonly<Record<string, Finder>> = {
+  address: findAddress,
+  check: findCheck,
+  host: findHost,
+  container: findContainer,
+  network: findNetwork,
+  namespace: findNamespace,
+  port: findPort,
+  member: findMember,
+  interface: findInterface,
+};
+
+/** Says what an object is and what is wrong with it; probes of an address go to this TCP port. */
 export async function explain(
   environment: string,
   outputs: Outputs,
@@ -14,6 +41,7 @@ export async function explain(
   return found.explain(port);
 }
 
+/** Follows packets from one object to another. */
 export async function explainWay(
   environment: string,
   outputs: Outputs,
@@ -22,4 +50,57 @@ export async function explainWay(
 ): Promise<Explanation> {
   const context = contextOf(environment, outputs);
   return explainPath(context, await findNode(context, from), await findNode(context, to));
+}
+
+/**
+ * Finds the object of `[KIND:]NAME[@HOST]`. Kinds are tried in the order of their list, and this host before the
+ * others. Throws if there is no object of that name.
+ */
+async function findObject(context: Context, text: string): Promise<Found> {
+  const [, kind = "", rest = ""] = /^(?:([a-z]+)[: ])?(.*)$/.exec(text) ?? [];
+  const isKind = Object.hasOwn(KINDS, kind);
+  const { name, on } = parseNodeId(isKind ? `${kind}:${rest}` : `:${text}`);
+  const hosts = context.hosts.filter((host) => on === undefined || host.on === on || host.name === on);
+  for (const find of isKind ? [KINDS[kind]] : Object.values(KINDS)) {
+    const found = await find?.(context, hosts, name);
+    if (found) return found;
+  }
+  for (const { name: where, session } of hosts) {
+    await session.containers().catch((error) => {
+      throw new LabError(`${name} could not be looked for on ${where}: ${error.message}`);
+    });
+  }
+  throw new LabError(
+    `environment ${context.environment} has no object ${name}; ${hint(context, name)}; ` +
+      `an object is [KIND:]NAME[@HOST], and the kinds are ${Object.keys(KINDS).join(", ")}`,
+  );
+}
+
+/** The same for an object that is in the picture. */
+export async function findNode(context: Context, text: string): Promise<TopologyNode> {
+  const { id, name } = await findObject(context, text);
+  const node = context.outputs.topology.nodes.find((each) => each.id === id);
+  if (node) return node;
+  throw new LabError(
+    `no way is known to ${name}: a way leads between hosts, containers, namespaces, networks, ports and members of the environment`,
+  );
+}
+
+const SHOWN = 5;
+
+/** Names like this one, without the environment's prefix. */
+function hint(context: Context, name: string): string {
+  const { topology, checks } = context.outputs;
+  const known = [...topology.nodes.map((node) => node.name), ...checks.map(({ id }) => id)];
+  const [prefix = ""] = namesOf(context, "");
+  const short = [...known, ...context.hosts.map((host) => host.name)].map((each) =>
+    each.startsWith(prefix) ? each.slice(prefix.length) : each,
+  );
+  const near = [...new Set(short)]
+    .map((each) => ({ each, far: each.includes(name) || name.includes(each) ? 0 : distance(each, name) }))
+    .filter(({ far }) => far <= Math.ceil(name.length / 3))
+    .sort((a, b) => a.far - b.far)
+    .slice(0, SHOWN)
+    .map(({ each }) => each);
+  return near.length > 0 ? `there is ${near.join(", ")}` : `npx lab inspect ${context.environment} shows all there is`;
 }
