@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Checks that names, subnets and ports are free on an engine and its host. Verbs: those of verbs.sh, and
-#   obstacles   prints what occupies the names, subnets, addresses and ports, one line per conflict; fails if the engine
-#               does not say whose the names are
+#   obstacles   prints a line per conflict: KIND/NAME, subnet/BLOCK, address/ADDRESS or port/ADDRESS:PORT, then a sentence.
+#               Fails with 1 if the engine does not say whose the names are, with 3 if it does not list its blocks
 # Variables: OWNER (project/stack), whose objects are ignored; INTERFACES, whose routes are ignored; SUBNETS; PORTS
 # (ADDRESS:PORT); NAMES (KIND/NAME, of a container, network, volume or service on the engine, or of an interface or network namespace). Each list is separated by spaces and may be empty. For the verbs of verbs.sh: SETTINGS,
 # lines of a setting and its value; PULUMI_COMMAND_STDOUT, the SETTINGS of the last update. For obstacles, optional:
@@ -141,7 +141,7 @@ taken_names() {
   [ -n "${NAMES-}" ] || return 0
   existing=$(engine_names && host_names) || return
   echo "$existing" | awk -v names=" $NAMES " -v owner="$OWNER" 'index(names, " " $1 " ") && $2 != owner {
-    sub("/", " ", $1); print $1 " exists and is " ($2 ~ "^/?$" ? "not of this environment" : "of environment " $2) }' | sort -u
+    what = $1; sub("/", " ", what); print $1, what " exists and is " ($2 ~ "^/?$" ? "not of this environment" : "of environment " $2) }' | sort -u
 }
 
 local_engine() {
@@ -149,23 +149,23 @@ local_engine() {
 }
 
 obstacles() {
-  taken_names || return
-  blocks=$(engine_blocks) || return 0 # without the engine's blocks its routes look like other users'
+  taken_names || return 1
+  blocks=$(engine_blocks) || return 3 # without the engine's blocks its routes look like other users'
   held=$(
     echo "$blocks" | networks
     if local_engine; then echo "$blocks" | routes; fi
   )
   for subnet in ${SUBNETS-}; do
-    echo "$held" | overlapping "$subnet" | sed -n "1s|^|$subnet overlaps |p"
+    echo "$held" | overlapping "$subnet" | sed -n "1s|^|subnet/$subnet $subnet overlaps |p"
   done
   local_engine || return 0
   for address in $(echo "${PORTS-}" | tr ' ' '\n' | sed 's/:.*//' | sort -u); do
-    is_local "$address" || echo "address $address is on no interface of this host"
+    is_local "$address" || echo "address/$address address $address is on no interface of this host"
   done
   for port in ${PORTS-}; do
     if listening "$port"; then
       taken=$(holder "$port" | head -n 1)
-      [ "$taken" = own ] || echo "port $port is taken by $taken"
+      [ "$taken" = own ] || echo "port/$port port $port is taken by $taken"
     fi
   done
 }
@@ -184,11 +184,13 @@ exchanged() {
 check() {
   moved=$(exchanged | head -n 1)
   [ -z "$moved" ] || refuse "$moved until this update is done; change one of the two first, then the other"
-  found=$(obstacles) || refuse "the engine does not say which names are free; check that docker ps works here"
-  case $found in
+  # The engine itself refuses a block of another network.
+  found=$(obstacles) || [ $? = 3 ] || refuse "the engine does not say which names are free; check that docker ps works here"
+  first=$(echo "$found" | head -n 1)
+  case $first in
   '') ;;
-  container* | network* | volume* | service* | interface* | namespace*) refuse "$(echo "$found" | head -n 1); remove it, or build an environment with other names" ;;
-  *) refuse "$(echo "$found" | head -n 1); choose another in its settings" ;;
+  subnet/* | address/* | port/*) refuse "${first#* }; choose another in its settings" ;;
+  *) refuse "${first#* }; remove it, or build an environment with other names" ;;
   esac
 }
 

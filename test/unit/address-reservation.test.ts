@@ -41,60 +41,35 @@ describe("the check for conflicting addresses", () => {
     program("ip", `case $* in *rule*) ${print([...RULES, ...rules])}\n;; *) ${print([...ROUTES, ...routes])}\n;; esac`);
     return run({ INTERFACES: interfaces, SUBNETS: subnets, PORTS: "" });
   };
+  const occupied = (lines: readonly string[]) => lines.map((line) => line.split(" ")[0]);
   const SUBNET = "10.77.7.0/24";
 
-  const held: readonly [what: string, host: Parameters<typeof obstacles>[1], said: string][] = [
-    [
-      "a bridge that is named like one of Docker's",
-      { routes: ["10.77.7.0/24 dev br-lan proto kernel scope link src 10.77.7.1 "] },
-      "a route of this host (10.77.7.0/24 dev br-lan proto kernel scope link src 10.77.7.1)",
-    ],
-    [
-      "a bridge without a network of the engine",
-      { routes: ["10.77.7.0/24 dev docker9 proto kernel scope link src 10.77.7.1 linkdown "] },
-      "a route of this host (10.77.7.0/24 dev docker9 proto kernel scope link src 10.77.7.1)",
-    ],
+  const held: readonly [what: string, host: Parameters<typeof obstacles>[1], named: string][] = [
+    ["a bridge that is named like one of Docker's", { routes: ["10.77.7.0/24 dev br-lan scope link "] }, "dev br-lan"],
+    ["a bridge without a network of the engine", { routes: ["10.77.7.0/24 dev docker9 linkdown "] }, "dev docker9)"],
     [
       "a route behind a bridge of the engine",
       { routes: ["10.77.7.0/24 via 10.1.0.9 dev br-0123456789ab "] },
-      "a route of this host (10.77.7.0/24 via 10.1.0.9 dev br-0123456789ab)",
+      "10.1.0.9",
     ],
-    [
-      "another table",
-      { routes: ["10.64.0.0/10 via 192.168.5.7 dev wg0 table 51820 "] },
-      "a route of this host (10.64.0.0/10 via 192.168.5.7 dev wg0 table 51820)",
-    ],
+    ["another table", { routes: ["10.64.0.0/10 via 192.168.5.7 dev wg0 table 51820 "] }, "table 51820"],
     [
       "a route with two ways",
-      {
-        routes: ["10.77.0.0/16 proto static \\\tnexthop via 192.168.5.7 dev eth0 weight 1 \\\tnexthop via 192.168.5.8"],
-      },
-      "a route of this host (10.77.0.0/16 proto static nexthop via 192.168.5.7 dev eth0 weight 1 nexthop via 192.168.5.8)",
+      { routes: ["10.77.0.0/16 \\\tnexthop via 192.168.5.7 dev eth0 weight 1 \\\tnexthop via 192.168.5.8"] },
+      "weight 1 nexthop via 192.168.5.8",
     ],
-    ...["unreachable", "blackhole", "prohibit"].map((type): (typeof held)[number] => [
-      `a route of the type ${type}`,
-      { routes: [`${type} 10.77.7.0/25 `] },
-      `a route of this host (${type} 10.77.7.0/25)`,
-    ]),
-    [
-      "an address without a route",
-      { routes: ["local 10.77.7.9 dev lo table local proto kernel scope host src 10.77.7.9 "] },
-      "an address of this host (10.77.7.9 dev lo)",
-    ],
-    [
-      "a rule that sends it to a table with a default route",
-      { rules: ["100:\tfrom all to 10.77.0.0/16 lookup vpn"] },
-      "a rule of this host (from all to 10.77.0.0/16 lookup vpn)",
-    ],
-    [
-      "a rule that refuses it",
-      { rules: ["100:\tfrom all to 10.77.7.7 prohibit"] },
-      "a rule of this host (from all to 10.77.7.7 prohibit)",
-    ],
+    ["a route of the type unreachable", { routes: ["unreachable 10.77.7.0/25 "] }, "unreachable 10.77.7.0/25"],
+    ["a route of the type blackhole", { routes: ["blackhole 10.77.7.0/25 "] }, "blackhole 10.77.7.0/25"],
+    ["a route of the type prohibit", { routes: ["prohibit 10.77.7.0/25 "] }, "prohibit 10.77.7.0/25"],
+    ["an address without a route", { routes: ["local 10.77.7.9 dev lo table local "] }, "(10.77.7.9 dev lo)"],
+    ["a rule that sends it to another table", { rules: ["100:\tfrom all to 10.77.0.0/16 lookup vpn"] }, "lookup vpn"],
+    ["a rule that refuses it", { rules: ["100:\tfrom all to 10.77.7.7 prohibit"] }, "10.77.7.7 prohibit"],
   ];
-  for (const [what, host, said] of held) {
+  for (const [what, host, named] of held) {
     it(`finds ${what}`, () => {
-      assert.deepEqual(obstacles(SUBNET, host), [`${SUBNET} overlaps ${said}`]);
+      const found = obstacles(SUBNET, host);
+      assert.deepEqual(occupied(found), [`subnet/${SUBNET}`]);
+      assert.ok(found[0]?.includes(named), found[0]);
       assert.deepEqual(obstacles("10.200.0.0/24", host), []);
     });
   }
@@ -140,14 +115,13 @@ describe("the check for conflicting addresses", () => {
     program("ip", `case $* in *get*) ${route} ;; esac`);
     const look = (ports: string) => run({ SUBNETS: "", PORTS: ports });
     assert.deepEqual(look("0.0.0.0:80 127.0.0.1:81"), []);
-    assert.deepEqual(look("10.1.2.3:80 10.1.2.3:81"), ["address 10.1.2.3 is on no interface of this host"]);
+    assert.deepEqual(occupied(look("10.1.2.3:80 10.1.2.3:81")), ["address/10.1.2.3"]);
   });
 
   it("names the owner of networks of the engine, and not their interface", () => {
-    assert.deepEqual(obstacles("10.1.0.128/25 10.2.0.0/24 172.17.5.0/24"), [
-      "10.1.0.128/25 overlaps the network theirs (10.1.0.0/24)",
-      "172.17.5.0/24 overlaps the network bridge (172.17.0.0/16)",
-    ]);
+    const found = obstacles("10.1.0.128/25 10.2.0.0/24 172.17.5.0/24");
+    assert.deepEqual(occupied(found), ["subnet/10.1.0.128/25", "subnet/172.17.5.0/24"]);
+    assert.match(found.join(), / theirs \(10\.1\.0\.0\/24\),.* bridge \(172\.17\.0\.0\/16\)$/);
   });
 
   const NAMES = "container/web network/lan network/net volume/hits service/web interface/lo";
@@ -164,13 +138,9 @@ describe("the check for conflicting addresses", () => {
   };
 
   it("finds names of objects that do not have the owner's labels, also next to one that has them", () => {
-    assert.deepEqual(names(existing), [
-      "container web exists and is not of this environment",
-      "interface lo exists and is not of this environment",
-      "network lan exists and is of environment dockernet/other",
-      "service web exists and is not of this environment",
-      "volume hits exists and is not of this environment",
-    ]);
+    const found = names(existing);
+    assert.deepEqual(occupied(found), ["container/web", "interface/lo", "network/lan", "service/web", "volume/hits"]);
+    assert.match(found[2] ?? "", /dockernet\/other/);
   });
 
   it("fails if the engine does not list all names, since they may be taken", () => {
@@ -195,9 +165,9 @@ describe("the check for conflicting addresses", () => {
     assert.equal(check("counter.port 80", ""), "");
   });
 
-  it("reports nothing if no engine answers, because it could not identify the engine's bridges", () => {
+  it("fails if no engine answers, because it could not identify the engine's bridges", () => {
     const routes = ["10.77.7.0/24 dev br-lan "];
     assert.equal(obstacles(SUBNET, { routes }).length, 1);
-    assert.deepEqual(obstacles(SUBNET, { routes }, "exit 1"), []);
+    assert.throws(() => obstacles(SUBNET, { routes }, "exit 1"), { actual: 3 });
   });
 });

@@ -211,10 +211,11 @@ describe("lab doctor judges", () => {
     const overlay = '{"subnet":"10.10.0.0/16"}';
     const raw = { labs: '["ports","overlay"]', ports: '{"subnet":"10.9.0.0/24","port":80}', overlay };
     const config = parseConfig({ project: "dockernet", stack: "mine" }, raw);
-    const taken = "port 127.0.0.1:80 is taken by the process nginx (7)";
-    const absent = "address 127.0.0.1 is on no interface of this host";
-    const named = "container dockernet-mine-web exists and is not of this environment";
-    const judged = judgeAddresses(config, [named, absent, taken]);
+    const taken = ["container/dockernet-mine-web", "address/127.0.0.1", "port/127.0.0.1:80"];
+    const said = taken.map((each) => `${each} in any words`).join("\n");
+    // A look that ended early has not shown that the rest is free.
+    assert.deepEqual(bad(judgeAddresses(config, readFacts(said))), ["skipped addresses"]);
+    const judged = judgeAddresses(config, readFacts(`${said}\ncomplete`));
     assert.deepEqual(bad(judged), ["problem name", "problem port", "problem address", "problem overlay-subnet"]);
     const port = judged.find(({ id }) => id === "port");
     assert.match(port?.fix ?? "", /^set another port in dockernet:ports \(stacks\/Pulumi\.mine\.yaml\)/);

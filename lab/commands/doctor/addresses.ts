@@ -3,7 +3,7 @@ import { type Identity, ownerOf } from "../../../components/lib/identity.ts";
 import { hostInterfaces } from "../../../stacks/environment/unlabelled.ts";
 import type { Config, Reservation } from "../../../stacks/settings/config.ts";
 import { attempt } from "../../../toolchain/run.ts";
-import { type FactScript, readFacts, shellScript } from "../../observe/facts.ts";
+import { type FactScript, type Facts, readFacts, shellScript } from "../../observe/facts.ts";
 import { type Finding, ok, problem, skipped } from "../../observe/finding.ts";
 
 const TIMEOUT_MS = 10_000;
@@ -11,14 +11,17 @@ const TIMEOUT_MS = 10_000;
 export const LOOK_SEC = "6";
 const RESERVATION = new URL("../../../components/address-reservation/reservation.sh", import.meta.url);
 
-/** The verb of reservation.sh that prints what occupies names, subnets and ports; its facts are `obstacle`. */
+/** The verb of reservation.sh that prints what occupies names, subnets and ports; {@link obstaclesOf} reads it. */
 export const reservationFacts = (
   variables: Readonly<Record<"OWNER" | "INTERFACES" | "SUBNETS" | "PORTS", string>> & { readonly NAMES?: string },
 ): FactScript => ({
   script: RESERVATION,
   variables: { ...variables, LOOK_SEC },
-  call: "obstacles | sed 's/^/obstacle /'",
+  call: "(obstacles && echo complete) | sed 's/^/obstacle /'",
 });
+
+/** What is in the way, in a sentence, by what it occupies: `container/NAME`, `subnet/BLOCK`, `port/ADDRESS:PORT`. */
+export const obstaclesOf = (facts: Facts): Facts => readFacts(facts.all("obstacle").join("\n"));
 
 /** Whether the names, blocks and ports of an environment are free on this host, by the look that an `up` makes. */
 export async function lookAtAddresses(config: Config): Promise<Finding[]> {
@@ -31,18 +34,19 @@ export async function lookAtAddresses(config: Config): Promise<Finding[]> {
     NAMES: reservations.names.join(" "),
   });
   const printed = await attempt("sh", ["-s"], { timeoutMs: TIMEOUT_MS, input: shellScript([obstacles]) });
-  if (printed === undefined) return [skipped("addresses", "addresses and ports could not be checked")];
-  return judgeAddresses(config, readFacts(printed).all("obstacle"));
+  return judgeAddresses(config, obstaclesOf(readFacts(printed ?? "")));
 }
 
-/** What stands in the way of which setting; `obstacles` are lines of reservation.sh. */
-export function judgeAddresses(config: Config, obstacles: readonly string[]): Finding[] {
+/** What stands in the way of which setting. */
+export function judgeAddresses(config: Config, obstacles: Facts): Finding[] {
+  if (obstacles.get("complete") === undefined)
+    return [skipped("addresses", "addresses and ports could not be checked")];
   const { reservations, publishAddress, identity } = config;
   const { lab } = config.nodes;
   const { network } = config.settings[lab];
-  const judge = ({ setting, value }: Reservation<string | number>, id: string, words: string): Finding => {
-    const inTheWay = obstacles.find((line) => line.startsWith(`${words} `));
-    if (inTheWay === undefined) return ok(id, `${words} is free`);
+  const judge = ({ setting, value }: Reservation<string | number>, id: "subnet" | "port", wanted: string): Finding => {
+    const inTheWay = obstacles.get(`${id}/${wanted}`);
+    if (inTheWay === undefined) return ok(id, `${id === "port" ? "port " : ""}${wanted} is free`);
     const [lab, key] = setting.split(".");
     const fix = `set another ${key} in dockernet:${lab} (stacks/Pulumi.${identity.stack}.yaml), or remove what has it`;
     return problem(id, inTheWay, { why: `${setting} is ${value}`, fix });
@@ -50,14 +54,12 @@ export function judgeAddresses(config: Config, obstacles: readonly string[]): Fi
   const lan = reservations.subnets.find(({ setting }) => setting === `${lab}.subnet`);
   return [
     ...reservations.names.flatMap((name) => {
-      const what = obstacles.find((line) => line.startsWith(`${name.replace("/", " ")} `));
+      const what = obstacles.get(name);
       return what === undefined ? [] : [takenName(name, what)];
     }),
     ...reservations.subnets.map((reservation) => judge(reservation, "subnet", reservation.value)),
-    ...reservations.ports.map((reservation) =>
-      judge(reservation, "port", `port ${publishAddress}:${reservation.value}`),
-    ),
-    ...obstacles.filter((line) => line.startsWith("address ")).map((what) => notHere(what, identity)),
+    ...reservations.ports.map((reservation) => judge(reservation, "port", `${publishAddress}:${reservation.value}`)),
+    ...obstacles.all(`address/${publishAddress}`).map((what) => notHere(what, identity)),
     ...(lan && overlap(lan.value, network) ? [lanInOverlay(lab, lan.value, network)] : []),
   ];
 }

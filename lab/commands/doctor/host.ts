@@ -11,7 +11,7 @@ import { type FactScript, type Facts, HOST_FACTS, readFacts, shellScript } from 
 import { type Finding, ok, problem, skipped } from "../../observe/finding.ts";
 import { FIREWALL_FACTS } from "../../observe/firewall/read.ts";
 import { enter } from "./access.ts";
-import { LOOK_SEC, reservationFacts } from "./addresses.ts";
+import { LOOK_SEC, obstaclesOf, reservationFacts } from "./addresses.ts";
 import { judgeEngine } from "./engine.ts";
 import { judgeSettings } from "./engineSettings.ts";
 import { found } from "./finding.ts";
@@ -51,7 +51,7 @@ export async function lookAtHost(config: Config, host: Host, up: boolean): Promi
     ...judgeHost(facts, host.labs),
     ...overlaysOf(host.labs).flatMap((lab) => [
       ...judgeChecks(facts, lab),
-      ...facts.all("obstacle").map((what) => obstacle(what, lab)),
+      ...judgeObstacles(obstaclesOf(facts), config, host.name, lab),
       ...judgeNoise(host.access, entered.noise),
     ]),
     // For another address an `up` makes another certificate.
@@ -173,11 +173,17 @@ function judgeNoise({ user, address }: HostAccess, noise: string): Finding[] {
   return [problem("login-shell", what, { why, fix })];
 }
 
-/** What reservation.sh says: an overlapping block or a name. */
-const obstacle = (what: string, lab: OverlayLab): Finding =>
-  / overlaps /.test(what)
-    ? problem(`${lab}-subnet`, what, {
-        why: "containers of the overlay could not reach what is there, or it would not come up",
-        fix: `set another block in dockernet:${lab} network`,
-      })
-    : problem("name", what, { why: `lab ${lab} needs this name`, fix: "rename or remove it on the host" });
+/** What occupies the overlay's block, or a name that the lab needs on a host. */
+const judgeObstacles = (obstacles: Facts, config: Config, host: string, lab: OverlayLab): Finding[] => [
+  ...hostNames(config, host)
+    .flatMap((name) => obstacles.all(name))
+    .map((what) =>
+      problem("name", what, { why: `lab ${lab} needs this name`, fix: "rename or remove it on the host" }),
+    ),
+  ...obstacles.all(`subnet/${config.settings[lab].network}`).map((what) =>
+    problem(`${lab}-subnet`, what, {
+      why: "containers of the overlay could not reach what is there, or it would not come up",
+      fix: `set another block in dockernet:${lab} network`,
+    }),
+  ),
+];
