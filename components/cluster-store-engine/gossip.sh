@@ -16,7 +16,8 @@ met() {
 # and then watches it, so it can miss its own entry, until the next heartbeat of any engine, up to 20 s later.
 await_gossip() {
   for _ in $(seq 120); do
-    if [ -n "$(ss -H -ltn 'sport = :7946')" ]; then return; fi
+    sockets=$(ss -H -ltn 'sport = :7946') || return
+    if [ -n "$sockets" ]; then return; fi
     sleep 0.5
   done
   echo "it does not listen for gossip on port 7946 after 60 s" >&2
