@@ -16,17 +16,26 @@ after_the_loss() {
     [ "$(date +%s)" -lt "$end" ] || refuse "the member ${ALONE%% *}, which goes on with its data, does not answer with a quorum"
     sleep 1
   done
+  stop_and_copy # the other one may lack writes that this one has
   wipe
   enter
+}
+
+# Sets aside to a copy of the data, which gets that name only when it is whole.
+stop_and_copy() {
+  aside=$STATE/data.before-${ALONE#* }
+  systemctl stop "$UNIT" 2>/dev/null || :
+  stop_nohup
+  [ ! -e "$aside" ] || return 0
+  rm -rf "$aside.part"
+  cp -a "$STATE/data" "$aside.part" || refuse "its data could not be copied to $aside, and was left unchanged"
+  mv "$aside.part" "$aside"
 }
 
 # A cluster of this member, with its data, of which a copy stays
 # (https://etcd.io/docs/v3.4/op-guide/recovery/, https://etcd.io/docs/v2.3/admin_guide/#disaster-recovery).
 go_on_alone() {
-  aside=$STATE/data.before-${ALONE#* }
-  systemctl stop "$UNIT" 2>/dev/null || :
-  stop_nohup
-  [ -e "$aside" ] || cp -a "$STATE/data" "$aside"
+  stop_and_copy
   [ -z "$TLS" ] || sh -c "$(copy_certificates)"
   # shellcheck disable=SC2046 # one word a flag
   env $(architecture_variable) NO_PROXY='*' "$(program_folder)/etcd" $(arguments) --force-new-cluster </dev/null >"$STATE/alone.log" 2>&1 &

@@ -88,17 +88,22 @@ locked() {
 }
 
 install_package() {
-  [ -x /usr/bin/etcd ] && [ -x /usr/bin/etcdctl ] && return
+  if [ ! -x /usr/bin/etcd ] || [ ! -x /usr/bin/etcdctl ]; then install_packages; fi
+}
+
+install_packages() {
   missing=$(for each in etcd-server etcd-client; do dpkg-query -W -f '${Status}' "$each" 2>/dev/null | grep -q 'ok installed$' || echo "$each"; done)
   if id etcd >/dev/null 2>&1 || [ -e /etc/default/etcd ]; then : >"$HAD_ETCD"; fi
   was=$(systemctl is-enabled etcd.service 2>/dev/null || :)
   echo "$missing" >>"$PACKAGES"
   # Debian's package starts a member of its own at installation, on the same ports.
   systemctl mask --runtime --quiet etcd.service 2>/dev/null || true
+  code=0
   # shellcheck disable=SC2086 # one word a package
-  apt_get install --no-install-recommends $missing
-  systemctl unmask --runtime --quiet etcd.service
-  [ "$was" = enabled ] || systemctl disable --quiet etcd.service 2>/dev/null
+  (apt_get install --no-install-recommends $missing) || code=$?
+  systemctl unmask --runtime --quiet etcd.service || [ $? = 127 ] # a host without systemctl
+  [ "$code" -eq 0 ] || exit "$code"
+  [ "$was" = enabled ] || systemctl disable --quiet etcd.service 2>/dev/null || [ $? = 127 ]
 }
 
 # An interrupted download stays in /var/tmp, which is cleared by age, and the next attempt continues it.

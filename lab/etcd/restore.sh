@@ -25,10 +25,13 @@ systemd() { [ -e "$UNIT_FILE" ]; }
 
 flag() { last_command | sed -n "s/.* --$1 \([^ ]*\).*/\1/p"; }
 
-pid() {
-  for each in $(pidof etcd); do
-    if tr '\0' ' ' <"/proc/$each/cmdline" | grep -Fq -- "etcd --name $NAME --initial-advertise"; then echo "$each"; fi
+# Whether the member runs; sets pid. Only the exit code 1 of pidof(8) means that no etcd does.
+runs() {
+  all=$(pidof etcd) || [ $? = 1 ] || refuse "pidof fails on this host, so it is unknown whether it runs; install sysvinit-utils"
+  for pid in $all; do
+    if tr '\0' ' ' <"/proc/$pid/cmdline" | grep -Fq -- "etcd --name $NAME --initial-advertise"; then return; fi
   done
+  return 1
 }
 
 look() {
@@ -39,7 +42,7 @@ look() {
   echo "complaint $(complaint)"
   written=$(find "$DATA/member/wal" -name '*.wal' -printf '%T@\n' 2>/dev/null | sort -n | tail -n 1)
   [ -z "$written" ] || echo "written ${written%.*}"
-  [ -n "$(pid)" ] || return 0
+  runs || return 0
   echo "running yes"
   ! healthy "$OWN_MEMBER" || echo "healthy yes"
   keys own "$OWN_MEMBER" local 2>/dev/null || true
@@ -62,8 +65,8 @@ halt() {
 stop_member() {
   if systemd; then
     systemctl stop "$UNIT"
-  elif [ -n "$(pid)" ]; then
-    SCRATCH_PID=$(pid)
+  elif runs; then
+    SCRATCH_PID=$pid
     end_etcd
   fi
 }

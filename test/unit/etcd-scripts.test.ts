@@ -1,0 +1,59 @@
+import assert from "node:assert/strict";
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { etcdText } from "../../lab/observe/etcd/script.ts";
+import { scratchFolder } from "../workshop.ts";
+import { fakePrograms } from "./fakes.ts";
+
+const MEMBER = new URL("../../components/etcd-cluster/member.sh", import.meta.url);
+const RESTORE = new URL("../../lab/etcd/restore.sh", import.meta.url);
+
+/** A member with data in a folder, on a host whose programs are these. */
+function member(script: URL, programs: Readonly<Record<string, string>>) {
+  const [{ program, sh, folder }, state] = [fakePrograms(), scratchFolder()];
+  for (const [name, text] of Object.entries({ systemctl: "", ...programs })) program(name, text);
+  mkdirSync(join(state, "data"));
+  writeFileSync(join(state, "data/wal"), "all writes");
+  const paths = `STATE=${state} DATA=${state}/data ASIDE=${state}/aside PACKAGES=${state}/packages HAD_ETCD=${state}/had`;
+  const variables = { NAME: "of-a-test", ALONE: "other lost", SOURCE: "package" };
+  return { state, folder, program, run: (verb: string) => sh(etcdText(script, `${paths}\n${verb}`, variables)).status };
+}
+
+describe("the data of an etcd member", () => {
+  it("is not set aside for a restore while it is unknown whether etcd runs", () => {
+    const { state, program, run } = member(RESTORE, { pidof: "exit 127" });
+    assert.notEqual(run("halt"), 0);
+    assert.deepEqual(readdirSync(state), ["data"]);
+    program("pidof", "exit 1");
+    assert.equal(run("halt"), 0);
+    assert.deepEqual(readdirSync(state), ["aside"]);
+  });
+
+  const copy = (state: string) => readFileSync(join(state, "data.before-lost/wal"), "utf8");
+
+  it("is copied whole before it goes on alone, also after a copy that broke off", () => {
+    const { state, program, run } = member(MEMBER, { env: "exit 1", cp: 'mkdir "$3"; echo all >"$3/wal"; exit 1' });
+    assert.notEqual(run("go_on_alone"), 0);
+    program("cp", 'exec /bin/cp "$@"');
+    run("go_on_alone");
+    assert.equal(copy(state), "all writes");
+  });
+
+  it("is copied before it joins the one that goes on alone, which may lack its last writes", () => {
+    const { state, run } = member(MEMBER, {});
+    assert.equal(run("find_cluster() { :; }; enter() { :; }; after_the_loss"), 0);
+    assert.deepEqual([existsSync(join(state, "data")), copy(state)], [false, "all writes"]);
+  });
+});
+
+describe("the installation of etcd's package", () => {
+  it("leaves the host's own etcd.service unmasked if it fails", () => {
+    const { folder, run } = member(MEMBER, { "apt-get": "exit 100", systemctl: 'echo "$1" >>"$0.verbs"' });
+    assert.notEqual(run("install_packages"), 0);
+    assert.match(readFileSync(join(folder, "systemctl.verbs"), "utf8"), /^mask\nunmask$/m);
+  });
+
+  it("needs no systemctl", () => {
+    assert.equal(member(MEMBER, { "apt-get": "", systemctl: "exit 127" }).run("install_packages"), 0);
+  });
+});
