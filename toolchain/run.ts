@@ -21,6 +21,9 @@ export const errorTail = (error: unknown, lines = 20): string => {
   return (stderr.trim() || stdout.trim() || message).split("\n").slice(-lines).join("\n");
 };
 
+/** A command has exceeded its time limit. */
+export class TimeoutError extends Error {}
+
 export interface RunOptions {
   readonly cwd?: string;
   readonly env?: NodeJS.ProcessEnv;
@@ -60,7 +63,7 @@ export async function runForBytes(command: string, args: readonly string[], opti
   const end = () => running.child.kill("SIGKILL");
   if (signal?.aborted) end();
   signal?.addEventListener("abort", end, { once: true });
-  const late = (cause?: unknown) => new Error(`${command} was not done in ${timeoutMs} ms`, { cause });
+  const late = (cause?: unknown) => new TimeoutError(`${command} was not done in ${timeoutMs} ms`, { cause });
   const { stdout } = await running
     .catch((error) => {
       Object.assign(error, { stdout: String(error.stdout), stderr: String(error.stderr) });

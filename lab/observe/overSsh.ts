@@ -11,6 +11,9 @@ const FRAME = readScript(new URL("../../components/host-script/frame.sh", import
 /** Exit code of ssh if ssh itself failed (ssh(1)). */
 const SSH_FAILED = 255;
 
+/** The login succeeded, and the shell ended before it ran the command. */
+export class LoginShellError extends Error {}
+
 export interface Answer {
   readonly text: string;
   /** What the login shell itself printed on standard output. */
@@ -120,6 +123,6 @@ function onItsOwn(access: HostAccess, error: Error & { stdout?: string; stderr?:
 }
 
 const loginShellEnded = ({ user, address }: HostAccess, code: number, said: string): Error =>
-  new Error(
+  new LoginShellError(
     `the login shell of ${user}@${address} ended with exit code ${code} before it ran a command; it printed ${JSON.stringify(said.slice(0, 100))}`,
   );

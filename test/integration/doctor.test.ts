@@ -286,6 +286,18 @@ describe("lab doctor on a user's hosts", function () {
     for (const { server: each } of [mute, web, shut]) each.close();
   });
 
+  it("distinguishes a login that hangs from one that ends, and blames sudo for neither", async () => {
+    const forced = async (command: string) => {
+      const own = join(work, uniqueName("key"));
+      await run("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", own]);
+      const line = `command="${command}" ${readFileSync(`${own}.pub`, "utf8")}`;
+      await on(0, "sh", "-c", 'echo "$0" >>/root/.ssh/authorized_keys', line);
+      return refused({ keyFile: own, sudo: true });
+    };
+    assert.match(await forced("exit 3"), /^problem login-shell: .* 3 /);
+    assert.match(await forced("sleep 30"), /^problem ssh: .* 20 s$/);
+  });
+
   it("shows both fingerprints if a host key differs", async () => {
     const { server } = host(0);
     const [theirs, ours] = [server.connection.hostKey, server.otherKey].map(fingerprint);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { attempt, run, which } from "../../toolchain/run.ts";
+import { attempt, run, TimeoutError, which } from "../../toolchain/run.ts";
 import { scratchFolder } from "../workshop.ts";
 
 describe("run", () => {
@@ -13,7 +13,7 @@ describe("run", () => {
 
   it("treats a command that times out as failed, even if it then exits with 0", async () => {
     const obedient = "trap 'exit 0' TERM; sleep 5 & wait";
-    await assert.rejects(run("sh", ["-c", obedient], { timeoutMs: 200 }), /sh was not done in 200 ms/);
+    await assert.rejects(run("sh", ["-c", obedient], { timeoutMs: 200 }), TimeoutError);
   });
 });
 

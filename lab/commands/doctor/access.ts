@@ -3,9 +3,9 @@ import { statSync } from "node:fs";
 import { jumpCommand } from "../../../components/lib/sshOptions.ts";
 import type { HostAccess, JumpAccess } from "../../../stacks/checks/schema.ts";
 import { agentProblem, isPublic } from "../../../stacks/settings/userKey.ts";
-import { attempt, errorTail, run } from "../../../toolchain/run.ts";
+import { attempt, errorTail, run, TimeoutError } from "../../../toolchain/run.ts";
 import { type Finding, problem } from "../../observe/finding.ts";
-import { askOverSsh, inCheckout } from "../../observe/overSsh.ts";
+import { askOverSsh, inCheckout, LoginShellError } from "../../observe/overSsh.ts";
 import { readSshBanner, type SshBanner } from "../../observe/sshBanner.ts";
 
 /** Time for a host to take a connection, and again to show its banner. */
@@ -27,19 +27,29 @@ export async function enter(access: HostAccess, script: string): Promise<Entered
   const { jump } = access;
   const refused = (jump && (await keyProblemOf(jump))) ?? (await keyProblemOf(access));
   if (refused) return { refused };
+  const timeoutMs = LOOK_MS * (access.slowness ?? 1);
   try {
-    const { text: printed, noise } = await askOverSsh(
-      access,
-      script,
-      { timeoutMs: LOOK_MS * (access.slowness ?? 1) },
-      ownOptions(access),
-    );
+    const { text: printed, noise } = await askOverSsh(access, script, { timeoutMs }, ownOptions(access));
     return { printed, noise };
   } catch (error) {
+    if (error instanceof LoginShellError) return { refused: ended(error) };
+    if (error instanceof TimeoutError) return { refused: late(access, timeoutMs) };
     const said = errorTail((error as Error).cause ?? error, 3);
     return { refused: (await unreached(access, said)) ?? (await refusal(access, said)) };
   }
 }
+
+const ended = ({ message }: LoginShellError): Finding =>
+  problem("login-shell", message, {
+    why: "all scripts run by commands over SSH",
+    fix: "take the exit out of ~/.bashrc or the like there, or the forced command out of ~/.ssh/authorized_keys",
+  });
+
+const late = ({ user, address }: HostAccess, timeoutMs: number): Finding =>
+  problem("ssh", `${user}@${address} did not answer within ${timeoutMs / 1_000} s`, {
+    why: "it is busy or slow, or something in its login waits",
+    fix: "see what keeps it busy there (uptime); for a slow host set slowness in dockernet:hosts",
+  });
 
 /** What ssh says of a connection that ended before a login at the host. */
 const NO_LOGIN =
@@ -75,7 +85,7 @@ async function readBannerThrough(jump: JumpAccess, access: HostAccess): Promise<
     return line === "" ? { kind: "closed" } : { kind: "banner", line: line.split("\n")[0]?.trim() ?? "" };
   } catch (error) {
     const said = errorTail(error, 3);
-    if (/was not done in/.test(said) || /connect failed: .*timed out/i.test(said)) return { kind: "silent" };
+    if (error instanceof TimeoutError || /connect failed: .*timed out/i.test(said)) return { kind: "silent" };
     if (/connect failed: Connection refused/i.test(said)) return { kind: "refused" };
     if (/connect failed: /i.test(said)) return { kind: "unreachable" };
     if (/administratively prohibited/.test(said)) {
@@ -175,16 +185,6 @@ async function refusal(access: HostAccess, said: string, label = ""): Promise<Fi
   }
   if (/sudo|sudoers/i.test(said)) {
     return wrong("sudo", `sudo refuses ${user}: ${said}`, "the labs need root", "see sudoers(5)");
-  }
-  if (/^the login shell of/.test(said)) {
-    const fix = "take the exit out of ~/.bashrc or the like there, or the forced command out of ~/.ssh/authorized_keys";
-    return wrong("login-shell", said, "all scripts run by commands over SSH", fix);
-  }
-  const late = /was not done in (\d+) ms/.exec(said)?.[1];
-  if (late !== undefined) {
-    const what = `${user}@${address} did not answer within ${Number(late) / 1_000} s`;
-    const fix = "see what keeps it busy there (uptime); for a slow host set slowness in dockernet:hosts";
-    return wrong("ssh", what, "it is busy or slow, or something in its login waits", fix);
   }
   const what = `SSH login as ${user}@${address} failed: ${said}`;
   return wrong("ssh", what, "all scripts run over SSH", `ssh -v ${through}-p ${port} ${user}@${address}`);
