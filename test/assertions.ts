@@ -11,7 +11,7 @@ export const messageOf = (failing: Promise<unknown>): Promise<string> =>
 /** For `assert.throws` and `assert.rejects`: an error whose message has these values, in this order and in any words. */
 export const naming =
   (...values: readonly string[]) =>
-  ({ message }: Error): true => {
+  ({ message }: Pick<Error, "message">): true => {
     let rest = message;
     for (const value of values) {
       assert.ok(rest.includes(value), `no ${value} in its place: ${message}`);

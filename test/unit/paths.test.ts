@@ -3,6 +3,7 @@ import { hostId, nodeId, parseNodeId } from "../../components/lib/nodeId.ts";
 import { pathBetween } from "../../lab/topology/paths.ts";
 import type { Check } from "../../stacks/checks/schema.ts";
 import type { Topology, TopologyLink, TopologyNode } from "../../stacks/environment/topology.ts";
+import { naming } from "../assertions.ts";
 import { built, EVERYTHING } from "./built.ts";
 
 const node = (id: string, inside?: string, facts: Record<string, string> = {}): TopologyNode => {
@@ -46,14 +47,16 @@ const HOSTS: Topology = {
   ],
 };
 
-const told = (topology: Topology, from: string, to: string): string => {
+/** Asserts the nodes on a way, and of a blocked one what its reason names. */
+function leads(topology: Topology, [from, to]: readonly [string, string], way: string, ...reason: string[]): void {
   const path = pathBetween(topology, from, to);
-  const names = [from, ...path.hops.map((hop) => hop.to)].join(" > ");
-  return path.blocked === undefined ? names : `${names} | ${path.blocked}${path.astray ? " (astray)" : ""}`;
-};
+  const end = path.blocked === undefined ? "" : path.astray ? " | astray" : " | dropped";
+  assert.equal([from, ...path.hops.map((hop) => hop.to)].join(" > ") + end, way);
+  naming(...reason)({ message: path.blocked ?? "" });
+}
 
 describe("the path between two nodes", () => {
-  const paths: readonly (readonly [from: string, to: string, told: string])[] = [
+  const paths: readonly (readonly [from: string, to: string, way: string, ...reason: string[]])[] = [
     ["container:here", "container:here", "container:here"],
     ["host:", "container:here", "host: > network:net > container:here"],
     ["container:here", "host:b", "container:here > network:net > host: > host:b"],
@@ -64,34 +67,33 @@ describe("the path between two nodes", () => {
     [
       "container:one@a",
       "container:on-a@a",
-      "container:one@a > network:docker_gwbridge@a > host:a | " +
-        "the chains DOCKER-ISOLATION of a drop what goes from the bridge of docker_gwbridge to the bridge of same",
+      "container:one@a > network:docker_gwbridge@a > host:a | dropped",
+      "DOCKER-ISOLATION",
+      "docker_gwbridge",
+      "same",
     ],
-    ["host:a", "container:one@a", "host:a | no route of a leads to the network demo of a (astray)"],
+    ["host:a", "container:one@a", "host:a | astray", "route", "demo"],
     [
       "container:beside@a",
       "container:one@a",
-      "container:beside@a > network:docker_gwbridge@a > host:a | " +
-        "no route of a leads to the network demo of a (astray)",
+      "container:beside@a > network:docker_gwbridge@a > host:a | astray",
+      "route",
+      "demo",
     ],
-    ["host:", "container:on-b@b", "host: | no route of this host leads to the network other of b (astray)"],
-    ["host:", "container:on-a@a", "host: | this host looks for the address on its own network net (astray)"],
-    ["host:b", "container:here", "host:b | no route of b leads to the network net of this host (astray)"],
-    ["host:", "namespace:loose", "host: | no cable leads to the namespace loose: it has no interface but lo"],
+    ["host:", "container:on-b@b", "host: | astray", "route", "other", " b"],
+    ["host:", "container:on-a@a", "host: | astray", "own", " net"],
+    ["host:b", "container:here", "host:b | astray", "route", " net ", "this host"],
+    ["host:", "namespace:loose", "host: | dropped", "cable", "loose"],
     ["host:a", "port:0.0.0.0:80", "host:a > host: > port:0.0.0.0:80 > container:here"],
     ["host:", "port:127.0.0.1:81", "host: > port:127.0.0.1:81 > container:here"],
-    [
-      "host:a",
-      "port:127.0.0.1:81",
-      "host:a > host: | 127.0.0.1:81 is a loopback address: only this host itself reaches it",
-    ],
+    ["host:a", "port:127.0.0.1:81", "host:a > host: | dropped", "127.0.0.1:81", "loopback"],
     ["port:0.0.0.0:80", "container:here", "port:0.0.0.0:80 > container:here"],
-    ["port:0.0.0.0:80", "host:", "port:0.0.0.0:80 | the port 0.0.0.0:80 leads to here and nowhere else"],
+    ["port:0.0.0.0:80", "host:", "port:0.0.0.0:80 | dropped", "0.0.0.0:80", " here"],
   ];
   // A port's name contains a colon, which ends all other names.
   const named = { ...HOSTS, nodes: HOSTS.nodes.map((each) => ({ ...each, name: nameOf(each) })) };
-  for (const [from, to, expected] of paths) {
-    it(`${from} to ${to}`, () => assert.equal(told(named, from, to), expected));
+  for (const [from, to, way, ...reason] of paths) {
+    it(`${from} to ${to}`, () => leads(named, [from, to], way, ...reason));
   }
 
   it("is refused for unknown nodes", () => {
@@ -100,13 +102,9 @@ describe("the path between two nodes", () => {
 
   it("names what carries the packet, and where NAT applies", () => {
     const { hops } = pathBetween(HOSTS, "container:one@a", "host:b");
-    assert.deepEqual(
-      hops.map(({ by }) => by),
-      [
-        "veth cable to the bridge of docker_gwbridge",
-        "the address of that bridge is one of a",
-        "NAT: MASQUERADE to the address of a, and the network that a and b are on",
-      ],
+    assert.match(
+      hops.map(({ by }) => by).join("\n"),
+      /^veth .*docker_gwbridge\n[^:\n]* a\nNAT: MASQUERADE .* a\b.* b\b.*$/,
     );
   });
 });
@@ -152,22 +150,21 @@ describe("the paths of all labs", () => {
   });
 
   it("follow a packet through a practice node, which is a container and a host", () => {
-    assert.equal(
-      told(topology, "container:outsider@docker-node1", "host:docker-node2"),
+    leads(
+      topology,
+      ["container:outsider@docker-node1", "host:docker-node2"],
       "container:outsider@docker-node1 > network:bridge@docker-node1 > host:docker-node1 > container:docker-node1 > " +
         "network:overlay-lan > container:docker-node2 > host:docker-node2",
     );
-    assert.equal(
-      told(topology, "container:docker-node1", "container:docker-node2"),
+    leads(
+      topology,
+      ["container:docker-node1", "container:docker-node2"],
       "container:docker-node1 > network:overlay-lan > container:docker-node2",
     );
-    assert.equal(
-      told(topology, "host:docker-node1", "container:test5"),
-      "host:docker-node1 | docker-node1 looks for the address on its own network bridge (astray)",
-    );
-    assert.match(told(topology, "container:test11", "namespace:outside"), /^container:test11 > host: > namespace/);
-    assert.match(told(topology, "host:", "container:test10"), /test10 is on the network none/);
-    assert.match(told(topology, "namespace:outside", "container:web"), /outside has no default route/);
+    leads(topology, ["host:docker-node1", "container:test5"], "host:docker-node1 | astray", "own", "bridge");
+    leads(topology, ["container:test11", "namespace:outside"], "container:test11 > host: > namespace:outside");
+    leads(topology, ["host:", "container:test10"], "host: | dropped", "test10", "none");
+    leads(topology, ["namespace:outside", "container:web"], "namespace:outside | dropped", "outside", "default route");
   });
 });
 

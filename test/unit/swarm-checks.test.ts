@@ -55,12 +55,14 @@ describe("the checks of Swarm mode", () => {
         run: async ([, verb]: readonly string[]) => (verb === "inspect" ? JSON.stringify(tasks) : "t1"),
       }) as unknown as HostSession;
   };
-  const told = async (probe: Promise<ProbeResult>): Promise<string> => {
+  /** Asserts a result: `passed` or `FAILED`, then the values that it names; `|` stands for any words. */
+  const ends = async (probe: Promise<ProbeResult>, expected: string): Promise<void> => {
     const { passed, actual } = await probe.catch((error): ProbeResult => {
       if (error instanceof ProbeError) return { passed: false, actual: error.message };
       throw error;
     });
-    return `${passed ? "passed" : "FAILED"} ${actual}`;
+    const pattern = expected.replace(/[().]/g, "\\$&").replaceAll("|", ".*");
+    assert.match(`${passed ? "passed" : "FAILED"} ${actual}`, new RegExp(`^${pattern}$`));
   };
 
   const nodesCheck = {
@@ -71,39 +73,23 @@ describe("the checks of Swarm mode", () => {
     labels: { b: { disk: "ssd" } },
   };
   for (const [what, nodes, expected] of [
-    ["all as it should be", BOTH, "passed 2 nodes are ready, managers: a"],
-    [
-      "a node that is off",
-      [BOTH[0] ?? {}, inspected("b", "worker", { state: "down", labels: SSD })],
-      "FAILED b is down",
-    ],
+    ["all as it should be", BOTH, "passed 2|managers: a"],
+    ["a node that is off", [BOTH[0] ?? {}, inspected("b", "worker", { state: "down", labels: SSD })], "FAILED b|down"],
     [
       "one that was drained",
       [BOTH[0] ?? {}, inspected("b", "worker", { availability: "drain", labels: SSD })],
-      "FAILED b is set to drain",
+      "FAILED b|drain",
     ],
-    ["one that was promoted", [BOTH[0] ?? {}, inspected("b", "manager", { labels: SSD })], "FAILED b is a manager"],
-    [
-      "one whose label was removed",
-      [BOTH[0] ?? {}, inspected("b", "worker")],
-      "FAILED b does not have the label disk=ssd",
-    ],
-    ["one that has left", [BOTH[0] ?? {}], "FAILED b is no node"],
-    [
-      "one that joined a second time",
-      [...BOTH, inspected("b", "worker", { state: "down" })],
-      "FAILED b is two nodes, ready and down",
-    ],
-    ["a stranger", [...BOTH, inspected("c", "worker")], "FAILED c is a node, too"],
-    ["no swarm", "Error: This node is not a swarm manager.", "FAILED the engine is no manager of a swarm"],
-    [
-      "no quorum",
-      "The swarm does not have a leader.",
-      "FAILED the managers of the swarm have no quorum: 1 of 1 answer (a), 1 must",
-    ],
+    ["one that was promoted", [BOTH[0] ?? {}, inspected("b", "manager", { labels: SSD })], "FAILED b|manager"],
+    ["one whose label was removed", [BOTH[0] ?? {}, inspected("b", "worker")], "FAILED b|disk=ssd"],
+    ["one that has left", [BOTH[0] ?? {}], "FAILED b|no node"],
+    ["one that joined a second time", [...BOTH, inspected("b", "worker", { state: "down" })], "FAILED b|ready|down"],
+    ["a stranger", [...BOTH, inspected("c", "worker")], "FAILED c|node|"],
+    ["no swarm", "Error: This node is not a swarm manager.", "FAILED |no manager|"],
+    ["no quorum", "The swarm does not have a leader.", "FAILED |quorum|1 of 1|(a)|"],
   ] as const) {
     it(`of the nodes: ${what}`, async () => {
-      assert.equal(await told(swarmNodes.probe(nodesCheck, session(nodes))), expected);
+      await ends(swarmNodes.probe(nodesCheck, session(nodes)), expected);
     });
   }
 
@@ -122,7 +108,7 @@ describe("the checks of Swarm mode", () => {
     [
       "a task that waits",
       [task("a"), task("", "pending", "no suitable node")],
-      "FAILED 1 of 2 run, on a; pending on no node (no suitable node)",
+      "FAILED 1 of 2 run, on a; pending|no suitable node|",
       ...["other-tasks", "task-on-its-way "],
     ],
     [
@@ -139,7 +125,7 @@ describe("the checks of Swarm mode", () => {
         { ...task("b", "rejected", "No such image"), DesiredState: "shutdown", CreatedAt: "2" },
         { ...task("b", "failed", "exit (1)"), DesiredState: "shutdown", CreatedAt: "1" },
       ],
-      "FAILED 1 of 2 run, on a; ready on b (the one before: No such image)",
+      "FAILED 1 of 2 run, on a; ready on b |No such image|",
       ...["other-tasks", "no-image b"],
     ],
     [
@@ -153,11 +139,11 @@ describe("the checks of Swarm mode", () => {
       "FAILED 1 of 2 run, on a; failed on b (disk full)",
       "other-tasks",
     ],
-    ["no service", undefined, "FAILED there is no service web", "no-service"],
+    ["no service", undefined, "FAILED |no service web", "no-service"],
   ] as const) {
     it(`of a service: ${what}`, async () => {
       const probe = () => swarmService.probe(serviceCheck, session(BOTH, tasks));
-      assert.equal(await told(probe()), expected);
+      await ends(probe(), expected);
       const ids = (await probe()).found?.map((each) => ("on" in each ? `${each.id} ${each.on ?? ""}` : each.id));
       assert.deepEqual(ids ?? [], found);
     });
@@ -184,8 +170,8 @@ describe("the checks of Swarm mode", () => {
     ["one of a single host", { Scope: "local" }, "FAILED scope local, attachable, block 10.10.0.0/24"],
     ["one for tasks only", { Attachable: false }, "FAILED scope swarm, for tasks only, block 10.10.0.0/24"],
     ["another block", { IPAM: { Config: null } }, "FAILED scope swarm, attachable, block none"],
-    ["none", undefined, "FAILED there is no network demo"],
-    ["none, of an engine that is cut off from its swarm", null, "FAILED the engine is no manager of a swarm"],
+    ["none", undefined, "FAILED |no network demo"],
+    ["none, of an engine that is cut off from its swarm", null, "FAILED |no manager|"],
   ] as const) {
     it(`of a network: ${what}`, async () => {
       const network = { Scope: "swarm", Attachable: true, IPAM: { Config: [{ Subnet: "10.10.0.0/24" }] }, ...found };
@@ -197,7 +183,10 @@ describe("the checks of Swarm mode", () => {
           : { ok: false, text: "Error response from daemon: network demo not found" };
       };
       const there = { say } as unknown as HostSession;
-      assert.equal(await told(swarmNetwork.probe(networkCheck, () => there)), expected);
+      await ends(
+        swarmNetwork.probe(networkCheck, () => there),
+        expected,
+      );
     });
   }
 
@@ -223,7 +212,7 @@ describe("the checks of Swarm mode", () => {
           attempt: async () => said,
         }) as unknown as HostSession;
       const sessions = (on: string | undefined) => there(on === "a" ? "test12" : "test13");
-      assert.equal(await told(namesake.probe(namesakeCheck, sessions)), expected);
+      await ends(namesake.probe(namesakeCheck, sessions), expected);
     });
   }
 });

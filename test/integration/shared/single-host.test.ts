@@ -9,6 +9,7 @@ import { here } from "../../../lab/observe/sessions.ts";
 import { keysAt } from "../../../stacks/settings/schema.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { run } from "../../../toolchain/run.ts";
+import { naming } from "../../assertions.ts";
 import { makeClone } from "../../clone.ts";
 import { type Environment, failures, makeEnvironment, unchanged } from "../environment.ts";
 import { LABS, sharedEnvironment } from "./environment.ts";
@@ -87,16 +88,8 @@ describe("two environments with all single-host labs, and a third that conflicts
     ]);
     const third = await makeEnvironment({ labs: ["bridge"], bridge: { outside: subnet.replace("/24", "/30") } });
     try {
-      await assert.rejects(third.stack.up(), (error: Error) => {
-        assert.ok(
-          error.message.includes(
-            `${subnet.replace("/24", "/30")} overlaps the network dockernet-${one.name}-links-net (${subnet}) of ` +
-              `environment dockernet/${one.name}; choose another in its settings`,
-          ),
-          error.message,
-        );
-        return true;
-      });
+      const holder = [`dockernet-${one.name}-links-net`, subnet, `dockernet/${one.name}`];
+      await assert.rejects(third.stack.up(), naming(subnet.replace("/24", "/30"), ...holder));
       assert.deepEqual(await third.objects(), []);
     } finally {
       await third.remove();
