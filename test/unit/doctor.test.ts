@@ -213,8 +213,8 @@ describe("lab doctor judges", () => {
     const config = parseConfig({ project: "dockernet", stack: "mine" }, raw);
     const taken = ["container/dockernet-mine-web", "address/127.0.0.1", "port/127.0.0.1:80"];
     const said = taken.map((each) => `${each} in any words`).join("\n");
-    // A look that ended early has not shown that the rest is free.
-    assert.deepEqual(bad(judgeAddresses(config, readFacts(said))), ["skipped addresses"]);
+    const halfWay = judgeAddresses(config, readFacts(`${taken[0]} in any words`)).map(({ id }) => id);
+    assert.deepEqual(halfWay, ["name", "overlay-subnet", "addresses"]);
     const judged = judgeAddresses(config, readFacts(`${said}\ncomplete`));
     assert.deepEqual(bad(judged), ["problem name", "problem port", "problem address", "problem overlay-subnet"]);
     const port = judged.find(({ id }) => id === "port");

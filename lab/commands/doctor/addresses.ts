@@ -39,8 +39,6 @@ export async function lookAtAddresses(config: Config): Promise<Finding[]> {
 
 /** What stands in the way of which setting. */
 export function judgeAddresses(config: Config, obstacles: Facts): Finding[] {
-  if (obstacles.get("complete") === undefined)
-    return [skipped("addresses", "addresses and ports could not be checked")];
   const { reservations, publishAddress, identity } = config;
   const { lab } = config.nodes;
   const { network } = config.settings[lab];
@@ -52,7 +50,7 @@ export function judgeAddresses(config: Config, obstacles: Facts): Finding[] {
     return problem(id, inTheWay, { why: `${setting} is ${value}`, fix });
   };
   const lan = reservations.subnets.find(({ setting }) => setting === `${lab}.subnet`);
-  return [
+  const findings = [
     ...reservations.names.flatMap((name) => {
       const what = obstacles.get(name);
       return what === undefined ? [] : [takenName(name, what)];
@@ -62,6 +60,10 @@ export function judgeAddresses(config: Config, obstacles: Facts): Finding[] {
     ...obstacles.all(`address/${publishAddress}`).map((what) => notHere(what, identity)),
     ...(lan && overlap(lan.value, network) ? [lanInOverlay(lab, lan.value, network)] : []),
   ];
+  if (obstacles.get("complete") !== undefined) return findings;
+  // A look that ended early has not shown that the rest is free.
+  const unseen = skipped("addresses", "addresses and ports could not be checked");
+  return [...findings.filter(({ level }) => level !== "ok"), unseen];
 }
 
 /** What frees the name of an object. */
