@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { runDoctor } from "../../lab/commands/doctor/doctor.ts";
 import { explain } from "../../lab/commands/explain/explain.ts";
@@ -7,6 +7,8 @@ import { inspect, inspectTables } from "../../lab/commands/inspect/inspect.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { accusations } from "../integration/accusations.ts";
 import { type Environment, failures, makeEnvironment, unchanged } from "../integration/environment.ts";
+import { labCommand } from "../integration/labCommand.ts";
+import { scratchFolder } from "../workshop.ts";
 import { keepsLatecomer, NODES, node, on } from "./nodes.ts";
 
 describe("an environment with the overlay lab, on practice nodes", function () {
@@ -79,6 +81,30 @@ describe("an environment with the overlay lab, on practice nodes", function () {
     assert.match(text, /vxlan0 +VXLAN network \d+: .* 4789/);
     const outsider = await explain(lab.name, await lab.outputs(), "outsider", 80);
     assert.match(outsider.text, /NAT +POSTROUTING -s 172\.17\.0\.0\/16/);
+  });
+
+  it("is explained by lab explain: a host, a member, the overlay and an interface", async () => {
+    const outputs = await lab.outputs();
+    const address = outputs.hosts[NODES[1]]?.address;
+    for (const [object, row] of [
+      [NODES[1], `Store: +etcd://${address}:2379`],
+      [`member:${NODES[1]}`, "Quorum: .* 2 of 2 .*"],
+      [`demo@${NODES[0]}`, `FDB: .* ${address}`],
+      ["interface:eth0", `Is: +eth0 up ${address}/24, veth.*`],
+    ] as const) {
+      const { text, code } = await explain(lab.name, outputs, object, 80);
+      assert.match(text, new RegExp(`^${row}$`, "m"));
+      assert.equal(code, 0, text);
+    }
+  });
+
+  it("tells its backup, and the plan to restore it, as JSON", async () => {
+    const file = join(scratchFolder(), "etcd.tar");
+    const taken = JSON.parse((await labCommand(lab, "backup", file, "--json")).stdout);
+    assert.deepEqual([taken.file, taken.bytes, Object.keys(taken.members)], [file, statSync(file).size, NODES]);
+    const plan = JSON.parse((await labCommand(lab, "restore", file, "--json", "--dry-run")).stdout);
+    assert.deepEqual(Object.keys(plan), ["environment", "file", "manifest", "members", "risks", "steps"]);
+    assert.deepEqual(plan.manifest.keys, taken.keys);
   });
 
   it("leaves nothing of a refused duplicate behind", async () => {

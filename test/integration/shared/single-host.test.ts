@@ -67,6 +67,11 @@ describe("two environments with all single-host labs, and a third that conflicts
       Object.values((await here().containers()).get(`dockernet-${one.name}-test5`)?.addresses ?? {})[0] ?? "";
     assert.match(await tell(address), /^Owner: .*-test5 .* bridge$/m);
     assert.match(await tell("127.0.0.1"), /^127\.0\.0\.1 is a loopback address/);
+    assert.match(await tell("192.168.1.2"), /^Owner: .*-test2 .* veth-test2$/m);
+    assert.match(
+      await tell(new URL(outputs.urls.web ?? "").port),
+      /^Leads to: +80\/tcp .*-web, .*\n(.*\n)*Rule: .* DNAT /m,
+    );
     await assert.rejects(tell("no-such-thing"), / no-such-thing\b.* \[KIND:\]NAME/);
   });
 
