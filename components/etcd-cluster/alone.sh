@@ -21,7 +21,7 @@ after_the_loss() {
   enter
 }
 
-# Sets aside to a copy of the data, which gets that name only when it is whole.
+# Stops the member and copies its data; sets `aside` to the copy, which gets that name only when it is whole.
 stop_and_copy() {
   aside=$STATE/data.before-${ALONE#* }
   systemctl stop "$UNIT" 2>/dev/null || :
