@@ -1,10 +1,9 @@
 import { isAddress } from "../../components/lib/cidr.ts";
 import { hostOf } from "../../components/lib/nodeId.ts";
-import type { EngineSetting } from "../../stacks/labs/describe.ts";
 import type { Source, Target } from "../checks/fields.ts";
 import { type Check, participantsOf } from "../checks/kinds.ts";
 import { endOf } from "../checks/participants.ts";
-import { labsSpoiledBy, unfitOn } from "../observe/engineVerdicts.ts";
+import { settingsThatSpoil, unfitOn } from "../observe/engineVerdicts.ts";
 import { distinct, type Finding, problem } from "../observe/finding.ts";
 import { observe } from "../observe/observe.ts";
 import { type Context, environmentHost, namesOf } from "./context.ts";
@@ -28,8 +27,7 @@ export async function causesOf(context: Context, check: Check): Promise<Finding[
   const faults = found.flat().sort((a, b) => Number(isSymptom(a)) - Number(isSymptom(b)));
   if (faults.some((each) => !isSymptom(each))) return distinct(faults);
   const hosts = [...new Set(participants.map(({ on }) => environmentHost(context, on)))];
-  const spoils = (setting: EngineSetting) => labsSpoiledBy(setting).some((lab) => lab === check.lab);
-  const unfit = (await Promise.all(hosts.map(({ session }) => unfitOn(session, spoils)))).flat();
+  const unfit = (await Promise.all(hosts.map(({ session }) => unfitOn(session, settingsThatSpoil(check.lab))))).flat();
   if (unfit.length > 0) return distinct([...unfit, ...faults]);
   const gossip = await gossipFaults(hosts);
   if (gossip.length > 0) return distinct([...gossip, ...faults]);

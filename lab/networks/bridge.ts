@@ -129,7 +129,7 @@ async function ruleFaults({ session }: Host, network: Network): Promise<Finding[
   const lost = rules ? lostBy(rules, [...all.values()]) : [];
   const services = lost.find((each) => each.network.id === network.id)?.services ?? [];
   if (services.length === 0) return [];
-  const unfit = await unfitOn(session, (setting) => setting === "iptables");
+  const unfit = await unfitOn(session, ["iptables"]);
   if (unfit.length > 0) return unfit;
   const fix = restartOf(await engineSettingsOf(session));
   return services.map((service) => problem("engine-rules", WITHOUT[service].replace("NAME", network.name), fix));

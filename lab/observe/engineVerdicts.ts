@@ -1,5 +1,5 @@
 import type { EngineSetting } from "../../stacks/labs/describe.ts";
-import { describedLab, LAB_NAMES, type LabName } from "../../stacks/labs/index.ts";
+import { describedLab, LAB_NAMES } from "../../stacks/labs/index.ts";
 import { privateRange } from "./addresses.ts";
 import { type EngineInfo, engineInfo, otherEngine } from "./engineInfo.ts";
 import { type EngineSettings, readEngineSettings, restartOf, SETTINGS_FACTS, settingOf } from "./engineSettings.ts";
@@ -79,17 +79,17 @@ function fixOf(settings: EngineSettings, name: string, value: string): string {
   return `take ${where}, then restart the engine: ${restartOf(settings)}`;
 }
 
-/** Same, from the facts of a host. Other engines than Docker's do not have its settings. */
+/** The settings that break labs, from the facts of a host. Other engines than Docker's do not have its settings. */
 export const unfitIn = (facts: Facts): Map<EngineSetting, Finding> =>
   otherEngine(facts) === undefined ? unfitOf(engineInfo(facts), readEngineSettings(facts)) : new Map();
 
-/** The labs with checks that fail because of a setting. */
-export const labsSpoiledBy = (setting: EngineSetting): LabName[] =>
-  LAB_NAMES.filter((lab) => describedLab(lab).needs.spoiledBy?.includes(setting));
+/** The settings with which checks of a lab fail; none for a lab that this release does not have. */
+export const settingsThatSpoil = (lab: string): EngineSetting[] =>
+  LAB_NAMES.filter((each) => each === lab).flatMap((each) => describedLab(each).needs.spoiledBy ?? []);
 
-/** Returns the chosen ones of the settings of a host's engine that break labs, each with its effect. */
-export async function unfitOn(session: HostSession, chosen: (setting: EngineSetting) => boolean): Promise<Finding[]> {
+/** Returns those of these settings that a host's engine has, each with its effect. */
+export async function unfitOn(session: HostSession, settings: readonly EngineSetting[]): Promise<Finding[]> {
   const facts = await factsOn(session, ENGINE_FACTS, SETTINGS_FACTS);
-  const unfit = [...(facts ? unfitIn(facts) : [])].filter(([setting]) => chosen(setting));
+  const unfit = [...(facts ? unfitIn(facts) : [])].filter(([setting]) => settings.includes(setting));
   return unfit.map(([, each]) => ({ ...each, what: `${each.what}: ${each.why}` }));
 }

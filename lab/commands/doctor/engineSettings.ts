@@ -2,7 +2,7 @@ import { builtImage } from "../../../stacks/environment/images.ts";
 import type { EngineSetting } from "../../../stacks/labs/describe.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import type { Config } from "../../../stacks/settings/config.ts";
-import { labsSpoiledBy, unfitIn } from "../../observe/engineVerdicts.ts";
+import { settingsThatSpoil, unfitIn } from "../../observe/engineVerdicts.ts";
 import type { Facts } from "../../observe/facts.ts";
 import type { Finding } from "../../observe/finding.ts";
 import { imagesOf } from "./needs.ts";
@@ -10,7 +10,7 @@ import { imagesOf } from "./needs.ts";
 /** Whether an engine's settings let the checks of labs pass. */
 export function judgeSettings(facts: Facts, labs: readonly LabName[]): Finding[] {
   return [...unfitIn(facts)].flatMap(([setting, unfit]): Finding[] => {
-    const concerned = labs.filter((lab) => labsSpoiledBy(setting).includes(lab));
+    const concerned = labs.filter((lab) => settingsThatSpoil(lab).includes(setting));
     if (concerned.length === 0) return [];
     const what = `${unfit.what}, with which ${listed(concerned)} cannot pass`;
     return [{ ...unfit, id: "engine-settings", what, fix: fixOf(unfit, concerned) }];
