@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { readScript } from "../../components/host-script/scriptText.ts";
 import { shellScript } from "../../lab/observe/facts.ts";
+import { naming } from "../assertions.ts";
 import { fakePrograms } from "./fakes.ts";
 
 const RESERVATION = new URL("../../components/address-reservation/reservation.sh", import.meta.url);
@@ -34,7 +35,11 @@ describe("the check for conflicting addresses", () => {
   };
   const obstacles = (
     subnets: string,
-    { routes = [], rules = [], interfaces = "" }: { routes?: string[]; rules?: string[]; interfaces?: string } = {},
+    {
+      routes = [],
+      rules = [],
+      interfaces = "",
+    }: { routes?: readonly string[]; rules?: readonly string[]; interfaces?: string } = {},
     engine = `case $2 in ls) echo id ;; inspect) ${print(ENGINE)}\n;; esac`,
   ) => {
     program("docker", engine);
@@ -44,32 +49,39 @@ describe("the check for conflicting addresses", () => {
   const occupied = (lines: readonly string[]) => lines.map((line) => line.split(" ")[0]);
   const SUBNET = "10.77.7.0/24";
 
-  const held: readonly [what: string, host: Parameters<typeof obstacles>[1], named: string][] = [
-    ["a bridge that is named like one of Docker's", { routes: ["10.77.7.0/24 dev br-lan scope link "] }, "dev br-lan"],
-    ["a bridge without a network of the engine", { routes: ["10.77.7.0/24 dev docker9 linkdown "] }, "dev docker9)"],
-    [
-      "a route behind a bridge of the engine",
-      { routes: ["10.77.7.0/24 via 10.1.0.9 dev br-0123456789ab "] },
-      "10.1.0.9",
-    ],
-    ["another table", { routes: ["10.64.0.0/10 via 192.168.5.7 dev wg0 table 51820 "] }, "table 51820"],
+  const KERNEL = "proto kernel scope link src 10.77.7.1";
+  const NEXT = ["nexthop via 192.168.5.7 dev eth0 weight 1", "nexthop via 192.168.5.8"];
+  /** A route that is named as ip prints it. */
+  const route = (line: string, end = "") => [{ routes: [`${line} ${end}`] }, "route", line] as const;
+  const rule = (line: string) => [{ rules: [`100:\t${line}`] }, "rule", line] as const;
+  const held: readonly [what: string, host: Parameters<typeof obstacles>[1], kind: string, named: string][] = [
+    ["a bridge that is named like one of Docker's", ...route(`10.77.7.0/24 dev br-lan ${KERNEL}`)],
+    ["a bridge without a network of the engine", ...route(`10.77.7.0/24 dev docker9 ${KERNEL}`, "linkdown ")],
+    ["a route behind a bridge of the engine", ...route("10.77.7.0/24 via 10.1.0.9 dev br-0123456789ab")],
+    ["another table", ...route("10.64.0.0/10 via 192.168.5.7 dev wg0 table 51820")],
     [
       "a route with two ways",
-      { routes: ["10.77.0.0/16 \\\tnexthop via 192.168.5.7 dev eth0 weight 1 \\\tnexthop via 192.168.5.8"] },
-      "weight 1 nexthop via 192.168.5.8",
+      { routes: [["10.77.0.0/16 proto static", ...NEXT].join(" \\\t")] },
+      "route",
+      ["10.77.0.0/16 proto static", ...NEXT].join(" "),
     ],
-    ["a route of the type unreachable", { routes: ["unreachable 10.77.7.0/25 "] }, "unreachable 10.77.7.0/25"],
-    ["a route of the type blackhole", { routes: ["blackhole 10.77.7.0/25 "] }, "blackhole 10.77.7.0/25"],
-    ["a route of the type prohibit", { routes: ["prohibit 10.77.7.0/25 "] }, "prohibit 10.77.7.0/25"],
-    ["an address without a route", { routes: ["local 10.77.7.9 dev lo table local "] }, "(10.77.7.9 dev lo)"],
-    ["a rule that sends it to another table", { rules: ["100:\tfrom all to 10.77.0.0/16 lookup vpn"] }, "lookup vpn"],
-    ["a rule that refuses it", { rules: ["100:\tfrom all to 10.77.7.7 prohibit"] }, "10.77.7.7 prohibit"],
+    ["a route of the type unreachable", ...route("unreachable 10.77.7.0/25")],
+    ["a route of the type blackhole", ...route("blackhole 10.77.7.0/25")],
+    ["a route of the type prohibit", ...route("prohibit 10.77.7.0/25")],
+    [
+      "an address without a route",
+      { routes: ["local 10.77.7.9 dev lo table local proto kernel scope host src 10.77.7.9 "] },
+      "address",
+      "10.77.7.9 dev lo",
+    ],
+    ["a rule that sends it to another table", ...rule("from all to 10.77.0.0/16 lookup vpn")],
+    ["a rule that refuses it", ...rule("from all to 10.77.7.7 prohibit")],
   ];
-  for (const [what, host, named] of held) {
+  for (const [what, host, kind, named] of held) {
     it(`finds ${what}`, () => {
       const found = obstacles(SUBNET, host);
       assert.deepEqual(occupied(found), [`subnet/${SUBNET}`]);
-      assert.ok(found[0]?.includes(named), found[0]);
+      naming(kind, `(${named})`)({ message: found.join() });
       assert.deepEqual(obstacles("10.200.0.0/24", host), []);
     });
   }
@@ -141,6 +153,15 @@ describe("the check for conflicting addresses", () => {
     const found = names(existing);
     assert.deepEqual(occupied(found), ["container/web", "interface/lo", "network/lan", "service/web", "volume/hits"]);
     assert.match(found[2] ?? "", /dockernet\/other/);
+  });
+
+  it("refuses with the conflict's sentence, and with the way out of its kind", () => {
+    const refusal = (env: Record<string, string>) =>
+      sh(`set -eu\n${readScript(RESERVATION)}\ncheck`, { env: { OWNER: "p/s", ...env } }).stderr;
+    names(existing);
+    assert.match(refusal({ NAMES }), /^environment p\/s: container web .*remove/);
+    obstacles(SUBNET);
+    assert.match(refusal({ SUBNETS: "10.1.0.0/24" }), /^environment p\/s: 10\.1\.0\.0\/24 .*theirs.*settings/);
   });
 
   it("fails if the engine does not list all names, since they may be taken", () => {

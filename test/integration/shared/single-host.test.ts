@@ -5,6 +5,8 @@ import * as fc from "fast-check";
 import { hostAddress, subBlock } from "../../../components/lib/cidr.ts";
 import { defaultPort, defaultSubnet } from "../../../components/lib/identity.ts";
 import { explain } from "../../../lab/commands/explain/explain.ts";
+import { findAddress } from "../../../lab/commands/explain/kinds/address.ts";
+import { contextOf } from "../../../lab/findings/context.ts";
 import { here } from "../../../lab/observe/sessions.ts";
 import { keysAt } from "../../../stacks/settings/schema.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
@@ -67,7 +69,11 @@ describe("two environments with all single-host labs, and a third that conflicts
       Object.values((await here().containers()).get(`dockernet-${one.name}-test5`)?.addresses ?? {})[0] ?? "";
     assert.match(await tell(address), /^Owner: .*-test5 .* bridge$/m);
     assert.match(await tell("127.0.0.1"), /^127\.0\.0\.1 is a loopback address/);
-    assert.match(await tell("192.168.1.2"), /^Owner: .*-test2 .* veth-test2$/m);
+    // Found first: an address without an owner would be probed, outside of this machine.
+    const context = contextOf(one.name, outputs);
+    const inNamespace = await findAddress(context, context.hosts, "192.168.1.2");
+    assert.match(inNamespace?.id ?? "", /^namespace:.*-test2$/);
+    assert.match((await inNamespace?.explain(80))?.text ?? "", /^Owner: .*-test2 .* veth-test2$/m);
     assert.match(
       await tell(new URL(outputs.urls.web ?? "").port),
       /^Leads to: +80\/tcp .*-web, .*\n(.*\n)*Rule: .* DNAT /m,
