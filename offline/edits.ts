@@ -12,21 +12,14 @@ const isCloud = (url: string): string =>
 const CONTAINERS = "internal/provider/resource_docker_container_funcs.go";
 const RECORD = `return RecordContainer(d, container)
 }
+var ErrUnhealthy = errContainerFailedToBeInHealthyState
 func RecordContainer(d *schema.ResourceData, container types.ContainerJSON) diag.Diagnostics {
 var err error`;
-/** All steps that wait for the state to be saved share one write. None goes on before its change is written. */
-const SHARED_WRITE = `waiting, changed := []mutationRequest{request}, request.mutator()
-for more := true; more; {
-	select {
-	case next := <-mutationRequests:
-		waiting, changed = append(waiting, next), next.mutator() || changed
-	default:
-		more = false
-	}
-}
-if changed {`;
 
-/** What is changed in a copy of each dependency before the build. A pattern without a match fails it. */
+/**
+ * What is changed in a copy of each dependency before the build. A pattern without a match fails it. An edit leaves something out or
+ * brings a result closer to the official program's; none may improve on it, or the tests would pass where users fail.
+ */
 export const EDITS: Readonly<Record<string, readonly Edit[]>> = {
   // Clients of clouds are half of the CLI's source, and a machine that has to build it reaches none.
   "github.com/pulumi/pulumi/pkg/v3": [
@@ -51,28 +44,18 @@ export const EDITS: Readonly<Record<string, readonly Edit[]>> = {
       [`cmd/pulumi/cmd/${name}`, block(/if errors\.As\(err, &apiErr\)/)],
       [`cmd/pulumi/cmd/${name}`, lines(/\/pulumi\/cloud"|cloud\.APIError/)],
     ]),
-    // Unasked, the CLI and its providers log every property of every request: a third of their time. --verbose still does.
-    ["cmd/pulumi/pulumi.go", /^.*backendlogging\.StartLogging.*/gm, "if verbose > 0 {\n$&\n}"],
-    [
-      "cmd/pulumi/pulumi.go",
-      block(/if err := cmdutil\.InitOtelReceiver/),
-      'if verbose > 0 || otelTracesFlag != "" {\n$&}\n',
-    ],
-    ["backend/snapshot.go", /if request\.mutator\(\) \{/g, SHARED_WRITE],
-    ["backend/snapshot.go", /request\.result <- err/g, "for _, request := range waiting {\n$&\n}"],
     // Of `pulumi env`, too: every start of the CLI would load their lexers and a second list of passwords.
     ["cmd/esc/cli/env_get.go", /theme := style\.Chroma[^}]*/g, "return nil\n"],
     ["cmd/esc/cli/env_get.go", lines(/chroma\/v2\//)],
     ["cmd/esc/cli/env_set.go", /ccojocar/g, "nbutton23"],
   ],
   "github.com/terraform-providers/terraform-provider-docker": [
-    // It logs each container twice, and each of those 500 lines is a request to the CLI.
-    [CONTAINERS, lines(/jsonObj|"encoding\/json"/)],
+    // It logs every image of the engine, which version 5 does not.
     ["internal/provider/resource_docker_image_funcs.go", block(/for id := range data\.DockerImages/)],
-    // Its read waits, and removes a container that has stopped. The rest of it becomes a function.
+    // Its read waits, and removes a container that has stopped. The rest of it becomes a function, and create ends without it.
     [CONTAINERS, /^\tif !container\.State\.Running \{\n\t\td\.Set\("exit_code"/gm, `${RECORD}\n$&`],
-    // To read one container it lists all of them.
-    [CONTAINERS, /ContainerListOptions\{All: true/g, '$&, Filters: filters.NewArgs(filters.Arg("id", ID))'],
-    [CONTAINERS, /^import \(/gm, '$&\n"github.com/docker/docker/api/types/filters"'],
+    [CONTAINERS, /^\treturn resourceDockerContainerRead\(ctx, d, meta\)/gm, "return nil"],
+    // docker/connect.go decides when the engine is contacted.
+    ["internal/provider/provider.go", /_, err = client\.Ping\(ctx\)/g, ""],
   ],
 };

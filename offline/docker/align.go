@@ -16,11 +16,12 @@ import (
 // the behaviour of 5 where a program would notice (README.md says which).
 func alignedProvider() *schema.Provider {
 	p := shim.NewProvider(upstream)
-	raiseAPI(p)
 	alignContainer(p.ResourcesMap["docker_container"])
 	alignImage(p.ResourcesMap["docker_image"])
 	alignNetwork(p.ResourcesMap["docker_network"])
 	alignVolume(p.ResourcesMap["docker_volume"])
+	alignGetNetwork(p.DataSourcesMap["docker_network"])
+	connectLikeVersion5(p)
 	return p
 }
 
@@ -28,6 +29,8 @@ func alignImage(r *schema.Resource) {
 	drop(r, "latest", "output", "pull_trigger")
 	r.Schema["pull_triggers"].ConflictsWith = nil
 	r.Schema["build"].ConflictsWith = []string{"pull_triggers"}
+	// The engine's own builder, which this provider uses, adds no attestation in any case.
+	r.Schema["build"].Elem.(*schema.Resource).Schema["provenance"] = &schema.Schema{Type: schema.TypeString, Optional: true}
 }
 
 func alignVolume(r *schema.Resource) {

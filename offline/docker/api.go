@@ -6,10 +6,6 @@ import (
 
 	"github.com/docker/docker/api/types/versions"
 	"github.com/docker/docker/client"
-	"github.com/hashicorp/terraform-plugin-sdk/v2/diag"
-	"github.com/hashicorp/terraform-plugin-sdk/v2/helper/schema"
-
-	"github.com/terraform-providers/terraform-provider-docker/shim"
 )
 
 // newestAPI is the newest version of the engine's API with which what this client asks was tried. By itself the client
@@ -18,22 +14,14 @@ const newestAPI = "1.44"
 
 var tooOld = regexp.MustCompile(`Minimum supported API version is (\d+\.\d+)`)
 
-// raiseAPI makes the client of a provider speak the oldest API that the engine takes, where its own is older.
-func raiseAPI(p *schema.Provider) {
-	configure := p.ConfigureContextFunc
-	p.ConfigureContextFunc = func(ctx context.Context, d *schema.ResourceData) (any, diag.Diagnostics) {
-		meta, diags := configure(ctx, d)
-		if diags.HasError() {
-			return meta, diags
+// raiseAPI makes a client speak the oldest API that the engine takes, where its own is older.
+func raiseAPI(ctx context.Context, engine *client.Client) error {
+	if _, err := engine.ServerVersion(ctx); err != nil {
+		if least := leastAPI(err); least != "" {
+			return client.WithVersion(least)(engine)
 		}
-		engine := shim.Client(meta)
-		if _, err := engine.ServerVersion(ctx); err != nil {
-			if least := leastAPI(err); least != "" {
-				diags = append(diags, diag.FromErr(client.WithVersion(least)(engine))...)
-			}
-		}
-		return meta, diags
 	}
+	return nil
 }
 
 // leastAPI is the version that an engine asks for in place of an older one; empty where it is newer than newestAPI, and

@@ -3,10 +3,10 @@ package main
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
-	"maps"
 	"math/big"
-	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -23,29 +23,13 @@ import (
 func alignContainer(r *schema.Resource) {
 	drop(r, "links", "networks", "network_alias", "ip_address", "ip_prefix_length", "gateway")
 	mode := r.Schema["network_mode"]
-	mode.Default = "bridge"
-	mode.DiffSuppressFunc = func(_, before, after string, _ *schema.ResourceData) bool {
-		return bridgeMode(before) == bridgeMode(after)
-	}
-	// 2.23.0 says that it updated these, and changes nothing.
-	check := r.Schema["healthcheck"].Elem.(*schema.Resource).Schema
-	for _, s := range append(slices.Collect(maps.Values(check)), r.Schema["init"], r.Schema["tmpfs"]) {
-		s.ForceNew = true
-	}
-	check["test"].Required, check["test"].Optional = false, true
+	mode.Default, mode.DiffSuppressFunc = "bridge", nil
+	test := r.Schema["healthcheck"].Elem.(*schema.Resource).Schema["test"]
+	test.Required, test.Optional = false, true
 	r.Schema["network_data"].Elem.(*schema.Resource).Schema["mac_address"] = &schema.Schema{Type: schema.TypeString, Computed: true}
 	r.Schema["cpus"] = &schema.Schema{Type: schema.TypeString, Optional: true, ForceNew: true}
 	c := container{r.CreateContext, r.UpdateContext, r.DeleteContext}
 	r.CreateContext, r.ReadContext, r.UpdateContext, r.DeleteContext = c.create, c.read, c.update, c.delete
-	r.Importer.StateContext = importContainer(r.Schema)
-}
-
-// bridgeMode gives the one network that the engine calls by three names one of them.
-func bridgeMode(mode string) string {
-	if mode == "" || mode == "default" {
-		return "bridge"
-	}
-	return mode
 }
 
 // container holds the functions of 2.23.0 that those below stand on.
@@ -56,37 +40,57 @@ type container struct {
 }
 
 // create does the waiting for health itself: 2.23.0 dies of a container without a health check, and of one that is
-// removed while it waits. A container that did not come up is removed again, or the next attempt would find its name
-// taken.
+// removed while it waits. A container that did not come up stays, and is in the state as a failed one.
 func (c container) create(ctx context.Context, d *schema.ResourceData, meta any) diag.Diagnostics {
-	wait, devices, image := d.Get("wait").(bool), d.Get("devices"), d.Get("image")
+	engine, wait := shim.Client(meta), d.Get("wait").(bool)
 	d.Set("wait", false)
+	d.Set("capabilities", prefixed(d.Get("capabilities").(*schema.Set)))
 	diags := c.upstreamCreate(ctx, d, meta)
-	diags = append(diags, set(d, map[string]any{"wait": wait, "devices": devices, "image": image})...)
-	if cpus := d.Get("cpus").(string); cpus != "" && !diags.HasError() {
-		diags = append(diags, diag.FromErr(limitProcessors(ctx, d, cpus, shim.Client(meta)))...)
-	}
-	if wait && d.Get("start").(bool) && !diags.HasError() {
-		diags = append(diags, diag.FromErr(awaitHealth(ctx, d, shim.Client(meta)))...)
-	}
+	d.Set("wait", wait)
 	if diags.HasError() {
-		if d.Id() != "" {
-			diags = append(diags, c.delete(context.WithoutCancel(ctx), d, meta)...)
-		}
 		return diags
 	}
-	found, err := shim.Client(meta).ContainerInspect(ctx, d.Id())
-	if client.IsErrNotFound(err) { // with rm, as soon as it has ended
-		return diags
-	}
-	if err != nil {
+	if err := limitProcessors(ctx, d, engine); err != nil {
 		return diag.FromErr(err)
 	}
-	return append(diags, set(d, map[string]any{"network_data": networkData(found)})...)
+	if wait && d.Get("start").(bool) {
+		if err := awaitHealth(ctx, d, engine); err != nil {
+			return diag.FromErr(err)
+		}
+	}
+	if err := recordOutput(ctx, d, engine); err != nil {
+		return diag.FromErr(err)
+	}
+	return c.read(ctx, d, meta)
+}
+
+// prefixed names capabilities as the client of version 5 sends them, so that NET_ADMIN is read back as CAP_NET_ADMIN.
+func prefixed(capabilities *schema.Set) []any {
+	blocks := []any{}
+	for _, given := range capabilities.List() {
+		block := map[string]any{}
+		for key, names := range given.(map[string]any) {
+			all := []any{}
+			for _, name := range names.(*schema.Set).List() {
+				full := strings.ToUpper(name.(string))
+				if full != "ALL" {
+					full = "CAP_" + strings.TrimPrefix(full, "CAP_")
+				}
+				all = append(all, full)
+			}
+			block[key] = schema.NewSet(schema.HashString, all)
+		}
+		blocks = append(blocks, block)
+	}
+	return blocks
 }
 
 // limitProcessors sets what 2.23.0 does not know when it creates a container.
-func limitProcessors(ctx context.Context, d *schema.ResourceData, cpus string, engine *client.Client) error {
+func limitProcessors(ctx context.Context, d *schema.ResourceData, engine *client.Client) error {
+	cpus := d.Get("cpus").(string)
+	if cpus == "" {
+		return nil
+	}
 	count, ok := new(big.Rat).SetString(cpus)
 	if !ok {
 		return fmt.Errorf("cpus: expected a number, got %q", cpus)
@@ -96,21 +100,19 @@ func limitProcessors(ctx context.Context, d *schema.ResourceData, cpus string, e
 	return err
 }
 
+// awaitHealth waits the whole time even for a container that has exited, and does not say why it failed.
 func awaitHealth(ctx context.Context, d *schema.ResourceData, engine *client.Client) error {
-	limit := time.Duration(d.Get("wait_timeout").(int)) * time.Second
-	for deadline := time.Now().Add(limit); ; {
+	for deadline := time.Now().Add(time.Duration(d.Get("wait_timeout").(int)) * time.Second); ; {
 		found, err := engine.ContainerInspect(ctx, d.Id())
 		switch {
 		case err != nil:
 			return err
 		case found.State.Health == nil:
-			return fmt.Errorf("wait: neither the container nor its image has a health check")
+			return errors.New("wait: neither the container nor its image has a healthcheck")
 		case found.State.Health.Status == types.Healthy:
 			return nil
-		case !found.State.Running && !found.State.Restarting:
-			return fmt.Errorf("container exited with code %d before it was healthy%s", found.State.ExitCode, lastLog(ctx, d, engine))
 		case time.Now().After(deadline):
-			return fmt.Errorf("container was not healthy within %s%s", limit, lastLog(ctx, d, engine))
+			return shim.ErrUnhealthy
 		}
 		if err := sleep(ctx, 200*time.Millisecond); err != nil {
 			return err
@@ -118,27 +120,28 @@ func awaitHealth(ctx context.Context, d *schema.ResourceData, engine *client.Cli
 	}
 }
 
-// lastLog returns what a container that is about to be removed said last.
-func lastLog(ctx context.Context, d *schema.ResourceData, engine *client.Client) string {
-	logs, err := engine.ContainerLogs(ctx, d.Id(), types.ContainerLogsOptions{ShowStdout: true, ShowStderr: true, Tail: "10"})
+// recordOutput reads the output of an attached container again: 2.23.0 leaves the engine's stream headers in it.
+func recordOutput(ctx context.Context, d *schema.ResourceData, engine *client.Client) error {
+	if d.Get("container_logs").(string) == "" || d.Get("tty").(bool) || d.Get("rm").(bool) {
+		return nil
+	}
+	logs, err := engine.ContainerLogs(ctx, d.Id(), types.ContainerLogsOptions{ShowStdout: true, ShowStderr: true})
 	if err != nil {
-		return ""
+		return err
 	}
 	defer logs.Close()
 	var text bytes.Buffer
-	if d.Get("tty").(bool) {
-		_, err = text.ReadFrom(logs)
-	} else {
-		_, err = stdcopy.StdCopy(&text, &text, logs)
+	if _, err := stdcopy.StdCopy(&text, &text, logs); err != nil {
+		return err
 	}
-	if err != nil || text.Len() == 0 {
-		return ""
-	}
-	return "; its last output:\n" + strings.TrimSpace(text.String())
+	return d.Set("container_logs", text.String())
 }
 
+// readIfSet are the properties that version 5 reads back only if the state has a value for them.
+var readIfSet = []string{"log_opts", "pid_mode", "ports", "ulimit"}
+
 // read reports a stopped container as one that need not run, which the next update changes by starting it; 2.23.0
-// removes it. What a stopped container does not have keeps its value, or it would be replaced instead.
+// removes it. Such a container loses its ports and addresses in the state.
 func (c container) read(ctx context.Context, d *schema.ResourceData, meta any) diag.Diagnostics {
 	found, err := shim.Client(meta).ContainerInspect(ctx, d.Id())
 	if client.IsErrNotFound(err) {
@@ -148,32 +151,43 @@ func (c container) read(ctx context.Context, d *schema.ResourceData, meta any) d
 	if err != nil {
 		return diag.Errorf("Unable to inspect container: %s", err)
 	}
-	image := d.Get("image").(string)
-	devices, ports, networks := d.Get("devices").(*schema.Set), d.Get("ports"), d.Get("network_data")
+	// The engine fills in what the program left out of a device.
+	values := map[string]any{"network_data": networkData(found), "devices": d.Get("devices")}
+	for _, name := range readIfSet {
+		if _, isSet := d.GetOk(name); !isSet {
+			values[name] = nil
+		}
+	}
 	if !found.State.Running {
-		d.Set("must_run", false)
+		if !d.Get("must_run").(bool) {
+			values["ports"] = d.Get("ports")
+		}
+		values["must_run"] = false
+	}
+	if !strings.HasPrefix(d.Get("image").(string), "sha256:") { // a reference, of which 2.23.0 reads the id
+		values["image"] = found.Config.Image
+	}
+	if nano := found.HostConfig.NanoCPUs; nano > 0 {
+		values["cpus"] = withFraction(float64(nano) / 1e9)
 	}
 	if diags := shim.RecordContainer(d, found); diags.HasError() {
 		return diags
 	}
-	values := map[string]any{"ports": ports, "network_data": networks}
-	if found.State.Running {
-		values = map[string]any{"network_data": networkData(found)}
-	}
-	if image != "" && !strings.HasPrefix(image, "sha256:") { // a reference, of which 2.23.0 reads the id
-		values["image"] = found.Config.Image
-	}
-	if devices.Len() > 0 { // the engine fills in what the program left out, and that would replace the container
-		values["devices"] = devices
-	}
 	return set(d, values)
 }
 
-// networkData lists the networks by name; 2.23.0 has another order each time, and no MAC address.
+func withFraction(number float64) string {
+	text := strconv.FormatFloat(number, 'f', -1, 64)
+	if !strings.Contains(text, ".") {
+		text += ".0"
+	}
+	return text
+}
+
+// networkData lists the networks in any order, with the MAC address that 2.23.0 leaves out.
 func networkData(found types.ContainerJSON) []any {
 	all := []any{}
-	for _, name := range slices.Sorted(maps.Keys(found.NetworkSettings.Networks)) {
-		one := found.NetworkSettings.Networks[name]
+	for name, one := range found.NetworkSettings.Networks {
 		all = append(all, map[string]any{
 			"network_name": name, "mac_address": one.MacAddress,
 			"ip_address": one.IPAddress, "ip_prefix_length": one.IPPrefixLen, "gateway": one.Gateway,
@@ -184,17 +198,14 @@ func networkData(found types.ContainerJSON) []any {
 	return all
 }
 
+// update starts a stopped container. It reads nothing back, so the state has no address until the next refresh.
 func (c container) update(ctx context.Context, d *schema.ResourceData, meta any) diag.Diagnostics {
-	diags := c.upstreamUpdate(ctx, d, meta)
-	if !diags.HasError() && d.HasChange("must_run") && d.Get("must_run").(bool) {
-		err := shim.Client(meta).ContainerStart(ctx, d.Id(), types.ContainerStartOptions{})
-		diags = append(diags, diag.FromErr(err)...)
+	if d.HasChange("must_run") && d.Get("must_run").(bool) && d.Get("start").(bool) {
+		if err := shim.Client(meta).ContainerStart(ctx, d.Id(), types.ContainerStartOptions{}); err != nil {
+			return diag.Errorf("Unable to start container: %s", err)
+		}
 	}
-	if diags.HasError() {
-		d.Partial(true) // keeps the old state, so that the next update tries again
-		return diags
-	}
-	return c.read(ctx, d, meta)
+	return c.upstreamUpdate(ctx, d, meta)
 }
 
 func (c container) delete(ctx context.Context, d *schema.ResourceData, meta any) diag.Diagnostics {
@@ -206,21 +217,4 @@ func (c container) delete(ctx context.Context, d *schema.ResourceData, meta any)
 		}
 	}
 	return diags
-}
-
-// importContainer fills in what 2.23.0 does not read, so that a program that says nothing about it matches.
-func importContainer(known map[string]*schema.Schema) schema.StateContextFunc {
-	values := map[string]any{"env": []any{}, "labels": []any{}}
-	for _, name := range []string{"attach", "logs", "must_run", "remove_volumes", "start", "wait", "wait_timeout",
-		"container_read_refresh_timeout_milliseconds"} {
-		values[name] = known[name].Default
-	}
-	return func(_ context.Context, d *schema.ResourceData, _ any) ([]*schema.ResourceData, error) {
-		for name, value := range values {
-			if err := d.Set(name, value); err != nil {
-				return nil, err
-			}
-		}
-		return []*schema.ResourceData{d}, nil
-	}
 }

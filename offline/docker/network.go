@@ -2,18 +2,19 @@ package main
 
 import (
 	"context"
+	"maps"
+	"slices"
 
 	"github.com/docker/docker/api/types"
 	"github.com/docker/docker/api/types/network"
-	"github.com/docker/docker/client"
 	"github.com/hashicorp/terraform-plugin-sdk/v2/diag"
 	"github.com/hashicorp/terraform-plugin-sdk/v2/helper/schema"
 
 	"github.com/terraform-providers/terraform-provider-docker/shim"
 )
 
-// alignNetwork replaces all of the network's functions: those of 2.23.0 take any failed inspection, as of an engine that
-// does not answer, for a network that is gone, and they sleep two seconds before each look.
+// alignNetwork replaces all of the network's functions, which in 2.23.0 sleep two seconds before each look. Like the official
+// provider, they take any failed inspection for a network that is gone.
 func alignNetwork(r *schema.Resource) {
 	drop(r, "check_duplicate")
 	r.CreateContext, r.ReadContext, r.DeleteContext = createNetwork, readNetwork, deleteNetwork
@@ -54,14 +55,10 @@ func createNetwork(ctx context.Context, d *schema.ResourceData, meta any) diag.D
 
 func readNetwork(ctx context.Context, d *schema.ResourceData, meta any) diag.Diagnostics {
 	found, err := shim.Client(meta).NetworkInspect(ctx, d.Id(), types.NetworkInspectOptions{})
-	if client.IsErrNotFound(err) {
+	if err != nil {
 		d.SetId("")
 		return nil
 	}
-	if err != nil {
-		return diag.Errorf("Unable to inspect network: %s", err)
-	}
-	d.SetId(found.ID) // an import may name the network
 	labels, pools := []any{}, []any{}
 	for label, value := range found.Labels {
 		labels = append(labels, map[string]any{"label": label, "value": value})
@@ -79,8 +76,39 @@ func readNetwork(ctx context.Context, d *schema.ResourceData, meta any) diag.Dia
 
 func deleteNetwork(ctx context.Context, d *schema.ResourceData, meta any) diag.Diagnostics {
 	return remove(ctx, "has active endpoints", func() error {
+		if _, err := shim.Client(meta).NetworkInspect(ctx, d.Id(), types.NetworkInspectOptions{}); err != nil {
+			return nil
+		}
 		return shim.Client(meta).NetworkRemove(ctx, d.Id())
 	})
+}
+
+// alignGetNetwork adds the containers of a network to what getNetwork returns.
+func alignGetNetwork(r *schema.Resource) {
+	member := map[string]*schema.Schema{}
+	for _, name := range []string{"container_id", "name", "endpoint_id", "mac_address", "ipv4_address", "ipv6_address"} {
+		member[name] = &schema.Schema{Type: schema.TypeString, Computed: true}
+	}
+	r.Schema["containers"] = &schema.Schema{Type: schema.TypeList, Computed: true, Elem: &schema.Resource{Schema: member}}
+	read := r.ReadContext
+	r.ReadContext = func(ctx context.Context, d *schema.ResourceData, meta any) diag.Diagnostics {
+		if diags := read(ctx, d, meta); diags.HasError() {
+			return diags
+		}
+		found, err := shim.Client(meta).NetworkInspect(ctx, d.Id(), types.NetworkInspectOptions{})
+		if err != nil {
+			return diag.FromErr(err)
+		}
+		members := []any{}
+		for _, id := range slices.Sorted(maps.Keys(found.Containers)) {
+			one := found.Containers[id]
+			members = append(members, map[string]any{
+				"container_id": id, "name": one.Name, "endpoint_id": one.EndpointID,
+				"mac_address": one.MacAddress, "ipv4_address": one.IPv4Address, "ipv6_address": one.IPv6Address,
+			})
+		}
+		return set(d, map[string]any{"containers": members})
+	}
 }
 
 func stringMap(value any) map[string]string {

@@ -11,23 +11,23 @@ import { uniqueName } from "../../test/workshop.ts";
 import { attempt, run } from "../../toolchain/run.ts";
 import { VERSIONS } from "../../toolchain/versions.ts";
 import { declared, type Schema, specified } from "./commandShape.ts";
-import { type BuiltProvider, bringProvider } from "./harness.ts";
+import { bringProvider, type TestedProvider } from "./harness.ts";
 
 /** An address that no host has (RFC 5737). */
-const SILENT = "192.0.2.1";
+const NOBODY = "192.0.2.1";
 
-describe("the source-built command provider", function () {
+describe("the command provider", function () {
   this.timeout(60_000);
 
   const container = uniqueName("dockernet-command");
   const work = join(tmpdir(), container);
   const password = randomBytes(12).toString("hex");
-  let provider: BuiltProvider;
+  let provider: TestedProvider;
   let server: SshServer;
 
   before(async function () {
     this.timeout(600_000);
-    provider = await bringProvider("command", `v${VERSIONS.command}`, container);
+    provider = await bringProvider("command", container);
     server = await startSshServer(container, work, password);
   });
 
@@ -107,7 +107,8 @@ describe("the source-built command provider", function () {
     });
 
     it("connections are secret, and triggers replace", () => {
-      for (const spec of Object.values(schema.resources)) {
+      for (const { token } of resources) {
+        const spec = schema.resources[token] ?? assert.fail(token);
         assert.equal(spec.inputProperties.triggers?.replaceOnChanges, true);
         if (spec.inputProperties.connection) assert.equal(spec.inputProperties.connection.secret, true);
       }
@@ -234,7 +235,11 @@ describe("the source-built command provider", function () {
         new local.Command("quiet", { create: "echo local-quiet-out; echo local-quiet-err >&2", logging: "none" });
         new local.Command("errors", { create: "echo local-errors-out; echo local-errors-err >&2", logging: "stderr" });
         new remote.Command("quiet-there", { connection, create: "echo remote-quiet-out", logging: "none" });
-        const big = new remote.Command("big", { connection, create: "head -c 1000000 /dev/zero | tr '\\0' x" });
+        const big = new remote.Command("big", {
+          connection,
+          create: "head -c 1000000 /dev/zero | tr '\\0' x",
+          logging: "none",
+        });
         const stdin = pulumi.secret("stdin-that-is-secret");
         const secretive = new remote.Command(
           "secretive",
@@ -296,7 +301,7 @@ describe("the source-built command provider", function () {
 
     it("a variable that the server accepts", () => assert.equal(value("greeted"), "blue"));
 
-    it("a megabyte of output on one line", () => assert.equal(value("big"), 1_000_000));
+    it("a megabyte of output on one line, if it is not logged", () => assert.equal(value("big"), 1_000_000));
 
     it("logs according to logging", () => {
       const log = said.join("\n");
@@ -347,7 +352,20 @@ describe("the source-built command provider", function () {
         "NET_ADMIN",
         "dockernet-test/sshd",
       ];
-      await run("docker", [...tool, "iptables", "-I", "OUTPUT", "-d", SILENT, "-j", "DROP"]);
+      await run("docker", [
+        ...tool,
+        "iptables",
+        "-I",
+        "OUTPUT",
+        "-d",
+        NOBODY,
+        "-p",
+        "tcp",
+        "-j",
+        "REJECT",
+        "--reject-with",
+        "tcp-reset",
+      ]);
       const connection = { ...server.connection, dialErrorLimit: 1 };
       const program: PulumiFn = async () => {
         // The program ends at the first failure. All commands wait for this one, so that all have started by then.
@@ -361,7 +379,7 @@ describe("the source-built command provider", function () {
         bad("other-user-key", { privateKey: server.strangerKey });
         bad("nobody-there", { port: 1, dialErrorLimit: 3 });
         bad("bastion-with-other-key", { proxy: { ...connection, hostKey: server.otherKey } });
-        bad("silent-behind-bastion", { host: SILENT, port: 22, perDialTimeout: 1, proxy: connection });
+        bad("nobody-behind-bastion", { host: NOBODY, port: 22, proxy: connection });
         new remote.Command("variable", { connection, create, environment: { HOME_COLOUR: "blue" } }, opts);
         new remote.Command("exit-code", { connection, create: "echo half; echo done >&2; exit 3" }, opts);
         new local.Command("exit-code-here", { create: "echo half; echo done >&2; exit 3" }, opts);
@@ -385,7 +403,7 @@ describe("the source-built command provider", function () {
       "other-user-key": /unable to authenticate, attempted methods \[none publickey\]/,
       "nobody-there": /after 3 failed attempts: dial tcp .*connection refused/,
       "bastion-with-other-key": /proxy: after 1 failed attempts: ssh: handshake failed: ssh: host key mismatch/,
-      "silent-behind-bastion": /proxy: after 1 failed attempts: context deadline exceeded/,
+      "nobody-behind-bastion": /proxy: after 1 failed attempts: ssh: rejected: connect failed/,
       variable: /Unable to set 'HOME_COLOUR'.*AcceptEnv.*could not set environment variable "HOME_COLOUR"/s,
       "exit-code": /Process exited with status 3: running "echo half; echo done >&2; exit 3":(?=.*half)(?=.*done)/s,
       "exit-code-here": /exit status 3: running "echo half; echo done >&2; exit 3":(?=.*half)(?=.*done)/s,
@@ -410,7 +428,7 @@ describe("the source-built command provider", function () {
     });
 
     it("sends nothing to a host with another key, not even the user's name", async () => {
-      // Cases that get past the key exchange: exit-code runs; variable ends before its command; silent-behind-bastion
+      // Cases that get past the key exchange: exit-code runs; variable ends before its command; nobody-behind-bastion
       // runs nothing on the bastion.
       assert.equal(serverLog.match(/Accepted publickey for root/g)?.length, 3);
       assert.equal(serverLog.match(/Starting session: command for root/g)?.length, 1);

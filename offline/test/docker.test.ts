@@ -12,20 +12,20 @@ import { engineHost } from "../../toolchain/engine.ts";
 import { attempt, run } from "../../toolchain/run.ts";
 import { VERSIONS } from "../../toolchain/versions.ts";
 import { conforms, declared, type Schema, specified } from "./dockerShape.ts";
-import { type BuiltProvider, bringProvider } from "./harness.ts";
+import { bringProvider, type TestedProvider } from "./harness.ts";
 
-describe("the source-built docker provider", function () {
+describe("the docker provider", function () {
   this.timeout(120_000);
 
   const prefix = uniqueName("dockernet-docker");
   const image = `${prefix}:1`;
   const subnet = (host: string) => `10.${SECOND_BYTE}.${THIRD_BYTE}.${host}`;
   const work = join(tmpdir(), prefix);
-  let provider: BuiltProvider;
+  let provider: TestedProvider;
 
   before(async function () {
     this.timeout(900_000);
-    provider = await bringProvider("docker", `v${VERSIONS.docker}`, prefix);
+    provider = await bringProvider("docker", prefix);
     await makeImage(work, image);
   });
 
@@ -98,37 +98,6 @@ describe("the source-built docker provider", function () {
         );
       });
     }
-
-    it("refuses properties that only the SDK has, at any level", async () => {
-      const stack = await makeStack("refused");
-      const refusal = (of: string, property: string) =>
-        `${of}: property "${property}" is not available in the docker provider built from source, ` +
-        "which stands on terraform-provider-docker 2.23.0";
-      const program = async () => {
-        new docker.Container("c", {
-          image: "none",
-          cgroupnsMode: "private",
-          networksAdvanced: [{ name: "a" }, { name: "b", macAddress: "02:00:00:00:00:01" }],
-        });
-      };
-      const words = await failure(stack.preview({ program }));
-      assert.ok(words.includes(refusal("docker:index/container:Container", "cgroupnsMode")), words);
-      assert.ok(words.includes(refusal("docker:index/container:Container", "networksAdvanced[1].macAddress")), words);
-
-      const context = async () => {
-        const other = new docker.Provider("p", {
-          context: "other",
-          registryAuth: [{ address: "a", authDisabled: true }],
-        });
-        new docker.Network("n", {}, { provider: other });
-      };
-      const configuration = await failure(stack.preview({ program: context }));
-      assert.ok(configuration.includes(refusal("pulumi:providers:docker", "context")), configuration);
-      assert.ok(
-        configuration.includes(refusal("pulumi:providers:docker", "registryAuth[0].authDisabled")),
-        configuration,
-      );
-    });
   });
 
   describe("manages a container with all of its properties through its life", () => {
@@ -153,34 +122,32 @@ describe("the source-built docker provider", function () {
         const second = new docker.Network(name("second"), { internal: true });
         const volume = new docker.Volume("volume", { name: name("volume"), labels });
         const { imageId } = new docker.RemoteImage("image", { name: image, keepLocally: true });
-        const web = new docker.Container(
-          "web",
-          {
-            name: name("web"),
-            image: imageId,
-            command: ["httpd", "-f", "-p", "8080", "-h", "/srv"],
-            networksAdvanced: [
-              { name: network.name, aliases: ["web"], ipv4Address: subnet("10") },
-              { name: second.id },
-            ],
-            ports: [{ internal: 8080, ip: "127.0.0.1" }],
-            uploads: [{ file: "/srv/page", content: "hello" }],
-            volumes: [{ containerPath: "/data", volumeName: volume.name }],
-            mounts: [{ type: "tmpfs", target: "/scratch", tmpfsOptions: { sizeBytes: 65536 } }],
-            tmpfs: { "/run": "exec" },
-            capabilities: { adds: ["NET_ADMIN"], drops: ["MKNOD"] },
-            devices: [{ hostPath: "/dev/zero", containerPath: "/dev/nought" }],
-            sysctls: { "net.ipv4.ip_forward": "1" },
-            envs: ["PLAIN=plain", pulumi.secret(`PASSWORD=${password}`)],
-            healthcheck: checked(3),
-            wait: true,
-            labels,
-            ...changes,
-          },
-          OF_ENGINE,
-        );
-        new docker.Container("plain", { name: name("plain"), image: imageId, destroyGraceSeconds: 1 }, OF_ENGINE);
-        return { id: web.id, port: web.ports.apply((ports) => ports?.[0]?.external), networks: web.networkDatas };
+        const web = new docker.Container("web", {
+          name: name("web"),
+          image: imageId,
+          command: ["httpd", "-f", "-p", "8080", "-h", "/srv"],
+          networksAdvanced: [{ name: network.name, aliases: ["web"], ipv4Address: subnet("10") }, { name: second.id }],
+          ports: [{ internal: 8080, ip: "127.0.0.1" }],
+          uploads: [{ file: "/srv/page", content: "hello" }],
+          volumes: [{ containerPath: "/data", volumeName: volume.name }],
+          mounts: [{ type: "tmpfs", target: "/scratch", tmpfsOptions: { sizeBytes: 65536 } }],
+          tmpfs: { "/run": "exec" },
+          capabilities: { adds: ["CAP_NET_ADMIN"], drops: ["CAP_MKNOD"] },
+          devices: [{ hostPath: "/dev/zero", containerPath: "/dev/nought" }],
+          sysctls: { "net.ipv4.ip_forward": "1" },
+          envs: ["PLAIN=plain", pulumi.secret(`PASSWORD=${password}`)],
+          healthcheck: checked(3),
+          wait: true,
+          labels,
+          ...changes,
+        });
+        const plain = new docker.Container("plain", { name: name("plain"), image: imageId, destroyGraceSeconds: 1 });
+        return {
+          id: web.id,
+          port: web.ports.apply((ports) => ports?.[0]?.external),
+          networks: web.networkDatas,
+          plainAddress: plain.networkDatas.apply(([first]) => first?.ipAddress),
+        };
       };
 
     before(async () => {
@@ -198,7 +165,9 @@ describe("the source-built docker provider", function () {
       const { summary, outputs } = await stack.up({ program: lab() });
       assert.deepEqual(summary.resourceChanges, { create: 7 });
       assert.equal(await page(), "hello");
-      const [first, second] = outputs.networks?.value ?? [];
+      const [first, second] = (outputs.networks?.value ?? []).toSorted((a: Named, b: Named) =>
+        a.networkName < b.networkName ? -1 : 1,
+      );
       assert.equal(first.networkName, name("network"));
       assert.equal(first.ipAddress, subnet("10"));
       assert.match(first.macAddress, /^02:42:/);
@@ -227,19 +196,40 @@ describe("the source-built docker provider", function () {
 
     it("is replaced if it cannot, the old one first", async () => {
       const before = await state("web");
-      const { summary } = await stack.up({ program: lab({ healthcheck: checked(5) }) });
+      const { summary } = await stack.up({ program: lab({ cpus: "1" }) });
       assert.deepEqual(summary.resourceChanges, { same: 6, replace: 1 });
       assert.notEqual((await state("web")).id, before.id);
     });
 
-    const drifted = () => lab({ healthcheck: checked(5) });
+    it("reads a whole number of processors back with a fraction, and takes that for a change", async () => {
+      const { changeSummary } = await stack.preview({ program: lab({ cpus: "1" }) });
+      assert.deepEqual(changeSummary, { same: 6, replace: 1 });
+      await stack.preview({ program: lab({ cpus: "1.0" }), expectNoChanges: true });
+    });
 
-    it("is started again after it was stopped by hand", async () => {
-      const before = await state("web");
-      await run("docker", ["stop", "--time", "0", name("web")]);
-      const { summary } = await stack.up({ program: drifted(), refresh: true });
+    it("reads a capability back with its prefix, and takes that for a change", async () => {
+      const program = lab({ capabilities: { adds: ["NET_RAW"] } });
+      await stack.up({ program });
+      assert.deepEqual((await stack.preview({ program, refresh: true })).changeSummary, { same: 6, replace: 1 });
+      await stack.up({ program: lab({ cpus: "1.0" }) });
+    });
+
+    const drifted = () => lab({ cpus: "1.0", healthcheck: checked(5) });
+
+    it("reports an update of a health check, and does not make it", async () => {
+      const { summary } = await stack.up({ program: drifted() });
       assert.deepEqual(summary.resourceChanges, { same: 6, update: 1 });
-      assert.deepEqual(await state("web"), before);
+      assert.equal(await inspect(name("web"), "{{.Config.Healthcheck.Retries}}"), "3");
+    });
+
+    it("is started again after it was stopped by hand, or replaced if it has ports", async () => {
+      const [web, plain] = [await state("web"), await state("plain")];
+      await run("docker", ["stop", "--time", "0", name("web"), name("plain")]);
+      const { summary, outputs } = await stack.up({ program: drifted(), refresh: true });
+      assert.deepEqual(summary.resourceChanges, { same: 5, update: 1, replace: 1 });
+      assert.deepEqual(await state("plain"), plain);
+      assert.equal(outputs.plainAddress?.value, "", "an update reads nothing back");
+      assert.notEqual((await state("web")).id, web.id);
       assert.equal(await page(), "hello");
       await stack.preview({ program: drifted(), expectNoChanges: true });
     });
@@ -264,33 +254,25 @@ describe("the source-built docker provider", function () {
     });
   });
 
-  it("leaves nothing behind of a container that did not start", async () => {
+  it("keeps a container that did not start, in the state, and says only that", async () => {
     const stack = await makeStack("failing");
     const attempts: [Partial<docker.ContainerArgs>, RegExp][] = [
       [{ command: ["/no/such/program"] }, /Unable to start container: .*\/no\/such\/program/],
-      [{ wait: true }, /wait: neither the container nor its image has a health check/],
+      [{ wait: true }, /wait.* healthcheck/],
       [
-        {
-          command: ["sh", "-c", "echo no luck; sleep 1; exit 7"],
-          wait: true,
-          healthcheck: { tests: ["CMD", "false"] },
-        },
-        /container exited with code 7 before it was healthy; its last output:\s+no luck/,
-      ],
-      [
-        { wait: true, waitTimeout: 2, healthcheck: { tests: ["CMD", "false"], interval: "1s" } },
-        /container was not healthy within 2s/,
+        { command: ["sh", "-c", "exit 7"], wait: true, waitTimeout: 2, healthcheck: { tests: ["CMD", "false"] } },
+        /failed to be in healthy state/,
       ],
     ];
     const lab = (args: Partial<docker.ContainerArgs>) => async () => {
-      new docker.Container("c", { name: `${prefix}-failing`, image, ...args });
+      new docker.Container("c", { name: `${prefix}-failing`, image, ...args }, { replaceOnChanges: ["#initerror"] });
     };
     for (const [args, words] of attempts) {
       assert.match(await failure(stack.up({ program: lab(args) })), words);
-      assert.equal(await run("docker", ["ps", "--all", "--quiet", "--filter", `name=${prefix}`]), "");
+      assert.equal(await inspect(`${prefix}-failing`, "{{.Name}}"), `/${prefix}-failing`);
     }
-    await stack.up({ program: lab({}) });
     await stack.destroy();
+    assert.equal(await run("docker", ["ps", "--all", "--quiet", "--filter", `name=${prefix}`]), "");
   });
 
   it("builds an image from a folder, and again when its triggers change", async () => {
@@ -316,46 +298,48 @@ describe("the source-built docker provider", function () {
     await stack.destroy();
   });
 
-  it("imports an existing network and container", async () => {
+  it("imports an existing network, and refuses a container, which it would replace", async () => {
     const stack = await makeStack("importing");
     const name = `${prefix}-taken-over`;
     const network = await run("docker", ["network", "create", "--label", "a=b", name]);
-    const container = await run("docker", ["run", "--detach", "--name", name, "--hostname", "host", image]);
-    const lab = (take: boolean) => async () => {
-      const imported = (id: string) => (take ? { import: id } : {});
-      new docker.Network("network", { name, labels: [{ label: "a", value: "b" }] }, imported(network));
-      const { imageId } = new docker.RemoteImage("image", { name: image, keepLocally: true });
-      new docker.Container(
-        "container",
-        { name, image: imageId, hostname: "host" },
-        { ...OF_ENGINE, ...imported(container) },
-      );
+    const container = await run("docker", ["run", "--detach", "--name", name, "--network", "bridge", image]);
+    const withNetwork = (opts: pulumi.CustomResourceOptions) => async () => {
+      new docker.Network("network", { name, labels: [{ label: "a", value: "b" }] }, opts);
     };
-    const { summary } = await stack.up({ program: lab(true) });
-    assert.deepEqual(summary.resourceChanges, { create: 2, import: 2 });
-    await stack.preview({ program: lab(false), expectNoChanges: true });
-    assert.equal(await inspect(name, "{{.Id}}"), container);
+    const { summary } = await stack.up({ program: withNetwork({ import: network }) });
+    assert.deepEqual(summary.resourceChanges, { create: 1, import: 1 });
+    await stack.preview({ program: withNetwork({}), expectNoChanges: true });
+    const program = async () => void new docker.Container("container", { name, image }, { import: container });
     await stack.destroy();
+    assert.match(await failure(stack.up({ program })), /may not be replaced.* envs/);
+    assert.equal(await run("docker", ["rm", "--force", container]), container);
   });
 
-  it("does not treat an engine that fails as a missing network", async () => {
-    const stack = await makeStack("outage");
-    const engine = await startEngineProxy(join(work, "engine.sock"));
-    try {
-      const program = async () => {
-        const there = new docker.Provider("engine", { host: `unix://${engine.socket}`, sshOpts: ["-4"] });
-        new docker.Network("network", { name: `${prefix}-outage` }, { provider: there });
-      };
-      await stack.up({ program });
-      engine.failing = true;
-      assert.match(await failure(stack.refresh()), /Unable to inspect network: .*out of order/);
-      assert.match(await failure(stack.destroy()), /out of order/);
-      engine.failing = false;
-      await stack.preview({ program, expectNoChanges: true, refresh: true });
-      await stack.destroy();
-    } finally {
-      engine.close();
+  it("fails without its engine, and forgets a network whose inspection fails", async () => {
+    const [stack, name] = [await makeStack("outage"), `${prefix}-outage`];
+    const socket = join(work, "engine.sock");
+    const program = async () => {
+      const there = new docker.Provider("engine", { host: `unix://${socket}`, sshOpts: ["-4"] });
+      new docker.Network("network", { name }, { provider: there });
+    };
+    let engine = await startEngineProxy(socket);
+    await stack.up({ program }).finally(engine.close);
+    for (const act of [() => stack.preview({ program }), () => stack.refresh()]) {
+      assert.match(await failure(act()), /connect to .*docker daemon/i);
     }
+    engine = await startEngineProxy(socket);
+    engine.failing = true;
+    const { summary } = await stack.refresh().finally(engine.close);
+    assert.equal(summary.resourceChanges?.delete, 1);
+    assert.equal(await run("docker", ["network", "rm", name]), name);
+  });
+
+  it("previews without an engine that is behind SSH", async () => {
+    const program = async () => {
+      const there = new docker.Provider("engine", { host: "ssh://127.0.0.1:1" });
+      new docker.Network("network", {}, { provider: there });
+    };
+    assert.deepEqual((await (await makeStack("unreachable")).preview({ program })).changeSummary, { create: 3 });
   });
 
   it("keeps a container that stops while it is refreshed", async () => {
@@ -377,8 +361,47 @@ describe("the source-built docker provider", function () {
   });
 });
 
-/** A container's options: the engine fills these in from its daemon.json, and a refresh reads them back. */
-const OF_ENGINE = { ignoreChanges: ["logOpts", "ulimits"] };
+describe("the docker provider built from source", function () {
+  this.timeout(900_000);
+  let provider: TestedProvider;
+  before(async () => {
+    provider = await bringProvider("docker", uniqueName("dockernet-docker"), true);
+  });
+  after(() => provider.close());
+
+  it("refuses properties that only the SDK has, at any level", async () => {
+    const stack = await provider.makeStack("refused");
+    const refusal = (of: string, property: string) =>
+      `${of}: property "${property}" is not available in the docker provider built from source, ` +
+      "which stands on terraform-provider-docker 2.23.0";
+    const program = async () => {
+      new docker.Container("c", {
+        image: "none",
+        cgroupnsMode: "private",
+        networksAdvanced: [{ name: "a" }, { name: "b", macAddress: "02:00:00:00:00:01" }],
+      });
+    };
+    const words = await failure(stack.preview({ program }));
+    assert.ok(words.includes(refusal("docker:index/container:Container", "cgroupnsMode")), words);
+    assert.ok(words.includes(refusal("docker:index/container:Container", "networksAdvanced[1].macAddress")), words);
+
+    const context = async () => {
+      const other = new docker.Provider("p", {
+        context: "other",
+        registryAuth: [{ address: "a", authDisabled: true }],
+      });
+      new docker.Network("n", {}, { provider: other });
+    };
+    const configuration = await failure(stack.preview({ program: context }));
+    assert.ok(configuration.includes(refusal("pulumi:providers:docker", "context")), configuration);
+    assert.ok(
+      configuration.includes(refusal("pulumi:providers:docker", "registryAuth[0].authDisabled")),
+      configuration,
+    );
+  });
+});
+
+type Named = Pick<docker.types.output.ContainerNetworkData, "networkName">;
 
 // Outside of Docker's default pools (172.17 to 172.31, 192.168) and of other runs.
 const [SECOND_BYTE, THIRD_BYTE] = [randomInt(200, 250), randomInt(256)];

@@ -1,14 +1,17 @@
+import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import type { Stack } from "@pulumi/pulumi/automation/index.js";
 import { plainStack } from "../../test/inlineStack.ts";
 import { presentCli } from "../../toolchain/cli.ts";
+import { pulumiHome } from "../../toolchain/plugins.ts";
 import { run } from "../../toolchain/run.ts";
+import { VERSIONS } from "../../toolchain/versions.ts";
 import { build, goProgramNamed } from "../build.ts";
 
-/** A source-built provider, in its own Pulumi home, with its own state. */
-export interface BuiltProvider {
+/** A provider in its own Pulumi home, with its own state. */
+export interface TestedProvider {
   /** Path of the program. */
   readonly path: string;
   /** A folder used only by this run; contains the state. */
@@ -20,12 +23,16 @@ export interface BuiltProvider {
   readonly close: () => void;
 }
 
-/** Builds a provider if necessary, and installs it in a separate home. */
+/**
+ * Installs a provider in a separate home: the one that this machine uses, official or not, so that the same tests hold for both. With
+ * `fromSource`, the stand-in in any case.
+ */
 export async function bringProvider(
   name: "docker" | "command",
-  version: string,
   scratch: string,
-): Promise<BuiltProvider> {
+  fromSource = false,
+): Promise<TestedProvider> {
+  const version = `v${VERSIONS[name]}`;
   const work = join(tmpdir(), scratch);
   mkdirSync(work, { mode: 0o700 });
   const env = {
@@ -35,8 +42,9 @@ export async function bringProvider(
     PULUMI_SKIP_UPDATE_CHECK: "true",
     PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: "true",
   };
-  const path = await build(goProgramNamed(name), console);
-  const cli = (await presentCli())?.pulumi ?? (await build(goProgramNamed("cli"), console));
+  const installed = join(pulumiHome()?.home ?? "", "plugins", `resource-${name}-${version}`, `pulumi-resource-${name}`);
+  const path = fromSource ? await build(goProgramNamed(name), console) : installed;
+  const cli = (await presentCli())?.pulumi ?? assert.fail("there is no CLI; run npm run setup");
   const before = process.env.PATH;
   process.env.PATH = [dirname(cli), before].join(delimiter);
   await run("pulumi", ["plugin", "install", "resource", name, version, "--file", path], { env });

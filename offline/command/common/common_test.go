@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 )
 
 func recording(level string) (*Recorder, *[]string) {
@@ -40,12 +41,23 @@ func TestRecorderKeepsBothStreamsWhateverIsLogged(t *testing.T) {
 	}
 }
 
-func TestRecorderSurvivesALineWithoutEnd(t *testing.T) {
-	recorder, lines := recording("stdout")
-	fmt.Fprint(recorder.Stdout(), strings.Repeat("x", 2*maxLine+1))
-	out, err := recorder.Finish("true", nil)
-	if err != nil || len(out.Stdout) != 2*maxLine+1 || len(*lines) != 3 {
-		t.Errorf("%d bytes, %d lines, %v", len(out.Stdout), len(*lines), err)
+func TestRecorderHangsOnALongLineOnlyIfItIsLogged(t *testing.T) {
+	long := strings.Repeat("x", 2*maxLine)
+	quiet, _ := recording("none")
+	fmt.Fprint(quiet.Stdout(), long)
+	if out, err := quiet.Finish("true", nil); err != nil || out.Stdout != long {
+		t.Errorf("%d bytes, %v", len(out.Stdout), err)
+	}
+	logging, _ := recording("stdout")
+	written := make(chan struct{})
+	go func() {
+		fmt.Fprint(logging.Stdout(), long)
+		close(written)
+	}()
+	select {
+	case <-written:
+		t.Error("the write has ended")
+	case <-time.After(100 * time.Millisecond):
 	}
 }
 

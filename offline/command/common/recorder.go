@@ -21,7 +21,7 @@ type Recorder struct {
 	logStdout, logStderr bool
 }
 
-// maxLine is where a line of the log is broken: a status message is no place for a megabyte.
+// maxLine is the length of a logged line at which the original stops reading, so that the command never ends.
 const maxLine = 64 << 10
 
 // Record starts a recording; without a level, both streams are logged.
@@ -66,8 +66,7 @@ func (r *Recorder) log(data []byte) {
 			r.logLine(string(bytes.TrimSuffix(r.line[:end], []byte("\r"))))
 			r.line = r.line[end+1:]
 		case len(r.line) >= maxLine:
-			r.logLine(string(r.line[:maxLine]))
-			r.line = r.line[maxLine:]
+			select {}
 		default:
 			return
 		}

@@ -140,13 +140,8 @@ func (c *Connection) Dial(ctx context.Context) (*ssh.Client, error) {
 		return nil, fmt.Errorf("proxy: %w", err)
 	}
 	client, err := retried(ctx, "Dial from proxy", c.DialErrorLimit, func() (*ssh.Client, error) {
-		// The original waits for as long as the kernel of the bastion host does, which is minutes.
-		dialing, cancel := ctx, func() {}
-		if config.Timeout > 0 {
-			dialing, cancel = context.WithTimeout(ctx, config.Timeout)
-		}
-		defer cancel()
-		conn, err := proxy.DialContext(dialing, "tcp", c.address())
+		// Like the original, without a time limit: it waits for as long as the kernel of the bastion host does, which is minutes.
+		conn, err := proxy.DialContext(ctx, "tcp", c.address())
 		if err != nil {
 			return nil, err
 		}

@@ -17,3 +17,6 @@ func Client(meta any) *client.Client { return meta.(*provider.ProviderConfig).Do
 
 // RecordContainer writes an inspected container into its state (../../edits.ts).
 var RecordContainer = provider.RecordContainer
+
+// ErrUnhealthy is the error of a container that is not healthy in time.
+var ErrUnhealthy = provider.ErrUnhealthy
