@@ -87,7 +87,7 @@ export class HitCounter extends pulumi.ComponentResource {
         volume: { name: hits.name, path: REDIS.data },
         labels,
       },
-      childOptions(opts, { parent: this, transformations: [keepCommand] }),
+      childOptions(opts, { parent: this }),
     );
     this.web = new Container(
       name,
@@ -107,12 +107,6 @@ export class HitCounter extends pulumi.ComponentResource {
     this.registerOutputs({ redisName: this.redisName, webName: this.webName });
   }
 }
-
-/** A container that an earlier release has started with other arguments is not replaced. */
-const keepCommand: pulumi.ResourceTransformation = ({ type, props, opts }) =>
-  type === "docker:index/container:Container"
-    ? { props, opts: pulumi.mergeOptions(opts, { ignoreChanges: ["command"] }) }
-    : undefined;
 
 /** The hit counter in a topology, by the names of its network and its containers on this host. */
 export const hitCounterParts = (

@@ -10,8 +10,9 @@ export const REDIS = {
     ...["--bind", "*", "--protected-mode", "no"],
   ],
   healthcheck: "redis-cli ping | grep -q PONG",
-  // The official image starts as root and switches to the user redis; init needs KILL to signal that process.
-  capabilities: ["CHOWN", "KILL", "SETGID", "SETUID"],
+  // The image starts as root, walks the private data of the user redis (DAC_OVERRIDE), and switches to that user. init needs KILL to
+  // signal that process.
+  capabilities: ["CHOWN", "DAC_OVERRIDE", "KILL", "SETGID", "SETUID"],
   /** Folder of its data. */
   data: "/data",
 } as const;
