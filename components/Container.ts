@@ -1,9 +1,12 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { componentOptions } from "./lib/childOptions.ts";
+import { addressOf } from "./lib/containerAddress.ts";
 import { containerInputs, ignoredInputs } from "./lib/containerInputs.ts";
 import { containerOptions } from "./lib/containerOptions.ts";
+import { lastLines, watchStart } from "./lib/containerOutput.ts";
 import type { Limits, Logging, Mount, NetworkPlace, Publish, SecretFile } from "./lib/containerParts.ts";
+import { replacementTrigger, warnIfOutdated } from "./lib/containerTrigger.ts";
 import { gated } from "./lib/gated.ts";
 
 export type { Publish };
@@ -172,7 +175,7 @@ export interface ContainerArgs extends Limits {
  * the network (docs/design.md).
  *
  * All outputs are known once the container is ready: its health check passes, or without one it has stayed up for 3 seconds. A
- * container that does not get there fails the `up`.
+ * container that does not get there fails the `up`, which shows its last output unless you pass a provider.
  *
  * @example
  * ```ts
@@ -193,7 +196,7 @@ export class Container extends pulumi.ComponentResource {
   readonly containerId: pulumi.Output<string>;
   /** The container's name on the engine. */
   readonly containerName: pulumi.Output<string>;
-  /** Its IPv4 address at creation or at the last refresh; empty on the networks `none` and `host`. */
+  /** Its IPv4 address when Pulumi last started or refreshed it; empty on the networks `none` and `host`. */
   readonly address: pulumi.Output<string>;
   /** Its hostname. */
   readonly hostname: pulumi.Output<string>;
@@ -201,20 +204,24 @@ export class Container extends pulumi.ComponentResource {
   constructor(name: string, args: ContainerArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:Container", name, {}, componentOptions(opts, FORMER_TYPES));
 
+    const inputs = containerInputs(this, args);
     const container = new docker.Container(
       name,
-      containerInputs(this, args),
+      inputs,
       pulumi.mergeOptions(containerOptions(this, opts), {
         ignoreChanges: ignoredInputs(args),
+        replacementTrigger: replacementTrigger(inputs, opts?.replacementTrigger),
         ...(args.job && { additionalSecretOutputs: ["containerLogs"] }),
       }),
     );
+    watchStart(this, inputs, container.id);
+    warnIfOutdated(container, inputs);
 
     const done = args.job ? succeeded(container) : container.id;
     const ready = <T>(value: pulumi.Input<T>) => gated(value, done);
     this.containerId = done;
     this.containerName = ready(container.name);
-    this.address = ready(pulumi.all([container.networkDatas, args.network]).apply(addressOn));
+    this.address = ready(addressOf(container, args.network));
     this.hostname = ready(container.hostname);
     const { containerId, containerName, address, hostname } = this;
     this.registerOutputs({ containerId, containerName, address, hostname });
@@ -223,22 +230,14 @@ export class Container extends pulumi.ComponentResource {
 
 const FORMER_TYPES = ["dockernet:index:LabContainer", "dockernet:index:PublishedService"];
 
-/** The address on a network. The engine lists the networks in any order, and the default one by another name. */
-const addressOn = ([found = [], network]: [docker.types.output.ContainerNetworkData[] | undefined, string]): string =>
-  (found.find(({ networkName }) => networkName === network) ?? found[0])?.ipAddress ?? "";
-
 /** The id of a job, once it has ended with exit code 0. */
 const succeeded = ({ id, urn, exitCode, containerLogs }: docker.Container): pulumi.Output<string> =>
   pulumi.unsecret(
     pulumi.all([id, urn, exitCode, containerLogs]).apply(([known, urn, code = 0, logs = ""]) => {
       if (code === 0) return known;
-      const said = logs.trim().split("\n").slice(-LOG_LINES).join("\n");
       throw new pulumi.RunError(
-        `the job ended with exit code ${code}; its last output:\n${said}\n` +
+        `the job ended with exit code ${code}; its last output:\n${lastLines(logs)}\n` +
           `When the cause is gone, run it again: pulumi up --replace '${urn}'`,
       );
     }),
   );
-
-/** Number of lines of a failed job's output in the error. */
-const LOG_LINES = 10;

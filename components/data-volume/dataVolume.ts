@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { HostScript } from "../host-script/HostScript.ts";
 import { childOptions } from "../lib/childOptions.ts";
 import { labelList } from "../lib/labels.ts";
+import { isOnOtherEngine } from "../lib/otherEngine.ts";
 import { ownLabels } from "../lib/ownLabels.ts";
 
 export interface DataVolumeArgs {
@@ -39,8 +40,3 @@ export function dataVolume(
     childOptions(opts, { parent, dependsOn, deleteBeforeReplace: true, ignoreChanges: ["labels"] }),
   );
 }
-
-/** Whether the provider may use an engine that this host's docker command does not. */
-const isOnOtherEngine = (component: pulumi.ComponentResource): boolean =>
-  component.getProvider("docker:index/volume:Volume") !== undefined ||
-  new pulumi.Config("docker").get("host") !== undefined;

@@ -56,13 +56,16 @@ export function containerInputs(component: pulumi.Resource, args: ContainerArgs)
   };
 }
 
-/**
- * Inputs whose changes Pulumi ignores. Of the first two the provider reads back others: in another order, or cut off. They are in
- * the fingerprint. The others are for new containers only, since those of earlier releases would be replaced.
- */
+/** Inputs whose changes Pulumi ignores. */
 export const ignoredInputs = (args: ContainerArgs): string[] => [
-  ...(args.ports ? ["ports"] : []),
+  // containerTrigger.ts replaces the container for these two.
+  ...(args.publish || args.ports ? ["ports"] : []),
+  ...(args.cpus === undefined ? [] : ["cpus"]),
+  // The provider reads IPv6 addresses back cut off. They are in the fingerprint.
   ...(args.extraHosts ? ["hosts"] : []),
+  // The engine fills these in from the image's own health check.
+  ...(args.healthcheck === undefined ? [] : ["healthcheck.startPeriod", "healthcheck.startInterval"]),
+  // For new containers only, since those of earlier releases would be replaced.
   ...(hasOwnCheck(args) ? [] : ["healthcheck", "wait", "waitTimeout"]),
 ];
 
