@@ -48,7 +48,13 @@ function imageArgs(source: RegistryImage | BuiltImage): docker.RemoteImageArgs {
   const tag = tagOf(source);
   return {
     name: `${repository}:${tag}`,
-    build: { context, buildArgs: { BASE: base, ...(release !== undefined && { RELEASE: release }) } },
+    build: {
+      context,
+      buildArgs: { BASE: base, ...(release !== undefined && { RELEASE: release }) },
+      // An attestation has the time of the build. With containerd's image store each build would get a new id, and take the tag
+      // from other stacks, whose containers would then be replaced.
+      provenance: "false",
+    },
     triggers: { context: tag },
     keepLocally: true,
   };

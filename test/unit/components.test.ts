@@ -93,7 +93,7 @@ describe("components", () => {
     const hash = (one.triggers as { context: string }).context;
     assert.deepEqual(one, {
       name: `dockernet/web:${hash}`,
-      build: { context, buildArgs: { BASE: "one" } },
+      build: { context, buildArgs: { BASE: "one" }, provenance: "false" },
       triggers: { context: hash },
       keepLocally: true,
     });
