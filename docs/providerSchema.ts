@@ -44,7 +44,8 @@ export function providerSchema(api: PublicApi, { name, version, description, lic
     version,
     description,
     license,
-    language: { python: { pyproject: { enabled: true }, respectSchemaVersion: true } },
+    // Without the name, a package from a git address would be the module OWNER_dockernet.
+    language: { python: { packageName: `pulumi_${name}`, pyproject: { enabled: true }, respectSchemaVersion: true } },
     provider: {},
     types: types.collected(),
     resources: Object.fromEntries(resources),

@@ -6,8 +6,8 @@ template:
   description: A web application on Docker that counts its visits in redis
   quickstart: |
     First install dockernet in this project, from where you have this template:
-      npm install --allow-git=root git+https://HOST/OWNER/dockernet.git
-      npm install --allow-git=root git+file:///PATH/OF/dockernet
+      npm install --allow-git=all git+https://HOST/OWNER/dockernet.git
+      npm install --allow-git=all git+file:///PATH/OF/dockernet
   config:
     port:
       description: Port on 127.0.0.1

@@ -11,7 +11,7 @@ const PEERS = Object.entries(VERSIONS).map(([name, version]) => `@pulumi/${name}
 
 /** Without the setting of this checkout, which `npm test` passes on: npm would not compile the package. */
 const install = (cwd: string, address: string) =>
-  run("npm", ["install", "--allow-git=root", address, ...PEERS], {
+  run("npm", ["install", "--allow-git=all", address, ...PEERS], {
     cwd,
     env: { npm_config_ignore_scripts: undefined },
   });

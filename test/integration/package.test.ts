@@ -65,6 +65,14 @@ describe("a program of one's own that uses the npm package", function () {
     assert.equal(await run("diff", ["--recursive", ...packages]), "");
   });
 
+  it("has the provider for other languages as a program, whose Python module has the same name from any address", async () => {
+    const printed = await run("pulumi", ["package", "get-schema", "./node_modules/.bin/pulumi-resource-dockernet"], {
+      cwd: module,
+      env,
+    });
+    assert.equal(JSON.parse(printed).language.python.packageName, "pulumi_dockernet");
+  });
+
   describe("as an ES module", () => {
     let stack: TestStack;
 
