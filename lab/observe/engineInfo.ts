@@ -8,6 +8,7 @@ const Info = z.object({
   ServerErrors: z.array(z.string()).default([]),
   OSType: z.string().default(""),
   OperatingSystem: z.string().default(""),
+  DockerRootDir: z.string().default(""),
   /** Its storage driver. */
   Driver: z.string().default(""),
   Swarm: z.object({ LocalNodeState: z.string().default("") }).nullish(),

@@ -77,6 +77,12 @@ const HOSTS: readonly (readonly [what: string, Facets, ...expected: string[]])[]
   ["an engine for Windows", engine("28.0.0", { OSType: "windows" }), "problem engine-kind"],
   ["a rootless engine", engine("28.0.0", { SecurityOptions: ["name=rootless"] }), "warning engine-kind"],
   ["Docker Desktop", engine("28.0.0", { OperatingSystem: "Docker Desktop" }), "warning engine-kind"],
+  [
+    "Ubuntu's snap",
+    engine("28.0.0", { DockerRootDir: "/var/snap/docker/common/var-lib-docker" }),
+    "problem engine-kind",
+  ],
+  ["SELinux and practice nodes", engine("28.0.0", { SecurityOptions: ["name=selinux"] }), "warning selinux"],
   ["Podman's command", silent({ "engine.part": "Podman 4.3.1" }), "problem engine-kind"],
   ["Podman", { ...engine("4.3.1"), "engine.part": ["Podman Engine", "Conmon"] }, "problem engine-kind"],
   ["an engine that copies images", engine("20.10.24", { Driver: "vfs" }), "warning storage-driver"],

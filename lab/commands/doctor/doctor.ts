@@ -17,12 +17,12 @@ import { requireSettings } from "../../state/environments.ts";
 import { readSettingsFile } from "../../state/settingsFile.ts";
 import { lookAtAddresses } from "./addresses.ts";
 import { judgeSize, lookBetween } from "./between.ts";
-import { judgeEngine } from "./engine.ts";
+import { judgeEngine, judgeSelinux } from "./engine.ts";
 import { judgeBuilds, judgeSettings } from "./engineSettings.ts";
 import { fixedBy, found, HERE } from "./finding.ts";
 import { judgeFirewall } from "./firewall.ts";
 import { type Host, lookAtHost, overlaysOf } from "./host.ts";
-import { labsHere, labsOfUser, labsOn, needEngine, onVms } from "./needs.ts";
+import { labsHere, labsOfUser, labsOn, needEngine, onContainers, onVms } from "./needs.ts";
 import { checkSettings, wrong } from "./settings.ts";
 import { readDeployment } from "./state.ts";
 import { judgeProxies, judgeRoot, judgeSystem } from "./system.ts";
@@ -109,6 +109,7 @@ export function judgeHere(config: Config, facts: Facts, vms: readonly string[] =
     ...judgeRoot(facts, labsOfUser(config)),
     ...judgeSystem(facts, labs),
     ...(onVms(config) ? judgeVms(facts, config.nodes.count) : []),
+    ...(onContainers(config) ? judgeSelinux(facts) : []),
     ...judgeMachines(machinesNow(config, vms, facts), config.identity.stack),
     ...(needEngine(labs) ? judgeFirewall(facts) : []),
     ...judgeProxies(facts),

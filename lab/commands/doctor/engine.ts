@@ -90,11 +90,16 @@ function versions(version: string, labs: readonly LabName[]): Finding[] {
 }
 
 /** Problems of engines whose containers are not on the host's own network, and of slow storage. */
-function limits({ OSType, OperatingSystem, SecurityOptions, Driver }: EngineInfo): Finding[] {
+function limits({ OSType, OperatingSystem, SecurityOptions, Driver, DockerRootDir }: EngineInfo): Finding[] {
   const id = "engine-kind";
   if (OSType === "windows") {
     const why = "the labs are of Linux networking";
     return [problem(id, "the engine runs Windows containers", { why, fix: "switch to Linux containers" })];
+  }
+  if (DockerRootDir.startsWith("/var/snap/")) {
+    const why = "its AppArmor confinement starts no container with no-new-privileges, which the labs' containers have";
+    const fix = "save what you need from it, then: snap remove docker; apt-get install docker.io";
+    return [problem(id, "the engine is Ubuntu's snap", { why, fix })];
   }
   const rootless = (SecurityOptions ?? []).some((option) => option.includes("name=rootless"));
   const kind = rootless ? "rootless" : /Docker Desktop/.test(OperatingSystem) ? "Docker Desktop's" : undefined;
@@ -106,6 +111,14 @@ function limits({ OSType, OperatingSystem, SecurityOptions, Driver }: EngineInfo
     ...(kind === undefined ? [] : [warning(id, `the engine is ${kind}`, apart)]),
     ...(Driver === "vfs" ? [slowStorage] : []),
   ];
+}
+
+/** Whether SELinux confines the containers of an engine that is to run practice nodes. */
+export function judgeSelinux(facts: Facts): Finding[] {
+  if (!engineInfo(facts)?.SecurityOptions?.includes("name=selinux")) return [];
+  const why = "a practice node mounts file systems and runs an engine, which the policy for containers may deny";
+  const fix = "if a node does not start, see ausearch -m avc; semanage permissive -a container_t allows it";
+  return [warning("selinux", "the engine confines its containers with SELinux", { why, fix })];
 }
 
 const slowStorage = warning("storage-driver", "the engine's storage driver is vfs", {

@@ -31,11 +31,14 @@ export const imagesOf = (config: Config, lab: LabName): ServiceName[] => {
   return [...needsOf(lab).images, ...(onNode ? ofNodes : [])];
 };
 
+const hasNodes = (config: Config): boolean =>
+  config.hosts.length === 0 && config.labs.some((lab) => hostsOf(config, lab) !== undefined);
+
 /** Whether labs are on practice nodes that are virtual machines. */
-export const onVms = (config: Config): boolean =>
-  config.hosts.length === 0 &&
-  config.nodes.kind === "vm" &&
-  config.labs.some((lab) => hostsOf(config, lab) !== undefined);
+export const onVms = (config: Config): boolean => hasNodes(config) && config.nodes.kind === "vm";
+
+/** Whether labs are on practice nodes that are containers. */
+export const onContainers = (config: Config): boolean => hasNodes(config) && !onVms(config);
 
 export const modulesOf = (labs: readonly LabName[]): string[] => [
   ...new Set(labs.flatMap((lab) => needsOf(lab).modules)),
