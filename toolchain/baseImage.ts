@@ -1,18 +1,35 @@
 import { fileURLToPath } from "node:url";
 import { baseImage, type ImageOrigin } from "../stacks/environment/images.ts";
-import { answers } from "./network.ts";
+import { foundOrigin } from "./environment.ts";
+import { statusOf } from "./network.ts";
 import { attempt, errorTail, run } from "./run.ts";
 import { SetupError, type Step } from "./step.ts";
 
-const REGISTRY = "https://registry-1.docker.io/v2/";
+const DOCKER_HUB = "https://registry-1.docker.io/";
 const SCRIPT = fileURLToPath(new URL("../images/base/base.sh", import.meta.url));
 
-/** Source of this machine's images: DOCKERNET_IMAGES if set, else `official` if the registry answers, else `debian`. */
+/**
+ * Source of this machine's images: DOCKERNET_IMAGES if set, else what the last set-up chose, else `official` if a registry answers.
+ * The choice stays because another one replaces every container, and a machine that is offline today still has its images.
+ */
 export async function imageOrigin(): Promise<ImageOrigin> {
-  const said = process.env.DOCKERNET_IMAGES;
+  const said = process.env.DOCKERNET_IMAGES || foundOrigin();
   if (said === "official" || said === "debian") return said;
   if (said) throw new SetupError(`environment variable DOCKERNET_IMAGES: expected official or debian, got ${said}`);
-  return (await answers(REGISTRY)) ? "official" : "debian";
+  // An engine asks its mirrors first.
+  for (const registry of [...(await engineMirrors()), DOCKER_HUB]) {
+    // A registry that wants a token answers 401; a proxy that blocks it, 403.
+    const status = await statusOf(new URL("v2/", registry).href);
+    if (status === 200 || status === 401) return "official";
+  }
+  return "debian";
+}
+
+/** The engine's `registry-mirrors`; none if no engine runs yet. */
+async function engineMirrors(): Promise<string[]> {
+  const format = "{{range .RegistryConfig.Mirrors}}{{println .}}{{end}}";
+  const listed = await attempt("docker", ["info", "--format", format], { timeoutMs: 20_000 });
+  return listed?.split("\n").filter((line) => URL.canParse(line)) ?? [];
 }
 
 /** The Debian base image of the project's own images, built from packages because no registry answers. */

@@ -1,18 +1,17 @@
 import { createHash } from "node:crypto";
-import { existsSync, linkSync, mkdirSync } from "node:fs";
+import { existsSync, linkSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { SemVer, satisfies } from "semver";
+import { satisfies } from "semver";
 import { build, goProgramNamed, isBuilt } from "../offline/build.ts";
 import { cacheFolder } from "./cache.ts";
-import { answers } from "./network.ts";
-import { attempt, errorTail, which } from "./run.ts";
+import { cliArchive, findArchive, withArchive } from "./downloads.ts";
+import { attempt, errorTail, run, which } from "./run.ts";
 import { SetupError, type Step, say } from "./step.ts";
 import { VERSIONS } from "./versions.ts";
 
 /** The Pulumi release to download or build, and the oldest accepted on PATH. */
 const VERSION = VERSIONS.pulumi;
-const DOWNLOADS = "https://get.pulumi.com/";
 /** Where the Automation API's installer keeps this release, shared with all programs that use it. */
 const OFFICIAL = join(homedir(), ".pulumi", "versions", VERSION);
 
@@ -67,21 +66,27 @@ export const cli: Step = {
   async look() {
     const present = await presentCli();
     if (present) return { there: `${VERSION} or newer (${present.origin}, ${present.pulumi})` };
-    if (await answers(DOWNLOADS)) {
-      return { missing: `the Pulumi CLI ${VERSION} (official download)`, install: download };
-    }
-    return {
-      missing: `the Pulumi CLI ${VERSION} (built from source: ${DOWNLOADS} does not answer)`,
-      install: make,
-    };
+    const url = await findArchive(cliArchive(VERSION));
+    return url
+      ? { missing: `the Pulumi CLI ${VERSION} (official download)`, install: () => download(url) }
+      : { missing: `the Pulumi CLI ${VERSION} (built from source: no download site answers)`, install: make };
   },
 };
 
-async function download(): Promise<string> {
-  const { PulumiCommand } = await import("@pulumi/pulumi/automation/index.js");
-  await PulumiCommand.install({ version: new SemVer(VERSION), root: OFFICIAL }).catch((error) => {
-    throw new SetupError(`could not download the Pulumi CLI:\n${errorTail(error)}`);
-  });
+/** Unpacks beside the final folder and then renames, so that an interrupted set-up leaves no half of a CLI. */
+async function download(url: string): Promise<string> {
+  mkdirSync(OFFICIAL, { recursive: true });
+  const unpacked = mkdtempSync(join(OFFICIAL, "unpacking-"));
+  try {
+    await withArchive(url, async (file) => {
+      await run("tar", ["-xzf", file, "--no-same-owner", "-C", unpacked]).catch((error) => {
+        throw new SetupError(`the download of the Pulumi CLI is damaged: ${errorTail(error, 1)}`);
+      });
+    });
+    renameSync(join(unpacked, "pulumi"), join(OFFICIAL, "bin"));
+  } finally {
+    rmSync(unpacked, { recursive: true });
+  }
   return VERSION;
 }
 

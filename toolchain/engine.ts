@@ -17,6 +17,7 @@ const SETTINGS = "/etc/docker/daemon.json";
  * the default is the host's (dockerd(8)).
  */
 const CGROUP_OPTION = "default-cgroupns-mode";
+const APPARMOR_SWITCH = "/sys/module/apparmor/parameters/enabled";
 const START_TIMEOUT_MS = 60_000;
 const ANSWER_TIMEOUT_MS = 20_000;
 
@@ -96,8 +97,17 @@ async function installAndStart(): Promise<string> {
     mkdirSync(dirname(SETTINGS), { recursive: true });
     writeFileSync(SETTINGS, `${JSON.stringify({ [CGROUP_OPTION]: "private" })}\n`);
   }
-  await aptInstall(["docker.io", "iptables"]);
+  await installEnginePackages();
   return start();
+}
+
+/** Installs docker.io, and what it needs but only recommends. */
+export async function installEnginePackages(appArmorSwitch = APPARMOR_SWITCH): Promise<void> {
+  // Without AppArmor's parser the engine starts no container on such a kernel.
+  const hasAppArmor = existsSync(appArmorSwitch) && readFileSync(appArmorSwitch, "utf8").trim() === "Y";
+  await aptInstall(["docker.io", "iptables", ...(hasAppArmor ? ["apparmor"] : [])]);
+  // Since Debian 13 the command is a package of its own, which older releases do not have.
+  if (!which("docker")) await aptInstall(["docker-cli"]);
 }
 
 async function start(): Promise<string> {

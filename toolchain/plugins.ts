@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { build, goProgramNamed, isBuilt } from "../offline/build.ts";
 import { cacheFolder } from "./cache.ts";
 import { presentCli } from "./cli.ts";
+import { findArchive, providerArchive, withArchive } from "./downloads.ts";
 import { accountHome } from "./home.ts";
-import { answers } from "./network.ts";
 import { attempt, errorTail, run } from "./run.ts";
 import { SetupError, type Step, say } from "./step.ts";
 import { VERSIONS } from "./versions.ts";
@@ -14,8 +14,7 @@ const PLUGINS = [
   { name: "docker", version: VERSIONS.docker },
   { name: "command", version: VERSIONS.command },
 ] as const;
-/** The site from which the CLI downloads these providers. */
-const DOWNLOADS = "https://api.pulumi.com/";
+type Plugin = (typeof PLUGINS)[number];
 
 /** The user's Pulumi home, even if this process runs with one of the project's. */
 function userHome(): string {
@@ -23,10 +22,13 @@ function userHome(): string {
   return home && !home.startsWith(cacheFolder("pulumi-home")) ? home : join(accountHome(), ".pulumi");
 }
 
-const folderOf = (home: string, { name, version }: (typeof PLUGINS)[number]) =>
-  join(home, "plugins", `resource-${name}-v${version}`);
+const folderOf = (home: string, { name, version }: Plugin) => join(home, "plugins", `resource-${name}-v${version}`);
 
-const holdsAll = (home: string) => PLUGINS.every((plugin) => existsSync(folderOf(home, plugin)));
+/** The CLI marks an installation that is unfinished with a file beside its folder. */
+const holds = (home: string, plugin: Plugin) =>
+  existsSync(folderOf(home, plugin)) && !existsSync(`${folderOf(home, plugin)}.partial`);
+
+const holdsAll = (home: string) => PLUGINS.every((plugin) => holds(home, plugin));
 
 /**
  * A separate Pulumi home for source-built providers, so that they are never used as official ones in the user's home.
@@ -51,37 +53,45 @@ export const plugins: Step = {
     const names = PLUGINS.map(({ name, version }) => `${name} ${version}`).join(", ");
     const present = pulumiHome();
     if (present) return { there: `${names} (${present.built ? "source" : "official"}, in ${present.home})` };
-    return (await answers(DOWNLOADS))
-      ? { missing: `the Pulumi providers ${names} (official download)`, install: () => download(names) }
+    const lacking = PLUGINS.filter((plugin) => !holds(userHome(), plugin));
+    const found = await Promise.all(
+      lacking.map(async (plugin) => ({ plugin, url: await findArchive(providerArchive(plugin.name, plugin.version)) })),
+    );
+    return found.every((each): each is Download => each.url !== undefined)
+      ? {
+          missing: `the Pulumi providers ${names} (official download)`,
+          install: () => download(found).then(() => names),
+        }
       : { missing: `the Pulumi providers ${names} (built from source)`, install: () => make(names) };
   },
 };
 
-async function download(names: string): Promise<string> {
-  const pulumi = await requireCli();
-  for (const { name, version } of PLUGINS) {
-    const install = ["plugin", "install", "resource", name, `v${version}`];
-    await run(pulumi, install, { env: { PULUMI_HOME: userHome() } }).catch((error) => {
-      throw new SetupError(`could not download the Pulumi provider ${name} ${version}:\n${errorTail(error)}`);
-    });
-  }
-  return names;
+interface Download {
+  readonly plugin: Plugin;
+  readonly url: string;
+}
+
+async function download(downloads: readonly Download[]): Promise<void> {
+  for (const { plugin, url } of downloads) await withArchive(url, (file) => install(plugin, file, userHome()));
 }
 
 async function make(names: string): Promise<string> {
-  for (const { name } of PLUGINS) await build(goProgramNamed(name), { log: say });
-  const pulumi = await requireCli();
+  const built: [Plugin, string][] = [];
+  for (const plugin of PLUGINS) built.push([plugin, await build(goProgramNamed(plugin.name), { log: say })]);
   const home = builtHome();
   if (!home) throw new SetupError("a built provider is missing from the cache");
-  for (const { name, version } of PLUGINS) {
-    const file = isBuilt(goProgramNamed(name)) ?? "";
-    const install = ["plugin", "install", "resource", name, `v${version}`, "--file", file, "--reinstall"];
-    const env = { PULUMI_HOME: home, PULUMI_SKIP_UPDATE_CHECK: "true" };
-    await run(pulumi, install, { env }).catch((error) => {
-      throw new SetupError(`could not install the built provider ${name} ${version}:\n${errorTail(error)}`);
-    });
-  }
+  for (const [plugin, file] of built) await install(plugin, file, home);
   return `${names} from source`;
+}
+
+/** Installs from a file: the CLI itself downloads nothing in a folder that is both a program and a package, as this checkout. */
+async function install({ name, version }: Plugin, file: string, home: string): Promise<void> {
+  const args = ["plugin", "install", "resource", name, `v${version}`, "--file", file, "--reinstall"];
+  await run(await requireCli(), args, { env: { PULUMI_HOME: home, PULUMI_SKIP_UPDATE_CHECK: "true" } }).catch(
+    (error) => {
+      throw new SetupError(`could not install the Pulumi provider ${name} ${version}:\n${errorTail(error)}`);
+    },
+  );
 }
 
 async function requireCli(): Promise<string> {

@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { judgeProxies } from "../../lab/commands/doctor/system.ts";
 import { readFacts } from "../../lab/observe/facts.ts";
-import { answers } from "../../toolchain/network.ts";
+import { statusOf } from "../../toolchain/network.ts";
 
 const NAMES = ["http_proxy", "https_proxy", "all_proxy", "no_proxy"].flatMap((name) => [name, name.toUpperCase()]);
 
@@ -61,10 +61,10 @@ describe("a proxy in the user's environment", () => {
     try {
       for (const name of NAMES) delete process.env[name];
       process.env.http_proxy = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
-      assert.equal(await answers("http://downloads.invalid/"), true);
+      assert.equal(await statusOf("http://downloads.invalid/"), 200);
       assert.match(asked.join(), /downloads\.invalid/);
       delete process.env.http_proxy;
-      assert.equal(await answers("http://downloads.invalid/"), false);
+      assert.equal(await statusOf("http://downloads.invalid/"), undefined);
     } finally {
       for (const [name, value] of before) if (value !== undefined) process.env[name] = value;
       proxy.close();

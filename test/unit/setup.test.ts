@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { aptInstall } from "../../toolchain/apt.ts";
+import { installEnginePackages } from "../../toolchain/engine.ts";
 import { bring, type Step, type StepState } from "../../toolchain/step.ts";
-import { fakeProgramsHere } from "./fakes.ts";
+import { fakePrograms, fakeProgramsHere } from "./fakes.ts";
 
 describe("the set-up", () => {
   const { folder, program } = fakeProgramsHere();
@@ -54,6 +57,22 @@ describe("the set-up", () => {
     await aptInstall(["curl"]);
     assert.match(lines.join("\n"), /^set-up: .*Could not get lock \/x$/);
   });
+
+  for (const [system, bringsCommand, appArmor, expected] of [
+    ["Debian 12", true, "N", ["docker.io iptables"]],
+    ["Debian 13 with AppArmor", false, "Y", ["docker.io iptables apparmor", "docker-cli"]],
+  ] as const) {
+    it(`installs the engine on ${system} with what it needs`, async () => {
+      const own = fakePrograms();
+      const [calls, enabled] = [join(own.folder, "calls"), join(own.folder, "enabled")];
+      own.program("apt-get", `case "$*" in *--simulate*) ;; *) shift 3; echo "$*" >>${calls} ;; esac`);
+      if (bringsCommand) own.program("docker", ":");
+      writeFileSync(enabled, `${appArmor}\n`);
+      process.env.PATH = own.folder;
+      await installEnginePackages(enabled);
+      assert.deepEqual(readFileSync(calls, "utf8").trim().split("\n"), expected);
+    });
+  }
 
   it("installs nothing that is present, nor what an earlier step provided", async () => {
     const installed: string[] = [];

@@ -14,4 +14,9 @@ for word; do
     ;;
   esac
 done
+# The CLI downloads no provider in a folder with both Pulumi.yaml and PulumiPlugin.yaml, as this one. --file takes a path, and works here.
+case " $* " in
+*" -f"* | *" --file"* | *" -C"* | *" --cwd"*) ;;
+*" plugin install "*"resource "*) [ ! -e PulumiPlugin.yaml ] || cd / ;;
+esac
 exec "$DOCKERNET_PULUMI" "$@"

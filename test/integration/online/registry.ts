@@ -1,0 +1,45 @@
+import { createHash } from "node:crypto";
+import { createReadStream, existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import type { RequestListener } from "node:http";
+import { join } from "node:path";
+import { run } from "../../../toolchain/run.ts";
+
+const MANIFEST = "application/vnd.docker.distribution.manifest.v2+json";
+
+/** Saves an image of the engine as files named by their digests, and returns the digest of its manifest. */
+export async function publish(image: string, blobs: string): Promise<string> {
+  const saved = join(blobs, `saved-${image}`);
+  mkdirSync(saved, { recursive: true });
+  await run("sh", ["-c", 'docker save "$0" | tar -x -C "$1"', image, saved]);
+  const blob = (mediaType: string, content: Buffer) => {
+    const digest = `sha256:${createHash("sha256").update(content).digest("hex")}`;
+    writeFileSync(join(blobs, digest), content);
+    return { mediaType, size: content.length, digest };
+  };
+  const read = (file: string) => readFileSync(join(saved, file));
+  const [{ Config, Layers }] = JSON.parse(String(read("manifest.json")));
+  const manifest = {
+    schemaVersion: 2,
+    mediaType: MANIFEST,
+    config: blob("application/vnd.docker.container.image.v1+json", read(Config)),
+    // An engine finds out by itself that a layer is not compressed.
+    layers: Layers.map((layer: string) => blob("application/vnd.docker.image.rootfs.diff.tar.gzip", read(layer))),
+  };
+  return blob(MANIFEST, Buffer.from(JSON.stringify(manifest))).digest;
+}
+
+/** A registry that serves those files by digest, and knows no tag. */
+export const registry =
+  (blobs: string): RequestListener =>
+  ({ url = "", method }, response) => {
+    const [, kind, digest] = /^\/v2\/.+\/(manifests|blobs)\/(sha256:[0-9a-f]{64})(\?|$)/.exec(url) ?? [];
+    const file = join(blobs, digest ?? "none");
+    if (!existsSync(file)) return void response.writeHead(url === "/v2/" ? 200 : 404).end();
+    response.writeHead(200, {
+      "Content-Type": kind === "manifests" ? MANIFEST : "application/octet-stream",
+      "Content-Length": statSync(file).size,
+      "Docker-Content-Digest": digest,
+    });
+    if (method === "HEAD") response.end();
+    else createReadStream(file).pipe(response);
+  };
