@@ -2,15 +2,15 @@ import { spawn } from "node:child_process";
 import { openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Count, type Result, show, timed } from "./count.ts";
-import { buildLaneImages } from "./laneImages.ts";
+import { bringImages } from "./images.ts";
 import { makeWorld, type World } from "./world.ts";
 
-/** Slow files: they start first, so that the lanes end at the same time. */
+/** Slow files and folders: they start first, so that the lanes end at the same time. */
 const LONG = [
-  "shared/*",
   "released",
+  "shared/",
+  "faults/",
   "fresh",
-  "drills",
   "overlay-repair",
   "etcd",
   "jump",
@@ -24,10 +24,11 @@ const LONG = [
   "labs",
   "recover-state",
   "python",
+  "package",
 ];
 
 /** For fewer files, it takes longer to build the images of all than it saves. */
-const MANY = 8;
+const MANY = 4;
 
 /** How a test file is run: its command, and the file for its counts. */
 export interface Job {
@@ -38,7 +39,7 @@ export interface Job {
 }
 
 const rank = ({ file }: Job): number => {
-  const index = LONG.findIndex((name) => file.endsWith(`/${name}.test.ts`));
+  const index = LONG.findIndex((name) => file.includes(name.endsWith("/") ? `/${name}` : `/${name}.test.ts`));
   return index === -1 ? LONG.length : index;
 };
 
@@ -57,9 +58,10 @@ export class Lanes {
     this.#running = this.#worlds.map(({ inside }, index) => this.#work(`lane ${index + 2}`, inside));
   }
 
-  /** Starts all lanes except this host's own; each has its own world. The folder is for files of the start. */
-  static async begin(jobs: readonly Job[], lanes: number, scratch: string): Promise<Lanes> {
-    if (jobs.length >= MANY) await buildLaneImages(scratch);
+  /** Starts all lanes except this host's own; each has its own world. */
+  static async begin(jobs: readonly Job[], lanes: number): Promise<Lanes> {
+    // The engines of all lanes begin with this one's layers, and would otherwise each install the same packages.
+    if (jobs.length >= MANY) await bringImages(["node13", "node", "box", "web", "nginx", "redis"]);
     const worlds: World[] = [];
     for (let lane = 2; lane <= lanes; lane += 1) worlds.push(await makeWorld());
     return new Lanes(jobs, worlds);

@@ -2,6 +2,7 @@ import { writeFileSync } from "node:fs";
 import { relative } from "node:path";
 import Mocha from "mocha";
 import type { Failure } from "./count.ts";
+import { keepLogs } from "./evidence.ts";
 
 const PRINTED_LINES = 40;
 
@@ -24,7 +25,8 @@ export default class CountingReporter extends Mocha.reporters.Spec {
     const failures: Failure[] = [];
     // A stage continues for half an hour after a failure, and mocha would print the reason only then.
     runner.on("fail", (test, error: Error) => {
-      const reason = reasonOf(error);
+      const hasEngine = !test.file?.includes("/test/unit/");
+      const reason = [reasonOf(error), ...(hasEngine ? [`Logs: ${keepLogs()}`] : [])].join("\n");
       console.log(reason.replace(/^/gm, "       "));
       failures.push({ title: `${relative("", test.file ?? "")}: ${test.fullTitle()}`, reason });
     });

@@ -15,9 +15,10 @@ import { type Tool, tools, VM_TOOLS } from "../toolchain/tools.ts";
 import { type Count, type Result, show, sum, summary, timed } from "./count.ts";
 import { type Job, Lanes } from "./lanes.ts";
 import { RELEASES } from "./released/releases.ts";
+import { FULL_ONLY, GATE, QUICK, USUAL } from "./tiers.ts";
 import { canMakeWorld } from "./world.ts";
 
-const USAGE = "usage: npm test -- [STAGE | FILE]... [--grep PATTERN] [--all] [--lanes N | --serial]";
+const USAGE = "usage: npm test -- [STAGE | FILE]... [--grep PATTERN] [--gate | --all] [--lanes N | --serial]";
 
 /** The stages of the test suite in order: a check, or a folder of tests. Each is also a command: `npm test -- unit`. */
 const STAGES: Readonly<Record<string, ((scratch: string) => Promise<Count>) | { readonly folder: string }>> = {
@@ -34,15 +35,17 @@ const STAGES: Readonly<Record<string, ((scratch: string) => Promise<Count>) | { 
   e2e: { folder: "test/e2e" },
   released: { folder: "test/released" },
   fresh: { folder: "test/fresh" },
+  faults: { folder: "test/faults" },
 };
-/** What `npm test` runs without arguments: the labs of one host, and the overlay. Continuous integration runs all stages. */
-const USUAL = ["lint", "types", "unit", "test/integration/labs.test.ts", "test/e2e/overlay.test.ts"];
+/** The stages that need neither an engine nor Pulumi, and so do not wait for the set-up. */
+const STATIC = ["lint", "types"];
 /** Folders whose files create everything they need on an engine, and can each run on another one. */
 const ALONE = ["test/integration/", "test/e2e/", "test/released/", "test/fresh/", "test/faults/"];
 /** What some files need, which not every machine or clone has. */
 const NEEDS: Readonly<Record<string, () => string | undefined>> = {
   "test/integration/python.test.ts": () =>
     which("go") ? undefined : "no Go, with which the toolchain for Python is built",
+  "test/integration/online.test.ts": () => (canMakeWorld() ? undefined : "it starts an engine of its own, as root"),
   "test/released/released.test.ts": () =>
     spawnSync("git", ["merge-base", ...RELEASES.map(({ commit }) => commit)]).status === 0
       ? undefined
@@ -53,28 +56,10 @@ const DEFAULT_LANES = availableParallelism() + 1;
 
 await main(async () => {
   process.chdir(PROJECT);
-  const { stages, grep, lanes } = readArguments();
-  await setUp(["curl", "python3", "shellcheck", "shfmt", "tcpdump"]);
+  const { stages, ...options } = readArguments();
   const scratch = mkdtempSync(join(tmpdir(), "dockernet-test-"));
   try {
-    const parts = stages.flatMap(partsOf);
-    await bringLargeTools(parts);
-    const files = parts.map(({ name }) => name).filter((name) => ALONE.some((folder) => name.startsWith(folder)));
-    const together = lanes > 1 && files.length > 1 && canMakeWorld();
-    const running = together
-      ? Lanes.begin(
-          files.map((file) => job(file, scratch, grep)),
-          lanes,
-          scratch,
-        )
-      : undefined;
-    running?.catch(() => undefined); // reported after the other parts
-    const results: Result[] = [];
-    for (const { name, work } of parts) {
-      if (work) results.push(await told(name, () => work(scratch)));
-      else if (!running || !files.includes(name)) results.push(await inTurn(job(name, scratch, grep)));
-    }
-    if (running) results.push(...(await (await running).end()));
+    const results = await runStages(stages, { ...options, scratch });
     console.log(summary(results));
     const { passed, failures } = sum(results);
     return failures.length > 0 || passed === 0 ? 1 : 0;
@@ -82,6 +67,45 @@ await main(async () => {
     rmSync(scratch, { recursive: true });
   }
 });
+
+interface Run extends Omit<Arguments, "stages"> {
+  readonly scratch: string;
+}
+
+/** Runs the quick stages one by one, and the others only if those pass. */
+async function runStages(stages: readonly string[], run: Run): Promise<Result[]> {
+  let isSetUp: Promise<void> | undefined;
+  const results: Result[] = [];
+  const slow = stages.filter((stage) => !QUICK.includes(stage));
+  for (const group of [...QUICK.filter((stage) => stages.includes(stage)).map((stage) => [stage]), slow]) {
+    if (group.includes("lint")) await bring([[tools(["shellcheck", "shfmt"])]]);
+    if (!group.every((stage) => STATIC.includes(stage))) isSetUp ??= setUp(["curl", "python3", "tcpdump"]);
+    await isSetUp;
+    results.push(...(await runParts(group.flatMap(partsOf), run)));
+    if (sum(results).failures.length > 0) break;
+  }
+  return results;
+}
+
+async function runParts(parts: readonly Part[], { filter, lanes, scratch }: Run): Promise<Result[]> {
+  await bringLargeTools(parts);
+  const files = parts.map(({ name }) => name).filter((name) => ALONE.some((folder) => name.startsWith(folder)));
+  const together = lanes > 1 && files.length > 1 && canMakeWorld();
+  const running = together
+    ? Lanes.begin(
+        files.map((file) => job(file, scratch, filter)),
+        lanes,
+      )
+    : undefined;
+  running?.catch(() => undefined); // reported after the other parts
+  const results: Result[] = [];
+  for (const { name, work } of parts) {
+    if (work) results.push(await told(name, () => work(scratch)));
+    else if (!running || !files.includes(name)) results.push(await inTurn(job(name, scratch, filter)));
+  }
+  if (running) results.push(...(await (await running).end()));
+  return results;
+}
 
 /** The browser and QEMU, which only some tests need. */
 async function bringLargeTools(parts: readonly Part[]): Promise<void> {
@@ -94,8 +118,8 @@ async function bringLargeTools(parts: readonly Part[]): Promise<void> {
 interface Arguments {
   /** Stages and test files. */
   readonly stages: readonly string[];
-  /** Mocha's pattern for test titles. */
-  readonly grep: string | undefined;
+  /** Mocha's options that select tests by their titles. */
+  readonly filter: readonly string[];
   /** Number of files that may run in parallel. */
   readonly lanes: number;
 }
@@ -107,7 +131,8 @@ function readArguments(): Arguments {
         grep: { type: "string" },
         lanes: { type: "string" },
         serial: { type: "boolean", default: false },
-        all: { type: "boolean", default: Boolean(process.env.CI) },
+        gate: { type: "boolean", default: false },
+        all: { type: "boolean", default: false },
       },
       allowPositionals: true,
     });
@@ -121,11 +146,14 @@ function readArguments(): Arguments {
     const lanes = values.serial ? 1 : Number(values.lanes ?? DEFAULT_LANES);
     if (!(Number.isInteger(lanes) && lanes > 0))
       throw new Error(`--lanes: expected a number of 1 or more, got ${values.lanes}`);
-    const { grep, all } = values;
+    const { grep, gate, all } = values;
+    if (gate && (all || grep !== undefined)) throw new Error("--gate selects its own tests: omit --all and --grep");
+    if (gate)
+      return { stages: positionals.length > 0 ? positionals : GATE, filter: ["--fgrep", FULL_ONLY, "--invert"], lanes };
     // A pattern selects single tests, which the other stages do not have.
     const searched = Object.keys(STAGES).filter((stage) => grep === undefined || typeof STAGES[stage] !== "function");
     const stages = positionals.length > 0 ? positionals : all || grep !== undefined ? searched : USUAL;
-    return { stages, grep, lanes };
+    return { stages, filter: grep === undefined ? [] : ["--grep", grep], lanes };
   } catch (error) {
     throw new SetupError(`${(error as Error).message}\n${USAGE}`);
   }
@@ -197,7 +225,7 @@ async function testProviders(scratch: string): Promise<Count> {
   return sum([
     await commands(["offline", "test/linearizable"].map((folder) => ["sh", "offline/gofmt.sh", folder])),
     ...(await pMap(["docker", "command", "linearizable"], tested, { concurrency: 1 })),
-    await inTurn(job("offline/test/**/*.test.ts", scratch, undefined)),
+    await inTurn(job("offline/test/**/*.test.ts", scratch, [])),
   ]);
 }
 
@@ -217,11 +245,11 @@ async function commands(lines: readonly (readonly string[])[]): Promise<Count> {
 }
 
 /** Test files in a separate process, whose reporter writes the counts to a file. */
-function job(files: string, scratch: string, grep: string | undefined): Job {
+function job(files: string, scratch: string, filter: readonly string[]): Job {
   const counts = join(scratch, `${createHash("sha256").update(files).digest("hex").slice(0, 12)}.json`);
   return {
     file: files,
-    command: ["mocha", "--reporter", "test/reporter.ts", ...(grep === undefined ? [] : ["--grep", grep]), files],
+    command: ["mocha", "--reporter", "test/reporter.ts", ...filter, ...globSync(files).sort()],
     env: { COUNT_FILE: counts },
     count(code) {
       const unknown = { title: files, reason: `mocha ended with the exit code ${code}; its output tells why` };

@@ -108,7 +108,7 @@ down() {
 
 case $verb in
 up) up ;;
-run) inside "$@" ;;
+run) inside env ENGINE_LOG="$folder/dockerd.log" "$@" ;;
 down) down ;;
 *)
   echo "usage: world.sh up|run|down FOLDER [COMMAND]" >&2

@@ -91,7 +91,7 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
     return makeServiceStack(hosts[NODES[0]] ?? assert.fail(), { serviceName, clusterId, image });
   };
 
-  it("fails an up of a service whose tasks end soon, with their output, and takes an update back to it", async () => {
+  it("fails an up of a service whose tasks end soon, with their output, and takes an update back to it @full", async () => {
     const own = await serviceStack("short");
     const ends = { command: ["sh", "-c", "sleep 2; echo no database >&2; exit 1"], healthTimeoutSec: 30 };
     const services = () => on(0, "docker", "service", "ls", "--quiet", "--filter", "name=short");
@@ -111,7 +111,7 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
     }
   });
 
-  it("gives a task a secret and a config, replaces both by a change, and removes them with their service", async () => {
+  it("gives a task a secret and a config, replaces both by a change, and removes them with their service @full", async () => {
     const files = await serviceStack("files");
     const kept = (kind: string) => on(0, "docker", kind, "ls", "--format", "{{.Name}}");
     const inTask = (command: string) =>
@@ -143,7 +143,7 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
     assert.equal(`${await kept("secret")}${await kept("config")}`, "");
   });
 
-  it("answers the clients of a load balancer while web is updated, and counts every hit", () =>
+  it("answers the clients of a load balancer while web is updated, and counts every hit @full", () =>
     loaded("rolling update", 60, async () => {
       lab.settle({ labs: ["swarm"], swarm: { environment: { RELEASE: "2" } } });
       await pulumi("config", "set", "--secret", "--path", "dockernet:swarm.environment.TOKEN", SECRET);
@@ -152,7 +152,7 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
       assert.ok(!stdout.includes(SECRET));
     }));
 
-  it("gives tasks a secret variable, which like the swarm's token is in no file of the backend and in no preview", async () => {
+  it("gives tasks a secret variable, which like the swarm's token is in no file of the backend and in no preview @full", async () => {
     const token = await on(0, "docker", "swarm", "join-token", "--quiet", "worker");
     const variables = "docker exec $(docker ps -q --filter label=com.docker.swarm.service.name=web) env";
     assert.match(await on(0, "sh", "-c", variables), new RegExp(`^TOKEN=${SECRET}$`, "m"));
@@ -168,7 +168,7 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
     }
   });
 
-  it("answers them while the engine of a worker is killed and comes back, and counts every hit", async () => {
+  it("answers them while the engine of a worker is killed and comes back, and counts every hit @full", async () => {
     const running = ["docker", "service", "ps", "--quiet", "--filter", "desired-state=running", "web"];
     const { checks, hosts } = await lab.outputs();
     const own = checks.filter(({ kind, id }) => kind.startsWith("swarm") || id.startsWith("11.6-published"));
@@ -185,7 +185,7 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
     });
   });
 
-  it("detects an outsider on the network, and a second test12, which it does not remove", async () => {
+  it("detects an outsider on the network, and a second test12, which it does not remove @full", async () => {
     await on(0, "docker", "network", "connect", "demo", "outsider");
     await on(1, "sh", "-c", "docker run --detach --name test12 $(docker inspect --format '{{.Image}}' test13)");
     const failed = failures(await lab.verify());
@@ -194,9 +194,9 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
     assert.deepEqual(failed, ["9.8-outsider", "11.3-namesake"]);
   });
 
-  it("keeps a container that gets the name which a check is about to try", () => keepsLatecomer(lab, "namesake"));
+  it("keeps a container that gets the name which a check is about to try @full", () => keepsLatecomer(lab, "namesake"));
 
-  it("explains a service that was scaled and a node that was drained by hand, and recovers both", async () => {
+  it("explains a service that was scaled and a node that was drained by hand, and recovers both @full", async () => {
     await on(0, "docker", "service", "scale", "--detach", "web=1");
     await on(0, "docker", "node", "update", "--availability", "drain", NODES[1]);
     const { checks, hosts } = await lab.outputs();
@@ -207,7 +207,7 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
     await recovered(lab, "swarm-nodes", "swarm-parts");
   });
 
-  it("recovers the network and the services, all removed by hand, and keeps the hits", async () => {
+  it("recovers the network and the services, all removed by hand, and keeps the hits @full", async () => {
     const before = await hits();
     await on(1, "docker", "rm", "--force", "test13");
     await on(0, "sh", "-c", "docker rm --force test12; docker service rm web redis");
@@ -219,7 +219,7 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
     assert.ok((await hits()) > before);
   });
 
-  it("recovers a worker whose container was removed: it is the same node, with its tasks", async () => {
+  it("recovers a worker whose container was removed: it is the same node, with its tasks @full", async () => {
     const id = () => on(0, "docker", "node", "inspect", "--format", "{{.ID}}", NODES[1]);
     const before = await id();
     await run("docker", ["rm", "--force", `dockernet-${lab.name}-${NODES[1]}`]);

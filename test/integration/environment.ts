@@ -74,6 +74,27 @@ export async function makeEnvironment(
   };
 }
 
+/**
+ * An environment for all test files of a folder. The first one that asks brings it up, and each leaves it as it was. It is removed
+ * after the last.
+ */
+export function shareEnvironment(settings: Readonly<Record<string, unknown>>): () => Promise<Environment> {
+  let made: Environment | undefined;
+  let up: Promise<Environment> | undefined;
+  after(async function () {
+    this.timeout(400_000);
+    await made?.remove();
+  });
+  return () => {
+    up ??= makeEnvironment(settings).then(async (environment) => {
+      made = environment;
+      await environment.stack.up();
+      return environment;
+    });
+    return up;
+  };
+}
+
 async function listObjects(name: string): Promise<string[]> {
   const labels = { "dockernet.project": "dockernet", "dockernet.stack": name };
   const list = (kind: string) => run("docker", [kind, "ls", "--format", "{{.Name}}", ...labelFilters(labels)]);

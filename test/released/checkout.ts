@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { COMPILER } from "../../offline/build.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
+import { pulumiHome } from "../../toolchain/plugins.ts";
 import { errorTail, run } from "../../toolchain/run.ts";
 import { PACK } from "../clone.ts";
 
@@ -27,7 +28,7 @@ export async function checkOut(commit: string): Promise<Checkout> {
   // Neither the commands nor the state of this checkout.
   const foreign = Object.keys(process.env).filter((name) => /^(PULUMI|DOCKERNET|npm)_/.test(name));
   const path = (process.env.PATH ?? "").split(":").filter((each) => !each.endsWith("node_modules/.bin"));
-  const env = {
+  const env: NodeJS.ProcessEnv = {
     ...Object.fromEntries(foreign.map((name) => [name, undefined])),
     PATH: path.join(":"),
     // A release builds its own providers.
@@ -49,6 +50,9 @@ export async function checkOut(commit: string): Promise<Checkout> {
       writeFileSync(file, JSON.stringify({ config }));
     },
     pull: async () => {
+      // It continues on the providers of this run, also if they are official ones in another home than the usual.
+      const providers = pulumiHome();
+      if (providers?.built === false) env.PULUMI_HOME = providers.home;
       await run("git", ["-C", folder, "rm", "-r", "--quiet", "."]);
       await run("sh", ["-euc", `${PACK} | tar -x -C "$2"`, "sh", PROJECT, folder]);
     },

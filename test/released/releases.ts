@@ -14,7 +14,8 @@ export interface Release {
 /** Every released commit, the newest last. */
 export const RELEASES: readonly Release[] = [
   { commit: "81c5658", keeps: "docker-node", backs: false, swarms: false, builds: ":" },
-  { commit: "5f900d0", keeps: "[0-9a-f]-redis|web|docker-node", backs: true, swarms: true, builds: "npm run build" },
+  { commit: "5f900d0", keeps: "web|docker-node", backs: true, swarms: true, builds: "npm run build" },
+  { commit: "21b81e5", keeps: "web|flask|docker-node", backs: true, swarms: true, builds: "npm run build" },
 ];
 
 /** The commits to continue from: the releases, or the one in CANDIDATE, which is to become the next. */

@@ -3,13 +3,14 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout } from "node:timers/promises";
 import fc from "fast-check";
-import { DRILLS } from "../../lab/drills/catalogue.ts";
-import { changeOf, start } from "../../lab/drills/drill.ts";
-import { type Context, contextOf, environmentHost } from "../../lab/findings/context.ts";
-import { readJournal, runLocked } from "../../lab/state/journal.ts";
-import { run } from "../../toolchain/run.ts";
-import { type Environment, makeEnvironment } from "../integration/environment.ts";
-import { labCommand } from "../integration/labCommand.ts";
+import { DRILLS } from "../../../lab/drills/catalogue.ts";
+import { changeOf, start } from "../../../lab/drills/drill.ts";
+import { type Context, contextOf, environmentHost } from "../../../lab/findings/context.ts";
+import { readJournal, runLocked } from "../../../lab/state/journal.ts";
+import { run } from "../../../toolchain/run.ts";
+import type { Environment } from "../../integration/environment.ts";
+import { labCommand } from "../../integration/labCommand.ts";
+import { sharedEnvironment } from "./environment.ts";
 
 /** What drills change on a host, of the environment $0: rules, links, addresses, routes, ARP entries, files, processes. */
 const SNAPSHOT = `iptables -S; iptables -t nat -S
@@ -18,6 +19,9 @@ const SNAPSHOT = `iptables -S; iptables -t nat -S
   for file in /run/netns/*"$0"* /run/docker/netns/*; do [ ! -e "$file" ] || look nsenter --net="$file"; done
   docker inspect --format '{{.State.Status}} {{.HostsPath}}' $(docker ps --quiet) | while read -r status file; do echo "$status"; cat "$file"; done
   systemctl is-active 'dockernet-etcd-*' || :`;
+
+/** One on this host, one on a node's firewall, one on the overlay. */
+const IN_GATE = ["invisible", "wall", "cut-off"];
 
 describe("lab drill", function () {
   this.timeout(600_000);
@@ -34,14 +38,13 @@ describe("lab drill", function () {
   }
 
   before(async () => {
-    lab = await makeEnvironment({ labs: [...new Set(DRILLS.map((each) => each.lab))] });
-    await lab.stack.up();
+    lab = await sharedEnvironment();
   });
   afterEach(() => readJournal(lab.name) && says(0, "drill", "--stop"));
-  after(() => lab.remove());
 
   for (const drill of DRILLS) {
-    it(`${drill.name}: is undone exactly, and a learner mends it with verify and explain alone`, async () => {
+    const tier = IN_GATE.includes(drill.name) ? "" : " @full";
+    it(`${drill.name}: is undone exactly, and a learner mends it with verify and explain alone${tier}`, async () => {
       const now = await context();
       const { on, apply, undo } = await changeOf(now, drill);
       const whole = await snapshot(now, on);
@@ -66,7 +69,7 @@ describe("lab drill", function () {
     });
   }
 
-  it("is undone by --stop wherever --start is killed", async () => {
+  it("is undone by --stop wherever --start is killed @full", async () => {
     const property = fc.asyncProperty(fc.constantFrom(...DRILLS), fc.nat(60), async (drill, afterMs) => {
       const now = await context();
       const { on } = await changeOf(now, drill);
@@ -85,7 +88,7 @@ describe("lab drill", function () {
     await fc.assert(property, { seed: 7, numRuns: 6, endOnFailure: true });
   });
 
-  it("gives hints one by one, shows in the picture, and accepts no workaround and no second drill", async () => {
+  it("gives hints one by one, shows in the picture, and accepts no workaround and no second drill @full", async () => {
     const { hints, symptom } = named("invisible");
     await says(0, "drill", "--start", "invisible");
     await says(2, "drill", "--start", "self");
@@ -105,21 +108,5 @@ describe("lab drill", function () {
     const nodes = now.outputs.topology.nodes.map((node) => (node.kind === "host" ? { ...node, in: undefined } : node));
     const own = contextOf(lab.name, { ...now.outputs, topology: { ...now.outputs.topology, nodes } });
     await assert.rejects(start(own, named("wall"), false), /--yes-on-my-hosts/);
-  });
-
-  it("outlasts a preview, and is undone by up, recover and destroy", async () => {
-    const npx = (command: string) => run("sh", ["-c", `node_modules/.bin/${command} ${lab.name}`], { env: lab.env });
-    const isBroken = async () => (await run("iptables", ["-S", "OUTPUT"])).includes(lab.name);
-    for (const command of [
-      "pulumi up --yes --skip-preview -s",
-      "lab recover --yes",
-      "pulumi destroy --yes --skip-preview -s",
-    ]) {
-      await says(0, "drill", "--start", "invisible");
-      if (command.includes(" up ")) await npx("pulumi preview --refresh -s");
-      assert.ok(await isBroken());
-      await npx(command);
-      assert.deepEqual([await isBroken(), readJournal(lab.name)], [false, undefined], command);
-    }
   });
 });

@@ -3,14 +3,15 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Report } from "../../lab/capture/report.ts";
-import { processes } from "../../lab/observe/processes.ts";
-import { run } from "../../toolchain/run.ts";
-import { eventually } from "../assertions.ts";
-import { type Environment, makeEnvironment } from "../integration/environment.ts";
-import { labCommand } from "../integration/labCommand.ts";
-import { scratchFolder } from "../workshop.ts";
-import { on } from "./nodes.ts";
+import type { Report } from "../../../lab/capture/report.ts";
+import { processes } from "../../../lab/observe/processes.ts";
+import { run } from "../../../toolchain/run.ts";
+import { eventually } from "../../assertions.ts";
+import type { Environment } from "../../integration/environment.ts";
+import { labCommand } from "../../integration/labCommand.ts";
+import { scratchFolder } from "../../workshop.ts";
+import { on } from "../nodes.ts";
+import { sharedEnvironment } from "./environment.ts";
 
 describe("lab capture, here and on practice nodes", function () {
   this.timeout(400_000);
@@ -19,10 +20,8 @@ describe("lab capture, here and on practice nodes", function () {
   let lab: Environment;
 
   before(async () => {
-    lab = await makeEnvironment({ labs: ["bridge", "overlay"] });
-    await lab.stack.up();
+    lab = await sharedEnvironment();
   });
-  after(() => lab.remove());
 
   async function captured(...args: string[]): Promise<Report[]> {
     const { code, stdout, stderr } = await labCommand(lab, "capture", ...args, "--json");

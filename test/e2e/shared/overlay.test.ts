@@ -1,33 +1,29 @@
 import assert from "node:assert/strict";
-import { existsSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import { join } from "node:path";
-import { runDoctor } from "../../lab/commands/doctor/doctor.ts";
-import { explain } from "../../lab/commands/explain/explain.ts";
-import { inspect, inspectTables } from "../../lab/commands/inspect/inspect.ts";
-import { PROJECT } from "../../toolchain/environment.ts";
-import { accusations } from "../integration/accusations.ts";
-import { type Environment, failures, makeEnvironment, unchanged } from "../integration/environment.ts";
-import { labCommand } from "../integration/labCommand.ts";
-import { scratchFolder } from "../workshop.ts";
-import { keepsLatecomer, NODES, node, on } from "./nodes.ts";
+import { runDoctor } from "../../../lab/commands/doctor/doctor.ts";
+import { explain } from "../../../lab/commands/explain/explain.ts";
+import { inspect, inspectTables } from "../../../lab/commands/inspect/inspect.ts";
+import { run } from "../../../toolchain/run.ts";
+import { accusations } from "../../integration/accusations.ts";
+import { type Environment, failures, unchanged } from "../../integration/environment.ts";
+import { labCommand } from "../../integration/labCommand.ts";
+import { scratchFolder } from "../../workshop.ts";
+import { keepsLatecomer, NODES, node, on } from "../nodes.ts";
+import { sharedEnvironment } from "./environment.ts";
 
 describe("an environment with the overlay lab, on practice nodes", function () {
   this.timeout(400_000);
   let lab: Environment;
 
   before(async () => {
-    lab = await makeEnvironment({ labs: ["overlay"] });
-    await lab.stack.up();
-  });
-  after(async () => {
-    await lab.remove();
-    assert.equal(existsSync(join(PROJECT, ".dockernet", "keys", lab.name)), false);
+    lab = await sharedEnvironment();
   });
 
   it("passes its checks, and a second preview shows no change", async () => {
     const results = await lab.verify();
     assert.deepEqual(failures(results), []);
-    assert.equal(results.length, 18);
+    assert.equal(results.filter(({ check }) => check.lab === "overlay").length, 18);
     for (const options of [{}, { refresh: true }]) await unchanged(lab, options);
   });
 
@@ -43,10 +39,13 @@ describe("an environment with the overlay lab, on practice nodes", function () {
 
   it("is shown by lab inspect: hosts, members, networks, containers, and endpoints on the overlay", async () => {
     const found = await inspect(lab.name, await lab.outputs());
+    const label = `label=dockernet.stack=${lab.name}`;
+    const here = (await run("docker", ["ps", "--format", "{{.Names}}", "--filter", label])).split("\n").sort();
+    assert.ok(here.includes(node(lab, 0)) && here.includes(node(lab, 1)));
     assert.deepEqual(
       found.map(({ host, containers }) => [host, containers.map(({ name }) => name)]),
       [
-        ["this host", [node(lab, 0), node(lab, 1)]],
+        ["this host", here],
         [NODES[0], ["outsider", "test12"]],
         [NODES[1], ["test13"]],
       ],
