@@ -58,7 +58,8 @@ export function containerInputs(component: pulumi.Resource, args: ContainerArgs)
 
 /** Inputs whose changes Pulumi ignores. */
 export const ignoredInputs = (args: ContainerArgs): string[] => [
-  // containerTrigger.ts replaces the container for these two.
+  // containerTrigger.ts replaces the container for these three.
+  "networkMode",
   ...(args.publish || args.ports ? ["ports"] : []),
   ...(args.cpus === undefined ? [] : ["cpus"]),
   // The provider reads IPv6 addresses back cut off. They are in the fingerprint.

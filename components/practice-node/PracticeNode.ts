@@ -116,8 +116,9 @@ export class PracticeNode extends pulumi.ComponentResource {
       pulumi.mergeOptions(containerOptions(this, opts), {
         // Containers leave a network one after the other (docs/design.md).
         dependsOn: previousAt(args.network),
-        // What was installed and stored outside of the volume would be gone with the old container.
-        ignoreChanges: ["image"],
+        // What was installed and stored outside of the volume would be gone with the old container. Nodes of the first release
+        // have the network mode `default`, which is the same as `bridge`.
+        ignoreChanges: ["image", "networkMode"],
         additionalSecretOutputs: ["uploads"],
       }),
     );

@@ -87,6 +87,13 @@ describe("a container of one's own", function () {
     }
   });
 
+  it("moves between the engine's own networks", async () => {
+    for (const network of ["bridge", "none"]) {
+      await stack.up({ program: single("box", { network, stayUpSec: 0 }) });
+      assert.equal(await inspect("{{.HostConfig.NetworkMode}}"), network);
+    }
+  });
+
   describe("with a published port", () => {
     const port = defaultPort({ project: "container", stack: name }, 0);
     const publishing = (at: number | undefined, more: Partial<ContainerArgs> = {}) =>
