@@ -7,6 +7,7 @@ import (
 
 	"github.com/docker/docker/client"
 	"github.com/hashicorp/terraform-plugin-sdk/v2/diag"
+	"github.com/hashicorp/terraform-plugin-sdk/v2/helper/retry"
 	"github.com/hashicorp/terraform-plugin-sdk/v2/helper/schema"
 
 	"github.com/terraform-providers/terraform-provider-docker/shim"
@@ -58,15 +59,18 @@ func drop(r *schema.Resource, names ...string) {
 // removalPatience is how long something may still be in use; 2.23.0 waits as long, but looks only every five seconds.
 const removalPatience = 30 * time.Second
 
-// remove repeats a removal while the engine answers that the thing is still busy. Already gone is success.
+// remove repeats a removal while the engine answers that the thing is still busy. Already gone is success. Like the
+// official provider, it reports a timeout in the end, and not the engine's answer.
 func remove(ctx context.Context, busy string, attempt func() error) diag.Diagnostics {
 	for deadline := time.Now().Add(removalPatience); ; {
 		err := attempt()
 		switch {
 		case err == nil || client.IsErrNotFound(err):
 			return nil
-		case !strings.Contains(err.Error(), busy) || time.Now().After(deadline):
+		case !strings.Contains(err.Error(), busy):
 			return diag.FromErr(err)
+		case time.Now().After(deadline):
+			return diag.FromErr(&retry.TimeoutError{ExpectedState: []string{"removed"}, Timeout: removalPatience})
 		}
 		if err := sleep(ctx, 200*time.Millisecond); err != nil {
 			return diag.FromErr(err)
