@@ -130,7 +130,7 @@ describe("a practice node", function () {
       homedir(),
       /ControlPath=~\/(\.dockernet-\w+)-%r/.exec(readStateFile())?.[1] ?? assert.fail("none"),
     );
-    await stack.preview({ program });
+    await stack.preview({ program, refresh: true });
     assert.equal(existsSync(`${socket}-root`), true);
     await eventually(() => assert.equal(existsSync(`${socket}-root`), false), 30_000);
   });
@@ -139,14 +139,14 @@ describe("a practice node", function () {
     const lost = join(work, "lost");
     renameSync(keyFile, lost);
     await assert.rejects(
-      stack.preview({ program }),
+      stack.preview({ program, refresh: true }),
       /Warning: Identity file \S+id_ed25519 not accessible: No such file/,
     );
     // Checks nothing else: a provider that is asked before the file exists remembers the failed login.
     const file = ["**:Command::user-key-file"];
     await stack.up({ program, replace: file, target: file });
     assert.equal(readFileSync(keyFile, "utf8"), readFileSync(lost, "utf8"));
-    await stack.preview({ program, expectNoChanges: true });
+    await stack.preview({ program, expectNoChanges: true, refresh: true });
   });
 
   it("has an engine that is not trusted with another host key than its own", async () => {

@@ -1,26 +1,28 @@
 import assert from "node:assert/strict";
 import { realpathSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { CAPABILITIES } from "../../components/practice-node/PracticeNode.ts";
+import { goProgramNamed, isBuilt } from "../../offline/build.ts";
 import { debianImage } from "../../stacks/environment/images.ts";
 import { imageOrigin } from "../../toolchain/baseImage.ts";
 import { cacheFolder } from "../../toolchain/cache.ts";
+import { presentCli } from "../../toolchain/cli.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
+import { pulumiHome } from "../../toolchain/plugins.ts";
 import { attempt, run, which } from "../../toolchain/run.ts";
+import { VERSIONS } from "../../toolchain/versions.ts";
 import { eventually } from "../assertions.ts";
 import { PACK } from "../clone.ts";
 import { uniqueName } from "../workshop.ts";
 
 /** Path of the project on the machine, for its users to clone. */
 const ORIGIN = "/srv/dockernet";
-/** Folders of the cache that are copied to the machine, so that a run takes minutes: programs built from source. */
-const HANDED_IN = ["toolchain", "pulumi-home"];
 
 /** A container like a newly installed machine: systemd, git, Node.js and npm, and no engine or Pulumi. */
 export interface FreshMachine {
   /** Runs a command line in the user's login shell and returns its output; errors contain its last lines. */
   readonly shell: (user: string, commands: string, timeoutMs?: number) => Promise<string>;
-  /** Gives a user a clone of the project in `~/dockernet`, and programs that would take long to build. */
+  /** Gives a user a clone of the project in `~/dockernet`, and the CLI and providers of this machine. */
   readonly cloneFor: (user: string, umask?: string) => Promise<void>;
   readonly remove: () => Promise<void>;
 }
@@ -50,8 +52,7 @@ export async function freshMachine(): Promise<FreshMachine> {
       await shell(user, `umask ${umask} && git clone --quiet ${ORIGIN} dockernet`);
       await shell(
         "root",
-        `home=$(echo ~${user}) && mkdir -p $home/.cache && cp -a /srv/cache $home/.cache/dockernet &&
-        cp /srv/npmrc $home/.npmrc && chown -R ${user}: $home/.cache $home/.npmrc`,
+        `home=$(echo ~${user}) && cp -r /srv/home/. $home && chown -R ${user}: $(ls -A /srv/home | sed "s|^|$home/|")`,
       );
     },
   };
@@ -85,19 +86,44 @@ async function buildImage(): Promise<string> {
   return run("sh", ["-c", script, "sh", here ?? "", node ?? "", base]);
 }
 
-/** Copies the project from this checkout, as a repository to clone, and programs that would take long to build. */
+/**
+ * The CLI and the providers of this machine, official or built from source, each with its place in a home. They are copied so that a
+ * run takes minutes; test/integration/online.test.ts tests their download.
+ */
+async function toolchainFiles(): Promise<(readonly [from: string, to: string])[]> {
+  const cli = (await presentCli()) ?? assert.fail("there is no CLI");
+  const { home, built } = pulumiHome() ?? assert.fail("there are no providers");
+  const cached = (path: string) => [path, join(".cache", "dockernet", relative(cacheFolder(), path))] as const;
+  const builds = (...names: string[]) =>
+    names.map((name) => cached(isBuilt(goProgramNamed(name)) ?? assert.fail(name)));
+  const downloaded = (file: string) =>
+    [file, join(".pulumi", "versions", VERSIONS.pulumi, "bin", basename(file))] as const;
+  const plugins = (["docker", "command"] as const).map((name) =>
+    join("plugins", `resource-${name}-v${VERSIONS[name]}`),
+  );
+  const programs = [cli.pulumi, cli.languageHost];
+  return [
+    ...(cli.origin === "source"
+      ? [...builds("cli", "language-nodejs"), ...programs.map(cached)]
+      : programs.map(downloaded)),
+    ...(built ? builds("docker", "command") : []),
+    ...plugins.map((each) => (built ? cached(join(home, each)) : ([join(home, each), join(".pulumi", each)] as const))),
+  ];
+}
+
+/** Copies the project from this checkout, as a repository to clone, and what each user's home gets. */
 async function handIn(name: string): Promise<void> {
   const registry = (await run("npm", ["config", "get", "registry"])).trim();
-  const script = `
-    ${PACK} |
-      docker exec -i "$2" sh -c 'mkdir -p ${ORIGIN} && tar -x --no-same-owner -C ${ORIGIN}'
-    mkdir -p "$3" && cd "$3" && tar -c $(ls -d ${HANDED_IN.join(" ")} 2>/dev/null) --files-from /dev/null |
-      docker exec -i "$2" sh -c 'mkdir -p /srv/cache && tar -x -C /srv/cache'`;
-  await run("sh", ["-euc", script, "sh", PROJECT, name, cacheFolder()]);
+  const script = `${PACK} | docker exec -i "$2" sh -c 'mkdir -p ${ORIGIN} && tar -x --no-same-owner -C ${ORIGIN}'`;
+  await run("sh", ["-euc", script, "sh", PROJECT, name]);
+  for (const [from, to] of await toolchainFiles()) {
+    await run("docker", ["exec", name, "mkdir", "-p", dirname(join("/srv/home", to))]);
+    await run("docker", ["cp", "--follow-link", from, `${name}:/srv/home/${to}`]);
+  }
   const inside = `
     ln -s ../lib/node_modules/npm/bin/npm-cli.js /usr/local/bin/npm
     ln -s ../lib/node_modules/npm/bin/npx-cli.js /usr/local/bin/npx
-    printf 'registry=%s\\ncafile=/etc/ssl/certs/ca-certificates.crt\\n' "$1" >/srv/npmrc
+    printf 'registry=%s\\ncafile=/etc/ssl/certs/ca-certificates.crt\\n' "$1" >/srv/home/.npmrc
     cd ${ORIGIN} && git init --quiet && git add --all &&
       git -c user.name=test -c user.email=test@localhost commit --quiet --message 'as it is'`;
   await run("docker", ["exec", name, "sh", "-euc", inside, "sh", registry]);

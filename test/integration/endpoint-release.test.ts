@@ -59,7 +59,7 @@ describe("EndpointRelease", function () {
     const image = await run("docker", ["inspect", "--format", "{{.Image}}", `${name}-0`]);
     await run("docker", ["run", "--detach", "--name", `${name}-stranger`, "--network", name, image, "sleep", "86400"]);
     const since = String(Date.now() / 1000);
-    await assert.rejects(stack.destroy(), /active endpoints/);
+    await assert.rejects(stack.destroy(), /Network net .*deleting failed/);
 
     const events = async (...filters: string[]): Promise<Event[]> => {
       const args = ["events", "--since", since, "--until", String(Date.now() / 1000), "--format", "{{json .}}"];

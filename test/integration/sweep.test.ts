@@ -72,7 +72,7 @@ describe("lab sweep", function () {
     [containers, networks, volumes] = [Object.keys(whose), Object.keys(whose), Object.keys(whose)];
     namespaces = [`${prefix}test3`, `${prefix}test1x`, `dockernet-${lab.name}x-test1`];
     cable = interfaceName({ project: "dockernet", stack: `${lab.name}x` }, "veth-outside");
-    const image = await run("docker", ["inspect", "--format", "{{.Image}}", `${prefix}redis`]);
+    const image = await run("docker", ["inspect", "--format", "{{.Image}}", `${prefix}flask-redis`]);
     for (const [index, [name, args]] of Object.entries(whose).entries()) {
       await run("docker", ["network", "create", "--subnet", `10.${a}.${b}.${index * 16}/28`, ...args, name]);
       await run("docker", ["volume", "create", ...args, name]);
@@ -168,7 +168,7 @@ describe("lab sweep", function () {
   });
 
   it("does not remove a network with a container of another owner, names the owner, and removes the rest", async () => {
-    const image = await run("docker", ["inspect", "--format", "{{.Image}}", `${prefix}redis`]);
+    const image = await run("docker", ["inspect", "--format", "{{.Image}}", `${prefix}flask-redis`]);
     const guest = ["--name", `${prefix}guest`, "--network", `${prefix}counter-net`, "--init", image, "sleep", "900"];
     await run("docker", ["run", "--detach", ...guest]);
     const { code, stdout } = await sweep([lab.name, "--yes"], elsewhere);

@@ -39,7 +39,7 @@ describe("the overlay lab's etcd", function () {
     await Promise.all([lose(0), lose(1)]);
     const { code, stdout, stderr } = await labCommand(lab, "restore", file, "--yes");
     assert.equal(code, 0, stdout + stderr);
-    assert.match(stdout, / restored: 18 passed, 0 failed/);
+    assert.match(stdout, new RegExp(` restored: ${(await lab.outputs()).checks.length} passed, 0 failed`));
     assert.equal(await networkId(), before);
     await unchanged(lab, { refresh: true });
   });
