@@ -78,7 +78,7 @@ export class Lanes {
       const { file, command, env, count } = job;
       console.log(`${lane}: ${file} started`);
       const log = join(this.#scratch, file.replaceAll("/", "-"));
-      const result = await timed(file, async () => count(await ended([...inside, ...command], env, log)));
+      const result = await timed(file, async () => count(await ended([...inside, ...command, "--no-color"], env, log)));
       this.#results.push(result);
       console.log(readFileSync(log, "utf8").trimEnd());
       console.log(`${lane}: ${file}: ${show(result)} in ${result.seconds.toFixed(1)} s`);

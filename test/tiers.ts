@@ -10,6 +10,7 @@ export const GATE = [
   "test/integration/shared/{lessons,mutations}.test.ts",
   "test/e2e/shared/*.test.ts",
   "test/e2e/swarm.test.ts",
+  "test/integration/labs.test.ts",
   "test/integration/package.test.ts",
   "test/integration/container.test.ts",
   "test/integration/online.test.ts",
