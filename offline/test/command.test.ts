@@ -398,7 +398,7 @@ describe("the command provider", function () {
 
     const expected: Record<string, RegExp> = {
       "other-host-key": /after 1 failed attempts: ssh: handshake failed: ssh: host key mismatch/,
-      "rsa-host-key": /no common algorithm for host key; we offered: \["ssh-rsa"\], peer offered: \["rsa-sha2-512"/,
+      "rsa-host-key": /no common algorithm for host key; we offered: \["?ssh-rsa"?\], peer offered: \["?rsa-sha2-512/,
       "no-host-key": /failed to parse host key: ssh: no key found/,
       "other-user-key": /unable to authenticate, attempted methods \[none publickey\]/,
       "nobody-there": /after 3 failed attempts: dial tcp .*connection refused/,

@@ -168,7 +168,7 @@ describe("lab sweep", function () {
   });
 
   it("does not remove a network with a container of another owner, names the owner, and removes the rest", async () => {
-    const image = await run("docker", ["inspect", "--format", "{{.Image}}", `${prefix}flask-redis`]);
+    const image = await run("docker", ["inspect", "--format", "{{.Image}}", `${prefix}sw`]);
     const guest = ["--name", `${prefix}guest`, "--network", `${prefix}counter-net`, "--init", image, "sleep", "900"];
     await run("docker", ["run", "--detach", ...guest]);
     const { code, stdout } = await sweep([lab.name, "--yes"], elsewhere);
