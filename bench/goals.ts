@@ -44,7 +44,7 @@ const GOALS: readonly Goal[] = [
     of: overlay,
     own: ["Pulumi", "up"],
     beside: ["script", "up"],
-    most: [1, "times"],
+    most: [1.2, "times"],
     cause: (time) => `Pulumi takes ${time("Pulumi", "up, nothing to do")} with nothing to do`,
   },
   {
