@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url";
 import fc from "fast-check";
 import { processes } from "../../lab/observe/processes.ts";
 import { parseExport } from "../../lab/state/stackExport.ts";
+import { PROJECT } from "../../toolchain/environment.ts";
 import { attempt, run } from "../../toolchain/run.ts";
 import type { Environment } from "../integration/environment.ts";
 import { scratchFolder } from "../workshop.ts";
@@ -15,6 +16,7 @@ import { type Fault, survives } from "./survives.ts";
 const CREATING = /docker:index:Container .* creating/;
 /** Longer than an `up` takes from its first step on. */
 const LONGEST_UP_MS = 5_000;
+const NPX_PULUMI = join(PROJECT, "toolchain", "commands", "pulumi.sh");
 const SMALL_DISK = new URL("small-disk.sh", import.meta.url).pathname;
 
 const backendOf = (lab: Environment) => fileURLToPath(lab.env.PULUMI_BACKEND_URL ?? "");
@@ -46,6 +48,27 @@ async function failingEngine(socket: string) {
   });
   await new Promise<void>((resolve) => server.listen(socket, resolve));
   return server;
+}
+
+/** Types of the resources that the state loses when a CLI runs `up` and `destroy` with a refresh, on an engine that fails. */
+async function forgottenBy(cli: string, lab: Environment): Promise<string[]> {
+  const socket = join(scratchFolder(), "docker.sock");
+  const server = await failingEngine(socket);
+  const state = async () => parseExport(await lab.stack.exportStack())?.resources ?? assert.fail();
+  const before = await state();
+  const failing = { ...lab, env: { ...lab.env, DOCKER_HOST: `unix://${socket}` } };
+  try {
+    for (const command of ["up", "destroy"]) {
+      const { ended } = begin(failing, cli, command, "--refresh", "--yes", "--skip-preview", "--stack", lab.name);
+      assert.notEqual(await ended, 0, command);
+    }
+  } finally {
+    server.close();
+  }
+  const after = await state();
+  return before
+    .filter(({ urn, id }) => !after.some((each) => each.urn === urn && each.id === id))
+    .map(({ type }) => type);
 }
 
 survives("an environment whose runs are interrupted", { settings: { labs: ["namespaces", "ports"] } }, [
@@ -134,24 +157,17 @@ survives("an environment whose runs are interrupted", { settings: { labs: ["name
     },
   },
   {
-    title: "an engine that fails all requests: nothing counts as deleted",
+    title: "an engine that fails all requests: npx pulumi counts nothing as deleted",
+    cause: async (lab) => assert.deepEqual(await forgottenBy(NPX_PULUMI, lab), []),
+  },
+  {
+    title: "an engine that fails all requests: the plain CLI forgets the network, and nothing else",
     cause: async (lab) => {
-      const folder = scratchFolder();
-      const server = await failingEngine(join(folder, "docker.sock"));
-      const state = async () =>
-        parseExport(await lab.stack.exportStack())
-          ?.resources.map(({ urn, id }) => `${urn} ${id}`)
-          .sort() ?? assert.fail();
-      const before = await state();
-      const env = { ...lab.env, DOCKER_HOST: `unix://${folder}/docker.sock` };
-      try {
-        for (const command of ["up", "destroy"] as const) {
-          assert.notEqual(await beginPulumi({ ...lab, env }, command, "--refresh").ended, 0, command);
-        }
-        assert.deepEqual(await state(), before);
-      } finally {
-        server.close();
-      }
+      assert.deepEqual(await forgottenBy("pulumi", lab), ["docker:index/network:Network"]);
+      // The remedy of docs/known-issues.md.
+      const script = 'docker stop $(docker ps --quiet --filter "network=$0"); docker network rm "$0"';
+      await run("sh", ["-euc", script, `dockernet-${lab.name}-ports-net`]);
+      assert.equal(await begin(lab, NPX_PULUMI, "up", "--refresh", "--yes", "--stack", lab.name).ended, 0);
     },
   },
 ]);
