@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { loadavg, tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { interruption } from "../toolchain/interruption.ts";
 import { setUp } from "../toolchain/machine.ts";
 import { main } from "../toolchain/main.ts";
 import { SetupError } from "../toolchain/step.ts";
@@ -44,18 +45,3 @@ await main(async () => {
     rmSync(work, { recursive: true });
   }
 });
-
-/**
- * Aborts when this process is interrupted or told to end, so that the `finally` blocks of a benchmark remove what it created. A
- * second interruption ends the process at once. The handlers stay: without one, the Automation API ends the process itself.
- */
-function interruption(): AbortSignal {
-  const controller = new AbortController();
-  for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
-    process.on(name, () => {
-      if (controller.signal.aborted) process.exit(130);
-      controller.abort(new SetupError(`interrupted by ${name}; removing what was created`));
-    });
-  }
-  return controller.signal;
-}

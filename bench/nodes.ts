@@ -1,5 +1,5 @@
-import { makePracticeNodes, type PracticeNodes } from "../test/practiceNodes.ts";
-import { workshop } from "../test/workshop.ts";
+import { makePracticeNodes, type PracticeNodes } from "../test/support/hosts/practiceNodes.ts";
+import { workshop } from "../test/support/workshop.ts";
 
 /** Practice nodes, and the key that root of each accepts. */
 export type Nodes = PracticeNodes & { readonly keyFile: string };

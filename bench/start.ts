@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { PACK } from "../test/clone.ts";
-import { canMakeWorld, makeWorld } from "../test/world.ts";
+import { PACK } from "../test/support/clone.ts";
+import { canMakeWorld, makeWorld } from "../test/support/world.ts";
 import { cacheFolder } from "../toolchain/cache.ts";
 import { PROJECT } from "../toolchain/environment.ts";
 import { run } from "../toolchain/run.ts";

@@ -4,7 +4,6 @@ import { dataVolume } from "./data-volume/dataVolume.ts";
 import { childOptions, componentOptions } from "./lib/childOptions.ts";
 import { type After, withAfter } from "./lib/firstRelease.ts";
 import { REDIS, WEB } from "./lib/hitCounter.ts";
-import { containerPart, publishPart, type TopologyPart } from "./lib/topologyParts.ts";
 
 export interface HitCounterArgs {
   /** Name of the user-defined network for both containers. */
@@ -107,14 +106,3 @@ export class HitCounter extends pulumi.ComponentResource {
     this.registerOutputs({ redisName: this.redisName, webName: this.webName });
   }
 }
-
-/** The hit counter in a topology, by the names of its network and its containers on this host. */
-export const hitCounterParts = (
-  network: string,
-  { redis, web }: { readonly redis: string; readonly web: string },
-  publish: { readonly address: string; readonly port: number },
-): TopologyPart[] => [
-  containerPart({ name: redis, image: "redis", networks: [network], listens: REDIS.port }),
-  containerPart({ name: web, image: "web", networks: [network], listens: WEB.port }),
-  publishPart(publish.address, publish.port, web, WEB.port),
-];

@@ -52,7 +52,7 @@ export const GO_PROGRAMS: readonly GoProgram[] = [
   { name: "python-sdk", ...SHARED, package: "./python-sdk", binary: "pulumi-python-sdk" },
   { name: "docker", ...SHARED, package: "./docker", binary: "pulumi-resource-docker" },
   { name: "command", ...SHARED, package: "./command", binary: "pulumi-resource-command" },
-  { name: "linearizable", folder: "test/linearizable", package: ".", binary: "linearizable" },
+  { name: "linearizable", folder: "test/support/etcd/linearizable", package: ".", binary: "linearizable" },
 ];
 
 export function goProgramNamed(name: string): GoProgram {

@@ -51,7 +51,7 @@ jobs:
           sudo env "PATH=$PATH" npm start
           sudo env "PATH=$PATH" npx pulumi destroy --yes --stack practice
       - name: Run programs that use the npm package
-        run: sudo env "PATH=$PATH" npm test -- test/integration/package.test.ts test/integration/options.test.ts
+        run: sudo env "PATH=$PATH" npm test -- test/gate/package.test.ts test/full/integration/options.test.ts
   package:
     strategy:
       fail-fast: false

@@ -5,7 +5,7 @@ import { ServiceImage } from "../../components/ServiceImage.ts";
 import { SwarmCluster } from "../../components/swarm-cluster/SwarmCluster.ts";
 import { SwarmNetwork } from "../../components/swarm-network/SwarmNetwork.ts";
 import { type ImageOrigin, imageSource } from "../../stacks/environment/images.ts";
-import { inlineStack } from "../../test/inlineStack.ts";
+import { inlineStack } from "../../test/support/stacks/inlineStack.ts";
 import type { Nodes } from "../nodes.ts";
 
 /** What the subjects need to know of the swarm, and of one of its managers. */

@@ -18,9 +18,7 @@ import {
 import { quorumText, type Roster, readRoster, rosterLine } from "../lib/etcdMembership.ts";
 import { type After, withAfter } from "../lib/firstRelease.ts";
 import { foreseen } from "../lib/gated.ts";
-import { hostId } from "../lib/nodeId.ts";
 import { PORTS } from "../lib/ports.ts";
-import { meshPart, node, type TopologyPart } from "../lib/topologyParts.ts";
 import { certificatesProblem, issueCertificates } from "./certificates.ts";
 import { EtcdMember, type EtcdMemberPlace, type EtcdSettings } from "./EtcdMember.ts";
 
@@ -289,20 +287,3 @@ const hostIdOf = (host: Host): pulumi.Output<string> =>
   host.kind === "local"
     ? pulumi.output("local")
     : pulumi.all([host.connection.host, host.disk ?? host.resource?.id]).apply(([address, id]) => id ?? address);
-
-/** A member in a topology, on the host of its name, whose engine keeps its networks there. */
-export function etcdMemberPart(member: MemberIdentity): TopologyPart {
-  const { memberName: name } = member;
-  const client = clientUrl(member);
-  const own = node("member", name, name, { client, peer: peerUrl(member) });
-  return { nodes: [own], links: [{ kind: "store", from: hostId(name), to: own.id, facts: { url: client } }] };
-}
-
-/** The links between the members of a cluster in a topology. */
-export const etcdPeersPart = (members: readonly MemberIdentity[]): TopologyPart =>
-  meshPart(
-    "peer",
-    members.map((member) => ({ ...member, name: member.memberName })),
-    ({ name }) => name,
-    (_, to) => ({ url: peerUrl(to) }),
-  );

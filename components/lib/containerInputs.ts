@@ -1,7 +1,7 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import type { ContainerArgs } from "../Container.ts";
 import { checked } from "./checked.ts";
+import type { ContainerArgs } from "./containerArgs.ts";
 import {
   capabilityName,
   type Mount,

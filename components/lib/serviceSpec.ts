@@ -1,8 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { SwarmServiceArgs } from "../swarm-service/SwarmService.ts";
 import { capabilityName, type Mount, mountProblem, publishProblem } from "./containerParts.ts";
 import { healthProbe } from "./hardened.ts";
 import { listed } from "./lists.ts";
+import type { ServicePolicy, SwarmServiceArgs } from "./serviceArgs.ts";
 import {
   fileLine,
   fileReference,
@@ -11,57 +11,6 @@ import {
   nameInSwarm,
   type ServiceFileKind,
 } from "./serviceFiles.ts";
-
-/** How the tasks of a service are changed one after the other, or changed back. */
-export interface ServicePolicy {
-  /**
-   * Number of tasks that are changed at the same time; 0 means all.
-   * @default 1
-   */
-  readonly parallelism?: number;
-  /**
-   * Time after each of them, in seconds. With ports in mode `host`, a load balancer must find the first host again before the
-   * second one stops answering: set more than the time for which it avoids a host that failed (nginx: `fail_timeout`, 10 s).
-   * @default - 10 in an update of more than one task with a port in mode `host`; else 0
-   */
-  readonly delaySec?: number;
-  /**
-   * What happens if a changed task does not become healthy: `rollback`, which only an update may, `pause` or `continue`. Pulumi
-   * keeps the arguments of before for an update that fails: after a `pause`, a program that has them again shows no change.
-   * @default - `rollback` of an update, `pause` of a rollback
-   */
-  readonly failureAction?: "pause" | "continue" | "rollback";
-  /**
-   * Whether the old task stops before the new one starts (`stop-first`) or after it (`start-first`). Two tasks cannot have one
-   * port of a host.
-   * @default "stop-first"
-   */
-  readonly order?: "stop-first" | "start-first";
-}
-
-/** A published port of a service, or a range of ports. */
-export interface ServicePort {
-  /** Port of the hosts, 1 to 65535. */
-  readonly port: number;
-  /** Port inside the containers, 1 to 65535. */
-  readonly containerPort: number;
-  /**
-   * Last port of the hosts, if this is a range: it starts with `port`, and inside the containers with `containerPort`.
-   * @default - the same as `port`: a single port
-   */
-  readonly lastPort?: number;
-  /**
-   * Protocol of the port.
-   * @default "tcp"
-   */
-  readonly protocol?: "tcp" | "udp";
-  /**
-   * Whether only hosts with a task answer, for their own task (`host`), or every node of the swarm for any task (`ingress`, the
-   * routing mesh), which needs `ip_vs` in the kernel. Both listen on all addresses of a host.
-   * @default "host"
-   */
-  readonly mode?: "host" | "ingress";
-}
 
 /** What a service is made of: its arguments, once they are known. */
 export type ServiceShape = pulumi.Unwrap<Omit<SwarmServiceArgs, "manager" | "clusterId" | "healthTimeoutSec">>;

@@ -3,9 +3,7 @@ import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { childOptions, componentOptions } from "../lib/childOptions.ts";
 import { gated } from "../lib/gated.ts";
 import { labelLines } from "../lib/labels.ts";
-import { nodeId } from "../lib/nodeId.ts";
 import { ownLabels } from "../lib/ownLabels.ts";
-import { containerPart, type TopologyPart } from "../lib/topologyParts.ts";
 
 export interface LinkedContainerArgs {
   /**
@@ -80,18 +78,3 @@ export class LinkedContainer extends pulumi.ComponentResource {
     this.registerOutputs({ containerId: this.containerId, containerName: this.containerName });
   }
 }
-
-/** The container in a topology, on this host's default bridge; `target` is the name of the linked container. */
-export const linkedContainerParts = (name: string, image: string, target: string, alias: string): TopologyPart[] => [
-  containerPart({ name, image, networks: ["bridge"] }),
-  {
-    links: [
-      {
-        kind: "link",
-        from: nodeId("container", name, undefined),
-        to: nodeId("container", target, undefined),
-        facts: { alias },
-      },
-    ],
-  },
-];

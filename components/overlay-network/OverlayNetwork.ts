@@ -6,9 +6,7 @@ import { networkNameProblem } from "../lib/dockerNames.ts";
 import { foreseen, gated } from "../lib/gated.ts";
 import { labelLines, labelLinesProblem } from "../lib/labels.ts";
 import { ownLabels } from "../lib/ownLabels.ts";
-import { PORTS } from "../lib/ports.ts";
 import { reservedProblem } from "../lib/ranges.ts";
-import { meshPart, networkPart, type TopologyPart } from "../lib/topologyParts.ts";
 
 /** An engine with a cluster store. */
 export interface OverlayEngine {
@@ -166,19 +164,3 @@ function overlayProblem({
 }): string | undefined {
   return reservedProblem(subnet) ?? networkNameProblem(networkName) ?? labelLinesProblem(labels);
 }
-
-/** The network in a topology, on one of its hosts. */
-export const overlayNetworkPart = (name: string, subnet: string, on: string): TopologyPart =>
-  networkPart(name, { driver: "overlay", subnet }, on);
-
-/** The tunnels between its hosts in a topology. */
-export const overlayTunnelsPart = (
-  name: string,
-  hosts: readonly { readonly name: string; readonly address: string }[],
-): TopologyPart =>
-  meshPart(
-    "vxlan",
-    hosts,
-    () => name,
-    (from, to) => ({ fromAddress: from.address, toAddress: to.address, port: `${PORTS.vxlan}/udp` }),
-  );

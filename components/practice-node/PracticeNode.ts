@@ -6,7 +6,6 @@ import { childOptions, componentOptions } from "../lib/childOptions.ts";
 import { containerOptions } from "../lib/containerOptions.ts";
 import { type After, withAfter } from "../lib/firstRelease.ts";
 import { labelList } from "../lib/labels.ts";
-import { containerPart, hostPart, type TopologyPart } from "../lib/topologyParts.ts";
 import { previousAt, takeTurn } from "../lib/turns.ts";
 import { SshKey } from "../ssh-key/SshKey.ts";
 import { nodeHosts } from "./nodeHosts.ts";
@@ -155,14 +154,3 @@ export class PracticeNode extends pulumi.ComponentResource {
     this.registerOutputs({ engineVersion: this.engineVersion });
   }
 }
-
-/** The node in a topology: a container on this host, and the host in it. */
-export const practiceNodeParts = (
-  name: string,
-  container: string,
-  network: string,
-  address: string,
-): TopologyPart[] => [
-  containerPart({ name: container, image: "node", networks: [network], address }),
-  hostPart(name, address, { container }),
-];

@@ -7,7 +7,6 @@ import { ownerOf } from "../lib/identity.ts";
 import { interfaceNameProblem } from "../lib/kernelNames.ts";
 import { ownIdentity } from "../lib/ownLabels.ts";
 import { reservedProblem } from "../lib/ranges.ts";
-import { type CableEnd, cable, node, type On, type TopologyPart } from "../lib/topologyParts.ts";
 
 /** One end of a veth pair. */
 export interface VethEnd {
@@ -106,14 +105,3 @@ const mtuProblem = (mtu: number): string | undefined =>
   Number.isInteger(mtu) && mtu >= MTU.least && mtu <= MTU.most
     ? undefined
     : `expected an MTU of ${MTU.least} to ${MTU.most} bytes, got ${mtu}`;
-
-/** One end of a veth pair in a topology. */
-export interface NamespaceEnd extends CableEnd {
-  readonly namespace: string;
-}
-
-/** The topology of a veth pair and its two namespaces on a host. */
-export function vethPairPart([from, to]: readonly [NamespaceEnd, NamespaceEnd], on: On): TopologyPart {
-  const [a, b] = [node("namespace", from.namespace, on, {}), node("namespace", to.namespace, on, {})];
-  return { nodes: [a, b], links: [cable(a.id, from, b.id, to)] };
-}

@@ -1,7 +1,7 @@
 import { withoutPrefix } from "../../components/lib/cidr.ts";
-import { hostOf } from "../../components/lib/nodeId.ts";
 import { PORTS } from "../../components/lib/ports.ts";
-import type { TopologyNode } from "../../stacks/environment/topology.ts";
+import { hostOf } from "../../stacks/topology/nodeId.ts";
+import type { TopologyNode } from "../../stacks/topology/topology.ts";
 import { networkOf, running } from "../checks/from.ts";
 import { LabError } from "../cli/errors.ts";
 import { type Context, environmentHost } from "../findings/context.ts";

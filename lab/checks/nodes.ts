@@ -1,6 +1,6 @@
 import { withoutPrefix } from "../../components/lib/cidr.ts";
-import { hostOf } from "../../components/lib/nodeId.ts";
-import type { Topology, TopologyLink, TopologyNode } from "../../stacks/environment/topology.ts";
+import { hostOf } from "../../stacks/topology/nodeId.ts";
+import type { Topology, TopologyLink, TopologyNode } from "../../stacks/topology/topology.ts";
 import { ProbeError } from "../observe/probeError.ts";
 import type { HostSessions } from "../observe/session.ts";
 import type { Path } from "../topology/paths.ts";

@@ -1,5 +1,5 @@
-import { hostOf } from "../../components/lib/nodeId.ts";
 import { PORTS } from "../../components/lib/ports.ts";
+import { hostOf } from "../../stacks/topology/nodeId.ts";
 import type { Context } from "../findings/context.ts";
 import {
   addressOf,

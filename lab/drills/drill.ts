@@ -1,5 +1,5 @@
 import { readScript } from "../../components/host-script/scriptText.ts";
-import { hostId } from "../../components/lib/nodeId.ts";
+import { hostId } from "../../stacks/topology/nodeId.ts";
 import { errorTail } from "../../toolchain/run.ts";
 import { select } from "../checks/select.ts";
 import { type Result, verify } from "../checks/verify.ts";

@@ -1,5 +1,5 @@
-import { hostOf } from "../../components/lib/nodeId.ts";
-import type { TopologyNode } from "../../stacks/environment/topology.ts";
+import { hostOf } from "../../stacks/topology/nodeId.ts";
+import type { TopologyNode } from "../../stacks/topology/topology.ts";
 import { networkOf, running } from "../checks/from.ts";
 import { LabError } from "../cli/errors.ts";
 import { type Context, environmentHost, namesOf } from "../findings/context.ts";

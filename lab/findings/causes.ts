@@ -1,5 +1,5 @@
 import { isAddress } from "../../components/lib/cidr.ts";
-import { hostOf } from "../../components/lib/nodeId.ts";
+import { hostOf } from "../../stacks/topology/nodeId.ts";
 import type { Source, Target } from "../checks/fields.ts";
 import { type Check, participantsOf } from "../checks/kinds.ts";
 import { endOf } from "../checks/participants.ts";

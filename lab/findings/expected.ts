@@ -1,6 +1,6 @@
-import { nodeId } from "../../components/lib/nodeId.ts";
-import { INTERFACE_LINKS } from "../../components/lib/topologyParts.ts";
-import type { Topology, TopologyLink } from "../../stacks/environment/topology.ts";
+import { nodeId } from "../../stacks/topology/nodeId.ts";
+import { INTERFACE_LINKS } from "../../stacks/topology/parts.ts";
+import type { Topology, TopologyLink } from "../../stacks/topology/topology.ts";
 
 /** A container as recorded in the state. */
 export interface Expected {

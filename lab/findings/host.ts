@@ -1,6 +1,6 @@
 import { failureTolerance } from "../../components/lib/etcd.ts";
-import { hostOf } from "../../components/lib/nodeId.ts";
-import type { TopologyNode } from "../../stacks/environment/topology.ts";
+import { hostOf } from "../../stacks/topology/nodeId.ts";
+import type { TopologyNode } from "../../stacks/topology/topology.ts";
 import { clusterStore } from "../observe/engineInfo.ts";
 import { enginesOf, hindrances, restartOf } from "../observe/engineSettings.ts";
 import { hostCertificates, judgeCertificates } from "../observe/etcd/certificates.ts";

@@ -1,4 +1,4 @@
-import { nodeId } from "../../components/lib/nodeId.ts";
+import { nodeId } from "../../stacks/topology/nodeId.ts";
 import { driverOf } from "../networks/drivers.ts";
 import { type Finding, onHost, problem } from "../observe/finding.ts";
 import { observe } from "../observe/observe.ts";

@@ -1,4 +1,4 @@
-import { HERE } from "../../components/lib/topologyParts.ts";
+import { HERE } from "../../stacks/topology/parts.ts";
 import { type Finding, problem } from "../observe/finding.ts";
 import { listeners } from "../observe/listeners.ts";
 import { type Host, observe } from "../observe/observe.ts";

@@ -1,4 +1,4 @@
-import { aDriver, type PARENT_DRIVERS } from "../../components/lib/topologyParts.ts";
+import { aDriver, type PARENT_DRIVERS } from "../../stacks/topology/parts.ts";
 import { type Finding, problem } from "../observe/finding.ts";
 import { type Interface, inWords } from "../observe/interfaces.ts";
 import { netnsExecOfProcess } from "../observe/netnsExec.ts";

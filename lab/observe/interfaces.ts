@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { PARENT_DRIVERS } from "../../components/lib/topologyParts.ts";
+import { PARENT_DRIVERS } from "../../stacks/topology/parts.ts";
 import { readJson } from "./readJson.ts";
 import type { HostSession } from "./session.ts";
 

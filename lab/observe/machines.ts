@@ -1,5 +1,5 @@
 import * as z from "zod";
-import type { Topology } from "../../stacks/environment/topology.ts";
+import type { Topology } from "../../stacks/topology/topology.ts";
 import { type FactScript, type Facts, readFacts, shellScript } from "./facts.ts";
 import type { HostSession } from "./session.ts";
 

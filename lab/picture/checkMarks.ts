@@ -1,7 +1,7 @@
 import { objectName } from "../../components/lib/identity.ts";
-import { hostId } from "../../components/lib/nodeId.ts";
 import type { Check, Source, Target } from "../../stacks/checks/schema.ts";
-import type { Topology, TopologyNode } from "../../stacks/environment/topology.ts";
+import { hostId } from "../../stacks/topology/nodeId.ts";
+import type { Topology, TopologyNode } from "../../stacks/topology/topology.ts";
 import { participantsOf } from "../checks/kinds.ts";
 import type { Named } from "../checks/participants.ts";
 import type { Result } from "../checks/verify.ts";

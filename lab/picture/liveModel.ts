@@ -1,6 +1,6 @@
 import { stackLabels } from "../../components/lib/identity.ts";
-import { hostId, hostOf, nodeId } from "../../components/lib/nodeId.ts";
-import type { Topology, TopologyLink, TopologyNode } from "../../stacks/environment/topology.ts";
+import { hostId, hostOf, nodeId } from "../../stacks/topology/nodeId.ts";
+import type { Topology, TopologyLink, TopologyNode } from "../../stacks/topology/topology.ts";
 import { verify } from "../checks/verify.ts";
 import { contextOf } from "../findings/context.ts";
 import { ownContainers } from "../observe/containers.ts";

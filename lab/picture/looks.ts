@@ -1,5 +1,5 @@
-import type { PARENT_DRIVERS } from "../../components/lib/topologyParts.ts";
-import type { TopologyLink, TopologyNode } from "../../stacks/environment/topology.ts";
+import type { PARENT_DRIVERS } from "../../stacks/topology/parts.ts";
+import type { TopologyLink, TopologyNode } from "../../stacks/topology/topology.ts";
 
 /** A colour on light and on dark paper. */
 type Colour = readonly [light: string, dark: string];

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { type Topology, TopologyLink, TopologyNode } from "../../stacks/environment/topology.ts";
+import { type Topology, TopologyLink, TopologyNode } from "../../stacks/topology/topology.ts";
 
 /**
  * Live state of a node or link.

@@ -1,5 +1,5 @@
 import { networkOf } from "../../components/lib/cidr.ts";
-import { INTERFACE_LINKS } from "../../components/lib/topologyParts.ts";
+import { INTERFACE_LINKS } from "../../stacks/topology/parts.ts";
 import { linkLook } from "./looks.ts";
 import { factOf, type Model, type ModelLink, type ModelNode } from "./model.ts";
 

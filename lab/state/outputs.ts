@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { HostAccess } from "../../stacks/checks/schema.ts";
-import { Topology } from "../../stacks/environment/topology.ts";
+import { Topology } from "../../stacks/topology/topology.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { errorTail, run } from "../../toolchain/run.ts";
 import { Check } from "../checks/kinds.ts";

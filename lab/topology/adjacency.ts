@@ -1,6 +1,6 @@
 import { GWBRIDGE } from "../../components/lib/dockerNames.ts";
-import { INTERFACE_LINKS } from "../../components/lib/topologyParts.ts";
-import type { Topology, TopologyLink, TopologyNode } from "../../stacks/environment/topology.ts";
+import { INTERFACE_LINKS } from "../../stacks/topology/parts.ts";
+import type { Topology, TopologyLink, TopologyNode } from "../../stacks/topology/topology.ts";
 
 /** One step of a packet, from a node to the next. */
 export interface Hop {

@@ -1,7 +1,7 @@
 import { overlap } from "../../components/lib/cidr.ts";
 import { GWBRIDGE } from "../../components/lib/dockerNames.ts";
-import { aDriver } from "../../components/lib/topologyParts.ts";
-import type { Topology, TopologyNode } from "../../stacks/environment/topology.ts";
+import { aDriver } from "../../stacks/topology/parts.ts";
+import type { Topology, TopologyNode } from "../../stacks/topology/topology.ts";
 import { type Adjacency, adjacencyOf, bridgeOf, type Hop, type Neighbour } from "./adjacency.ts";
 
 export type { Hop } from "./adjacency.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { scratchFolder } from "../../test/workshop.ts";
+import { scratchFolder } from "../../test/support/workshop.ts";
 import { errorTail, run } from "../../toolchain/run.ts";
 import { build, goProgramNamed } from "../build.ts";
 

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import type { PulumiFn, Stack } from "@pulumi/pulumi/automation/index.js";
-import { uniqueName } from "../../test/workshop.ts";
+import { uniqueName } from "../../test/support/workshop.ts";
 import { engineHost } from "../../toolchain/engine.ts";
 import { attempt, run } from "../../toolchain/run.ts";
 import { VERSIONS } from "../../toolchain/versions.ts";

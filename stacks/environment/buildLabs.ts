@@ -3,9 +3,9 @@ import { type Check, checksOf, type HostAccess, type LabOutputs } from "../check
 import { LAB_NAMES, type LabName, type LabSettings } from "../labs/index.ts";
 import type { Config } from "../settings/config.ts";
 import { publicAddresses } from "../settings/publicAddresses.ts";
+import { joinParts, type Topology } from "../topology/topology.ts";
 import { Lab } from "./lab.ts";
 import { type Shared, share } from "./shared.ts";
-import { joinParts, type Topology } from "./topology.ts";
 
 /** Builds a lab by its settings. */
 type Build<L extends LabName> = (lab: Lab, settings: LabSettings[L], shared: Shared) => LabOutputs;

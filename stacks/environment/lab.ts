@@ -3,15 +3,9 @@ import { BridgeNetwork, type BridgeNetworkArgs } from "../../components/BridgeNe
 import { Container, type ContainerArgs } from "../../components/Container.ts";
 import { isEngineNetwork } from "../../components/lib/dockerNames.ts";
 import { type Identity, objectName, ownerLabels } from "../../components/lib/identity.ts";
-import {
-  type ContainerPart,
-  containerPart,
-  networkPart,
-  publishPart,
-  type TopologyPart,
-} from "../../components/lib/topologyParts.ts";
 import type { RemoteEngine } from "../../components/RemoteEngine.ts";
 import { LAB_TYPE, type LabName } from "../labs/index.ts";
+import { type ContainerPart, containerPart, networkPart, publishPart, type TopologyPart } from "../topology/parts.ts";
 import type { ServiceName } from "./images.ts";
 
 /** What all labs of an environment stand on. */

@@ -5,8 +5,7 @@ import { hostAddress } from "../../components/lib/cidr.ts";
 import { gated } from "../../components/lib/gated.ts";
 import { type Identity, ownerOf } from "../../components/lib/identity.ts";
 import { withoutKey } from "../../components/lib/sshOptions.ts";
-import { hostPart, type TopologyPart } from "../../components/lib/topologyParts.ts";
-import { PracticeNode, practiceNodeParts } from "../../components/practice-node/PracticeNode.ts";
+import { PracticeNode } from "../../components/practice-node/PracticeNode.ts";
 import { PracticeVm } from "../../components/practice-vm/PracticeVm.ts";
 import { VmDisk } from "../../components/practice-vm/VmDisk.ts";
 import { SshKey } from "../../components/ssh-key/SshKey.ts";
@@ -15,6 +14,8 @@ import type { LabName } from "../labs/index.ts";
 import { type Config, nodeAddresses, nodeVolume } from "../settings/config.ts";
 import { hostNames } from "../settings/hostNames.ts";
 import type { OwnHost } from "../settings/hosts.ts";
+import { practiceNodeParts } from "../topology/ofComponents.ts";
+import { hostPart, type TopologyPart } from "../topology/parts.ts";
 import { type Ground, Lab, type Network } from "./lab.ts";
 import { userKeyFile, vmInterface, vmName } from "./unlabelled.ts";
 

@@ -1,9 +1,9 @@
 import { AddressReservation } from "../../components/address-reservation/AddressReservation.ts";
 import { EngineIdentity } from "../../components/engine-identity/EngineIdentity.ts";
-import type { TopologyPart } from "../../components/lib/topologyParts.ts";
 import { ServiceImage } from "../../components/ServiceImage.ts";
 import { describedLab } from "../labs/index.ts";
 import type { Config } from "../settings/config.ts";
+import type { TopologyPart } from "../topology/parts.ts";
 import { imageSource, type ServiceName } from "./images.ts";
 import type { Ground } from "./lab.ts";
 import { hostReservations, type LabHost, type LabHosts, labHosts } from "./labHosts.ts";

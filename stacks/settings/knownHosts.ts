@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as z from "zod";
-import { hostId } from "../../components/lib/nodeId.ts";
 import { HostAccess } from "../checks/schema.ts";
 import { describedLab } from "../labs/index.ts";
+import { hostId } from "../topology/nodeId.ts";
 import { type Config, nodeAddresses, type PracticeNodes } from "./config.ts";
 import type { OwnHost } from "./hosts.ts";
 

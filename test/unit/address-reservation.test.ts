@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readScript } from "../../components/host-script/scriptText.ts";
 import { shellScript } from "../../lab/observe/facts.ts";
-import { naming } from "../assertions.ts";
+import { naming } from "../support/assertions.ts";
 import { fakePrograms } from "./fakes.ts";
 
 const RESERVATION = new URL("../../components/address-reservation/reservation.sh", import.meta.url);

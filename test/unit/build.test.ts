@@ -4,8 +4,8 @@ import { delimiter, join, relative } from "node:path";
 import { build, GO_PROGRAMS, type GoProgram, goProgramNamed, isBuilt } from "../../offline/build.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { SetupError } from "../../toolchain/step.ts";
-import { naming } from "../assertions.ts";
-import { scratchFolder } from "../workshop.ts";
+import { naming } from "../support/assertions.ts";
+import { scratchFolder } from "../support/workshop.ts";
 
 /** A fake Go that records its calls, and copies the module's main.go as the program. */
 const GO = `#!/bin/sh

@@ -1,7 +1,7 @@
 import { buildLabs } from "../../stacks/environment/buildLabs.ts";
 import { parseConfig } from "../../stacks/settings/config.ts";
-import { TOGETHER } from "../together.ts";
 import { recordRequests, recordResources, settled } from "./mocks.ts";
+import { TOGETHER } from "./together.ts";
 
 /** Settings of all labs that fit in one environment. */
 export const ALL_LABS = { labs: JSON.stringify(TOGETHER) };

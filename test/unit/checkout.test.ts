@@ -4,13 +4,13 @@ import { copyFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from "
 import { dirname, join } from "node:path";
 import { sshOptions } from "../../components/lib/sshOptions.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
-import { scratchFolder } from "../workshop.ts";
+import { scratchFolder } from "../support/workshop.ts";
 
 describe("a user's checkout", () => {
   const work = scratchFolder();
 
   it("gives its files fixed modes in images, whatever its umask", () => {
-    const files = globSync("{images,test/images}/*/Dockerfile", { cwd: PROJECT });
+    const files = globSync("{images,test/support/images}/*/Dockerfile", { cwd: PROJECT });
     const copied = files.flatMap((file) => {
       const text = readFileSync(join(PROJECT, file), "utf8");
       const given = [...text.matchAll(/(?:RUN|&&) (?:chmod|install -m) 0\d{3} (.+?)(?: \\)?$/gm)].flatMap(

@@ -6,7 +6,7 @@ import { PROJECT } from "../../toolchain/environment.ts";
 import { accountHome } from "../../toolchain/home.ts";
 import { run, stream, which } from "../../toolchain/run.ts";
 import { systemProblem } from "../../toolchain/systemProblem.ts";
-import { scratchFolder } from "../workshop.ts";
+import { scratchFolder } from "../support/workshop.ts";
 
 describe("the commands of a checkout", () => {
   let checkout: string;

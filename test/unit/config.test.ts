@@ -5,7 +5,7 @@ import { PRESETS, withPreset } from "../../stacks/settings/presets.ts";
 import { publicAddresses } from "../../stacks/settings/publicAddresses.ts";
 import { keysAt } from "../../stacks/settings/schema.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
-import { asPulumi, BAD_SETTINGS, refused } from "../badSettings.ts";
+import { asPulumi, BAD_SETTINGS, refused } from "../support/badSettings.ts";
 
 const BASICS = { project: "dockernet", stack: "basics" };
 const parse = (raw: Record<string, string>) => parseConfig(BASICS, raw);

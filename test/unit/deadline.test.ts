@@ -8,7 +8,7 @@ import { probe } from "../../lab/checks/probe.ts";
 import { ProbeError } from "../../lab/observe/probeError.ts";
 import { hostSessions } from "../../lab/observe/sessions.ts";
 import type { Check } from "../../stacks/checks/schema.ts";
-import { eventually } from "../assertions.ts";
+import { eventually } from "../support/assertions.ts";
 import { fakeProgramsHere } from "./fakes.ts";
 
 const common = { id: "1.1-x", row: "1.1", lab: "bridge", title: "it does", from: "host" } as const;

@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { cliArchive, findArchive, providerArchive, withArchive } from "../../toolchain/downloads.ts";
-import { naming } from "../assertions.ts";
+import { naming } from "../support/assertions.ts";
 
 describe("the downloads of the set-up", () => {
   const archive = providerArchive("docker", "5.2.0");

@@ -9,7 +9,7 @@ import { engineRefusal } from "../../toolchain/engineRefusal.ts";
 import { askSocket } from "../../toolchain/engineSocket.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { run } from "../../toolchain/run.ts";
-import { scratchFolder } from "../workshop.ts";
+import { scratchFolder } from "../support/workshop.ts";
 import { fakePrograms } from "./fakes.ts";
 
 describe("an engine that does not answer the docker command", () => {

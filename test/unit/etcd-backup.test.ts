@@ -21,7 +21,7 @@ import { etcdText } from "../../lab/observe/etcd/script.ts";
 import { readFacts } from "../../lab/observe/facts.ts";
 import { openSession } from "../../lab/observe/sessions.ts";
 import { attempt } from "../../toolchain/run.ts";
-import { scratchFolder } from "../workshop.ts";
+import { scratchFolder } from "../support/workshop.ts";
 
 const key = (name: string, index: number, value = "v", api: EtcdKey["api"] = "v2"): EtcdKey => ({
   api,

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { etcdText } from "../../lab/observe/etcd/script.ts";
-import { scratchFolder } from "../workshop.ts";
+import { scratchFolder } from "../support/workshop.ts";
 import { fakePrograms } from "./fakes.ts";
 
 const MEMBER = new URL("../../components/etcd-cluster/member.sh", import.meta.url);

@@ -2,16 +2,16 @@ import assert from "node:assert/strict";
 import { LabError } from "../../lab/cli/errors.ts";
 import { explanation, explanationJson, together } from "../../lab/commands/explain/format.ts";
 import { pinged, unseenRows } from "../../lab/commands/explain/probe.ts";
-import { inspectCode } from "../../lab/commands/inspect/inspect.ts";
 import { containerFaults } from "../../lab/findings/container.ts";
 import { endsOf, expectedOf } from "../../lab/findings/expected.ts";
 import { memberFaults } from "../../lab/findings/host.ts";
 import { namespaceFaults } from "../../lab/findings/namespace.ts";
 import { networkFaults } from "../../lab/findings/network.ts";
+import { inspectCode } from "../../lab/inspect/inspect.ts";
 import { problem } from "../../lab/observe/finding.ts";
 import { ProbeError } from "../../lab/observe/probeError.ts";
 import { openSession, type Runner } from "../../lab/observe/sessions.ts";
-import type { Topology } from "../../stacks/environment/topology.ts";
+import type { Topology } from "../../stacks/topology/topology.ts";
 
 describe("the state's description of an object", () => {
   const node = (id: string, kind: Topology["nodes"][number]["kind"], name: string) => ({

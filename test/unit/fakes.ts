@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { scratchFolder } from "../workshop.ts";
+import { scratchFolder } from "../support/workshop.ts";
 
 /** A folder of shell scripts that stand in for programs. */
 export function fakePrograms() {

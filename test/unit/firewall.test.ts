@@ -9,7 +9,7 @@ import {
   publishing,
 } from "../../lab/observe/firewall/needed.ts";
 import { between, mayHold, waysIn } from "../../lab/observe/firewall/ways.ts";
-import { bridgeNetwork, ENGINES, firewall, firewallIn, NETWORKS, recorded } from "../firewall.ts";
+import { bridgeNetwork, ENGINES, firewall, firewallIn, NETWORKS, recorded } from "./firewall/samples.ts";
 
 const PACKETS = between(["10.1.0.2", "10.2.0.2"], ["br-1", "br-2"]);
 const HEAD = ["*filter", ":FORWARD DROP [0:0]", ":DOCKER-USER - [0:0]", "-A FORWARD -j DOCKER-USER"];

@@ -13,8 +13,8 @@ import { drawMermaid } from "../../lab/picture/mermaid.ts";
 import { Model, offlineModel, ofLabs } from "../../lab/picture/model.ts";
 import { drawSvg } from "../../lab/picture/svg.ts";
 import type { Check } from "../../stacks/checks/schema.ts";
-import type { Topology } from "../../stacks/environment/topology.ts";
 import { withPreset } from "../../stacks/settings/presets.ts";
+import type { Topology } from "../../stacks/topology/topology.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { built, EVERYTHING } from "./built.ts";
 

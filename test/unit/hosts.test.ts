@@ -7,8 +7,8 @@ import { join } from "node:path";
 import type { HostSettings } from "../../stacks/settings/fields.ts";
 import { accessToOwn, type OwnHost, ownHost } from "../../stacks/settings/hosts.ts";
 import { knownHosts, type Last, nodesProblem } from "../../stacks/settings/knownHosts.ts";
-import { naming } from "../assertions.ts";
-import { scratchFolder } from "../workshop.ts";
+import { naming } from "../support/assertions.ts";
+import { scratchFolder } from "../support/workshop.ts";
 
 const SETTINGS = { name: "a", address: "10.0.0.1", hostKey: "ssh-ed25519 AAAA", sudo: false, slowness: 1, gone: false };
 

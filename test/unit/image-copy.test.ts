@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { readScript } from "../../components/host-script/scriptText.ts";
 import { run } from "../../toolchain/run.ts";
-import { scratchFolder } from "../workshop.ts";
+import { scratchFolder } from "../support/workshop.ts";
 
 const SCRIPT = new URL("../../components/image-copy/send.sh", import.meta.url);
 /** An engine that knows images by file names, and another one behind ssh, whose `docker load` prints LOADS. */

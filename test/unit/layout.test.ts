@@ -1,24 +1,17 @@
 import assert from "node:assert/strict";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { globSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { PROJECT } from "../../toolchain/environment.ts";
+import { FILES_OF, FULL } from "../runner/tiers.ts";
 
 const IMPORTED = /\b(?:from|import)\s*\(?\s*"(\.[^"]+)"/g;
-/** An import of files by a name in their path: `./kinds/${kind}.ts`, `./labs/${name}/build.ts`. */
-const IMPORTED_BY_NAME = /\bimport\(`(\.[^`$]*\/)\$\{\w+\}([^`$]*)`\)/g;
 
 /** Files of the project that a source file imports; `loaded` leaves out those of which it imports only types. */
 function importsOf(file: string, loaded = false): string[] {
   if (!/\.c?(ts|js)$/.test(file)) return [];
-  const [source, folder] = [readFileSync(join(PROJECT, file), "utf8"), dirname(file)];
+  const source = readFileSync(join(PROJECT, file), "utf8");
   const text = loaded ? source.replace(/^(import|export) type [^;]*;/gm, "") : source;
-  const named = [...text.matchAll(IMPORTED)].map(([, name = ""]) => join(folder, name));
-  const byName = [...text.matchAll(IMPORTED_BY_NAME)].flatMap(([, before = "", after = ""]) =>
-    readdirSync(join(PROJECT, folder, before))
-      .map((name) => join(folder, before, after.startsWith("/") ? name + after : name))
-      .filter((each) => each.endsWith(after) && existsSync(join(PROJECT, each))),
-  );
-  return [...named, ...byName];
+  return [...text.matchAll(IMPORTED)].map(([, name = ""]) => join(dirname(file), name));
 }
 
 /** The folders of lab/ below the verbs, each with the others that it may import from. */
@@ -34,18 +27,19 @@ const ROOMS: Readonly<Record<string, readonly string[]>> = {
   page: ["picture", "topology"],
   capture: ["observe", "cli", "checks", "findings", "topology"],
   drills: ["observe", "state", "cli", "checks", "findings"],
+  inspect: ["observe", "state", "cli", "findings"],
+  doctor: ["observe", "state", "cli", "findings"],
+  orphans: ["observe", "state", "cli"],
+  repair: ["observe", "state", "cli", "checks", "findings", "etcd", "orphans"],
   // Output formats use the type of a result.
   cli: ["checks"],
 };
 /** Files of a verb that import from another verb's folder, and why. */
 const EXCEPTIONS: Readonly<Record<string, string>> = {
   "lab/commands/capture/command.ts": "takes the names that explain takes",
-  "lab/commands/restore/command.ts": "repairs the networks of the engines in a restored cluster",
-  "lab/commands/recover/leftovers.ts":
-    "recover removes what the state does not know as sweep does, and by the same rules",
 };
 
-const FOLDERS = ["components", "stacks", "lab", "toolchain", "offline", "test", "docs", "bench"];
+const FOLDERS = ["components", "stacks", "lab", "toolchain", "offline", "test", "docgen", "bench"];
 const files = [
   "index.ts",
   ...FOLDERS.flatMap((folder) =>
@@ -107,16 +101,30 @@ describe("the layout of the sources", () => {
     assert.deepEqual(wrong("lab/", /^test\//), []);
   });
 
-  it("has no cycles of files that load each other", () => {
+  it("has verbs that only the lab command imports, and their tests", () => {
+    const outside = imports.filter(([file, imported]) => isVerb(folderOf(imported)) && !isVerb(folderOf(file)));
+    assert.deepEqual(told(outside.filter(([file]) => file !== "lab/lab.ts" && !file.startsWith("test/"))), []);
+  });
+
+  it("has no cycles of files that load each other, and in the package none of types either", () => {
     const done = new Set<string>();
     const circles: string[] = [];
     const walk = (file: string, trail: readonly string[]): void => {
       if (trail.includes(file)) circles.push([...trail.slice(trail.indexOf(file)), file].join(" -> "));
       if (trail.includes(file) || done.has(file)) return;
-      for (const imported of importsOf(file, true)) walk(imported, [...trail, file]);
+      for (const imported of importsOf(file, !file.startsWith("components/"))) walk(imported, [...trail, file]);
       done.add(file);
     };
     for (const file of files) walk(file, []);
     assert.deepEqual(circles, []);
+  });
+
+  it("has every test file in a stage, and every stage but vms in the full tier", () => {
+    const staged = globSync(Object.values(FILES_OF).flat(), { cwd: PROJECT });
+    assert.deepEqual(staged.sort(), globSync("test/**/*.test.ts", { cwd: PROJECT }).sort());
+    assert.deepEqual(
+      Object.keys(FILES_OF).filter((stage) => !FULL.includes(stage)),
+      ["vms"],
+    );
   });
 });

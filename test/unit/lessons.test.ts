@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { LESSONS } from "../../docs/lessons.ts";
+import { LESSONS } from "../../docgen/lessons.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
-import { difference } from "../lessons.ts";
+import { difference } from "../support/lessons/translate.ts";
 
 const read = (name: string) => readFileSync(join(PROJECT, "docs", `${name}.md`), "utf8");
 

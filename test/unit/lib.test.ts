@@ -19,7 +19,7 @@ import { defaultPort, defaultSubnet, objectName, ownerLabels } from "../../compo
 import { interfaceNameProblem, namespaceNameProblem } from "../../components/lib/kernelNames.ts";
 import { labelList } from "../../components/lib/labels.ts";
 import { quote } from "../../components/lib/quote.ts";
-import { scratchFolder } from "../workshop.ts";
+import { scratchFolder } from "../support/workshop.ts";
 
 describe("cidr", () => {
   it("refuses values that are not IPv4 blocks", () => {

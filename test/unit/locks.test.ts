@@ -4,12 +4,12 @@ import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { judgeLocks } from "../../lab/commands/doctor/state.ts";
+import { judgeLocks } from "../../lab/doctor/state.ts";
 import type { Process } from "../../lab/observe/processes.ts";
 import { type Lock, readLocks } from "../../lab/state/locks.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { backendFolder, locksFolder } from "../../toolchain/fileBackend.ts";
-import { scratchFolder } from "../workshop.ts";
+import { scratchFolder } from "../support/workshop.ts";
 
 describe("locks of a file backend", () => {
   const backend = scratchFolder();

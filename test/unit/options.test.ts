@@ -12,7 +12,7 @@ import { VethPair } from "../../components/veth-pair/VethPair.ts";
 import { type Registered, type Request, recordRequests, recordResources, settled } from "./mocks.ts";
 
 const LABELS = { "dockernet.stack": "practice" };
-const SCRIPT = new URL("../integration/file.sh", import.meta.url);
+const SCRIPT = new URL("../support/hosts/file.sh", import.meta.url);
 
 const CHILDREN = ["docker:index/network:Network", "docker:index/volume:Volume", "docker:index/container:Container"];
 const COMMAND = "command:local:Command";

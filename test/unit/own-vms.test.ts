@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { parse } from "yaml";
 import { parseConfig } from "../../stacks/settings/config.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
-import { scratchFolder } from "../workshop.ts";
+import { scratchFolder } from "../support/workshop.ts";
 
 const PAGE = readFileSync(join(PROJECT, "docs", "vms.md"), "utf8");
 const HOST_KEY = `ssh-ed25519 ${"AAAAC3NzaC1lZDI1NTE5AAAAI".padEnd(68, "B")}`;

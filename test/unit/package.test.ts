@@ -4,14 +4,14 @@ import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { publint } from "publint";
 import { satisfies } from "semver";
-import { componentsOf, type PublicApi, publicApi, typesOf } from "../../docs/api.ts";
-import { NOT_OFFERED, schemaText } from "../../docs/providerSchema.ts";
-import { referencePages } from "../../docs/referencePages.ts";
+import { componentsOf, type PublicApi, publicApi, typesOf } from "../../docgen/api.ts";
+import { NOT_OFFERED, schemaText } from "../../docgen/providerSchema.ts";
+import { referencePages } from "../../docgen/referencePages.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { errorTail, run } from "../../toolchain/run.ts";
-import { FORWARD } from "../examples.ts";
-import { type Installed, installPackage } from "../package.ts";
-import { scratchFolder } from "../workshop.ts";
+import { type Installed, installPackage } from "../support/package/built.ts";
+import { FORWARD } from "../support/package/examples.ts";
+import { scratchFolder } from "../support/workshop.ts";
 
 /** A program's body: makes two components under Pulumi's mocks and prints what was registered. */
 const BODY = `

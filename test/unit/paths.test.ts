@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { hostId, nodeId, parseNodeId } from "../../components/lib/nodeId.ts";
 import { pathBetween } from "../../lab/topology/paths.ts";
 import type { Check } from "../../stacks/checks/schema.ts";
-import type { Topology, TopologyLink, TopologyNode } from "../../stacks/environment/topology.ts";
-import { naming } from "../assertions.ts";
+import { hostId, nodeId, parseNodeId } from "../../stacks/topology/nodeId.ts";
+import type { Topology, TopologyLink, TopologyNode } from "../../stacks/topology/topology.ts";
+import { naming } from "../support/assertions.ts";
 import { built, EVERYTHING } from "./built.ts";
 
 const node = (id: string, inside?: string, facts: Record<string, string> = {}): TopologyNode => {

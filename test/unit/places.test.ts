@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { hostOf } from "../../components/lib/nodeId.ts";
 import { findNode } from "../../lab/commands/explain/explain.ts";
 import { explainPath } from "../../lab/commands/explain/path.ts";
 import type { Context, EnvironmentHost } from "../../lab/findings/context.ts";
 import { openSession, type Runner } from "../../lab/observe/sessions.ts";
 import { pathBetween } from "../../lab/topology/paths.ts";
-import type { Topology } from "../../stacks/environment/topology.ts";
+import { hostOf } from "../../stacks/topology/nodeId.ts";
+import type { Topology } from "../../stacks/topology/topology.ts";
 import { built, EVERYTHING } from "./built.ts";
 
 const ISOLATION = "DOCKER-ISOLATION-STAGE";

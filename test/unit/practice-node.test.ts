@@ -9,7 +9,7 @@ import { dialLimits } from "../../components/lib/dialLimits.ts";
 import { PracticeNode } from "../../components/practice-node/PracticeNode.ts";
 import { RemoteEngine } from "../../components/RemoteEngine.ts";
 import { SshKey } from "../../components/ssh-key/SshKey.ts";
-import { scratchFolder } from "../workshop.ts";
+import { scratchFolder } from "../support/workshop.ts";
 import { fakePrograms } from "./fakes.ts";
 import { inputsOf, type Registered, recordRequests, recordResources, settled } from "./mocks.ts";
 
@@ -19,7 +19,7 @@ type Secret = { readonly value: Inputs };
 
 const LOCAL = "command:local:Command";
 const REMOTE = "command:remote:Command";
-const SCRIPT = new URL("../integration/file.sh", import.meta.url);
+const SCRIPT = new URL("../support/hosts/file.sh", import.meta.url);
 const LABELS = { "dockernet.stack": "practice" };
 const CONNECTION = { host: "10.0.0.9", hostKey: "ssh-ed25519 AAAAhost a comment", privateKey: "k" };
 const JUMP = {

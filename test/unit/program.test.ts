@@ -3,14 +3,14 @@ import { readdirSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { output } from "@pulumi/pulumi";
 import { Check } from "../../lab/checks/kinds.ts";
-import { imagesOf } from "../../lab/commands/doctor/needs.ts";
+import { imagesOf } from "../../lab/doctor/needs.ts";
 import { buildLabs } from "../../stacks/environment/buildLabs.ts";
 import { LAB_NAMES } from "../../stacks/labs/index.ts";
 import { parseConfig } from "../../stacks/settings/config.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
-import { TOGETHER } from "../together.ts";
 import { ALL_LABS, built } from "./built.ts";
 import { type Registered, recordResources, resolved, settled, textOf } from "./mocks.ts";
+import { TOGETHER } from "./together.ts";
 
 const BASICS = { project: "dockernet", stack: "basics" };
 const SWARM = { project: "dockernet", stack: "swarm" };

@@ -13,8 +13,8 @@ import messages from "@pulumi/pulumi/proto/provider_pb.js";
 import { DockernetProvider } from "../../components/provider/provider.ts";
 import { componentOf, SCHEMA_TEXT } from "../../components/provider/schema.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
-import { naming } from "../assertions.ts";
-import { scratchFolder } from "../workshop.ts";
+import { naming } from "../support/assertions.ts";
+import { scratchFolder } from "../support/workshop.ts";
 import {
   inputsOf,
   type Registered,

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { judgeProxies } from "../../lab/commands/doctor/system.ts";
+import { judgeProxies } from "../../lab/doctor/system.ts";
 import { readFacts } from "../../lab/observe/facts.ts";
 import { statusOf } from "../../toolchain/network.ts";
 

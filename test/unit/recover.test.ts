@@ -3,20 +3,20 @@ import { mkdirSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSy
 import { hostname } from "node:os";
 import { join } from "node:path";
 import type { Result } from "../../lab/checks/verify.ts";
-import { inTheWay, interfacesInTheWay } from "../../lab/commands/recover/foreign.ts";
-import { age, refuseLive } from "../../lab/commands/recover/locks.ts";
-import { memberScript } from "../../lab/commands/recover/members.ts";
-import { ownedBy } from "../../lab/commands/recover/owned.ts";
-import { isRemade } from "../../lab/commands/recover/rebuild.ts";
 import { parseInterfaces } from "../../lab/observe/interfaces.ts";
 import { orphans, type Process } from "../../lab/observe/processes.ts";
+import { inTheWay, interfacesInTheWay } from "../../lab/repair/foreign.ts";
+import { age, refuseLive } from "../../lab/repair/locks.ts";
+import { memberScript } from "../../lab/repair/members.ts";
+import { ownedBy } from "../../lab/repair/owned.ts";
+import { isRemade } from "../../lab/repair/rebuild.ts";
 import { goodCopies, lookAtState, restore } from "../../lab/state/copies.ts";
 import { copyFor } from "../../lab/state/lost.ts";
 import type { Resource } from "../../lab/state/stackExport.ts";
 import { keepCopies } from "../../toolchain/copies.ts";
 import { backendFolder, countResources, stacksFolder } from "../../toolchain/fileBackend.ts";
-import { naming } from "../assertions.ts";
-import { scratchFolder } from "../workshop.ts";
+import { naming } from "../support/assertions.ts";
+import { scratchFolder } from "../support/workshop.ts";
 
 const checkpoint = (...ids: string[]) =>
   JSON.stringify({ version: 3, checkpoint: { latest: { resources: ids.map((id) => ({ id })) } } });

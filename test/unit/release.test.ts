@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import { z } from "zod";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { openSteps } from "../../toolchain/package/readiness.ts";
-import { FIT } from "../matrix/rows.ts";
+import { FIT } from "../runner/matrix/rows.ts";
 
 /** The parts of a workflow that a test reads. */
 const Workflow = z.object({

@@ -185,13 +185,13 @@ check_unknown() { echo "no lists" >&2; exit 3; }
     const taps = `cat <<'END'\n${line("vm-a", "dockernet/mine").replace("@if2", "")}\nEND`;
     program("ip", `case "$*" in *veth) ${veths}\n;; *tun) ${taps}\n;; esac`);
     assert.equal(
-      run(urlOf("lab/commands/sweep/interface.sh"), "owned").stdout,
+      run(urlOf("lab/orphans/interface.sh"), "owned").stdout,
       "interface\tveth-a\tdockernet/mine\ninterface\tveth-b\tdockernet/mine \ninterface\tvm-a\tdockernet/mine\n",
     );
     const own = { NAME: "veth-a", OWNER: "dockernet/mine" };
     program("ip", `cat <<'END'\n${line("veth-a", "dockernet/mine")}\nEND`);
-    assert.equal(run(urlOf("lab/commands/sweep/interface.sh"), "ours", own).status, 0);
-    assert.equal(run(urlOf("lab/commands/sweep/interface.sh"), "ours", { ...own, OWNER: "dockernet/min" }).status, 1);
+    assert.equal(run(urlOf("lab/orphans/interface.sh"), "ours", own).status, 0);
+    assert.equal(run(urlOf("lab/orphans/interface.sh"), "ours", { ...own, OWNER: "dockernet/min" }).status, 1);
   });
 
   it("prints no single owner for an object whose parts have different marks", () => {

@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { jumpCommand, loginProblem, sshOptions } from "../../components/lib/sshOptions.ts";
 import { which } from "../../toolchain/run.ts";
-import { scratchFolder } from "../workshop.ts";
+import { scratchFolder } from "../support/workshop.ts";
 
 const TARGET = { address: "10.0.0.9", hostKey: "ssh-ed25519 AAAAtarget a comment" };
 const JUMP = { address: "192.0.2.7", user: "ann", port: 2222, hostKey: "ssh-ed25519 AAAAjump", keyFile: "/keys/jump" };

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import type { Found } from "../../lab/checks/from.ts";
 import type { Result } from "../../lab/checks/verify.ts";
-import { containerUrns, detachedSteps } from "../../lab/commands/recover/detached.ts";
-import { lossSteps } from "../../lab/commands/recover/managers.ts";
-import { failedParts, imageScripts, swarmSteps } from "../../lab/commands/recover/swarm.ts";
-import { type FoundNode, losesQuorum, type NodeState } from "../../lab/commands/recover/swarmNodes.ts";
 import type { HostSession } from "../../lab/observe/session.ts";
+import { containerUrns, detachedSteps } from "../../lab/repair/detached.ts";
+import { lossSteps } from "../../lab/repair/managers.ts";
+import { failedParts, imageScripts, swarmSteps } from "../../lab/repair/swarm.ts";
+import { type FoundNode, losesQuorum, type NodeState } from "../../lab/repair/swarmNodes.ts";
 import type { Outputs } from "../../lab/state/outputs.ts";
 import { withStale } from "../../lab/state/rerun.ts";
 import type { Resource } from "../../lab/state/stackExport.ts";

@@ -12,7 +12,7 @@ import { buildLabs } from "../../stacks/environment/buildLabs.ts";
 import { parseConfig } from "../../stacks/settings/config.ts";
 import { publicAddresses } from "../../stacks/settings/publicAddresses.ts";
 import { run } from "../../toolchain/run.ts";
-import { scratchFolder } from "../workshop.ts";
+import { scratchFolder } from "../support/workshop.ts";
 import { inputsOf, type Registered, recordResources, resolved, settled, textOf } from "./mocks.ts";
 
 const REMOTE = "command:remote:Command";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { Topology } from "../../stacks/environment/topology.ts";
-import { TOGETHER } from "../together.ts";
+import { Topology } from "../../stacks/topology/topology.ts";
 import { built, EVERYTHING } from "./built.ts";
 import type { Registered } from "./mocks.ts";
+import { TOGETHER } from "./together.ts";
 
 const everything = () => built("basics", EVERYTHING);
 

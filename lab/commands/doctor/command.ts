@@ -1,6 +1,6 @@
 import { Command } from "commander";
-import { runDoctor } from "./doctor.ts";
-import { hasProblem, report } from "./report.ts";
+import { runDoctor } from "../../doctor/doctor.ts";
+import { hasProblem, report } from "../../doctor/report.ts";
 
 export const doctorCommand = (): Command =>
   new Command("doctor")

@@ -1,5 +1,5 @@
-import { hostOf, parseNodeId } from "../../../components/lib/nodeId.ts";
-import type { TopologyNode } from "../../../stacks/environment/topology.ts";
+import { hostOf, parseNodeId } from "../../../stacks/topology/nodeId.ts";
+import type { TopologyNode } from "../../../stacks/topology/topology.ts";
 import { type Context, environmentHost } from "../../findings/context.ts";
 import { isolation, masquerade, publishing } from "../../observe/firewall/needed.ts";
 import { type Host, observe } from "../../observe/observe.ts";

@@ -1,6 +1,6 @@
 import { distance } from "fastest-levenshtein";
-import { parseNodeId } from "../../../components/lib/nodeId.ts";
-import type { TopologyNode } from "../../../stacks/environment/topology.ts";
+import { parseNodeId } from "../../../stacks/topology/nodeId.ts";
+import type { TopologyNode } from "../../../stacks/topology/topology.ts";
 import { LabError } from "../../cli/errors.ts";
 import { type Context, contextOf, namesOf } from "../../findings/context.ts";
 import type { Outputs } from "../../state/outputs.ts";

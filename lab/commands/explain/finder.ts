@@ -1,5 +1,5 @@
-import { hostOf } from "../../../components/lib/nodeId.ts";
-import type { TopologyNode } from "../../../stacks/environment/topology.ts";
+import { hostOf } from "../../../stacks/topology/nodeId.ts";
+import type { TopologyNode } from "../../../stacks/topology/topology.ts";
 import { labelled } from "../../cli/table.ts";
 import { type Context, type EnvironmentHost, environmentHost, namesOf } from "../../findings/context.ts";
 import { unseenFaults } from "../../findings/host.ts";

@@ -1,7 +1,7 @@
 import { Command } from "commander";
+import { inspect, inspectCode, inspectTables } from "../../inspect/inspect.ts";
 import { requireEngine } from "../../state/engineIdentity.ts";
 import { readOutputs } from "../../state/outputs.ts";
-import { inspect, inspectCode, inspectTables } from "./inspect.ts";
 
 export const inspectCommand = (): Command =>
   new Command("inspect")

@@ -2,9 +2,9 @@ import { Command, Option } from "commander";
 import { agreed } from "../../cli/confirm.ts";
 import { resultTable, tally } from "../../cli/results.ts";
 import type { Finding } from "../../observe/finding.ts";
+import { type Plan, planFor } from "../../repair/plan.ts";
+import { type Recovered, recover } from "../../repair/recover.ts";
 import { requireSettings } from "../../state/environments.ts";
-import { type Plan, planFor } from "./plan.ts";
-import { type Recovered, recover } from "./recover.ts";
 
 interface Options {
   readonly yes?: true;

@@ -10,12 +10,12 @@ import { lookAt, restore, targetsOf } from "../../etcd/restore.ts";
 import { cautions, hasNetworks, isOther, type MemberLook, refusals, stateOf, stepsOf } from "../../etcd/restorePlan.ts";
 import { contextOf } from "../../findings/context.ts";
 import { inKeys } from "../../observe/etcd/keys.ts";
+import { releaseEndpoints } from "../../repair/endpoints.ts";
+import { rebuild } from "../../repair/rebuild.ts";
+import { recover } from "../../repair/recover.ts";
 import { requireEngine } from "../../state/engineIdentity.ts";
 import { readOutputs } from "../../state/outputs.ts";
 import { readExport } from "../../state/stackExport.ts";
-import { releaseEndpoints } from "../recover/endpoints.ts";
-import { rebuild } from "../recover/rebuild.ts";
-import { recover } from "../recover/recover.ts";
 
 /** The lab whose engines keep their networks in etcd. */
 const ETCD_LAB = "overlay";

@@ -1,8 +1,8 @@
 import { Command } from "commander";
 import { LabError } from "../../cli/errors.ts";
-import { type Removal, removeLeftovers } from "./remove.ts";
-import { removalLine, surveyJson, surveyTables } from "./report.ts";
-import { survey } from "./survey.ts";
+import { type Removal, removeLeftovers } from "../../orphans/remove.ts";
+import { removalLine, surveyJson, surveyTables } from "../../orphans/report.ts";
+import { survey } from "../../orphans/survey.ts";
 
 interface Options {
   readonly all?: true;

@@ -1,6 +1,6 @@
 import pMap from "p-map";
-import { hostId, parseNodeId } from "../../../components/lib/nodeId.ts";
-import type { Topology, TopologyNode } from "../../../stacks/environment/topology.ts";
+import { hostId, parseNodeId } from "../../../stacks/topology/nodeId.ts";
+import type { Topology, TopologyNode } from "../../../stacks/topology/topology.ts";
 import { sayFrom } from "../../checks/from.ts";
 import { addressOn, sourceOf } from "../../checks/nodes.ts";
 import { LabError } from "../../cli/errors.ts";

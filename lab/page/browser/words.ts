@@ -1,4 +1,4 @@
-import type { TopologyLink, TopologyNode } from "../../../stacks/environment/topology.ts";
+import type { TopologyLink, TopologyNode } from "../../../stacks/topology/topology.ts";
 import { linkLook, NODE_LOOKS } from "../../picture/looks.ts";
 
 export const kindWords = (kind: TopologyNode["kind"]): string => NODE_LOOKS[kind].words[0];

@@ -1,10 +1,11 @@
 import { hostAddress } from "../../../components/lib/cidr.ts";
 import { interfaceName, ownerOf } from "../../../components/lib/identity.ts";
-import { OutsideHost, outsideHostParts } from "../../../components/OutsideHost.ts";
+import { OutsideHost } from "../../../components/OutsideHost.ts";
 import { attached, driver, interfaces, knows, knowsNot, page, ping, silence, stack, tcp } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
 import { ENGINE, type Lab, type Made, type Network } from "../../environment/lab.ts";
 import type { Shared } from "../../environment/shared.ts";
+import { outsideHostParts } from "../../topology/ofComponents.ts";
 import type { LabSettings } from "../index.ts";
 import { OUTSIDE_INTERFACE } from "./description.ts";
 

@@ -1,10 +1,11 @@
-import { HitCounter, hitCounterParts } from "../../../components/HitCounter.ts";
+import { HitCounter } from "../../../components/HitCounter.ts";
 import { counts, GREETING } from "../../checks/hitCounter.ts";
 import { knows, page, ping, published, tcp } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
 import type { Lab } from "../../environment/lab.ts";
 import type { Shared } from "../../environment/shared.ts";
 import { reachableAddress } from "../../settings/config.ts";
+import { hitCounterParts } from "../../topology/ofComponents.ts";
 import type { LabSettings } from "../index.ts";
 
 /** Row 8 of the tutorial: a Flask application that counts its visits in redis; the one published, the other not. */

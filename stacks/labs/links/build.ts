@@ -1,9 +1,10 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { LinkedContainer, linkedContainerParts } from "../../../components/linked-container/LinkedContainer.ts";
+import { LinkedContainer } from "../../../components/linked-container/LinkedContainer.ts";
 import { knows, knowsNot, ping, tcp } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
 import { type ContainerSettings, ENGINE, type Lab, type Made } from "../../environment/lab.ts";
 import type { Shared } from "../../environment/shared.ts";
+import { linkedContainerParts } from "../../topology/ofComponents.ts";
 import type { LabSettings } from "../index.ts";
 
 /** Port of MySQL, the service that the tutorial suggests behind the name. */

@@ -1,12 +1,13 @@
 import { parseCidr } from "../../../components/lib/cidr.ts";
 import { interfaceName, ownerOf } from "../../../components/lib/identity.ts";
-import { parentNetworkPart } from "../../../components/lib/topologyParts.ts";
 import { MacvlanNetwork } from "../../../components/MacvlanNetwork.ts";
-import { OutsideHost, outsideHostParts } from "../../../components/OutsideHost.ts";
+import { OutsideHost } from "../../../components/OutsideHost.ts";
 import { driver, knows, page, ping, published, silence, up } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
 import type { Lab, Made } from "../../environment/lab.ts";
 import type { Shared } from "../../environment/shared.ts";
+import { outsideHostParts } from "../../topology/ofComponents.ts";
+import { parentNetworkPart } from "../../topology/parts.ts";
 import type { LabSettings } from "../index.ts";
 import { PARENT } from "./description.ts";
 

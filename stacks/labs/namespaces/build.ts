@@ -2,7 +2,7 @@ import type { Host } from "../../../components/host-script/HostScript.ts";
 import { withoutPrefix } from "../../../components/lib/cidr.ts";
 import { ownerOf } from "../../../components/lib/identity.ts";
 import { NetworkNamespace } from "../../../components/network-namespace/NetworkNamespace.ts";
-import { type NamespaceEnd, VethPair, vethPairPart } from "../../../components/veth-pair/VethPair.ts";
+import { VethPair } from "../../../components/veth-pair/VethPair.ts";
 import { absent, ping, up } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
 import type { Lab } from "../../environment/lab.ts";
@@ -10,6 +10,7 @@ import { accessTo } from "../../environment/labHosts.ts";
 import type { Shared } from "../../environment/shared.ts";
 import { CABLE_ENDS, namespaceNames } from "../../environment/unlabelled.ts";
 import { LOCAL } from "../../settings/fields.ts";
+import { type NamespaceEnd, vethPairPart } from "../../topology/ofComponents.ts";
 import type { LabSettings } from "../index.ts";
 
 type Pair = readonly [string, string];

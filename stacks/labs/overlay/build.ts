@@ -1,19 +1,16 @@
 import { ClusterStoreEngine } from "../../../components/cluster-store-engine/ClusterStoreEngine.ts";
-import { EtcdCluster, etcdMemberPart, etcdPeersPart } from "../../../components/etcd-cluster/EtcdCluster.ts";
+import { EtcdCluster } from "../../../components/etcd-cluster/EtcdCluster.ts";
 import { ImageCopy } from "../../../components/image-copy/ImageCopy.ts";
 import { GWBRIDGE } from "../../../components/lib/dockerNames.ts";
 import { ownerOf } from "../../../components/lib/identity.ts";
-import {
-  OverlayNetwork,
-  overlayNetworkPart,
-  overlayTunnelsPart,
-} from "../../../components/overlay-network/OverlayNetwork.ts";
+import { OverlayNetwork } from "../../../components/overlay-network/OverlayNetwork.ts";
 import { DEMO, OUTSIDER } from "../../checks/overlay.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
 import type { Lab, Network } from "../../environment/lab.ts";
 import { accessTo, type LabHost } from "../../environment/labHosts.ts";
 import { overlayContainers, type SuppliedHost } from "../../environment/overlayContainers.ts";
 import type { Shared } from "../../environment/shared.ts";
+import { etcdMemberPart, etcdPeersPart, overlayNetworkPart, overlayTunnelsPart } from "../../topology/ofComponents.ts";
 import type { LabSettings } from "../index.ts";
 import { overlayChecks } from "./checks.ts";
 

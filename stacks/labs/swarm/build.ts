@@ -5,8 +5,6 @@ import { GWBRIDGE } from "../../../components/lib/dockerNames.ts";
 import { REDIS, WEB } from "../../../components/lib/hitCounter.ts";
 import { ownerOf } from "../../../components/lib/identity.ts";
 import { labelList } from "../../../components/lib/labels.ts";
-import { containerPart, publishPart } from "../../../components/lib/topologyParts.ts";
-import { overlayNetworkPart, overlayTunnelsPart } from "../../../components/overlay-network/OverlayNetwork.ts";
 import { SwarmCluster } from "../../../components/swarm-cluster/SwarmCluster.ts";
 import { SwarmNetwork } from "../../../components/swarm-network/SwarmNetwork.ts";
 import { SwarmService } from "../../../components/swarm-service/SwarmService.ts";
@@ -18,6 +16,8 @@ import { overlayContainers, type SuppliedHost } from "../../environment/overlayC
 import type { Shared } from "../../environment/shared.ts";
 import { EVERY_ADDRESS } from "../../settings/fields.ts";
 import { isSwarmPublished } from "../../settings/publicAddresses.ts";
+import { overlayNetworkPart, overlayTunnelsPart } from "../../topology/ofComponents.ts";
+import { containerPart, publishPart } from "../../topology/parts.ts";
 import type { LabSettings } from "../index.ts";
 import { SERVICES, STORE_LABEL, swarmChecks } from "./checks.ts";
 import { HITS, POOL_PREFIX } from "./description.ts";

@@ -1,5 +1,5 @@
 import { isAddress } from "../../../../components/lib/cidr.ts";
-import { hostId, nodeId } from "../../../../components/lib/nodeId.ts";
+import { hostId, nodeId } from "../../../../stacks/topology/nodeId.ts";
 import { labelled } from "../../../cli/table.ts";
 import type { Context, EnvironmentHost } from "../../../findings/context.ts";
 import { addressClass } from "../../../observe/addresses.ts";

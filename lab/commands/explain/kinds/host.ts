@@ -1,4 +1,4 @@
-import { hostId } from "../../../../components/lib/nodeId.ts";
+import { hostId } from "../../../../stacks/topology/nodeId.ts";
 import { labelled } from "../../../cli/table.ts";
 import type { Context, EnvironmentHost } from "../../../findings/context.ts";
 import { hostFaults, memberFaults } from "../../../findings/host.ts";

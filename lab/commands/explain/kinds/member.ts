@@ -1,4 +1,4 @@
-import { nodeId } from "../../../../components/lib/nodeId.ts";
+import { nodeId } from "../../../../stacks/topology/nodeId.ts";
 import { labelled } from "../../../cli/table.ts";
 import { type Context, environmentHost } from "../../../findings/context.ts";
 import { arithmetic, memberFaults, membersOf } from "../../../findings/host.ts";

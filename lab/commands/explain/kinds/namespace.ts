@@ -1,4 +1,4 @@
-import { nodeId } from "../../../../components/lib/nodeId.ts";
+import { nodeId } from "../../../../stacks/topology/nodeId.ts";
 import { LabError } from "../../../cli/errors.ts";
 import { labelled } from "../../../cli/table.ts";
 import type { Context, EnvironmentHost } from "../../../findings/context.ts";

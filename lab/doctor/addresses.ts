@@ -1,0 +1,93 @@
+import { overlap } from "../../components/lib/cidr.ts";
+import { type Identity, ownerOf } from "../../components/lib/identity.ts";
+import { hostInterfaces } from "../../stacks/environment/unlabelled.ts";
+import type { Config, Reservation } from "../../stacks/settings/config.ts";
+import { attempt } from "../../toolchain/run.ts";
+import { type FactScript, type Facts, readFacts, shellScript } from "../observe/facts.ts";
+import { type Finding, ok, problem, skipped } from "../observe/finding.ts";
+
+const TIMEOUT_MS = 10_000;
+/** How long one question to an engine may take, in seconds: the variable of scripts that only look (look.sh). */
+export const LOOK_SEC = "6";
+const RESERVATION = new URL("../../components/address-reservation/reservation.sh", import.meta.url);
+
+/** The verb of reservation.sh that prints what occupies names, subnets and ports; {@link obstaclesOf} reads it. */
+export const reservationFacts = (
+  variables: Readonly<Record<"OWNER" | "INTERFACES" | "SUBNETS" | "PORTS", string>> & { readonly NAMES?: string },
+): FactScript => ({
+  script: RESERVATION,
+  variables: { ...variables, LOOK_SEC },
+  call: "(obstacles && echo complete) | sed 's/^/obstacle /'",
+});
+
+/** What is in the way, in a sentence, by what it occupies: `container/NAME`, `subnet/BLOCK`, `port/ADDRESS:PORT`. */
+export const obstaclesOf = (facts: Facts): Facts => readFacts(facts.all("obstacle").join("\n"));
+
+/** Whether the names, blocks and ports of an environment are free on this host, by the look that an `up` makes. */
+export async function lookAtAddresses(config: Config): Promise<Finding[]> {
+  const { identity, publishAddress, reservations } = config;
+  const obstacles = reservationFacts({
+    OWNER: ownerOf(identity),
+    INTERFACES: hostInterfaces(identity).join(" "),
+    SUBNETS: reservations.subnets.map(({ value }) => value).join(" "),
+    PORTS: reservations.ports.map(({ value }) => `${publishAddress}:${value}`).join(" "),
+    NAMES: reservations.names.join(" "),
+  });
+  const printed = await attempt("sh", ["-s"], { timeoutMs: TIMEOUT_MS, input: shellScript([obstacles]) });
+  return judgeAddresses(config, obstaclesOf(readFacts(printed ?? "")));
+}
+
+/** What stands in the way of which setting. */
+export function judgeAddresses(config: Config, obstacles: Facts): Finding[] {
+  const { reservations, publishAddress, identity } = config;
+  const { lab } = config.nodes;
+  const { network } = config.settings[lab];
+  const judge = ({ setting, value }: Reservation<string | number>, id: "subnet" | "port", wanted: string): Finding => {
+    const inTheWay = obstacles.get(`${id}/${wanted}`);
+    if (inTheWay === undefined) return ok(id, `${id === "port" ? "port " : ""}${wanted} is free`);
+    const [lab, key] = setting.split(".");
+    const fix = `set another ${key} in dockernet:${lab} (stacks/Pulumi.${identity.stack}.yaml), or remove what has it`;
+    return problem(id, inTheWay, { why: `${setting} is ${value}`, fix });
+  };
+  const lan = reservations.subnets.find(({ setting }) => setting === `${lab}.subnet`);
+  const findings = [
+    ...reservations.names.flatMap((name) => {
+      const what = obstacles.get(name);
+      return what === undefined ? [] : [takenName(name, what)];
+    }),
+    ...reservations.subnets.map((reservation) => judge(reservation, "subnet", reservation.value)),
+    ...reservations.ports.map((reservation) => judge(reservation, "port", `${publishAddress}:${reservation.value}`)),
+    ...obstacles.all(`address/${publishAddress}`).map((what) => notHere(what, identity)),
+    ...(lan && overlap(lan.value, network) ? [lanInOverlay(lab, lan.value, network)] : []),
+  ];
+  if (obstacles.get("complete") !== undefined) return findings;
+  // A look that ended early has not shown that the rest is free.
+  const unseen = skipped("addresses", "addresses and ports could not be checked");
+  return [...findings.filter(({ level }) => level !== "ok"), unseen];
+}
+
+/** What frees the name of an object. */
+const FREED: Readonly<Record<string, (name: string) => string>> = {
+  container: (name) => `docker rename ${name} ${name}-old, or docker rm --force ${name}`,
+  network: (name) => `docker network rm ${name}`,
+  volume: (name) => `docker volume rm ${name} deletes it with its data; the environment basics has other names`,
+  interface: (name) => `ip link delete ${name}`,
+  namespace: (name) => `ip netns delete ${name}`,
+};
+
+function takenName(object: string, what: string): Finding {
+  const [kind = "", name = ""] = object.split("/");
+  return problem("name", what, { why: "the environment needs this name", fix: FREED[kind]?.(name) ?? "" });
+}
+
+const notHere = (what: string, { stack }: Identity): Finding =>
+  problem("address", what, {
+    why: "published ports listen on it",
+    fix: `set dockernet:publishAddress (stacks/Pulumi.${stack}.yaml) to one that ip -4 address shows, or to 0.0.0.0 for every one`,
+  });
+
+const lanInOverlay = (lab: string, lan: string, network: string): Finding =>
+  problem(`${lab}-subnet`, `the overlay's block ${network} overlaps the practice nodes' LAN ${lan}`, {
+    why: "a node could not tell the others from containers",
+    fix: `set another network or subnet in dockernet:${lab}`,
+  });

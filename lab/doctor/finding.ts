@@ -1,0 +1,31 @@
+import { type Finding, ok } from "../observe/finding.ts";
+
+export const HERE = "this host";
+
+/** Says of findings where they are. */
+export const found = (on: string, findings: readonly Finding[]): Finding[] => findings.map((each) => ({ ...each, on }));
+
+/**
+ * Lowers problems of a host that an `up` recreates to warnings, except the output of a login shell: it still makes `up`
+ * fail.
+ */
+export const fixedBy = (findings: readonly Finding[], fix: string): Finding[] =>
+  findings.map((each) =>
+    each.level === "problem" && each.id !== "login-shell" ? { ...each, level: "warning", fix } : each,
+  );
+
+const KIB_PER_MIB = 1024;
+
+/** Whether there is as much as `least` of what `what` names, in MiB; nothing if `kib` is unknown. */
+export function room(
+  what: string,
+  kib: string | undefined,
+  least: number,
+  lacking: (what: string) => Finding,
+): Finding[] {
+  const have = Math.floor(Number(kib) / KIB_PER_MIB);
+  if (Number.isNaN(have)) return [];
+  const said = `${what}: ${have} MiB`;
+  const short = lacking(`${said}, less than ${least}`);
+  return [have < least ? short : ok(short.id, said)];
+}

@@ -1,0 +1,69 @@
+import { VM_DEFAULTS } from "../../components/practice-vm/defaults.ts";
+import { machineTitle } from "../findings/machine.ts";
+import type { FactScript, Facts } from "../observe/facts.ts";
+import { type Finding, ok, problem, skipped, warning } from "../observe/finding.ts";
+import type { HostMachine } from "../observe/machines.ts";
+import { room } from "./finding.ts";
+
+/** The look at what virtual machines need of this host. */
+export const VM_FACTS: FactScript = { script: new URL("../observe/vms.sh", import.meta.url), call: "vms" };
+
+/** The disk that machines start from, and what one writes to its own. */
+const BASE_MIB = 2048;
+const OWN_MIB = 1024;
+const NO_VMS = "set dockernet:overlay practiceNodes: container";
+
+/** Whether this host can run so many virtual machines. */
+export function judgeVms(facts: Facts, count: number): Finding[] {
+  const [uid, name] = facts.get("user")?.split(" ") ?? [];
+  const machine = facts.get("vm.machine") ?? "x86_64";
+  const missing = facts.all("vm.missing");
+  const fewer = { fix: "set a smaller overlay.nodes" };
+  const notRoot = `user ${name} is not root, which virtual machines need for their interfaces`;
+  const otherMachine = `virtual machines need an x86_64 host, and this is ${machine}`;
+  return [
+    ...(uid === "0" ? [] : [problem("root", notRoot, `run this as root, or ${NO_VMS}`)]),
+    ...(machine === "x86_64" ? [] : [problem("vm", otherMachine, NO_VMS)]),
+    missing.length === 0
+      ? ok("vm", "QEMU is installed")
+      : problem(
+          "vm",
+          `virtual machines need missing packages: ${missing.join(", ")}`,
+          `apt-get install --no-install-recommends ${missing.join(" ")}`,
+        ),
+    judgeKvm(facts.get("vm.kvm")),
+    ...room(`free memory for ${count} virtual machines`, facts.get("memory"), count * VM_DEFAULTS.memoryMiB, (what) =>
+      warning("memory", what, fewer),
+    ),
+    ...room(
+      `free in /var/lib for ${count} virtual machines`,
+      facts.get("vm.disk"),
+      BASE_MIB + count * OWN_MIB,
+      (what) => warning("disk", what, fewer),
+    ),
+  ];
+}
+
+/** What the virtual machines of an environment are that is up; undefined where only root may look. */
+export function judgeMachines(machines: readonly HostMachine[] | undefined, environment: string): Finding[] {
+  const id = "vm-state";
+  if (machines === undefined) return [skipped(id, "virtual machines not checked: needs root")];
+  return machines.map((machine): Finding => {
+    const what = machineTitle(machine);
+    if (machine.state === "running") return ok(id, what);
+    const isLost = machine.state === "damaged" || machine.state === "gone";
+    const again = isLost ? "recreates it with an empty disk" : "starts it with its disk";
+    return problem(id, what, `npx lab recover ${environment}, which ${again}`);
+  });
+}
+
+function judgeKvm(state: string | undefined): Finding {
+  const id = "kvm";
+  if (state === "works") return ok(id, "KVM works");
+  if (state !== "broken" && state !== "missing") {
+    return skipped(id, "KVM not tried: there is no kernel yet to try it with");
+  }
+  const what = state === "missing" ? "no KVM: /dev/kvm is missing" : "KVM does not work: no kernel starts with it";
+  const why = "virtual machines run in software emulation, about ten times slower: a minute or two to boot";
+  return warning(id, what, { why, fix: `nothing, or ${NO_VMS}` });
+}

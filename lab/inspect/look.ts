@@ -1,0 +1,156 @@
+import { ownerOf, stackLabels } from "../../components/lib/identity.ts";
+import { hostId } from "../../stacks/topology/nodeId.ts";
+import { type Container, ownContainers } from "../observe/containers.ts";
+import { clusterStore, engineVersion } from "../observe/engineInfo.ts";
+import { etcdMember, storeKeys } from "../observe/etcd.ts";
+import type { Interface } from "../observe/interfaces.ts";
+import { labelFilters, labelled } from "../observe/labels.ts";
+import { expectedMachines, type HostMachine, machineNames, readMachines } from "../observe/machines.ts";
+import type { Network } from "../observe/networks.ts";
+import { type Host, observe } from "../observe/observe.ts";
+import type { OverlayFacts } from "../observe/overlayFacts.ts";
+import { ProbeError } from "../observe/probeError.ts";
+import type { HostSession } from "../observe/session.ts";
+import { swarmRole } from "../observe/swarm.ts";
+import { identityOf } from "../state/environments.ts";
+import type { Outputs } from "../state/outputs.ts";
+
+export interface Named {
+  readonly kind: string;
+  readonly name: string;
+}
+
+/** One host of an environment, and the objects of the environment on it. */
+export interface Inspected {
+  readonly host: string;
+  readonly address: string;
+  /** Whether it could be looked at; without that nothing but its name and address is known. */
+  readonly seen: boolean;
+  /** Version of its engine, or why nothing is known of it. */
+  readonly engine: string;
+  /** The engine's cluster store, or its role in a swarm; empty without either. */
+  readonly store: string;
+  /** Its member of the etcd cluster; undefined where none answers. `healthy`: it has a quorum behind it. */
+  readonly member: { readonly name: string; readonly role: string; readonly healthy: boolean } | undefined;
+  /** With the number of their containers. */
+  readonly networks: readonly (Network & { readonly count: number; readonly overlay?: OverlayFacts })[];
+  readonly containers: readonly Omit<Container, "details">[];
+  /** Network namespaces that have a name; without interfaces where only root may look. */
+  readonly namespaces: readonly { readonly name: string; readonly interfaces: readonly Omit<Interface, "link">[] }[];
+  readonly volumes: readonly string[];
+  /** The virtual machines of the environment, which this host runs. */
+  readonly machines: readonly HostMachine[];
+  readonly keys: readonly { readonly key: string; readonly meaning: string }[];
+  /** What the state has here, and the host does not, or not running. */
+  readonly missing: readonly Named[];
+  /** What is marked as the environment's, and the state does not have. */
+  readonly unexpected: readonly Named[];
+}
+
+const NOTHING = {
+  ...{ store: "", member: undefined, networks: [], containers: [], namespaces: [], volumes: [], machines: [] },
+  ...{ keys: [], missing: [], unexpected: [] },
+};
+
+/** The kinds of objects that the state knows all of. */
+const COMPARED = ["network", "container", "namespace", "member"];
+
+/** Looks at a host. One that does not answer is told as such. */
+export async function inspectHost(
+  environment: string,
+  outputs: Outputs,
+  { name, on, session }: Host,
+): Promise<Inspected> {
+  const known = { host: name, address: on === undefined ? "-" : (outputs.hosts[on]?.address ?? "-") };
+  try {
+    return { ...known, seen: true, ...(await objectsOn(environment, outputs, on, session)) };
+  } catch (error) {
+    if (!(error instanceof ProbeError)) throw error;
+    return { ...known, seen: false, engine: error.message, ...NOTHING };
+  }
+}
+
+async function objectsOn(environment: string, { topology }: Outputs, on: string | undefined, session: HostSession) {
+  const identity = identityOf(environment);
+  const labels = stackLabels(identity);
+  // What labs have in common, such as docker0, is there with any engine.
+  const expected = topology.nodes.filter(
+    ({ kind, lab, in: inside }) => COMPARED.includes(kind) && lab !== undefined && inside === hostId(on),
+  );
+  const [containers, all] = await Promise.all([session.containers(), session.networks()]);
+  const [engine, store, role, volumes, namespaces, member, keys, machines] = await Promise.all([
+    engineVersion(session),
+    clusterStore(session),
+    swarmRole(session),
+    volumesOf(session, labels),
+    namespacesOf(session, ownerOf(identity), expected),
+    on === undefined ? undefined : etcdMember(session),
+    on === undefined ? [] : storeKeys(session),
+    on === undefined ? machinesOf(session, ownerOf(identity), machineNames(topology)) : [],
+  ]);
+  const own = ownContainers(containers, labels).map(({ details: _, ...container }) => container);
+  const networks = await Promise.all(
+    labelled(all, labels).map(async (network) => {
+      const count = [...containers.values()].filter(({ addresses }) => network.name in addresses).length;
+      const overlay = network.driver === "overlay" ? await observe(session).overlay(network) : undefined;
+      return { ...network, count, ...(overlay && { overlay }) };
+    }),
+  );
+  const named = (kind: string, names: Iterable<string>): Named[] => [...names].map((name) => ({ kind, name }));
+  const marked = [
+    ...named(
+      "network",
+      networks.map(({ name }) => name),
+    ),
+    ...named(
+      "container",
+      own.map(({ name }) => name),
+    ),
+    ...named(
+      "namespace",
+      namespaces.map(({ name }) => name),
+    ),
+  ];
+  const there = [
+    ...marked,
+    ...named("network", all.keys()),
+    ...named("container", containers.keys()),
+    ...named("member", member ? [member.name] : []),
+  ];
+  const lost = machines.filter(({ state }) => state !== "running").map(({ name }) => name);
+  return {
+    engine: engine ?? "no answer",
+    store: store?.url || (role === undefined ? "" : `swarm, ${role}`),
+    ...{ networks, containers: own, namespaces, volumes, machines, keys, member },
+    missing: [...without(expected, there), ...named("machine", lost)],
+    unexpected: without(marked, expected),
+  };
+}
+
+const without = (all: readonly Named[], some: readonly Named[]): Named[] =>
+  all.filter(({ kind, name }) => !some.some((each) => each.kind === kind && each.name === name));
+
+/** The namespaces that the state has, and those whose loopback says that they are the environment's. */
+async function namespacesOf(session: HostSession, owner: string, expected: readonly Named[]) {
+  const { namespaces, inside } = observe(session);
+  const all = (await namespaces()).map(async (name) => ({ name, interfaces: await inside(name) }));
+  const isOwn = ({ name, alias }: Interface) => name === "lo" && alias === owner;
+  return (await Promise.all(all))
+    .filter(({ name, interfaces }) => expected.some((each) => each.name === name) || interfaces.some(isOwn))
+    .map(({ name, interfaces }) => ({ name, interfaces: interfaces.map(({ link: _, ...shown }) => shown) }));
+}
+
+/** The virtual machines that the state has; none where only root may look. */
+async function machinesOf(
+  session: HostSession,
+  owner: string,
+  names: ReadonlyMap<string, string>,
+): Promise<HostMachine[]> {
+  return names.size === 0 ? [] : (expectedMachines(names, owner, await readMachines(session)) ?? []);
+}
+
+async function volumesOf(session: HostSession, labels: Readonly<Record<string, string>>): Promise<string[]> {
+  const listed = await session.attempt(["docker", "volume", "ls", "--format", "{{.Name}}", ...labelFilters(labels)]);
+  if (listed === undefined) throw new ProbeError("the engine did not list its volumes");
+  return listed.split("\n").filter((name) => name !== "");
+}

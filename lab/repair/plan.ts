@@ -1,0 +1,176 @@
+import { PROJECT } from "../../toolchain/environment.ts";
+import { backendFolder } from "../../toolchain/fileBackend.ts";
+import { errorTail } from "../../toolchain/run.ts";
+import { type Result, verify } from "../checks/verify.ts";
+import { LabError } from "../cli/errors.ts";
+import type { Finding } from "../observe/finding.ts";
+import { expectedMachines, type HostMachine, machineNames, readMachines } from "../observe/machines.ts";
+import { orphans, processes } from "../observe/processes.ts";
+import { here } from "../observe/sessions.ts";
+import { backendUrl } from "../state/backend.ts";
+import { engineProblem, engineRecord, isMisplaced, refused } from "../state/engineIdentity.ts";
+import { endDrill, readJournal } from "../state/journal.ts";
+import { readLocks } from "../state/locks.ts";
+import { lostState, notUp } from "../state/lost.ts";
+import { markOf } from "../state/ours.ts";
+import { type Outputs, readOutputs } from "../state/outputs.ts";
+import { pulumi } from "../state/pulumi.ts";
+import { NO_STACK, readExport } from "../state/stackExport.ts";
+import { detachedSteps } from "./detached.ts";
+import { endpointSteps } from "./endpoints.ts";
+import { crowdedSteps } from "./etcd.ts";
+import { foreigners } from "./foreign.ts";
+import { deadRunSteps, lostStep, moveStep, refreshStep } from "./interrupted.ts";
+import { refuseLive } from "./locks.ts";
+import { machineSteps } from "./machines.ts";
+import { isHeld, lossSteps } from "./managers.ts";
+import { stoppedMemberSteps } from "./members.ts";
+import { restartSteps } from "./restarts.ts";
+import { step } from "./step.ts";
+import { swarmSteps } from "./swarm.ts";
+import { findSwarm } from "./swarmNodes.ts";
+
+/** What is wrong with an environment. */
+export interface Plan {
+  /** The repairs, cheapest first; none if nothing is wrong, or a person must begin. */
+  readonly steps: readonly Finding[];
+  /** What a person must do first. */
+  readonly first: readonly Finding[];
+  readonly foreign: readonly Finding[];
+  /** Number of checks. */
+  readonly checks: number;
+}
+
+/**
+ * Inspects an environment; changes nothing. Throws a LabError if it cannot be recovered, is not up, or is on another
+ * engine and does not move (`moves`).
+ */
+export async function planFor(environment: string, moves = false, afterDrill = false): Promise<Plan> {
+  const url = await backendUrl();
+  const backend = backendFolder(url);
+  const all = processes();
+  const locks = backend ? readLocks(backend, environment) : [];
+  refuseLive(environment, locks, all, url);
+  const deadRun = deadRunSteps(orphans(all, { checkout: PROJECT, backendUrl: url }), locks);
+  const unseen = (...steps: readonly Finding[]): Plan => ({
+    steps: [...deadRun, ...steps, ...updateSteps(environment, UNKNOWN, true)],
+    ...{ first: [], foreign: [], checks: 0 },
+  });
+
+  const lost = backend && (await lostState(backend, environment));
+  if (lost) {
+    return unseen(
+      lostStep(environment, backend, lost),
+      refreshStep(environment, "changes since that copy are not in it"),
+    );
+  }
+  const { pending, resources } = await readExport(environment).catch((error) => {
+    if (NO_STACK.test(errorTail(error, 3))) throw notUp(environment);
+    throw new LabError(`the state of environment ${environment} could not be read:\n${errorTail(error, 3)}`);
+  });
+  if (resources.length === 0 && pending.length === 0) throw notUp(environment);
+  const halfDone =
+    pending.length > 0 ? [refreshStep(environment, `a run was interrupted while ${pending.join(", ")}`)] : [];
+  const problem = await engineProblem(environment, resources, "check");
+  if (problem?.id === "other-engine" && moves) {
+    return unseen(moveStep(environment, problem.what, engineRecord(resources)?.urn ?? ""), ...halfDone);
+  }
+  if (problem && isMisplaced(problem)) throw refused(problem);
+  // Any other repair would be aimed at the drill's symptoms.
+  const drill = afterDrill ? undefined : readJournal(environment)?.drill;
+  if (drill !== undefined) {
+    const undo = {
+      id: "drill",
+      what: `the drill ${drill} is running`,
+      fix: "undoes it, then looks for other faults",
+      repair: () => endDrill(environment),
+    };
+    return { steps: [step(undo)], first: [], foreign: [], checks: 0 };
+  }
+
+  const outputs = await readOutputs(environment).catch(() => undefined);
+  const machines = outputs ? await faultyMachines(environment, outputs) : [];
+  // Checks on a host that is off would only wait for it.
+  const isOff = machines.some(({ state }) => state !== "unsupervised");
+  const results = isOff || !outputs ? [] : await verify(outputs);
+  const failed = results.filter(({ passed }) => !passed);
+  const findings = outputs && failed.length > 0 ? await damageSteps(environment, outputs, failed) : [];
+  const damage = findings.filter((each) => !isHeld(each));
+  const repairs = [...deadRun, ...machineSteps(environment, machines), ...damage, ...halfDone];
+  const first = damage.filter(({ repair }) => !repair);
+  const isWell = repairs.length === 0 && results.length > 0 && failed.length === 0;
+  const found = results.length === 0 ? UNKNOWN : failedIn(results, failed);
+  return {
+    steps:
+      isWell || first.length > 0
+        ? []
+        : [...repairs, ...updateSteps(environment, found, halfDone.length > 0, findings.find(isHeld))],
+    first,
+    foreign: outputs ? await foreigners(environment, outputs, results) : [],
+    checks: results.length,
+  };
+}
+
+/** Repairs of what Pulumi does not see or cannot change. */
+const damageSteps = async (environment: string, outputs: Outputs, failed: readonly Result[]): Promise<Finding[]> => [
+  ...(await stoppedMemberSteps(environment, outputs)),
+  ...(await restartSteps(environment, outputs)),
+  ...(await crowdedSteps(environment, outputs)),
+  ...(await endpointSteps(outputs)),
+  ...lossSteps(environment, await findSwarm(environment, outputs)),
+  ...swarmSteps(environment, failed),
+  ...(await detachedSteps(environment, outputs)),
+];
+
+async function faultyMachines(environment: string, { topology }: Outputs): Promise<HostMachine[]> {
+  const names = machineNames(topology);
+  if (names.size === 0) return [];
+  const seen = await readMachines(here());
+  return (expectedMachines(names, markOf(environment), seen) ?? []).filter(({ state }) => state !== "running");
+}
+
+const UNKNOWN = "checks cannot run yet";
+
+/** The last steps of every plan. The last one only says what recover.ts does, since the one before shows which labs still fail. */
+const updateSteps = (environment: string, what: string, isRefreshed: boolean, held?: Finding): Finding[] => [
+  step({
+    id: "checks",
+    what,
+    fix:
+      `npx pulumi up${isRefreshed ? "" : " --refresh"} recreates what was stopped, removed or changed by hand, as far ` +
+      "as Pulumi sees it, and lab verify runs all checks",
+    repair: () => up(environment, isRefreshed),
+  }),
+  step({
+    id: held?.id ?? "unseen-changes",
+    what: "changes that Pulumi does not see, if checks still fail",
+    fix:
+      "npx pulumi up --replace recreates lost etcd members if the others have a quorum, then containers of the labs, then all of these; " +
+      (held ? `${held.what}: ${held.fix}` : "volumes, practice nodes, etcd and the swarm are kept with their data"),
+  }),
+];
+
+/**
+ * A removed host makes a refresh fail, but Pulumi then knows that it is missing and an `up` without refresh recreates it.
+ * A host that starts too slowly is ready at the second try. The state still lists what was on the removed host, until a
+ * refresh asks the new one.
+ */
+async function up(environment: string, isRefreshed: boolean): Promise<void> {
+  if (!isRefreshed && (await pulumi(environment, ["up", "--refresh"])) === 0) return;
+  for (let tries = 0; tries < 2; tries += 1) {
+    if ((await pulumi(environment, ["up"])) === 0) break;
+  }
+  if (!isRefreshed) await pulumi(environment, ["up", "--refresh"]);
+}
+
+const failedIn = (results: readonly Result[], failed: readonly Result[]): string =>
+  failed.length === 0
+    ? `all ${results.length} checks pass, but a run was interrupted`
+    : `${failed.length} of ${results.length} checks fail, in ${labsOf(failed).join(", ")}: ` +
+      failed.map(({ check, actual }) => `${check.id} (${actual})`).join(", ");
+
+export const labsOf = (results: readonly Result[]): string[] => [...new Set(results.map(({ check }) => check.lab))];
+
+/** Whether a lab across hosts has failed checks. */
+export const isAcrossHosts = (failed: readonly Result[]): boolean =>
+  labsOf(failed).some((lab) => lab === "overlay" || lab === "swarm");

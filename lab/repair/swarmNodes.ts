@@ -1,0 +1,125 @@
+import { setTimeout } from "node:timers/promises";
+import { failureTolerance } from "../../components/lib/etcd.ts";
+import { objectName } from "../../components/lib/identity.ts";
+import { hostId, parseNodeId } from "../../stacks/topology/nodeId.ts";
+import { slowest } from "../checks/probe.ts";
+import { type Context, contextOf, environmentHost } from "../findings/context.ts";
+import { managersOf, nodesOfAny, type SwarmNode, type SwarmSelf, swarmNodes, swarmSelf } from "../observe/swarm.ts";
+import { identityOf } from "../state/environments.ts";
+import type { Outputs } from "../state/outputs.ts";
+
+/**
+ * What is left of a node of a swarm: its engine is in the swarm (`there`), in none (`left`), or manages another one (`apart`), has the
+ * data of a node that cannot take part or that the managers do not list (`excluded`), or its host does not answer, for now (`silent`)
+ * or since it was removed with its data (`removed`).
+ */
+export type NodeState = "there" | "left" | "apart" | "excluded" | "silent" | "removed";
+
+/** The nodes of a swarm as they were found. */
+export interface FoundSwarm {
+  /** Begins with the one that lets the others in. */
+  readonly managers: readonly string[];
+  readonly states: ReadonlyMap<string, NodeState>;
+  readonly hasQuorum: boolean;
+  /** Practice nodes whose containers do not run. */
+  readonly off: readonly string[];
+}
+
+/** How long a leader may answer without the others, on a host of usual speed, and the time between two looks. */
+const LEADER_MS = 30_000;
+const LOOK_MS = 1_000;
+
+/** Undefined if the environment has no swarm. */
+export async function findSwarm(environment: string, outputs: Outputs): Promise<FoundSwarm | undefined> {
+  const check = outputs.checks.find(({ kind }) => kind === "swarmNodes");
+  if (check?.kind !== "swarmNodes") return undefined;
+  const context = contextOf(environment, outputs);
+  const names = Object.keys(check.expect);
+  const managers = managersOf(check);
+  const ask = () => nodesOfAny((name) => environmentHost(context, name).session, managers).catch(() => undefined);
+  const nodes = await ask();
+  const found = new Map(
+    await Promise.all(names.map(async (name) => [name, await foundOn(context, name, nodes)] as const)),
+  );
+  const states = new Map([...found].map(([name, { state }]) => [name, state]));
+  const running = await here(context);
+  const off = running ? names.filter((name) => isOff(context, name, running)) : [];
+  const hasQuorum =
+    nodes !== undefined && !(losesQuorum(nodes, found) && (await isLeaderless(ask, slowest(outputs.hosts))));
+  return { managers, states, hasQuorum, off };
+}
+
+/** What was found on the host of a node. */
+export interface FoundNode {
+  readonly state: NodeState;
+  /** The id of the node that the engine there is; undefined if it is none. */
+  readonly nodeId?: string | undefined;
+}
+
+/**
+ * Whether so many of the listed managers are lost with their data that there is no majority, although one still answers: the
+ * leader notices after some seconds, and until then it would let nodes join that it could not let in.
+ */
+export function losesQuorum(
+  nodes: readonly Pick<SwarmNode, "id" | "name" | "role">[],
+  found: ReadonlyMap<string, FoundNode>,
+): boolean {
+  const listed = nodes.filter(({ role }) => role === "manager");
+  const lost = listed.filter(({ id, name }) => {
+    const { state = "silent", nodeId } = found.get(name) ?? {};
+    return state !== "silent" && nodeId !== id;
+  });
+  return lost.length > failureTolerance(listed.length);
+}
+
+/** Waits until no manager answers any more; false if one goes on answering. */
+async function isLeaderless(ask: () => Promise<unknown>, slowness: number): Promise<boolean> {
+  const end = Date.now() + LEADER_MS * slowness;
+  do {
+    if ((await ask()) === undefined) return true;
+    await setTimeout(LOOK_MS);
+  } while (Date.now() < end);
+  return false;
+}
+
+const here = ({ here }: Context) => here.session.containers().catch(() => undefined);
+
+/** The container that a host is, of a practice node. */
+function containerOf({ outputs }: Context, name: string): string | undefined {
+  const within = outputs.topology.nodes.find(({ id }) => id === hostId(name))?.in;
+  return within === undefined ? undefined : parseNodeId(within).name;
+}
+
+function isOff(context: Context, name: string, all: ReadonlyMap<string, { readonly running: boolean }>): boolean {
+  const container = containerOf(context, name);
+  return container !== undefined && !all.get(container)?.running;
+}
+
+async function foundOn(
+  context: Context,
+  name: string,
+  nodes: readonly Pick<SwarmNode, "id">[] | undefined,
+): Promise<FoundNode> {
+  const { session } = environmentHost(context, name);
+  const self = await swarmSelf(session);
+  if (!self) return { state: (await isRemoved(context, name)) ? "removed" : "silent" };
+  const { state, nodeId, isManager } = self;
+  if (state === "inactive") return { state: "left" };
+  if (state !== "error" && !isUnlisted(self, nodes)) return { state: "there", nodeId };
+  const answers = isManager && (await swarmNodes(session).catch(() => undefined)) !== undefined;
+  return { state: answers ? "apart" : "excluded", nodeId };
+}
+
+/** Whether the managers do not have a node in their list that its engine says it is: it was removed there. */
+const isUnlisted = (
+  { nodeId }: Pick<SwarmSelf, "nodeId">,
+  nodes: readonly Pick<SwarmNode, "id">[] | undefined,
+): boolean => nodeId !== "" && nodes !== undefined && !nodes.some(({ id }) => id === nodeId);
+
+/** Whether a practice node was removed with its volume, on which the data of its engine was. */
+async function isRemoved(context: Context, name: string): Promise<boolean> {
+  if (containerOf(context, name) === undefined) return false;
+  const volumes = await context.here.session.attempt(["docker", "volume", "ls", "--quiet"]);
+  const own = objectName(identityOf(context.environment), `${name}-docker`);
+  return volumes !== undefined && !volumes.split("\n").includes(own);
+}

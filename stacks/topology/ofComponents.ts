@@ -1,0 +1,116 @@
+import { hostAddress, parseCidr } from "../../components/lib/cidr.ts";
+import { clientUrl, type MemberIdentity, peerUrl } from "../../components/lib/etcd.ts";
+import { REDIS, WEB } from "../../components/lib/hitCounter.ts";
+import { PORTS } from "../../components/lib/ports.ts";
+import { hostId, nodeId } from "./nodeId.ts";
+import {
+  type CableEnd,
+  cable,
+  containerPart,
+  HERE,
+  hostPart,
+  meshPart,
+  networkPart,
+  node,
+  type On,
+  publishPart,
+  type TopologyPart,
+} from "./parts.ts";
+
+/** One end of a veth pair in a topology. */
+export interface NamespaceEnd extends CableEnd {
+  readonly namespace: string;
+}
+
+/** The topology of a veth pair and its two namespaces on a host. */
+export function vethPairPart([from, to]: readonly [NamespaceEnd, NamespaceEnd], on: On): TopologyPart {
+  const [a, b] = [node("namespace", from.namespace, on, {}), node("namespace", to.namespace, on, {})];
+  return { nodes: [a, b], links: [cable(a.id, from, b.id, to)] };
+}
+
+/** The outside host in a topology: the container that keeps it, the namespace, and the cable to it from this host. */
+export function outsideHostParts(
+  keeper: string,
+  image: string,
+  { subnet, ...end }: { readonly interface: string; readonly subnet: string },
+  port: number,
+): TopologyPart[] {
+  const { subnetMask: prefix } = parseCidr(subnet);
+  const { in: _, ...outside } = node("namespace", keeper, undefined, { listens: `${port}/tcp`, keeper });
+  const here = { ...end, address: `${hostAddress(subnet, 1)}/${prefix}` };
+  const there = { interface: "eth0", address: `${hostAddress(subnet, 2)}/${prefix}` };
+  return [
+    containerPart({ name: keeper, image, networks: ["host"] }),
+    { nodes: [outside], links: [cable(HERE.id, here, outside.id, there)] },
+  ];
+}
+
+/** A linked container in a topology, on this host's default bridge; `target` is the name of the linked container. */
+export const linkedContainerParts = (name: string, image: string, target: string, alias: string): TopologyPart[] => [
+  containerPart({ name, image, networks: ["bridge"] }),
+  {
+    links: [
+      {
+        kind: "link",
+        from: nodeId("container", name, undefined),
+        to: nodeId("container", target, undefined),
+        facts: { alias },
+      },
+    ],
+  },
+];
+
+/** The hit counter in a topology, by the names of its network and its containers on this host. */
+export const hitCounterParts = (
+  network: string,
+  { redis, web }: { readonly redis: string; readonly web: string },
+  publish: { readonly address: string; readonly port: number },
+): TopologyPart[] => [
+  containerPart({ name: redis, image: "redis", networks: [network], listens: REDIS.port }),
+  containerPart({ name: web, image: "web", networks: [network], listens: WEB.port }),
+  publishPart(publish.address, publish.port, web, WEB.port),
+];
+
+/** A practice node in a topology: a container on this host, and the host in it. */
+export const practiceNodeParts = (
+  name: string,
+  container: string,
+  network: string,
+  address: string,
+): TopologyPart[] => [
+  containerPart({ name: container, image: "node", networks: [network], address }),
+  hostPart(name, address, { container }),
+];
+
+/** An etcd member in a topology, on the host of its name, whose engine keeps its networks there. */
+export function etcdMemberPart(member: MemberIdentity): TopologyPart {
+  const { memberName: name } = member;
+  const client = clientUrl(member);
+  const own = node("member", name, name, { client, peer: peerUrl(member) });
+  return { nodes: [own], links: [{ kind: "store", from: hostId(name), to: own.id, facts: { url: client } }] };
+}
+
+/** The links between the members of a cluster in a topology. */
+export const etcdPeersPart = (members: readonly MemberIdentity[]): TopologyPart =>
+  meshPart(
+    "peer",
+    members.map((member) => ({ ...member, name: member.memberName })),
+    ({ name }) => name,
+    (_, to) => ({ url: peerUrl(to) }),
+  );
+
+/** An overlay network in a topology, on one of its hosts. */
+export const overlayNetworkPart = (name: string, subnet: string, on: string): TopologyPart =>
+  networkPart(name, { driver: "overlay", subnet }, on);
+
+/** The tunnels between its hosts in a topology. */
+export const overlayTunnelsPart = (
+  name: string,
+  hosts: readonly { readonly name: string; readonly address: string }[],
+): TopologyPart =>
+  meshPart(
+    "vxlan",
+    hosts,
+    () => name,
+    (from, to) => ({ fromAddress: from.address, toAddress: to.address, port: `${PORTS.vxlan}/udp` }),
+  );

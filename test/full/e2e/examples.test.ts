@@ -1,0 +1,138 @@
+import assert from "node:assert/strict";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
+import { builtImage } from "../../../stacks/environment/images.ts";
+import { run } from "../../../toolchain/run.ts";
+import { imagesFrom } from "../../support/images/origin.ts";
+import { sourceHere } from "../../support/package/examples.ts";
+import { moduleFromGit, templateFromTarball } from "../../support/package/installed.ts";
+import { type TestStack, testStack } from "../../support/stacks/stack.ts";
+import { leftOf, workshop } from "../../support/workshop.ts";
+
+const COMPONENTS = new URL("../../../components/", import.meta.url);
+
+/** The example in the comment of a component, which orders nothing by hand. */
+const exampleOf = (file: string): string =>
+  (/```ts\n(.*?) \* ```/s.exec(readFileSync(new URL(file, COMPONENTS), "utf8"))?.[1] ?? "").replaceAll(/^ \* ?/gm, "");
+
+/** A text with others in it: each `from` is there. */
+const changed = (text: string, ...texts: readonly (readonly [from: string, to: string])[]): string =>
+  texts.reduce((before, [from, to]) => {
+    assert.ok(before.includes(from), `the example has no ${from}`);
+    return before.replaceAll(from, to);
+  }, text);
+
+/** Names, a folder and a stack for a program. */
+function project() {
+  const { name, subnet, work } = workshop("dockernet-example");
+  const block = subnet.replace("0/24", "");
+  const workDir = join(work, "project");
+  const write = (source: string) => writeFileSync(join(workDir, "index.ts"), source);
+  const begin = async (install: typeof templateFromTarball, source: string) => {
+    await install(workDir, "example");
+    write(source);
+    const envVars = { PULUMI_BACKEND_URL: `file://${work}`, PULUMI_CONFIG_PASSPHRASE: "test" };
+    return testStack(await LocalWorkspace.createStack({ stackName: "test", workDir }, { envVars }));
+  };
+  return { name, work, block, begin, write };
+}
+
+describe("the example of OverlayNetwork, as an ES module from git: practice nodes, etcd, engines, a network and containers", function () {
+  this.timeout(900_000);
+  const { name, work, block, begin, write } = project();
+  const nodes = [`${name}-1`, `${name}-2`] as const;
+  let stack: TestStack;
+  let text = "";
+  let image = "";
+  const on = (index: 0 | 1, ...command: string[]) => run("docker", ["exec", nodes[index], "docker", ...command]);
+
+  before(async () => {
+    const [node, tiny] = await Promise.all([sourceHere("node"), sourceHere("tiny")]);
+    image = JSON.stringify(tiny);
+    text = changed(
+      exampleOf("overlay-network/OverlayNetwork.ts"),
+      ['dockernet.packagedImage("node")', JSON.stringify(node)],
+      ['dockernet.packagedImage("box")', image],
+      ['networkName: "lan"', `networkName: "${name}"`],
+      ['"node1", "node2"', nodes.map((each) => `"${each}"`).join()],
+      [".keys/", `${work}/keys/`],
+      ["192.168.174.", block],
+    );
+    stack = await begin(moduleFromGit, text);
+  });
+  after(() => stack.destroy());
+
+  it("is up at once, and then unchanged", async () => {
+    await stack.up();
+    await stack.preview({ expectNoChanges: true });
+  });
+
+  it("previews another flag of etcd as a change of the members only", async () => {
+    const flags = changed(text, ["{ members }", '{ members, flags: { "snapshot-count": "5000" } }']);
+    write(flags);
+    const { changeSummary } = await stack.preview();
+    assert.equal(changeSummary.update, 3); // the members, and what waits for their quorum
+    assert.equal(changeSummary.replace, undefined);
+  });
+
+  it("has containers of another image, and is then unchanged", async () => {
+    const context = join(work, "other");
+    mkdirSync(context);
+    writeFileSync(join(context, "Dockerfile"), "ARG BASE\nFROM $BASE\nLABEL other=yes\n");
+    const base = builtImage("tiny", imagesFrom());
+    const other = changed(text, [image, JSON.stringify({ repository: name, context, base })]);
+    write(other);
+    await stack.up();
+    for (const index of [0, 1] as const) {
+      const label = '{{index .Config.Labels "other"}}';
+      assert.equal(await on(index, "inspect", "--format", label, `on-${nodes[index]}`), "yes");
+    }
+    await stack.preview({ expectNoChanges: true });
+  });
+
+  it("leaves nothing when it is destroyed", async () => {
+    await stack.destroy();
+    assert.deepEqual(await leftOf(name), []);
+  });
+});
+
+describe("the example of SwarmService, as CommonJS from the tarball, on a practice node", function () {
+  this.timeout(900_000);
+  const { name, work, block, begin } = project();
+  let stack: TestStack;
+  let text = "";
+
+  before(async () => {
+    const [node, nginx] = await Promise.all([sourceHere("node"), sourceHere("nginx")]);
+    const host = `
+      import * as dockernet from "dockernet";
+      const { networkName: lan } = new dockernet.BridgeNetwork("lan", { networkName: "${name}", subnet: "${block}0/24" });
+      const userKey = new dockernet.SshKey("key", { file: "${work}/keys/id_ed25519" });
+      const { imageId } = new dockernet.ServiceImage("node", { source: ${JSON.stringify(node)} });
+      const args = { containerName: "${name}", image: imageId, network: lan, address: "${block}11", userKey };
+      const manager = new dockernet.PracticeNode("node1", args).host;
+      const here = new dockernet.ServiceImage("nginx", { source: ${JSON.stringify(nginx)} }).imageId;
+      const { imageId: image } = new dockernet.ImageCopy("nginx", { image: here, host: manager });`;
+    const example = changed(
+      exampleOf("swarm-service/SwarmService.ts"),
+      ['const manager = { kind: "ssh", connection } as const;\n', ""],
+      ["10.0.0.11", `${block}11`],
+      ['image: "nginx:1.28-alpine"', "image"],
+    );
+    text = `${host}\n${example}`;
+    stack = await begin(templateFromTarball, text);
+  });
+  after(() => stack.destroy());
+
+  it("answers after the first up, and is then unchanged", async () => {
+    await stack.up();
+    assert.match(await run("curl", ["-fsS", "--noproxy", "*", `http://${block}11:8080/`]), /Welcome to nginx!/);
+    await stack.preview({ expectNoChanges: true });
+  });
+
+  it("leaves nothing when it is destroyed", async () => {
+    await stack.destroy();
+    assert.deepEqual(await leftOf(name), []);
+  });
+});

@@ -1,0 +1,98 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { setTimeout } from "node:timers/promises";
+import type { Environment } from "../../support/environment/environment.ts";
+import { labCommand } from "../../support/environment/labCommand.ts";
+import { PUT_ENDPOINT_BACK, TAKE_ENDPOINT } from "../../support/environment/storedEndpoint.ts";
+import { on } from "./onNode.ts";
+import { survives } from "./survives.ts";
+
+const SMALL_DISK = readFileSync(new URL("small-disk.sh", import.meta.url), "utf8");
+const SETTINGS = { labs: ["overlay"], overlay: { nodes: 3 } };
+
+const unit = (number: number) => `dockernet-etcd-docker-node${number}`;
+const data = (number: number) => `/var/lib/private/${unit(number)}/data`;
+const health = (number: number) => `9.3-health-docker-node${number}`;
+
+/** Changes the data of a member while it is stopped. */
+const changed = async (lab: Environment, number: number, script: string) => {
+  await on(lab, number, `systemctl stop ${unit(number)}; ${script}; systemctl start --no-block ${unit(number)}`);
+  await setTimeout(5_000);
+};
+
+/** Variables of a member's unit until it is removed. */
+const DROP_IN = (number: number) => `/run/systemd/system/${unit(number)}.service.d`;
+
+survives(
+  "an environment with the overlay lab on three nodes",
+  {
+    settings: SETTINGS,
+    fill: (lab) => on(lab, 1, "ETCDCTL_API=3 etcdctl put kept yes"),
+    kept: (lab) => on(lab, 1, "docker network inspect --format '{{.Id}}' demo; ETCDCTL_API=3 etcdctl get kept"),
+  },
+  [
+    {
+      title: "the data of a member of etcd is lost",
+      cause: (lab) => changed(lab, 2, `rm -r ${data(2)}/member`),
+      finds: [health(2), "etcd-replace"],
+      repair: "lab recover",
+    },
+    {
+      title: "the log of a member of etcd is damaged",
+      cause: (lab) =>
+        changed(
+          lab,
+          2,
+          `for log in ${data(2)}/member/wal/*.wal; do printf X | dd of="$log" bs=1 seek=300 conv=notrunc; done`,
+        ),
+      finds: [health(2), "etcd-replace"],
+      repair: "lab recover",
+    },
+    {
+      title: "the data of two members is away for a while, in which lab recover removes nothing",
+      cause: async (lab) => {
+        const containers = () => on(lab, 1, "docker ps --quiet");
+        const moved = (from: string, to: string) =>
+          Promise.all(
+            [2, 3].map((each) => on(lab, each, `systemctl stop ${unit(each)}; cd ${data(each)}; mv ${from} ${to}`)),
+          );
+        const before = await containers();
+        await moved("member", "away");
+        assert.equal((await labCommand(lab, "recover", "--yes")).code, 1);
+        assert.equal(await containers(), before);
+        return () => moved("away", "member");
+      },
+      repair: "lab recover",
+    },
+    {
+      title: "the disk of a member of etcd is full",
+      cause: async (lab) => {
+        await changed(lab, 2, `${SMALL_DISK}\nshrink ${data(2)} 16384; fill ${data(2)}`);
+        return () => changed(lab, 2, `${SMALL_DISK}\nenlarge ${data(2)}`);
+      },
+      finds: [health(2), "etcd-free"],
+    },
+    {
+      title: "the database of etcd is at its quota",
+      cause: async (lab) => {
+        const all = [1, 2, 3];
+        const limit = (number: number) => `mkdir ${DROP_IN(number)}
+          printf '[Service]\\nEnvironment=ETCD_QUOTA_BACKEND_BYTES=16777216\\n' >${DROP_IN(number)}/quota.conf; systemctl daemon-reload`;
+        await Promise.all(all.map((number) => changed(lab, number, limit(number))));
+        const write = `head -c 1000000 /dev/zero | tr '\\0' x >/tmp/value; export ETCDCTL_API=3
+          for _ in $(seq 40); do etcdctl put fill </tmp/value >/dev/null 2>&1 || exit 0; done; exit 1`;
+        await on(lab, 1, write);
+        return () =>
+          Promise.all(all.map((number) => on(lab, number, `rm -r ${DROP_IN(number)}; systemctl daemon-reload`)));
+      },
+      finds: [health(1), "etcd-compact"],
+      repair: "lab recover",
+    },
+    {
+      title: "a crash has left the endpoint of a stopped container in the cluster store",
+      cause: (lab) =>
+        on(lab, 2, `${TAKE_ENDPOINT}; docker stop --time 1 test13; ${PUT_ENDPOINT_BACK}; ! docker start test13`),
+      repair: "lab recover",
+    },
+  ],
+);

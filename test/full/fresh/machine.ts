@@ -1,0 +1,130 @@
+import assert from "node:assert/strict";
+import { realpathSync } from "node:fs";
+import { basename, dirname, join, relative } from "node:path";
+import { CAPABILITIES } from "../../../components/practice-node/PracticeNode.ts";
+import { goProgramNamed, isBuilt } from "../../../offline/build.ts";
+import { debianImage } from "../../../stacks/environment/images.ts";
+import { imageOrigin } from "../../../toolchain/baseImage.ts";
+import { cacheFolder } from "../../../toolchain/cache.ts";
+import { presentCli } from "../../../toolchain/cli.ts";
+import { PROJECT } from "../../../toolchain/environment.ts";
+import { pulumiHome } from "../../../toolchain/plugins.ts";
+import { attempt, run, which } from "../../../toolchain/run.ts";
+import { VERSIONS } from "../../../toolchain/versions.ts";
+import { eventually } from "../../support/assertions.ts";
+import { PACK } from "../../support/clone.ts";
+import { uniqueName } from "../../support/workshop.ts";
+
+/** Path of the project on the machine, for its users to clone. */
+const ORIGIN = "/srv/dockernet";
+
+/** A container like a newly installed machine: systemd, git, Node.js and npm, and no engine or Pulumi. */
+export interface FreshMachine {
+  /** Runs a command line in the user's login shell and returns its output; errors contain its last lines. */
+  readonly shell: (user: string, commands: string, timeoutMs?: number) => Promise<string>;
+  /** Gives a user a clone of the project in `~/dockernet`, and the CLI and providers of this machine. */
+  readonly cloneFor: (user: string, umask?: string) => Promise<void>;
+  readonly remove: () => Promise<void>;
+}
+
+export async function freshMachine(): Promise<FreshMachine> {
+  const name = uniqueName("dockernet-fresh");
+  const image = await buildImage();
+  await run("docker", ["run", "--detach", "--tty", "--name", name, "--hostname", "fresh", ...OPTIONS, image]);
+  const remove = async () => void (await run("docker", ["rm", "--force", "--volumes", name]));
+  try {
+    await eventually(async () =>
+      assert.ok(await attempt("docker", ["exec", name, "systemctl", "is-system-running", "--wait"])),
+    );
+    await handIn(name);
+  } catch (error) {
+    await remove();
+    throw error;
+  }
+  const shell: FreshMachine["shell"] = (user, commands, timeoutMs = 60_000) =>
+    run("docker", ["exec", name, "su", "--login", user, "--command", commands], { timeoutMs }).catch((cause) => {
+      throw new Error(`${commands}, as ${user}`, { cause });
+    });
+  return {
+    shell,
+    remove,
+    cloneFor: async (user, umask = "022") => {
+      await shell(user, `umask ${umask} && git clone --quiet ${ORIGIN} dockernet`);
+      await shell(
+        "root",
+        `home=$(echo ~${user}) && cp -r /srv/home/. $home && chown -R ${user}: $(ls -A /srv/home | sed "s|^|$home/|")`,
+      );
+    },
+  };
+}
+
+/** Like a practice node's, plus two volumes, because overlay file systems cannot be nested. */
+const OPTIONS = [
+  ...CAPABILITIES.flatMap((capability) => ["--cap-add", capability]),
+  ...["--cgroupns", "private", "--security-opt", "seccomp=unconfined", "--security-opt", "apparmor=unconfined"],
+  ...["--tmpfs", "/run:exec", "--tmpfs", "/run/lock", "--tmpfs", "/tmp:exec"],
+  ...["--volume", "/var/lib/docker", "--volume", "/var/lib/containerd"],
+  ...programs().flatMap(([from, to]) => ["--volume", `${from}:${to}:ro`]),
+];
+
+/** Node.js and npm of the machine that runs the tests, without the project's own Node.js. */
+function programs(): [string, string][] {
+  const own = (folder: string) => folder.endsWith(join("node_modules", ".bin"));
+  const [node, npm] = [which("node", own), which("npm", own)];
+  if (!node || !npm) throw new Error("node or npm is missing on PATH, apart from the project's own");
+  return [
+    [realpathSync(node), "/usr/local/bin/node"],
+    [dirname(dirname(realpathSync(npm))), "/usr/local/lib/node_modules/npm"],
+    ["/etc/ssl/certs/ca-certificates.crt", "/etc/ssl/certs/ca-certificates.crt"],
+  ];
+}
+
+async function buildImage(): Promise<string> {
+  const [here, node] = ["test/support/images/machine", "images/node"].map((folder) => join(PROJECT, folder));
+  const base = debianImage(await imageOrigin());
+  const script = 'tar -c -C "$1" Dockerfile -C "$2" entrypoint.sh | docker build --quiet --build-arg "BASE=$3" -';
+  return run("sh", ["-c", script, "sh", here ?? "", node ?? "", base]);
+}
+
+/**
+ * The CLI and the providers of this machine, official or built from source, each with its place in a home. They are copied so that a
+ * run takes minutes; test/gate/online.test.ts tests their download.
+ */
+async function toolchainFiles(): Promise<(readonly [from: string, to: string])[]> {
+  const cli = (await presentCli()) ?? assert.fail("there is no CLI");
+  const { home, built } = pulumiHome() ?? assert.fail("there are no providers");
+  const cached = (path: string) => [path, join(".cache", "dockernet", relative(cacheFolder(), path))] as const;
+  const builds = (...names: string[]) =>
+    names.map((name) => cached(isBuilt(goProgramNamed(name)) ?? assert.fail(name)));
+  const downloaded = (file: string) =>
+    [file, join(".pulumi", "versions", VERSIONS.pulumi, "bin", basename(file))] as const;
+  const plugins = (["docker", "command"] as const).map((name) =>
+    join("plugins", `resource-${name}-v${VERSIONS[name]}`),
+  );
+  const programs = [cli.pulumi, cli.languageHost];
+  return [
+    ...(cli.origin === "source"
+      ? [...builds("cli", "language-nodejs"), ...programs.map(cached)]
+      : programs.map(downloaded)),
+    ...(built ? builds("docker", "command") : []),
+    ...plugins.map((each) => (built ? cached(join(home, each)) : ([join(home, each), join(".pulumi", each)] as const))),
+  ];
+}
+
+/** Copies the project from this checkout, as a repository to clone, and what each user's home gets. */
+async function handIn(name: string): Promise<void> {
+  const registry = (await run("npm", ["config", "get", "registry"])).trim();
+  const script = `${PACK} | docker exec -i "$2" sh -c 'mkdir -p ${ORIGIN} && tar -x --no-same-owner -C ${ORIGIN}'`;
+  await run("sh", ["-euc", script, "sh", PROJECT, name]);
+  for (const [from, to] of await toolchainFiles()) {
+    await run("docker", ["exec", name, "mkdir", "-p", dirname(join("/srv/home", to))]);
+    await run("docker", ["cp", "--follow-link", from, `${name}:/srv/home/${to}`]);
+  }
+  const inside = `
+    ln -s ../lib/node_modules/npm/bin/npm-cli.js /usr/local/bin/npm
+    ln -s ../lib/node_modules/npm/bin/npx-cli.js /usr/local/bin/npx
+    printf 'registry=%s\\ncafile=/etc/ssl/certs/ca-certificates.crt\\n' "$1" >/srv/home/.npmrc
+    cd ${ORIGIN} && git init --quiet && git add --all &&
+      git -c user.name=test -c user.email=test@localhost commit --quiet --message 'as it is'`;
+  await run("docker", ["exec", name, "sh", "-euc", inside, "sh", registry]);
+}

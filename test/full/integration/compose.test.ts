@@ -1,0 +1,186 @@
+import assert from "node:assert/strict";
+import { randomBytes, randomInt } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { BridgeNetwork } from "../../../components/BridgeNetwork.ts";
+import { Container, type ContainerArgs } from "../../../components/Container.ts";
+import { defaultPort, defaultSubnet } from "../../../components/lib/identity.ts";
+import { ServiceImage } from "../../../components/ServiceImage.ts";
+import { attempt, run } from "../../../toolchain/run.ts";
+import { unchanged } from "../../support/environment/environment.ts";
+import { sourceHere } from "../../support/package/examples.ts";
+import { inlineStack } from "../../support/stacks/inlineStack.ts";
+import type { TestStack } from "../../support/stacks/stack.ts";
+import { leftOf, scratchFolder, uniqueName } from "../../support/workshop.ts";
+
+describe("containers with what a Compose service takes", function () {
+  this.timeout(300_000);
+  const name = uniqueName("test");
+  const identity = { project: "compose", stack: name };
+  const [front, back] = [0, 1].map((index) => defaultSubnet(identity, index)) as [string, string];
+  const port = defaultPort(identity, 0);
+  const at = (subnet: string, host: number) => subnet.replace(/0\/24$/, String(host));
+  const half = (subnet: string) => subnet.replace("0/24", "128/25");
+  const secret = randomBytes(12).toString("hex");
+  const work = scratchFolder();
+  const sleep = ["sleep", "1000"];
+  const randomPart = randomInt(1, 65_535).toString(16);
+  let stack: TestStack;
+  let source: Awaited<ReturnType<typeof sourceHere>>;
+  let reference: string;
+
+  /** Each service by our arguments, and by the options of `docker run`, which Compose's keys are named after. */
+  const services = (): Record<string, readonly [args: Partial<ContainerArgs>, options: string]> => ({
+    web: [
+      {
+        dropCapabilities: [],
+        address: at(front, 9),
+        networks: [{ name: `${name}-back`, address: at(back, 9), aliases: ["site"] }],
+        ports: [
+          { port, lastPort: port + 1, containerPort: 8080 },
+          { port, containerPort: 53, protocol: "udp" },
+        ],
+        extraHosts: { gateway: "host-gateway", other: "10.0.0.7" },
+        dns: ["10.0.0.53"],
+      },
+      `--restart unless-stopped --ip ${at(front, 9)} -p 127.0.0.1:${port}-${port + 1}:8080-8081 -p 127.0.0.1:${port}:53/udp
+       --add-host gateway:host-gateway --add-host other:10.0.0.7 --dns 10.0.0.53`,
+    ],
+    store: [
+      {
+        readOnly: true,
+        volume: { name: `${name}-data`, path: "/data" },
+        mounts: [
+          { type: "bind", source: work, target: "/given", readOnly: true },
+          { type: "tmpfs", target: "/scratch" },
+        ],
+        memory: 64,
+        cpus: 0.5,
+        restart: "always",
+      },
+      `--cap-drop ALL --read-only -v ${name}-data:/data -v ${work}:/given:ro --tmpfs /scratch -m 64m --cpus 0.5 --restart always`,
+    ],
+    worker: [
+      {
+        user: "1000:1000",
+        workingDir: "/tmp",
+        entrypoint: ["env"],
+        environment: { MODE: "fast" },
+        capabilities: ["NET_RAW", "CAP_CHOWN"],
+        logging: { driver: "json-file", options: { "max-size": "1m" } },
+        restart: "on-failure",
+      },
+      `--cap-drop ALL --cap-add NET_RAW --cap-add CHOWN -u 1000:1000 -w /tmp --entrypoint env -e MODE=fast
+       --log-driver json-file --log-opt max-size=1m --restart on-failure`,
+    ],
+    migration: [{ job: true, command: ["true"] }, "--cap-drop ALL --restart no"],
+    reader: [
+      {
+        user: "1000",
+        secrets: [{ name: "token", content: secret }],
+        healthcheck: "[ -r /run/secrets/token ]",
+      },
+      "--restart unless-stopped --cap-drop ALL -u 1000",
+    ],
+  });
+
+  const program = async () => {
+    const { imageId } = new ServiceImage("box", { source });
+    const network = new BridgeNetwork("front", { networkName: `${name}-front`, subnet: front, ipRange: half(front) });
+    const ipv6 = `fd00:${randomPart}::/64`;
+    const other = new BridgeNetwork("back", { networkName: `${name}-back`, subnet: back, ipv6, internal: true });
+    const options = { "com.docker.network.driver.mtu": "1400" };
+    const free = new BridgeNetwork("free", { networkName: `${name}-free`, options });
+    let previous: Container | undefined;
+    for (const [service, [args]] of Object.entries(services())) {
+      const common = { containerName: `${name}-${service}`, network: network.networkName, command: sleep };
+      const image = service === "web" ? reference : imageId;
+      previous = new Container(service, { ...common, image, ...args }, { dependsOn: [previous ?? other] });
+    }
+    return { subnet: free.subnet };
+  };
+
+  before(async () => {
+    source = await sourceHere("box");
+    stack = await inlineStack(identity.project, name, work);
+    reference = `${name}:1`;
+    const { repository } = source as { readonly repository: string };
+    const [built = assert.fail()] = (await run("docker", ["images", "--quiet", repository])).split("\n");
+    await run("docker", ["tag", built, reference]);
+  });
+  after(async () => {
+    const others = Object.keys(services()).map((service) => `${name}-${service}-run`);
+    await attempt("docker", ["rm", "--force", "--volumes", ...others]);
+    await stack.destroy();
+    await attempt("docker", ["volume", "rm", `${name}-data`]);
+    await attempt("docker", ["image", "rm", reference]);
+    assert.deepEqual(await leftOf(name), []);
+  });
+
+  /** What an engine says of a container, without what differs between any two. */
+  const inspected = async (container: string) => {
+    const [found] = JSON.parse(await run("docker", ["inspect", container]));
+    const { HostConfig: host, Config: config, Mounts: mounts } = found;
+    const { Memory, MemorySwap, NanoCpus, ReadonlyRootfs, RestartPolicy, LogConfig, ExtraHosts, Tmpfs } = host;
+    return {
+      ...{ Memory, MemorySwap, NanoCpus, ReadonlyRootfs, RestartPolicy, LogConfig, ExtraHosts, Tmpfs },
+      dns: host.Dns ?? [],
+      ports: host.PortBindings ?? {},
+      capabilities: [host.CapAdd, host.CapDrop].map((names: string[] | null) =>
+        (names ?? []).map((each) => each.replace(/^CAP_/, "")).sort(),
+      ),
+      mounts: mounts
+        .map(({ Type, Source, Destination, RW }: Record<string, unknown>) => [Type, Source, Destination, RW].join())
+        .sort(),
+      process: [config.User, config.WorkingDir, config.Entrypoint, config.Cmd, config.Env],
+    };
+  };
+
+  it("are what docker run makes of the same options", async () => {
+    await stack.up({ program });
+    const image = await run("docker", ["inspect", "--format", "{{.Image}}", `${name}-store`]);
+    for (const [service, [{ command = sleep }, options]] of Object.entries(services())) {
+      const ours = await inspected(`${name}-${service}`);
+      const theirs = `${name}-${service}-run`;
+      const flags = options.split(/\s+/);
+      await run("docker", [
+        "create",
+        "--name",
+        theirs,
+        "--network",
+        `${name}-front`,
+        ...flags,
+        image,
+        ...(command as string[]),
+      ]);
+      assert.deepEqual(ours, await inspected(theirs), service);
+    }
+  });
+
+  it("have an address and names on each network", async () => {
+    const format = "{{json .NetworkSettings.Networks}}";
+    const networks = JSON.parse(await run("docker", ["inspect", "--format", format, `${name}-web`]));
+    const { [`${name}-front`]: one, [`${name}-back`]: other } = networks;
+    assert.deepEqual([one.IPAddress, other.IPAddress], [at(front, 9), at(back, 9)]);
+    assert.ok(other.Aliases.includes("site"));
+  });
+
+  it("have their secrets as files, which the state keeps encrypted", async () => {
+    assert.equal(await run("docker", ["exec", `${name}-reader`, "cat", "/run/secrets/token"]), secret);
+    const state = readFileSync(join(work, ".pulumi", "stacks", identity.project, `${name}.json`), "utf8");
+    assert.ok(state.includes("/run/secrets/token"));
+    assert.ok(!state.includes(secret));
+  });
+
+  it("can join a network whose block the engine has chosen", async () => {
+    const format = "{{(index .IPAM.Config 0).Subnet}}";
+    const { subnet } = await stack.outputs();
+    assert.equal(await run("docker", ["network", "inspect", "--format", format, `${name}-free`]), subnet?.value);
+  });
+
+  it("show no change, also after a refresh", async () => {
+    await unchanged({ stack }, { program });
+    await stack.refresh();
+    await unchanged({ stack }, { program });
+  });
+});

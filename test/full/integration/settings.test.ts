@@ -1,0 +1,70 @@
+import assert from "node:assert/strict";
+import { rmSync, truncateSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { settingsOf } from "../../../lab/state/environments.ts";
+import { parseSettingsFile, readSettingsFile } from "../../../lab/state/settingsFile.ts";
+import { configOf, parseStackConfig } from "../../../lab/state/stackConfig.ts";
+import { PROJECT } from "../../../toolchain/environment.ts";
+import { run } from "../../../toolchain/run.ts";
+import { scratchFolder, uniqueName } from "../../support/workshop.ts";
+
+/** Unquoted values, some of which YAML 1.1, YAML 1.2 and Pulumi read in different ways. */
+const WRITTEN = [
+  ...["yes", "off", "y", "True", "FALSE", "~", "Null", "''", "2027", "+5", "-5", "1_000", "2026_12", "_1", "1_0.5"],
+  ...["010", "-010", "08", "0", "00", "0x10", "0o10", "0b11", "0b2", "1e3", "1e", "3.10", ".5", "5.", "05.5", "1.10.1"],
+  ...["2026-12-18", "2026-1-2", "2026-12-18 10:20:30", "2026-12-18T10:20:30Z", "2026-12-18t1:2:3.4+01:00", "2026-12"],
+  ...["12:30:45", "12:30", "infinity", "nan", "!!str 010", '"2026-12-18"', "02:42:ac:11:00:02", "192.168.1.1/24"],
+];
+/** How files are saved. */
+const TEXT = "config:\r\n  # für\r\n  dockernet:labs: [ports]\r\n";
+const UTF16 = Buffer.from(`\ufeff${TEXT}`, "utf16le");
+const SAVED = [TEXT, TEXT.replaceAll("\r\n", "\r"), `\ufeff${TEXT}`, UTF16, Buffer.from(UTF16).swap16()];
+
+describe("a settings file and the real Pulumi", function () {
+  this.timeout(120_000);
+  const cwd = scratchFolder();
+  const env = { PULUMI_BACKEND_URL: `file://${cwd}`, PULUMI_CONFIG_PASSPHRASE: "" };
+  const file = join(cwd, "Pulumi.mine.yaml");
+  const pulumi = (...args: string[]) => run("pulumi", [...args, "--non-interactive"], { cwd, env });
+  const read = async (content: string | Buffer) => {
+    writeFileSync(file, content);
+    return parseStackConfig(JSON.parse(await pulumi(...configOf("mine"))));
+  };
+
+  before(async () => {
+    writeFileSync(join(cwd, "Pulumi.yaml"), "name: dockernet\nruntime: nodejs\n");
+    await pulumi("stack", "init", "mine");
+  });
+
+  it("have the same values, or the file is refused", async () => {
+    const lines = WRITTEN.map((value, at) => `  dockernet:a${at}: ${value}\n  dockernet:b${at}: { k: ${value} }\n`);
+    const passed = await read(`config:\n${lines.join("")}`);
+    for (const [at, line] of lines.entries()) {
+      const { values, problems } = parseSettingsFile("", Buffer.from(`config:\n${line}`));
+      const [a, b] = [`a${at}`, `b${at}`];
+      if (problems.length === 0) assert.deepEqual(values, { [a]: passed[a], [b]: passed[b] }, WRITTEN[at]);
+    }
+  });
+
+  it("agree on how a file may be saved", async () => {
+    for (const content of SAVED) {
+      const { values } = parseSettingsFile("", Buffer.from(content as string));
+      assert.deepEqual([values, await read(content)], [{ labs: '["ports"]' }, { labs: '["ports"]' }]);
+    }
+  });
+
+  it("take a setting before the first start, and a file that is too large is refused", async () => {
+    const environment = uniqueName("test");
+    const own = settingsOf(environment);
+    writeFileSync(own, "config: {}\n");
+    try {
+      const set = ["pulumi", "config", "set", "--stack", environment, "dockernet:publishAddress", "127.0.0.1"];
+      await run("npx", set, { cwd: PROJECT, env });
+      assert.deepEqual(readSettingsFile(environment)?.values, { publishAddress: "127.0.0.1" });
+      truncateSync(own, 50 * 2 ** 20);
+      assert.match(readSettingsFile(environment)?.problems.join() ?? "", /at most 128 KiB/);
+    } finally {
+      rmSync(own);
+    }
+  });
+});

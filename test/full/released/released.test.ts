@@ -1,0 +1,133 @@
+import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
+import { defaultPort, defaultSubnet } from "../../../components/lib/identity.ts";
+import { type Checkout, checkOut } from "../../support/released/checkout.ts";
+import { writeProgram } from "../../support/released/program.ts";
+import { commitsToTry, LABS } from "../../support/released/releases.ts";
+
+const SETTINGS = { labs: LABS };
+
+for (const { commit, keeps, backs, swarms, builds } of commitsToTry()) {
+  describe(`what was made at ${commit}, continued with this checkout`, function () {
+    this.timeout(20 * 60_000);
+    const name = `old-${randomBytes(3).toString("hex")}`;
+    const node = (number: number) => `dockernet-${name}-docker-node${number}`;
+    const labelled = (kind: string) => `docker ${kind} --quiet --filter label=dockernet.stack=${name}`;
+    const containers = `${labelled("ps")} --filter 'name=${keeps}' | sort`;
+    const hits = `curl -fsS "$(npx pulumi stack output urls --json -s ${name} | sed -n 's/.*"counter": "\\(.*\\)".*/\\1/p')" |
+      sed -n 's/.* seen \\([0-9]*\\) times.*/\\1/p'`;
+    const etcdctl = `docker exec ${node(2)} env ETCDCTL_API=2 etcdctl`;
+    const volume = (command: string) =>
+      `docker exec ${node(1)} sh -euc 'cd "$(docker volume inspect --format "{{.Mountpoint}}" kept)"; ${command}'`;
+    const port = defaultPort({ project: "program", stack: name }, 0);
+    const program = (command: string) => `npx pulumi ${command} -C ../program -s ${name} --non-interactive`;
+    const welcome = `curl -fsS http://127.0.0.1:${port}/`;
+    const swarm = `${name}-swarm`;
+    const onManager = (script: string) => `docker exec dockernet-${swarm}-docker-node1 sh -euc '${script}'`;
+    /** The swarm, its nodes, its network, and a secret of a user's own. */
+    const held = onManager(`docker info --format {{.Swarm.Cluster.ID}}; docker node ls --quiet | sort
+      docker network inspect --format {{.Id}} demo; docker secret ls --quiet --filter name=mine`);
+    const visit = onManager("curl -fsS http://127.0.0.1:5000/");
+    let clone: Checkout;
+    let swarmHeld: string;
+    let earlier: { readonly hits: number; readonly containers: string };
+
+    before(async () => {
+      clone = await checkOut(commit);
+      clone.settle(name, SETTINGS);
+      await clone.shell(`npm start -- ${name}`);
+      await clone.shell(`${etcdctl} set /kept 1
+        docker exec ${node(1)} docker volume create kept
+        ${volume("echo 2 >file")}`);
+      if (backs) await clone.shell(`npx lab backup ${name} old.tar`);
+      await clone.shell(
+        `docker tag "$(docker inspect --format '{{.Image}}' dockernet-${name}-web)" ${name}:1; ${builds}`,
+      );
+      const block = defaultSubnet({ project: "program", stack: name }, 0).replace(/\.0\/24$/, "");
+      writeProgram(clone, { name, block, port, image: `${name}:1` });
+      await clone.shell(`${program("stack init")}; ${program("up --yes --skip-preview")}; ${welcome}`);
+      earlier = { hits: Number(await clone.shell(hits)), containers: await clone.shell(containers) };
+      if (swarms) {
+        clone.settle(swarm, { labs: ["swarm"] });
+        await clone.shell(`npm start -- ${swarm}; ${onManager("echo 3 | docker secret create mine -")}`);
+        await clone.shell(onManager("docker exec $(docker ps --quiet --filter name=redis) redis-cli set hits 7000"));
+        swarmHeld = await clone.shell(held);
+      }
+      await clone.pull();
+    });
+    after(async () => {
+      await clone?.shell(`${program("destroy --yes --skip-preview")}`).catch(() => undefined);
+      for (const each of swarms ? [name, swarm] : [name]) {
+        await clone?.shell(`npx pulumi destroy --yes --refresh -s ${each}`).catch(() => undefined);
+      }
+      await clone?.shell(`docker image rm ${name}:1`).catch(() => undefined);
+      clone?.remove();
+    });
+
+    const keepsAll = async () => {
+      assert.ok(Number(await clone.shell(hits)) > earlier.hits);
+      assert.equal(await clone.shell(`${etcdctl} get /kept`), "1");
+      assert.equal(await clone.shell(volume("cat file")), "2");
+    };
+
+    it("can be looked at before it is upgraded, or says what to do", async () => {
+      const verify = clone.shell(`npx lab verify ${name}`);
+      if (backs) assert.match(await verify, /^[1-9]\d* passed, 0 failed$/m);
+      else await assert.rejects(verify, new RegExp(`error: .* npm start -- ${name} `));
+    });
+
+    if (swarms) {
+      it("continues its swarm with the same nodes, network, secret and hits, and is then unchanged", async () => {
+        assert.match(await clone.shell(`npm start -- ${swarm}`), /^[1-9]\d* passed, 0 failed$/m);
+        assert.equal(await clone.shell(held), swarmHeld);
+        assert.match(await clone.shell(visit), /seen 7001 times/);
+        await clone.shell(`npx pulumi preview --expect-no-changes -s ${swarm}; npx pulumi destroy --yes -s ${swarm}`);
+        assert.equal(await clone.shell(`docker volume ls --quiet --filter name=${swarm}`), "");
+      });
+    }
+
+    it("starts green, with its data", async () => {
+      assert.match(await clone.shell(`npm start -- ${name}`), /^[1-9]\d* passed, 0 failed$/m);
+      assert.equal(await clone.shell(containers), earlier.containers);
+      await keepsAll();
+    });
+
+    it("is unchanged in a second up, and has nothing to recover", async () => {
+      const now = await clone.shell(`${labelled("ps")} | sort`);
+      const changes = JSON.parse(await clone.shell(`npx pulumi preview --refresh --json -s ${name}`)).changeSummary;
+      assert.deepEqual(Object.keys(changes), ["same"]);
+      await clone.shell(`npx lab recover ${name} --yes`);
+      assert.equal(await clone.shell(`${labelled("ps")} | sort`), now);
+      await keepsAll();
+    });
+
+    it("takes a backup, and restores that of the release", async () => {
+      await clone.shell(`npx lab backup ${name} new.tar; ${etcdctl} rm /kept`);
+      await clone.shell(`npx lab restore ${name} ${backs ? "old" : "new"}.tar --yes --overwrite`);
+      await keepsAll();
+    });
+
+    it("runs the program of its README, with what that has made", async () => {
+      await clone.shell(builds);
+      await clone.shell(program("up --yes --skip-preview"));
+      assert.match(await clone.shell(welcome), /Welcome to nginx!/);
+      await clone.shell(program("preview --expect-no-changes"));
+      await clone.shell(program("destroy --yes --skip-preview"));
+    });
+
+    if (backs) {
+      it("restores that backup into a new environment with more members", async () => {
+        await clone.shell(`npx pulumi destroy --yes -s ${name}`);
+        clone.settle(name, { ...SETTINGS, overlay: { nodes: 3 } });
+        await clone.shell(`npm start -- ${name}; npx lab restore ${name} old.tar --yes`);
+        assert.equal(await clone.shell(`${etcdctl} get /kept`), "1");
+      });
+    }
+
+    it("leaves nothing when it is destroyed", async () => {
+      await clone.shell(`npx pulumi destroy --yes -s ${name}`);
+      const left = ["ps --all", "network ls", "volume ls"].map(labelled).join("; ");
+      assert.equal(await clone.shell(left), "");
+    });
+  });
+}

@@ -1,0 +1,196 @@
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import * as docker from "@pulumi/docker";
+import * as pulumi from "@pulumi/pulumi";
+import { BridgeNetwork } from "../../components/BridgeNetwork.ts";
+import { Container, type ContainerArgs } from "../../components/Container.ts";
+import { HitCounter } from "../../components/HitCounter.ts";
+import { defaultPort } from "../../components/lib/identity.ts";
+import { ServiceImage } from "../../components/ServiceImage.ts";
+import { attempt, run } from "../../toolchain/run.ts";
+import { eventually, naming } from "../support/assertions.ts";
+import { unchanged } from "../support/environment/environment.ts";
+import { sourceHere } from "../support/package/examples.ts";
+import { inlineStack } from "../support/stacks/inlineStack.ts";
+import type { TestStack } from "../support/stacks/stack.ts";
+import { leftOf, scratchFolder, uniqueName } from "../support/workshop.ts";
+
+describe("a container of one's own", function () {
+  this.timeout(180_000);
+  const name = uniqueName("test");
+  const work = scratchFolder();
+  let stack: TestStack;
+  let images: Record<"box" | "nginx", Awaited<ReturnType<typeof sourceHere>>>;
+
+  before(async () => {
+    images = { box: await sourceHere("box"), nginx: await sourceHere("nginx") };
+    stack = await inlineStack("container", name, work);
+  });
+  after(async () => {
+    await stack.destroy();
+    assert.deepEqual(await leftOf(name), []);
+  });
+
+  /** A program with one container. */
+  const single = (image: keyof typeof images, args: Partial<ContainerArgs>) => async () => {
+    const { imageId } = new ServiceImage(image, { source: images[image] });
+    const made = new Container("it", { containerName: name, image: imageId, network: "none", ...args });
+    return { id: made.containerId, address: made.address };
+  };
+  const dead: readonly (readonly [
+    what: string,
+    image: keyof typeof images,
+    args: Partial<ContainerArgs>,
+    said: RegExp,
+  ])[] = [
+    ["a command that fails at once", "box", { command: ["sh", "-c", "echo no luck; false"] }, /no luck/],
+    [
+      "lines of the lengths that the provider's getLogs cannot read",
+      "box",
+      { command: ["sh", "-c", "printf '%09d\\n%0199d\\n%0265d\\n\\033[31mno luck\\n' 1 2 3; false"] },
+      /^\s*0{8}1\n\s*0{198}2\n\s*0{264}3\n.*no luck$/m,
+    ],
+    ["nginx without its capabilities", "nginx", {}, /Operation not permitted/],
+    ["a job that fails", "box", { job: true, command: ["sh", "-c", "echo no luck; exit 3"] }, /code 3(.|\n)*no luck/],
+  ];
+  for (const [what, image, args, said] of dead) {
+    it(`fails the up and the next one for ${what}, with its last output`, async () => {
+      const program = single(image, { ...args, healthTimeoutSec: 5 });
+      await assert.rejects(stack.up({ program }), said);
+      await assert.rejects(stack.up({ program }), said);
+    });
+  }
+
+  const inspect = (format: string) => run("docker", ["inspect", "--format", format, name]);
+
+  it("is unchanged with any number of processors, and a health check on an image with a start period", async () => {
+    const context = scratchFolder();
+    writeFileSync(join(context, "Dockerfile"), "ARG BASE\nFROM $BASE\nHEALTHCHECK --start-period=90s CMD false\n");
+    const base = "base" in images.box ? images.box.base : assert.fail("the image is built");
+    const program = (healthcheck: string, cpus: number) => async () => {
+      const image = new ServiceImage("patient", { source: { repository: name, context, base } }).imageId;
+      const command = ["sleep", "1000"];
+      new Container("it", { containerName: name, image, network: "none", command, healthcheck, cpus });
+    };
+    try {
+      await stack.up({ program: program("true", 1) });
+      for (const refresh of [false, true]) await unchanged({ stack }, { program: program("true", 1), refresh });
+      await stack.up({ program: program("exit 0", 1) });
+      assert.match(await inspect("{{.Config.Healthcheck.Test}}"), /exit 0/);
+      await stack.up({ program: program("exit 0", 0.05) });
+      assert.equal(await inspect("{{.HostConfig.NanoCpus}}"), "50000000");
+      await unchanged({ stack }, { program: program("exit 0", 0.05) });
+    } finally {
+      await stack.destroy();
+      await attempt("sh", ["-c", 'docker image rm $(docker image ls --format "$0:{{.Tag}}" "$0")', name]);
+    }
+  });
+
+  it("moves between the engine's own networks", async () => {
+    for (const network of ["bridge", "none"]) {
+      await stack.up({ program: single("box", { network, stayUpSec: 0 }) });
+      assert.equal(await inspect("{{.HostConfig.NetworkMode}}"), network);
+    }
+  });
+
+  describe("with a published port", () => {
+    const port = defaultPort({ project: "container", stack: name }, 0);
+    const publishing = (at: number | undefined, more: Partial<ContainerArgs> = {}) =>
+      single("box", {
+        network: "bridge",
+        stayUpSec: 0,
+        ...(at && { publish: { port: at, containerPort: 80 } }),
+        ...more,
+      });
+    const published = () => inspect("{{range .HostConfig.PortBindings}}{{(index . 0).HostPort}} {{end}}");
+    const stopAndStart = async (program: ReturnType<typeof single>) => {
+      await run("docker", ["stop", name]);
+      await stack.up({ program, refresh: true });
+    };
+
+    it("is started again after it was stopped, with its files and its address, and is then unchanged", async () => {
+      const program = publishing(port);
+      await stack.up({ program });
+      await run("docker", ["exec", name, "touch", "/kept"]);
+      await stopAndStart(program);
+      assert.equal(await run("docker", ["exec", name, "ls", "/kept"]), "/kept");
+      assert.equal(await run("docker", ["port", name]), `80/tcp -> 127.0.0.1:${port}`);
+      const { address } = await stack.outputs();
+      assert.equal(address?.value, await inspect("{{.NetworkSettings.Networks.bridge.IPAddress}}"));
+      for (const refresh of [false, true]) await unchanged({ stack }, { program, refresh });
+    });
+
+    it("gets another port after that, also beside further ports, and loses it", async () => {
+      const ports = [{ port: port + 2, containerPort: 81 }];
+      await stack.up({ program: publishing(port + 1, { ports }) });
+      await stack.up({ program: publishing(port, { ports }) });
+      assert.equal(await published(), `${port} ${port + 2}`);
+      await stack.up({ program: publishing(port + 1) });
+      assert.equal(await published(), `${port + 1}`);
+      await stopAndStart(publishing(port + 1));
+      await stack.up({ program: publishing(undefined) });
+      assert.equal(await published(), "");
+    });
+
+    it("is kept if a release has made it, and says how to apply a port that changes in the same update", async () => {
+      await stack.destroy();
+      // A released state has no trigger, and this is the way to make one without.
+      const released = async () => {
+        const withoutTrigger: pulumi.ResourceTransformation = ({ resource, props, opts }) =>
+          docker.Container.isInstance(resource)
+            ? { props, opts: { ...opts, replacementTrigger: undefined } }
+            : undefined;
+        pulumi.runtime.registerStackTransformation(withoutTrigger);
+        await publishing(port)();
+      };
+      await stack.up({ program: released });
+      const id = await inspect("{{.Id}}");
+      const { stdout } = await stack.up({ program: publishing(port + 1) });
+      assert.equal(await inspect("{{.Id}}"), id);
+      naming(String(port + 1), "--replace")({ message: stdout });
+      await stack.up({ program: publishing(port + 1), replace: [/--replace '(.*)'/.exec(stdout)?.[1] ?? ""] });
+      assert.equal(await published(), `${port + 1}`);
+    });
+  });
+
+  describe("a HitCounter", () => {
+    const names = { redis: `${name}-redis`, web: `${name}-web`, volume: name };
+    const hit = () => run("docker", ["exec", names.redis, "redis-cli", "incr", "hits"]);
+    const labelled = (team: string) => async () => {
+      const network = new BridgeNetwork("net", { networkName: name }).networkName;
+      const image = async (service: "redis" | "web") =>
+        new ServiceImage(service, { source: await sourceHere(service) });
+      const images = { redis: (await image("redis")).imageId, web: (await image("web")).imageId };
+      new HitCounter("hits", { network, images, names, labels: { team } });
+    };
+
+    it("refuses an existing volume, with or without a mark, which a destroy then leaves", async () => {
+      for (const labels of [[], ["--label", "dockernet.project=container", "--label", "dockernet.stack=other"]]) {
+        await run("docker", ["volume", "create", ...labels, name]);
+        await assert.rejects(stack.up({ program: labelled("1") }), new RegExp(`docker volume rm ${name}`));
+        await stack.destroy();
+        assert.equal(await run("docker", ["volume", "rm", name]), name);
+      }
+    });
+
+    it("keeps its hits when it gets other labels", async () => {
+      for (const count of ["1", "2"]) {
+        await stack.up({ program: labelled(count) });
+        assert.equal(await hit(), count);
+      }
+    });
+
+    it("keeps them when redis starts a second time, on files that only its user can read", async () => {
+      assert.equal(await run("docker", ["exec", names.redis, "stat", "-c", "%U %a", "appendonlydir"]), "redis 700");
+      await run("docker", ["restart", names.redis]);
+      const hits = () => attempt("docker", ["exec", names.redis, "redis-cli", "get", "hits"]);
+      await eventually(async () => assert.equal(await hits(), "2"), 20_000);
+    });
+
+    it("keeps them when its look at the volume is repeated", async () => {
+      await stack.up({ program: labelled("2"), replace: ["**::hits-hits-free"] });
+      assert.equal(await hit(), "3");
+    });
+  });
+});

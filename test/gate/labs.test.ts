@@ -1,0 +1,160 @@
+import assert from "node:assert/strict";
+import { createServer, type Server } from "node:net";
+import { join } from "node:path";
+import { PROJECT } from "../../toolchain/environment.ts";
+import { run } from "../../toolchain/run.ts";
+import { refused } from "../support/badSettings.ts";
+import { type Environment, failures, makeEnvironment, unchanged } from "../support/environment/environment.ts";
+
+interface Resource {
+  readonly urn: string;
+  readonly type: string;
+  readonly dependencies?: readonly string[];
+  readonly inputs: { readonly networksAdvanced: readonly { readonly name: string }[] };
+}
+
+/** The project's own `pulumi` command. */
+const PULUMI = join(PROJECT, "toolchain", "commands", "pulumi.sh");
+const UNCHANGED = /^(same|refresh)$/;
+
+describe("an environment with the ports and counter labs", function () {
+  this.timeout(180_000);
+  let lab: Environment;
+  const named = (base: string) => `dockernet-${lab.name}-${base}`;
+  const visits = async () => {
+    const { urls } = (await lab.stack.outputs()) as unknown as { urls: { value: { counter: string } } };
+    const page = await (await fetch(urls.value.counter)).text();
+    return Number(/seen (\d+) times/.exec(page)?.[1]);
+  };
+
+  before(async () => {
+    lab = await makeEnvironment({ labs: ["ports", "counter"] });
+    await lab.stack.up();
+  });
+  after(() => lab.remove());
+
+  it("passes its checks", async () => {
+    const results = await lab.verify();
+    assert.deepEqual(failures(results), []);
+    assert.equal(results.length, 14);
+  });
+
+  it("carries its labels on everything", async () => {
+    const bases = ["counter-net", "flask-redis", "ports-net", "redis", "redis-hits", "web", "web-unpublished"];
+    assert.deepEqual(await lab.objects(), bases.map(named));
+  });
+
+  it("has the containers of each network leave it one after the other", async () => {
+    const { deployment } = await lab.stack.exportStack();
+    const resources = deployment.resources as Resource[];
+    const ancestors = (urn: string): Set<string> => {
+      const direct = resources.find((resource) => resource.urn === urn)?.dependencies ?? [];
+      return new Set([...direct, ...direct.flatMap((each) => [...ancestors(each)])]);
+    };
+    const containers = resources.filter(({ type }) => type === "docker:index/container:Container");
+    const networkOf = ({ inputs }: Resource) => inputs.networksAdvanced[0]?.name;
+    assert.equal(containers.length, 4);
+    for (const [index, one] of containers.entries()) {
+      for (const other of containers.slice(index + 1).filter((each) => networkOf(each) === networkOf(one))) {
+        assert.ok(
+          ancestors(one.urn).has(other.urn) || ancestors(other.urn).has(one.urn),
+          `${one.urn} and ${other.urn}`,
+        );
+      }
+    }
+  });
+
+  it("shows no change in a second preview, with and without a refresh", async () => {
+    for (const options of [{}, { refresh: true }]) await unchanged(lab, options);
+  });
+
+  it("changes nothing in a second up", async () => {
+    const ids = () => run("docker", ["ps", "--no-trunc", "--quiet", "--filter", `label=dockernet.stack=${lab.name}`]);
+    const before = await ids();
+    await lab.stack.up();
+    const kinds = Object.keys((await lab.stack.info())?.resourceChanges ?? {});
+    assert.ok(kinds.length > 0 && kinds.every((kind) => UNCHANGED.test(kind)), kinds.join());
+    assert.equal(await ids(), before);
+  });
+
+  it("responds like a production server: no debugger, not as root, and errors without details", async () => {
+    const { urls } = (await lab.stack.outputs()) as unknown as { urls: { value: { counter: string } } };
+    assert.equal((await fetch(new URL("console", urls.value.counter))).status, 404);
+    assert.notEqual(await run("docker", ["exec", named("flask-redis"), "id", "-u"]), "0");
+    await run("docker", ["pause", named("redis")]);
+    try {
+      const broken = await fetch(urls.value.counter);
+      assert.equal(broken.status, 500);
+      assert.doesNotMatch(await broken.text(), /Traceback|Werkzeug|redis/i);
+    } finally {
+      await run("docker", ["unpause", named("redis")]);
+    }
+  });
+
+  it("repairs removed and stopped containers with up --refresh, and keeps the hits", async () => {
+    const before = await visits();
+    await run("docker", ["rm", "--force", named("redis"), named("web-unpublished")]);
+    await run("docker", ["stop", named("flask-redis")]);
+    await lab.stack.up({ refresh: true });
+    assert.deepEqual(failures(await lab.verify()), []);
+    assert.ok((await visits()) > before);
+  });
+
+  it("keeps the hits when all containers were stopped and their networks pruned", async () => {
+    const before = await visits();
+    const redis = await run("docker", ["inspect", "--format", "{{.Id}}", named("redis")]);
+    await run("docker", ["stop", "--time", "1", ...["redis", "flask-redis", "web", "web-unpublished"].map(named)]);
+    await run("docker", ["network", "rm", named("counter-net"), named("ports-net")]);
+    await run("sh", [PULUMI, "up", "--yes", "--refresh", "--stack", lab.name], { cwd: PROJECT, env: lab.env });
+    assert.deepEqual(failures(await lab.verify()), []);
+    assert.ok((await visits()) > before);
+    assert.equal(await run("docker", ["inspect", "--format", "{{.Id}}", named("redis")]), redis);
+  });
+});
+
+describe("an environment whose port is taken", function () {
+  this.timeout(180_000);
+  let lab: Environment;
+  let holder: Server;
+
+  before(async () => {
+    holder = createServer().listen(0, "127.0.0.1");
+    await new Promise((resolve) => holder.once("listening", resolve));
+    const { port } = holder.address() as { port: number };
+    lab = await makeEnvironment({ labs: ["ports"], ports: { port } });
+  });
+  after(async () => {
+    holder.close();
+    await lab.remove();
+  });
+
+  it("names the holder and creates nothing, and comes up once the port is free", async () => {
+    const taken = new RegExp(
+      `environment dockernet/${lab.name}: port 127.0.0.1:\\d+ is taken by the process node \\(${process.pid}\\); choose`,
+    );
+    await assert.rejects(lab.stack.up(), taken);
+    assert.deepEqual(await lab.objects(), []);
+    await new Promise((resolve) => holder.close(resolve));
+    await lab.stack.up();
+    assert.deepEqual(failures(await lab.verify()), []);
+    await unchanged(lab);
+  });
+});
+
+describe("an environment with wrong settings", function () {
+  this.timeout(60_000);
+
+  it("names each of them without a stack trace, and creates nothing", async () => {
+    const lab = await makeEnvironment({ prots: { port: 80 }, ports: { port: "http" } });
+    try {
+      await assert.rejects(lab.stack.up(), ({ message }: Error) => {
+        for (const setting of ["prots", "ports.port"]) assert.match(message, refused(setting));
+        assert.doesNotMatch(message, / at .*\.ts:\d+/);
+        return true;
+      });
+      assert.deepEqual(await lab.objects(), []);
+    } finally {
+      await lab.remove();
+    }
+  });
+});

@@ -1,0 +1,132 @@
+import assert from "node:assert/strict";
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { delimiter, dirname, join } from "node:path";
+import { presentCli } from "../../toolchain/cli.ts";
+import { cliArchive, providerArchive } from "../../toolchain/downloads.ts";
+import { pulumiHome } from "../../toolchain/plugins.ts";
+import { run, which } from "../../toolchain/run.ts";
+import { VERSIONS } from "../../toolchain/versions.ts";
+import { makeClone } from "../support/clone.ts";
+import { bringImages } from "../support/images/bring.ts";
+import { publish } from "../support/online/registry.ts";
+import { PORTS, SITE } from "../support/online/sites.ts";
+import { scratchFolder } from "../support/workshop.ts";
+import { makeWorld, type World } from "../support/world.ts";
+
+const STACK = "online";
+const PROVIDERS = (["docker", "command"] as const).map((name) => ({ name, version: VERSIONS[name] }));
+
+describe("npm start from an empty home, behind a proxy, with a download site and a registry", function () {
+  this.timeout(600_000);
+  const served = scratchFolder();
+  const home = scratchFolder();
+  let clone: Awaited<ReturnType<typeof makeClone>>;
+  let world: World;
+  let sites: ChildProcess;
+  let digests: string[];
+
+  /** Puts this machine's CLI and providers on the site, packed as their makers do. */
+  async function packToolchain(): Promise<void> {
+    const pack = (path: string, folder: string, ...files: string[]) => {
+      mkdirSync(dirname(join(served, "site", path)), { recursive: true });
+      const options = ["--dereference", "--use-compress-program=gzip -1", `--transform=s,.*/,${folder},`];
+      return run("tar", ["-cf", join(served, "site", path), ...options, ...files]);
+    };
+    const { pulumi, languageHost } = (await presentCli()) ?? assert.fail("there is no CLI");
+    await pack(cliArchive(VERSIONS.pulumi).path, "pulumi/", pulumi, languageHost);
+    for (const { name, version } of PROVIDERS) {
+      const folder = join(pulumiHome()?.home ?? "", "plugins", `resource-${name}-v${version}`);
+      await pack(providerArchive(name, version).path, "", join(folder, `pulumi-resource-${name}`));
+    }
+  }
+
+  /** Puts this machine's images in the registry. Their digests replace the pinned ones, the only change of the clone. */
+  async function publishImages(): Promise<string[]> {
+    const ids = await bringImages(["box", "nginx", "redis"]);
+    const all = await Promise.all(ids.map((id) => publish(id, join(served, "blobs"))));
+    for (const [index, name] of ["debian", "nginx", "redis"].entries()) {
+      const file = join(
+        clone.folder,
+        name === "debian" ? "components/packagedImage.ts" : "stacks/environment/images.ts",
+      );
+      writeFileSync(
+        file,
+        readFileSync(file, "utf8").replace(new RegExp(`(?<="${name}:\\S+@)sha256:\\w+`), all[index] ?? ""),
+      );
+    }
+    return all;
+  }
+
+  /** This machine's PATH without any Pulumi, and without Go: nothing can be built. */
+  function pathWithoutPulumi(): string {
+    const links = scratchFolder();
+    for (const name of ["docker", "node", "npm"]) symlinkSync(which(name) ?? assert.fail(name), join(links, name));
+    const has = (folder: string) => ["pulumi", "go"].some((name) => existsSync(join(folder, name)));
+    return [links, ...(process.env.PATH ?? "").split(delimiter).filter((folder) => !has(folder))].join(delimiter);
+  }
+
+  const shell = (commands: string) => {
+    const variables = {
+      HOME: home,
+      PULUMI_HOME: join(home, ".pulumi"),
+      PATH: pathWithoutPulumi(),
+      ALL_PROXY: `http://127.0.0.1:${PORTS.proxy}`,
+      DOCKERNET_PULUMI_MIRROR: `http://${SITE}`,
+    };
+    const env = ["env", "--ignore-environment", ...Object.entries(variables).map((each) => each.join("="))];
+    const [command = "", ...args] = [...world.inside, ...env, "sh", "-euc", commands];
+    return run(command, args, { cwd: clone.folder });
+  };
+  const startsGreen = async () => assert.match(await shell(`npm start -- ${STACK}`), /^14 passed, 0 failed$/m);
+  const requests = () => readFileSync(join(served, "requests"), "utf8").split("\n");
+
+  before(async () => {
+    clone = await makeClone();
+    const settings = { config: { "dockernet:labs": ["ports", "counter"] } };
+    writeFileSync(join(clone.folder, "stacks", `Pulumi.${STACK}.yaml`), JSON.stringify(settings));
+    const daemon = join(served, "daemon.json");
+    writeFileSync(daemon, JSON.stringify({ "registry-mirrors": [`http://127.0.0.1:${PORTS.registry}`] }));
+    [digests] = await Promise.all([publishImages(), packToolchain()]);
+    world = await makeWorld({ ENGINE: "dockerd", ENGINE_SETTINGS: daemon });
+    const [command = "", ...args] = [...world.inside, process.execPath, "test/support/online/sites.ts", served];
+    const child = spawn(command, args, { stdio: ["pipe", "pipe", "inherit"] });
+    sites = child;
+    await once(child.stdout, "data");
+  });
+  after(() => {
+    world?.remove();
+    clone?.remove();
+  });
+
+  it("downloads the CLI and the providers, pulls the images by digest, and passes all checks", async () => {
+    await startsGreen();
+    const archives = [
+      cliArchive(VERSIONS.pulumi),
+      ...PROVIDERS.map(({ name, version }) => providerArchive(name, version)),
+    ];
+    for (const end of [...archives.map(({ path }) => path), ...digests.map((digest) => `manifests/${digest}`)]) {
+      assert.ok(
+        requests().some((path) => path.includes(end)),
+        end,
+      );
+    }
+    const chosen = await shell('. .dockernet/machine; echo "$DOCKERNET_ORIGIN $DOCKERNET_PULUMI"');
+    assert.equal(chosen, `official ${home}/.pulumi/versions/${VERSIONS.pulumi}/bin/pulumi`);
+  });
+
+  it("lets the checkout's pulumi install a provider, which the CLI alone refuses in this folder", async () => {
+    const install = `plugin install resource command v${VERSIONS.command} --server http://${SITE}/releases/plugins --reinstall`;
+    await shell(`rm -r "$PULUMI_HOME"/plugins/resource-command-*; sh toolchain/commands/pulumi.sh ${install}`);
+    assert.ok(existsSync(join(home, ".pulumi", "plugins", `resource-command-v${VERSIONS.command}`)));
+  });
+
+  it("passes again with the same containers when the site, the proxy and the registry are off", async () => {
+    sites.stdin?.end();
+    await once(sites, "exit");
+    const containers = await shell("docker ps --quiet");
+    await startsGreen();
+    assert.equal(await shell("docker ps --quiet"), containers);
+  });
+});

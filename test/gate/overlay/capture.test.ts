@@ -1,0 +1,110 @@
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Report } from "../../../lab/capture/report.ts";
+import { processes } from "../../../lab/observe/processes.ts";
+import { run } from "../../../toolchain/run.ts";
+import { eventually } from "../../support/assertions.ts";
+import type { Environment } from "../../support/environment/environment.ts";
+import { labCommand } from "../../support/environment/labCommand.ts";
+import { on } from "../../support/environment/nodes.ts";
+import { sharedEnvironment } from "../../support/environment/overlay.ts";
+import { scratchFolder } from "../../support/workshop.ts";
+
+describe("lab capture, here and on practice nodes", function () {
+  this.timeout(400_000);
+  const folder = scratchFolder();
+  const file = join(folder, "ping.pcapng");
+  let lab: Environment;
+
+  before(async () => {
+    lab = await sharedEnvironment();
+  });
+
+  async function captured(...args: string[]): Promise<Report[]> {
+    const { code, stdout, stderr } = await labCommand(lab, "capture", ...args, "--json");
+    assert.equal(code, 0, stderr);
+    return stdout
+      .split("\n")
+      .filter(Boolean)
+      .map((line) => JSON.parse(line));
+  }
+
+  it("follows a ping through the tunnel and back, into a file that tcpdump and lab graph read", async () => {
+    const packets = await captured("test12", "test13", "--ping", "--pcap", file);
+    const way = ["container:test12@docker-node1", "network:demo@docker-node1", "host:docker-node1"];
+    way.push("host:docker-node2", "network:demo@docker-node2", "container:test13@docker-node2");
+    assert.equal(packets[0]?.protocol, "ARP");
+    const pings = packets.filter(({ protocol }) => protocol === "ICMP");
+    assert.deepEqual(
+      pings.map(({ hops }) => hops.map(({ node }) => node)),
+      [way, way.toReversed()],
+    );
+    const far = (await lab.outputs()).hosts["docker-node2"]?.address;
+    assert.deepEqual(
+      pings[0]?.hops.flatMap(({ tunnel }) => tunnel?.destination ?? []),
+      [far, far],
+    );
+    assert.equal((await run("sh", ["-c", 'tcpdump -nr - <"$0"', file])).match(/ICMP echo/g)?.length, 12);
+    const { stdout } = await labCommand(lab, "graph", "--capture", file);
+    assert.equal(stdout.match(/"packet":/g)?.length, packets.flatMap(({ hops }) => hops).length);
+  });
+
+  it("shows the address before and after NAT, and where isolation ends a packet", async () => {
+    const [request, ...more] = await captured("test5", "outside", "--ping", "--filter", "icmp", "--count", "1");
+    assert.deepEqual([request?.hops.map(({ nat }) => nat), more], [[false, false, true], []]);
+    const dropped = await captured("test5", "peer5", "--ping", "--filter", "icmp");
+    assert.deepEqual(
+      dropped.map(({ hops }) => hops.at(-1)?.node),
+      ["network:bridge"],
+    );
+  });
+
+  it("does not capture its own connection to a host", async () => {
+    const ends = (await captured("host:docker-node1", "--seconds", "2")).flatMap(({ hops }) =>
+      hops.map(({ source }) => source),
+    );
+    assert.deepEqual(
+      [":2380", ":22"].map((port) => ends.some((end) => end.endsWith(port))),
+      [true, false],
+    );
+  });
+
+  it("refuses a wrong filter, an existing file and a host without tcpdump, each in one line", async () => {
+    const kept = readFileSync(file);
+    await on(lab, 1, "mv", "/usr/bin/tcpdump", "/tmp/");
+    try {
+      for (const args of [
+        ["test5", "--filter", "'; x"],
+        ["test5", "--pcap", file],
+        ["test12", "test13"],
+      ]) {
+        const { code, stderr } = await labCommand(lab, "capture", ...args);
+        assert.deepEqual([code, stderr.trim().split("\n").length], [2, 1], stderr);
+      }
+    } finally {
+      await on(lab, 1, "mv", "/tmp/tcpdump", "/usr/bin/");
+    }
+    assert.deepEqual(readFileSync(file), kept);
+  });
+
+  for (const signal of ["SIGINT", "SIGKILL"] as const) {
+    it(`leaves no process after ${signal}`, async () => {
+      const running = () =>
+        processes().filter(({ program, command }) => program === "tcpdump" && /port (4789|9)\)/.test(command.join()))
+          .length;
+      const args = ["lab/lab.ts", "capture", lab.name, "test12", "test13", "--filter", "port 9"];
+      const child = spawn(process.execPath, args, { env: { ...process.env, ...lab.env } });
+      await once(child.stderr, "data");
+      const before = running();
+      child.kill(signal);
+      assert.deepEqual(
+        [before, ...(await once(child, "exit"))],
+        signal === "SIGINT" ? [6, 0, null] : [6, null, signal],
+      );
+      await eventually(() => assert.equal(running(), 0), 20_000);
+    });
+  }
+});

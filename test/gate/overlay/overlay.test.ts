@@ -1,0 +1,118 @@
+import assert from "node:assert/strict";
+import { statSync } from "node:fs";
+import { join } from "node:path";
+import { explain } from "../../../lab/commands/explain/explain.ts";
+import { runDoctor } from "../../../lab/doctor/doctor.ts";
+import { inspect, inspectTables } from "../../../lab/inspect/inspect.ts";
+import { run } from "../../../toolchain/run.ts";
+import { accusations } from "../../support/environment/accusations.ts";
+import { type Environment, failures, unchanged } from "../../support/environment/environment.ts";
+import { labCommand } from "../../support/environment/labCommand.ts";
+import { keepsLatecomer, NODES, node, on } from "../../support/environment/nodes.ts";
+import { sharedEnvironment } from "../../support/environment/overlay.ts";
+import { scratchFolder } from "../../support/workshop.ts";
+
+describe("an environment with the overlay lab, on practice nodes", function () {
+  this.timeout(400_000);
+  let lab: Environment;
+
+  before(async () => {
+    lab = await sharedEnvironment();
+  });
+
+  it("passes its checks, and a second preview shows no change", async () => {
+    const results = await lab.verify();
+    assert.deepEqual(failures(results), []);
+    assert.equal(results.filter(({ check }) => check.lab === "overlay").length, 18);
+    for (const options of [{}, { refresh: true }]) await unchanged(lab, options);
+  });
+
+  it("keeps a container that gets the name which a check is about to try", () => keepsLatecomer(lab, "duplicate"));
+
+  it("has no problem for lab doctor, except that two members tolerate no failure", async () => {
+    const findings = await runDoctor(lab.name, lab.env);
+    const [warning, ...others] = findings.filter(({ level }) => level !== "ok").map(({ on, what }) => `${on}: ${what}`);
+    assert.match(warning ?? "", /^settings: 2 members tolerate 0 failures/);
+    assert.deepEqual(others, []);
+    for (const name of NODES) assert.ok(findings.some(({ on }) => on === name));
+  });
+
+  it("is shown by lab inspect: hosts, members, networks, containers, and endpoints on the overlay", async () => {
+    const found = await inspect(lab.name, await lab.outputs());
+    const label = `label=dockernet.stack=${lab.name}`;
+    const here = (await run("docker", ["ps", "--format", "{{.Names}}", "--filter", label])).split("\n").sort();
+    assert.ok(here.includes(node(lab, 0)) && here.includes(node(lab, 1)));
+    assert.deepEqual(
+      found.map(({ host, containers }) => [host, containers.map(({ name }) => name)]),
+      [
+        ["this host", here],
+        [NODES[0], ["outsider", "test12"]],
+        [NODES[1], ["test13"]],
+      ],
+    );
+    const members = found.flatMap(({ member }) => (member ? [member] : []));
+    assert.deepEqual(members.map(({ role }) => role).sort(), ["follower", "leader"]);
+    const demo = found[1]?.networks.find(({ name }) => name === "demo");
+    assert.equal(demo?.overlay?.mtu, 1450);
+    assert.deepEqual(
+      demo?.overlay?.fdb.map(({ host }) => host),
+      [found[2]?.address],
+    );
+    const keys = found[1]?.keys.map(({ key }) => key) ?? [];
+    assert.ok(keys.includes(`/docker/network/v1.0/network/${demo?.id}`), keys.join());
+    const text = inspectTables(found);
+    for (const line of [
+      /^docker-node1 .*20\.10\..*etcd:\/\//m,
+      /^demo +docker-node2 +overlay/m,
+      /^test13 +docker-node2 +running/m,
+    ]) {
+      assert.match(text, line);
+    }
+  });
+
+  it("has no fault for lab explain, whatever the object", async () => {
+    assert.deepEqual(await accusations(lab.name, await lab.outputs()), []);
+  });
+
+  it("is explained by lab explain: the route of its containers' packets", async () => {
+    const { text } = await explain(lab.name, await lab.outputs(), "test12", 80);
+    assert.match(text, /^test12 .*container .*docker-node1\b.* overlay\b.* running$/m);
+    assert.match(text, /vxlan0 +VXLAN network \d+: .* 4789/);
+    const outsider = await explain(lab.name, await lab.outputs(), "outsider", 80);
+    assert.match(outsider.text, /NAT +POSTROUTING -s 172\.17\.0\.0\/16/);
+  });
+
+  it("is explained by lab explain: a host, a member, the overlay and an interface", async () => {
+    const outputs = await lab.outputs();
+    const address = outputs.hosts[NODES[1]]?.address;
+    for (const [object, row] of [
+      [NODES[1], `Store: +etcd://${address}:2379`],
+      [`member:${NODES[1]}`, "Quorum: .* 2 of 2 .*"],
+      [`demo@${NODES[0]}`, `FDB: .* ${address}`],
+      ["interface:eth0", `Is: +eth0 up ${address}/24, veth.*`],
+    ] as const) {
+      const { text, code } = await explain(lab.name, outputs, object, 80);
+      assert.match(text, new RegExp(`^${row}$`, "m"));
+      assert.equal(code, 0, text);
+    }
+  });
+
+  it("tells its backup, and the plan to restore it, as JSON", async () => {
+    const file = join(scratchFolder(), "etcd.tar");
+    const taken = JSON.parse((await labCommand(lab, "backup", file, "--json")).stdout);
+    assert.deepEqual([taken.file, taken.bytes, Object.keys(taken.members)], [file, statSync(file).size, NODES]);
+    const plan = JSON.parse((await labCommand(lab, "restore", file, "--json", "--dry-run")).stdout);
+    assert.deepEqual(Object.keys(plan), ["environment", "file", "manifest", "members", "risks", "steps"]);
+    assert.deepEqual(plan.manifest.keys, taken.keys);
+  });
+
+  it("leaves nothing of a refused duplicate behind", async () => {
+    assert.equal(await on(lab, 1, "docker", "ps", "--all", "--format", "{{.Names}}"), "test13");
+  });
+
+  it("keeps private keys out of its outputs, and encrypted in its state", async () => {
+    const outputs = JSON.stringify(await lab.stack.outputs());
+    assert.doesNotMatch(outputs, /PRIVATE KEY/);
+    assert.match(outputs, /"hostKey":"ssh-ed25519 /);
+  });
+});

@@ -1,0 +1,160 @@
+import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
+import { defaultPort, defaultSubnet } from "../../components/lib/identity.ts";
+import { attempt, run } from "../../toolchain/run.ts";
+import { unchanged } from "../support/environment/environment.ts";
+import { type ExampleProgram, sourceHere, writeExamples } from "../support/package/examples.ts";
+import { moduleFromGit, templateFromTarball, writeProject } from "../support/package/installed.ts";
+import { type TestStack, testStack } from "../support/stacks/stack.ts";
+import { leftOf, scratchFolder, uniqueName } from "../support/workshop.ts";
+
+/** A program with a published nginx; what differs between machines is in its environment. */
+const NGINX = `
+import { BridgeNetwork, Container, ServiceImage } from "dockernet";
+const { NAME, SUBNET, PORT, SOURCE } = process.env;
+const network = new BridgeNetwork("net", { networkName: NAME, subnet: SUBNET });
+const { imageId } = new ServiceImage("nginx", { source: JSON.parse(SOURCE) });
+new Container("web", {
+  containerName: NAME,
+  image: imageId,
+  network: network.networkName,
+  publish: { port: Number(PORT), containerPort: 80 },
+  healthcheck: "wget -q -O /dev/null http://127.0.0.1:80/ || curl -fsS -o /dev/null http://127.0.0.1:80/",
+  capabilities: ["CHOWN", "DAC_OVERRIDE", "NET_BIND_SERVICE", "SETGID", "SETUID"],
+});
+`;
+
+describe("a program of one's own that uses the npm package", function () {
+  this.timeout(900_000); // npm installs what compiles the package
+  const name = uniqueName("test");
+  const identity = { project: "package", stack: name };
+  const port = defaultPort(identity, 0);
+  let scratch: string;
+  let module: string;
+  let project: string;
+  let env: Record<string, string>;
+
+  before(async () => {
+    scratch = scratchFolder();
+    [module, project] = [join(scratch, "module"), join(scratch, "project")];
+    env = {
+      PULUMI_BACKEND_URL: `file://${scratch}`,
+      PULUMI_CONFIG_PASSPHRASE: "test",
+      NAME: name,
+      SUBNET: defaultSubnet(identity, 0),
+      PORT: String(port),
+      SOURCE: JSON.stringify(await sourceHere("nginx")),
+    };
+    await moduleFromGit(module);
+    await templateFromTarball(project, name);
+  });
+
+  /** What is left on the engine, and of namespaces. */
+  const left = async () => {
+    const namespaces = (await run("ip", ["netns", "list"])).split("\n").filter((each) => each.includes(name));
+    return [...(await leftOf(name)), ...namespaces];
+  };
+  const stackIn = async (workDir: string, stackName: string): Promise<TestStack> =>
+    testStack(await LocalWorkspace.createStack({ stackName, workDir }, { envVars: env }));
+  const fetched = (at: number) => run("curl", ["-fsS", "--noproxy", "*", `http://127.0.0.1:${at}/`]);
+
+  it("gets the same package from git and from the tarball", async () => {
+    const packages = [module, project].map((folder) => join(folder, "node_modules", "dockernet"));
+    assert.equal(await run("diff", ["--recursive", ...packages]), "");
+  });
+
+  it("has the provider for other languages as a program, whose Python module has the same name from any address", async () => {
+    const printed = await run("pulumi", ["package", "get-schema", "./node_modules/.bin/pulumi-resource-dockernet"], {
+      cwd: module,
+      env,
+    });
+    assert.equal(JSON.parse(printed).language.python.packageName, "pulumi_dockernet");
+  });
+
+  describe("as an ES module", () => {
+    let stack: TestStack;
+
+    before(async () => {
+      writeFileSync(join(module, "index.js"), NGINX);
+      writeProject(module, "index.js");
+      stack = await stackIn(module, name);
+    });
+    after(async () => {
+      await stack.destroy();
+      assert.deepEqual(await left(), []);
+    });
+
+    it("publishes nginx, and a second preview shows no change", async () => {
+      await stack.up();
+      assert.match(await fetched(port), /Welcome to nginx!/);
+      await unchanged({ stack });
+    });
+  });
+
+  describe("made of the template, a CommonJS program in TypeScript", () => {
+    let stack: TestStack;
+
+    before(async () => {
+      const [redis, web] = await Promise.all([sourceHere("redis"), sourceHere("web")]);
+      const program = join(project, "index.ts");
+      const text = readFileSync(program, "utf8")
+        .replace('{ reference: "redis:7.2-alpine" }', JSON.stringify(redis))
+        .replace('packagedImage("web")', `packagedImage("web", "${"base" in web ? web.base : assert.fail()}")`);
+      writeFileSync(program, text);
+      stack = await stackIn(project, "dev");
+      await stack.setAllConfig({ port: { value: String(port) }, subnet: { value: defaultSubnet(identity, 0) } });
+    });
+    after(async () => {
+      await stack.destroy();
+      assert.deepEqual(await left(), []);
+    });
+
+    it("counts visits, and a second preview shows no change", async () => {
+      await stack.up();
+      assert.match(await fetched(port), /I have been seen 1 times/);
+      await unchanged({ stack });
+    });
+  });
+
+  describe("in TypeScript, made of the examples of the reference", () => {
+    let stack: TestStack;
+    let examples: ExampleProgram;
+    const links = async () => {
+      const all: { ifname: string }[] = JSON.parse(await run("ip", ["-j", "link", "show"]));
+      return all.map(({ ifname }) => ifname).filter((each) => each === examples.made);
+    };
+
+    before(async () => {
+      const workDir = join(module, "examples");
+      examples = await writeExamples(workDir, join(module, "node_modules", "dockernet"), identity);
+      const peer = `${examples.parent.slice(0, 14)}p`;
+      await run("ip", ["link", "add", examples.parent, "type", "veth", "peer", "name", peer]);
+      writeProject(workDir, "index.ts");
+      stack = await stackIn(workDir, `${name}-examples`);
+    });
+    after(async () => {
+      await stack.destroy();
+      await attempt("ip", ["link", "delete", examples.parent]);
+      assert.deepEqual([await left(), await links()], [[], []]);
+    });
+
+    it("creates each component, and a second preview shows no change", async () => {
+      await stack.up();
+      const { resources } = (await stack.exportStack()).deployment as {
+        readonly resources: { readonly type: string }[];
+      };
+      const types = new Set(resources.map(({ type }) => type));
+      const classes = examples.components.filter((component) => component !== "HostScript"); // no component resource
+      assert.deepEqual(
+        classes.filter((component) => !types.has(`dockernet:index:${component}`)),
+        [],
+      );
+      assert.match(await fetched(examples.web), /Welcome to nginx!/);
+      assert.match(await fetched(examples.hits), /I have been seen 1 times/);
+      assert.deepEqual(await links(), [examples.made]);
+      await unchanged({ stack });
+    });
+  });
+});

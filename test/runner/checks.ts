@@ -1,0 +1,67 @@
+import { globSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import pMap from "p-map";
+import { go, goProgramNamed } from "../../offline/build.ts";
+import { PROJECT } from "../../toolchain/environment.ts";
+import { errorTail, stream, which } from "../../toolchain/run.ts";
+import { type Count, sum } from "./count.ts";
+import { type Run, runSuite } from "./mocha.ts";
+
+/** The stages that run other tools than mocha. */
+export const CHECKS: Readonly<Record<string, (run: Run) => Promise<Count>>> = {
+  lint: () =>
+    commands([
+      ["biome", "ci", "--error-on-warnings", "."],
+      ["shellcheck", ...scripts()],
+      ["shfmt", "-i", "2", "-d", ...scripts()],
+    ]),
+  types: () => commands([["tsc", "--noEmit"]]),
+  providers: testProviders,
+};
+
+/** Every shell script of the project. */
+function scripts(): string[] {
+  const foreign = new Set([".git", ".dockernet", "node_modules"]);
+  const folders = readdirSync(PROJECT, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+  return folders
+    .filter(({ name }) => !foreign.has(name))
+    .flatMap(({ name }) => readdirSync(join(PROJECT, name), { recursive: true, withFileTypes: true }))
+    .filter((entry) => entry.isFile() && (entry.name.endsWith(".sh") || entry.parentPath.endsWith(".ci")))
+    .map((entry) => join(entry.parentPath, entry.name));
+}
+
+/** The source-built providers, tested only on machines that had to build them. */
+async function testProviders(run: Run): Promise<Count> {
+  if (!which("go")) {
+    console.log("  skipped: no Go, so no provider was built from source");
+    return { passed: 0, failures: [] };
+  }
+  const tested = async (name: string): Promise<Count> => {
+    const program = goProgramNamed(name);
+    // Vet reads all dependencies, and go test would do so again with its own choice of analyzers.
+    return go(program, "test", "-vet=all", `${program.package}/...`).then(
+      () => ({ passed: 1, failures: [] }),
+      (error) => ({ passed: 0, failures: [{ title: `go test of ${name}`, reason: errorTail(error) }] }),
+    );
+  };
+  return sum([
+    await commands(["offline", "test/support/etcd/linearizable"].map((folder) => ["sh", "offline/gofmt.sh", folder])),
+    ...(await pMap(["docker", "command", "linearizable"], tested, { concurrency: 1 })),
+    await runSuite({ name: "offline/test", files: globSync("offline/test/*.test.ts").sort() }, run),
+  ]);
+}
+
+async function commands(lines: readonly (readonly string[])[]): Promise<Count> {
+  const counts: Count[] = [];
+  for (const [program = "", ...args] of lines) {
+    const code = await stream(program, args);
+    const title = [program, ...args].join(" ").slice(0, 80);
+    console.log(`  ${code === 0 ? "✔" : "✘"} ${title}`);
+    counts.push(
+      code === 0
+        ? { passed: 1, failures: [] }
+        : { passed: 0, failures: [{ title, reason: `ended with the exit code ${code}` }] },
+    );
+  }
+  return sum(counts);
+}

@@ -1,0 +1,80 @@
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type * as z from "zod";
+import { PROJECT } from "../../../toolchain/environment.ts";
+import type { Each, Whole } from "./look.ts";
+import { FIT, type Row, UNFIT } from "./rows.ts";
+
+/** Result of a row, and its time. */
+export interface Result extends Row {
+  /** ISO 8601. */
+  readonly at: string;
+  readonly look: z.infer<typeof Whole> | z.infer<typeof Each>;
+}
+
+const DOCS = join(PROJECT, "docs", "compatibility.md");
+/** The last result of every row that was run in this checkout. */
+const KEPT = join(PROJECT, ".dockernet", "matrix.json");
+const kept = (): Result[] => (existsSync(KEPT) ? JSON.parse(readFileSync(KEPT, "utf8")) : []);
+
+/** Stores a result in place of the row's last one. */
+export const keep = (result: Result): void =>
+  writeFileSync(KEPT, JSON.stringify([...kept().filter(({ id }) => id !== result.id), result], undefined, 2));
+
+/** Whether all checks pass on an engine, or exactly the labs that the doctor names fail. */
+export const isRight = ({ look }: Result): boolean =>
+  "said" in look ? look.said.join() === look.seen.join() : look.wrong.length === 0;
+
+/** Writes docs/compatibility.md from the last result of every row. */
+export function writeDocs(): void {
+  const results = new Map(kept().map((result) => [result.id, result]));
+  const days = [...new Set([...results.values()].map(({ at }) => at.slice(0, 10)))].sort().join(", ");
+  const [fit, unfit] = [FIT, UNFIT].map((rows) => rows.map((row) => rowOf(row, results.get(row.id))).join("\n"));
+  writeFileSync(
+    DOCS,
+    `# Engines that the labs run on
+
+\`npm run matrix\` brings up every lab on engines of four generations, as root and in a few minutes per row, and writes these tables;
+\`-- --list\` lists the rows. Written from runs of ${days}, with the source-built CLI and providers.
+Engines are Debian's, 29 is built from source, and practice nodes have 20.10.24.
+
+Green means: the doctor reports no problem, \`up\` succeeds, every check passes, a second preview with a refresh shows no change,
+\`lab explain\` reports no fault, and \`destroy\` leaves nothing behind.
+
+| engine | \`daemon.json\` | image store | result |
+|---|---|---|---|
+${fit}
+
+## Engine settings that make labs fail
+
+\`lab doctor\` names them before the first \`up\`, \`lab explain\` as the cause of a failed check. An engine with \`iptables\`, \`ip-masq\`
+or \`bridge\` off cannot build images, so the doctor also names the labs whose images are missing: here 29.1.3 started without images.
+
+| engine | \`daemon.json\` | labs that fail | result |
+|---|---|---|---|
+${unfit}
+
+## Not in these tables
+
+- The official plugins ([differences](../offline/docker/README.md)).
+- Systems other than Debian 12 on amd64 with cgroup v1. On Docker Desktop, labs that look at interfaces of the host fail.
+`,
+  );
+}
+
+function rowOf({ engine, settings }: Row, result: Result | undefined): string {
+  const daemon = `\`${JSON.stringify(settings)}\``;
+  if (!result) return `| ${engine} | ${daemon} | | not run yet |`;
+  const { look } = result;
+  const cells =
+    "passed" in look
+      ? [
+          ...[look.self.version, daemon, look.self.store],
+          look.wrong.length === 0 ? `green, ${look.passed} checks` : look.wrong.join("; "),
+        ]
+      : [
+          ...[look.self.version, daemon, look.seen.join(", ")],
+          isRight(result) ? "as the doctor says" : `the doctor says ${look.said.join(", ")}`,
+        ];
+  return `| ${cells.join(" | ")} |`;
+}

@@ -1,0 +1,54 @@
+import pMap from "p-map";
+import { causesOf } from "../../../lab/findings/causes.ts";
+import { type Context, contextOf, environmentHost } from "../../../lab/findings/context.ts";
+import { memberFaults } from "../../../lab/findings/host.ts";
+import { objectFaults } from "../../../lab/findings/object.ts";
+import { portFaults } from "../../../lab/findings/port.ts";
+import { distinct, type Finding } from "../../../lab/observe/finding.ts";
+import type { Outputs } from "../../../lab/state/outputs.ts";
+import type { Check } from "../../../stacks/checks/schema.ts";
+import { hostOf } from "../../../stacks/topology/nodeId.ts";
+import type { TopologyNode } from "../../../stacks/topology/topology.ts";
+
+/** Number of objects that are explained in parallel. */
+const AT_ONCE = 4;
+
+/**
+ * All faults that `lab explain` reports, each once: for every object of an environment, and as the cause of these
+ * checks, whether they fail or not.
+ */
+export async function accusations(
+  environment: string,
+  outputs: Outputs,
+  checks: readonly Check[] = oneOfEachKind(outputs.checks),
+): Promise<Finding[]> {
+  const context = contextOf(environment, outputs);
+  const nodes = outputs.topology.nodes.filter(({ kind, in: within }) => kind === "host" || within !== undefined);
+  const faults = await pMap(nodes, (node) => faultsOf(context, node), { concurrency: AT_ONCE });
+  const causes = await pMap(checks, (check) => causesOf(context, check), { concurrency: AT_ONCE });
+  return distinct([...faults.flat(), ...causes.flat()]);
+}
+
+function faultsOf(context: Context, { id, kind, name, facts }: TopologyNode): Promise<Finding[]> {
+  const on = hostOf(id);
+  if (kind === "port") return portFaults(context, Number(facts.port));
+  return kind === "member"
+    ? memberFaults(context, environmentHost(context, on))
+    : objectFaults(context, { kind, name, on });
+}
+
+/** One check of each kind for each lab: causes of a kind are found the same way. */
+const oneOfEachKind = (checks: readonly Check[]): Check[] => [
+  ...new Map(checks.map((check) => [`${check.lab} ${check.kind}`, check])).values(),
+];
+
+/** The names in a check. */
+export function namesIn(check: Check): string[] {
+  const names: string[] = [];
+  JSON.stringify(check, (field, value) => {
+    if (["container", "namespace", "network", "of", "gateway"].includes(field) && typeof value === "string")
+      names.push(value);
+    return value;
+  });
+  return names;
+}

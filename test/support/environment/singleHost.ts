@@ -1,0 +1,6 @@
+import { shareEnvironment } from "./environment.ts";
+
+export const LABS = ["namespaces", "bridge", "links", "ports", "isolation", "counter"];
+
+/** The environment that the test files of this folder share, with all single-host labs. */
+export const sharedEnvironment = shareEnvironment({ labs: LABS });

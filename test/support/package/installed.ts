@@ -1,0 +1,40 @@
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { PROJECT } from "../../../toolchain/environment.ts";
+import { buildPackage } from "../../../toolchain/package/build.ts";
+import { run } from "../../../toolchain/run.ts";
+import { VERSIONS } from "../../../toolchain/versions.ts";
+import { PACK } from "../clone.ts";
+
+/** The versions that this project runs with, whose providers this machine has. */
+const PEERS = Object.entries(VERSIONS).map(([name, version]) => `@pulumi/${name}@${version}`);
+
+/** Without the setting of this checkout, which `npm test` passes on: npm would not compile the package. */
+const install = (cwd: string, address: string) =>
+  run("npm", ["install", "--allow-git=all", address, ...PEERS], {
+    cwd,
+    env: { npm_config_ignore_scripts: undefined },
+  });
+
+/** Makes a folder an ES module that has the package from a git address. */
+export async function moduleFromGit(folder: string): Promise<void> {
+  const repository = `${folder}-repository`;
+  for (const each of [folder, repository]) mkdirSync(each);
+  const commit = `${PACK} | tar -x -C "$2"; cd "$2"; git init --quiet; git add --all
+    git -c user.name=test -c user.email=test@localhost commit --quiet --message test`;
+  await run("sh", ["-euc", commit, "sh", PROJECT, repository]);
+  writeFileSync(join(folder, "package.json"), JSON.stringify({ type: "module" }));
+  writeProject(folder, "index.ts");
+  await install(folder, `git+file://${repository}`);
+}
+
+/** Makes a folder a project of the template, CommonJS in TypeScript, that has the package from its tarball. */
+export async function templateFromTarball(folder: string, name: string): Promise<void> {
+  await run("pulumi", ["new", join(PROJECT, "template"), "--generate-only", "--yes", "--name", name, "--dir", folder]);
+  await install(folder, (await buildPackage(join(`${folder}-built`, "dockernet"))).path);
+}
+
+export function writeProject(folder: string, main: string): void {
+  const runtime = { name: "nodejs", options: { typescript: false } };
+  writeFileSync(join(folder, "Pulumi.yaml"), JSON.stringify({ name: "package", main, runtime }));
+}

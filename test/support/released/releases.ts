@@ -1,0 +1,27 @@
+/** A released commit. */
+export interface Release {
+  readonly commit: string;
+  /** Containers that an upgrade keeps: a regular expression for their names. The others come back with their data. */
+  readonly keeps: string;
+  /** Whether it has `lab backup`. */
+  readonly backs: boolean;
+  /** Whether it has the lab `swarm`. */
+  readonly swarms: boolean;
+  /** What its README says before a program can import the components. */
+  readonly builds: string;
+}
+
+/** Every released commit, the newest last. */
+export const RELEASES: readonly Release[] = [
+  { commit: "81c5658", keeps: "docker-node", backs: false, swarms: false, builds: ":" },
+  { commit: "5f900d0", keeps: "web|docker-node", backs: true, swarms: true, builds: "npm run build" },
+  { commit: "21b81e5", keeps: "web|flask|docker-node", backs: true, swarms: true, builds: "npm run build" },
+];
+
+/** The labs of the environments that are made with each release. */
+export const LABS = ["ports", "counter", "overlay"];
+
+/** The commits to continue from: the releases, or the one in CANDIDATE, which is to become the next. */
+export function commitsToTry(candidate = process.env.CANDIDATE): readonly Release[] {
+  return candidate ? RELEASES.slice(-1).map((newest) => ({ ...newest, commit: candidate })) : RELEASES;
+}
