@@ -3,10 +3,6 @@ import type { HostSessions } from "../observe/session.ts";
 import type { ProbeResult } from "./from.ts";
 import type { Participant } from "./participants.ts";
 
-/** The fields of each kind, by its name. Each file of kinds/ declares its own here, so that no list of kinds is kept by hand. */
-// biome-ignore lint/suspicious/noEmptyInterface: only an interface takes declarations of other files
-export interface Fields {}
-
 const schemaOf = <K extends string, F extends z.ZodRawShape>(kind: K, fields: F) =>
   z.strictObject({
     /** The row and a word, unique within the environment, for example `8.3-dns`. */
@@ -20,7 +16,7 @@ const schemaOf = <K extends string, F extends z.ZodRawShape>(kind: K, fields: F)
     kind: z.literal(kind),
     ...fields,
   });
-export type CheckOf<K extends keyof Fields> = z.output<ReturnType<typeof schemaOf<K, Fields[K]>>>;
+type CheckOf<K extends string, F extends z.ZodRawShape> = z.output<ReturnType<typeof schemaOf<K, F>>>;
 
 /** What `lab` does with the checks of a kind. */
 export interface Proof<C> {
@@ -48,9 +44,13 @@ export interface Proof<C> {
 }
 
 /** A kind of check: its name, the fields that its checks have beside those of every check, and how they are proved. */
-export const checkKind = <K extends keyof Fields>(kind: K, fields: Fields[K], proof: Proof<CheckOf<K>>) => ({
+export const checkKind = <K extends string, F extends z.ZodRawShape>(
+  kind: K,
+  fields: F,
+  proof: Proof<CheckOf<K, F>>,
+) => ({
   schema: schemaOf(kind, fields),
   ...proof,
-  probe: (check: CheckOf<K>, sessions: HostSessions, signal = new AbortController().signal) =>
+  probe: (check: CheckOf<K, F>, sessions: HostSessions, signal = new AbortController().signal) =>
     proof.probe(check, sessions, signal),
 });

@@ -1,22 +1,75 @@
-import { readdirSync } from "node:fs";
 import * as z from "zod";
-import type { CheckOf, Fields, Proof } from "./kind.ts";
+import type { Proof } from "./kind.ts";
+import attached from "./kinds/attached.ts";
+import bridged from "./kinds/bridged.ts";
+import certificates from "./kinds/certificates.ts";
+import counts from "./kinds/counts.ts";
+import dns from "./kinds/dns.ts";
+import driver from "./kinds/driver.ts";
+import duplicate from "./kinds/duplicate.ts";
+import environment from "./kinds/environment.ts";
+import http from "./kinds/http.ts";
+import interfaceKind from "./kinds/interface.ts";
+import interfaces from "./kinds/interfaces.ts";
+import macvlan from "./kinds/macvlan.ts";
+import namesake from "./kinds/namesake.ts";
+import ping from "./kinds/ping.ts";
+import privateKind from "./kinds/private.ts";
+import processKind from "./kinds/process.ts";
+import published from "./kinds/published.ts";
+import quorum from "./kinds/quorum.ts";
+import shared from "./kinds/shared.ts";
+import stack from "./kinds/stack.ts";
+import store from "./kinds/store.ts";
+import stored from "./kinds/stored.ts";
+import swarmNetwork from "./kinds/swarmNetwork.ts";
+import swarmNodes from "./kinds/swarmNodes.ts";
+import swarmService from "./kinds/swarmService.ts";
+import tcp from "./kinds/tcp.ts";
+import versions from "./kinds/versions.ts";
+import vxlan from "./kinds/vxlan.ts";
 import { namedIn, type Participant } from "./participants.ts";
 
+/** Every kind of check, by its name. */
+export const KINDS = {
+  attached,
+  bridged,
+  certificates,
+  counts,
+  dns,
+  driver,
+  duplicate,
+  environment,
+  http,
+  interface: interfaceKind,
+  interfaces,
+  macvlan,
+  namesake,
+  ping,
+  private: privateKind,
+  process: processKind,
+  published,
+  quorum,
+  shared,
+  stack,
+  store,
+  stored,
+  swarmNetwork,
+  swarmNodes,
+  swarmService,
+  tcp,
+  versions,
+  vxlan,
+};
+
+type Schema = (typeof KINDS)[keyof typeof KINDS]["schema"];
+
 /** A fact about a running environment that `lab verify` can prove from outside, or find broken. */
-export type Check = { [K in keyof Fields]: CheckOf<K> }[keyof Fields];
-type Kind = Proof<Check> & { readonly schema: z.ZodObject };
-
-// Editors and archives leave other files in the folder: .#ping.ts, ._ping.ts, ping.ts~.
-const names = readdirSync(new URL("kinds", import.meta.url)).flatMap((file) => /^(\w+)\.ts$/.exec(file)?.[1] ?? []);
-
-/** Every kind, by the name of its file. */
-export const KINDS: Readonly<Record<Check["kind"], Kind>> = Object.fromEntries(
-  await Promise.all(names.map(async (name) => [name, (await import(`./kinds/${name}.ts`)).default])),
+export type Check = z.output<Schema>;
+export const Check: z.ZodType<Check> = z.discriminatedUnion(
+  "kind",
+  Object.values(KINDS).map(({ schema }) => schema) as [Schema, ...Schema[]],
 );
-
-const schemas = Object.values(KINDS).map(({ schema }) => schema) as [z.ZodObject, ...z.ZodObject[]];
-export const Check = z.discriminatedUnion("kind", schemas) as z.ZodType as z.ZodType<Check>;
 
 export const kindOf = ({ kind }: Check): Proof<Check> => KINDS[kind];
 

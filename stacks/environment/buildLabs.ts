@@ -1,6 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Check, checksOf, type HostAccess, type LabOutputs } from "../checks/schema.ts";
-import { LAB_NAMES, type LabName, type LabSettings } from "../labs/index.ts";
+import { buildBridge } from "../labs/bridge/build.ts";
+import { buildCounter } from "../labs/counter/build.ts";
+import type { LabName, LabSettings } from "../labs/index.ts";
+import { buildIsolation } from "../labs/isolation/build.ts";
+import { buildLinks } from "../labs/links/build.ts";
+import { buildMacvlan } from "../labs/macvlan/build.ts";
+import { buildNamespaces } from "../labs/namespaces/build.ts";
+import { buildOverlay } from "../labs/overlay/build.ts";
+import { buildPorts } from "../labs/ports/build.ts";
+import { buildSwarm } from "../labs/swarm/build.ts";
 import type { Config } from "../settings/config.ts";
 import { publicAddresses } from "../settings/publicAddresses.ts";
 import { joinParts, type Topology } from "../topology/topology.ts";
@@ -10,9 +19,17 @@ import { type Shared, share } from "./shared.ts";
 /** Builds a lab by its settings. */
 type Build<L extends LabName> = (lab: Lab, settings: LabSettings[L], shared: Shared) => LabOutputs;
 
-const load = async (name: LabName) => [name, (await import(`../labs/${name}/build.ts`)).default] as const;
-
-const BUILDS = Object.fromEntries(await Promise.all(LAB_NAMES.map(load))) as { readonly [L in LabName]: Build<L> };
+const BUILDS: { readonly [L in LabName]: Build<L> } = {
+  ports: buildPorts,
+  counter: buildCounter,
+  namespaces: buildNamespaces,
+  bridge: buildBridge,
+  links: buildLinks,
+  isolation: buildIsolation,
+  overlay: buildOverlay,
+  macvlan: buildMacvlan,
+  swarm: buildSwarm,
+};
 
 const build = <L extends LabName>(name: L, lab: Lab, settings: LabSettings, shared: Shared) =>
   BUILDS[name](lab, settings[name], shared);

@@ -73,6 +73,9 @@ export interface ContainerSettings extends Omit<ContainerArgs, Own> {
   readonly publish?: { readonly address: string; readonly port: number };
 }
 
+/** A container that only sleeps, and can ping. */
+export const TINY = { image: "tiny", capabilities: ["NET_RAW"] } satisfies Partial<ContainerSettings>;
+
 /** A container of a lab. */
 export interface Made {
   /** Its name in the tutorial. */

@@ -8,6 +8,7 @@ import { withoutKey } from "../../components/lib/sshOptions.ts";
 import { PracticeNode } from "../../components/practice-node/PracticeNode.ts";
 import { PracticeVm } from "../../components/practice-vm/PracticeVm.ts";
 import { VmDisk } from "../../components/practice-vm/VmDisk.ts";
+import { RemoteEngine } from "../../components/RemoteEngine.ts";
 import { SshKey } from "../../components/ssh-key/SshKey.ts";
 import type { HostAccess } from "../checks/schema.ts";
 import type { LabName } from "../labs/index.ts";
@@ -16,7 +17,7 @@ import { hostNames } from "../settings/hostNames.ts";
 import type { OwnHost } from "../settings/hosts.ts";
 import { practiceNodeParts } from "../topology/ofComponents.ts";
 import { hostPart, type TopologyPart } from "../topology/parts.ts";
-import { type Ground, Lab, type Network } from "./lab.ts";
+import { type ContainerHost, type Ground, Lab, type Network } from "./lab.ts";
 import { userKeyFile, vmInterface, vmName } from "./unlabelled.ts";
 
 /** A host of the labs `overlay` and `swarm`: a practice node or one of the user's, which are the same from here on. */
@@ -61,14 +62,17 @@ export const accessTo = ({ ssh: host }: LabHost): pulumi.Output<HostAccess> =>
       ...(slowness !== 1 && { slowness }),
     }));
 
-/** The host, known only when something is there: its engine is restarted until then, and would not answer. */
-export const afterwards = (host: LabHost["ssh"], there: pulumi.Input<unknown>): LabHost["ssh"] => ({
-  ...host,
-  connection: {
-    ...host.connection,
-    host: gated(host.connection.host, there),
-  },
-});
+/** A host as a place for containers of an image. Its engine is used once `ready` is known: until then it is restarted. */
+export function containerHost(
+  lab: Lab,
+  { name, ssh }: LabHost,
+  image: pulumi.Input<string>,
+  ready: pulumi.Input<unknown>,
+): ContainerHost {
+  const address = ssh.connection.host;
+  const host = { ...ssh, connection: { ...ssh.connection, host: gated(address, ready) } };
+  return { on: name, image, options: new RemoteEngine(name, { host, address }, { parent: lab }).options };
+}
 
 const ownLabHost = ({
   name,

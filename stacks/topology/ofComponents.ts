@@ -82,35 +82,35 @@ export const practiceNodeParts = (
   hostPart(name, address, { container }),
 ];
 
-/** An etcd member in a topology, on the host of its name, whose engine keeps its networks there. */
-export function etcdMemberPart(member: MemberIdentity): TopologyPart {
+/** An etcd cluster in a topology. Each member is on the host of its name, whose engine keeps its networks there. */
+export const etcdClusterParts = (members: readonly MemberIdentity[]): TopologyPart[] => [
+  ...members.map(memberPart),
+  meshPart(
+    "peer",
+    members.map((member) => ({ ...member, name: member.memberName })),
+    ({ name }) => name,
+    (_, to) => ({ url: peerUrl(to) }),
+  ),
+];
+
+function memberPart(member: MemberIdentity): TopologyPart {
   const { memberName: name } = member;
   const client = clientUrl(member);
   const own = node("member", name, name, { client, peer: peerUrl(member) });
   return { nodes: [own], links: [{ kind: "store", from: hostId(name), to: own.id, facts: { url: client } }] };
 }
 
-/** The links between the members of a cluster in a topology. */
-export const etcdPeersPart = (members: readonly MemberIdentity[]): TopologyPart =>
-  meshPart(
-    "peer",
-    members.map((member) => ({ ...member, name: member.memberName })),
-    ({ name }) => name,
-    (_, to) => ({ url: peerUrl(to) }),
-  );
-
-/** An overlay network in a topology, on one of its hosts. */
-export const overlayNetworkPart = (name: string, subnet: string, on: string): TopologyPart =>
-  networkPart(name, { driver: "overlay", subnet }, on);
-
-/** The tunnels between its hosts in a topology. */
-export const overlayTunnelsPart = (
+/** An overlay network in a topology: a bridge on each host, and the tunnels between them. */
+export const overlayNetworkParts = (
   name: string,
+  subnet: string,
   hosts: readonly { readonly name: string; readonly address: string }[],
-): TopologyPart =>
+): TopologyPart[] => [
+  ...hosts.map((host) => networkPart(name, { driver: "overlay", subnet }, host.name)),
   meshPart(
     "vxlan",
     hosts,
     () => name,
     (from, to) => ({ fromAddress: from.address, toAddress: to.address, port: `${PORTS.vxlan}/udp` }),
-  );
+  ),
+];

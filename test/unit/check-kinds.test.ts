@@ -1,9 +1,13 @@
 import assert from "node:assert/strict";
+import { globSync } from "node:fs";
+import { basename, join } from "node:path";
 import { KINDS } from "../../lab/checks/kinds.ts";
+import { PROJECT } from "../../toolchain/environment.ts";
 
 describe("the kinds of checks", () => {
-  it("are named like their files", () => {
-    assert.ok(Object.hasOwn(KINDS, "ping"));
+  it("are all in the list, and named like their files", () => {
+    const files = globSync("*.ts", { cwd: join(PROJECT, "lab", "checks", "kinds") });
+    assert.deepEqual(Object.keys(KINDS).sort(), files.map((file) => basename(file, ".ts")).sort());
     for (const [name, { schema }] of Object.entries(KINDS)) assert.equal(schema.shape.kind?.value, name);
   });
 

@@ -19,9 +19,3 @@ export default checkKind("attached", fields, {
     return { passed, actual: found.join(", ") || "on no network" };
   },
 });
-
-declare module "../kind.ts" {
-  interface Fields {
-    attached: typeof fields;
-  }
-}

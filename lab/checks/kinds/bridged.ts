@@ -25,9 +25,3 @@ export default checkKind("bridged", fields, {
     return { passed: port.master === bridge, actual: `eth0@if${index} is ${port.name}, ${of}` };
   },
 });
-
-declare module "../kind.ts" {
-  interface Fields {
-    bridged: typeof fields;
-  }
-}

@@ -20,9 +20,3 @@ export default checkKind("certificates", fields, {
     return { passed: findings.every(({ level }) => level !== "problem"), actual: said.join("; ") };
   },
 });
-
-declare module "../kind.ts" {
-  interface Fields {
-    certificates: typeof fields;
-  }
-}

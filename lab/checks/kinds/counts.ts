@@ -53,9 +53,3 @@ async function isVisited(url: string, signal: AbortSignal): Promise<boolean> {
   await setTimeout(LOOK_MS, undefined, { signal });
   return (await visit(url, signal)) > first + 1;
 }
-
-declare module "../kind.ts" {
-  interface Fields {
-    counts: typeof fields;
-  }
-}

@@ -29,9 +29,3 @@ export default checkKind("dns", fields, {
     return { passed: answer === wanted, actual: answer ? `${name} is ${answer}` : `${name} is unknown` };
   },
 });
-
-declare module "../kind.ts" {
-  interface Fields {
-    dns: typeof fields;
-  }
-}

@@ -20,9 +20,3 @@ export default checkKind("driver", fields, {
     return { passed: found === expect, actual: `the network ${name} has driver ${found}` };
   },
 });
-
-declare module "../kind.ts" {
-  interface Fields {
-    driver: typeof fields;
-  }
-}

@@ -43,9 +43,3 @@ export default checkKind("duplicate", fields, {
     return { passed: refused !== null, actual: refused?.[0] ?? `not refused: ${said?.slice(-80) ?? "no answer"}` };
   },
 });
-
-declare module "../kind.ts" {
-  interface Fields {
-    duplicate: typeof fields;
-  }
-}

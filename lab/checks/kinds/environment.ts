@@ -12,9 +12,3 @@ export default checkKind("environment", fields, {
     return { passed: value === expect, actual: value === undefined ? `${variable} unset` : `${variable}=${value}` };
   },
 });
-
-declare module "../kind.ts" {
-  interface Fields {
-    environment: typeof fields;
-  }
-}

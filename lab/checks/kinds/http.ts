@@ -25,9 +25,3 @@ export default checkKind("http", fields, {
     return { passed: line !== undefined, actual: line ?? `another page at ${url}: ${body.trim().slice(0, 60)}` };
   },
 });
-
-declare module "../kind.ts" {
-  interface Fields {
-    http: typeof fields;
-  }
-}

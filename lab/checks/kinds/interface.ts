@@ -22,9 +22,3 @@ export default checkKind("interface", fields, {
     return { passed: state === wanted, actual: `${name} ${state}` };
   },
 });
-
-declare module "../kind.ts" {
-  interface Fields {
-    interface: typeof fields;
-  }
-}

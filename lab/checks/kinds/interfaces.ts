@@ -25,9 +25,3 @@ export default checkKind("interfaces", fields, {
     }
   },
 });
-
-declare module "../kind.ts" {
-  interface Fields {
-    interfaces: typeof fields;
-  }
-}

@@ -33,9 +33,3 @@ export default checkKind("macvlan", fields, {
     return { passed, actual: `eth0 has ${mac}, mode ${mode ?? "unknown"}; its parent is ${whose}` };
   },
 });
-
-declare module "../kind.ts" {
-  interface Fields {
-    macvlan: typeof fields;
-  }
-}

@@ -49,9 +49,3 @@ export default checkKind("namesake", fields, {
     return { passed: isFirst && addresses.length === 2, actual: `let in: ${container} is ${addresses.join(" and ")}` };
   },
 });
-
-declare module "../kind.ts" {
-  interface Fields {
-    namesake: typeof fields;
-  }
-}

@@ -31,9 +31,3 @@ export default checkKind("ping", fields, {
     return { passed: answer === expect, actual: `${answer} from ${address}${size ? ` to ${size} bytes` : ""}` };
   },
 });
-
-declare module "../kind.ts" {
-  interface Fields {
-    ping: typeof fields;
-  }
-}

@@ -19,9 +19,3 @@ export default checkKind("private", fields, {
     return { passed: range !== undefined, actual: `${address}, ${range ? `private, of ${range}` : "public"}` };
   },
 });
-
-declare module "../kind.ts" {
-  interface Fields {
-    private: typeof fields;
-  }
-}

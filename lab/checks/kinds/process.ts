@@ -28,9 +28,3 @@ export default checkKind("process", fields, {
     return { passed: missing.length === 0, actual };
   },
 });
-
-declare module "../kind.ts" {
-  interface Fields {
-    process: typeof fields;
-  }
-}

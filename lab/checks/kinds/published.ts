@@ -17,9 +17,3 @@ export default checkKind("published", fields, {
     return { passed, actual: found.join(", ") || "nothing published" };
   },
 });
-
-declare module "../kind.ts" {
-  interface Fields {
-    published: typeof fields;
-  }
-}

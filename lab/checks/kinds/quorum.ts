@@ -36,9 +36,3 @@ export default checkKind("quorum", fields, {
     return problems === "" ? { passed: isWhole, actual: `healthy, ${alive}` } : failed(`quorum, ${alive}`);
   },
 });
-
-declare module "../kind.ts" {
-  interface Fields {
-    quorum: typeof fields;
-  }
-}

@@ -18,9 +18,3 @@ export default checkKind("shared", fields, {
     return { passed: distinct.length === 1 && !distinct[0]?.startsWith("none"), actual: distinct.join(", ") };
   },
 });
-
-declare module "../kind.ts" {
-  interface Fields {
-    shared: typeof fields;
-  }
-}

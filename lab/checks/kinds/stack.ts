@@ -23,9 +23,3 @@ export default checkKind("stack", fields, {
       : { passed: expect === "own", actual: `${inside}, the host's is ${outside}` };
   },
 });
-
-declare module "../kind.ts" {
-  interface Fields {
-    stack: typeof fields;
-  }
-}

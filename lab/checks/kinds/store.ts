@@ -21,9 +21,3 @@ export default checkKind("store", fields, {
     };
   },
 });
-
-declare module "../kind.ts" {
-  interface Fields {
-    store: typeof fields;
-  }
-}

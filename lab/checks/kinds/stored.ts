@@ -21,9 +21,3 @@ export default checkKind("stored", fields, {
     return { passed: kept === id && name === network, actual: `${name} is ${kept.slice(0, 24)} in etcd` };
   },
 });
-
-declare module "../kind.ts" {
-  interface Fields {
-    stored: typeof fields;
-  }
-}

@@ -44,9 +44,3 @@ export default checkKind("swarmNetwork", fields, {
     return { passed, actual };
   },
 });
-
-declare module "../kind.ts" {
-  interface Fields {
-    swarmNetwork: typeof fields;
-  }
-}

@@ -47,9 +47,3 @@ function problemOf(
     ...missingLabels(labels, node.labels).map((label) => `${name} does not have the label ${label}`),
   ];
 }
-
-declare module "../kind.ts" {
-  interface Fields {
-    swarmNodes: typeof fields;
-  }
-}

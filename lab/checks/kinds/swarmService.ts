@@ -43,9 +43,3 @@ function foundOf({ on, state, problem }: Pick<SwarmTask, "state" | "problem"> & 
   if (NO_IMAGE.test(problem) && on !== undefined) return [{ id: "no-image", on }];
   return ON_ITS_WAY.includes(state) ? [{ id: "task-on-its-way", on }] : [];
 }
-
-declare module "../kind.ts" {
-  interface Fields {
-    swarmService: typeof fields;
-  }
-}

@@ -28,9 +28,3 @@ async function probeTcpFrom(sessions: HostSessions, from: Source, host: string, 
   if (code === undefined) throw new ProbeError("no shell runs there");
   return code === "0" ? "open" : code === "124" ? "silent" : "refused";
 }
-
-declare module "../kind.ts" {
-  interface Fields {
-    tcp: typeof fields;
-  }
-}

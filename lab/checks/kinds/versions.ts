@@ -19,9 +19,3 @@ export default checkKind("versions", fields, {
     return { passed, actual: `etcd ${distinct.join(" and ")}` };
   },
 });
-
-declare module "../kind.ts" {
-  interface Fields {
-    versions: typeof fields;
-  }
-}

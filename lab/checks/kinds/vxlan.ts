@@ -34,9 +34,3 @@ export default checkKind("vxlan", fields, {
     return { passed: sent >= REQUESTS, actual: found };
   },
 });
-
-declare module "../kind.ts" {
-  interface Fields {
-    vxlan: typeof fields;
-  }
-}

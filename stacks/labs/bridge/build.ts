@@ -25,7 +25,7 @@ type Named = Pick<Made, "base" | "name">;
  * Rows 1 to 4 of the tutorial: two containers on the engine's default bridge, two on a user-defined one, and an outside
  * host that returns each client's source address.
  */
-export default function (lab: Lab, settings: LabSettings["bridge"], shared: Shared): LabOutputs {
+export function buildBridge(lab: Lab, settings: LabSettings["bridge"], shared: Shared): LabOutputs {
   const box = (base: string, on: Network) => lab.container(base, { image: "box", hostname: base, network: on });
   const [test5, test6] = [box("test5", ENGINE.bridge), box("test6", ENGINE.bridge)];
   const own = lab.network("bridge", "bridge-net", settings);

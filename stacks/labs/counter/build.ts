@@ -9,7 +9,7 @@ import { hitCounterParts } from "../../topology/ofComponents.ts";
 import type { LabSettings } from "../index.ts";
 
 /** Row 8 of the tutorial: a Flask application that counts its visits in redis; the one published, the other not. */
-export default function (
+export function buildCounter(
   lab: Lab,
   settings: LabSettings["counter"],
   { publishAddress, image, reservation }: Shared,

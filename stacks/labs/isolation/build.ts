@@ -6,7 +6,7 @@ import { reachableAddress } from "../../settings/config.ts";
 import type { LabSettings } from "../index.ts";
 
 /** Row 7 of the tutorial: a container with only a loopback, and one on the host's network. */
-export default function (lab: Lab, { port }: LabSettings["isolation"], { publishAddress }: Shared): LabOutputs {
+export function buildIsolation(lab: Lab, { port }: LabSettings["isolation"], { publishAddress }: Shared): LabOutputs {
   const address = reachableAddress(publishAddress);
   const test10 = lab.container("test10", { image: "box", hostname: "test10", network: ENGINE.none });
   const test11 = lab.container("test11", {

@@ -18,7 +18,7 @@ interface Names {
 }
 
 /** Row 5 of the tutorial: a legacy link resolves names in one direction, a user-defined network in both. */
-export default function (lab: Lab, settings: LabSettings["links"], { image }: Shared): LabOutputs {
+export function buildLinks(lab: Lab, settings: LabSettings["links"], { image }: Shared): LabOutputs {
   const listening = {
     image: "box",
     listens: PORT,

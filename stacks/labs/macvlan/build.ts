@@ -29,7 +29,11 @@ interface OnLan extends Pick<Made, "base" | "name"> {
  * Row 10: two containers directly on a LAN. The LAN is the lab's own veth pair, so that no network card of the host is
  * touched: one end is the parent of a macvlan network, at the other end is a machine with a web server.
  */
-export default function (lab: Lab, { subnet, ipRange, addresses }: LabSettings["macvlan"], shared: Shared): LabOutputs {
+export function buildMacvlan(
+  lab: Lab,
+  { subnet, ipRange, addresses }: LabSettings["macvlan"],
+  shared: Shared,
+): LabOutputs {
   const { parent, output, machine } = lanOf(lab, subnet, shared);
   const lan = { address: addresses.machine, of: machine };
   const name = lab.named("macvlan-net");

@@ -16,7 +16,7 @@ import type { LabSettings } from "../index.ts";
 type Pair = readonly [string, string];
 
 /** Rows 3.2 to 3.5 of the tutorial: two network namespaces and a veth pair between them, like that of a container. */
-export default function (
+export function buildNamespaces(
   lab: Lab,
   settings: LabSettings["namespaces"],
   { identity, reservation, hosts }: Shared,

@@ -1,84 +1,85 @@
 import { ClusterStoreEngine } from "../../../components/cluster-store-engine/ClusterStoreEngine.ts";
 import { EtcdCluster } from "../../../components/etcd-cluster/EtcdCluster.ts";
 import { ImageCopy } from "../../../components/image-copy/ImageCopy.ts";
+import { lastHostAddress } from "../../../components/lib/cidr.ts";
 import { GWBRIDGE } from "../../../components/lib/dockerNames.ts";
 import { ownerOf } from "../../../components/lib/identity.ts";
 import { OverlayNetwork } from "../../../components/overlay-network/OverlayNetwork.ts";
-import { DEMO, OUTSIDER } from "../../checks/overlay.ts";
+import { DEMO, OUTSIDER, overlayContainer } from "../../checks/overlay.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
-import type { Lab, Network } from "../../environment/lab.ts";
-import { accessTo, type LabHost } from "../../environment/labHosts.ts";
-import { overlayContainers, type SuppliedHost } from "../../environment/overlayContainers.ts";
+import { ENGINE, type Lab, TINY } from "../../environment/lab.ts";
+import { accessTo, containerHost } from "../../environment/labHosts.ts";
 import type { Shared } from "../../environment/shared.ts";
-import { etcdMemberPart, etcdPeersPart, overlayNetworkPart, overlayTunnelsPart } from "../../topology/ofComponents.ts";
+import { etcdClusterParts, overlayNetworkParts } from "../../topology/ofComponents.ts";
 import type { LabSettings } from "../index.ts";
 import { overlayChecks } from "./checks.ts";
 
-type Settings = LabSettings["overlay"];
+/** Row 9 of the tutorial: one network across hosts, whose engines keep it in an etcd cluster. */
+export function buildOverlay(lab: Lab, settings: LabSettings["overlay"], shared: Shared): LabOutputs {
+  const { network: subnet, supervisor, archive, certificates, listen } = settings;
+  const owner = ownerOf(shared.identity);
+  const inLab = { parent: lab };
 
-/**
- * Row 9 of the tutorial: on each host a member of one etcd cluster and an engine that keeps its networks in it; an
- * overlay network, which all of them know, and on each host a container of it.
- */
-export default function (lab: Lab, settings: Settings, shared: Shared): LabOutputs {
-  const image = shared.image("tiny");
-  const hosts = shared.hosts().map((host): SuppliedHost => {
-    const tiny = new ImageCopy(`tiny-${host.name}`, { image, host: host.ssh }, { parent: lab });
-    return { ...host, tiny };
+  // The hosts: the user's own, or practice nodes. On those etcd has no TLS by default, as in the tutorial.
+  const hosts = shared.hosts();
+  const tls = settings.tls ?? hosts.every(({ ssh }) => ssh.resource === undefined);
+
+  // etcd: one member on each host.
+  const members = hosts.map(({ name, address, ssh }) => ({ memberName: name, address, host: ssh, tls }));
+  const etcd = new EtcdCluster(
+    "etcd",
+    {
+      members,
+      tls,
+      owner,
+      supervisor,
+      source: archive ? { kind: "archive", ...archive } : { kind: "package" },
+      rotation: certificates.rotation,
+      certificateDays: certificates.days,
+    },
+    inLab,
+  );
+
+  // The engines: each keeps its networks in the member on its own host.
+  const { token: clusterToken, caCertificate, clientCertificate, clientKey } = etcd;
+  const engines = hosts.map(({ name, address, ssh: host }) => {
+    const endpoint = etcd.clientUrls.apply((urls) => urls[name] ?? "");
+    const { store } = new ClusterStoreEngine(
+      name,
+      { host, address, listen, owner, endpoint, clusterToken, caCertificate, clientCertificate, clientKey },
+      inLab,
+    );
+    return { host, address, store };
   });
-  const tls = usesTls(settings, hosts);
-  const members = hosts.map(memberOf(tls));
-  const { network, networkId, quorum } = overlayNetwork(lab, { ...settings, tls }, shared, hosts);
-  const { containers } = overlayContainers(lab, hosts, network, networkId, settings.network);
-  lab.record(etcdPeersPart(members), overlayTunnelsPart(DEMO, hosts));
 
+  // The network: one engine creates it, and the others find it in etcd.
+  const demo = new OverlayNetwork(
+    DEMO,
+    { networkName: DEMO, subnet, engines, clusterToken, labels: lab.labels },
+    inLab,
+  );
+  const network = { name: DEMO, networkName: demo.networkName, beside: GWBRIDGE };
+
+  // The containers: test12 on the first host, test13 on the second, and so on.
+  const places = hosts.map((host) => {
+    const tiny = new ImageCopy(`tiny-${host.name}`, { image: shared.image("tiny"), host: host.ssh }, inLab);
+    return containerHost(lab, host, tiny.imageId, demo.networkId);
+  });
+  const containers = places.map((place, index) => {
+    const name = overlayContainer(index);
+    // Fixed, because engines keep sending an address's packets to a lost host. From the end, because they hand out the first free one.
+    const address = lastHostAddress(subnet, index + 1);
+    lab.container(name, { ...TINY, hostname: name, network, address }, place);
+    return { container: name, on: place.on };
+  });
+  // One that is not on the network, and must not reach them.
+  lab.container(OUTSIDER, { ...TINY, network: ENGINE.bridge }, places[0]);
+
+  lab.record(...etcdClusterParts(members), ...overlayNetworkParts(DEMO, subnet, hosts));
   return {
     urls: {},
     hosts: Object.fromEntries(hosts.map((host) => [host.name, accessTo(host)])),
     checks: overlayChecks(members, containers, OUTSIDER),
-    quorum,
+    quorum: etcd.quorum,
   };
 }
-
-/** The network of all hosts, the etcd cluster that it is kept in, and the store of each host's engine. */
-function overlayNetwork(
-  lab: Lab,
-  settings: Settings & { readonly tls: boolean },
-  { identity }: Shared,
-  hosts: readonly SuppliedHost[],
-): Pick<OverlayNetwork, "networkId"> & Pick<EtcdCluster, "quorum"> & { readonly network: Network } {
-  const options = { parent: lab };
-  const owner = ownerOf(identity);
-  const { tls } = settings;
-  const members = hosts.map((host) => ({ ...memberOf(tls)(host), host: host.ssh }));
-  const cluster = new EtcdCluster("etcd", { members, tls, owner, ...etcdSettings(settings) }, options);
-  const { clientUrls, token: clusterToken, caCertificate, clientCertificate, clientKey } = cluster;
-  const credentials = { caCertificate, clientCertificate, clientKey };
-  const engines = hosts.map(({ name, address, ssh: host }) => {
-    const endpoint = clientUrls.apply((urls) => urls[name] ?? "");
-    const args = { host, endpoint, clusterToken, address, listen: settings.listen, owner, ...credentials };
-    return { host, store: new ClusterStoreEngine(name, args, options).store, address };
-  });
-  const subnet = settings.network;
-  const args = { networkName: DEMO, subnet, engines, clusterToken, labels: lab.labels };
-  const { networkName, networkId } = new OverlayNetwork(DEMO, args, options);
-  for (const host of hosts) {
-    lab.record(etcdMemberPart(memberOf(tls)(host)), overlayNetworkPart(DEMO, subnet, host.name));
-  }
-  return { network: { name: DEMO, networkName, beside: GWBRIDGE }, networkId, quorum: cluster.quorum };
-}
-
-const memberOf =
-  (tls: boolean) =>
-  ({ name, address }: LabHost) => ({ memberName: name, address, tls });
-
-/** Whether etcd talks TLS. Practice nodes are the tutorial's lesson, whose etcd does not. */
-const usesTls = ({ tls }: Settings, hosts: readonly LabHost[]): boolean =>
-  tls ?? hosts.every(({ ssh }) => ssh.resource === undefined);
-
-const etcdSettings = ({ supervisor, archive, certificates }: Settings) => ({
-  supervisor,
-  source: archive ? ({ kind: "archive", ...archive } as const) : ({ kind: "package" } as const),
-  rotation: certificates.rotation,
-  certificateDays: certificates.days,
-});

@@ -10,7 +10,7 @@ const WELCOME = "Welcome to nginx!";
 const CAPABILITIES = ["CHOWN", "DAC_OVERRIDE", "NET_BIND_SERVICE", "SETGID", "SETUID"];
 
 /** Row 6 of the tutorial: nginx that is reachable only at its container address, and nginx with a published port. */
-export default function (lab: Lab, settings: LabSettings["ports"], { publishAddress }: Shared): LabOutputs {
+export function buildPorts(lab: Lab, settings: LabSettings["ports"], { publishAddress }: Shared): LabOutputs {
   const publish = { address: publishAddress, port: settings.port };
   const nginx = {
     image: "nginx",

@@ -8,27 +8,28 @@ import { labelList } from "../../../components/lib/labels.ts";
 import { SwarmCluster } from "../../../components/swarm-cluster/SwarmCluster.ts";
 import { SwarmNetwork } from "../../../components/swarm-network/SwarmNetwork.ts";
 import { SwarmService } from "../../../components/swarm-service/SwarmService.ts";
-import { DEMO, OUTSIDER } from "../../checks/overlay.ts";
+import { DEMO, OUTSIDER, overlayContainer } from "../../checks/overlay.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
-import type { ContainerHost, Lab, Network } from "../../environment/lab.ts";
-import { accessTo, type LabHost } from "../../environment/labHosts.ts";
-import { overlayContainers, type SuppliedHost } from "../../environment/overlayContainers.ts";
+import { type ContainerHost, ENGINE, type Lab, type Network, TINY } from "../../environment/lab.ts";
+import { accessTo, containerHost, type LabHost } from "../../environment/labHosts.ts";
 import type { Shared } from "../../environment/shared.ts";
 import { EVERY_ADDRESS } from "../../settings/fields.ts";
 import { isSwarmPublished } from "../../settings/publicAddresses.ts";
-import { overlayNetworkPart, overlayTunnelsPart } from "../../topology/ofComponents.ts";
+import { overlayNetworkParts } from "../../topology/ofComponents.ts";
 import { containerPart, publishPart } from "../../topology/parts.ts";
 import type { LabSettings } from "../index.ts";
 import { SERVICES, STORE_LABEL, swarmChecks } from "./checks.ts";
 import { HITS, POOL_PREFIX } from "./description.ts";
 
 type Settings = LabSettings["swarm"];
+/** A host, and the image of its containers on its engine. */
+type SuppliedHost = LabHost & { readonly tiny: ImageCopy };
 
 /**
  * Rows 9.5 to 9.8 of the tutorial, and the application of row 8, on engines in Swarm mode: the managers keep the network, and
  * decide where the tasks of a service run.
  */
-export default function (lab: Lab, settings: Settings, shared: Shared): LabOutputs {
+export function buildSwarm(lab: Lab, settings: Settings, shared: Shared): LabOutputs {
   const hosts = shared.hosts().map((host): SuppliedHost => ({ ...host, tiny: copyOf(lab, shared, "tiny", host) }));
   const [first] = hosts;
   if (!first) throw new Error("expected at least one member");
@@ -36,12 +37,18 @@ export default function (lab: Lab, settings: Settings, shared: Shared): LabOutpu
 
   const { clusterId } = swarmOf(lab, settings, shared, hosts);
   const { network, networkId } = networkIn(lab, settings, hosts, clusterId);
-  const { engines, containers } = overlayContainers(lab, hosts, network, networkId);
+  const engines = hosts.map((host) => containerHost(lab, host, host.tiny.imageId, networkId));
+  const containers = engines.map((engine, index) => {
+    const name = overlayContainer(index);
+    lab.container(name, { ...TINY, hostname: name, network }, engine);
+    return { container: name, on: engine.on };
+  });
+  lab.container(OUTSIDER, { ...TINY, network: ENGINE.bridge }, engines[0]);
   for (const engine of settings.services ? engines.slice(0, 1) : []) {
     hitCounter(lab, settings, shared, { hosts, first, engine, clusterId, network, isPublished });
   }
-  lab.record(overlayTunnelsPart(DEMO, hosts));
 
+  lab.record(...overlayNetworkParts(DEMO, settings.network, hosts));
   return {
     urls: settings.services && isPublished ? { counter: `http://${first.address}:${settings.port}/` } : {},
     hosts: Object.fromEntries(hosts.map((host) => [host.name, accessTo(host)])),
@@ -94,7 +101,6 @@ function networkIn(
     { networkName: DEMO, manager: first.ssh, clusterId, subnet, users, labels: lab.labels },
     { parent: lab },
   );
-  for (const { name } of hosts) lab.record(overlayNetworkPart(DEMO, subnet, name));
   return { network: { name: DEMO, networkName, beside: GWBRIDGE }, networkId };
 }
 
