@@ -39,10 +39,10 @@ export function loginProblem(login: {
     return `port of ${address}: expected 1 to 65535, ${got(port)}`;
   }
   if (/\p{Cc}/u.test(keyFile)) return `key file for ${address}: expected a path, ${got(keyFile)}`;
-  return /^ssh-ed25519 [^\s%'"\\]+/.test(hostKey)
-    ? undefined
-    : `host key: expected ssh-ed25519 and the key, ${got(hostKey)}`;
+  return isHostKey(hostKey) ? undefined : `host key: expected ssh-ed25519 and the key, ${got(hostKey)}`;
 }
+
+export const isHostKey = (text: string): boolean => /^ssh-ed25519 [^\s%'"\\]+/.test(text);
 
 /** A jump host without the fields that only the provider uses. */
 export function withoutKey<T extends { readonly privateKey?: unknown }>(jump: T): Omit<T, "privateKey"> {

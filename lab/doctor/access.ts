@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
-import { statSync } from "node:fs";
 import { jumpCommand } from "../../components/lib/sshOptions.ts";
 import type { HostAccess, JumpAccess } from "../../stacks/checks/schema.ts";
-import { agentProblem, isPublic } from "../../stacks/settings/userKey.ts";
+import { keyFileProblem } from "../../stacks/settings/keyFile.ts";
+import { agentProblem } from "../../stacks/settings/userKey.ts";
 import { attempt, errorTail, run, TimeoutError } from "../../toolchain/run.ts";
 import { type Finding, problem } from "../observe/finding.ts";
 import { askOverSsh, inCheckout, LoginShellError } from "../observe/overSsh.ts";
@@ -112,27 +112,16 @@ async function keyProblemOf(host: JumpAccess | HostAccess): Promise<Finding | un
 
 /** What is wrong with the file of a private key, as ssh without a terminal and Pulumi see it. */
 async function keyProblem(file: string): Promise<Finding | undefined> {
-  const wrong = (what: string, fix: string, why = "required for SSH login") => problem("ssh-key", what, { why, fix });
-  const stat = statSync(file, { throwIfNoEntry: false });
-  if (!stat) return wrong(`the private key ${file} does not exist`, "set keyFile to an existing private key");
-  if (isPublic((await attempt("head", ["-c", "200", file])) ?? "")) {
-    return wrong(`${file} is a public key`, `name the private one, often ${file.replace(/\.pub$/, "")}`);
-  }
-  const mode = stat.mode & 0o777;
-  if (stat.uid === process.getuid?.() && (mode & 0o077) !== 0) {
-    const what = `the private key ${file} has mode ${mode.toString(8).padStart(4, "0")}`;
-    return wrong(what, `chmod 600 ${file}`, "ssh takes no key that others may read");
-  }
-  const said = await run("ssh-keygen", ["-y", "-P", "", "-f", file], { timeoutMs: 5_000 }).then(
-    () => "",
-    (error) => errorTail(error, 1),
+  const why = "required for SSH login";
+  const known = keyFileProblem(file);
+  if (known) return problem("ssh-key", known.what, { why, fix: known.fix });
+  return run("ssh-keygen", ["-y", "-P", "", "-f", file], { timeoutMs: 5_000 }).then(
+    () => undefined,
+    (error) => {
+      const what = `${file} is not a private key that ssh can read: ${errorTail(error, 1)}`;
+      return problem("ssh-key", what, { why, fix: "set keyFile to a private key" });
+    },
   );
-  if (said === "") return undefined;
-  if (!/incorrect passphrase/.test(said)) {
-    return wrong(`${file} is not a private key that ssh can read: ${said}`, "set keyFile to a private key");
-  }
-  const fix = `load it into an ssh agent and leave keyFile out: ssh-add ${file}; or make one without: ssh-keygen -t ed25519 -N '' -f ${file}-dockernet`;
-  return wrong(`the private key ${file} is protected by a passphrase`, fix, "scripts run without a terminal");
 }
 
 /** What sshd sends in place of a banner to an address that it does not serve now; the second one before 9.8. */

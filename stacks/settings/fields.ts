@@ -9,7 +9,7 @@ import {
   withoutPrefix,
 } from "../../components/lib/cidr.ts";
 import { LOOPBACK, reservedProblem } from "../../components/lib/ranges.ts";
-import { isUser } from "../../components/lib/sshOptions.ts";
+import { isHostKey, isUser } from "../../components/lib/sshOptions.ts";
 import { expected } from "./words.ts";
 
 /** How many hosts the labs may have: a practice node each, or one of the user's. */
@@ -96,7 +96,7 @@ const hostName = expected("a name of 1 to 63 letters, digits and hyphens");
 export const expectedHostKey = (whose: string): string =>
   `expected the ${whose}'s ed25519 host key, as ssh-keyscan -t ed25519 shows it`;
 const hostKey = (whose: string) =>
-  z.string({ error: expectedHostKey(whose) }).regex(/^ssh-ed25519 \S+/, expected("ssh-ed25519 and the key"));
+  z.string({ error: expectedHostKey(whose) }).refine(isHostKey, expected("ssh-ed25519 and the key"));
 
 /** A jump host. What is left out comes from the `ProxyJump` of `sshConfig`, where that has one. */
 const jump = z.strictObject({

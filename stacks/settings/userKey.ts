@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, statSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { relative } from "node:path";
+import { isLocked, isPublic, keyFileProblem } from "./keyFile.ts";
 import { inHome, pathOf, SSH_MS, type SshConfig } from "./sshConfig.ts";
 import { readUserFile } from "./userFile.ts";
 
@@ -14,23 +15,9 @@ export interface UserKey {
 export const keyOfFile = (file: string): UserKey => keyAt(inHome(file));
 
 function keyAt(path: string): UserKey {
-  const key = read(path);
-  if (isPublic(key)) {
-    throw new Error(`keyFile: ${path} is a public key; expected the private one, often ${path.replace(/\.pub$/, "")}`);
-  }
-  if (isLocked(key)) {
-    throw new Error(
-      `keyFile: ${path} is protected by a passphrase, and Pulumi has no terminal to ask for it; load it into an ssh agent (ssh-add ${path}) and leave keyFile out, or use a key without one`,
-    );
-  }
-  const mode = statSync(path).mode & 0o777;
-  // ssh ignores such a file, and then reports only that the login failed.
-  if ((mode & 0o077) !== 0) {
-    throw new Error(
-      `keyFile: ${path} is open to others (mode 0${mode.toString(8)}), and ssh wants it closed: chmod 600 ${path}`,
-    );
-  }
-  return { keyFile: inProject(path), privateKey: key };
+  const problem = keyFileProblem(path);
+  if (problem) throw new Error(`keyFile: ${problem.what}; ${problem.fix}`);
+  return { keyFile: inProject(path), privateKey: read(path) };
 }
 
 /**
@@ -85,16 +72,6 @@ function read(path: string): string {
   } catch (error) {
     throw new Error(`keyFile: ${(error as Error).message}`);
   }
-}
-
-/** Whether the text of a key is that of a public key. */
-export const isPublic = (key: string): boolean => /^(ssh-|ecdsa-|sk-|-----BEGIN PUBLIC KEY)/.test(key);
-
-/** Whether a private key is encrypted: OpenSSH's format names the cipher first (PROTOCOL.key), PEM has a header. */
-function isLocked(key: string): boolean {
-  const body = /-----BEGIN OPENSSH PRIVATE KEY-----([^-]+)/.exec(key)?.[1];
-  if (body === undefined) return /^Proc-Type: 4,ENCRYPTED|BEGIN ENCRYPTED PRIVATE KEY/m.test(key);
-  return !Buffer.from(body, "base64").toString("latin1").startsWith("openssh-key-v1\0\0\0\0\x04none");
 }
 
 /** Makes a path in the project's folder, where Pulumi runs the program, relative: another clone may use the state. */

@@ -107,7 +107,7 @@ describe("parseConfig", () => {
           for (const line of lines.filter((each) => !/: E[A-Z]+: /.test(each))) {
             assert.match(
               line,
-              /^ {2}[\w.]+: (expected |no such setting|\S+ cannot be used|.* overlaps )/,
+              /^ {2}[\w.]+: (expected |no such setting|\S+ (cannot be used|does not exist)|.* overlaps )/,
               `${path}: ${line}`,
             );
             assert.doesNotMatch(
