@@ -4,9 +4,10 @@ import type { Source, Target } from "../checks/fields.ts";
 import { type Check, participantsOf } from "../checks/kinds.ts";
 import { endOf } from "../checks/participants.ts";
 import { settingsThatSpoil, unfitOn } from "../observe/engineVerdicts.ts";
-import { distinct, type Finding, problem } from "../observe/finding.ts";
+import { distinct, type Finding } from "../observe/finding.ts";
 import { observe } from "../observe/observe.ts";
 import { type Context, environmentHost, namesOf } from "./context.ts";
+import { foreignInterfaces } from "./foreign.ts";
 import { gossipFaults, memberFaults, storedFaults } from "./host.ts";
 import { type Named, objectFaults } from "./object.ts";
 import { firewallFaults, hostPortFaults, listenerFaults, type Traffic } from "./packet.ts";
@@ -108,8 +109,5 @@ async function packetFaults(
 
 async function extraInterface(context: Context, at: Source, name: string): Promise<Finding[]> {
   const host = environmentHost(context, typeof at === "object" && "host" in at ? at.host : undefined);
-  const found = (await observe(host.session).interfaces()).find((each) => each.name === name);
-  if (!found) return [];
-  const what = `${host.name} has an interface ${name} of its own (number ${found.index}, ${found.kind ?? "of no kind"}, ${found.state}), and the lab's is in a namespace: created by hand`;
-  return [problem("interface-extra", what, `ip link delete ${name}`)];
+  return foreignInterfaces(host.name, [name], await observe(host.session).interfaces());
 }

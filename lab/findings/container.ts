@@ -5,8 +5,10 @@ import { observe } from "../observe/observe.ts";
 import { cableFaults } from "./cable.ts";
 import { type Context, type EnvironmentHost, upAgain } from "./context.ts";
 import { type Expected, expectedOf } from "./expected.ts";
+import { foreignObject } from "./foreign.ts";
 import { hostFaults } from "./host.ts";
 import { hostsFileFaults } from "./hostsFile.ts";
+import { presenceOf } from "./presence.ts";
 import { isTask } from "./swarm.ts";
 
 /** What is wrong with a container of an environment, the likeliest cause first. */
@@ -16,8 +18,7 @@ export async function containerFaults(context: Context, host: EnvironmentHost, n
   // The managers know why: they start another container for a task, and never the same one again.
   const isLostTask = !container?.running && isTask(context, name);
   if (!container || isLostTask) {
-    const down = await hostFaults(host);
-    if (down.length > 0) return down;
+    if ((await presenceOf(host, "container", name)) === "unknown") return hostFaults(host);
     return isLostTask
       ? [warning("task-missing", `no task of the service ${name} runs on ${host.name}`)]
       : [problem("container-missing", `there is no container ${name} on ${host.name}`, upAgain(context))];
@@ -44,11 +45,11 @@ export async function containerFaults(context: Context, host: EnvironmentHost, n
   ]);
 }
 
-function ownerFaults(context: Context, { name, labels }: Container): Finding[] {
-  if (labels["dockernet.stack"] === context.environment) return [];
-  const what = `the container ${name} was not made by this environment, whose labels it lacks`;
-  return [problem("container-foreign", what, `docker rm --force ${name} && ${upAgain(context)}`)];
-}
+const ownerFaults = (context: Context, container: Container): Finding[] =>
+  foreignObject(context.environment, "container", container).map((each) => ({
+    ...each,
+    fix: `${each.fix} && ${upAgain(context)}`,
+  }));
 
 /** The engine does not list a container of an overlay network on the bridge for its way out. */
 const wantedNetworks = ({ networks }: Pick<Expected, "networks">): string[] =>

@@ -4,13 +4,13 @@ import { type Finding, onHost, problem } from "../observe/finding.ts";
 import { observe } from "../observe/observe.ts";
 import { type Context, type EnvironmentHost, upAgain } from "./context.ts";
 import { hostFaults } from "./host.ts";
+import { presenceOf } from "./presence.ts";
 
 export async function networkFaults(context: Context, host: EnvironmentHost, name: string): Promise<Finding[]> {
   const network = (await observe(host.session).networks()).get(name);
   if (!network) {
-    const down = await hostFaults(host);
-    const what = `there is no network ${name} on ${host.name}`;
-    return down.length > 0 ? down : [problem("network-missing", what, upAgain(context))];
+    if ((await presenceOf(host, "network", name)) === "unknown") return hostFaults(host);
+    return [problem("network-missing", `there is no network ${name} on ${host.name}`, upAgain(context))];
   }
   const { findings } = driverOf(network);
   if (!findings) return [];

@@ -1,5 +1,6 @@
 import { ownerOf, stackLabels } from "../../components/lib/identity.ts";
 import { hostId } from "../../stacks/topology/nodeId.ts";
+import { isListed, markedNamespaces, presenceOf, unexpectedOn } from "../findings/presence.ts";
 import { type Container, ownContainers } from "../observe/containers.ts";
 import { clusterStore, engineVersion } from "../observe/engineInfo.ts";
 import { etcdMember, storeKeys } from "../observe/etcd.ts";
@@ -52,38 +53,31 @@ const NOTHING = {
   ...{ keys: [], missing: [], unexpected: [] },
 };
 
-/** The kinds of objects that the state knows all of. */
-const COMPARED = ["network", "container", "namespace", "member"];
-
 /** Looks at a host. One that does not answer is told as such. */
-export async function inspectHost(
-  environment: string,
-  outputs: Outputs,
-  { name, on, session }: Host,
-): Promise<Inspected> {
+export async function inspectHost(environment: string, outputs: Outputs, host: Host): Promise<Inspected> {
+  const { name, on } = host;
   const known = { host: name, address: on === undefined ? "-" : (outputs.hosts[on]?.address ?? "-") };
   try {
-    return { ...known, seen: true, ...(await objectsOn(environment, outputs, on, session)) };
+    return { ...known, seen: true, ...(await objectsOn(environment, outputs, host)) };
   } catch (error) {
     if (!(error instanceof ProbeError)) throw error;
     return { ...known, seen: false, engine: error.message, ...NOTHING };
   }
 }
 
-async function objectsOn(environment: string, { topology }: Outputs, on: string | undefined, session: HostSession) {
+async function objectsOn(environment: string, { topology }: Outputs, host: Host) {
+  const { on, session } = host;
   const identity = identityOf(environment);
   const labels = stackLabels(identity);
   // What labs have in common, such as docker0, is there with any engine.
-  const expected = topology.nodes.filter(
-    ({ kind, lab, in: inside }) => COMPARED.includes(kind) && lab !== undefined && inside === hostId(on),
-  );
+  const expected = topology.nodes.filter(({ lab, in: inside }) => lab !== undefined && inside === hostId(on));
   const [containers, all] = await Promise.all([session.containers(), session.networks()]);
   const [engine, store, role, volumes, namespaces, member, keys, machines] = await Promise.all([
     engineVersion(session),
     clusterStore(session),
     swarmRole(session),
     volumesOf(session, labels),
-    namespacesOf(session, ownerOf(identity), expected),
+    namespacesOf(environment, host, expected),
     on === undefined ? undefined : etcdMember(session),
     on === undefined ? [] : storeKeys(session),
     on === undefined ? machinesOf(session, ownerOf(identity), machineNames(topology)) : [],
@@ -96,48 +90,29 @@ async function objectsOn(environment: string, { topology }: Outputs, on: string 
       return { ...network, count, ...(overlay && { overlay }) };
     }),
   );
-  const named = (kind: string, names: Iterable<string>): Named[] => [...names].map((name) => ({ kind, name }));
-  const marked = [
-    ...named(
-      "network",
-      networks.map(({ name }) => name),
-    ),
-    ...named(
-      "container",
-      own.map(({ name }) => name),
-    ),
-    ...named(
-      "namespace",
-      namespaces.map(({ name }) => name),
-    ),
-  ];
-  const there = [
-    ...marked,
-    ...named("network", all.keys()),
-    ...named("container", containers.keys()),
-    ...named("member", member ? [member.name] : []),
-  ];
+  const isMissing = async ({ kind, name }: Named) =>
+    isListed(kind) ? (await presenceOf(host, kind, name)) === "missing" : kind === "member" && member?.name !== name;
+  const missing = await Promise.all(expected.map(async (each) => ((await isMissing(each)) ? [each] : [])));
+  const unexpected = await unexpectedOn(environment, topology, host);
   const lost = machines.filter(({ state }) => state !== "running").map(({ name }) => name);
   return {
     engine: engine ?? "no answer",
     store: store?.url || (role === undefined ? "" : `swarm, ${role}`),
     ...{ networks, containers: own, namespaces, volumes, machines, keys, member },
-    missing: [...without(expected, there), ...named("machine", lost)],
-    unexpected: without(marked, expected),
+    missing: [...missing.flat(), ...lost.map((name) => ({ kind: "machine", name }))],
+    unexpected: unexpected.map(({ kind, name }) => ({ kind, name })),
   };
 }
 
-const without = (all: readonly Named[], some: readonly Named[]): Named[] =>
-  all.filter(({ kind, name }) => !some.some((each) => each.kind === kind && each.name === name));
-
-/** The namespaces that the state has, and those whose loopback says that they are the environment's. */
-async function namespacesOf(session: HostSession, owner: string, expected: readonly Named[]) {
-  const { namespaces, inside } = observe(session);
-  const all = (await namespaces()).map(async (name) => ({ name, interfaces: await inside(name) }));
-  const isOwn = ({ name, alias }: Interface) => name === "lo" && alias === owner;
-  return (await Promise.all(all))
-    .filter(({ name, interfaces }) => expected.some((each) => each.name === name) || interfaces.some(isOwn))
-    .map(({ name, interfaces }) => ({ name, interfaces: interfaces.map(({ link: _, ...shown }) => shown) }));
+/** The namespaces that the state has, and those with the environment's mark. */
+async function namespacesOf(environment: string, host: Host, expected: readonly Named[]) {
+  const { namespaces, inside } = observe(host.session);
+  const wanted = [...expected.map(({ name }) => name), ...(await markedNamespaces(environment, host))];
+  const shown = async (name: string) => ({
+    name,
+    interfaces: (await inside(name)).map(({ link: _, ...rest }) => rest),
+  });
+  return Promise.all((await namespaces()).filter((name) => wanted.includes(name)).map(shown));
 }
 
 /** The virtual machines that the state has; none where only root may look. */

@@ -117,9 +117,9 @@ export async function interfacesOf(session: HostSession, enter: readonly string[
   return parseInterfaces((await session.read([...enter, ...LIST])) ?? "[]");
 }
 
-/** Returns the names of a host's named network namespaces (ip-netns(8)). */
-export const namespacesOn = async (session: HostSession): Promise<string[]> =>
-  ((await session.read(["ip", "netns", "list"])) ?? "").split("\n").flatMap((line) => line.split(" ")[0] || []);
+/** Returns the names of a host's named network namespaces (ip-netns(8)); undefined if it does not list them. */
+export const namespacesOn = async (session: HostSession): Promise<string[] | undefined> =>
+  (await session.read(["ip", "netns", "list"]))?.split("\n").flatMap((line) => line.split(" ")[0] || []);
 
 /**
  * Returns, by interface name, the network namespace of the other end of its cable, by name or else number: ip shows the

@@ -60,7 +60,7 @@ export function observe(session: HostSession) {
     interfaces,
     inside,
     cables,
-    namespaces: () => namespacesOn(session),
+    namespaces: async () => (await namespacesOn(session)) ?? [],
     firewall: () => firewallOf(session),
     overlay: ({ id }: Network) => overlayFacts(session, id),
   };

@@ -1,4 +1,5 @@
 import { hostFaults } from "../findings/host.ts";
+import { presenceOf } from "../findings/presence.ts";
 import { type Container, statusOf } from "../observe/containers.ts";
 import { clusterStore } from "../observe/engineInfo.ts";
 import { etcdMember } from "../observe/etcd.ts";
@@ -35,51 +36,43 @@ export async function seeNode({ node, host }: Placed): Promise<Seen> {
     return { state: stateOf(host !== undefined), live: known({ route: host && (await defaultRoute(host.session)) }) };
   }
   if (!host) return UNKNOWN;
-  const { containers, interfaces, namespaces } = observe(host.session);
-  if (kind === "container") return seeContainer((await containers()).get(name));
-  if (kind === "network") return seeNetwork(host, name);
   if (kind === "port") return seePort(host, node);
   if (kind === "member") {
     const member = await etcdMember(host.session);
     return { state: stateOf(member?.healthy === true), live: known({ role: member?.role }) };
   }
-  if (facts.keeper !== undefined) return { ...seeContainer((await containers()).get(facts.keeper)), live: {} };
-  if ((await interfaces()).length === 0) return UNKNOWN;
-  return (await namespaces()).includes(name) ? { state: "up", live: {} } : MISSING;
+  if (facts.keeper !== undefined) return { state: await presenceOf(host, "container", facts.keeper), live: {} };
+  const live = kind === "namespace" ? {} : await (kind === "container" ? containerFacts : networkFacts)(host, name);
+  return { state: await presenceOf(host, kind, name), live };
 }
 
-function seeContainer(container: Container | undefined): Seen {
-  if (!container) return MISSING;
-  const works = container.running && container.health !== "unhealthy";
-  return { state: stateOf(works), live: { id: container.id.slice(0, 12), status: statusOf(container) } };
+async function containerFacts({ session }: Host, name: string): Promise<Seen["live"]> {
+  const container = (await observe(session).containers()).get(name);
+  return container ? { id: container.id.slice(0, 12), status: statusOf(container) } : {};
 }
 
-async function seeNetwork({ session }: Host, name: string): Promise<Seen> {
+async function networkFacts({ session }: Host, name: string): Promise<Seen["live"]> {
   const seen = observe(session);
   const network = (await seen.networks()).get(name);
-  if (!network) return MISSING;
+  if (!network) return {};
   const { id, driver, subnets, gateway, options } = network;
   const [interfaces, firewall] = [await seen.interfaces(), await seen.firewall()];
   const overlay = driver === "overlay" ? await seen.overlay(network) : undefined;
   const bridge = driver === "bridge" ? network.bridge : undefined;
-  const found = interfaces.find((each) => each.name === bridge);
-  const live = known({
+  return known({
     id: id.slice(0, 12),
     driver,
     subnet: subnets.join(", "),
     gateway,
     interface: bridge,
     parent: options.parent,
-    mac: found?.link.mac,
+    mac: interfaces.find((each) => each.name === bridge)?.link.mac,
     vni: overlay && String(overlay.vni),
     mtu: overlay && String(overlay.mtu),
     nat: firewall && masquerade(firewall, subnets[0] ?? "")?.text,
     isolation: firewall && bridge && isolationOf(firewall, bridge)[0]?.text,
     fdb: overlay?.fdb.map(({ mac, host }) => `${mac} behind ${host}`).join(", "),
   });
-  // Without the host's interfaces, only the engine describes the bridge.
-  const isThere = bridge === undefined || interfaces.length === 0 || (found !== undefined && isUp(found));
-  return { state: stateOf(isThere), live };
 }
 
 async function seePort({ session }: Host, { name, facts }: ModelNode): Promise<Seen> {

@@ -1,12 +1,9 @@
-import { stackLabels } from "../../components/lib/identity.ts";
 import { hostId, hostOf, nodeId } from "../../stacks/topology/nodeId.ts";
-import type { Topology, TopologyLink, TopologyNode } from "../../stacks/topology/topology.ts";
+import type { Topology, TopologyLink } from "../../stacks/topology/topology.ts";
 import { verify } from "../checks/verify.ts";
 import { contextOf } from "../findings/context.ts";
-import { ownContainers } from "../observe/containers.ts";
-import { labelled } from "../observe/labels.ts";
+import { unexpectedOn } from "../findings/presence.ts";
 import { type Host, observe } from "../observe/observe.ts";
-import { identityOf } from "../state/environments.ts";
 import { readJournal } from "../state/journal.ts";
 import type { Outputs } from "../state/outputs.ts";
 import { withMarks } from "./checkMarks.ts";
@@ -58,23 +55,15 @@ const blames = ({ nodes, links }: ModelCheck, id: string): boolean => (links.len
 
 /** The topology plus objects that carry the environment's labels and are not in it. */
 async function withUnexpected(environment: string, topology: Topology, hosts: readonly Host[]): Promise<Topology> {
-  const labels = stackLabels(identityOf(environment));
   const nodes = [...topology.nodes];
   const links = [...topology.links];
-  for (const { on, session } of hosts) {
-    const { containers, networks } = observe(session);
-    const add = (kind: "container" | "network", name: string, facts: TopologyNode["facts"]) => {
-      const id = nodeId(kind, name, on);
-      if (nodes.some((node) => node.id === id)) return false;
-      nodes.push({ id, kind, name, in: hostId(on), facts });
-      return true;
-    };
-    for (const { name, driver } of labelled(await networks(), labels)) add("network", name, { driver });
-    for (const { name, addresses } of ownContainers(await containers(), labels)) {
-      if (!add("container", name, {})) continue;
-      const from = nodeId("container", name, on);
-      const cables = Object.keys(addresses).map(
-        (network): TopologyLink => ({ kind: "veth", from, to: nodeId("network", network, on), facts: {} }),
+  for (const host of hosts) {
+    const unexpected = await unexpectedOn(environment, topology, host);
+    nodes.push(...unexpected);
+    const containers = await observe(host.session).containers();
+    for (const { id: from, name } of unexpected.filter(({ kind }) => kind === "container")) {
+      const cables = Object.keys(containers.get(name)?.addresses ?? {}).map(
+        (network): TopologyLink => ({ kind: "veth", from, to: nodeId("network", network, host.on), facts: {} }),
       );
       links.push(...cables.filter(({ to }) => nodes.some(({ id }) => id === to)));
     }

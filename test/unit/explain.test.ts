@@ -82,6 +82,10 @@ describe("an object that cannot be inspected", () => {
       (await said()).map(({ code }) => code),
       [2, 2, 2],
     );
+    assert.deepEqual(
+      (await said("true")).map(({ code }) => code),
+      [2, 2, 2],
+    );
     // A namespace can be looked up without an engine.
     assert.deepEqual(
       (await said("true", "ip")).map(({ code }) => code),

@@ -2,10 +2,9 @@ import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
-import type { Result } from "../../lab/checks/verify.ts";
+import { foreignInterfaces, inTheWay } from "../../lab/findings/foreign.ts";
 import { parseInterfaces } from "../../lab/observe/interfaces.ts";
 import { orphans, type Process } from "../../lab/observe/processes.ts";
-import { inTheWay, interfacesInTheWay } from "../../lab/repair/foreign.ts";
 import { age, refuseLive } from "../../lab/repair/locks.ts";
 import { memberScript } from "../../lab/repair/members.ts";
 import { ownedBy } from "../../lab/repair/owned.ts";
@@ -171,11 +170,10 @@ describe("objects of other owners", () => {
       { ifindex: 4, ifname: "veth-test2", link: "veth-test1" },
       { ifindex: 5, ifname: "veth-test3", link_index: 4 },
     ].map((each) => ({ ...each, flags: [], addr_info: [] }));
-    const results = interfaces.map(({ ifname }) => ({
-      check: { kind: "interface", at: "host", interface: ifname, expect: { state: "absent" } },
-      passed: false,
-    })) as unknown as Result[];
-    const fixes = interfacesInTheWay(results, parseInterfaces(JSON.stringify(interfaces))).map(({ fix }) => fix);
+    const names = interfaces.map(({ ifname }) => ifname);
+    const fixes = foreignInterfaces("this host", names, parseInterfaces(JSON.stringify(interfaces))).map(
+      ({ fix }) => fix,
+    );
     assert.deepEqual(fixes, ["ip link delete veth-test1", "ip link delete veth-test3"]);
   });
 });

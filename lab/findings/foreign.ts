@@ -1,3 +1,4 @@
+import { isEngineNetwork } from "../../components/lib/dockerNames.ts";
 import { hostOf } from "../../stacks/topology/nodeId.ts";
 import type { Result } from "../checks/verify.ts";
 import type { Container } from "../observe/containers.ts";
@@ -31,10 +32,15 @@ export async function foreigners(
     ...ours.flatMap(({ addresses }) => Object.values(addresses).filter((address) => address !== "")),
   ];
   const bridges = [...networks.values()].filter(({ driver }) => driver === "bridge").map(({ bridge }) => bridge);
+  const unwanted = results.flatMap(({ check, passed }) =>
+    !passed && check.kind === "interface" && check.expect.state === "absent" && check.at === "host"
+      ? check.interface
+      : [],
+  );
   const firewall = await firewallOf(session);
   return [
     ...inTheWay(environment, outputs, containers, networks),
-    ...interfacesInTheWay(results, await interfacesOf(session)),
+    ...foreignInterfaces("this host", unwanted, await interfacesOf(session)),
     ...(firewall ? foreignRules(firewall, between(blocks, bridges)) : []),
   ];
 }
@@ -48,36 +54,32 @@ export function inTheWay(
 ): Finding[] {
   const named = (kind: "container" | "network") =>
     topology.nodes.filter((node) => node.kind === kind && hostOf(node.id) === undefined).map(({ name }) => name);
-  const foreign = (all: ReadonlyMap<string, Named>, names: readonly string[]) =>
-    names.filter((name) => all.has(name) && environmentOf(all.get(name) ?? {}) !== environment);
   // The default networks are the engine's, and the environment's only to use.
-  const own = named("network").filter((name) => !["bridge", "host", "none"].includes(name));
-  const taken = (kind: "container" | "network", fix: string) => (name: string) =>
-    problem(
-      `${kind}-foreign`,
-      `a ${kind} that is not this project's (it has none of its labels) has the name ${name}`,
-      `${fix} ${name}`,
-    );
+  const own = named("network").filter((name) => !isEngineNetwork(name));
   return [
-    ...foreign(containers, named("container")).map(taken("container", "docker rm --force")),
-    ...foreign(networks, own).map(taken("network", "docker network rm")),
+    ...named("container").flatMap((name) => foreignObject(environment, "container", containers.get(name))),
+    ...own.flatMap((name) => foreignObject(environment, "network", networks.get(name))),
   ];
 }
 
-/** Interfaces of this host that should be in a namespace. Of a cable with both of its ends here one is named. */
-export function interfacesInTheWay(results: readonly Result[], interfaces: readonly Interface[]): Finding[] {
-  const names = results.flatMap(({ check, passed }) =>
-    !passed && check.kind === "interface" && check.expect.state === "absent" && check.at === "host"
-      ? [check.interface]
-      : [],
-  );
+const REMOVES = { container: "docker rm --force", network: "docker network rm" };
+
+/** The finding for an object with a name of the environment's, if another owner has made it. */
+export function foreignObject(environment: string, kind: keyof typeof REMOVES, object: Named | undefined): Finding[] {
+  if (!object || environmentOf(object) === environment) return [];
+  const what = `the ${kind} ${object.name} was not made by this environment, whose labels it lacks`;
+  return [problem(`${kind}-foreign`, what, `${REMOVES[kind]} ${object.name}`)];
+}
+
+/** Interfaces of a host that have the names of some in a namespace. Of a veth pair with both of its ends there, one is named. */
+export function foreignInterfaces(host: string, names: readonly string[], interfaces: readonly Interface[]): Finding[] {
   const found = interfaces.filter(({ name }) => names.includes(name));
   return found.flatMap(({ name, index, peer }) => {
     const other = found.find((each) => each.index === peer && each.peer === index);
     if (other && other.index < index) return [];
     const what = other
-      ? `this host has a cable with the ends ${name} and ${other.name}, which should be in namespaces`
-      : `this host has an interface ${name}, which should be in a namespace`;
+      ? `${host} has a veth pair with the ends ${name} and ${other.name}, and the lab's are in namespaces`
+      : `${host} has an interface ${name}, and the lab's is in a namespace`;
     return [problem("interface-extra", what, `ip link delete ${name}`)];
   });
 }
