@@ -220,6 +220,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
         script: new URL("creation.sh", import.meta.url),
         variables: { PREFIX: prefix },
         identity: ["PREFIX"],
+        once: true,
         previousOutput: true,
         expected: "[A-Za-z0-9_-]+-[0-9a-f]{12}",
       },

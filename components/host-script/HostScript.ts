@@ -150,6 +150,12 @@ export interface HostScriptArgs {
    * @default - any output
    */
   readonly expected?: string;
+  /**
+   * Whether it draws a value, such as a key, and so never runs again for another text. In the preview of an update its output would
+   * be unknown, and everything that the value identifies would be shown as replaced.
+   * @internal
+   */
+  readonly once?: boolean;
   /** @internal */
   readonly after?: After;
 }
@@ -216,6 +222,7 @@ export class HostScript {
       deleteBeforeReplace: true,
       aliases: [{ parent: formerParent(name, opts?.parent) }],
       ...(args.secretOutput && { additionalSecretOutputs: ["stdout", "stderr"] }),
+      ...(args.once && { ignoreChanges: Object.keys(command) }),
     });
     this.command =
       host.kind === "local"
@@ -226,7 +233,7 @@ export class HostScript {
     this.stdout = pulumi.all([this.command.stdout, this.command.urn]).apply(([printed, self]) => {
       const text = unframed(printed);
       if (text !== undefined) return text;
-      if (gone) return printed ?? ""; // output recorded by an older version, or none: the host cannot be asked again
+      if (gone || args.once) return printed ?? ""; // output recorded by an older version, or none: it does not run again
       if (printed === undefined) return ""; // only with Pulumi's mocks, in the unit tests of a program
       throw new pulumi.RunError(unrunProblem(host.kind === "ssh" ? host.name : undefined, printed, self));
     });

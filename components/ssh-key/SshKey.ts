@@ -44,6 +44,7 @@ export class SshKey extends pulumi.ComponentResource {
         variables: {},
         expected: "-----(BEGIN|END) OPENSSH [A-Z]+ KEY-----|[A-Za-z0-9+/=]+|ssh-ed25519 [A-Za-z0-9+/=]+ ?",
         secretOutput: true,
+        once: true,
         previousOutput: true,
       },
       childOptions(opts, { parent: this }),

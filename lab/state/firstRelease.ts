@@ -46,7 +46,7 @@ function changeOf({ urn, inputs, outputs }: Recorded): (Partial<Recorded> & { re
   const [, cluster, name] = TOKEN.exec(urn) ?? [];
   if (name === undefined) return undefined;
   const { triggers } = identified((triggers) => triggers.slice(-3, -2)).inputs;
-  // A script without a text does nothing, and the next `up` gives it today's.
+  // A script without a text does nothing. This one has run, and only its output matters.
   const script = { create: "sh", update: "sh", delete: "sh", stdin: "", triggers };
   return {
     urn: `${cluster}$command:local:Command::${name}`,

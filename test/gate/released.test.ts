@@ -1,0 +1,57 @@
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { upgraded } from "../../lab/state/firstRelease.ts";
+import { PROJECT } from "../../toolchain/environment.ts";
+import { run } from "../../toolchain/run.ts";
+import { RELEASES } from "../support/released/releases.ts";
+import { readStored } from "../support/released/stored.ts";
+import { scratchFolder } from "../support/workshop.ts";
+
+/** The resources that hold data, by their URNs, and how many of them the stored environments have. */
+const HOLDERS = {
+  volumes: [/\$docker:index\/volume:Volume::/, 3],
+  nodes: [/:PracticeNode\$docker:index\/container:Container::/, 2],
+  members: [/:EtcdMember\$command:remote:Command::etcd-(docker-node\d)@\1$/, 2],
+} as const;
+
+interface Step {
+  readonly op: string;
+  readonly urn: string;
+  readonly replaceReasons?: readonly string[];
+}
+
+for (const { commit } of RELEASES) {
+  describe(`a preview of the state that ${commit} stored`, function () {
+    this.timeout(180_000);
+    let steps: readonly Step[];
+
+    before(async () => {
+      const { environment, passphrase, settings, state } = readStored(commit);
+      const backend = scratchFolder();
+      const env = { PULUMI_BACKEND_URL: `file://${backend}`, PULUMI_CONFIG_PASSPHRASE: passphrase };
+      const pulumi = (args: string[], input = "") =>
+        run("pulumi", [...args, "--stack", environment, "--non-interactive"], { cwd: PROJECT, env, input });
+      // In the checkout, `stack init` would write a settings file.
+      writeFileSync(join(backend, "Pulumi.yaml"), "name: dockernet\nruntime: nodejs\n");
+      await pulumi(["stack", "init", "--cwd", backend]);
+      // As `npx pulumi up` does before it updates a state.
+      await pulumi(["stack", "import", "--cwd", backend], JSON.stringify(upgraded(JSON.parse(state))));
+      const file = join(backend, "settings.yaml");
+      writeFileSync(file, settings);
+      ({ steps } = JSON.parse(await pulumi(["preview", "--json", "--show-sames", "--config-file", file])));
+    });
+
+    for (const [what, [pattern, count]] of Object.entries(HOLDERS)) {
+      it(`keeps its ${what}`, () => {
+        const own = steps.filter(({ urn }) => pattern.test(urn));
+        const harmful = own.filter(({ op }) => op !== "same" && op !== "update");
+        assert.deepEqual(
+          harmful.map(({ op, urn, replaceReasons = [] }) => `${op} ${urn} ${replaceReasons}`),
+          [],
+        );
+        assert.equal(own.length, count);
+      });
+    }
+  });
+}
