@@ -2,7 +2,7 @@ import { buildLabs } from "./stacks/environment/buildLabs.ts";
 import { withKnownHosts } from "./stacks/settings/knownHosts.ts";
 import { readConfig } from "./stacks/settings/readConfig.ts";
 
-// The SDK captures a stack trace for every property of every resource: a fifth of the CPU time of a preview. Node.js's
+// The SDK captures a stack trace for every property of every resource: a third of the time of a preview. Node.js's
 // option --stack-trace-limit in NODE_OPTIONS, with any number but its default, turns stack traces on again.
 if (Error.stackTraceLimit === 10) Error.stackTraceLimit = 0;
 

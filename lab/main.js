@@ -1,4 +1,3 @@
-import "../toolchain/deferSdk.cjs";
 import { nodeProblem } from "../toolchain/node.js";
 
 // What the command lab runs.

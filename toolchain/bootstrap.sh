@@ -1,6 +1,6 @@
 #!/bin/sh
 # Installs the npm packages, with a Node.js that runs TypeScript, then runs a script:
-#   bootstrap.sh [OPTION OF NODE ...] SCRIPT [ARG ...]
+#   bootstrap.sh SCRIPT [ARG ...]
 set -eu
 cd "$(dirname "$0")/.."
 

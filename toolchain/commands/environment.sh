@@ -55,7 +55,7 @@ PULUMI_SKIP_UPDATE_CHECK=true
 GOGC=${GOGC:-400}
 # Compiled once, the SDK loads about a second faster at every preview and up.
 NODE_COMPILE_CACHE=${NODE_COMPILE_CACHE:-$own/compile-cache}
-# The SDK starts in half of the time.
+# For the language host that the set-up builds, which would compile TypeScript itself.
 PULUMI_LANGUAGE_NODEJS_RUN_PATH=${PULUMI_LANGUAGE_NODEJS_RUN_PATH:-$root/toolchain/runProgram.cjs}
 # Pulumi's own limit is four operations per processor, but most operations wait for a container or a service to be healthy.
 if [ -z "${PULUMI_PARALLEL:-}" ] && [ "$(nproc 2>/dev/null || echo 1)" -lt 8 ]; then

@@ -1,0 +1,20 @@
+import { LAB_NAMES } from "../stacks/labs/index.ts";
+import { makeEnvironment } from "../test/support/environment/environment.ts";
+import { PROJECT } from "../toolchain/environment.ts";
+import { run } from "../toolchain/run.ts";
+import { compare, type Run, type Timing } from "./compare.ts";
+
+/** A preview of all labs that fit together, without the stack traces that index.ts turns off and with them. */
+export async function traces(benchmark: Run): Promise<Timing[]> {
+  const lab = await makeEnvironment({ labs: LAB_NAMES.filter((name) => name !== "swarm") }, "bench");
+  const subject = (name: string, env: NodeJS.ProcessEnv) => () => ({
+    name,
+    tasks: { preview: () => run("pulumi", ["preview", "-s", lab.name], { cwd: PROJECT, env: { ...lab.env, ...env } }) },
+  });
+  try {
+    const withTraces = subject("with", { NODE_OPTIONS: "--stack-trace-limit=11" });
+    return await compare(benchmark, [1], subject("without", {}), withTraces);
+  } finally {
+    await lab.remove();
+  }
+}
