@@ -8,10 +8,14 @@ import { SetupError } from "../step.ts";
 import { buildPackage, PACKAGE } from "./build.ts";
 import { openSteps } from "./readiness.ts";
 
-const TESTS = ["test/unit/package.test.ts", "test/unit/provider.test.ts"];
+/** What a release must pass, as arguments of npm. */
+const TIERS = [
+  ["test", "--", "--all"],
+  ["run", "vms"],
+];
 
 /**
- * Builds, packs and tests the npm package, and prints what would be published: `npm run release -- --dry-run`. It never
+ * Builds and packs the npm package, prints what would be published, and runs all tests: `npm run release -- --dry-run`. It never
  * publishes (docs/design.md).
  */
 await main(async () => {
@@ -23,8 +27,6 @@ await main(async () => {
   }
   process.chdir(PROJECT);
   const tarball = await buildPackage(PACKAGE);
-  const code = await stream("mocha", TESTS, {});
-  if (code !== 0) throw new SetupError(`the tests of the npm package failed (${TESTS.join(", ")}), and say above why`);
 
   const { name, version, path, size, unpackedSize, files } = tarball;
   const groupOf = (file: string) => file.replace(/\/.*/, "/");
@@ -45,8 +47,13 @@ await main(async () => {
     changelog: readFileSync(join(PROJECT, "components", "CHANGELOG.md"), "utf8"),
   });
   for (const step of open) console.log(`To do:     ${step}`);
-  console.log(
-    `Dry run:   nothing was published. ${open.length > 0 ? "After these steps" : "To publish"}: npm publish ${place}`,
-  );
+  if (open.length > 0) {
+    console.log("Dry run:   nothing was published. After these steps run it again: it then runs all tests");
+    return 0;
+  }
+  for (const tier of TIERS) {
+    if ((await stream("npm", tier)) !== 0) throw new SetupError(`npm ${tier.join(" ")} failed, and says above why`);
+  }
+  console.log(`Dry run:   nothing was published. To publish: npm publish ${place}`);
   return 0;
 });
