@@ -10,9 +10,11 @@ import { type Run, report } from "./compare.ts";
 import { containers } from "./containers.ts";
 import { backup, members } from "./etcd.ts";
 import { goals } from "./goals.ts";
+import { outages } from "./outages.ts";
 import { overlay } from "./overlay.ts";
 import { start } from "./start.ts";
 import { swarm } from "./swarm.ts";
+import { traces } from "./traces.ts";
 
 /** Each returns its tables. */
 const BENCHMARKS: Readonly<Record<string, (run: Run) => Promise<string>>> = {
@@ -20,7 +22,9 @@ const BENCHMARKS: Readonly<Record<string, (run: Run) => Promise<string>>> = {
   start: async (run) => report("The environment practice", await start(run)),
   containers: async (run) => report("N containers on one network", await containers(run, [10, 40])),
   overlay: async (run) => report("The overlay lab", await overlay(run)),
+  traces: async (run) => report("Stack traces in the program", await traces(run)),
   swarm,
+  outages,
   etcd: async (run) =>
     `${report("N members", await members(run))}\n\n${report("N megabytes of keys", await backup(run))}`,
 };

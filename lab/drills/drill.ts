@@ -19,7 +19,7 @@ export const drillsOf = ({ outputs }: Context): Drill[] =>
   DRILLS.filter(({ lab }) => outputs.checks.some((check) => check.lab === lab));
 
 /** The whole scripts of a drill. */
-export async function changeOf(context: Context, { breaks }: Drill): Promise<Change> {
+export async function changeOf(context: Context, { breaks }: Pick<Drill, "breaks">): Promise<Change> {
   const { on, apply, undo } = await breaks(context);
   return { on, apply: `${FUNCTIONS}\n${apply}`, undo: `${FUNCTIONS}\n${undo}` };
 }

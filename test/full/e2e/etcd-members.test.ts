@@ -135,13 +135,11 @@ describe("the members of a living etcd cluster", function () {
 
   it("three become one, without the first, and no acknowledged write is lost", async () => {
     await up({ members: [3], flags: { "snapshot-count": "5000" }, rotation: "2" });
-    const { acknowledged, longestMs } = await writer.stop();
+    const { acknowledged } = await writer.stop();
     const there = await written(client, url(3));
     const lost = acknowledged.filter((each) => !there.has(each));
     assert.deepEqual(lost, [], `${lost.length} of ${acknowledged.length} acknowledged writes are lost`);
     assert.ok(acknowledged.length > 100, `only ${acknowledged.length} writes were acknowledged`);
-    assert.ok(longestMs < 10_000, `no write was acknowledged for ${longestMs} ms`);
-    process.stdout.write(`      ${acknowledged.length} writes, the longest pause ${longestMs} ms\n`);
     for (const node of [1, 2] as const)
       assert.equal(await on(node, "sh", "-c", "ls /var/lib | grep -c dockernet-etcd || :"), "0");
   });

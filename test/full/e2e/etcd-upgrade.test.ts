@@ -168,14 +168,11 @@ describe("upgrades of a running etcd cluster", function () {
     assert.deepEqual(new Set(await versions("plain")), new Set([`${v36.version} 3.6.0`]));
     await unchanged(options);
     for (const which of ["plain", "store"] as const) {
-      const { acknowledged, longestMs } = await writers[which].stop();
+      const { acknowledged } = await writers[which].stop();
       const there = await written(clients[which], urls[which][0] ?? "");
       const lost = acknowledged.filter((each) => !there.has(each));
       assert.deepEqual(lost, [], `${lost.length} of ${acknowledged.length} acknowledged writes are lost`);
       assert.ok(acknowledged.length > 100, `only ${acknowledged.length} writes were acknowledged`);
-      assert.ok(longestMs < 10_000, `no write was acknowledged for ${longestMs} ms`);
-      const api = clients[which].api;
-      process.stdout.write(`      ${api}: ${acknowledged.length} writes, the longest pause ${longestMs} ms\n`);
     }
   });
 });

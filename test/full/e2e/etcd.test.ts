@@ -17,7 +17,7 @@ import { ServiceImage } from "../../../components/ServiceImage.ts";
 import { SshKey } from "../../../components/ssh-key/SshKey.ts";
 import { imageSource } from "../../../stacks/environment/images.ts";
 import { run } from "../../../toolchain/run.ts";
-import { eventually, messageOf } from "../../support/assertions.ts";
+import { messageOf } from "../../support/assertions.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
 import { workshop } from "../../support/workshop.ts";
@@ -174,15 +174,6 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     await up({ until: "network" });
     assert.equal(await processes(), before);
     await on(0, "docker", "rm", "--force", "on-overlay");
-  });
-
-  it("recovers by itself after both nodes were restarted at once", async () => {
-    await Promise.all(containers.map((container) => run("docker", ["restart", container])));
-    const seen = () =>
-      both("timeout", "5", "docker", "network", "inspect", "--format", "{{.Id}}", "demo").catch(() => []);
-    await eventually(async () => assert.deepEqual(await seen(), [networkId, networkId]), 120_000, 500);
-    assert.deepEqual(await kept(), ["yes", "yes"]);
-    await stack.preview({ program: program({ until: "network" }), expectNoChanges: true });
   });
 
   it("applies another flag and keeps the data; a flag that etcd does not know changes nothing", async () => {

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
 import { basename } from "node:path";
 import { defaultSubnet } from "../../../components/lib/identity.ts";
 import type { Result } from "../../../lab/checks/verify.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { run } from "../../../toolchain/run.ts";
+import { beginPulumi } from "../../support/environment/begin.ts";
 import {
   type Environment,
   explains,
@@ -20,21 +20,14 @@ import { PUT_ENDPOINT_BACK, TAKE_ENDPOINT } from "../../support/environment/stor
 /** Time for all checks to pass again. */
 const RECOVERY_MS = 90_000;
 
-/** Runs `pulumi up` and sends it a signal as soon as a member of the cluster is being created; returns its output. */
-const interrupted = (lab: Environment, signal: NodeJS.Signals): Promise<string> =>
-  new Promise((resolve) => {
-    const args = ["up", "--yes", "--skip-preview", "--stack", lab.name, "--suppress-outputs"];
-    const child = spawn("pulumi", args, { cwd: PROJECT, env: { ...process.env, ...lab.env }, detached: true });
-    let output = "";
-    let sent = false;
-    child.stdout.on("data", (chunk) => {
-      output += chunk;
-      if (sent || !/Command etcd-docker-node2\S* creating/.test(output)) return;
-      sent = true;
-      process.kill(signal === "SIGKILL" ? -(child.pid ?? 0) : (child.pid ?? 0), signal);
-    });
-    child.on("exit", () => resolve(output));
-  });
+/** Runs `pulumi up`, and sends it a signal as soon as a member of the cluster is being created. Asserts that it got no quorum. */
+async function interrupt(lab: Environment, signal: NodeJS.Signals): Promise<void> {
+  const up = beginPulumi(lab, "up");
+  await up.began("creating", /:Command::etcd-docker-node2@/);
+  process.kill(signal === "SIGKILL" ? -up.pid : up.pid, signal);
+  assert.notEqual(await up.ended, 0);
+  assert.ok(!up.has(/:Command::etcd-quorum@/));
+}
 
 describe("an environment with the overlay lab that breaks", function () {
   this.timeout(400_000);
@@ -59,7 +52,7 @@ describe("an environment with the overlay lab that breaks", function () {
   after(() => lab.remove());
 
   it("comes up after SIGINT stopped the first up during the etcd step", async () => {
-    assert.doesNotMatch(await interrupted(lab, "SIGINT"), /Command etcd-quorum\S* created/);
+    await interrupt(lab, "SIGINT");
     await lab.stack.up();
   });
 
@@ -74,7 +67,8 @@ describe("an environment with the overlay lab that breaks", function () {
     assert.equal(await networkId(), before);
   });
 
-  it("recovers by itself when both nodes restart at once, with the same network", async () => {
+  it("recovers by itself when both nodes restart at once, with the same network and keys, and is unchanged", async () => {
+    await etcdctl(0, "put", "kept", "yes");
     const before = await networkId();
     await run("docker", ["stop", node(lab, 0), node(lab, 1)]);
     const results = await lab.verify();
@@ -82,10 +76,11 @@ describe("an environment with the overlay lab that breaks", function () {
     await run("docker", ["start", node(lab, 0), node(lab, 1)]);
     await recovers(lab, RECOVERY_MS);
     assert.equal(await networkId(), before);
+    for (const index of [0, 1]) assert.equal(await etcdctl(index, "get", "--print-value-only", "kept"), "yes");
+    await unchanged(lab);
   });
 
   it("is started again by npm start after both nodes were stopped and their LAN was pruned, with its keys", async () => {
-    await etcdctl(0, "put", "kept", "yes");
     const before = await networkId();
     await run("docker", ["stop", node(lab, 0), node(lab, 1)]);
     await run("docker", ["network", "rm", `dockernet-${lab.name}-overlay-lan`]);
@@ -237,7 +232,7 @@ describe("an environment with the overlay lab that breaks", function () {
   });
 
   it("is brought up by lab recover after SIGKILL stopped an up during the etcd step, and then shows no change", async () => {
-    assert.doesNotMatch(await interrupted(lab, "SIGKILL"), /Command etcd-quorum\S* created/);
+    await interrupt(lab, "SIGKILL");
     // The killed run leaves its lock, pending operations, and once in many runs an empty state.
     await recovered(lab);
     await unchanged(lab);

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { run } from "../../../toolchain/run.ts";
+import { eventually } from "../../support/assertions.ts";
 import {
   type Environment,
   explains,
@@ -137,9 +138,11 @@ describe("the managers of a swarm on three practice nodes", function () {
     const harmful = ["majority-lost", "first-manager-left", "node-left", "node-excluded", "swarm-parts"];
     const steps = await planned(lab);
     assert.deepEqual([steps.filter((id) => harmful.includes(id)), steps.at(-1)], [[], "swarm-held"]);
+    const since = Number(await on(1, "date", "+%s"));
     await restart(`cp -a /root/valid/. ${CERTIFICATES}/`);
-    const ready = `[ "$(docker node ls --format '{{.Status}}' | sort -u)" = Ready ]`;
-    await on(1, "timeout", "90", "sh", "-c", `sleep 5; until ${ready}; do sleep 1; done`);
+    // At first the manager still lists what it knew before.
+    const states = `docker node inspect --format '{{.Status.State}} {{ge .UpdatedAt.Unix ${since}}}' $(docker node ls --quiet) 2>&1 | sort -u`;
+    await eventually(async () => assert.equal(await on(1, "sh", "-c", states), "ready true"), NOTICE_MS, 1_000);
     settle(1);
     await lab.stack.up({ refresh: true });
     // The other engines look for one that was away once a minute.

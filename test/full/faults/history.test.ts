@@ -7,8 +7,8 @@ import { PROJECT } from "../../../toolchain/environment.ts";
 import { run } from "../../../toolchain/run.ts";
 import { eventually } from "../../support/assertions.ts";
 import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
-import { type Operation, readLocally, startClients, takesPart } from "./historyClients.ts";
-import { firewall, on } from "./onNode.ts";
+import { firewall, on } from "../../support/environment/onNode.ts";
+import { type Operation, readLocally, startClients, takesPart } from "../../support/etcd/historyClients.ts";
 
 const MEMBERS = [1, 2, 3] as const;
 /** Several election timeouts. */

@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { setTimeout } from "node:timers/promises";
 import type { Environment } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
+import { on } from "../../support/environment/onNode.ts";
 import { PUT_ENDPOINT_BACK, TAKE_ENDPOINT } from "../../support/environment/storedEndpoint.ts";
-import { on } from "./onNode.ts";
-import { survives } from "./survives.ts";
+import { survives } from "../../support/environment/survives.ts";
 
 const SMALL_DISK = readFileSync(new URL("small-disk.sh", import.meta.url), "utf8");
 const SETTINGS = { labs: ["overlay"], overlay: { nodes: 3 } };
@@ -15,10 +14,8 @@ const data = (number: number) => `/var/lib/private/${unit(number)}/data`;
 const health = (number: number) => `9.3-health-docker-node${number}`;
 
 /** Changes the data of a member while it is stopped. */
-const changed = async (lab: Environment, number: number, script: string) => {
-  await on(lab, number, `systemctl stop ${unit(number)}; ${script}; systemctl start --no-block ${unit(number)}`);
-  await setTimeout(5_000);
-};
+const changed = (lab: Environment, number: number, script: string) =>
+  on(lab, number, `systemctl stop ${unit(number)}; ${script}; systemctl start --no-block ${unit(number)}`);
 
 /** Variables of a member's unit until it is removed. */
 const DROP_IN = (number: number) => `/run/systemd/system/${unit(number)}.service.d`;
@@ -80,6 +77,7 @@ survives(
           printf '[Service]\\nEnvironment=ETCD_QUOTA_BACKEND_BYTES=16777216\\n' >${DROP_IN(number)}/quota.conf; systemctl daemon-reload`;
         await Promise.all(all.map((number) => changed(lab, number, limit(number))));
         const write = `head -c 1000000 /dev/zero | tr '\\0' x >/tmp/value; export ETCDCTL_API=3
+          timeout 120 sh -c 'until etcdctl endpoint health --cluster; do sleep 0.5; done' >/dev/null 2>&1
           for _ in $(seq 40); do etcdctl put fill </tmp/value >/dev/null 2>&1 || exit 0; done; exit 1`;
         await on(lab, 1, write);
         return () =>

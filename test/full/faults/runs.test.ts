@@ -10,10 +10,10 @@ import { PROJECT } from "../../../toolchain/environment.ts";
 import { attempt, run } from "../../../toolchain/run.ts";
 import { begin, beginPulumi } from "../../support/environment/begin.ts";
 import type { Environment } from "../../support/environment/environment.ts";
+import { type Fault, survives } from "../../support/environment/survives.ts";
 import { scratchFolder } from "../../support/workshop.ts";
-import { type Fault, survives } from "./survives.ts";
 
-const CREATING = /docker:index:Container .* creating/;
+const CONTAINER = /docker:index\/container:Container::/;
 /** Longer than an `up` takes from its first step on. */
 const LONGEST_UP_MS = 5_000;
 const NPX_PULUMI = join(PROJECT, "toolchain", "commands", "pulumi.sh");
@@ -27,7 +27,7 @@ const whileCreating =
   async (lab) => {
     await lab.stack.destroy();
     const up = beginPulumi(lab, "up");
-    await up.saw(CREATING);
+    await up.began("creating", CONTAINER);
     await disturb(lab, up.pid);
     assert.notEqual(await up.ended, 0, "an up that was interrupted is no success");
   };
@@ -92,7 +92,7 @@ survives("an environment whose runs are interrupted", { settings: { labs: ["name
     cause: async (lab) => {
       await lab.stack.destroy();
       const up = beginPulumi(lab, "up");
-      await up.saw(/ creating/);
+      await up.began("creating", /./);
       const seed = Number(process.env.SEED_OF_KILL ?? 1);
       await setTimeout(fc.sample(fc.noBias(fc.nat(LONGEST_UP_MS)), { seed, numRuns: 1 })[0]);
       process.kill(up.pid, "SIGKILL");
@@ -104,7 +104,7 @@ survives("an environment whose runs are interrupted", { settings: { labs: ["name
     title: "SIGKILL during a destroy",
     cause: async (lab) => {
       const destroy = beginPulumi(lab, "destroy");
-      await destroy.saw(/Container .* deleting/);
+      await destroy.began("deleting", CONTAINER);
       process.kill(destroy.pid, "SIGKILL");
       await destroy.ended;
     },
@@ -126,7 +126,7 @@ survives("an environment whose runs are interrupted", { settings: { labs: ["name
       await disk('shrink "$1" 1024');
       try {
         const up = beginPulumi(lab, "up");
-        await up.saw(CREATING);
+        await up.began("creating", CONTAINER);
         await disk('fill "$1"');
         assert.notEqual(await up.ended, 0);
       } finally {
@@ -149,7 +149,7 @@ survives("an environment whose runs are interrupted", { settings: { labs: ["name
     cause: async (lab) => {
       await lab.stack.destroy();
       const first = beginPulumi(lab, "up");
-      await first.saw(CREATING);
+      await first.began("creating", CONTAINER);
       assert.notEqual(await beginPulumi(lab, "up").ended, 0);
       assert.equal(await first.ended, 0);
       const env = { ...lab.env, PULUMI_CONFIG_PASSPHRASE: "another one" };

@@ -3,8 +3,8 @@ import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { run } from "../../../toolchain/run.ts";
 import type { Environment } from "../../support/environment/environment.ts";
-import { containerOf, firewall, on } from "./onNode.ts";
-import { type Fault, survives } from "./survives.ts";
+import { containerOf, firewall, on } from "../../support/environment/onNode.ts";
+import { type Fault, survives } from "../../support/environment/survives.ts";
 
 const SMALL_DISK = readFileSync(new URL("small-disk.sh", import.meta.url), "utf8");
 /** Where an engine keeps what makes it a node of a swarm, and what it writes for each container. */

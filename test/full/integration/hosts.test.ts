@@ -10,7 +10,7 @@ import { local } from "@pulumi/command";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { HostScript, type SshHost } from "../../../components/host-script/HostScript.ts";
 import { attempt } from "../../../toolchain/run.ts";
-import { messageOf } from "../../support/assertions.ts";
+import { eventually, messageOf } from "../../support/assertions.ts";
 import { type SshServer, startSshServer } from "../../support/hosts/sshServer.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
@@ -181,7 +181,8 @@ async function silence(): Promise<{ port: number; stop: () => void }> {
   const port = Number(String(line));
   owner.kill("SIGSTOP");
   const queued: Socket[] = Array.from({ length: 4 }, () => connect(port, "127.0.0.1").on("error", () => undefined));
-  await setTimeout(200);
+  // The kernel queues one connection more than the backlog.
+  await eventually(() => assert.ok(queued.filter(({ connecting }) => !connecting).length >= 2));
   return {
     port,
     stop: () => {

@@ -3,48 +3,36 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../../../toolchain/run.ts";
 import { type Environment, failures, makeEnvironment, unchanged } from "../../support/environment/environment.ts";
-import { containerOf, makePracticeNodes, type PracticeNodes } from "../../support/hosts/practiceNodes.ts";
-import { workshop } from "../../support/workshop.ts";
-
-/** Everything that a lab could leave on a host. */
-const TRACES = `ls -d /etc/systemd/system/*etcd* /etc/systemd/system/docker.service.d /var/lib/dockernet* /var/lib/private \
-  /usr/local/etcd* /var/log/dockernet* /etc/dockernet* /run/dockernet* /etc/docker/daemon.json* /root/.dockernet* 2>/dev/null
-  pgrep -a etcd; tr '\\0' ' ' </proc/$(pidof dockerd)/cmdline; docker ps --all --quiet; docker images --quiet
-  docker network ls --format '{{.Name}}'; docker info --format '{{.ClusterStore}} {{.LiveRestoreEnabled}}' 2>/dev/null; ip -o link show | cut -d: -f 2`;
+import { IMAGES, NAMES, sharedHosts, shop, TRACES } from "../../support/hosts/ownHosts.ts";
+import { containerOf, type PracticeNodes } from "../../support/hosts/practiceNodes.ts";
 
 describe("an environment with the overlay lab, on existing hosts", function () {
   this.timeout(900_000);
-  const shop = workshop("dockernet-vms");
   const { work, keyFile } = shop;
   const configFile = join(work, "ssh-config");
-  const names = ["docker-node1", "docker-node2", "spare"] as const;
   let nodes: PracticeNodes;
   let lab: Environment;
   let hosts: Record<string, unknown>[];
   let clean: string[];
 
-  const traces = () => nodes.onEach(TRACES);
+  const traces = () => nodes.onEach(`${TRACES}; ${IMAGES}; ip -o link show | cut -d: -f 2`);
   const settle = (change: (host: Record<string, unknown>, index: number) => Record<string, unknown> = (host) => host) =>
     lab.settle({ labs: ["overlay"], hosts: hosts.map(change) });
 
   before(async () => {
-    // One host more than the lab uses.
-    nodes = await makePracticeNodes(shop, { names });
+    nodes = await sharedHosts();
     clean = await traces();
     const { addresses, hostKeys } = nodes;
     // The second host is described like Vagrant does: `vagrant ssh-config`.
     writeFileSync(configFile, `Host docker-node2\n  HostName ${addresses[1]}\n  User lab\n  IdentityFile ${keyFile}\n`);
     hosts = [
-      { name: names[0], address: addresses[0], hostKey: hostKeys[0], user: "lab", keyFile, sudo: true },
-      { name: names[1], address: addresses[1], hostKey: hostKeys[1], sshConfig: configFile, sudo: true },
+      { name: NAMES[0], address: addresses[0], hostKey: hostKeys[0], user: "lab", keyFile, sudo: true },
+      { name: NAMES[1], address: addresses[1], hostKey: hostKeys[1], sshConfig: configFile, sudo: true },
     ];
     lab = await makeEnvironment();
     settle();
   });
-  after(async () => {
-    await lab.remove();
-    await nodes.remove();
-  });
+  after(() => lab.remove());
 
   it("passes its checks as a user with sudo, over SSH alone, and a second preview shows no change", async () => {
     await lab.stack.up();

@@ -5,9 +5,10 @@ import { type Checkout, checkOut } from "../../support/released/checkout.ts";
 import { writeProgram } from "../../support/released/program.ts";
 import { commitsToTry, LABS } from "../../support/released/releases.ts";
 
+const TRIED = commitsToTry();
 const SETTINGS = { labs: LABS };
 
-for (const { commit, keeps, backs, swarms, builds } of commitsToTry()) {
+for (const { commit, keeps, backs, swarms, builds } of TRIED) {
   describe(`what was made at ${commit}, continued with this checkout`, function () {
     this.timeout(20 * 60_000);
     const name = `old-${randomBytes(3).toString("hex")}`;
@@ -115,7 +116,8 @@ for (const { commit, keeps, backs, swarms, builds } of commitsToTry()) {
       await clone.shell(program("destroy --yes --skip-preview"));
     });
 
-    if (backs) {
+    // Each release's backup was restored above; the number of members does not depend on who wrote it.
+    if (commit === TRIED.findLast((each) => each.backs)?.commit) {
       it("restores that backup into a new environment with more members", async () => {
         await clone.shell(`npx pulumi destroy --yes -s ${name}`);
         clone.settle(name, { ...SETTINGS, overlay: { nodes: 3 } });

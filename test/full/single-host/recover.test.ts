@@ -97,7 +97,9 @@ describe("lab recover: an environment that was broken by hand", function () {
     const plan = JSON.parse((await recover("--json")).stdout) as { foreign: { fix: string }[] };
     const commands = plan.foreign.map(({ fix }) => fix);
     try {
-      assert.deepEqual(commands.map((command) => command.replace(/\d+(\.\d+){3}(\/\d+)?/g, "ADDRESS")).sort(), [
+      const general = (command: string) =>
+        command.replace(/\d+(\.\d+){3}(\/\d+)?/g, "ADDRESS").replace(/ -m comment .* -j/, " -j");
+      assert.deepEqual(commands.map(general).sort(), [
         `docker rm --force ${named("test10")}`,
         `docker rm --force ${named("test11")}`,
         "iptables -t filter -D DOCKER-USER -p icmp -m conntrack --ctorigdst ADDRESS -j ACCEPT",

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { verify } from "../../../lab/checks/verify.ts";
 import { explain, explainWay } from "../../../lab/commands/explain/explain.ts";
 import type { Outputs } from "../../../lab/state/outputs.ts";
 import { attempt, run } from "../../../toolchain/run.ts";
@@ -64,12 +65,12 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
       after(async () => {
         await undo();
         await settled();
+        const checks = outputs.checks.filter(({ id }) => fails.includes(id));
+        await eventually(async () => assert.deepEqual(failures(await verify({ ...outputs, checks })), []));
       });
 
       it(`fails ${fails.length} checks, and no others`, async () => {
-        let results = await lab.verify();
-        // A check that is still recovering from the previous mutation passes at the second look.
-        if (failures(results).length > fails.length) results = await lab.verify();
+        const results = await lab.verify();
         const found = results.filter(({ passed }) => !passed).map((each) => `${each.check.id}: ${each.actual}`);
         assert.deepEqual(failures(results).sort(), [...fails].sort(), found.join("\n"));
       });

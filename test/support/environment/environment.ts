@@ -6,6 +6,7 @@ import { LocalWorkspace, type PreviewOptions } from "@pulumi/pulumi/automation/i
 import { type Result, verify } from "../../../lab/checks/verify.ts";
 import { explain } from "../../../lab/commands/explain/explain.ts";
 import type { Explanation } from "../../../lab/commands/explain/format.ts";
+import { type Context, contextOf } from "../../../lab/findings/context.ts";
 import { labelFilters, labelled } from "../../../lab/observe/labels.ts";
 import { here } from "../../../lab/observe/sessions.ts";
 import { type Outputs, readOutputs } from "../../../lab/state/outputs.ts";
@@ -75,7 +76,7 @@ export async function makeEnvironment(
 }
 
 /**
- * An environment for all test files of a folder. The first one that asks brings it up, and each leaves it as it was. It is removed
+ * An environment for the test files of a suite (test/runner/tiers.ts). The first one that asks brings it up, and each leaves it as it was. It is removed
  * after the last.
  */
 export function shareEnvironment(settings: Readonly<Record<string, unknown>>): () => Promise<Environment> {
@@ -102,6 +103,9 @@ async function listObjects(name: string): Promise<string[]> {
   const containers = labelled(await here().containers(), labels).map((container) => container.name);
   return [...containers, ...others.flatMap((text) => text.split("\n").filter((each) => each !== ""))].sort();
 }
+
+/** The environment as `lab` sees it now. */
+export const contextIn = async ({ name, outputs }: Environment): Promise<Context> => contextOf(name, await outputs());
 
 /** Asserts that a preview shows no change. */
 export async function unchanged({ stack }: Pick<Environment, "stack">, options: PreviewOptions = {}): Promise<void> {

@@ -1,6 +1,17 @@
-import assert from "node:assert/strict";
+import {
+  addressOf,
+  type Break,
+  down,
+  extraInterface,
+  loopbackDown,
+  nameAdded,
+  nameRemoved,
+  rule,
+  unplugged,
+} from "../../../lab/drills/breaks.ts";
+import { changeOf } from "../../../lab/drills/drill.ts";
 import { run } from "../../../toolchain/run.ts";
-import type { Environment } from "./environment.ts";
+import { contextIn, type Environment } from "./environment.ts";
 
 /** One way to break an environment, how to undo it, and exactly the checks that must fail. */
 export interface Mutation {
@@ -24,42 +35,26 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
   const docker = (...args: string[]) => run("docker", args);
   const ip = (...args: string[]) => run("ip", args);
   const inspect = (base: string, format: string) => docker("inspect", "--format", format, named(base));
-  const addressOf = (base: string) => inspect(base, "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}");
   const all = async (bases: readonly string[], act: (base: string) => Promise<unknown>) => {
     for (const base of bases) await act(base);
   };
 
-  /** Runs a command as root in a container's network namespace, with privileges that the container does not have. */
-  const inside = async (base: string, ...command: string[]) =>
-    run("nsenter", ["--net", "--target", await inspect(base, "{{.State.Pid}}"), ...command]);
-  /** Removes the host's ends of containers' veth pairs from their bridges; undo adds them again. */
-  const unplugged = (...bases: readonly string[]) => {
-    const bridges = new Map<string, string>();
-    return {
-      apply: () =>
-        all(bases, async (base) => {
-          const { ifname, master } = await hostEnd(base);
-          bridges.set(ifname, master);
-          await ip("link", "set", "dev", ifname, "nomaster");
-        }),
-      undo: () => all([...bridges.keys()], (port) => ip("link", "set", "dev", port, "master", bridges.get(port) ?? "")),
-    };
-  };
-  const hostEnd = async (base: string) => {
-    const index = Number(await docker("exec", named(base), "cat", "/sys/class/net/eth0/iflink"));
-    const links = JSON.parse(await ip("-j", "link", "show")) as { ifindex: number; ifname: string; master: string }[];
-    return links.find(({ ifindex }) => ifindex === index) ?? assert.fail(`${base} has no cable`);
-  };
-  /** A firewall rule, removed again afterwards; as narrow as the mutation allows. */
-  const rule = (make: () => Promise<readonly [chain: string, ...rule: string[]]>) => {
-    let made: readonly [string, ...string[]];
+  /** The changes of drills, several at once. */
+  const by = (...all: readonly Break[]) => {
+    const undos: string[] = [];
+    const script = (text: string) => run("sh", ["-euc", text]);
     return {
       apply: async () => {
-        made = await make();
-        const [chain, ...rest] = made;
-        await run("iptables", ["--wait", "--insert", chain, ...rest]);
+        const context = await contextIn(lab());
+        for (const breaks of all) {
+          const { apply, undo } = await changeOf(context, { breaks });
+          undos.push(undo);
+          await script(apply);
+        }
       },
-      undo: () => run("iptables", ["--wait", "--delete", ...made]),
+      undo: async () => {
+        for (const undo of undos.splice(0)) await script(undo);
+      },
     };
   };
   /** A second network for some containers. */
@@ -94,18 +89,13 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
   /** A container that loses the name by which others on its network resolve it. */
   const nameless = (network: string, base: string) => {
     const again = (alias: string[]) => async () => {
-      const address = await addressOf(base);
+      const address = await inspect(base, "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}");
       await docker("network", "disconnect", named(network), named(base));
       await docker("network", "connect", "--ip", address, ...alias, named(network), named(base));
       await docker("restart", named(base));
     };
     return { apply: again([]), undo: again(["--alias", base]) };
   };
-  /** An entry in a container's /etc/hosts, which a restart rewrites. */
-  const hostsFile = (base: string, script: string) => ({
-    apply: () => docker("exec", named(base), "sh", "-c", script),
-    undo: () => docker("restart", named(base)),
-  });
   /** Replaces a lab's container with another one of its name; undo lets Pulumi recreate it. */
   const instead = (base: string, options: () => readonly string[], command: readonly string[] = []) => ({
     apply: async () => {
@@ -119,12 +109,12 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
     },
   });
 
+  const endDown = by(down("test2"));
   const REACH = ["4.3-ping", "4.3-nat"];
   return [
     {
       what: "the loopback of a namespace is set down",
-      apply: () => ip("-n", named("test1"), "link", "set", "lo", "down"),
-      undo: () => ip("-n", named("test1"), "link", "set", "lo", "up"),
+      ...by(loopbackDown("test1")),
       causes: { test1: "interface-down test1", "3.2": "interface-down test1" },
       fails: ["3.2-loopback-1"],
     },
@@ -139,11 +129,11 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
       what: "an end of the veth pair is set down, and the host has interfaces of these names",
       apply: async () => {
         await ip("link", "add", "veth-test1", "type", "veth", "peer", "name", "veth-test2");
-        await ip("-n", named("test2"), "link", "set", "veth-test2", "down");
+        await endDown.apply();
       },
       undo: async () => {
         await ip("link", "delete", "veth-test1");
-        await ip("-n", named("test2"), "link", "set", "veth-test2", "up");
+        await endDown.undo();
       },
       causes: {
         "3.3-end-1": "interface-down veth-test1 veth-test2",
@@ -171,18 +161,15 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
     },
     {
       what: "packets to the outside keep their private source address",
-      ...rule(async () => ["POSTROUTING", "-t", "nat", "-s", await addressOf("test5"), "-p", "tcp", "-j", "RETURN"]),
+      ...by(rule("test5", (test5) => `nat POSTROUTING -s ${addressOf(test5)} -p tcp -j RETURN`)),
       causes: { "4.3-nat-test5": "firewall-rule POSTROUTING RETURN" },
       fails: ["4.3-nat-test5"],
     },
     {
       what: "one bridge lets the other's containers in",
-      ...rule(async () => {
-        const format = "{{range .IPAM.Config}}{{.Subnet}}{{end}}";
-        const subnet = await docker("network", "inspect", "--format", format, named("bridge-net"));
-        // Requests and replies: all packets of connections to that address.
-        return ["DOCKER-USER", "-p", "icmp", "-m", "conntrack", "--ctorigdst", subnet, "-j", "ACCEPT"];
-      }),
+      ...by(
+        rule("bridge-net", ({ subnet }) => `filter DOCKER-USER -p icmp -m conntrack --ctorigdst ${subnet} -j ACCEPT`),
+      ),
       causes: {
         "4.2-apart": "firewall-rule DOCKER-USER --ctorigdst",
         "test5 peer5": "firewall-rule DOCKER-USER --ctorigdst",
@@ -191,10 +178,8 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
     },
     {
       what: "containers have an additional interface",
-      apply: () =>
-        all(["test5", "test6", "peer5", "peer6"], (base) => inside(base, "ip", "link", "add", "x", "type", "veth")),
-      undo: () => all(["test5", "test6", "peer5", "peer6"], (base) => inside(base, "ip", "link", "delete", "x")),
-      causes: { "3.1-interfaces-test5": "interface-extra test5 veth" },
+      ...by(...["test5", "test6", "peer5", "peer6"].map(extraInterface)),
+      causes: { "3.1-interfaces-test5": "interface-extra test5 eth9" },
       fails: ["test5", "test6", "peer5", "peer6"].map((base) => `3.1-interfaces-${base}`),
     },
     {
@@ -214,7 +199,7 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
     },
     {
       what: "veth ends of containers are removed from docker0",
-      ...unplugged("test5", "test6", "test7"),
+      ...by(...["test5", "test6", "test7"].map((base) => unplugged(base))),
       causes: { test5: "cable-unplugged test5", "test7 test8": "cable-unplugged test7" },
       fails: [
         ...["4.2-port-test5", "4.2-port-test6", "4.2-reach", "4.3-ping-test5", "4.3-nat-test5"],
@@ -223,7 +208,7 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
     },
     {
       what: "veth ends of containers are removed from user-defined bridges",
-      ...unplugged("peer5", "peer6", "web-unpublished", "redis"),
+      ...by(...["peer5", "peer6", "web-unpublished", "redis"].map((base) => unplugged(base))),
       causes: { "8.4-counts": "cable-unplugged redis", "8.2": "cable-unplugged redis" },
       fails: [
         ...["4.2-port-peer5", "4.2-port-peer6", "4.3-ping-peer5", "4.3-nat-peer5", "6.1-ping", "6.1-http"],
@@ -232,17 +217,13 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
     },
     {
       what: "containers resolve names that docker0 does not provide",
-      apply: async () => {
-        await docker("exec", named("test5"), "sh", "-c", "echo 192.0.2.6 test6 >>/etc/hosts");
-        await docker("exec", named("test7"), "sh", "-c", "echo 192.0.2.8 test8 >>/etc/hosts");
-      },
-      undo: () => all(["test5", "test7"], (base) => docker("restart", named(base))),
-      causes: { test5: "hosts-file test5 192.0.2.6" },
+      ...by(nameAdded("test5", "test6"), nameAdded("test7", "test8")),
+      causes: { test5: "hosts-file test5 test6" },
       fails: ["4.2-no-name", "5.2-no-name"],
     },
     {
       what: "a link is cut",
-      ...hostsFile("test8", "sed /test7/d /etc/hosts >/tmp/hosts && cat /tmp/hosts >/etc/hosts"),
+      ...by(nameRemoved("test8", "test7")),
       causes: { "5.1-name": "hosts-file test8 test7" },
       fails: ["5.1-name", "5.3-service"],
     },

@@ -1,5 +1,5 @@
 import { DRILLS } from "../../../lab/drills/catalogue.ts";
 import { shareEnvironment } from "./environment.ts";
 
-/** The environment that the test files of this folder share: the overlay, and the labs that have drills. */
+/** The environment that the test files of the folders `overlay` share: the overlay, and the labs that have drills. */
 export const sharedEnvironment = shareEnvironment({ labs: [...new Set(DRILLS.map(({ lab }) => lab))] });

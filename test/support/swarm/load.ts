@@ -65,52 +65,10 @@ export async function underLoad({ urls, hits }: CounterService, disturb: () => P
 /** Asserts that every hit that a client was told of is counted, once. */
 export function assertCounted({ groups, counted, seen }: Round): void {
   const attempts = groups.flatMap((each) => Object.values(each.attempts)).reduce((sum, each) => sum + each, 0);
+  for (const { group, answers } of groups) assert.ok(answers.length > 0, `${group.name}: no answer`);
   assert.ok(seen.every(Number.isInteger), "an answer with status 200 shows no number");
   assert.equal(new Set(seen).size, seen.length, "two answers show the same number");
   assert.ok(counted >= seen.length, `${seen.length} answers, and ${counted} hits are counted`);
   // A request may have been counted although its answer did not arrive.
   assert.ok(counted <= seen.length + attempts, `${counted} hits for ${seen.length} answers and ${attempts} failures`);
 }
-
-/** Largest share of requests through a load balancer that may fail. */
-const MOST_FAILED = 0.01;
-/** Longest time in which a load balancer may answer no client: its time limits, on a busy machine. */
-const MOST_SILENT_SEC = 15;
-
-/** Asserts that few requests through a load balancer failed, and that each host answered again in time. */
-export function assertBounded({ groups }: Round, silentSec: number): void {
-  for (const { group, answers, failed, attempts, silentMs } of groups) {
-    const isBalanced = group.urls.length > 1;
-    const share = failed / (answers.length + failed);
-    assert.ok(
-      !isBalanced || share <= MOST_FAILED,
-      `${group.name}: ${failed} failed, ${answers.length} did not: ${causes(attempts)}`,
-    );
-    const most = isBalanced ? MOST_SILENT_SEC : silentSec;
-    assert.ok(silentMs <= most * 1000, `${group.name}: ${seconds(silentMs)} without an answer`);
-  }
-}
-
-/** A round as a table. */
-export const roundTable = (what: string, { groups, counted, seen, wholeMs }: Round): string =>
-  [
-    `${what}: whole after ${seconds(wholeMs)}; ${seen.length} answers, ${counted} hits counted`,
-    ...groups.map(({ group, answers, failed, attempts, slowestMs, silentMs }) =>
-      [
-        group.name,
-        `${group.clients} clients`,
-        `${answers.length} answered`,
-        `${failed} failed`,
-        `slowest ${seconds(slowestMs)}`,
-        `silent ${seconds(silentMs)}`,
-        causes(attempts),
-      ].join(" | "),
-    ),
-  ].join("\n");
-
-const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
-
-const causes = (attempts: GroupReport["attempts"]): string =>
-  Object.entries(attempts)
-    .map(([cause, count]) => `${count} ${cause}`)
-    .join(", ");

@@ -1,5 +1,5 @@
 import { run } from "../../../toolchain/run.ts";
-import type { Environment } from "../../support/environment/environment.ts";
+import type { Environment } from "./environment.ts";
 
 /** The container of a practice node, counted from 1. */
 export const containerOf = ({ name }: Environment, node: number): string => `dockernet-${name}-docker-node${node}`;

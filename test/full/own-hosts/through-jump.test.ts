@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
@@ -19,26 +19,22 @@ import { PROJECT } from "../../../toolchain/environment.ts";
 import { attempt, run } from "../../../toolchain/run.ts";
 import { type Environment, failures, makeEnvironment, unchanged } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
-import { containerOf, makePracticeNodes, type PracticeNodes } from "../../support/hosts/practiceNodes.ts";
+import { IMAGES, NAMES, sharedHosts, shop, TRACES } from "../../support/hosts/ownHosts.ts";
+import { containerOf, type PracticeNodes } from "../../support/hosts/practiceNodes.ts";
 import { type SshServer, startSshServer } from "../../support/hosts/sshServer.ts";
-import { workshop } from "../../support/workshop.ts";
 
-/** Everything that the lab could leave on a host. */
-const TRACES = `ls -d /etc/systemd/system/*etcd* /var/lib/dockernet* /run/dockernet* /etc/docker/daemon.json* 2>/dev/null
-  pgrep -a etcd; docker ps --all --quiet; docker images --quiet; docker network ls --format '{{.Name}}'`;
-
+// Files run in the order of their names. This one cuts the hosts off from this one, and must stay the last.
 describe("an environment on hosts behind a jump host, one key of which is in an SSH agent", function () {
   this.timeout(300_000);
-  const shop = workshop("dockernet-jump");
   const { name, subnet, work, keyFile } = shop;
   const bastion = `${name}-bastion`;
   /** A path that ssh and every shell must quote correctly. */
   const jumpKey = join(work, "the bastion's 100% %h", "key");
   const known = join(work, "known hosts");
   const socket = join(work, "agent");
-  const names = ["docker-node1", "docker-node2"] as const;
+  const names = [NAMES[0], NAMES[1]] as const;
   const addresses = [11, 12].map((place) => hostAddress(subnet, place)) as [string, string];
-  const agent = spawn("ssh-agent", ["-D", "-a", socket], { stdio: ["ignore", "pipe", "ignore"] });
+  let agent: ChildProcess;
   let nodes: PracticeNodes;
   let server: SshServer;
   let lab: Environment;
@@ -47,14 +43,15 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
 
   const onNode = (number: number, script: string) =>
     run("docker", ["exec", containerOf(name, number - 1), "sh", "-c", script]);
-  const traces = () => nodes.onEach(TRACES);
+  const traces = () => nodes.onEach(`${TRACES}; ${IMAGES}`);
   const settle = () => lab.settle({ labs: ["overlay"], hosts });
 
   before(async () => {
-    await once(agent.stdout, "data");
+    agent = spawn("ssh-agent", ["-D", "-a", socket], { stdio: ["ignore", "pipe", "ignore"] });
+    await once(agent.stdout ?? assert.fail(), "data");
     process.env.SSH_AUTH_SOCK = socket;
     await Promise.all([
-      makePracticeNodes(shop, { names }).then((made) => {
+      sharedHosts().then((made) => {
         nodes = made;
       }),
       startSshServer(bastion, mkdtempSync(join(work, "server-")), randomBytes(12).toString("hex")).then((started) => {
@@ -105,7 +102,6 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
       await lab.remove();
     } finally {
       await attempt("docker", ["rm", "--force", bastion]);
-      await nodes.remove();
       delete process.env.SSH_AUTH_SOCK;
       agent.kill();
     }

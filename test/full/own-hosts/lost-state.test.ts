@@ -2,14 +2,9 @@ import assert from "node:assert/strict";
 import { removeLeftovers } from "../../../lab/orphans/remove.ts";
 import { findLeftovers } from "../../../lab/orphans/survey.ts";
 import { type Environment, makeEnvironment } from "../../support/environment/environment.ts";
-import { makePracticeNodes, type PracticeNodes } from "../../support/hosts/practiceNodes.ts";
-import { workshop } from "../../support/workshop.ts";
+import { NAMES, sharedHosts, shop, TRACES } from "../../support/hosts/ownHosts.ts";
+import type { PracticeNodes } from "../../support/hosts/practiceNodes.ts";
 
-/** Everything that a lab could leave on a host, except its image, which stays. */
-const TRACES = `ls -d /etc/systemd/system/*etcd* /etc/systemd/system/docker.service.d /var/lib/dockernet* /var/lib/private \
-  /usr/local/etcd* /etc/docker/daemon.json* 2>/dev/null
-  pgrep -a etcd; tr '\\0' ' ' </proc/$(pidof dockerd)/cmdline; docker ps --all --quiet; docker network ls --format '{{.Name}}'
-  docker info --format '{{.ClusterStore}}' 2>/dev/null; ls /run/netns 2>/dev/null || :`;
 /** Objects that look like a lab's: a member and a token without a mark, and a member of another environment. */
 const LOOK_ALIKES = `mkdir -p /var/lib/dockernet-etcd-other /var/lib/dockernet-etcd-unmarked
   echo dockernet/other >/var/lib/dockernet-etcd-other/owner; echo t >/var/lib/dockernet-etcd-x.token
@@ -17,9 +12,8 @@ const LOOK_ALIKES = `mkdir -p /var/lib/dockernet-etcd-other /var/lib/dockernet-e
 
 describe("lab sweep on a user's host whose environment has lost its state", function () {
   this.timeout(600_000);
-  const shop = workshop("dockernet-sweep");
   const { keyFile } = shop;
-  const node = "docker-node1";
+  const [node] = NAMES;
   let nodes: PracticeNodes;
   let lab: Environment;
   let clean: string[];
@@ -28,7 +22,7 @@ describe("lab sweep on a user's host whose environment has lost its state", func
   const left = async () => (await findLeftovers(lab.name, lab.env)).map(({ kind, name: what }) => `${kind} ${what}`);
 
   before(async () => {
-    nodes = await makePracticeNodes(shop, { names: [node], readyTimeoutSec: 180 });
+    nodes = await sharedHosts();
     await nodes.onEach(LOOK_ALIKES);
     clean = await traces();
     const [address, hostKey] = [nodes.addresses[0], nodes.hostKeys[0]];
@@ -42,7 +36,9 @@ describe("lab sweep on a user's host whose environment has lost its state", func
   });
   after(async () => {
     await lab.remove();
-    await nodes.remove();
+    // The image stays in a sweep.
+    await nodes.onEach("docker image prune --all --force");
+    await nodes.onEach("rm -r /var/lib/dockernet-etcd-* /etc/systemd/system/dockernet-etcd-unmarked.service");
   });
 
   it("finds nothing while the state knows everything", async () => {

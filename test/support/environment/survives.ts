@@ -1,12 +1,6 @@
 import assert from "node:assert/strict";
-import {
-  type Environment,
-  explains,
-  makeEnvironment,
-  recovers,
-  unchanged,
-} from "../../support/environment/environment.ts";
-import { labCommand } from "../../support/environment/labCommand.ts";
+import { type Environment, explains, makeEnvironment, recovers, unchanged } from "./environment.ts";
+import { labCommand } from "./labCommand.ts";
 
 /** Something that goes wrong in an environment, which must be whole again afterwards, with its data. */
 export interface Fault {
@@ -38,6 +32,8 @@ export interface World {
   readonly kept?: (lab: Environment) => Promise<string>;
 }
 
+/** How long a fault may take to show: a member that was just started has not failed yet. */
+const NOTICE_MS = 60_000;
 /** How long an environment may need to recover by itself. */
 const RECOVERY_MS = 180_000;
 
@@ -70,7 +66,7 @@ export function survives(title: string, { settings, fill, kept }: World, faults:
         const before = await has();
         const end = await cause(lab);
         try {
-          if (finds) await explains(lab, ...finds);
+          if (finds) await explains(lab, ...finds, NOTICE_MS);
         } finally {
           if (typeof end === "function") await end();
         }

@@ -1,0 +1,60 @@
+import assert from "node:assert/strict";
+import { verify } from "../../../lab/checks/verify.ts";
+import { run } from "../../../toolchain/run.ts";
+import { type Environment, explains, failures } from "../../support/environment/environment.ts";
+import { recovered } from "../../support/environment/labCommand.ts";
+import { keepsLatecomer, NODES, on as onNode } from "../../support/environment/nodes.ts";
+import { sharedEnvironment } from "../../support/environment/swarm.ts";
+
+describe("the swarm lab, changed by hand", function () {
+  this.timeout(400_000);
+  let lab: Environment;
+  const on = (index: number, ...command: string[]) => onNode(lab, index, ...command);
+  const hits = async () => Number(/seen (\d+) times/.exec(await on(0, "curl", "-s", "http://127.0.0.1:5000/"))?.[1]);
+
+  before(async () => {
+    lab = await sharedEnvironment();
+  });
+
+  it("detects an outsider on the network, and a second test12, which it does not remove", async () => {
+    await on(0, "docker", "network", "connect", "demo", "outsider");
+    await on(1, "sh", "-c", "docker run --detach --name test12 $(docker inspect --format '{{.Image}}' test13)");
+    const failed = failures(await lab.verify());
+    await on(0, "docker", "network", "disconnect", "demo", "outsider");
+    await on(1, "docker", "rm", "--force", "test12");
+    assert.deepEqual(failed, ["9.8-outsider", "11.3-namesake"]);
+  });
+
+  it("keeps a container that gets the name which a check is about to try", () => keepsLatecomer(lab, "namesake"));
+
+  it("explains a service that was scaled and a node that was drained by hand, and recovers both", async () => {
+    await on(0, "docker", "service", "scale", "--detach", "web=1");
+    await on(0, "docker", "node", "update", "--availability", "drain", NODES[1]);
+    const { checks, hosts } = await lab.outputs();
+    const own = checks.filter(({ kind }) => kind === "swarmNodes" || kind === "swarmService");
+    assert.deepEqual(failures(await verify({ checks: own, hosts })), ["11.1-nodes", "11.4-web"]);
+    await explains(lab, "11.1-nodes", "swarm-availability docker-node2 drain");
+    await explains(lab, "11.4-web", "service-scale web");
+    await recovered(lab, "swarm-nodes", "swarm-parts");
+  });
+
+  it("recovers the network and the services, all removed by hand, and keeps the hits", async () => {
+    const before = await hits();
+    await on(1, "docker", "rm", "--force", "test13");
+    await on(0, "sh", "-c", "docker rm --force test12; docker service rm web redis");
+    // An engine has it for a while after the managers have not.
+    const gone = "docker network rm demo; ! docker network inspect demo";
+    await on(0, "sh", "-c", `for i in $(seq 80); do if ${gone}; then exit; fi; sleep 0.5; done 2>&1; exit 1`);
+    await explains(lab, "11.4-web", "service-missing web");
+    await recovered(lab, "swarm-parts");
+    assert.ok((await hits()) > before);
+  });
+
+  it("recovers a worker whose container was removed: it is the same node, with its tasks", async () => {
+    const id = () => on(0, "docker", "node", "inspect", "--format", "{{.ID}}", NODES[1]);
+    const before = await id();
+    await run("docker", ["rm", "--force", `dockernet-${lab.name}-${NODES[1]}`]);
+    await recovered(lab, "node-stopped");
+    assert.equal(await id(), before);
+  });
+});

@@ -1,0 +1,82 @@
+import assert from "node:assert/strict";
+import type { Drill } from "../../../lab/drills/catalogue.ts";
+import { changeOf } from "../../../lab/drills/drill.ts";
+import { type Context, environmentHost } from "../../../lab/findings/context.ts";
+import { readJournal, runLocked } from "../../../lab/state/journal.ts";
+import { run } from "../../../toolchain/run.ts";
+import { contextIn, type Environment } from "./environment.ts";
+import { labCommand } from "./labCommand.ts";
+import { sharedEnvironment } from "./overlay.ts";
+
+/** One on this host, one on a node's firewall, one on the overlay. */
+export const isInGate = ({ name }: Drill): boolean => ["invisible", "wall", "cut-off"].includes(name);
+
+/** What drills change on a host, of the environment $0: rules, links, addresses, routes, ARP entries, files, processes. */
+const SNAPSHOT = `iptables -S; iptables -t nat -S
+  look() { "$@" ip -o link | sed 's/ state [A-Z]*//; s/NO-CARRIER,//'; "$@" ip -4 -o address; "$@" ip route; "$@" ip neigh show nud permanent; }
+  look
+  for file in /run/netns/*"$0"* /run/docker/netns/*; do [ ! -e "$file" ] || look nsenter --net="$file"; done
+  docker inspect --format '{{.State.Status}} {{.HostsPath}}' $(docker ps --quiet) | while read -r status file; do echo "$status"; cat "$file"; done
+  systemctl is-active 'dockernet-etcd-*' || :`;
+
+export const snapshot = (context: Context, on?: string): Promise<string> =>
+  environmentHost(context, on).session.run(["sh", "-c", SNAPSHOT, context.environment], 60_000);
+
+/** Runs a verb of `lab` with `--json`, asserts its exit code, and returns its answer. */
+export async function says(lab: Environment, expected: number, verb: string, ...args: string[]) {
+  const { code, stdout, stderr } = await labCommand(lab, verb, ...args, "--json");
+  assert.equal(code, expected, stdout + stderr);
+  return stdout && JSON.parse(stdout);
+}
+
+/** Ends the drill that a failed test has left running. */
+export const stopDrill = (lab: Environment) => readJournal(lab.name) && says(lab, 0, "drill", "--stop");
+
+/** A test for each drill. */
+export function describeDrills(title: string, drills: readonly Drill[]): void {
+  describe(title, function () {
+    this.timeout(600_000);
+    let lab: Environment;
+    before(async () => {
+      lab = await sharedEnvironment();
+    });
+    afterEach(() => stopDrill(lab));
+
+    for (const drill of drills) {
+      it(`${drill.name}: is undone exactly, and a learner mends it with verify and explain alone`, async () => {
+        const now = await contextIn(lab);
+        const { on, apply, undo } = await changeOf(now, drill);
+        const whole = await snapshot(now, on);
+        const script = `(${undo}\n); (${apply}\n); (${undo}\n); (${undo}\n)`;
+        await runLocked(environmentHost(now, on).session, script);
+        assert.equal(await snapshot(now, on), whole);
+
+        await says(lab, 0, "drill", "--start", drill.name);
+        const results: { id: string; passed: boolean }[] = await says(lab, 1, "verify", "--only", drill.lab);
+        const told = await labCommand(lab, "explain", results.find(({ passed }) => !passed)?.id ?? "", "--json");
+        const faults: { id: string; fix?: string }[] = JSON.parse(told.stdout).faults;
+        assert.ok(
+          faults.some(({ id }) => id === drill.shows.finding),
+          told.stdout,
+        );
+        for (const fix of new Set(faults.flatMap((each) => each.fix ?? []))) {
+          const [, host, command = ""] = /^(?:on (\S+): )?(.*)$/.exec(fix) ?? [];
+          await environmentHost(now, host).session.run(["sh", "-c", command], 90_000);
+        }
+        assert.equal((await says(lab, 0, "drill", "--check")).result, "solved");
+        assert.equal(readJournal(lab.name), undefined);
+      });
+    }
+  });
+}
+
+/** Asserts that a command of the project undoes a running drill, and that an earlier one has kept it. */
+export async function undoesDrill(lab: Environment, command: string, earlier?: string): Promise<void> {
+  const npx = (line: string) => run("sh", ["-c", `node_modules/.bin/${line} ${lab.name}`], { env: lab.env });
+  const isBroken = async () => (await run("iptables", ["-S", "OUTPUT"])).includes(lab.name);
+  await says(lab, 0, "drill", "--start", "invisible");
+  if (earlier) await npx(earlier);
+  assert.ok(await isBroken());
+  await npx(command);
+  assert.deepEqual([await isBroken(), readJournal(lab.name)], [false, undefined], command);
+}
