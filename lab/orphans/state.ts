@@ -104,7 +104,7 @@ function resourcesOf(environment: string, printed: unknown): readonly Resource[]
 }
 
 /** The id of a Docker object, or the ids that a script printed, as `docker run` and `docker network create` do. */
-const idsOf = ({ type, id, outputs }: Resource): string[] =>
+export const idsOf = ({ type, id, outputs }: Resource): string[] =>
   type.startsWith("docker:") ? [id ?? ""] : (String(outputs?.stdout ?? "").match(/\b[0-9a-f]{64}\b/g) ?? []);
 
 const Triggers = z.array(z.string());

@@ -1,6 +1,14 @@
+import type { Topology } from "../../stacks/topology/topology.ts";
 import { LabError } from "../cli/errors.ts";
+import type { Finding } from "../observe/finding.ts";
+import { observe } from "../observe/observe.ts";
+import { here } from "../observe/sessions.ts";
 import { removeLeftovers } from "../orphans/remove.ts";
+import { idsOf } from "../orphans/state.ts";
 import { findLeftovers, type Leftover } from "../orphans/survey.ts";
+import { environmentOf } from "../state/ours.ts";
+import type { Resource } from "../state/stackExport.ts";
+import { stepFor } from "./step.ts";
 
 /** Whether an orphan conflicts with a new object of the same name. A volume does not: it is reused, with its data. */
 const isInTheWay = ({ kind }: Leftover): boolean => kind === "container" || kind === "network";
@@ -28,4 +36,29 @@ export async function removeUnknown(environment: string, picks = isInTheWay): Pr
     .filter(({ outcome }) => outcome === "stays" || outcome === "failed")
     .map(({ leftover: { kind, name }, reason }) => `${kind} ${name}: ${reason}`);
   if (failed.length > 0) throw new LabError(`orphans could not be removed: ${failed.join("; ")}`);
+}
+
+/**
+ * Removes the containers and networks of this host that a provider made before it died. Its operation then counts as failed, not as
+ * pending, and every later `up` fails on their names.
+ */
+export async function unrecordedSteps(
+  environment: string,
+  resources: readonly Resource[],
+  topology: Topology | undefined,
+): Promise<Finding[]> {
+  const { containers, networks } = observe(here());
+  const recorded = new Set(resources.flatMap(idsOf));
+  // A first `up` that fails may leave no topology.
+  const isWanted = (name: string) => topology?.nodes.some((node) => node.name === name) ?? true;
+  const names = [...(await containers()).values(), ...(await networks()).values()]
+    .filter((each) => environmentOf(each) === environment && !recorded.has(each.id) && isWanted(each.name))
+    .map(({ name }) => name);
+  return stepFor(names, {
+    id: "unrecorded",
+    what: `made for this environment, but not in its state: ${names.join(", ")}`,
+    fix: "removes them, so that Pulumi can create them; volumes are kept",
+    repair: () =>
+      removeUnknown(environment, (each) => each.host === undefined && isInTheWay(each) && names.includes(each.name)),
+  });
 }

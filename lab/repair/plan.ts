@@ -21,6 +21,7 @@ import { detachedSteps } from "./detached.ts";
 import { endpointSteps } from "./endpoints.ts";
 import { crowdedSteps } from "./etcd.ts";
 import { deadRunSteps, lostStep, moveStep, refreshStep } from "./interrupted.ts";
+import { unrecordedSteps } from "./leftovers.ts";
 import { refuseLive } from "./locks.ts";
 import { machineSteps } from "./machines.ts";
 import { isHeld, lossSteps } from "./managers.ts";
@@ -96,7 +97,9 @@ export async function planFor(environment: string, moves = false, afterDrill = f
   const failed = results.filter(({ passed }) => !passed);
   const findings = outputs && failed.length > 0 ? await damageSteps(environment, outputs, failed) : [];
   const damage = findings.filter((each) => !isHeld(each));
-  const repairs = [...deadRun, ...machineSteps(environment, machines), ...damage, ...halfDone];
+  const mayLack = pending.length === 0 && (failed.length > 0 || !outputs);
+  const unrecorded = mayLack ? await unrecordedSteps(environment, resources, outputs?.topology) : [];
+  const repairs = [...deadRun, ...unrecorded, ...machineSteps(environment, machines), ...damage, ...halfDone];
   const first = damage.filter(({ repair }) => !repair);
   const isWell = repairs.length === 0 && results.length > 0 && failed.length === 0;
   const found = results.length === 0 ? UNKNOWN : failedIn(results, failed);

@@ -8,6 +8,7 @@ import { processes } from "../../../lab/observe/processes.ts";
 import { parseExport } from "../../../lab/state/stackExport.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { attempt, run } from "../../../toolchain/run.ts";
+import { eventually } from "../../support/assertions.ts";
 import { begin, beginPulumi } from "../../support/environment/begin.ts";
 import type { Environment } from "../../support/environment/environment.ts";
 import { type Fault, survives } from "../../support/environment/survives.ts";
@@ -111,8 +112,13 @@ survives("an environment whose runs are interrupted", { settings: { labs: ["name
     repair: "lab recover",
   },
   {
-    title: "SIGKILL to the docker provider",
-    cause: whileCreating(async ({ env }) => {
+    title: "SIGKILL to the docker provider, after it has made a container",
+    cause: whileCreating(async ({ name, env }) => {
+      await eventually(
+        async () => assert.ok(await attempt("docker", ["inspect", `dockernet-${name}-web-unpublished`])),
+        60_000,
+        20,
+      );
       const own = processes().filter(({ environment }) => environment.PULUMI_BACKEND_URL === env.PULUMI_BACKEND_URL);
       for (const { pid, program } of own) if (program === "pulumi-resource-docker") process.kill(pid, "SIGKILL");
     }),
