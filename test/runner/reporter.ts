@@ -22,6 +22,7 @@ export default class CountingReporter extends Mocha.reporters.Spec {
     runner.on("suite end", (suite) => {
       if (suite.parent?.root) spent.set(file, (spent.get(file) ?? 0) + performance.now() - began);
     });
+    yieldToEngines();
     const interrupted = onInterruption(() => runner.abort());
     const failures: Failure[] = [];
     // A stage continues for half an hour after a failure, and mocha would print the reason only then.
@@ -52,6 +53,18 @@ function onInterruption(stop: () => void): AbortSignal {
     process.kill(0, "SIGINT");
   });
   return controller.signal;
+}
+
+/**
+ * Linux gives each session as much processor time as all containers together (sched(7), autogroup), and each suite is a session.
+ * Engines on practice nodes would then miss their own deadlines.
+ */
+function yieldToEngines(): void {
+  try {
+    writeFileSync("/proc/self/autogroup", "5");
+  } catch {
+    // a kernel without autogroups, or another suite wrote its own a moment ago
+  }
 }
 
 /** An error and its causes, and what a failed command had printed: Pulumi and `npm start` report on standard output. */

@@ -304,7 +304,7 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
         await instead("flask-redis", options).apply();
       },
       undo: async () => {
-        await docker("rm", "--force", ...["redis", "web-unpublished", "web"].map(named));
+        await docker("rm", "--force", "--volumes", ...["redis", "web-unpublished", "web"].map(named));
         await instead("flask-redis", () => []).undo();
       },
       causes: {
