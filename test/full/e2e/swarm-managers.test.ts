@@ -143,6 +143,9 @@ describe("the managers of a swarm on three practice nodes", function () {
     // At first the manager still lists what it knew before.
     const states = `docker node inspect --format '{{.Status.State}} {{ge .UpdatedAt.Unix ${since}}}' $(docker node ls --quiet) 2>&1 | sort -u`;
     await eventually(async () => assert.equal(await on(1, "sh", "-c", states), "ready true"), NOTICE_MS, 1_000);
+    // An engine that fails to attach a container at its start leaves the network later, and fails a start that comes in between.
+    const attached = `docker inspect --format '{{.State.Running}}' test12; docker network inspect --format '{{len .Peers}}' demo`;
+    await eventually(async () => assert.match(await on(1, "sh", "-c", attached), /^true|\n0$/), NOTICE_MS, 1_000);
     settle(1);
     await lab.stack.up({ refresh: true });
     // The other engines look for one that was away once a minute.

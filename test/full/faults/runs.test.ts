@@ -5,7 +5,7 @@ import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import fc from "fast-check";
 import { processes } from "../../../lab/observe/processes.ts";
-import { parseExport } from "../../../lab/state/stackExport.ts";
+import { isMade, parseExport, urnsOf } from "../../../lab/state/stackExport.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { attempt, run } from "../../../toolchain/run.ts";
 import { eventually } from "../../support/assertions.ts";
@@ -15,8 +15,6 @@ import { type Fault, survives } from "../../support/environment/survives.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
 const CONTAINER = /docker:index\/container:Container::/;
-/** Longer than an `up` takes from its first step on. */
-const LONGEST_UP_MS = 5_000;
 const NPX_PULUMI = join(PROJECT, "toolchain", "commands", "pulumi.sh");
 const SMALL_DISK = new URL("small-disk.sh", import.meta.url).pathname;
 
@@ -89,13 +87,16 @@ survives("an environment whose runs are interrupted", { settings: { labs: ["name
     repair: "lab recover",
   },
   {
-    title: "SIGKILL at any moment, also while the state is written",
+    title: "SIGKILL at any step, also while the state is written",
     cause: async (lab) => {
+      const made = parseExport(await lab.stack.exportStack())?.resources.filter(isMade) ?? assert.fail();
+      // After one of the last steps, the run could end before the signal.
+      const early = urnsOf(made.slice(0, made.length / 2)).sort();
+      const seed = Number(process.env.SEED_OF_KILL ?? 1);
+      const [chosen = ""] = fc.sample(fc.noBias(fc.constantFrom(...early)), { seed, numRuns: 1 });
       await lab.stack.destroy();
       const up = beginPulumi(lab, "up");
-      await up.began("creating", /./);
-      const seed = Number(process.env.SEED_OF_KILL ?? 1);
-      await setTimeout(fc.sample(fc.noBias(fc.nat(LONGEST_UP_MS)), { seed, numRuns: 1 })[0]);
+      await up.began("creating", new RegExp(`${chosen.replaceAll("$", "\\$")}$`));
       process.kill(up.pid, "SIGKILL");
       await up.ended;
     },
