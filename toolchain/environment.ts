@@ -1,5 +1,14 @@
 import { randomBytes } from "node:crypto";
-import { accessSync, constants, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  accessSync,
+  chmodSync,
+  constants,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { quote } from "../components/lib/quote.ts";
@@ -41,6 +50,8 @@ export function requireOwn(): void {
  */
 export function settle({ cli, plugins, images }: Machine): void {
   for (const folder of [OWN, join(OWN, "state")]) mkdirSync(folder, { recursive: true, mode: 0o700 });
+  // The compiler and the tests may have made it before, with the usual mode.
+  if (statSync(OWN).uid === process.getuid?.()) chmodSync(OWN, 0o700);
   if (!existsSync(PASSPHRASE)) writeFileSync(PASSPHRASE, randomBytes(24).toString("base64url"), { mode: 0o600 });
   const known = {
     DOCKERNET_PULUMI: cli.pulumi,
