@@ -28,8 +28,26 @@ check() {
   if engine_has container "$NAME" '{{.Id}}' && ! ours; then not_ours container "$NAME"; fi
 }
 
-# An existing container is recreated, since its settings cannot be changed.
+# Whether the container is as the variables say, and sets `found` to its id. A link names its target, so it must also be newer
+# than that container.
+current() {
+  ours || return 1
+  engine_has container "${TARGET:?}" '{{.Name}}' || return 1
+  link=$found:/$NAME/${ALIAS:?}
+  engine_has image "${IMAGE:?}" '{{.Id}}' || return 1
+  wanted="$found ${HOST_NAME:?} [$link]"
+  engine_has container "$NAME" '{{.Image}} {{.Config.Hostname}} {{.HostConfig.Links}}' || return 1
+  [ "$found" = "$wanted" ] || return 1
+  engine_says ps --all --quiet --no-trunc --filter "name=^/$NAME\$" --filter "since=$TARGET"
+  [ -n "$found" ]
+}
+
+# A container with other settings is recreated, since they cannot be changed.
 up() {
+  if current; then
+    docker start "$found"
+    return
+  fi
   down
   printf '%s\n' "$LABELS" | docker run --detach --name "$NAME" --hostname "${HOST_NAME:?}" \
     --link "${TARGET:?}:${ALIAS:?}" --label-file /dev/stdin --restart unless-stopped --init \
@@ -39,5 +57,7 @@ up() {
 }
 
 down() {
-  if ours; then docker rm --force "$NAME" >/dev/null; fi
+  ours || return 0
+  docker stop "$NAME" >/dev/null
+  docker rm --force "$NAME" >/dev/null
 }

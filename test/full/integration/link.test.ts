@@ -62,6 +62,14 @@ describe("a link", function () {
     for (const options of [{}, { refresh: true }]) await unchanged(lab, options);
     await lab.stack.up();
     assert.equal(await id("test8"), first);
+    // A new release changes the script's text, which runs it again.
+    const state = await lab.stack.exportStack();
+    for (const { urn, inputs, outputs } of state.deployment.resources) {
+      if (urn.endsWith(":Command::test8")) for (const each of [inputs, outputs]) each.stdin += "\n";
+    }
+    await lab.stack.importStack(state);
+    assert.match((await lab.stack.up()).stdout, /1 updated/);
+    assert.equal(await id("test8"), first);
     await run("docker", ["rm", "--force", name("test7")]);
     await lab.stack.up({ refresh: true });
     assert.notEqual(await id("test8"), first);
