@@ -3,13 +3,14 @@ import { makeWorld, type World } from "../support/world.ts";
 import { type Result, show, timed } from "./count.ts";
 import { type Run, runSuite } from "./mocha.ts";
 import type { Suite } from "./suites.ts";
+import { SHARING } from "./tiers.ts";
 
 /** Slow suites, the slowest first: they start first, so that the lanes end at the same time. */
 const LONG = [
+  "faults/swarm",
   "full/released/released",
   "overlay",
   "single-host",
-  "faults/swarm",
   "faults/overlay",
   "overlay-repair",
   "fresh",
@@ -25,6 +26,7 @@ const LONG = [
   "package",
   "labs",
   "container",
+  "container-data",
   "recover-state",
   "practice-node",
   "doctor",
@@ -36,7 +38,9 @@ const LONG = [
 const MANY = 4;
 
 function rank({ name }: Suite): number {
-  const index = LONG.findIndex((each) => name === each || name.endsWith(`/${each}.test.ts`));
+  const index = LONG.findIndex(
+    (each) => name === each || (!SHARING.includes(each) && name.endsWith(`/${each}.test.ts`)),
+  );
   return index === -1 ? LONG.length : index;
 }
 
