@@ -129,7 +129,7 @@ async function sweep(workload: Workload): Promise<void> {
 /** Id of an image with `sleep`: the base of the project's own images. */
 async function sleeperImage(): Promise<string> {
   const source = imageSource("web", process.env.DOCKERNET_IMAGES as ImageOrigin);
-  const name = "base" in source ? source.base : source.reference;
+  const name = "reference" in source ? source.reference : String(source.base);
   const inspect = () => run("docker", ["image", "inspect", "--format", "{{.Id}}", name]);
   return inspect().catch(async () => {
     await run("docker", ["pull", "--quiet", name]);

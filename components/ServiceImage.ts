@@ -44,13 +44,19 @@ export class ServiceImage extends pulumi.ComponentResource {
 
 function imageArgs(source: RegistryImage | BuiltImage): docker.RemoteImageArgs {
   if ("reference" in source) return { name: source.reference, keepLocally: true };
-  const { repository, context, base, release } = source;
+  const { repository, context, dockerfile, target, buildArgs, base, release } = source;
   const tag = tagOf(source);
   return {
     name: `${repository}:${tag}`,
     build: {
       context,
-      buildArgs: { BASE: base, ...(release !== undefined && { RELEASE: release }) },
+      dockerfile,
+      target,
+      buildArgs: {
+        ...buildArgs,
+        ...(base !== undefined && { BASE: base }),
+        ...(release !== undefined && { RELEASE: release }),
+      },
       // An attestation has the time of the build. With containerd's image store each build would get a new id, and take the tag
       // from other stacks, whose containers would then be replaced.
       provenance: "false",

@@ -12,7 +12,7 @@ export type PackagedImage = "web" | "box" | "node";
  * is used in checkouts at different paths, replace it with one relative to Pulumi.yaml, because a new path rebuilds the
  * image. `base` is the reference of a Debian 12 image.
  */
-export const packagedImage = (image: PackagedImage, base: string = DEBIAN): BuiltImage => ({
+export const packagedImage = (image: PackagedImage, base: string = DEBIAN): BuiltImage & { readonly base: string } => ({
   repository: `dockernet/${image}`,
   context: fileURLToPath(new URL(`../images/${image}`, import.meta.url)),
   base,

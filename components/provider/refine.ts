@@ -49,7 +49,7 @@ function imageSourceOf(fields: Fields, path: string): unknown {
     return packagedImage(packaged, base as string | undefined);
   }
   if (reference === undefined) {
-    requireFields(fields, path, ["repository", "context", "base"], "an image without reference or packaged");
+    requireFields(fields, path, ["repository", "context"], "an image without reference or packaged");
   }
   return fields;
 }

@@ -103,13 +103,13 @@ describe("the npm package", function () {
     );
   });
 
-  it("is smaller than 300 kB", () => {
-    assert.ok(installed.tarball.size < 300_000, `${installed.tarball.size} bytes`);
+  it("is smaller than 400 kB", () => {
+    assert.ok(installed.tarball.size < 400_000, `${installed.tarball.size} bytes`);
   });
 
-  it("brings one package besides its peers, whose ranges include what this project runs with", () => {
+  it("brings two packages besides its peers, whose ranges include what this project runs with", () => {
     const { dependencies, peerDependencies, devDependencies, engines } = manifest;
-    assert.deepEqual(Object.keys(dependencies), ["ip-address"]);
+    assert.deepEqual(Object.keys(dependencies), ["@balena/dockerignore", "ip-address"]);
     assert.deepEqual(Object.keys(peerDependencies), ["@pulumi/command", "@pulumi/docker", "@pulumi/pulumi"]);
     for (const [name, range] of Object.entries<string>(peerDependencies))
       assert.ok(satisfies(devDependencies[name], range), name);

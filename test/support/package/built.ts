@@ -4,7 +4,7 @@ import { PROJECT } from "../../../toolchain/environment.ts";
 import { buildPackage, type Tarball } from "../../../toolchain/package/build.ts";
 
 /** Packages that a program needs in addition to dockernet, and dockernet's dependencies. */
-const BESIDE = ["@pulumi", "@types", "ip-address"];
+const BESIDE = ["@balena", "@pulumi", "@types", "ip-address"];
 
 /** The npm package, built, packed, and installed in the folder of a program. */
 export interface Installed {
