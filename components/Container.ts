@@ -1,25 +1,31 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { addressOf } from "./container/address.ts";
+import type { ContainerArgs } from "./container/args.ts";
+import { beginHandover, type Handover } from "./container/handover.ts";
+import { hostPortsOf } from "./container/hostPorts.ts";
+import { containerInputs } from "./container/inputs.ts";
+import { containerOptions } from "./container/options.ts";
+import { lastLines } from "./container/report.ts";
+import { watchStart } from "./container/start.ts";
+import { ignoredInputs, replacementTrigger, warnIfOutdated } from "./container/trigger.ts";
 import { componentOptions } from "./lib/childOptions.ts";
-import { addressOf } from "./lib/containerAddress.ts";
-import type { ContainerArgs } from "./lib/containerArgs.ts";
-import { containerInputs, ignoredInputs } from "./lib/containerInputs.ts";
-import { containerOptions } from "./lib/containerOptions.ts";
-import { lastLines, watchStart } from "./lib/containerOutput.ts";
 import type { Publish } from "./lib/containerParts.ts";
-import { replacementTrigger, warnIfOutdated } from "./lib/containerTrigger.ts";
 import { gated } from "./lib/gated.ts";
+import { valueIfKnown } from "./lib/valueIfKnown.ts";
 
 export type { ContainerArgs, Publish };
 
 /**
- * A hardened container: no new privileges, and only the listed capabilities. For the keys of a Compose file see docs/compose.md.
+ * A container with safe defaults: no new privileges, only the listed capabilities, time to stop, and volumes that survive a
+ * replacement. For the keys of a Compose file see docs/compose.md.
  *
  * Let each container of a user-defined network depend on the previous one (`dependsOn`), or engines up to 28.0 may refuse to remove
  * the network (docs/design.md).
  *
  * All outputs are known once the container is ready: its health check passes, or without one it has stayed up for 3 seconds. A
- * container that does not get there fails the `up`, which shows its last output unless you pass a provider.
+ * container that does not get there fails the `up`, which shows its last output. One that exits, or is restarted three times, fails
+ * at once and is removed.
  *
  * @example
  * ```ts
@@ -40,35 +46,44 @@ export class Container extends pulumi.ComponentResource {
   readonly containerId: pulumi.Output<string>;
   /** The container's name on the engine. */
   readonly containerName: pulumi.Output<string>;
-  /** Its IPv4 address when Pulumi last started or refreshed it; empty on the networks `none` and `host`. */
+  /** Its IPv4 address when Pulumi last started or refreshed it; empty on the networks `none`, `host` and `container:…`. */
   readonly address: pulumi.Output<string>;
   /** Its hostname. */
   readonly hostname: pulumi.Output<string>;
+  /** The host's port for each published port, by names such as `80/tcp`. */
+  readonly hostPorts: pulumi.Output<Record<string, number>>;
 
   constructor(name: string, args: ContainerArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:Container", name, {}, componentOptions(opts, FORMER_TYPES));
 
     const inputs = containerInputs(this, args);
+    const handover: Promise<Handover> = args.builtIn
+      ? Promise.resolve({})
+      : beginHandover({ component: this, name, inputs, aliases: opts?.aliases });
     const container = new docker.Container(
       name,
-      inputs,
+      { ...inputs, mounts: handover.then(({ mounts }) => mounts) },
       pulumi.mergeOptions(containerOptions(this, opts), {
         ignoreChanges: ignoredInputs(args),
-        replacementTrigger: replacementTrigger(inputs, opts?.replacementTrigger),
+        replacementTrigger: replacementTrigger(args, inputs, opts?.replacementTrigger),
+        // After an update that failed for want of an alias, the state has this component, and Pulumi no longer passes its aliases on.
+        ...(opts?.aliases && { aliases: [handover.then(({ urn }) => urn ?? { name })] }),
         ...(args.job && { additionalSecretOutputs: ["containerLogs"] }),
       }),
     );
-    watchStart(this, inputs, container.id);
-    warnIfOutdated(container, inputs);
+    watchStart(this, args, inputs, container.id);
+    warnIfOutdated(container, args, inputs);
+    const handedOver = Promise.all([handover, valueIfKnown(container.id)]).then(([{ finish }, id]) => finish?.(id));
 
-    const done = args.job ? succeeded(container) : container.id;
+    const done = gated(args.job ? succeeded(container) : container.id, handedOver);
     const ready = <T>(value: pulumi.Input<T>) => gated(value, done);
     this.containerId = done;
     this.containerName = ready(container.name);
     this.address = ready(addressOf(container, args.network));
     this.hostname = ready(container.hostname);
-    const { containerId, containerName, address, hostname } = this;
-    this.registerOutputs({ containerId, containerName, address, hostname });
+    this.hostPorts = ready(hostPortsOf(container, inputs));
+    const { containerId, containerName, address, hostname, hostPorts } = this;
+    this.registerOutputs({ containerId, containerName, address, hostname, hostPorts });
   }
 }
 

@@ -85,6 +85,7 @@ export class HitCounter extends pulumi.ComponentResource {
         capabilities: [...REDIS.capabilities],
         volume: { name: hits.name, path: REDIS.data },
         labels,
+        builtIn: true,
       },
       childOptions(opts, { parent: this }),
     );
@@ -99,6 +100,7 @@ export class HitCounter extends pulumi.ComponentResource {
         healthcheck: WEB.healthcheck,
         environment: WEB.environment,
         labels,
+        builtIn: true,
       },
       childOptions(opts, { parent: this, dependsOn: this.redis }),
     );

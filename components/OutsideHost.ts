@@ -88,6 +88,7 @@ export class OutsideHost extends pulumi.ComponentResource {
         capabilities: ["NET_ADMIN", "SYS_ADMIN"],
         healthcheck: pulumi.interpolate`curl -fsS -o /dev/null http://${address}:${port}/`,
         labels: args.labels,
+        builtIn: true,
       },
       childOptions(opts, { parent: this }),
     );

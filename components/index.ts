@@ -16,7 +16,7 @@ export {
 } from "./host-script/HostScript.ts";
 export { ImageCopy, type ImageCopyArgs } from "./image-copy/ImageCopy.ts";
 export type { BuiltImage } from "./lib/builtImage.ts";
-export type { Limits, Logging, Mount, NetworkPlace, SecretFile } from "./lib/containerParts.ts";
+export type { Healthcheck, Limits, Logging, Mount, NetworkPlace, SecretFile, Ulimit } from "./lib/containerParts.ts";
 export type { Checksums, EtcdArchive, EtcdPackage } from "./lib/etcd.ts";
 export type { ServicePolicy, ServicePort } from "./lib/serviceArgs.ts";
 export type { ServiceFilePlace } from "./lib/serviceFiles.ts";

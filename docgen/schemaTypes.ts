@@ -118,6 +118,9 @@ export class SchemaTypes {
     if (ts.isUnionTypeNode(node) && node.types.every(ts.isLiteralTypeNode)) {
       return this.values(node.types.filter(ts.isLiteralTypeNode), name);
     }
+    if (ts.isUnionTypeNode(node) && node.types.some((each) => each.getText() === "pulumi.Input<string>")) {
+      return { oneOf: node.types.map((each) => withoutPlain(this.property(each, name))) };
+    }
     const simple = SIMPLE.get(node.kind);
     return simple === undefined ? this.object(node, name) : { type: simple, plain: true };
   }

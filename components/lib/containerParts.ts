@@ -8,7 +8,7 @@ export interface Publish {
    * @default "127.0.0.1"
    */
   readonly address?: pulumi.Input<string>;
-  /** Port of the host, 1 to 65535. */
+  /** Port of the host, 1 to 65535. With 0 the engine chooses a free one at each start: see {@link Container.hostPorts}. */
   readonly port: pulumi.Input<number>;
   /** Port inside the container, 1 to 65535. */
   readonly containerPort: pulumi.Input<number>;
@@ -32,8 +32,9 @@ export interface Mount {
    */
   readonly type?: pulumi.Input<"volume" | "bind" | "tmpfs">;
   /**
-   * Name of the volume, or absolute path on the engine's host.
-   * @default - none: a volume that is removed with the container, or memory
+   * Name of the volume, or path on the engine's host. For a `Container` on this host, the path may start with `~/`, or with `./` or
+   * `../` for the folder of Pulumi.yaml.
+   * @default - none: an anonymous volume, or memory
    */
   readonly source?: pulumi.Input<string>;
   /** Absolute path inside the container. */
@@ -83,6 +84,42 @@ export interface Logging {
   readonly options?: pulumi.Input<Record<string, pulumi.Input<string>>>;
 }
 
+/** A health check with the engine's own settings. Durations are written like `10s` or `1m30s`. */
+export interface Healthcheck {
+  /** `["CMD", PROGRAM, ARGUMENT…]`, which needs no shell, or `["CMD-SHELL", COMMAND]`. It passes if it exits 0. */
+  readonly tests: pulumi.Input<pulumi.Input<string>[]>;
+  /**
+   * Time before the first probe, and between two probes.
+   * @default - the image's, or 30s
+   */
+  readonly interval?: pulumi.Input<string>;
+  /**
+   * Time limit of a probe.
+   * @default - the image's, or 30s
+   */
+  readonly timeout?: pulumi.Input<string>;
+  /**
+   * Number of failed probes in a row after which the container is unhealthy.
+   * @default - the image's, or 3
+   */
+  readonly retries?: pulumi.Input<number>;
+  /**
+   * Time after a start in which failed probes do not count.
+   * @default - the image's, or 0s
+   */
+  readonly startPeriod?: pulumi.Input<string>;
+}
+
+/** A limit of each process (getrlimit(2)), like `docker run --ulimit NAME=SOFT:HARD`. -1 means unlimited. */
+export interface Ulimit {
+  /** Name of the limit, such as `nofile`. */
+  readonly name: pulumi.Input<string>;
+  /** The limit in effect. */
+  readonly soft: pulumi.Input<number>;
+  /** The highest value to which a process may raise it. */
+  readonly hard: pulumi.Input<number>;
+}
+
 /** What a container may use of its host. */
 export interface Limits {
   /**
@@ -113,7 +150,8 @@ export function mountProblem(mounts: readonly pulumi.Unwrap<Mount>[]): string | 
   for (const { type = "volume", source, target } of mounts) {
     const mount = `mount ${JSON.stringify(target)}`;
     if (!target.startsWith("/")) return `${mount}: expected an absolute path as target`;
-    if (type === "bind" && !source?.startsWith("/")) return `${mount}: expected an absolute path as source`;
+    if (type === "bind" && !source?.startsWith("/"))
+      return `${mount}: expected an absolute path as source (a Container also takes ./PATH)`;
     if (type === "tmpfs" && source !== undefined)
       return `${mount}: memory has no source, got ${JSON.stringify(source)}`;
     if (type === "volume" && source?.includes("/")) {
@@ -136,3 +174,28 @@ export function secretProblem(secrets: readonly SecretFile[]): string | undefine
 /** A kernel capability as engines call it: `CAP_NET_RAW` for `NET_RAW` and for itself, and `ALL`. */
 export const capabilityName = (name: string): string =>
   name === "ALL" || name.startsWith("CAP_") ? name : `CAP_${name}`;
+
+/**
+ * Whether a container with only these capabilities also needs KILL. Once its process has switched to another user, the engine's init
+ * may not signal it: init would exit at the first stop signal, which kills the process.
+ */
+export function needsKill(capabilities: readonly string[]): boolean {
+  const names = capabilities.map(capabilityName);
+  return names.includes("CAP_SETUID") && !names.includes("CAP_KILL");
+}
+
+/** The capabilities to add and to drop, as engines call them. */
+export function capabilitySet(
+  added: readonly string[] = [],
+  dropped: readonly string[] = ["ALL"],
+  init = true,
+): { readonly adds: string[]; readonly drops: string[] } {
+  const kill = init && dropped.includes("ALL") && needsKill(added) ? ["KILL"] : [];
+  return { drops: dropped.map(capabilityName), adds: [...added, ...kill].map(capabilityName) };
+}
+
+/** An error message if this is no time to stop; undefined otherwise. */
+export const stopGraceProblem = (seconds = 0): string | undefined =>
+  Number.isInteger(seconds) && seconds >= 0
+    ? undefined
+    : `expected a time to stop of 0 seconds or more, got ${seconds}`;

@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
+import type { ContainerArgs } from "../container/args.ts";
 import type { Host } from "../host-script/HostScript.ts";
-import type { ContainerArgs } from "./containerArgs.ts";
+import type { Healthcheck } from "./containerParts.ts";
 import type { ServiceFilePlace } from "./serviceFiles.ts";
 
 /** How the tasks of a service are changed one after the other, or changed back. */
@@ -82,10 +83,12 @@ export interface SwarmServiceArgs
     | "entrypoint"
     | "environment"
     | "extraHosts"
+    | "init"
     | "logging"
     | "memory"
     | "mounts"
     | "readOnly"
+    | "stopSignal"
     | "user"
     | "workingDir"
   > {
@@ -148,11 +151,11 @@ export interface SwarmServiceArgs
    */
   readonly publish?: readonly ServicePort[];
   /**
-   * Health check: a command that exits 0 when a task is ready. Runs with `sh -c` inside the container, every second until
-   * it passes, then twice a minute. A task that fails it is replaced.
+   * Health check: a command that exits 0 when a task is ready. Runs with `sh -c` inside the container, for at most 5 seconds, every
+   * second until it passes, then twice a minute. For other times, or an image without a shell, give a {@link Healthcheck}. A task that fails it is replaced.
    * @default - the image's; without one a task is ready when it has stayed up for 3 seconds
    */
-  readonly healthcheck?: pulumi.Input<string>;
+  readonly healthcheck?: pulumi.Input<string> | Healthcheck;
   /**
    * Time to wait until all tasks are ready, in seconds, without the delays of an update (`update.delaySec`).
    * @default 120

@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { capabilityName, type Mount, mountProblem, publishProblem } from "./containerParts.ts";
-import { healthProbe } from "./hardened.ts";
+import { capabilitySet, type Mount, mountProblem, publishProblem, stopGraceProblem } from "./containerParts.ts";
+import { healthcheckProblem, healthProbe, secondsOf } from "./healthProbes.ts";
 import { listed } from "./lists.ts";
 import type { ServicePolicy, SwarmServiceArgs } from "./serviceArgs.ts";
 import {
@@ -19,6 +19,8 @@ const NANOSECONDS = 1_000_000_000;
 const MEBIBYTE = 2 ** 20;
 /** Time for which nginx avoids a host that failed, in seconds: its `fail_timeout`. */
 const AVOIDED_SEC = 10;
+/** Time limit of a health check that is given as a command. Another value would restart the tasks of existing services. */
+const PROBE_LIMIT_SEC = 5;
 
 /** Time after each task of an update, in seconds. */
 export const updateDelaySec = ({
@@ -36,6 +38,8 @@ export function serviceProblem(shape: ServiceShape): string | undefined {
   }
   const problem =
     settingsProblem(shape) ??
+    stopGraceProblem(shape.stopGraceSec) ??
+    healthcheckProblem(shape.healthcheck) ??
     publishProblem(publish) ??
     mountProblem(mountsOf(shape)) ??
     filesProblem("secret", secrets) ??
@@ -48,7 +52,6 @@ function settingsProblem({
   publish = [],
   endpointMode = "dnsrr",
   constraints = [],
-  stopGraceSec = 0,
   rollback = {},
   job,
   restart,
@@ -59,9 +62,6 @@ function settingsProblem({
   }
   if (endpointMode === "dnsrr" && publish.some(({ mode }) => mode === "ingress")) {
     return "a port in mode ingress needs the endpoint mode vip, got dnsrr";
-  }
-  if (!(Number.isInteger(stopGraceSec) && stopGraceSec >= 0)) {
-    return `expected a time to stop of 0 seconds or more, got ${stopGraceSec}`;
   }
   if (rollback.failureAction === "rollback") {
     return "expected pause or continue after a failed rollback, got rollback";
@@ -110,10 +110,10 @@ const serviceSpec = (shape: ServiceShape, files: object) => ({
         .map(([key, value]) => `${key}=${value}`)
         .sort(),
       Healthcheck: shape.healthcheck === undefined ? undefined : healthOf(shape.healthcheck),
-      Init: true,
+      Init: shape.init ?? true,
+      StopSignal: shape.stopSignal,
       StopGracePeriod: shape.stopGraceSec === undefined ? undefined : shape.stopGraceSec * NANOSECONDS,
-      CapabilityDrop: (shape.dropCapabilities ?? ["ALL"]).map(capabilityName),
-      CapabilityAdd: (shape.capabilities ?? []).map(capabilityName),
+      ...capabilitiesOf(shape),
       ReadOnly: shape.readOnly,
       Hosts: shape.extraHosts && Object.entries(shape.extraHosts).map(([host, address]) => `${address} ${host}`),
       DNSConfig: shape.dns && { Nameservers: shape.dns },
@@ -162,13 +162,21 @@ function resourcesOf({ memory, cpus, reservation }: ServiceShape) {
   return { Limits: amounts({ memory, cpus }), Reservations: amounts(reservation) };
 }
 
-function healthOf(command: string) {
-  const { tests, interval, timeout, retries } = healthProbe(command);
+function capabilitiesOf({ capabilities, dropCapabilities, init }: ServiceShape) {
+  const { drops, adds } = capabilitySet(capabilities, dropCapabilities, init);
+  return { CapabilityDrop: drops, CapabilityAdd: adds };
+}
+
+function healthOf(check: NonNullable<ServiceShape["healthcheck"]>) {
+  const { tests, interval, timeout, retries, startPeriod }: Exclude<typeof check, string> =
+    typeof check === "string" ? healthProbe(check, PROBE_LIMIT_SEC) : check;
+  const time = (duration: string | undefined) => duration && Math.round(secondsOf(duration) * NANOSECONDS);
   return {
     Test: tests,
-    Interval: Number.parseInt(interval, 10) * NANOSECONDS,
-    Timeout: Number.parseInt(timeout, 10) * NANOSECONDS,
+    Interval: time(interval),
+    Timeout: time(timeout),
     Retries: retries,
+    StartPeriod: time(startPeriod),
   };
 }
 

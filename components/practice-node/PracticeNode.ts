@@ -1,9 +1,9 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { containerOptions } from "../container/options.ts";
 import { dataVolume } from "../data-volume/dataVolume.ts";
 import { HostScript, type SshHost } from "../host-script/HostScript.ts";
 import { childOptions, componentOptions } from "../lib/childOptions.ts";
-import { containerOptions } from "../lib/containerOptions.ts";
 import { type After, withAfter } from "../lib/firstRelease.ts";
 import { labelList } from "../lib/labels.ts";
 import { previousAt, takeTurn } from "../lib/turns.ts";
@@ -53,6 +53,8 @@ export interface PracticeNodeArgs {
 export const CAPABILITIES = ["CAP_NET_ADMIN", "CAP_SYS_ADMIN", "CAP_SYS_PTRACE"];
 /** Extra time for the script itself, in seconds. */
 const MARGIN_SEC = 15;
+/** Time to shut down, in seconds: more than the 10 that the node's engine gives its own containers. */
+const STOP_GRACE_SEC = 30;
 
 /**
  * A container that stands in for a virtual machine, with systemd, sshd with a pinned host key, its own engine, and a
@@ -103,8 +105,8 @@ export class PracticeNode extends pulumi.ComponentResource {
       tty: true,
       envs: ["SYSTEMD_COLORS=0"],
       restart: "unless-stopped",
-      // The node's engine gives its own containers 10 seconds to stop, the same as this engine gives the node.
-      stopTimeout: 30,
+      stopTimeout: STOP_GRACE_SEC,
+      destroyGraceSeconds: STOP_GRACE_SEC,
       labels: labels.apply(labelList),
     };
     const { containerName, volumeName = containerName } = args;

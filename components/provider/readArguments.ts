@@ -51,6 +51,8 @@ async function readValue(given: Given, property: Property, path: string, built: 
     throw argumentProblem(path, "must be known in a preview, because it decides which resources exist");
   }
   if (value === undefined || value === null) return undefined;
+  const variant = property.oneOf?.find((each) => (each.type === "string") === (typeof value !== "object"));
+  if (variant) return readValue(given, variant, path, built);
   if (isComponent(property)) {
     const found = built.get(String(value));
     if (found?.constructor.name === nameOf(property)) return found;

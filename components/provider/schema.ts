@@ -4,6 +4,8 @@ import { readFileSync } from "node:fs";
 export interface Property {
   readonly type?: string;
   readonly $ref?: string;
+  /** A string or an object. */
+  readonly oneOf?: readonly Property[];
   readonly items?: Property;
   readonly additionalProperties?: Property;
   /** Whether it decides which resources exist and therefore must be known in a preview. */

@@ -151,6 +151,7 @@ export class Lab extends pulumi.ComponentResource {
         ...(address !== undefined && { address }),
         publish: publish && { ...publish, containerPort: listens ?? publish.port },
         labels: this.labels,
+        builtIn: true,
       },
       { parent: this, ...(remote?.options ?? { dependsOn: this.joined.get(network.name) ?? this.ground.reservation }) },
     );

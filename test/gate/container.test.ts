@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import * as docker from "@pulumi/docker";
-import * as pulumi from "@pulumi/pulumi";
 import { BridgeNetwork } from "../../components/BridgeNetwork.ts";
 import { Container, type ContainerArgs } from "../../components/Container.ts";
 import { HitCounter } from "../../components/HitCounter.ts";
@@ -12,6 +10,7 @@ import { attempt, run } from "../../toolchain/run.ts";
 import { eventually, naming } from "../support/assertions.ts";
 import { unchanged } from "../support/environment/environment.ts";
 import { sourceHere } from "../support/package/examples.ts";
+import { asReleased } from "../support/stacks/asReleased.ts";
 import { inlineStack } from "../support/stacks/inlineStack.ts";
 import type { TestStack } from "../support/stacks/stack.ts";
 import { leftOf, scratchFolder, uniqueName } from "../support/workshop.ts";
@@ -36,7 +35,7 @@ describe("a container of one's own", function () {
   const single = (image: keyof typeof images, args: Partial<ContainerArgs>) => async () => {
     const { imageId } = new ServiceImage(image, { source: images[image] });
     const made = new Container("it", { containerName: name, image: imageId, network: "none", ...args });
-    return { id: made.containerId, address: made.address };
+    return { id: made.containerId, address: made.address, ports: made.hostPorts };
   };
   const dead: readonly (readonly [
     what: string,
@@ -51,23 +50,49 @@ describe("a container of one's own", function () {
       { command: ["sh", "-c", "printf '%09d\\n%0199d\\n%0265d\\n\\033[31mno luck\\n' 1 2 3; false"] },
       /^\s*0{8}1\n\s*0{198}2\n\s*0{264}3\n.*no luck$/m,
     ],
-    ["nginx without its capabilities", "nginx", {}, /Operation not permitted/],
+    ["nginx without its capabilities", "nginx", {}, /Operation not permitted.*`capabilities`/s],
+    [
+      "a health check that fails",
+      "box",
+      { command: ["sh", "-c", "echo started; sleep 99"], healthcheck: "echo not yet; false", healthTimeoutSec: 5 },
+      /started.*not yet/s,
+    ],
     ["a job that fails", "box", { job: true, command: ["sh", "-c", "echo no luck; exit 3"] }, /code 3(.|\n)*no luck/],
   ];
   for (const [what, image, args, said] of dead) {
     it(`fails the up and the next one for ${what}, with its last output`, async () => {
-      const program = single(image, { ...args, healthTimeoutSec: 5 });
+      // Longer than the test may take: a container that has exited must not be waited for.
+      const program = single(image, { healthTimeoutSec: 600, ...args });
       await assert.rejects(stack.up({ program }), said);
       await assert.rejects(stack.up({ program }), said);
     });
   }
 
+  const boxBase = () => ("base" in images.box && images.box.base) || assert.fail("the image is built");
   const inspect = (format: string) => run("docker", ["inspect", "--format", format, name]);
+
+  it("does not touch another owner's container of its name, also one that has exited", async () => {
+    await stack.destroy();
+    const base = boxBase();
+    await attempt("docker", ["run", "--name", name, "--network", "none", base, "false"]);
+    const late = async () => {
+      // It keeps the container waiting, while its start is watched.
+      const slow = new Container("slow", {
+        containerName: `${name}-slow`,
+        image: base,
+        network: "none",
+        command: ["sleep", "99"],
+      });
+      new Container("it", { containerName: name, image: base, network: "none" }, { dependsOn: slow });
+    };
+    await assert.rejects(stack.up({ program: late }), /already in use/);
+    assert.equal(await run("docker", ["rm", name]), name);
+  });
 
   it("is unchanged with any number of processors, and a health check on an image with a start period", async () => {
     const context = scratchFolder();
     writeFileSync(join(context, "Dockerfile"), "ARG BASE\nFROM $BASE\nHEALTHCHECK --start-period=90s CMD false\n");
-    const base = "base" in images.box ? images.box.base : assert.fail("the image is built");
+    const base = boxBase();
     const program = (healthcheck: string, cpus: number) => async () => {
       const image = new ServiceImage("patient", { source: { repository: name, context, base } }).imageId;
       const command = ["sleep", "1000"];
@@ -124,6 +149,8 @@ describe("a container of one's own", function () {
     it("gets another port after that, also beside further ports, and loses it", async () => {
       const ports = [{ port: port + 2, containerPort: 81 }];
       await stack.up({ program: publishing(port + 1, { ports }) });
+      const moved = publishing(port + 1, { ports: [{ port, containerPort: 81 }] });
+      assert.match((await stack.preview({ program: moved })).stdout, /replace \[diff: ~ports\]/);
       await stack.up({ program: publishing(port, { ports }) });
       assert.equal(await published(), `${port} ${port + 2}`);
       await stack.up({ program: publishing(port + 1) });
@@ -133,18 +160,18 @@ describe("a container of one's own", function () {
       assert.equal(await published(), "");
     });
 
+    it("reports the port that the engine has chosen, also after it was stopped", async () => {
+      const program = publishing(undefined, { publish: { port: 0, containerPort: 80 } });
+      for (const start of [() => stack.up({ program }), () => stopAndStart(program)]) {
+        await start();
+        const { ports } = await stack.outputs();
+        assert.equal(await run("docker", ["port", name, "80"]), `127.0.0.1:${ports?.value["80/tcp"]}`);
+      }
+    });
+
     it("is kept if a release has made it, and says how to apply a port that changes in the same update", async () => {
       await stack.destroy();
-      // A released state has no trigger, and this is the way to make one without.
-      const released = async () => {
-        const withoutTrigger: pulumi.ResourceTransformation = ({ resource, props, opts }) =>
-          docker.Container.isInstance(resource)
-            ? { props, opts: { ...opts, replacementTrigger: undefined } }
-            : undefined;
-        pulumi.runtime.registerStackTransformation(withoutTrigger);
-        await publishing(port)();
-      };
-      await stack.up({ program: released });
+      await stack.up({ program: asReleased(publishing(port)) });
       const id = await inspect("{{.Id}}");
       const { stdout } = await stack.up({ program: publishing(port + 1) });
       assert.equal(await inspect("{{.Id}}"), id);

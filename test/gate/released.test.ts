@@ -25,6 +25,7 @@ for (const { commit } of RELEASES) {
   describe(`a preview of the state that ${commit} stored`, function () {
     this.timeout(180_000);
     let steps: readonly Step[];
+    let diagnostics: readonly { readonly message: string }[];
 
     before(async () => {
       const { environment, passphrase, settings, state } = readStored(commit);
@@ -39,7 +40,16 @@ for (const { commit } of RELEASES) {
       await pulumi(["stack", "import", "--cwd", backend], JSON.stringify(upgraded(JSON.parse(state))));
       const file = join(backend, "settings.yaml");
       writeFileSync(file, settings);
-      ({ steps } = JSON.parse(await pulumi(["preview", "--json", "--show-sames", "--config-file", file])));
+      ({ steps, diagnostics = [] } = JSON.parse(
+        await pulumi(["preview", "--json", "--show-sames", "--config-file", file]),
+      ));
+    });
+
+    it("leaves no container to be recreated by hand", () => {
+      assert.deepEqual(
+        diagnostics.filter(({ message }) => message.includes("--replace")),
+        [],
+      );
     });
 
     for (const [what, [pattern, count]] of Object.entries(HOLDERS)) {

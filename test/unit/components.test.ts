@@ -6,12 +6,12 @@ import { Container } from "../../components/Container.ts";
 import { EndpointRelease } from "../../components/endpoint-release/EndpointRelease.ts";
 import { HitCounter } from "../../components/HitCounter.ts";
 import { HostScript } from "../../components/host-script/HostScript.ts";
-import { aliveProbe, healthProbe } from "../../components/lib/hardened.ts";
+import { aliveProbe, healthProbe } from "../../components/lib/healthProbes.ts";
 import { MacvlanNetwork } from "../../components/MacvlanNetwork.ts";
 import { NetworkNamespace } from "../../components/network-namespace/NetworkNamespace.ts";
 import { ServiceImage } from "../../components/ServiceImage.ts";
 import { VethPair } from "../../components/veth-pair/VethPair.ts";
-import { inputsOf, type Registered, recordRequests, recordResources, resolved, settled } from "./mocks.ts";
+import { inputsOf, type Registered, recordResources, resolved, settled } from "./mocks.ts";
 
 const COMMAND = "command:local:Command";
 const LOCAL = { kind: "local" } as const;
@@ -124,7 +124,9 @@ describe("components", () => {
       securityOpts: ["no-new-privileges"],
       restart: "unless-stopped",
       init: true,
-      healthcheck: healthProbe("true"),
+      destroyGraceSeconds: 10,
+      removeVolumes: false,
+      healthcheck: healthProbe("true", 30),
       wait: true,
       waitTimeout: 60,
       labels: [{ label: "dockernet.stack", value: "practice" }],
@@ -149,25 +151,19 @@ describe("components", () => {
     assert.deepEqual(inputsOf(seen, CONTAINER, "open").ports, [{ ...port, ip: "0.0.0.0" }]);
   });
 
-  it("Container without a health check gets one that only new containers have", async () => {
-    const requests = recordRequests();
+  it("Container without a health check gets one that passes once it has stayed up", async () => {
     const { healthcheck: _, ...plain } = nginx;
     await Promise.all(
       [
         new Container("plain", plain),
         new Container("image", { ...plain, imageHealthcheck: true }),
         new Container("sleeper", { ...plain, stayUpSec: 0 }),
-        new Container("checked", nginx),
       ].map(({ containerId }) => resolved(containerId)),
     );
     const [own, image] = [inputsOf(seen, CONTAINER, "plain"), inputsOf(seen, CONTAINER, "image")];
-    assert.deepEqual([own.healthcheck, own.wait], [aliveProbe(3), true]);
+    assert.deepEqual([own.healthcheck, own.wait], [aliveProbe(3, true), true]);
     assert.equal(inputsOf(seen, CONTAINER, "sleeper").wait, undefined);
     assert.deepEqual([image.healthcheck, image.wait], [undefined, true]);
-    const ignored = requests
-      .filter((request) => request.getType() === CONTAINER)
-      .map((request) => [request.getName(), request.getIgnorechangesList().includes("healthcheck")]);
-    assert.deepEqual(Object.fromEntries(ignored), { plain: true, sleeper: true, image: false, checked: false });
   });
 
   it("Container publishes ranges, of both protocols", async () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import {
@@ -14,7 +14,7 @@ import {
   subBlock,
 } from "../../components/lib/cidr.ts";
 import { contentHash } from "../../components/lib/contentHash.ts";
-import { healthProbe } from "../../components/lib/hardened.ts";
+import { healthProbe } from "../../components/lib/healthProbes.ts";
 import { defaultPort, defaultSubnet, objectName, ownerLabels } from "../../components/lib/identity.ts";
 import { interfaceNameProblem, namespaceNameProblem } from "../../components/lib/kernelNames.ts";
 import { labelList } from "../../components/lib/labels.ts";
@@ -158,14 +158,34 @@ describe("contentHash", () => {
 
   it("changes with a content, a name, a path and the salt, and with nothing else", () => {
     const first = contentHash(folder);
-    assert.match(first, /^[0-9a-f]{12}$/);
+    // The value of the releases: another one would rebuild images, and replace their containers.
+    assert.equal(first, "3cae0931a675");
     assert.equal(contentHash(folder), first);
     const hashes = [first, contentHash(folder, "salt")];
     writeFileSync(join(folder, "a"), "3");
     hashes.push(contentHash(folder));
     writeFileSync(join(folder, "c"), "");
     hashes.push(contentHash(folder));
-    assert.equal(new Set(hashes).size, 4);
+    chmodSync(join(folder, "c"), 0o755);
+    hashes.push(contentHash(folder));
+    symlinkSync("a", join(folder, "link"));
+    hashes.push(contentHash(folder));
+    assert.equal(new Set(hashes).size, 6);
+    chmodSync(join(folder, "c"), 0o700);
+    assert.equal(contentHash(folder), hashes.at(-1));
+  });
+
+  it("leaves out what .dockerignore excludes, except the Dockerfile", () => {
+    const context = scratchFolder();
+    mkdirSync(join(context, "cache", "deep"), { recursive: true });
+    writeFileSync(join(context, ".dockerignore"), "cache\n!cache/deep/kept\n**/*.log\nDockerfile\n");
+    const counts = (file: string) => {
+      const before = contentHash(context);
+      writeFileSync(join(context, file), "new");
+      return contentHash(context) !== before;
+    };
+    const files = ["a.log", "a.LOG", "cache/x", "cache/deep/kept", "Dockerfile"];
+    assert.deepEqual(files.filter(counts), ["a.LOG", "cache/deep/kept", "Dockerfile"]);
   });
 });
 
@@ -186,7 +206,7 @@ describe("the health check of a container", () => {
   it("runs at once until it passes, then waits before the next probe, until one fails", () => {
     const folder = scratchFolder();
     const up = join(folder, "it's up");
-    const [, command = ""] = healthProbe(`[ -e ${quote(up)} ]`).tests;
+    const [, command = ""] = healthProbe(`[ -e ${quote(up)} ]`, 5).tests;
     // A folder stands for the container's /dev/shm, and sleeps are recorded.
     const script = `sleep() { echo "slept $1"; }; ${command.replaceAll("/dev/shm", folder)}`;
     const probe = () => {

@@ -26,6 +26,7 @@ export async function recordResources(identity = { project: "dockernet", stack: 
         };
       },
       call: (args) => {
+        if (args.token === "pulumi:pulumi:readStackResourceOutputs") return { outputs: {} };
         throw new Error(`unexpected provider call ${args.token}`);
       },
     },

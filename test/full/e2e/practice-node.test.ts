@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url";
 import * as docker from "@pulumi/docker";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { BridgeNetwork } from "../../../components/BridgeNetwork.ts";
+import { Container, type ContainerArgs } from "../../../components/Container.ts";
 import { HostScript } from "../../../components/host-script/HostScript.ts";
 import { hostAddress } from "../../../components/lib/cidr.ts";
 import { PracticeNode } from "../../../components/practice-node/PracticeNode.ts";
@@ -147,6 +148,24 @@ describe("a practice node", function () {
     await stack.up({ program, replace: file, target: file });
     assert.equal(readFileSync(keyFile, "utf8"), readFileSync(lost, "utf8"));
     await stack.preview({ program, expectNoChanges: true, refresh: true });
+  });
+
+  it("has an engine on which a Container keeps its anonymous volume, and says why it does not start", async () => {
+    const remote = (args: Partial<ContainerArgs>) => async () => {
+      const { node, keyFile } = oneNode();
+      const tiny = new HostScript("tiny", { host: node.host, script: IMAGE, variables: { NAME: "tiny" } });
+      const { options } = new RemoteEngine("engine", { host: { ...node.host, keyFile } });
+      const common = { containerName: "remote", image: tiny.stdout, network: "none", mounts: [{ target: "/data" }] };
+      new Container("remote", { ...common, healthTimeoutSec: 600, ...args }, options);
+    };
+    const volume = () => onNode("docker", "inspect", "--format", "{{range .Mounts}}{{.Name}}{{end}}", "remote");
+    await stack.up({ program: remote({}) });
+    const first = await volume();
+    assert.match(await failure(remote({ command: ["sleep", "no-luck"] })), /Output:.*no-luck/s);
+    await stack.up({ program: remote({}) });
+    assert.equal(await volume(), first);
+    assert.match(await failure(remote({ mounts: [{ type: "bind", source: ".", target: "/src" }] })), /\/src.*absolute/);
+    await stack.up({ program });
   });
 
   it("has an engine that is not trusted with another host key than its own", async () => {

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { randomBytes, randomInt } from "node:crypto";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import * as pulumi from "@pulumi/pulumi";
 import { BridgeNetwork } from "../../../components/BridgeNetwork.ts";
 import { Container, type ContainerArgs } from "../../../components/Container.ts";
 import { defaultPort, defaultSubnet } from "../../../components/lib/identity.ts";
@@ -23,6 +24,7 @@ describe("containers with what a Compose service takes", function () {
   const half = (subnet: string) => subnet.replace("0/24", "128/25");
   const secret = randomBytes(12).toString("hex");
   const work = scratchFolder();
+  const envFile = join(work, "app.env");
   const sleep = ["sleep", "1000"];
   const randomPart = randomInt(1, 65_535).toString(16);
   let stack: TestStack;
@@ -73,6 +75,38 @@ describe("containers with what a Compose service takes", function () {
       `--cap-drop ALL --cap-add NET_RAW --cap-add CHOWN -u 1000:1000 -w /tmp --entrypoint env -e MODE=fast
        --log-driver json-file --log-opt max-size=1m --restart on-failure`,
     ],
+    supervisor: [
+      {
+        init: false,
+        securityOpts: [],
+        stopSignal: "SIGKILL",
+        stopGraceSec: 25,
+        sysctls: { "net.ipv4.ip_forward": "0" },
+        ulimits: [
+          { name: "nofile", soft: 1000, hard: 2000 },
+          { name: "core", soft: 0, hard: 0 },
+        ],
+        envFiles: [envFile],
+        environment: { MODE: "given" },
+        mounts: [{ type: "bind", source: "./docs", target: "/docs", readOnly: true }],
+        publish: { port: 0, containerPort: 80 },
+      },
+      `--restart unless-stopped --cap-drop ALL --init=false --stop-signal SIGKILL --stop-timeout 25 --sysctl net.ipv4.ip_forward=0
+       --ulimit nofile=1000:2000 --ulimit core=0:0 -e MODE=given -e TOKEN=${secret}#1 -v ${resolve("docs")}:/docs:ro -p 127.0.0.1:0:80`,
+    ],
+    slow: [{ healthcheck: pulumi.secret(`sleep 6 # ${secret}`) }, "--restart unless-stopped --cap-drop ALL"],
+    checked: [
+      {
+        healthcheck: {
+          tests: ["CMD", "test", "-d", "/"],
+          interval: "2s",
+          timeout: "1m",
+          retries: 7,
+          startPeriod: "90s",
+        },
+      },
+      "--restart unless-stopped --cap-drop ALL",
+    ],
     migration: [{ job: true, command: ["true"] }, "--cap-drop ALL --restart no"],
     reader: [
       {
@@ -92,17 +126,27 @@ describe("containers with what a Compose service takes", function () {
     const options = { "com.docker.network.driver.mtu": "1400" };
     const free = new BridgeNetwork("free", { networkName: `${name}-free`, options });
     let previous: Container | undefined;
+    let web: Container | undefined;
     for (const [service, [args]] of Object.entries(services())) {
       const common = { containerName: `${name}-${service}`, network: network.networkName, command: sleep };
       const image = service === "web" ? reference : imageId;
       previous = new Container(service, { ...common, image, ...args }, { dependsOn: [previous ?? other] });
+      if (service === "web") web = previous;
     }
+    const beside = pulumi.interpolate`container:${web?.containerId}`;
+    new Container(
+      "sidecar",
+      { containerName: `${name}-sidecar`, image: imageId, network: beside, command: sleep },
+      // The escape of docs/compose.md.
+      { transformations: [({ props, opts }) => ({ props: { ...props, shmSize: 256 }, opts })] },
+    );
     return { subnet: free.subnet };
   };
 
   before(async () => {
     source = await sourceHere("box");
     stack = await inlineStack(identity.project, name, work);
+    writeFileSync(envFile, `MODE=file\nTOKEN=${secret}#1\n`);
     reference = `${name}:1`;
     const { repository } = source as { readonly repository: string };
     const [built = assert.fail()] = (await run("docker", ["images", "--quiet", repository])).split("\n");
@@ -132,7 +176,10 @@ describe("containers with what a Compose service takes", function () {
       mounts: mounts
         .map(({ Type, Source, Destination, RW }: Record<string, unknown>) => [Type, Source, Destination, RW].join())
         .sort(),
-      process: [config.User, config.WorkingDir, config.Entrypoint, config.Cmd, config.Env],
+      process: [config.User, config.WorkingDir, config.Entrypoint, config.Cmd, config.Env.sort()],
+      hardening: [host.Init, host.SecurityOpt ?? []],
+      stop: [config.StopSignal, config.StopTimeout],
+      limits: [host.Sysctls, (host.Ulimits ?? []).map((each: object) => JSON.stringify(each)).sort()],
     };
   };
 
@@ -142,7 +189,8 @@ describe("containers with what a Compose service takes", function () {
     for (const [service, [{ command = sleep }, options]] of Object.entries(services())) {
       const ours = await inspected(`${name}-${service}`);
       const theirs = `${name}-${service}-run`;
-      const flags = options.split(/\s+/);
+      const hardened = options.includes("--init") ? [] : ["--init", "--security-opt", "no-new-privileges"];
+      const flags = [...hardened, ...options.split(/\s+/)];
       await run("docker", [
         "create",
         "--name",
@@ -165,6 +213,25 @@ describe("containers with what a Compose service takes", function () {
     assert.ok(other.Aliases.includes("site"));
   });
 
+  it("have the times of their health check", async () => {
+    const format =
+      "{{with .Config.Healthcheck}}{{.Test}} {{.Interval}} {{.Timeout}} {{.Retries}} {{.StartPeriod}}{{end}}";
+    assert.equal(
+      await run("docker", ["inspect", "--format", format, `${name}-checked`]),
+      "[CMD test -d /] 2s 1m0s 7 1m30s",
+    );
+  });
+
+  it("can share the network of another one, and take any option of the provider", async () => {
+    const namespace = (service: string) =>
+      run("docker", ["exec", `${name}-${service}`, "readlink", "/proc/self/ns/net"]);
+    assert.equal(await namespace("sidecar"), await namespace("web"));
+    assert.equal(
+      await run("docker", ["inspect", "--format", "{{.HostConfig.ShmSize}}", `${name}-sidecar`]),
+      String(256 * 2 ** 20),
+    );
+  });
+
   it("have their secrets as files, which the state keeps encrypted", async () => {
     assert.equal(await run("docker", ["exec", `${name}-reader`, "cat", "/run/secrets/token"]), secret);
     const state = readFileSync(join(work, ".pulumi", "stacks", identity.project, `${name}.json`), "utf8");
@@ -179,7 +246,8 @@ describe("containers with what a Compose service takes", function () {
   });
 
   it("show no change, also after a refresh", async () => {
-    await unchanged({ stack }, { program });
+    assert.doesNotMatch((await stack.up({ program, expectNoChanges: true })).stdout, /warning/);
+    await unchanged({ stack }, { program, refresh: true });
     await stack.refresh();
     await unchanged({ stack }, { program });
   });

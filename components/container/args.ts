@@ -1,11 +1,20 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { Limits, Logging, Mount, NetworkPlace, Publish, SecretFile } from "./containerParts.ts";
+import type {
+  Healthcheck,
+  Limits,
+  Logging,
+  Mount,
+  NetworkPlace,
+  Publish,
+  SecretFile,
+  Ulimit,
+} from "../lib/containerParts.ts";
 
 export interface ContainerArgs extends Limits {
   /** The container's name on the engine. */
   readonly containerName: pulumi.Input<string>;
   /**
-   * The container's hostname. Not allowed on the network `host`, where it has the host's.
+   * The container's hostname. Not allowed on the networks `host` and `container:…`.
    * @default - the container's short id
    */
   readonly hostname?: pulumi.Input<string>;
@@ -16,9 +25,10 @@ export interface ContainerArgs extends Limits {
    */
   readonly image: pulumi.Input<string>;
   /**
-   * Network to join: `bridge` is the engine's default bridge, `none` no network, `host` the host's own (docker-run(1),
-   * `--network`); any other value is the name of a user-defined network, such as {@link BridgeNetwork.networkName} or
-   * {@link MacvlanNetwork.networkName}.
+   * Network to join: `bridge` is the engine's default bridge, `none` no network, `host` the host's own, `container:ID` that of
+   * another container (docker-run(1), `--network`); any other value is the name of a user-defined network, such as
+   * {@link BridgeNetwork.networkName} or {@link MacvlanNetwork.networkName}. Give the other container's `containerId`, not its name:
+   * then this one is replaced with it.
    */
   readonly network: pulumi.Input<string>;
   /**
@@ -48,11 +58,11 @@ export interface ContainerArgs extends Limits {
    */
   readonly ports?: readonly Publish[];
   /**
-   * Health check: a command that exits 0 when the container is ready. Runs with `sh -c` inside the container, every
-   * second until it passes, then twice a minute. If you remove it, a running container keeps it.
+   * Health check: a command that exits 0 when the container is ready. Runs with `sh -c` inside the container, for at most 30 seconds,
+   * every second until it passes, then twice a minute. For other times, or an image without a shell, give a {@link Healthcheck}.
    * @default - ready when it has stayed up for 3 seconds
    */
-  readonly healthcheck?: pulumi.Input<string>;
+  readonly healthcheck?: pulumi.Input<string> | Healthcheck;
   /**
    * Whether the container is ready when the health check of its image (`HEALTHCHECK`) passes. Without this argument or a
    * `healthcheck`, that of the image is replaced.
@@ -61,11 +71,12 @@ export interface ContainerArgs extends Limits {
   readonly imageHealthcheck?: boolean;
   /**
    * Time to wait until the container is ready, in seconds.
-   * @default 60
+   * @default - 60, plus the start period and the retries of a {@link Healthcheck}
    */
   readonly healthTimeoutSec?: pulumi.Input<number>;
   /**
-   * Seconds that a new container without a health check must stay up to be ready; 0 for a command that cannot fail.
+   * Seconds that a new container without a health check must stay up to be ready; 0 for a command that cannot fail. Without
+   * `init`, this needs `sh` in the image.
    * @default 3
    */
   readonly stayUpSec?: number;
@@ -80,6 +91,23 @@ export interface ContainerArgs extends Limits {
    * @default "unless-stopped"
    */
   readonly restart?: pulumi.Input<"no" | "on-failure" | "always" | "unless-stopped">;
+  /**
+   * Seconds that the container has to end after its stop signal, before it is killed. A new value applies to Pulumi at once, and to
+   * `docker stop` from the next replacement on.
+   * @default 10
+   */
+  readonly stopGraceSec?: pulumi.Input<number>;
+  /**
+   * Signal that asks the container to stop, such as `SIGINT`.
+   * @default - the image's, or SIGTERM
+   */
+  readonly stopSignal?: pulumi.Input<string>;
+  /**
+   * Whether the engine's init is process 1. It passes signals on, which a shell as process 1 would ignore. Images with an init of
+   * their own, such as s6-overlay or systemd, need `false`.
+   * @default true
+   */
+  readonly init?: boolean;
   /**
    * Command and arguments.
    * @default - the image's command
@@ -106,7 +134,14 @@ export interface ContainerArgs extends Limits {
    */
   readonly environment?: Readonly<Record<string, pulumi.Input<string>>>;
   /**
-   * Kernel capabilities to add, such as `NET_ADMIN` (capabilities(7)).
+   * Files with further variables, as `NAME=VALUE` lines, relative to the folder of Pulumi.yaml. Later files win, and `environment`
+   * wins over all. Quotes and comments work as in Compose; `$NAME` is not expanded. The values are encrypted in Pulumi's state.
+   * @default - none
+   */
+  readonly envFiles?: readonly string[];
+  /**
+   * Kernel capabilities to add, such as `NET_ADMIN` (capabilities(7)). `SETUID` brings `KILL`, which the engine's init needs to pass
+   * the stop signal to another user's process.
    * @default - none
    */
   readonly capabilities?: pulumi.Input<pulumi.Input<string>[]>;
@@ -117,7 +152,24 @@ export interface ContainerArgs extends Limits {
    */
   readonly dropCapabilities?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Volume to mount: its name on the engine, and the path inside the container.
+   * Security options, like `docker run --security-opt`. The default keeps `sudo` and other setuid programs from working; an empty list
+   * allows them.
+   * @default ["no-new-privileges"]
+   */
+  readonly securityOpts?: pulumi.Input<pulumi.Input<string>[]>;
+  /**
+   * Kernel parameters of the container's namespaces, such as `net.ipv4.ip_forward`.
+   * @default - none
+   */
+  readonly sysctls?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+  /**
+   * Limits of its processes.
+   * @default - the engine's
+   */
+  readonly ulimits?: readonly Ulimit[];
+  /**
+   * Volume to mount: its name on the engine, and the path inside the container. The engine creates it if it is missing, and it stays
+   * when the stack is destroyed.
    * @default - none
    */
   readonly volume?: { readonly name: pulumi.Input<string>; readonly path: pulumi.Input<string> };
@@ -126,6 +178,12 @@ export interface ContainerArgs extends Limits {
    * @default - none
    */
   readonly mounts?: readonly Mount[];
+  /**
+   * Whether anonymous volumes, such as those of the image's `VOLUME` lines, are deleted with the container. Otherwise the container
+   * that replaces it gets them, and they stay when the stack is destroyed, as with Compose.
+   * @default false
+   */
+  readonly removeVolumes?: boolean;
   /**
    * Whether the container can write only to its mounts.
    * @default false
@@ -156,4 +214,10 @@ export interface ContainerArgs extends Limits {
    * @default - none
    */
   readonly labels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+  /**
+   * Marks a container of one of this package's components or labs. These keep their data in named volumes, so there is nothing to
+   * hand over. They list all capabilities that they need, and their probes are quick.
+   * @internal
+   */
+  readonly builtIn?: boolean;
 }

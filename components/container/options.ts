@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { childOptions } from "./childOptions.ts";
+import { childOptions } from "../lib/childOptions.ts";
 
 /**
  * Properties that no engine changes in place. The official docker provider reports an update of them at every `up` and

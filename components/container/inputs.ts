@@ -1,0 +1,217 @@
+import { homedir } from "node:os";
+import { resolve } from "node:path";
+import type * as docker from "@pulumi/docker";
+import * as pulumi from "@pulumi/pulumi";
+import { checked } from "../lib/checked.ts";
+import {
+  capabilitySet,
+  type Mount,
+  mountProblem,
+  type NetworkPlace,
+  type Publish,
+  publishProblem,
+  secretProblem,
+  stopGraceProblem,
+} from "../lib/containerParts.ts";
+import { isEngineNetwork } from "../lib/dockerNames.ts";
+import { aliveProbe, healthcheckProblem, healthProbe, retryTimeSec } from "../lib/healthProbes.ts";
+import { labelInputs } from "../lib/labels.ts";
+import { listed } from "../lib/lists.ts";
+import type { ContainerArgs } from "./args.ts";
+import { engineOf } from "./engine.ts";
+import { readEnvFile } from "./envFile.ts";
+
+/** Time to stop, in seconds, as with `docker stop`. The provider's own default is none. */
+const STOP_GRACE_SEC = 10;
+const READY_SEC = 60;
+
+/** The arguments of a component's container in the form of the Docker provider. */
+export function containerInputs(component: pulumi.Resource, args: ContainerArgs): docker.ContainerArgs {
+  const { publish, ports = [], volume, mounts = [], secrets = [], logging, init = true } = args;
+  checked(component, undefined, () => combinationProblem(args) ?? secretProblem(secrets));
+  const published = checked(component, [...(publish ? [publish] : []), ...ports], portsProblem);
+  const named = volume ? [{ source: volume.name, target: volume.path }] : [];
+  const mounted = checked(component, [...named, ...mounts], (all) => mountProblem(all.map(withAbsoluteSource)));
+  const stopGraceSec = checked(component, args.stopGraceSec ?? STOP_GRACE_SEC, stopGraceProblem);
+  return {
+    name: args.containerName,
+    hostname: args.hostname,
+    image: args.image,
+    entrypoints: args.entrypoint,
+    command: args.command,
+    user: args.user,
+    workingDir: args.workingDir,
+    envs: environmentList(component, args),
+    ...networking(args),
+    ports: published.apply(portList),
+    dns: args.dns,
+    hosts: args.extraHosts && pulumi.output(args.extraHosts).apply(hostList),
+    volumes: mounted.apply((all) => onThisHost(component, all)).apply(volumeList),
+    removeVolumes: args.removeVolumes ?? args.builtIn ?? false,
+    tmpfs: mounted.apply(memoryMounts),
+    readOnly: args.readOnly,
+    uploads: args.secrets?.map(({ name, content }) => ({
+      file: `/run/secrets/${name}`,
+      content: pulumi.secret(content),
+    })),
+    capabilities: pulumi.all([args.capabilities, args.dropCapabilities]).apply(([added, dropped]) => {
+      const { adds, drops } = capabilitySet(added, dropped, init && !args.builtIn);
+      return adds.length + drops.length === 0 ? undefined : { adds, drops };
+    }),
+    securityOpts: args.securityOpts ?? ["no-new-privileges"],
+    sysctls: args.sysctls,
+    ulimits: listed(args.ulimits),
+    memory: args.memory,
+    cpus: args.cpus === undefined ? undefined : pulumi.interpolate`${args.cpus}`,
+    logDriver: logging?.driver,
+    logOpts: logging?.options,
+    init,
+    stopSignal: args.stopSignal,
+    stopTimeout: args.stopGraceSec,
+    destroyGraceSeconds: stopGraceSec,
+    restart: args.restart ?? "unless-stopped",
+    ...readiness(component, args),
+    labels: labelInputs(args.labels),
+  };
+}
+
+function combinationProblem({
+  job,
+  restart,
+  readOnly,
+  secrets,
+  stayUpSec = 0,
+  ...args
+}: ContainerArgs): string | undefined {
+  if (!Number.isInteger(stayUpSec) || stayUpSec < 0) return `stayUpSec: expected whole seconds, got ${stayUpSec}`;
+  if (job && restart !== undefined) return "a job ends: omit restart";
+  if (job && (args.healthcheck !== undefined || args.imageHealthcheck)) return "a job ends: omit its health check";
+  if (args.healthcheck !== undefined && args.imageHealthcheck)
+    return "expected healthcheck or imageHealthcheck, got both";
+  if (readOnly === true && secrets) return "secrets need a writable container: omit readOnly";
+  const mode = [args.network, ...(args.networks ?? []).map(({ name }) => name)].find(
+    (name) => typeof name === "string" && isNetworkMode(name),
+  );
+  return args.networks && mode !== undefined
+    ? `expected user-defined networks only, got ${mode} among several`
+    : undefined;
+}
+
+/** Whether a network is none that a container can be connected to beside others. */
+const isNetworkMode = (network: string): boolean => isEngineNetwork(network) || network.startsWith("container:");
+
+/**
+ * Network mode and networks. The mode is `bridge` for a user-defined network: without it every preview shows a change
+ * (pulumi-docker#1272).
+ */
+const networking = ({
+  network,
+  address,
+  hostname,
+  aliases = hostname === undefined ? [] : [hostname],
+  networks = [],
+}: ContainerArgs) => ({
+  networkMode: pulumi.output(network).apply((name) => (isNetworkMode(name) ? name : "bridge")),
+  networksAdvanced: pulumi
+    .all([
+      { name: network, address, aliases },
+      ...networks.map((each) => ({ ...each, aliases: each.aliases ?? aliases })),
+    ])
+    .apply((places) => (places.some(({ name }) => isNetworkMode(name)) ? undefined : places.map(placeOn))),
+});
+
+const placeOn = ({ name, address, aliases = [] }: pulumi.Unwrap<NetworkPlace>) => ({
+  name,
+  ...(aliases.length > 0 && { aliases }),
+  ...(address !== undefined && { ipv4Address: address }),
+});
+
+/** The port 0 is a single one, and any other port of the host would be as valid. */
+const portsProblem = (ports: readonly pulumi.Unwrap<Publish>[]): string | undefined =>
+  publishProblem(ports.map((each) => (each.port === 0 && each.lastPort === undefined ? { ...each, port: 1 } : each)));
+
+/** An entry for each port, in the order in which the provider reads them back; undefined without any. */
+const portList = (ports: readonly pulumi.Unwrap<Publish>[]) =>
+  listed(
+    ports
+      .flatMap(({ address = "127.0.0.1", port, containerPort, lastPort = port, protocol = "tcp" }) =>
+        Array.from({ length: lastPort - port + 1 }, (_, index) => ({
+          internal: containerPort + index,
+          ...(port !== 0 && { external: port + index }),
+          ip: address,
+          protocol,
+        })),
+      )
+      .sort((a, b) => a.internal - b.internal),
+  );
+
+const isRelative = ({ type, source }: pulumi.Unwrap<Mount>): boolean =>
+  type === "bind" && /^(\.\.?|~)(\/|$)/.test(source ?? "");
+
+const withAbsoluteSource = (mount: pulumi.Unwrap<Mount>): pulumi.Unwrap<Mount> =>
+  isRelative(mount) ? { ...mount, source: resolve(String(mount.source).replace(/^~(?=\/|$)/, homedir)) } : mount;
+
+/** Resolves relative paths. An engine on another host would create an empty folder there. */
+async function onThisHost(component: pulumi.Resource, mounts: readonly pulumi.Unwrap<Mount>[]) {
+  const relative = mounts.find(isRelative);
+  if (relative && (await engineOf(component))?.remote) {
+    throw new pulumi.RunError(
+      `mount ${JSON.stringify(relative.target)}: the engine is on another host; give an absolute path on that host`,
+    );
+  }
+  return mounts.map(withAbsoluteSource);
+}
+
+/** Volumes and binds. Not the provider's `mounts`, whose options a refresh reads back with the engine's defaults. */
+const volumeList = (mounts: readonly pulumi.Unwrap<Mount>[]) =>
+  listed(
+    mounts
+      .filter(({ type }) => type !== "tmpfs")
+      .map(({ type, source, target, readOnly }) => ({
+        ...(source !== undefined && { [type === "bind" ? "hostPath" : "volumeName"]: source }),
+        containerPath: target,
+        ...(readOnly && { readOnly }),
+      })),
+  );
+
+const memoryMounts = (mounts: readonly pulumi.Unwrap<Mount>[]) => {
+  const all = mounts.filter(({ type }) => type === "tmpfs");
+  return all.length === 0
+    ? undefined
+    : Object.fromEntries(all.map(({ target, readOnly }) => [target, readOnly ? "ro" : ""]));
+};
+
+const hostList = (hosts: Readonly<Record<string, string>>) => Object.entries(hosts).map(([host, ip]) => ({ host, ip }));
+
+/** How the provider finds out that the container does what it is for. */
+function readiness(component: pulumi.Resource, args: ContainerArgs): Partial<docker.ContainerArgs> {
+  const { job, imageHealthcheck, stayUpSec = 3, healthTimeoutSec, init = true } = args;
+  if (job) return { attach: true, logs: true, mustRun: false, restart: "no" };
+  const waiting = { wait: true, waitTimeout: healthTimeoutSec ?? READY_SEC };
+  if (imageHealthcheck) return waiting;
+  if (args.healthcheck === undefined)
+    return stayUpSec === 0 ? {} : { ...waiting, healthcheck: aliveProbe(stayUpSec, init) };
+  const check = checked(component, args.healthcheck, healthcheckProblem);
+  return {
+    wait: true,
+    waitTimeout:
+      healthTimeoutSec ?? check.apply((known) => READY_SEC + (typeof known === "string" ? 0 : retryTimeSec(known))),
+    healthcheck: check.apply((known) =>
+      typeof known === "string" ? healthProbe(known, args.builtIn ? 5 : 30) : known,
+    ),
+  };
+}
+
+function environmentList(component: pulumi.Resource, { environment, envFiles }: ContainerArgs) {
+  if (!environment && !envFiles) return undefined;
+  const read = (file: string) => {
+    try {
+      return Object.entries(readEnvFile(file)).map(([key, value]) => [key, pulumi.secret(value)] as const);
+    } catch (error) {
+      throw new pulumi.ResourceError(`envFiles: ${(error as Error).message}`, component, true);
+    }
+  };
+  return Object.entries({ ...Object.fromEntries((envFiles ?? []).flatMap(read)), ...environment })
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([key, value]) => pulumi.interpolate`${key}=${value}`);
+}
