@@ -38,8 +38,9 @@ current() {
   wanted="$found ${HOST_NAME:?} [$link]"
   engine_has container "$NAME" '{{.Image}} {{.Config.Hostname}} {{.HostConfig.Links}}' || return 1
   [ "$found" = "$wanted" ] || return 1
-  engine_says ps --all --quiet --no-trunc --filter "name=^/$NAME\$" --filter "since=$TARGET"
-  [ -n "$found" ]
+  # Beside a filter by name, the engine ignores this one.
+  engine_says ps --all --filter "since=$TARGET" --format '{{.Names}}'
+  printf '%s\n' "$found" | grep -Fqx "$NAME" && engine_has container "$NAME" '{{.Id}}'
 }
 
 # A container with other settings is recreated, since they cannot be changed.
