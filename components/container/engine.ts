@@ -12,6 +12,7 @@ export interface Inspected {
   readonly Image: string;
   readonly Created: string;
   readonly RestartCount: number;
+  readonly Config: { readonly Labels: Readonly<Record<string, string>> | null };
   readonly State: {
     readonly Status: string;
     readonly ExitCode: number;

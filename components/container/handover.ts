@@ -1,12 +1,12 @@
-import { createHash } from "node:crypto";
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { listed } from "../lib/lists.ts";
 import { valueIfKnown } from "../lib/valueIfKnown.ts";
 import { covers } from "./covers.ts";
 import { type Engine, engineOf, type Inspected } from "./engine.ts";
+import { Holder } from "./holder.ts";
 import { CONTAINER_TYPE, type Recorded, recordedContainers } from "./recorded.ts";
-import { anonymousVolumes, inherited, leftBehind, type MountedVolume } from "./volumes.ts";
+import { anonymousVolumes, inherited, isAnonymous, leftBehind, type MountedVolume } from "./volumes.ts";
 
 // What a container takes over from the one that it replaces. The provider removes the old one first, with the settings in the state,
 // and knows nothing of anonymous volumes. So this is done around the provider's step.
@@ -41,10 +41,19 @@ export async function beginHandover(successor: Successor): Promise<Handover> {
   const old = await predecessor(successor, recorded, engine);
   if (!old) return {};
 
-  const holder = `dockernet-volumes-${createHash("sha256").update(old.urn).digest("hex").slice(0, 12)}`;
-  const seen = await observe(engine, old, holder);
-  const keeps = !inputs.removeVolumes;
-  const anonymous = keeps ? seen.anonymous : [];
+  const holder = engine && new Holder(engine, old.urn);
+  const seen = await observe(engine, holder, old);
+  const anonymous = inputs.removeVolumes ? [] : seen.anonymous;
+  const acts = !pulumi.runtime.isDryRun();
+  let held = seen.held;
+  const hold = async () => {
+    if (!acts || held || !seen.container || anonymous.length === 0) return;
+    await holder?.create(anonymous, seen.container.Image);
+    held = true;
+  };
+  // Earlier releases let the provider delete the volumes. That may happen before the inputs are known, along with a dependency.
+  if (old.removeVolumes !== false) await hold();
+
   const wanted = await valueIfKnown({ volumes: inputs.volumes, tmpfs: inputs.tmpfs });
   for (const { source, target } of wanted ? leftBehind(anonymous, old, wanted) : []) {
     await warn(
@@ -52,33 +61,33 @@ export async function beginHandover(successor: Successor): Promise<Handover> {
         `It stays on the engine: mount it again, or remove it with docker volume rm ${source}`,
     );
   }
-
-  // Earlier releases recorded no time to stop, so the provider would kill such a container and delete its anonymous volumes.
-  const abrupt = !old.attach && typeof old.destroyGraceSeconds !== "number";
   const changed = await surelyChanged(old, inputs);
-  const stop = abrupt && changed && seen.container?.State.Status === "running";
-  const hold = anonymous.length > 0 && (changed || old.removeVolumes !== false);
-  const acts = engine && !pulumi.runtime.isDryRun() ? engine : undefined;
-  if (hold && seen.container && !seen.held) await acts?.run(holding(holder, seen.container));
-  if (stop) {
+  if (changed) await hold();
+
+  // Earlier releases recorded no time to stop, so the provider would kill the container.
+  const abrupt = !old.attach && typeof old.destroyGraceSeconds !== "number" && seen.mayRun;
+  const stops = abrupt && changed && seen.container !== undefined;
+  if (stops && acts && (await engine?.inspect(old.id))) {
     const seconds = (await valueIfKnown(inputs.destroyGraceSeconds)) ?? 0;
-    await acts?.run(["stop", "-t", String(seconds), old.id], { timeoutMs: 1000 * (seconds + 30) });
+    await engine?.run(["stop", "-t", String(seconds), old.id], { timeoutMs: 1000 * (seconds + 30) });
   }
 
   return {
     urn: old.urn,
     mounts: listed(inherited(anonymous, old, wanted ?? old)),
     finish: async (id) => {
-      if (seen.held || (hold && seen.container)) await acts?.run(["rm", holder]);
-      // For example with --target.
-      if (id === old.id && stop) await acts?.run(["start", old.id]);
-      if (id === old.id) return;
-      if (keeps && seen.problem) {
+      if (held && acts) await holder?.remove();
+      if (id === old.id) {
+        // It was not replaced after all, for example because of --target.
+        if (stops && acts) await engine?.run(["start", old.id]);
+        return;
+      }
+      if (seen.problem && !inputs.removeVolumes) {
         await warn(`the new container starts with empty anonymous volumes, if it has any: ${seen.problem}`);
       }
-      if (abrupt && !stop && (!seen.container || seen.container.State.Status === "running")) {
+      if (abrupt && !stops) {
         await warn(
-          `replacing this container of an earlier release kills it without time to save. First run: docker stop ${old.name}`,
+          `this replacement kills the old container without time to save. To prevent that: docker stop ${old.name}`,
         );
       }
     },
@@ -114,53 +123,45 @@ async function predecessor(
 
 const nameIn = (urn: string): string => urn.split("::").slice(3).join("::");
 
+/** The old container on its engine. */
 interface Seen {
   readonly container?: Inspected;
+  /** False only if it is known to be stopped or gone. */
+  readonly mayRun: boolean;
   /** Whether an update that failed has left the holder. */
   readonly held: boolean;
   readonly anonymous: readonly MountedVolume[];
-  /** Why the anonymous volumes are unknown. */
+  /** Why there may be more anonymous volumes. */
   readonly problem?: string;
 }
 
-async function observe(engine: Engine | undefined, old: Recorded, holder: string): Promise<Seen> {
-  const recorded = {
-    held: false,
-    anonymous: (old.mounts ?? []).map(({ type, source, target }) => ({ type, source, target })),
-  };
-  if (!engine) return recorded;
+async function observe(engine: Engine | undefined, holder: Holder | undefined, old: Recorded): Promise<Seen> {
+  const recorded = (old.mounts ?? []).filter(isAnonymous).map(({ type, source, target }) => ({ type, source, target }));
+  const unknown = { mayRun: true, held: false, anonymous: recorded };
+  if (!engine || !holder) return unknown;
   try {
-    const [container, held] = await Promise.all([engine.inspect(old.id), engine.inspect(holder)]);
-    const having = container ?? held;
-    if (having) return { container, held: held !== undefined, anonymous: anonymousVolumes(having) };
-    const declared = await engine.run([
-      "image",
-      "inspect",
-      "--format",
-      "{{json .Config.Volumes}}",
-      "--",
-      String(old.image),
-    ]);
-    const named = (old.volumes ?? []).filter(({ volumeName, hostPath }) => volumeName || hostPath);
-    const known = [
-      ...named.map(({ containerPath }) => containerPath),
-      ...recorded.anonymous.map(({ target }) => target),
-    ];
-    const lost = Object.keys(JSON.parse(declared) ?? {}).find((path) => !known.includes(path));
-    const problem = `the old one is gone; to find its volume of ${lost}, run docker volume ls --filter dangling=true`;
-    return lost === undefined ? recorded : { ...recorded, problem };
+    const [container, held] = await Promise.all([engine.inspect(old.id), holder.volumes()]);
+    const anonymous = container ? anonymousVolumes(container) : (held ?? recorded);
+    const problem = container || held ? undefined : await lostWith(engine, old, recorded);
+    return { container, mayRun: container?.State.Status === "running", held: held !== undefined, anonymous, problem };
   } catch (error) {
-    return { ...recorded, problem: (error as Error).message };
+    return { ...unknown, problem: (error as Error).message };
   }
 }
 
-/**
- * The command that creates the holder: a container that never runs. It keeps the volumes from being deleted with the old container,
- * and tells the next update about them if this one fails between the two containers.
- */
-const holding = (holder: string, { Id, Image }: Inspected): string[] => [
-  ...["create", "--name", holder, "--network", "none", "--volumes-from", Id, "--entrypoint", "true", Image],
-];
+/** A message if a container that is gone had an anonymous volume that nothing has recorded. */
+async function lostWith(
+  engine: Engine,
+  old: Recorded,
+  recorded: readonly MountedVolume[],
+): Promise<string | undefined> {
+  const ofImage = await engine.run(["image", "inspect", "--format", "{{json .Config.Volumes}}", "--", `${old.image}`]);
+  const own = new Map((old.volumes ?? []).map((each) => [each.containerPath, each.volumeName || each.hostPath]));
+  const lost = [...Object.keys(JSON.parse(ofImage) ?? {}), ...own.keys()].find(
+    (path) => !own.get(path) && !recorded.some(({ target }) => target === path),
+  );
+  return lost && `the old one is gone. To find its volume of ${lost}: docker volume ls --filter dangling=true`;
+}
 
 /** Inputs that the provider records as given, and whose change replaces the container. */
 const REPLACING = [

@@ -17,7 +17,13 @@ export const hostPortsOf = (
         known.map(({ internal, protocol, external = 0 }) => [`${internal}/${protocol}`, external]),
       );
     }
-    const found = await (await engineOf(container))?.inspect(id);
+    const engine = await engineOf(container);
+    const found = await engine?.inspect(id).catch((error: Error) => {
+      void pulumi.log.warn(
+        `hostPorts is empty, because the engine's choice cannot be read: ${error.message}`,
+        container,
+      );
+    });
     const published = Object.entries(found?.NetworkSettings.Ports ?? {});
     return Object.fromEntries(published.flatMap(([port, to]) => (to?.[0] ? [[port, Number(to[0].HostPort)]] : [])));
   });

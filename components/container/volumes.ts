@@ -11,11 +11,12 @@ export interface MountedVolume {
 
 type Mounts = Partial<pulumi.Unwrap<Pick<docker.ContainerArgs, "volumes" | "tmpfs">>>;
 
-/** The volumes that the engine has named itself: for a `VOLUME` of the image, or for a mount without a source. */
+/** Whether the engine has named a volume itself: for a `VOLUME` of the image, or for a mount without a source. */
+export const isAnonymous = ({ type, source = "" }: MountedVolume): boolean =>
+  type === "volume" && /^[0-9a-f]{64}$/.test(source);
+
 export const anonymousVolumes = ({ Mounts }: Inspected): MountedVolume[] =>
-  Mounts.filter(({ Type, Name = "" }) => Type === "volume" && /^[0-9a-f]{64}$/.test(Name)).map(
-    ({ Name, Destination }) => ({ type: "volume", source: Name, target: Destination }),
-  );
+  Mounts.map(({ Type, Name, Destination }) => ({ type: Type, source: Name, target: Destination })).filter(isAnonymous);
 
 /** The old container's anonymous volumes that the new one gets: all whose mount the program has neither changed nor removed. */
 export function inherited(anonymous: readonly MountedVolume[], old: Mounts, wanted: Mounts): MountedVolume[] {

@@ -92,7 +92,7 @@ describe("the data of a redis container", function () {
     const kept = async () =>
       assert.deepEqual([await cli("dbsize"), await volume(), await usersOf(first)], [KEYS, first, name]);
 
-    it("survives the update that follows a release, and changes a variable", async () => {
+    it("survives the update that follows a release, even if that changes a variable", async () => {
       first = await filled(asReleased(redis(1)));
       const id = await inspect("{{.Id}}");
       await stack.preview({ program: redis(2) });
@@ -103,13 +103,13 @@ describe("the data of a redis container", function () {
       await unchanged({ stack }, { program: redis(2), refresh: true });
     });
 
-    it("survives a new network", async () => {
-      await stack.up({ program: redis(2, { internal: true }) });
+    it("survives a new network, with which the old container is removed early", async () => {
+      await stack.up({ program: redis(3, { internal: true }) });
       await kept();
     });
 
     it("survives a new container that exits", async () => {
-      await assert.rejects(stack.up({ program: redis(2, { internal: true, command: ["false"] }) }));
+      await assert.rejects(stack.up({ program: redis(3, { internal: true, command: ["false"] }) }));
       await stack.up({ program: redis(3, { internal: true }) });
       await kept();
     });
