@@ -1,5 +1,6 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { connection } from "./connection.ts";
 import { engineOf } from "./engine.ts";
 
 /**
@@ -17,7 +18,7 @@ export const hostPortsOf = (
         known.map(({ internal, protocol, external = 0 }) => [`${internal}/${protocol}`, external]),
       );
     }
-    const engine = await engineOf(container);
+    const engine = connection() && (await engineOf(container));
     const found = await engine?.inspect(id).catch((error: Error) => {
       void pulumi.log.warn(
         `hostPorts is empty, because the engine's choice cannot be read: ${error.message}`,

@@ -1,5 +1,6 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { connection } from "./connection.ts";
 
 export const CONTAINER_TYPE = "docker:index/container:Container";
 
@@ -19,7 +20,8 @@ const runs = new WeakMap<object, Promise<readonly Recorded[]>>();
 
 /** The containers in the stack's state. It is read once in a run. */
 export function recordedContainers(): Promise<readonly Recorded[]> {
-  const run = pulumi.runtime.getMonitor() ?? {};
+  const run = connection()?.run;
+  if (!run) return Promise.resolve([]);
   const containers = runs.get(run) ?? read();
   runs.set(run, containers);
   return containers;
@@ -31,7 +33,7 @@ async function read(): Promise<readonly Recorded[]> {
   const stackName = organization === "organization" ? stack : `${organization}/${pulumi.getProject()}/${stack}`;
   // A function of Pulumi's built-in provider. The SDK has no wrapper for it, and no other way to the old state.
   const answer = await pulumi.runtime.invoke("pulumi:pulumi:readStackResourceOutputs", { stackName });
-  return Object.entries<Resource>(answer?.outputs ?? {})
+  return Object.entries<Resource>(answer.outputs ?? {})
     .filter(([, { type, outputs }]) => type === CONTAINER_TYPE && outputs.id)
     .map(([urn, { outputs }]) => ({ ...outputs, urn }));
 }

@@ -3,6 +3,7 @@ import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { valueIfKnown } from "../lib/valueIfKnown.ts";
 import type { ContainerArgs } from "./args.ts";
+import { connection } from "./connection.ts";
 import { type Engine, engineOf, type Inspected } from "./engine.ts";
 import { LINES, startReport } from "./report.ts";
 
@@ -46,7 +47,8 @@ async function watch(
   let skewMs: number | undefined;
   for (let due = Number.POSITIVE_INFINITY; ; ) {
     await setTimeout(Math.min(POLL_MS - (Date.now() % POLL_MS), due - Date.now()), undefined, { signal, ref: false });
-    if (!isRunning()) return;
+    // With the Automation API the process outlives a failed update.
+    if (!connection()?.isOpen()) return;
     const found = await engine.inspect(name);
     due = Number.POSITIVE_INFINITY;
     if (!found || found.State.Health?.Status === "healthy") continue;
@@ -77,14 +79,3 @@ const hasFailed = ({ State, RestartCount }: Inspected): boolean =>
 /** How far the engine's clock is ahead. */
 const clockSkewMs = async (engine: Engine): Promise<number> =>
   engine.remote ? Date.parse(await engine.run(["info", "--format", "{{.SystemTime}}"])) - Date.now() : 0;
-
-/** gRPC's state of an open connection. */
-const READY = 2;
-
-/** Whether Pulumi still runs this program: with the Automation API the process outlives a failed update. False with mocks. */
-function isRunning(): boolean {
-  const monitor = pulumi.runtime.getMonitor() as
-    | { getChannel?: () => { getConnectivityState(connect: boolean): number } }
-    | undefined;
-  return monitor?.getChannel?.().getConnectivityState(false) === READY;
-}

@@ -26,7 +26,6 @@ export async function recordResources(identity = { project: "dockernet", stack: 
         };
       },
       call: (args) => {
-        if (args.token === "pulumi:pulumi:readStackResourceOutputs") return { outputs: {} };
         throw new Error(`unexpected provider call ${args.token}`);
       },
     },

@@ -110,6 +110,14 @@ describe("the provider for other languages", () => {
     );
   };
 
+  it("takes a health check as a command or as an object, and no other value", async () => {
+    const healthcheck = { tests: ["CMD", "true"], retries: 2 };
+    await make("Container", { ...INPUTS.Container, healthcheck });
+    assert.deepEqual(inputsOf(seen, "docker:index/container:Container", "it").healthcheck, healthcheck);
+    await refusal("Container", { ...INPUTS.Container, healthcheck: 5 }, "healthcheck", "5");
+    await refusal("Container", { ...INPUTS.Container, healthcheck: { test: [] } }, "healthcheck.test", "tests");
+  });
+
   it("creates every component of its schema, with its outputs", async () => {
     assert.deepEqual(Object.keys(JSON.parse(SCHEMA_TEXT).resources).sort(), tokens(Object.keys(INPUTS)).sort());
     await prepare();
