@@ -65,10 +65,10 @@ export async function beginHandover(successor: Successor): Promise<Handover> {
   if (changed) await hold();
 
   // Earlier releases recorded no time to stop, so the provider would kill the container.
-  const abrupt = !old.attach && typeof old.destroyGraceSeconds !== "number" && seen.mayRun;
+  const seconds = (await valueIfKnown(inputs.destroyGraceSeconds)) ?? 0;
+  const abrupt = !old.destroyGraceSeconds && seconds > 0 && !old.attach && seen.mayRun;
   const stops = abrupt && changed && seen.container !== undefined;
   if (stops && acts && (await engine?.inspect(old.id))) {
-    const seconds = (await valueIfKnown(inputs.destroyGraceSeconds)) ?? 0;
     await engine?.run(["stop", "-t", String(seconds), old.id], { timeoutMs: 1000 * (seconds + 30) });
   }
 

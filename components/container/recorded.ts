@@ -33,7 +33,8 @@ async function read(): Promise<readonly Recorded[]> {
   const stackName = organization === "organization" ? stack : `${organization}/${pulumi.getProject()}/${stack}`;
   // A function of Pulumi's built-in provider. The SDK has no wrapper for it, and no other way to the old state.
   const answer = await pulumi.runtime.invoke("pulumi:pulumi:readStackResourceOutputs", { stackName });
-  return Object.entries<Resource>(answer.outputs ?? {})
+  // The SDK wraps the whole answer as a secret if any part is one.
+  return Object.entries<Resource>(pulumi.runtime.unwrapRpcSecret(answer.outputs))
     .filter(([, { type, outputs }]) => type === CONTAINER_TYPE && outputs.id)
     .map(([urn, { outputs }]) => ({ ...outputs, urn }));
 }

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { BridgeNetwork } from "../../components/BridgeNetwork.ts";
 import { Container, type ContainerArgs } from "../../components/Container.ts";
 import { ServiceImage } from "../../components/ServiceImage.ts";
@@ -46,7 +46,8 @@ describe("the data of a redis container", function () {
         network: new BridgeNetwork("net", { networkName: name, internal }).networkName,
         capabilities: ["CHOWN", "DAC_OVERRIDE", "SETGID", "SETUID"],
         healthcheck: "redis-cli ping | grep -q PONG",
-        environment: { VERSION: String(version) },
+        environment: { VERSION: String(version), PASSWORD: pulumi.secret("swordfish") },
+        secrets: [{ name: "token", content: "swordfish" }],
       };
       new Container(resource, { ...defaults, ...args }, opts);
     };
@@ -123,6 +124,7 @@ describe("the data of a redis container", function () {
 
     it("stays in its container when a release is followed by no other change", async () => {
       first = await filled(asReleased(redis(1)));
+      await stack.refresh();
       const before = await inspect("{{.Id}} {{.State.StartedAt}}");
       await stack.up({ program: redis(1) });
       assert.equal(await inspect("{{.Id}} {{.State.StartedAt}}"), before);
