@@ -97,7 +97,7 @@ function combinationProblem({
     : undefined;
 }
 
-/** Whether a network is none that a container can be connected to beside others. */
+/** Whether this is a network mode, which excludes further networks. */
 const isNetworkMode = (network: string): boolean => isEngineNetwork(network) || network.startsWith("container:");
 
 /**
@@ -126,7 +126,7 @@ const placeOn = ({ name, address, aliases = [] }: pulumi.Unwrap<NetworkPlace>) =
   ...(address !== undefined && { ipv4Address: address }),
 });
 
-/** The port 0 is a single one, and any other port of the host would be as valid. */
+/** Unlike a service, a container may have the host port 0, but not in a range. */
 const portsProblem = (ports: readonly pulumi.Unwrap<Publish>[]): string | undefined =>
   publishProblem(ports.map((each) => (each.port === 0 && each.lastPort === undefined ? { ...each, port: 1 } : each)));
 
@@ -196,6 +196,7 @@ function readiness(component: pulumi.Resource, args: ContainerArgs): Partial<doc
     wait: true,
     waitTimeout:
       healthTimeoutSec ?? check.apply((known) => READY_SEC + (typeof known === "string" ? 0 : retryTimeSec(known))),
+    // A probe of a lab may hang until its network exists, so it is given up sooner.
     healthcheck: check.apply((known) =>
       typeof known === "string" ? healthProbe(known, args.builtIn ? 5 : 30) : known,
     ),
