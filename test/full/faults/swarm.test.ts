@@ -139,14 +139,20 @@ survives(
         ),
     },
     {
-      title: "the engines of all nodes stop at once",
+      title: "the engines of all nodes stop at once: the application comes back by itself",
       cause: async (lab) => {
         const all = (verb: string) =>
           Promise.all([1, 2, 3, 4].map((node) => on(lab, node, `systemctl ${verb} ${ENGINE}`)));
         await all("stop");
-        return () => all("start");
+        return async () => {
+          await all("start");
+          for (const node of [1, 2, 3, 4]) await says(lab, 1, node, "ready");
+          await prints(lab, 1, `${PAGE} && echo answers`, "^answers$");
+        };
       },
       finds: ["11.4-web", "engine"],
+      // An engine tries only once to start a container that is no task, and the managers may not be ready by then.
+      repair: "lab recover",
     },
     {
       title: "the first manager is cut off from the others",
