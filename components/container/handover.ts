@@ -104,15 +104,23 @@ async function predecessor(
   const own = recorded.find((each) => each.urn.replace(/:(LabContainer|PublishedService)\$/, ":Container$") === urn);
   if (own) return own;
   const containerName = await valueIfKnown(inputs.name);
-  if (containerName === undefined || !recorded.some((each) => each.name === containerName)) return undefined;
-  // Containers on different engines may have the same name. If the engine does not answer, the provider says so.
-  const existing = await engine?.inspect(containerName).catch(() => undefined);
-  const namesake = recorded.find(({ id }) => id === existing?.Id);
-  if (!namesake) return undefined;
-  const former = nameIn(namesake.urn);
+  const namesakes = recorded.filter((each) => each.name === containerName);
+  if (containerName === undefined || namesakes.length === 0) return undefined;
   const known = ((await valueIfKnown(aliases)) ?? []) as readonly (string | { readonly name?: string })[];
-  if (known.some((alias) => (typeof alias === "string" ? nameIn(alias) : (alias.name ?? name)) === former))
-    return namesake;
+  const formerNames = known.map((alias) => (typeof alias === "string" ? nameIn(alias) : (alias.name ?? name)));
+  const aliased = namesakes.filter((each) => formerNames.includes(nameIn(each.urn)));
+  if (aliased.length === 1) return aliased[0];
+
+  // Containers on different engines may have the same name.
+  const existing = await engine?.inspect(containerName).catch(async (error: Error) => {
+    await pulumi.log.warn(
+      `cannot tell whether ${containerName} is a container of this stack: ${error.message}`,
+      component,
+    );
+  });
+  const namesake = namesakes.find(({ id }) => id === existing?.Id);
+  if (!namesake || aliased.includes(namesake)) return namesake;
+  const former = nameIn(namesake.urn);
   await pulumi.log.warn(
     `the container ${containerName} belongs to the resource ${former}. If you renamed or moved it, give it the option aliases, ` +
       `such as [{ name: ${JSON.stringify(former)} }]; otherwise its name is in use`,
