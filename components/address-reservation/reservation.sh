@@ -1,7 +1,8 @@
 # shellcheck shell=sh
 # Checks that names, subnets and ports are free on an engine and its host. Verbs: those of verbs.sh, and
 #   obstacles   prints a line per conflict: KIND/NAME, subnet/BLOCK, address/ADDRESS or port/ADDRESS:PORT, then a sentence.
-#               Fails with 1 if the engine does not say whose the names are, with 3 if it does not list its blocks
+#               Fails with 1 if the engine does not say whose the names are, with 3 if it does not list its blocks, with 4 if
+#               the host does not list its routes or ports
 # Variables: OWNER (project/stack), whose objects are ignored; INTERFACES, whose routes are ignored; SUBNETS; PORTS
 # (ADDRESS:PORT); NAMES (KIND/NAME, of a container, network, volume or service on the engine, or of an interface or network namespace). Each list is separated by spaces and may be empty. For the verbs of verbs.sh: SETTINGS,
 # lines of a setting and its value; PULUMI_COMMAND_STDOUT, the SETTINGS of the last update. For obstacles, optional:
@@ -46,10 +47,11 @@ networks() {
 # host, in all tables. Left out: default routes, addresses and routes of an engine's bridges, and the owner's
 # interfaces.
 routes() {
+  host_rules=$(ip -4 -oneline rule show) && host_routes=$(ip -4 -oneline route show table all) || return
   {
     sed -n 's/^./engine &/p'
-    ip -4 -oneline rule show | sed 's/^/rule /'
-    ip -4 -oneline route show table all | sed 's/^/route /'
+    echo "$host_rules" | sed -n 's/^./rule &/p'
+    echo "$host_routes" | sed -n 's/^./route &/p'
   } | awk -v own=" ${INTERFACES-} " "$BLOCKS"'
     function after(word, text) { return match(text, " " word " [^ ]+") ? substr(text, RSTART + length(word) + 2, RLENGTH - length(word) - 2) : "" }
     function known(block, device, i) {
@@ -91,9 +93,9 @@ holder() {
   echo "the process ${program##*/} ($pid)"
 }
 
-# listening ADDRESS:PORT: whether a process listens there, or on all addresses.
+# listening ADDRESS:PORT SOCKETS: whether one of the sockets that ss has listed for the port is there, or on all addresses.
 listening() {
-  ss --listening --tcp --numeric --no-header "sport = :${1##*:}" |
+  echo "$2" | grep . |
     awk -v address="${1%:*}" '{ sub(/:[0-9]+$/, "", $4); sub(/%.*/, "", $4)
       if (address == "0.0.0.0" || $4 == address || $4 == "0.0.0.0" || $4 == "*" || $4 == "[::]") found = 1 }
       END { exit !found }'
@@ -154,7 +156,7 @@ obstacles() {
   held=$(
     echo "$blocks" | networks
     if local_engine; then echo "$blocks" | routes; fi
-  )
+  ) || return 4
   for subnet in ${SUBNETS-}; do
     echo "$held" | overlapping "$subnet" | sed -n "1s|^|subnet/$subnet $subnet overlaps |p"
   done
@@ -163,7 +165,8 @@ obstacles() {
     is_local "$address" || echo "address/$address address $address is on no interface of this host"
   done
   for port in ${PORTS-}; do
-    if listening "$port"; then
+    sockets=$(ss --listening --tcp --numeric --no-header "sport = :${port##*:}") || return 4
+    if listening "$port" "$sockets"; then
       taken=$(holder "$port" | head -n 1)
       [ "$taken" = own ] || echo "port/$port port $port is taken by $taken"
     fi
@@ -185,7 +188,11 @@ check() {
   moved=$(exchanged | head -n 1)
   [ -z "$moved" ] || refuse "$moved until this update is done; change one of the two first, then the other"
   # The engine itself refuses a block of another network.
-  found=$(obstacles) || [ $? = 3 ] || refuse "the engine does not say which names are free; check that docker ps works here"
+  found=$(obstacles) || case $? in
+  3) ;;
+  4) refuse "this host does not say which subnets and ports are free; check that ip route and ss work here" ;;
+  *) refuse "the engine does not say which names are free; check that docker ps works here" ;;
+  esac
   first=$(echo "$found" | head -n 1)
   case $first in
   '') ;;

@@ -49,6 +49,14 @@ describe("the check for conflicting addresses", () => {
   const occupied = (lines: readonly string[]) => lines.map((line) => line.split(" ")[0]);
   const SUBNET = "10.77.7.0/24";
 
+  it("takes nothing for free while ip or ss fails", () => {
+    for (const failing of ["ip", "ss"]) {
+      for (const name of ["docker", "ip", "ss"]) program(name, name === failing ? "exit 1" : "");
+      const variables = { OWNER: "dockernet/mine", SUBNETS: SUBNET, PORTS: "0.0.0.0:80" };
+      assert.equal(sh(shellScript([{ script: RESERVATION, variables, call: "check" }])).status, 1, failing);
+    }
+  });
+
   const KERNEL = "proto kernel scope link src 10.77.7.1";
   const NEXT = ["nexthop via 192.168.5.7 dev eth0 weight 1", "nexthop via 192.168.5.8"];
   /** A route that is named as ip prints it. */
