@@ -101,7 +101,7 @@ export class BridgeNetwork extends pulumi.ComponentResource {
       childOptions(opts, { parent: this, deleteBeforeReplace: true, ignoreChanges: ["options"] }),
     );
 
-    const outputs = networkOutputs(network, subnet === undefined ? network.ipamConfigs : pools);
+    const outputs = networkOutputs(network, args.networkName, subnet === undefined ? network.ipamConfigs : pools);
     this.networkId = outputs.networkId;
     this.networkName = outputs.networkName;
     this.subnet = outputs.subnet;

@@ -5,6 +5,7 @@ import type { ContainerArgs } from "./container/args.ts";
 import { beginHandover, type Handover } from "./container/handover.ts";
 import { hostPortsOf } from "./container/hostPorts.ts";
 import { containerInputs } from "./container/inputs.ts";
+import { keepNetworks } from "./container/networks.ts";
 import { containerOptions } from "./container/options.ts";
 import { lastLines } from "./container/report.ts";
 import { watchStart } from "./container/start.ts";
@@ -22,6 +23,8 @@ export type { ContainerArgs, Publish };
  *
  * Let each container of a user-defined network depend on the previous one (`dependsOn`), or engines up to 28.0 may refuse to remove
  * the network (docs/design.md).
+ *
+ * A container that has lost a network is an update in the preview, and `up` connects it again.
  *
  * All outputs are known once the container is ready: its health check passes, or without one it has stayed up for 3 seconds. A
  * container that does not get there fails the `up`, which shows its last output. One that exits, or is restarted three times, fails
@@ -62,7 +65,11 @@ export class Container extends pulumi.ComponentResource {
       : beginHandover({ component: this, name, inputs, aliases: opts?.aliases });
     const container = new docker.Container(
       name,
-      { ...inputs, mounts: handover.then(({ mounts }) => mounts) },
+      {
+        ...inputs,
+        ...(!args.job && keepNetworks({ component: this, name, inputs, restarts: args.builtIn === true })),
+        mounts: handover.then(({ mounts }) => mounts),
+      },
       pulumi.mergeOptions(containerOptions(this, opts), {
         ignoreChanges: ignoredInputs(args),
         replacementTrigger: replacementTrigger(args, inputs, opts?.replacementTrigger),

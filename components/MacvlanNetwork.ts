@@ -88,7 +88,7 @@ export class MacvlanNetwork extends pulumi.ComponentResource {
       childOptions(opts, { parent: this, deleteBeforeReplace: true }),
     );
 
-    const outputs = networkOutputs(network, pools);
+    const outputs = networkOutputs(network, args.networkName, pools);
     this.networkId = outputs.networkId;
     this.networkName = outputs.networkName;
     this.subnet = outputs.subnet;

@@ -1,5 +1,6 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { goneProviders } from "./container/engine.ts";
 import type { SshHost } from "./host-script/HostScript.ts";
 import { sshOptionsOf } from "./host-script/sshOptionsOf.ts";
 import { childOptions, componentOptions } from "./lib/childOptions.ts";
@@ -63,6 +64,7 @@ export class RemoteEngine extends pulumi.ComponentResource {
         replaceOnChanges: resource || identity !== undefined ? [] : ["host"],
       }),
     );
+    if (args.host.gone) goneProviders.add(this.provider);
     this.options = {
       provider: this.provider,
       ...(resource ? { deletedWith: resource } : { replacementTrigger: identity ?? args.address ?? connection.host }),

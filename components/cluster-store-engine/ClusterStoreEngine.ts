@@ -117,6 +117,7 @@ export class ClusterStoreEngine extends pulumi.ComponentResource {
           STARTED,
         },
         identity: ["CLUSTER"],
+        determinedBy: ["ENDPOINT"],
         timeoutSec: WAITING_SEC,
         expected: "etcd://[A-Za-z0-9.-]+:[0-9]+",
       },

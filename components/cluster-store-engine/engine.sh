@@ -48,6 +48,14 @@ has_stores() {
   if [ -n "$major" ]; then [ "$major" -le 20 ]; else [ "${minor:-42}" -lt 42 ]; fi
 }
 
+start_engine() {
+  systemctl reset-failed docker.service docker.socket 2>/dev/null || :
+  # A restart that the engine has queued itself cancels this start.
+  timeout $((${BOOT_SEC:?} + 60)) systemctl start docker.service || :
+  if await_idle && systemctl --quiet is-active docker.service; then return; fi
+  refuse "it does not start; journalctl -u docker.service says why"
+}
+
 check_engine() {
   said=$(timeout "$ANSWER_SEC" docker version --format '{{.Server.Version}} {{.Server.APIVersion}}' 2>/dev/null) ||
     refuse "it does not answer; start it first"
@@ -58,7 +66,7 @@ check_engine() {
     refuse "it is in Swarm mode, which excludes a cluster store; leave the swarm first (docker swarm leave)"
   systemctl --quiet is-active docker.service || refuse "it is not run by systemd as docker.service"
   store=$(shown_store) || refuse "it does not answer in time" 3
-  [ -z "$store" ] || [ -e "$DROP_IN" ] || refuse "it has one already, ${store% *}, which was not set here"
+  [ -z "$store" ] || [ -e "$DROP_IN" ] || [ -e "$STATE/drop-in" ] || refuse "it has one already, ${store% *}, which was not set here"
 }
 
 owner_mark() {
@@ -107,6 +115,8 @@ ask_etcd() {
 
 check() {
   as_root
+  # All checks need the engine's answer.
+  if [ "${VERB-}" = update ]; then start_engine; fi
   check_engine
   check_store
   check_settings
@@ -235,6 +245,23 @@ up() {
   store_url
 }
 
+# It asks systemd, because an engine whose store has no quorum may not answer.
+holds() {
+  as_root
+  [ -e "$DROP_IN" ] || drifted "its drop-in $DROP_IN is missing"
+  must_own "$(owner_line "$DROP_IN")"
+  [ "$(cat "$DROP_IN")" = "$(cat "$STATE/drop-in" 2>/dev/null)" ] || drifted "its drop-in $DROP_IN was changed"
+  [ -z "${CERTIFICATE?}" ] || [ -s "$CERTIFICATES/now/key.pem" ] || drifted "its certificates are missing"
+  unit=$(systemctl show -p ActiveState -p MainPID docker.service)
+  case $unit in
+  *ActiveState=active*) ;;
+  *ActiveState=inactive* | *ActiveState=failed*) drifted "the engine does not run" ;;
+  *) drifted "the engine has not finished starting" ;;
+  esac
+  command=$(tr '\0' ' ' <"/proc/$(echo "$unit" | sed -n 's/^MainPID=//p')/cmdline")
+  case $command in *" --cluster-store=$(store_url) "*) ;; *) drifted "the engine was started without it" ;; esac
+}
+
 roll_back() {
   echo "$SUBJECT: it does not start with it; its last lines:" >&2
   journalctl -u docker.service -n 10 -o cat --no-pager >&2
@@ -255,7 +282,7 @@ forget_engine() {
 down() {
   as_root
   # After a failed change of the owner its parts have different marks.
-  [ -z "${OWNER-}" ] || case ,$(owner_mark), in *",$OWNER,"*) ;; *) return ;; esac
+  [ -z "${OWNER-}" ] || case ,$(owner_mark), in *",$OWNER,"*) ;; *) return 0 ;; esac
   if [ -e "$DROP_IN" ]; then
     store=$(setting store) advertised=$(setting advertise)
     rm "$DROP_IN"

@@ -2,6 +2,7 @@ import { execFile } from "node:child_process";
 import { setImmediate } from "node:timers/promises";
 import { promisify } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
+import { ANSWER_MS, progress } from "../lib/probing.ts";
 import { quote } from "../lib/quote.ts";
 import { valueIfKnown } from "../lib/valueIfKnown.ts";
 
@@ -25,6 +26,7 @@ export interface Inspected {
   readonly Mounts: readonly { readonly Type: string; readonly Name?: string; readonly Destination: string }[];
   readonly NetworkSettings: {
     readonly Ports: Readonly<Record<string, readonly { readonly HostPort: string }[] | null>> | null;
+    readonly Networks: Readonly<Record<string, { readonly NetworkID: string }>> | null;
   };
 }
 
@@ -55,7 +57,12 @@ export class Engine {
     const shell = ["-c", `exec "$@" </dev/null${withErrors ? " 2>&1" : ""}`, "sh", ...this.command(args)];
     const { certPath } = this.settings;
     const env = { ...process.env, ...(certPath && { DOCKER_CERT_PATH: certPath, DOCKER_TLS_VERIFY: "1" }) };
-    const { stdout } = await promisify(execFile)("sh", shell, { env, timeout: timeoutMs, maxBuffer: MAX_OUTPUT });
+    const options = { env, timeout: timeoutMs, maxBuffer: MAX_OUTPUT };
+    const { stdout } = await promisify(execFile)("sh", shell, options).catch((error) => {
+      // Its own message begins with the whole command.
+      const said = error.killed ? `no answer within ${timeoutMs / 1000} s` : error.stderr?.trim().split("\n").at(-1);
+      throw Object.assign(error, said ? { message: said } : {});
+    });
     return stdout.trim();
   }
 
@@ -73,16 +80,15 @@ export class Engine {
     return (await this.batch.found).find(({ Id, Name }) => Id === container || Name === `/${container}`);
   }
 
-  private async inspectAll(names: readonly string[]): Promise<readonly Inspected[]> {
-    const printed = await this.run(["container", "inspect", "--", ...names]).catch(
+  /** Those of these containers that the engine has. */
+  async inspectAll(names: readonly string[]): Promise<readonly Inspected[]> {
+    const timeoutMs = pulumi.runtime.isDryRun() ? ANSWER_MS : TIMEOUT_MS;
+    const printed = await this.run(["container", "inspect", "--", ...names], { timeoutMs }).catch(
       (error: Error & { readonly stdout?: string; readonly stderr?: string }) => {
         const { stdout = "", stderr = "" } = error;
-        const problem = stderr
-          .trim()
-          .split("\n")
-          .find((line) => !/No such container/i.test(line));
-        if (problem !== undefined) throw new Error(problem || error.message.split("\n")[0]);
-        return stdout;
+        const lines = stderr.trim().split("\n");
+        if (lines.every((line) => /No such container/i.test(line))) return stdout;
+        throw error;
       },
     );
     return JSON.parse(printed);
@@ -95,6 +101,8 @@ export class Engine {
     if (!host?.startsWith("ssh://")) return ["docker", ...(host ? ["--host", host] : []), ...args];
     // The docker command takes no options for ssh, so it runs on that host.
     const { username, port, hostname } = new URL(host);
+    const silence = progress().silent.get(`${hostname.replace(/^\[|\]$/g, "")}:${port || 22}`);
+    if (silence !== undefined) throw new Error(silence);
     const login = [...(username ? ["-l", decodeURIComponent(username)] : []), ...(port ? ["-p", port] : [])];
     const there = ["docker", ...args].map(quote).join(" ");
     return ["ssh", ...JSON.parse(sshOpts || "[]"), ...login, "--", hostname.replace(/^\[|\]$/g, ""), there];
@@ -103,15 +111,19 @@ export class Engine {
 
 const engines = new Map<string, Engine>();
 
-/** The engine of a component's provider; undefined if a preview does not know the provider's settings. */
+/** Providers whose hosts no longer exist. */
+export const goneProviders = new WeakSet<object>();
+
+/** The engine of a component's provider; undefined if its host is gone, or a preview does not know the provider's settings. */
 export async function engineOf(component: pulumi.Resource): Promise<Engine | undefined> {
   // A provider has an output for each of its inputs, also for those that its class does not declare.
   const provider = component.getProvider("docker:index/container:Container") as Settings | undefined;
+  if (provider && goneProviders.has(provider)) return undefined;
   const config = new pulumi.Config("docker");
-  const settings = await valueIfKnown(
-    Object.fromEntries(SETTINGS.map((name) => [name, provider ? provider[name] : config.get(name)])),
-  );
-  if (!settings) return undefined;
+  const values = SETTINGS.map(async (name) => [name, await valueIfKnown(provider ? provider[name] : config.get(name))]);
+  const settings: Settings = Object.fromEntries(await Promise.all(values));
+  // In a preview the outputs that are not set are unknown, too.
+  if (provider && pulumi.runtime.isDryRun() && !settings.host && !settings.context) return undefined;
   const key = JSON.stringify(settings);
   if (!engines.has(key)) engines.set(key, new Engine(settings));
   return engines.get(key);

@@ -1,6 +1,7 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { listed } from "../lib/lists.ts";
+import { nameIn } from "../lib/recorded.ts";
 import { valueIfKnown } from "../lib/valueIfKnown.ts";
 import { covers } from "./covers.ts";
 import { type Engine, engineOf, type Inspected } from "./engine.ts";
@@ -32,10 +33,7 @@ export interface Successor {
 export async function beginHandover(successor: Successor): Promise<Handover> {
   const { component, inputs } = successor;
   const warn = (message: string) => pulumi.log.warn(message, component);
-  const recorded = await recordedContainers().catch(async (error: Error) => {
-    await warn(`cannot read the state, so a new container would start with empty anonymous volumes: ${error.message}`);
-    return [];
-  });
+  const recorded = await recordedContainers();
   if (recorded.length === 0) return {};
   const engine = await engineOf(component);
   const old = await predecessor(successor, recorded, engine);
@@ -128,8 +126,6 @@ async function predecessor(
   );
   return undefined;
 }
-
-const nameIn = (urn: string): string => urn.split("::").slice(3).join("::");
 
 /** The old container on its engine. */
 interface Seen {

@@ -1,6 +1,6 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { connection } from "./connection.ts";
+import { connection } from "../lib/connection.ts";
 import { engineOf } from "./engine.ts";
 
 /**

@@ -1,9 +1,9 @@
 import { setTimeout } from "node:timers/promises";
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { connection } from "../lib/connection.ts";
 import { valueIfKnown } from "../lib/valueIfKnown.ts";
 import type { ContainerArgs } from "./args.ts";
-import { connection } from "./connection.ts";
 import { type Engine, engineOf, type Inspected } from "./engine.ts";
 import { LINES, startReport } from "./report.ts";
 

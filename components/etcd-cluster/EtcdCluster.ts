@@ -16,9 +16,10 @@ import {
   timingFlags,
 } from "../lib/etcd.ts";
 import { quorumText, type Roster, readRoster, rosterLine } from "../lib/etcdMembership.ts";
-import { type After, withAfter } from "../lib/firstRelease.ts";
+import { type After, formerToken, withAfter } from "../lib/firstRelease.ts";
 import { foreseen } from "../lib/gated.ts";
 import { PORTS } from "../lib/ports.ts";
+import { recordedAs } from "../lib/recorded.ts";
 import { certificatesProblem, issueCertificates } from "./certificates.ts";
 import { EtcdMember, type EtcdMemberPlace, type EtcdSettings } from "./EtcdMember.ts";
 
@@ -73,8 +74,8 @@ export interface EtcdClusterArgs extends EtcdSettings {
 
 /**
  * An etcd cluster, with the v2 API for Docker's cluster store unless `enableV2` is false. All members of a new cluster
- * start at the same time; those of a living one are added, changed and removed one after the other, and the output
- * `quorum` shows in a preview what a change does. Members and clients talk TLS, unless `tls` is false. An even size causes
+ * start at the same time; those of a living one are added, changed and removed one after the other, and a
+ * preview says what a change does to the quorum. Members and clients talk TLS, unless `tls` is false. A change to an even size causes
  * a warning, because it tolerates no more failures than one member less.
  *
  * @example
@@ -127,8 +128,6 @@ export class EtcdCluster extends pulumi.ComponentResource {
     const validity = checked(this, { rotation, days }, certificatesProblem);
     const ownFlags = checked(this, args.flags ?? {}, flagsProblem);
     const prefix = checked(this, tokenPrefix, prefixProblem);
-    const warning = evenSizeWarning(members.length);
-    if (warning) pulumi.log.warn(`etcd cluster ${name}: ${warning}`, this);
 
     const token = this.drawToken(name, prefix, opts);
     const own = childOptions(opts, { parent: this });
@@ -183,6 +182,8 @@ export class EtcdCluster extends pulumi.ComponentResource {
           SUPERVISOR: settings.supervisor ?? "systemd",
           TIMEOUT: String(quorumTimeoutSec),
           STARTED: pulumi.all(started.map((member) => member.started)).apply((lines) => lines.join("")),
+          REPAIRS: Promise.all(started.map((member) => member.repairs)).then((counts) => counts.join(" ")),
+          MACHINES: pulumi.all(members.map(({ host }) => machineOf(host)?.id ?? "")).apply((ids) => ids.join(" ")),
         },
         timeoutSec: quorumTimeoutSec + REMOVALS_SEC,
       },
@@ -191,7 +192,10 @@ export class EtcdCluster extends pulumi.ComponentResource {
     );
 
     this.token = token;
-    this.quorum = wanted.apply(quorumText);
+    this.quorum = wanted.apply(async (all) => {
+      await this.announce(name, quorumText(all), evenSizeWarning(members.length), opts);
+      return quorumText(all);
+    });
     const urls = (url: (member: MemberIdentity) => string) =>
       foreseen(
         known.apply((all) => Object.fromEntries(all.map((each) => [each.memberName, url(each)]))),
@@ -208,24 +212,40 @@ export class EtcdCluster extends pulumi.ComponentResource {
     this.registerOutputs({ clientUrls, peerUrls, token, quorum: this.quorum, ...credentials });
   }
 
+  /** Says what a new cluster, or a change of its members, means for the quorum. */
+  private async announce(
+    name: string,
+    quorum: string,
+    warning: string | undefined,
+    opts?: pulumi.ComponentResourceOptions,
+  ): Promise<void> {
+    const last = await recordedAs<{ readonly quorum: string }>("dockernet:index:EtcdCluster", name, opts?.parent);
+    if (last?.quorum === quorum) return;
+    if (last?.quorum !== undefined) await pulumi.log.info(`etcd cluster ${name}: ${quorum}`, this);
+    if (warning) await pulumi.log.warn(`etcd cluster ${name}: ${warning}`, this);
+  }
+
   /** The token is drawn once and kept in the state, so that it survives every member. */
   private drawToken(
     name: string,
     prefix: pulumi.Output<string>,
     opts?: pulumi.ComponentResourceOptions,
   ): pulumi.Output<string> {
-    return new HostScript(
+    const former = formerToken(name, prefix);
+    const { stdout } = new HostScript(
       `${name}-creation`,
       {
         script: new URL("creation.sh", import.meta.url),
-        variables: { PREFIX: prefix },
+        variables: { PREFIX: prefix, FORMER: former },
         identity: ["PREFIX"],
         once: true,
         previousOutput: true,
         expected: "[A-Za-z0-9_-]+-[0-9a-f]{12}",
       },
       childOptions(opts, { parent: this }),
-    ).stdout;
+    );
+    if (!pulumi.runtime.isDryRun()) return stdout;
+    return pulumi.output(former).apply((token) => (token ? pulumi.output(token) : stdout));
   }
 
   /** Former members, and whether the cluster may be alive, kept in the state. */
@@ -238,7 +258,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
       .all([known, pulumi.all(members.map(({ host }) => hostIdOf(host)))])
       .apply(([all, hosts]) =>
         all.map((each, index) =>
-          rosterLine({ ...each, hostId: hosts[index] ?? "", made: isMade(members[index]?.host) }),
+          rosterLine({ ...each, hostId: hosts[index] ?? "", made: machineOf(members[index]?.host) !== undefined }),
         ),
       );
     const script = new HostScript(
@@ -247,7 +267,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
         script: new URL("roster.sh", import.meta.url),
         variables: { MEMBERS: lines.apply((all) => all.join("\n")), TOKEN: token },
         previousOutput: true,
-        expected: "exists (yes|no)|token \\S+|alone \\S+ \\S+|(member|former)( \\S+){5}",
+        expected: "exists (yes|no|lost)|token \\S+|alone \\S+ \\S+|(member|former)( \\S+){5}",
       },
       childOptions(opts, { parent: this }),
     );
@@ -265,7 +285,7 @@ interface RosterArgs {
 const REMOVALS_SEC = 240;
 
 const isGone = (host: Host): boolean => host.kind === "ssh" && host.gone === true;
-const isMade = (host?: Host): boolean => host?.kind === "ssh" && host.resource !== undefined;
+const machineOf = (host?: Host) => (host?.kind === "ssh" ? host.resource : undefined);
 
 const placeOf = (
   { memberName, address, clientPort = PORTS.etcdClient, peerPort = PORTS.etcdPeer }: EtcdClusterMember,

@@ -9,6 +9,7 @@ import {
   memberLine,
   sourceVariables,
 } from "../lib/etcd.ts";
+import type { Roster } from "../lib/etcdMembership.ts";
 import type { Issued } from "./certificates.ts";
 
 /** Settings of a member that do not identify its cluster. */
@@ -80,7 +81,7 @@ export interface EtcdMemberArgs extends EtcdSettings {
    * Whether the cluster may be alive. A member without data then never starts another one: without an answer from a
    * quorum its creation fails.
    */
-  readonly exists: pulumi.Output<boolean>;
+  readonly exists: pulumi.Output<Roster["exists"]>;
   /**
    * After the loss of so many members that no quorum can come back: the name of the member that goes on without the others,
    * and a word for what happened; empty if it never did. That member makes a cluster of itself, with its data, once for each
@@ -99,6 +100,8 @@ export interface EtcdMemberArgs extends EtcdSettings {
 export class EtcdMember extends pulumi.ComponentResource {
   /** Name, version and a hash of the running configuration. Known once the member listens for its peers. */
   readonly started: pulumi.Output<string>;
+  /** Changes when the member is repaired. */
+  readonly repairs: Promise<number>;
 
   constructor(name: string, args: EtcdMemberArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:EtcdMember", name, {}, componentOptions(opts));
@@ -117,7 +120,7 @@ export class EtcdMember extends pulumi.ComponentResource {
           TOKEN: args.token,
           MEMBERS: args.initialCluster,
           PEERS: pulumi.all([member, args.peers]).apply(([own, peers]) => memberLines([own, ...peers])),
-          EXISTS: args.exists.apply((exists) => (exists ? "yes" : "no")),
+          EXISTS: args.exists,
           ALONE: args.alone,
           FLAGS: pulumi.output(args.flags ?? {}).apply(flagList),
           SUPERVISOR: args.supervisor ?? "systemd",
@@ -136,6 +139,7 @@ export class EtcdMember extends pulumi.ComponentResource {
 
     // The key makes the whole text of the script a secret, and what it prints is none.
     this.started = pulumi.unsecret(script.stdout);
+    this.repairs = script.repairs;
     this.registerOutputs({ started: this.started });
   }
 }

@@ -24,8 +24,7 @@ after_the_loss() {
 # Stops the member and copies its data; sets `aside` to the copy, which gets that name only when it is whole.
 stop_and_copy() {
   aside=$STATE/data.before-${ALONE#* }
-  systemctl stop "$UNIT" 2>/dev/null || :
-  stop_nohup
+  stop
   [ ! -e "$aside" ] || return 0
   rm -rf "$aside.part"
   cp -a "$STATE/data" "$aside.part" || refuse "its data could not be copied to $aside, and was left unchanged"

@@ -37,6 +37,7 @@ export function issueCertificates(
         DAYS: pulumi.output(days).apply(String),
       },
       identity: ["TOKEN"],
+      determinedBy: ["MEMBERS", "ROTATION", "DAYS"],
       expected: "(settings|former|ca|next|client|member)( [A-Za-z0-9+/=._-]+)+",
       secretOutput: true,
       previousOutput: true,

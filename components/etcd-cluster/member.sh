@@ -150,6 +150,19 @@ up() {
   } | sha256sum | cut -c 1-12)"
 }
 
+# Whether the other members are up, and so whether there is a quorum, is their own question.
+holds() {
+  as_root
+  check_data
+  has_data || drifted "its data is gone"
+  TLS=
+  if [ -n "${CERTIFICATE?}" ]; then
+    [ -s "$CERTIFICATES/now/key.pem" ] || drifted "its certificates are missing"
+    TLS=$CERTIFICATES/$(readlink "$CERTIFICATES/now")
+  fi
+  "holds_$SUPERVISOR"
+}
+
 # Ends a failed up with its exit code. A program that the member does not run is removed.
 go_back() {
   if [ -e "$UNIT_FILE" ]; then

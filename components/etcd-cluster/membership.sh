@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # How the member NAME of an etcd cluster comes into it, stays in it and leaves it. A member's script includes this file
 # (member.sh) after process.sh and turn.sh. Variables: MEMBERS, as in --initial-cluster, of the settings; EXISTS, whether the
-# cluster has been created before (yes or no).
+# cluster was alive when its members or hosts last changed (yes, no or lost: roster.sh).
 
 # The member's URLs, after TLS is set.
 own_urls() {
@@ -43,8 +43,7 @@ member_id() {
 own_row() { rows "$1" | grep "^$(member_id), " || :; }
 
 wipe() {
-  systemctl stop "$UNIT" 2>/dev/null || :
-  stop_nohup
+  stop
   rm -rf "$STATE/data"
 }
 
@@ -67,14 +66,21 @@ await_data() {
 
 # remember LIST STATE: keeps the flags of the first start, without data.
 remember() {
+  stop # systemd keeps starting a member that has lost its data, with the old flags
   : >"$MAY_BE_EMPTY"
   echo "--initial-cluster-token $TOKEN --initial-cluster $1 --initial-cluster-state $2" >"$STATE/bootstrap"
+}
+
+# EXISTS stays as it is after the cluster has started, so it counts only for a member that is new or on a new disk.
+may_found() {
+  if repairing; then return 1; fi
+  case $EXISTS-$VERB in no-up | lost-*) ;; *) return 1 ;; esac
 }
 
 # A member without data starts the first cluster together with the others, or joins the living one. etcd itself refuses to
 # start the first one again while members of it answer.
 enter() {
-  if [ "$EXISTS" = no ] && ! find_cluster 1; then
+  if may_found && ! find_cluster 1; then
     remember "${MEMBERS:?}" new
     start
     return

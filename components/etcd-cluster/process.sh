@@ -78,9 +78,18 @@ running() { nohup_pid >/dev/null || systemctl --quiet is-active "$UNIT" 2>/dev/n
 stop_nohup() {
   if pid=$(nohup_pid); then
     kill "$pid"
-    timeout 3 tail --pid="$pid" -f /dev/null || kill -9 "$pid"
+    timeout 3 tail --pid="$pid" -f /dev/null || { kill -9 "$pid" && timeout 10 tail --pid="$pid" -f /dev/null; }
   fi
   rm -f "$PID_FILE"
+}
+
+# Stops the member before its data is copied or deleted.
+stop() {
+  [ ! -e "$UNIT_FILE" ] || systemctl stop "$UNIT" || :
+  stop_nohup
+  if running; then refuse "it could not be stopped, so its data was left unchanged"; fi
+  [ ! -e "$UNIT_FILE" ] || [ "$(systemctl show -p MainPID --value "$UNIT")" = 0 ] ||
+    refuse "systemd does not confirm that it has stopped, so its data was left unchanged"
 }
 
 stop_systemd() {
@@ -97,6 +106,23 @@ unchanged_systemd() {
   same_settings "$UNIT_FILE.new" "$UNIT_FILE" && running || return
   mv "$UNIT_FILE.new" "$UNIT_FILE"
   systemctl daemon-reload
+  systemctl --quiet enable "$UNIT"
+}
+
+holds_systemd() {
+  [ "$(unit)" = "$(cat "$UNIT_FILE" 2>/dev/null)" ] || drifted "its unit $UNIT_FILE is missing or was changed"
+  shown=$(systemctl show -p ActiveState -p MainPID -p UnitFileState "$UNIT")
+  case $shown in
+  *ActiveState=active*) ;;
+  *MainPID=0*) drifted "it does not run" ;;
+  *)
+    # It waits for a quorum, or ends at each start.
+    sleep 1
+    later=$(systemctl show -p MainPID "$UNIT")
+    echo "$shown" | grep -Fqx "$later" || drifted "it ends at each start"
+    ;;
+  esac
+  case $shown in *UnitFileState=enabled*) ;; *) drifted "it would not start with its host" ;; esac
 }
 
 start_systemd() {
@@ -118,6 +144,8 @@ unchanged_nohup() {
   [ "$(arguments)" = "$(cat "$STATE/arguments" 2>/dev/null)" ] && nohup_pid >/dev/null &&
     { [ -z "$TLS" ] || diff -r "$TLS" "$STATE/tls" >/dev/null; }
 }
+
+holds_nohup() { nohup_pid >/dev/null || drifted "it does not run"; }
 
 start_nohup() {
   stop_systemd

@@ -1,8 +1,8 @@
 # shellcheck shell=sh
 # Waits until every member of an etcd cluster is healthy, which needs a quorum; then removes the members that are not in the
 # settings, one after the other, while all others stay healthy. Variables: NAME, the member on this host; PEERS and TOKEN
-# (cluster.sh), here the members of the settings only; TIMEOUT in seconds; SUPERVISOR (systemd or nohup); STARTED, what the
-# members' scripts printed, which makes this one run again after a change of theirs. After an upgrade it waits until the cluster has
+# (cluster.sh), here the members of the settings only; TIMEOUT in seconds; SUPERVISOR (systemd or nohup); STARTED, REPAIRS
+# and MACHINES of the members, which make this script run again after theirs. After an upgrade it waits until the cluster has
 # the new version.
 # shellcheck source=components/etcd-cluster/common.sh
 . ./common.sh

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # The current and former members of an etcd cluster, kept in the state: a new member asks all of them for the running
-# cluster. Prints `exists yes` if the cluster may be alive, `exists no` if it is the first one or if all of its data is
-# lost; `alone`, a member and the reason in one word, if so many hosts were replaced that only that member can continue,
+# cluster. Prints `exists yes` if the cluster may be alive, `exists no` if it is the first one, `exists lost` if all of
+# its data is lost; `alone`, a member and the reason in one word, if so many hosts were replaced that only that member can continue,
 # without the others; a line of name, client URL, peer URL, host and kind for each member in the settings and, after the
 # word `former`, for each former one. Variables: MEMBERS, the lines of the settings, where the kind is `made` if Pulumi
 # creates the host (a host with another id has another, empty disk) or `own`; TOKEN of the cluster;
@@ -52,9 +52,11 @@ up() {
   if printf '%s\n' "${PULUMI_COMMAND_STDOUT:-}" | grep -Fxq "token ${TOKEN:?}"; then last=$PULUMI_COMMAND_STDOUT; fi
   if survives "$last"; then
     echo "exists yes"
-  else
+  elif [ -z "$last" ]; then
     echo "exists no"
-    [ -z "$last" ] || echo "etcd cluster: the hosts of all its members were replaced, and their data is lost: it starts empty" >&2
+  else
+    echo "exists lost"
+    echo "etcd cluster: the hosts of all its members were replaced, and their data is lost: it starts empty" >&2
     last=
   fi
   echo "token $TOKEN"

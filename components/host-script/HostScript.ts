@@ -1,112 +1,19 @@
 import { createHash } from "node:crypto";
-import { local, remote, type types } from "@pulumi/command";
+import { local, remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { dialLimits } from "../lib/dialLimits.ts";
 import { type After, formerParent, withAfter } from "../lib/firstRelease.ts";
 import { unframed } from "../lib/frame.ts";
+import { foreseen } from "../lib/gated.ts";
+import { noteChange } from "../lib/probing.ts";
 import { loginProblem } from "../lib/sshOptions.ts";
+import { valueIfKnown } from "../lib/valueIfKnown.ts";
+import { assess, hasProbe, isDrift, reportAssessment } from "./drift.ts";
+import type { Host, JumpHost, PinnedConnection, SshHost } from "./host.ts";
+import { foreseenOutput, keptTriggers, lastRunOf } from "./lastRun.ts";
 import { assignments, readScript, withVerbs } from "./scriptText.ts";
 
-/** The host of a script: the host that runs Pulumi, or a host reached over SSH. */
-export type Host = { readonly kind: "local" } | SshHost;
-
-/** A host reached over SSH: a practice node, or one of the user's own. */
-export interface SshHost {
-  /** Selects SSH. */
-  readonly kind: "ssh";
-  /**
-   * Name used in messages; the provider's own errors about keys do not name the host.
-   * @default - none: messages name only the resource
-   */
-  readonly name?: string;
-  /** SSH connection. Fails after 1 s if the connection is refused, after 16 s without an answer. */
-  readonly connection: PinnedConnection;
-  /**
-   * Identifies the machine, if it may get another address and keep what is on it: its first address, or any text that stays.
-   * @default - the address: at another one is another machine, and everything is deleted from the old one first
-   */
-  readonly identity?: string;
-  /**
-   * Path of a file with the connection's private key, for programs that only read keys from files.
-   * @default - none: they use the SSH agent at SSH_AUTH_SOCK, as the provider does for a connection without
-   * `privateKey`
-   */
-  readonly keyFile?: pulumi.Input<string>;
-  /**
-   * The jump host to connect through (ProxyJump in ssh_config(5)).
-   * @default - none: direct connection
-   */
-  readonly jump?: JumpHost;
-  /**
-   * Whether scripts run as root through `sudo`, which must not require a password (`NOPASSWD` in sudoers(5)).
-   * @default false
-   */
-  readonly sudo?: boolean;
-  /**
-   * Time to wait for a host that is starting and refuses connections, in seconds.
-   * @default 1
-   */
-  readonly bootSec?: number;
-  /**
-   * Factor for the time limits of programs that look at the host.
-   * @default 1
-   */
-  readonly slowness?: pulumi.Input<number>;
-  /**
-   * The resource that creates the host, if Pulumi does. If it is replaced, `up` runs again on the new host; if it is
-   * deleted, `down` does not run on it. Scripts get its id in the variable MACHINE.
-   * @default - none: the host exists independently of Pulumi
-   */
-  readonly resource?: pulumi.CustomResource;
-  /**
-   * The resource that holds the data of the host's engine, if that is separate from `resource`: containers on the engine
-   * survive the host's replacement with it, and are recreated when it is replaced.
-   * @default - none: the engine's data is part of the host
-   */
-  readonly storage?: pulumi.CustomResource;
-  /**
-   * Id of the disk with what scripts have stored on the host, if it outlives `resource`: an etcd member comes back with its data.
-   * @default - the id of `resource`
-   */
-  readonly disk?: pulumi.Input<string>;
-  /**
-   * Whether the host no longer exists: no connection is opened, and its resources can be deleted from the state. Run an
-   * `up` with this setting before the destroy.
-   * @default false
-   */
-  readonly gone?: boolean;
-}
-
-/** A jump host, or bastion, that forwards connections (ProxyJump in ssh_config(5)). It is verified by its host key. */
-export interface JumpHost {
-  /** IP address or DNS name at which this host reaches it. */
-  readonly address: pulumi.Input<string>;
-  /** User to log in as. */
-  readonly user: pulumi.Input<string>;
-  /** TCP port of its SSH server. */
-  readonly port: pulumi.Input<number>;
-  /** Its ed25519 host key, as printed by `ssh-keyscan -t ed25519` without the host: `ssh-ed25519 AAAA…`. */
-  readonly hostKey: pulumi.Input<string>;
-  /**
-   * The user's private key.
-   * @default - none: the SSH agent at SSH_AUTH_SOCK has it
-   */
-  readonly privateKey?: pulumi.Input<string>;
-  /**
-   * Path of a file with that key, for programs that only read keys from files.
-   * @default - none: they use the SSH agent
-   */
-  readonly keyFile?: pulumi.Input<string>;
-}
-
-/**
- * Address, user and key of a host, with its required ed25519 host key. Without a `privateKey` the provider uses the SSH
- * agent at SSH_AUTH_SOCK.
- */
-export type PinnedConnection = Omit<types.input.remote.ConnectionArgs, "proxy"> & {
-  /** Its ed25519 host key, as printed by `ssh-keyscan -t ed25519` without the host: `ssh-ed25519 AAAA…`. */
-  readonly hostKey: pulumi.Input<string>;
-};
+export type { Host, JumpHost, PinnedConnection, SshHost };
 
 export interface HostScriptArgs {
   /**
@@ -114,7 +21,10 @@ export interface HostScriptArgs {
    * @default - the host that runs Pulumi
    */
   readonly host?: Host;
-  /** URL of a .sh file that defines `check`, `up` and `down` (see verbs.sh). It may include others with `. ./FILE`. */
+  /**
+   * URL of a .sh file that defines `check`, `up` and `down`, and to find drift `holds` (see verbs.sh). It may include others with
+   * `. ./FILE`.
+   */
   readonly script: URL;
   /**
    * Variables of the script. They are part of its text, so a secret variable makes the whole text secret in the state.
@@ -127,6 +37,12 @@ export interface HostScriptArgs {
    * @default - none
    */
   readonly identity?: readonly string[];
+  /**
+   * Names of the variables that decide what `up` prints, in addition to `identity`. While they keep their values, the preview of an
+   * update has the recorded output, and so announces no replacement of what uses it.
+   * @default - the output of an update is unknown in a preview
+   */
+  readonly determinedBy?: readonly string[];
   /**
    * Time limit of one verb, in seconds; a creation that exceeds it is undone.
    * @default 300
@@ -156,6 +72,11 @@ export interface HostScriptArgs {
    * @internal
    */
   readonly once?: boolean;
+  /**
+   * The host that a local script connects to by itself. Its `name`, `gone` and `slowness` apply to the script's probe.
+   * @internal
+   */
+  readonly reaches?: SshHost;
   /** @internal */
   readonly after?: After;
 }
@@ -182,11 +103,16 @@ const INPUTS = [
  * in `dependsOn` the resources that `up` needs in addition to the sources of the variables, and those that must exist
  * until `down` has run.
  *
+ * If the script defines `holds`, every preview and update calls it. It only reads, and ends with `drifted REASON` if what `up` has made
+ * is no longer as it should be: the preview then shows an update with that reason, and `up` runs again. If it fails or its host does not
+ * answer, nothing changes, with a warning. For another host this one needs OpenSSH 8.5 or newer. The setting `dockernet:probes: false`
+ * turns all probes off.
+ *
  * @example
  * ```ts
  * import { HostScript } from "dockernet";
  *
- * // It defines the functions check, up and down, which read the variable NAME.
+ * // It defines the functions check, up, holds and down, which read the variable NAME.
  * const script = new URL("forward.sh", import.meta.url);
  * new HostScript("forward", { script, variables: { NAME: "net.ipv4.ip_forward" }, identity: ["NAME"] });
  * ```
@@ -196,49 +122,87 @@ export class HostScript {
   readonly stdout: pulumi.Output<string>;
   /** The resource, for the `dependsOn` of others. */
   readonly command: local.Command | remote.Command;
+  /**
+   * Known once `up` has succeeded; in a preview, unless the script is created or replaced.
+   * @internal
+   */
+  readonly done: pulumi.Output<unknown>;
+  /**
+   * Changes with each repair: as a variable, it makes another script run after this one.
+   * @internal
+   */
+  readonly repairs: Promise<number>;
 
   constructor(name: string, args: HostScriptArgs, opts?: pulumi.CustomResourceOptions) {
     opts = withAfter(opts, args.after);
-    const { host = LOCAL, script, variables = {}, identity = [], timeoutSec = 300 } = args;
+    const { host = LOCAL, script, variables = {}, identity = [], determinedBy, timeoutSec = 300 } = args;
+    const resourceName = host.kind === "ssh" && host.name !== undefined ? `${name}@${host.name}` : name;
+    const isIdle = args.once === true || (host.kind === "ssh" && host.gone === true);
 
-    // The variables are in the script, not in the command, which every error message repeats. sudo comes first:
-    // timeout could not kill root's processes as another user.
-    const root = host.kind === "ssh" && host.sudo ? "sudo -n " : "";
-    const run = (verb: string) => `${root}timeout -k ${UNDO_SEC} ${timeoutSec} sh -s -- ${verb}`;
+    const text = readScript(script);
     const hostId: NonNullable<HostScriptArgs["variables"]> =
       host.kind === "ssh" && host.resource ? { MACHINE: host.resource.id } : {};
     const STEP = stepId(pulumi.getProject(), pulumi.getStack(), script.pathname.replace(/.*\//, ""), name);
     const own = { ...hostId, STEP, ...(args.expected !== undefined && { EXPECTED: args.expected }) };
-    const command = {
-      stdin: pulumi.interpolate`${pulumi.all({ ...variables, ...own }).apply(assignments)}\n${withVerbs(readScript(script))}`,
+    // The variables are in the script, not in the command, which every error message repeats.
+    const stdin = pulumi.interpolate`${pulumi.all({ ...variables, ...own }).apply(assignments)}\n${withVerbs(text)}`;
+
+    const lastRun = lastRunOf(resourceName, host, opts?.parent);
+    const isProbed = !isIdle && !args.reaches?.gone && hasProbe(text);
+    const subject = args.reaches ?? (host.kind === "ssh" ? host : undefined);
+    const assessed = lastRun.then((last) => assess({ host, subject, last, stdin, isProbed }));
+    this.repairs = assessed.then(({ repairs }) => repairs);
+
+    // sudo comes first: timeout could not kill root's processes as another user.
+    const root = host.kind === "ssh" && host.sudo ? "sudo -n " : "";
+    const run = (verb: string) => `${root}timeout -k ${UNDO_SEC} ${timeoutSec} sh -s -- ${verb}`;
+    const inputs = {
+      stdin,
       create: run("up"),
-      update: run("update"),
+      update: this.repairs.then((count) => run(count === 0 ? "update" : `update ${count}`)),
       delete: run("down"),
       addPreviousOutputInEnv: args.previousOutput ?? false,
       logging: args.secretOutput ? ("none" as const) : ("stderr" as const),
     };
-    const triggers = identity.map((key) => variables[key] ?? "");
+    const identifying = [...hostIdentity(host), ...identity.map((key) => variables[key] ?? "")];
+    const triggers = lastRun.then((last) => keptTriggers(last, identifying, identity, variables));
     const options = pulumi.mergeOptions(opts, {
       deleteBeforeReplace: true,
-      aliases: [{ parent: formerParent(name, opts?.parent) }],
+      aliases: [{ parent: formerParent(name, opts?.parent, lastRun) }],
       ...(args.secretOutput && { additionalSecretOutputs: ["stdout", "stderr"] }),
-      ...(args.once && { ignoreChanges: Object.keys(command) }),
+      ...(args.once && { ignoreChanges: Object.keys(inputs) }),
     });
-    this.command =
+    const command =
       host.kind === "local"
-        ? new local.Command(name, { ...command, triggers }, options)
-        : remoteCommand(name, host, { ...command, triggers }, options);
+        ? new local.Command(resourceName, { ...inputs, triggers }, options)
+        : remoteCommand(resourceName, host, { ...inputs, triggers }, options);
+    this.command = command;
 
-    const gone = host.kind === "ssh" && host.gone === true;
-    this.stdout = pulumi.all([this.command.stdout, this.command.urn]).apply(([printed, self]) => {
-      const text = unframed(printed);
-      if (text !== undefined) return text;
-      if (gone || args.once) return printed ?? ""; // output recorded by an older version, or none: it does not run again
-      if (printed === undefined) return ""; // only with Pulumi's mocks, in the unit tests of a program
-      throw new pulumi.RunError(unrunProblem(host.kind === "ssh" ? host.name : undefined, printed, self));
+    // Only after the step: the SDK holds all later messages back until a message's resource is registered.
+    const ended = Promise.all([assessed, valueIfKnown(command.urn)]).then(async ([assessment]) => {
+      const hasRun = !isIdle && (assessment.isChanged || isDrift(assessment.answer));
+      if (hasRun && !pulumi.runtime.isDryRun()) noteChange();
+      await reportAssessment(assessment, command);
     });
+    const printed = pulumi.all([command.stdout, command.urn, ended]).apply(([stdout, urn]) => {
+      const framed = unframed(stdout);
+      if (framed !== undefined) return framed;
+      if (isIdle) return stdout ?? ""; // output recorded by an older version, or none: it does not run again
+      if (stdout === undefined) return ""; // only with Pulumi's mocks, in the unit tests of a program
+      throw new pulumi.RunError(unrunProblem(host.kind === "ssh" ? host.name : undefined, stdout, urn));
+    });
+    const isLost = assessed.then(({ answer }) => answer?.kind === "lost");
+    this.stdout =
+      determinedBy && pulumi.runtime.isDryRun()
+        ? foreseenOutput(printed, { command, lastRun, variables, determinedBy, isLost })
+        : printed;
+    this.done = foreseen(command.id, printed);
   }
 }
+
+/** The address of a host with `resource` does not identify a script: a replacement would connect to the old host, which may be lost. */
+const hostIdentity = (host: Host): pulumi.Input<string>[] =>
+  host.kind === "ssh" && !host.resource ? [host.identity ?? host.connection.host] : [];
 
 /** Part of a file name on the host, where a resource name may have a slash, or be too long. */
 const stepId = (...parts: readonly string[]) =>
@@ -255,20 +219,17 @@ function unrunProblem(host: string | undefined, printed: string, urn: string): s
   );
 }
 
-type Process = Omit<remote.CommandArgs, "connection"> & { readonly triggers: pulumi.Input<string>[] };
+type Process = Omit<remote.CommandArgs, "connection">;
 
 function remoteCommand(name: string, host: SshHost, args: Process, options: pulumi.CustomResourceOptions) {
   const { connection, resource, gone } = host;
-  const command = host.name === undefined ? name : `${name}@${host.name}`;
   const limited = { ...dialLimits(host.bootSec), ...pinned(connection), ...(host.jump && { proxy: proxy(host.jump) }) };
   if (gone) {
     // Without verbs a new command opens no connection. A recorded one keeps its output, and is deleted from the state.
     const idle = { connection: limited };
-    return new remote.Command(command, idle, { ...options, ignoreChanges: INPUTS, retainOnDelete: true });
+    return new remote.Command(name, idle, { ...options, ignoreChanges: INPUTS, retainOnDelete: true });
   }
-  // The address of a host with `resource` is no trigger: a replacement would connect to the old host, which may be lost.
-  const triggers = resource ? args.triggers : [host.identity ?? connection.host, ...args.triggers];
-  return new remote.Command(command, { ...args, connection: limited, triggers }, { deletedWith: resource, ...options });
+  return new remote.Command(name, { ...args, connection: limited }, { deletedWith: resource, ...options });
 }
 
 /**

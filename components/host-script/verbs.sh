@@ -3,7 +3,10 @@
 #   check   refuses what is not possible, before anything is changed
 #   up      creates the object or updates an existing one; may be run again
 #   down    removes the object; succeeds if it is gone already
-# VERB tells them which one runs: up for a new object, update for one that this stack has made, or down.
+#   holds   optional; only reads. Succeeds if the object is as up left it. If not, it calls `drifted REASON`, or `lost REASON` if
+#           up will print something else, such as a new id. If it fails in any other way, the answer is unknown, and nothing is
+#           changed. PULUMI_COMMAND_STDOUT has the last output of up, on any host
+# VERB tells them which one runs: up for a new object, update for one that this stack has made, down or holds.
 # The output of up is printed between two marks (frame.sh). A failed up is undone by down. A failed update is not,
 # because the object existed before it. Variables: STEP, the id of this step, which runs only once at a time on a
 # host; EXPECTED, may be empty, an extended regular expression that every line of up's output must match.
@@ -42,6 +45,9 @@ tidy() {
 
 # Called by an up that finds the object, which an earlier run has made: a failure must not remove it.
 existed() { : >"$kept/existed"; }
+
+# Whether this update repairs drift: up has succeeded before with the same text and variables.
+repairing() { [ -n "$dockernet_repairs" ]; }
 
 undo() {
   code=$?
@@ -106,10 +112,23 @@ run() {
 
 # The previous output of up, without the marks and the login shell's text.
 PULUMI_COMMAND_STDOUT=$(unframed "${PULUMI_COMMAND_STDOUT:-}")
+dockernet_repairs=${2-}
 case "${1:-}" in
 up | update | down) run "$1" ;; # the last line, since a command in a verb may read the rest of standard input
+holds)
+  # Defined only here, where they hide no function of the script. The mark is that of probes.sh.
+  dockernet_answer() {
+    printf '\n<dockernet:probe> %s %s\n' "$1" "${SUBJECT:+$SUBJECT: }$2" >&2
+    exit 0
+  }
+  drifted() { dockernet_answer drifted "$1"; }
+  lost() { dockernet_answer lost "$1"; }
+  # shellcheck disable=SC2034 # used by the script
+  VERB=holds
+  holds
+  ;;
 *)
-  echo "usage: sh -s -- up|update|down" >&2
+  echo "usage: sh -s -- up|update|down|holds" >&2
   exit 2
   ;;
 esac

@@ -39,6 +39,7 @@ export class ImageCopy extends pulumi.ComponentResource {
       `${name}-sent`,
       {
         host: { kind: "local" },
+        reaches: args.host,
         script: new URL("send.sh", import.meta.url),
         variables: {
           IMAGE: image,
@@ -51,6 +52,7 @@ export class ImageCopy extends pulumi.ComponentResource {
         },
         // In every state, and never compared: a host with another address is the same one.
         identity: ["DESTINATION"],
+        determinedBy: ["IMAGE"],
       },
       childOptions(opts, { parent: this, ignoreChanges: ["triggers[0]"] }),
     );
@@ -60,6 +62,7 @@ export class ImageCopy extends pulumi.ComponentResource {
         host: args.host,
         script: new URL("keep.sh", import.meta.url),
         variables: { IMAGE: sent.stdout.apply((text) => text.trim()) },
+        determinedBy: ["IMAGE"],
         expected: "sha256:[0-9a-f]{64}",
       },
       childOptions(opts, { parent: this }),

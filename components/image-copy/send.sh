@@ -12,9 +12,25 @@ SUBJECT="image for ${NAME:?}"
 
 check() { command -v docker >/dev/null || refuse "the docker command is missing on this host"; }
 
+# login COMMAND: runs it on the other host.
+login() {
+  remote=$1
+  set --
+  while read -r option; do set -- "$@" "$option"; done <<EOT
+${SSH_OPTIONS:?}
+EOT
+  ssh "$@" -p "${SSH_PORT:?}" "${DESTINATION:?}" "$remote"
+}
+
+# there COMMAND: the same for a command that uses its engine.
+there() { login "${SUDO-} sh -c '$ENGINE_IN_USE; $1'"; }
+
+# id_there IMAGE
+id_there() { there "docker image inspect --format {{.Id}} $1" </dev/null; }
+
 # Output of the login shell there would precede its engine's answers, and a Docker client could not read them.
 quiet() {
-  noise=$(ssh "$@" -p "${SSH_PORT:?}" "${DESTINATION:?}" true </dev/null 2>/dev/null | head -n 1 | cut -c 1-60)
+  noise=$(login true </dev/null 2>/dev/null | head -n 1 | cut -c 1-60)
   [ -z "$noise" ] || refuse "the login shell of $DESTINATION prints a text of its own ($noise), which Docker takes for the engine's answer; let it print in interactive shells only"
 }
 
@@ -25,26 +41,21 @@ configurations() {
 
 up() {
   : "${MACHINE-}"
-  set --
-  while read -r option; do set -- "$@" "$option"; done <<EOT
-${SSH_OPTIONS:?}
-EOT
-  quiet "$@"
-  there() { ssh "$@" -p "${SSH_PORT:?}" "${DESTINATION:?}" "${SUDO-} sh -c '$ENGINE_IN_USE; $command'"; }
-  has() {
-    command="docker image inspect --format {{.Id}} $image"
-    there "$@" 2>/dev/null
-  }
-  image=${IMAGE:?}
-  if has "$@"; then return; fi
+  quiet
+  if id_there "${IMAGE:?}" 2>/dev/null; then return; fi
   for digest in $(configurations); do
-    image=sha256:$digest
-    if has "$@"; then return; fi
+    if id_there "sha256:$digest" 2>/dev/null; then return; fi
   done
-  command="docker load"
-  loaded=$(docker save "$IMAGE" | there "$@")
+  loaded=$(docker save "$IMAGE" | there "docker load")
   image=$(printf '%s\n' "$loaded" | sed -n 's/^Loaded image\( ID\)\{0,1\}: //p' | tail -n 1)
-  has "$@" || refuse "its engine did not load $IMAGE: $loaded"
+  id_there "$image" 2>/dev/null || refuse "its engine did not load $IMAGE: $loaded"
+}
+
+holds() {
+  id=$(echo "$PULUMI_COMMAND_STDOUT" | grep -Ex 'sha256:[0-9a-f]{64}')
+  said=$(id_there "$id" 2>&1) && return
+  case $said in *"No such image"*) drifted "$(echo "$id" | cut -c 1-19) is missing there" ;; esac
+  refuse "its engine does not answer: $(echo "$said" | tail -n 1)"
 }
 
 down() { :; }

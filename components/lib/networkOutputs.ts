@@ -1,9 +1,9 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { gated } from "./gated.ts";
+import { foreseen } from "./gated.ts";
 import type { Pool } from "./networkPools.ts";
 
-/** Outputs of a component that is a network, known once the network exists. */
+/** Outputs of a component that is a network, known once the network exists. A preview knows those that the program has given. */
 export interface NetworkOutputs {
   readonly networkId: pulumi.Output<string>;
   readonly networkName: pulumi.Output<string>;
@@ -13,18 +13,19 @@ export interface NetworkOutputs {
 
 /** `pools` are the network's blocks: those of the program, or the engine's choice. */
 export function networkOutputs(
-  { id, name }: docker.Network,
+  { id }: docker.Network,
+  name: pulumi.Input<string>,
   pools: pulumi.Input<pulumi.Input<Pool>[] | undefined>,
 ): NetworkOutputs {
   const ipv4 = pulumi.output(pools).apply((all = []) => all.find(({ subnet }) => !subnet?.includes(":")));
   return {
     networkId: id,
-    networkName: gated(name, id),
-    subnet: gated(
+    networkName: foreseen(name, id),
+    subnet: foreseen(
       ipv4.apply((pool) => pool?.subnet ?? ""),
       id,
     ),
-    gateway: gated(
+    gateway: foreseen(
       ipv4.apply((pool) => pool?.gateway ?? ""),
       id,
     ),

@@ -67,14 +67,16 @@ export class LinkedContainer extends pulumi.ComponentResource {
           ALIAS: args.alias,
           LABELS: ownLabels(args.labels).apply(labelLines),
         },
-        identity: ["NAME", "LABELS"],
+        // A container's settings cannot be changed.
+        identity: ["NAME", "LABELS", "HOST_NAME", "IMAGE", "TARGET", "ALIAS"],
+        determinedBy: [],
         expected: "[0-9a-f]{64}",
       },
       childOptions(opts, { parent: this }),
     );
 
     this.containerId = script.stdout;
-    this.containerName = gated(args.containerName, script.stdout);
+    this.containerName = gated(args.containerName, script.done);
     this.registerOutputs({ containerId: this.containerId, containerName: this.containerName });
   }
 }

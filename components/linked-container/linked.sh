@@ -43,10 +43,39 @@ current() {
   printf '%s\n' "$found" | grep -Fqx "$NAME" && engine_has container "$NAME" '{{.Id}}'
 }
 
-# A container with other settings is recreated, since they cannot be changed.
+# Sets `id`, `status` and `network`, which is `bridge` or empty. Fails if there is no container.
+look_up() {
+  engine_has container "$NAME" '{{.Id}} {{.State.Status}}{{if index .NetworkSettings.Networks "bridge"}} bridge{{end}}' || return
+  read -r id status network <<EOT
+$found
+EOT
+}
+
+resume() {
+  look_up
+  [ "$status" != paused ] || docker unpause "$id" >/dev/null
+  if [ -z "$network" ]; then
+    # The engine sets up a link only when the container starts.
+    docker stop "$id" >/dev/null
+    docker network connect bridge "$id"
+  fi
+  said=$(docker start "$id" 2>&1) || refuse "it does not start: $(echo "$said" | head -n 1); pulumi up --refresh starts a stopped target"
+  echo "$id"
+}
+
+holds() {
+  look_up || lost "it is missing"
+  if [ "$id" != "$PULUMI_COMMAND_STDOUT" ]; then
+    ours || not_ours container "$NAME"
+    lost "it was recreated"
+  fi
+  [ "$status" = running ] || drifted "it is $status"
+  [ -n "$network" ] || drifted "it is not on the network bridge"
+}
+
 up() {
   if current; then
-    docker start "$found"
+    resume
     return
   fi
   down

@@ -59,7 +59,7 @@ export class NetworkNamespace extends pulumi.ComponentResource {
       childOptions(opts, { parent: this }),
     );
 
-    this.namespace = gated(namespace, script.stdout);
+    this.namespace = gated(namespace, script.done);
     this.registerOutputs({ namespace: this.namespace });
   }
 }

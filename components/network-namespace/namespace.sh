@@ -24,6 +24,14 @@ up() {
     made=yes
   fi
   ip -n "$NAME" link set dev lo up alias "$OWNER"
+  ip -n "$NAME" address replace 127.0.0.1/8 dev lo
+}
+
+holds() {
+  check
+  exists || drifted "it is missing"
+  loopback=$(ip -n "$NAME" -4 address show dev lo up)
+  case $loopback in *" 127.0.0.1/8 "*) ;; *) drifted "its loopback is down, or has lost its address" ;; esac
 }
 
 down() {

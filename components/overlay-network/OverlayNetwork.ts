@@ -16,7 +16,8 @@ export interface OverlayEngine {
   readonly store: pulumi.Input<string>;
   /**
    * IPv4 address that the engine advertises. Endpoints on the network that a lost host or a lost engine has left in the
-   * store are released, so that containers can have their names and addresses again. Give it for all engines or for none.
+   * store are released, so that containers can have their names and addresses again. After a host has changed its address or was
+   * lost, the engines that still send packets there are restarted, with their containers on the network. Give it for all engines or for none.
    * @default - none: they are not released
    */
   readonly address?: pulumi.Input<string>;
@@ -126,6 +127,7 @@ export class OverlayNetwork extends pulumi.ComponentResource {
           ...endpoints(0),
         },
         identity: ["NAME", "SUBNET", "LABELS", "CLUSTER"],
+        determinedBy: [],
         expected: NETWORK_ID,
       },
       childOptions(opts, { parent: this }),
@@ -146,8 +148,8 @@ export class OverlayNetwork extends pulumi.ComponentResource {
     );
 
     const ready = pulumi.all([id, ...seen.map(({ stdout }) => stdout)]);
-    this.networkId = gated(id, ready);
-    this.networkName = foreseen(known.networkName, ready);
+    this.networkId = foreseen(id, ready);
+    this.networkName = foreseen(gated(known.networkName, network.done), ready);
     this.subnet = foreseen(known.subnet, ready);
     this.registerOutputs({ networkId: this.networkId, networkName: this.networkName, subnet: this.subnet });
   }

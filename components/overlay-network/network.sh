@@ -10,6 +10,8 @@
 . ../cluster-store-engine/endpoints.sh
 # shellcheck source=components/overlay-network/settled.sh
 . ./settled.sh
+# shellcheck source=components/overlay-network/moved.sh
+. ./moved.sh
 
 SUBJECT="overlay network ${NAME:?}"
 
@@ -28,11 +30,28 @@ up() {
   if network '{{.Id}}'; then
     id=$found
     release_endpoints "$id"
+    follow_moves "$id"
     echo "$id"
   else
     # shellcheck disable=SC2046 # one word a label, which has no spaces
     engine network create --driver overlay --subnet "$SUBNET" $(label_options) "$NAME"
   fi
+}
+
+holds() {
+  if network '{{.Id}}'; then
+    if [ "$found" != "$PULUMI_COMMAND_STDOUT" ]; then
+      ours || not_ours network "$NAME"
+      lost "it was recreated"
+    fi
+    settled_holds
+    return
+  fi
+  # An engine also says "not found" without its store, and if that has no quorum.
+  networks=$(store ls --quorum --recursive /) || refuse "the engine does not show it, and its store does not answer"
+  case $networks in *"/network/$PULUMI_COMMAND_STDOUT"*) ;; *) lost "it is missing" ;; esac
+  settled_holds
+  refuse "its store has it, and the engine does not show it"
 }
 
 down() {

@@ -9,11 +9,17 @@
 
 info() { timeout 20 docker info --format "$1" 2>/dev/null; }
 
+is_unsettled() {
+  pid=$(cat /var/run/docker.pid 2>/dev/null) && [ "$(strays "$pid")" -gt 0 ] &&
+    users=$(timeout 20 docker ps --quiet --filter "network=${NAME:?}") && [ -z "$users" ]
+}
+
+STRAY="the engine has a thread in a network namespace that is gone"
+
+settled_holds() { if is_unsettled; then drifted "$STRAY, and may fail to connect containers"; fi; }
+
 settle() {
-  pid=$(cat /var/run/docker.pid 2>/dev/null) || return 0
-  if [ "$(strays "$pid")" -eq 0 ]; then return 0; fi
-  users=$(timeout 20 docker ps --quiet --filter "network=${NAME:?}") || return 0
-  if [ -n "$users" ]; then return 0; fi
-  echo "the engine has a thread in a network namespace that is gone; it is restarted" >&2
+  is_unsettled || return 0
+  echo "$STRAY; it is restarted" >&2
   restart
 }

@@ -5,8 +5,11 @@
 . ../cluster-store-engine/endpoints.sh
 # shellcheck source=components/overlay-network/settled.sh
 . ./settled.sh
+# shellcheck source=components/overlay-network/moved.sh
+. ./moved.sh
 
 check() { :; }
+holds() { settled_holds; }
 # Those of containers that were removed after a crash would keep the network from being removed.
 down() { release_endpoints "${ID:?}"; }
 
@@ -16,6 +19,7 @@ up() {
     seen=$(timeout 20 docker network inspect --format '{{.Id}}' "${NAME:?}" 2>/dev/null || true)
     if [ "$seen" = "${ID:?}" ]; then
       release_endpoints "$ID"
+      follow_moves "$ID"
       echo "$seen"
       return
     fi

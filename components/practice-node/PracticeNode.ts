@@ -1,8 +1,10 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { keepNetworks } from "../container/networks.ts";
 import { containerOptions } from "../container/options.ts";
 import { dataVolume } from "../data-volume/dataVolume.ts";
 import { HostScript, type SshHost } from "../host-script/HostScript.ts";
+import { readScript } from "../host-script/scriptText.ts";
 import { childOptions, componentOptions } from "../lib/childOptions.ts";
 import { type After, withAfter } from "../lib/firstRelease.ts";
 import { labelList } from "../lib/labels.ts";
@@ -55,6 +57,7 @@ export const CAPABILITIES = ["CAP_NET_ADMIN", "CAP_SYS_ADMIN", "CAP_SYS_PTRACE"]
 const MARGIN_SEC = 15;
 /** Time to shut down, in seconds: more than the 10 that the node's engine gives its own containers. */
 const STOP_GRACE_SEC = 30;
+const TO_VOLUME = readScript(new URL("toVolume.sh", import.meta.url));
 
 /**
  * A container that stands in for a virtual machine, with systemd, sshd with a pinned host key, its own engine, and a
@@ -113,7 +116,11 @@ export class PracticeNode extends pulumi.ComponentResource {
     const volume = dataVolume(this, name, { volumeName, containerName, labels }, opts);
     const container = new docker.Container(
       name,
-      { ...inputs, volumes: [{ volumeName: volume.name, containerPath: "/var/lib/docker" }] },
+      {
+        ...inputs,
+        ...keepNetworks({ component: this, name, inputs, restarts: false }),
+        volumes: [{ volumeName: volume.name, containerPath: "/var/lib/docker" }],
+      },
       pulumi.mergeOptions(containerOptions(this, opts), {
         // Containers leave a network one after the other (docs/design.md).
         dependsOn: previousAt(args.network),
@@ -136,7 +143,9 @@ export class PracticeNode extends pulumi.ComponentResource {
           HOST_KEY: hostKey.publicKey,
           KEY_FILE: userKey.file,
           WITHIN: String(readyTimeoutSec),
+          TO_VOLUME,
         },
+        determinedBy: ["ID"],
         timeoutSec: readyTimeoutSec + MARGIN_SEC,
         expected: "[A-Za-z0-9.+~:_-]+",
       },
@@ -145,10 +154,10 @@ export class PracticeNode extends pulumi.ComponentResource {
 
     const lines = ready.stdout.apply((printed) => printed.split("\n"));
     this.engineVersion = lines.apply(([version = ""]) => version);
-    // A node with an earlier image keeps all but the engine's data in its container.
+    // The preview of an upgrade has no disk yet, which then gets the id of the container.
     const disk = pulumi.all([lines, container.id]).apply(([[, own], id]) => own || id);
     const { host, userHost } = nodeHosts(
-      { hostname, address: args.address, userKey, hostKey, ready: ready.stdout },
+      { hostname, address: args.address, userKey, hostKey, ready: ready.done },
       { resource: container, storage: volume, disk },
     );
     this.host = host;

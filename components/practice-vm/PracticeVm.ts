@@ -64,7 +64,7 @@ const BOOT_SEC = 120;
  * A virtual machine with systemd, sshd with a pinned host key, its own engine, and a fixed address, which QEMU runs on this
  * host: by KVM where that works, else in software emulation. Needs root. It yields the same host as a
  * {@link PracticeNode}, has a kernel of its own, and is started again when it ends; after a restart of this host systemd starts it, or
- * `lab recover` where there is none. Its data is on its disk: another network,
+ * `pulumi up` where there is none. Its data is on its disk: another network,
  * address or disk size makes a new machine. It keeps its image, and more memory only restarts it.
  */
 export class PracticeVm extends pulumi.ComponentResource {
@@ -127,6 +127,7 @@ export class PracticeVm extends pulumi.ComponentResource {
           WITHIN: String(readyTimeoutSec),
           EMULATED_WITHIN: String(emulatedReadyTimeoutSec),
         },
+        determinedBy: ["ID"],
         timeoutSec: Math.max(readyTimeoutSec, emulatedReadyTimeoutSec) + READY_MARGIN_SEC,
         expected: "[A-Za-z0-9.+~:_-]+",
       },
@@ -135,7 +136,7 @@ export class PracticeVm extends pulumi.ComponentResource {
 
     this.engineVersion = ready.stdout;
     const { host, userHost } = nodeHosts(
-      { hostname: args.hostname, address: args.address, userKey, hostKey, ready: ready.stdout },
+      { hostname: args.hostname, address: args.address, userKey, hostKey, ready: ready.done },
       {
         bootSec: BOOT_SEC,
         slowness: pulumi.output(args.acceleration).apply((how) => (how === "kvm" ? 1 : EMULATED_SLOWNESS)),

@@ -32,6 +32,7 @@ export class VmDisk extends pulumi.ComponentResource {
         host: { kind: "local" },
         script: new URL("disk.sh", import.meta.url),
         variables: { IMAGE: args.image },
+        determinedBy: ["IMAGE"],
         timeoutSec: TIMEOUT_SEC,
         expected: "(kvm|tcg) /.+",
       },

@@ -72,6 +72,6 @@ export class SshKey extends pulumi.ComponentResource {
       },
       childOptions(opts, { parent: this }),
     );
-    return gated(file, script.stdout);
+    return gated(file, script.done);
   }
 }

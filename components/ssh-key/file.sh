@@ -44,6 +44,11 @@ up() {
   folders
 }
 
+holds() {
+  check
+  exists || drifted "the file is missing"
+}
+
 # The folders that were made for the key, the innermost first.
 folders() {
   {

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { checked } from "../lib/checked.ts";
 import { childOptions, componentOptions } from "../lib/childOptions.ts";
-import { gated } from "../lib/gated.ts";
+import { foreseen, gated } from "../lib/gated.ts";
 import { PORTS } from "../lib/ports.ts";
 import {
   dataPortProblem,
@@ -120,6 +120,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
             ...variables,
           },
           identity: Object.keys(shape),
+          determinedBy: ["JOIN", "CLUSTER"],
           expected,
           secretOutput: "OTHERS" in variables,
         },
@@ -167,15 +168,15 @@ export class SwarmCluster extends pulumi.ComponentResource {
             {
               host,
               script: new URL("demoted.sh", import.meta.url),
-              variables: { ROLE: role, WITHIN: String(readyTimeoutSec) },
+              variables: { ROLE: role, REPAIRS: roles.repairs.then(String), WITHIN: String(readyTimeoutSec) },
             },
             childOptions(opts, { parent: this, dependsOn: [roles.command] }),
           ).stdout,
       );
 
     this.size = gated(roles.stdout, pulumi.all(demoted));
-    this.clusterId = gated(cluster, this.size);
-    this.nodeIds = gated(
+    this.clusterId = foreseen(cluster, this.size);
+    this.nodeIds = foreseen(
       pulumi
         .all(ids)
         .apply((all) => Object.fromEntries(nodes.map(({ nodeName }, index) => [nodeName, all[index] ?? ""]))),

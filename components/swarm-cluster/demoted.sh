@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Waits until a worker has no certificate of a manager, which it keeps for some seconds after the managers list it as demoted. If they
 # are away in that time, it joins them again, stops, and still counts for their majority: one manager alone never has it again.
-# Variables: ROLE; WITHIN, the time limit in seconds.
+# Variables: ROLE; REPAIRS of the roles, which make it run again; WITHIN, the time limit in seconds.
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/swarm-cluster/await.sh

@@ -250,6 +250,33 @@ up() {
   echo "node $(info '{{.Swarm.NodeID}}')"
 }
 
+recorded() { echo "$PULUMI_COMMAND_STDOUT" | sed -n "s/^$1 //p"; }
+
+# A drift never creates a swarm: the one that the first manager has left may still have all services.
+holds() {
+  as_root
+  told=$(info '{{.Swarm.LocalNodeState}} {{.Swarm.NodeID}} {{with .Swarm.Cluster}}{{.ID}}{{end}}' | grep '^[a-z]') || refuse "it does not answer"
+  read -r state node swarm <<EOT
+$told
+EOT
+  case $state-${JOIN:+joins} in
+  active-*) ;;
+  inactive-joins) lost "it has left its swarm" ;;
+  inactive-) refuse "the first manager has left its swarm: put another manager first, or for a new swarm run pulumi up --replace with this resource" ;;
+  *) refuse "its state in the swarm is $state; docker info says why" ;;
+  esac
+  if [ -n "${JOIN-}" ]; then
+    is_member || refuse "it is in another swarm"
+    [ "$node" = "$(recorded node)" ] || lost "it has joined its swarm again, as another node"
+    return
+  fi
+  [ -n "$swarm" ] || refuse "it is no manager any more, or has no quorum; a manager can promote it (docker node promote)"
+  [ "$swarm" = "$(recorded cluster)" ] || refuse "it is in another swarm"
+  [ "$node" = "$(recorded node)" ] || drifted "it has joined its swarm again, as another node"
+  token=$(engine swarm join-token --quiet worker)
+  [ "$token" = "$(recorded token)" ] || drifted "the token that lets nodes in was rotated"
+}
+
 down() {
   as_root
   if [ -z "$ENGINE_DATA" ] || ! state=$(node_state); then refuse "it does not answer, so it cannot leave its swarm; start it first"; fi

@@ -111,4 +111,24 @@ up() {
   echo "$(echo "$NODES" | grep -c '^[^ ]* [^ ]* manager ') managers, $(echo "$NODES" | grep -c .) nodes"
 }
 
+# Labels and nodes that were added by hand are no drift.
+holds() {
+  # shellcheck disable=SC2016,SC2046 # a template of Go; one word a node
+  asked node inspect --format '{{.ID}} {{.Status.State}} {{.Spec.Role}} {{.Spec.Availability}} {{range $key, $value := .Spec.Labels}}{{$key}}={{$value}} {{end}}' \
+    $(echo "${NODES:?}" | cut -d ' ' -f 1) || refuse "this manager does not describe all nodes: $(echo "$found" | tail -n 1)"
+  wrong=
+  while read -r id name role availability labels; do
+    line=$(echo "$found" | grep "^$id ")
+    # An update would wait for it, and fail.
+    case $line in "$id ready "*) ;; *) refuse "the node $name is not ready" ;; esac
+    case $line in "$id ready $role $availability "*) ;; *) wrong="the node $name is not $role and $availability" ;; esac
+    for label in $labels "$NAME_LABEL=$name"; do
+      case "$line " in *" $label "*) ;; *) wrong="the node $name lacks the label $label" ;; esac
+    done
+  done <<EOT
+$NODES
+EOT
+  [ -z "$wrong" ] || drifted "$wrong"
+}
+
 down() { :; }

@@ -3,7 +3,7 @@ import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { checked } from "../lib/checked.ts";
 import { childOptions, componentOptions } from "../lib/childOptions.ts";
 import { networkNameProblem } from "../lib/dockerNames.ts";
-import { gated } from "../lib/gated.ts";
+import { foreseen, gated } from "../lib/gated.ts";
 import { labelLines, labelLinesProblem } from "../lib/labels.ts";
 import { ownLabels } from "../lib/ownLabels.ts";
 import { reservedProblem } from "../lib/ranges.ts";
@@ -100,6 +100,7 @@ export class SwarmNetwork extends pulumi.ComponentResource {
           CLUSTER: args.clusterId,
         },
         identity: ["NAME", "SUBNET", "ATTACHABLE", "ENCRYPTED", "MTU", "LABELS", "CLUSTER"],
+        determinedBy: [],
         expected: "[a-z0-9]{25}",
       },
       childOptions(opts, { parent: this }),
@@ -118,9 +119,9 @@ export class SwarmNetwork extends pulumi.ComponentResource {
         ).stdout,
     );
 
-    const ready = (value: pulumi.Input<string>) => gated(value, pulumi.all([network.stdout, ...used]));
+    const ready = (value: pulumi.Input<string>) => foreseen(value, pulumi.all(used));
     this.networkId = ready(network.stdout);
-    this.networkName = ready(known.networkName);
+    this.networkName = ready(gated(known.networkName, network.done));
     this.registerOutputs({ networkId: this.networkId, networkName: this.networkName });
   }
 }

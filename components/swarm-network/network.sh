@@ -37,6 +37,14 @@ up() {
   engine network create "$@" $(label_options) "$NAME"
 }
 
+holds() {
+  require_manager
+  network '{{.Id}}' || lost "it is missing"
+  [ "$found" != "$PULUMI_COMMAND_STDOUT" ] || return 0
+  ours || not_ours network "$NAME"
+  lost "it was recreated"
+}
+
 # Tasks of a service that was removed keep it for a while.
 down() {
   if ! in_swarm; then return; fi

@@ -69,14 +69,15 @@ export class SwarmService extends pulumi.ComponentResource {
         // A job runs again only if it is replaced.
         identity: ["NAME", "CLUSTER", ...(args.job ? ["SPEC"] : [])],
         timeoutSec: healthTimeoutSec + delaySec * MOST_TASKS + MARGIN_SEC,
-        expected: "[a-z0-9]{25}",
+        determinedBy: [],
+        expected: "[a-z0-9]{25}|spec [0-9]+",
       },
       childOptions(opts, { parent: this }),
     );
 
     // The provider takes an output as secret if an input is.
-    this.serviceId = pulumi.unsecret(service.stdout);
-    this.serviceName = gated(args.serviceName, this.serviceId);
+    this.serviceId = pulumi.unsecret(service.stdout.apply((text) => text.split("\n")[0] ?? ""));
+    this.serviceName = gated(args.serviceName, pulumi.unsecret(service.done));
     this.registerOutputs({ serviceId: this.serviceId, serviceName: this.serviceName });
   }
 }

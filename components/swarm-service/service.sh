@@ -121,6 +121,24 @@ up() {
   fi
   remove_files "${FILES-}"
   echo "$id"
+  spec_sum
+}
+
+# The engine adds defaults to SPEC, so a change by hand shows only against what it had after the last update.
+spec_sum() {
+  engine_says service inspect --format '{{json .Spec}}' "$NAME"
+  echo "spec $(echo "$found" | cksum | cut -d ' ' -f 1)"
+}
+
+# A job that was removed has run all the same.
+holds() {
+  [ -n "${STAY-}" ] || return 0
+  require_manager
+  look_up || lost "it is missing"
+  [ "$owner" = "${OWNER:?}" ] || not_ours service "$NAME"
+  [ "$id" = "$(echo "$PULUMI_COMMAND_STDOUT" | head -n 1)" ] || lost "it was recreated"
+  sum=$(spec_sum)
+  [ "$sum" = "$(echo "$PULUMI_COMMAND_STDOUT" | tail -n 1)" ] || drifted "it was changed by hand"
 }
 
 has_no_container() {

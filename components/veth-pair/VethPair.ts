@@ -93,9 +93,9 @@ export class VethPair extends pulumi.ComponentResource {
       childOptions(opts, { parent: this }),
     );
 
-    this.interfaces = pulumi.all([interfaces, script.stdout]).apply(([[one, other]]): [string, string] => [one, other]);
+    this.interfaces = pulumi.all([interfaces, script.done]).apply(([[one, other]]): [string, string] => [one, other]);
     this.addresses = pulumi
-      .all([addresses, script.stdout])
+      .all([addresses, script.done])
       .apply(([[one, other]]): [string, string] => [withoutPrefix(one), withoutPrefix(other)]);
     this.registerOutputs({ interfaces: this.interfaces, addresses: this.addresses });
   }

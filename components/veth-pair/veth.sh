@@ -48,18 +48,40 @@ check() {
   free "$B_NAMESPACE" "$B_NAME"
 }
 
-# free NAMESPACE INTERFACE: refuses an interface that exists, unless it is an end of this pair.
+# free NAMESPACE INTERFACE: refuses an interface that exists, unless it is an end of this pair. The other end of an earlier pair may have
+# been moved or renamed.
 free() {
-  if exists "$1" "$2"; then must_own "$(connected && alias_of -n "$1" link show dev "$2")" "ip -n $1 link delete $2" "interface $2 in namespace $1"; fi
+  exists "$1" "$2" || return 0
+  mark=$(if [ "${VERB-}" = update ] || connected; then alias_of -n "$1" link show dev "$2"; fi)
+  must_own "$mark" "ip -n $1 link delete $2" "interface $2 in namespace $1"
 }
 
 up() {
   if ! connected; then
+    down
     ip link add "$A_NAME" netns "$A_NAMESPACE" type veth peer name "$B_NAME" netns "$B_NAMESPACE"
     made=yes
   fi
   address "$A_NAMESPACE" "$A_NAME" "${A_ADDRESS:?}"
   address "$B_NAMESPACE" "$B_NAME" "${B_ADDRESS:?}"
+}
+
+# end_holds NAMESPACE INTERFACE ADDRESS
+end_holds() {
+  [ -e "/var/run/netns/$1" ] || drifted "its namespace $1 is missing"
+  links=$(ip -n "$1" -o link show)
+  link=$(echo "$links" | grep -F ": $2@") || drifted "$2 is missing in the namespace $1"
+  case $link in *,UP[,\>]*) ;; *) drifted "$2 is down" ;; esac
+  case $link in *" mtu ${MTU:?} "*) ;; *) drifted "$2 has another MTU than $MTU" ;; esac
+  addresses=$(ip -n "$1" -o -4 address show dev "$2")
+  has=$(echo "$addresses" | awk '{ print $4 }' | paste -sd ' ' -)
+  [ "$has" = "$3" ] || drifted "$2 has ${has:-no address}, expected $3"
+}
+
+holds() {
+  as_root
+  end_holds "${A_NAMESPACE:?}" "$A_NAME" "${A_ADDRESS:?}"
+  end_holds "${B_NAMESPACE:?}" "$B_NAME" "${B_ADDRESS:?}"
 }
 
 # remove NAMESPACE INTERFACE: deletes both ends by deleting one. Accepts that a pair disappears with its namespace.

@@ -65,8 +65,8 @@ export interface Reservation<T> {
   readonly value: T;
 }
 
-/** Keys whose values are written as YAML lists or maps, which reach the program as JSON. */
-const STRUCTURED = new Set<string>(["labs", "hosts", ...LAB_NAMES]);
+/** Keys whose values are YAML lists, maps or booleans, which reach the program as JSON. */
+const STRUCTURED = new Set<string>(["labs", "hosts", "probes", ...LAB_NAMES]);
 
 /**
  * Checks the settings of a stack and fills in its defaults; throws one error that lists everything wrong with them.

@@ -29,6 +29,10 @@ export const Settings = z.strictObject({
     .superRefine(usable((address) => (address === EVERY_ADDRESS ? undefined : hostAddressProblem(address))))
     .default("127.0.0.1")
     .describe("Host address of published ports; `0.0.0.0` is all of them"),
+  probes: z
+    .boolean(expected("true or false"))
+    .default(true)
+    .describe("Whether a preview and an update ask the hosts for drift"),
   ...LAB_SHAPE,
   hosts: z
     .array(host, expected("a list of hosts"))

@@ -27,15 +27,15 @@ describe("the roster of an etcd cluster", () => {
 
   it("says that a cluster is the first one, and that it may be alive from then on", () => {
     const first = roster(both);
-    assert.deepEqual(readRoster(first), { exists: false, alone: "", former: [] });
-    assert.deepEqual(readRoster(roster(both, first)), { exists: true, alone: "", former: [] });
+    assert.deepEqual(readRoster(first), { exists: "no", alone: "", former: [] });
+    assert.deepEqual(readRoster(roster(both, first)), { exists: "yes", alone: "", former: [] });
   });
 
   it("names the survivor of two, and goes on naming it", () => {
     const lost = roster([member(1, "a"), member(2, "c")], roster(both));
     assert.equal(readRoster(lost).alone, "node1 lost-b");
     const later = roster([member(1, "a"), member(2, "c")], lost);
-    assert.deepEqual(readRoster(later), { exists: true, alone: "node1 lost-b", former: [] });
+    assert.deepEqual(readRoster(later), { exists: "yes", alone: "node1 lost-b", former: [] });
     assert.equal(readRoster(roster([member(1, "d"), member(2, "c")], later)).alone, "node2 lost-a");
   });
 
@@ -51,20 +51,20 @@ describe("the roster of an etcd cluster", () => {
   it("says that a cluster is gone if the hosts of all members were replaced, with their addresses or without", () => {
     const before = roster(both);
     const { stdout, stderr } = ran([member(1, "x"), member(2, "y")], before);
-    assert.deepEqual(readRoster(stdout), { exists: false, alone: "", former: [] });
+    assert.deepEqual(readRoster(stdout), { exists: "lost", alone: "", former: [] });
     assert.match(stderr, /replaced.* lost.* empty/);
     const moved = [member(1, "x", { address: "10.0.1.1" }), member(2, "y", { address: "10.0.1.2" })];
-    assert.equal(readRoster(roster(moved, before)).exists, false);
+    assert.equal(readRoster(roster(moved, before)).exists, "lost");
   });
 
   it("says that a cluster may live while one host is left, or was not Pulumi's to replace", () => {
-    assert.equal(readRoster(roster([member(1, "a"), member(2, "y")], roster(both))).exists, true);
+    assert.equal(readRoster(roster([member(1, "a"), member(2, "y")], roster(both))).exists, "yes");
     const own = (number: number) => [member(number, `10.0.0.${number}`, { made: false })];
-    assert.equal(readRoster(roster(own(2), roster(own(1)))).exists, true);
+    assert.equal(readRoster(roster(own(2), roster(own(1)))).exists, "yes");
   });
 
   it("knows no member of a cluster with another token", () => {
-    assert.deepEqual(readRoster(roster([member(1, "a")], roster(both), "u")), { exists: false, alone: "", former: [] });
+    assert.deepEqual(readRoster(roster([member(1, "a")], roster(both), "u")), { exists: "no", alone: "", former: [] });
   });
 
   it("remembers former members by their addresses, in the form that states have", () => {

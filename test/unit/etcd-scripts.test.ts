@@ -11,7 +11,7 @@ const RESTORE = new URL("../../lab/etcd/restore.sh", import.meta.url);
 /** A member with data in a folder, on a host whose programs are these. */
 function member(script: URL, programs: Readonly<Record<string, string>>) {
   const [{ program, sh, folder }, state] = [fakePrograms(), scratchFolder()];
-  for (const [name, text] of Object.entries({ systemctl: "", ...programs })) program(name, text);
+  for (const [name, text] of Object.entries({ systemctl: "exit 3", ...programs })) program(name, text);
   mkdirSync(join(state, "data"));
   writeFileSync(join(state, "data/wal"), "all writes");
   const paths = `STATE=${state} DATA=${state}/data ASIDE=${state}/aside PACKAGES=${state}/packages HAD_ETCD=${state}/had`;
@@ -43,6 +43,12 @@ describe("the data of an etcd member", () => {
     const { state, run } = member(MEMBER, {});
     assert.equal(run("find_cluster() { :; }; enter() { :; }; after_the_loss"), 0);
     assert.deepEqual([existsSync(join(state, "data")), copy(state)], [false, "all writes"]);
+  });
+
+  it("is neither copied nor deleted if its member does not stop", () => {
+    const { state, run } = member(MEMBER, { systemctl: '[ "$1" != stop ]' });
+    for (const verb of ["wipe", "stop_and_copy"]) assert.notEqual(run(verb), 0);
+    assert.deepEqual(readdirSync(state), ["data"]);
   });
 });
 

@@ -45,7 +45,7 @@ describe("components of the single-host labs", () => {
     assert.deepEqual([networkMode, wait], ["host", true]);
   });
 
-  it("LinkedContainer runs docker with a script, and is replaced for another name or other labels", async () => {
+  it("LinkedContainer runs docker with a script, and is replaced for any other setting", async () => {
     const made = new LinkedContainer("test8", {
       host: LOCAL,
       containerName: "test8",
@@ -58,7 +58,14 @@ describe("components of the single-host labs", () => {
     assert.equal(await resolved(made.containerName), "test8");
     const { stdin, triggers } = inputsOf(seen, COMMAND, "test8");
     assert.match(String(stdin), /^ALIAS='test7'\n[\s\S]*^TARGET='id-of-test7'$/m);
-    assert.deepEqual(triggers, ["test8", "dockernet.lab=links\ndockernet.stack=practice"]);
+    assert.deepEqual(triggers, [
+      "test8",
+      "dockernet.lab=links\ndockernet.stack=practice",
+      "test8",
+      "sha256:box",
+      "id-of-test7",
+      "test7",
+    ]);
   });
 
   it("AddressReservation passes all names, blocks, ports and interfaces to its script", async () => {

@@ -63,7 +63,7 @@ export function buildOverlay(lab: Lab, settings: LabSettings["overlay"], shared:
   // The containers: test12 on the first host, test13 on the second, and so on.
   const places = hosts.map((host) => {
     const tiny = new ImageCopy(`tiny-${host.name}`, { image: shared.image("tiny"), host: host.ssh }, inLab);
-    return containerHost(lab, host, tiny.imageId, demo.networkId);
+    return containerHost(lab, host, tiny.imageId, demo.networkName);
   });
   const containers = places.map((place, index) => {
     const name = overlayContainer(index);

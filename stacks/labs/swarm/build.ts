@@ -36,8 +36,8 @@ export function buildSwarm(lab: Lab, settings: Settings, shared: Shared): LabOut
   const isPublished = isSwarmPublished(shared.publishAddress, first.ssh.resource !== undefined);
 
   const { clusterId } = swarmOf(lab, settings, shared, hosts);
-  const { network, networkId } = networkIn(lab, settings, hosts, clusterId);
-  const engines = hosts.map((host) => containerHost(lab, host, host.tiny.imageId, networkId));
+  const network = networkIn(lab, settings, hosts, clusterId);
+  const engines = hosts.map((host) => containerHost(lab, host, host.tiny.imageId, network.networkName));
   const containers = engines.map((engine, index) => {
     const name = overlayContainer(index);
     lab.container(name, { ...TINY, hostname: name, network }, engine);
@@ -92,16 +92,16 @@ function networkIn(
   { network: subnet }: Settings,
   hosts: readonly SuppliedHost[],
   clusterId: SwarmCluster["clusterId"],
-): { readonly network: Network; readonly networkId: SwarmNetwork["networkId"] } {
+): Network {
   const [first, ...others] = hosts;
   if (!first) throw new Error("expected at least one member");
   const users = others.map(({ ssh: host, tiny }) => ({ host, image: tiny.imageId }));
-  const { networkName, networkId } = new SwarmNetwork(
+  const { networkName } = new SwarmNetwork(
     DEMO,
     { networkName: DEMO, manager: first.ssh, clusterId, subnet, users, labels: lab.labels },
     { parent: lab },
   );
-  return { network: { name: DEMO, networkName, beside: GWBRIDGE }, networkId };
+  return { name: DEMO, networkName, beside: GWBRIDGE };
 }
 
 /** What the services of the hit counter stand on; `engine` is that of the host of redis. */

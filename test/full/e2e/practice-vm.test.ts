@@ -94,6 +94,13 @@ describe("a virtual machine as a practice node", function () {
     await stack.preview({ program, expectNoChanges: true });
   });
 
+  it("is started by an up if nothing else starts it", async () => {
+    const pids = (await processes()).map((line) => line.split(" ")[0] ?? "");
+    await run("kill", ["-KILL", ...pids]);
+    await stack.up({ program });
+    assert.equal(await onVm("cat", "/root/made"), "by lab");
+  });
+
   it("leaves nothing behind: no process, no interface, no disk", async () => {
     await stack.destroy();
     assert.deepEqual(await processes(), []);

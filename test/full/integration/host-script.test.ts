@@ -9,6 +9,7 @@ import { type Host, HostScript } from "../../../components/host-script/HostScrip
 import { runOverSsh, scriptOf } from "../../../lab/observe/overSsh.ts";
 import { attempt, run } from "../../../toolchain/run.ts";
 import { messageOf } from "../../support/assertions.ts";
+import { previewed } from "../../support/environment/drift.ts";
 import { type SshServer, startSshServer } from "../../support/hosts/sshServer.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
@@ -80,6 +81,22 @@ describe("HostScript, on this host and over SSH", function () {
     await stack.up({ program: file(one, "changed") });
     assert.equal(await both("cat", one), "changed");
     assert.deepEqual(await journalled(), ["up one"]);
+  });
+
+  it("a drift runs up again, each time, without down; a probe that fails changes nothing", async () => {
+    const program = file(one, "changed");
+    for (const _ of [1, 2]) {
+      await both("sh", "-c", `rm ${one}; touch ${one}.unreadable`);
+      const unseen = await previewed(stack, { program });
+      assert.deepEqual([unseen.operations, unseen.unknown.length > 0], [["same"], true]);
+      await both("rm", `${one}.unreadable`);
+      const { updated, drifted } = await previewed(stack, { program });
+      assert.deepEqual([updated.sort(), drifted.sort()], Array(2).fill(["here", "there"]));
+      assert.equal(await both("ls", one), undefined);
+      await stack.up({ program });
+      assert.deepEqual(await journalled(), ["up one"]);
+      await stack.preview({ program, expectNoChanges: true });
+    }
   });
 
   it("a changed identity takes the old thing down, then creates the new one", async () => {

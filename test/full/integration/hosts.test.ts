@@ -11,6 +11,7 @@ import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { HostScript, type SshHost } from "../../../components/host-script/HostScript.ts";
 import { attempt } from "../../../toolchain/run.ts";
 import { eventually, messageOf } from "../../support/assertions.ts";
+import { previewed } from "../../support/environment/drift.ts";
 import { type SshServer, startSshServer } from "../../support/hosts/sshServer.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
@@ -23,11 +24,12 @@ describe("hosts of HostScript", function () {
   this.timeout(120_000);
   const container = uniqueName("dockernet-hosts");
   const work = scratchFolder();
+  const password = randomBytes(12).toString("hex");
   let server: SshServer;
   let stack: TestStack;
 
   before(async () => {
-    server = await startSshServer(container, work, randomBytes(12).toString("hex"));
+    server = await startSshServer(container, work, password);
   });
   beforeEach(async () => {
     const state = mkdtempSync(join(work, "state-"));
@@ -55,6 +57,22 @@ describe("hosts of HostScript", function () {
     return { resource: diagnostic?.[1], error: diagnostic?.[2] };
   };
   const journal = async () => (await server.exec("sh", "-c", "cat /tmp/journal; : >/tmp/journal")).split("\n");
+
+  it("one is probed with a password, a key with a passphrase, or an agent's socket", async () => {
+    const { lockedKey, agentSocket } = server;
+    for (const login of [
+      { privateKey: undefined, password },
+      { privateKey: lockedKey, privateKeyPassword: password },
+      { privateKey: undefined, agentSocketPath: agentSocket },
+    ]) {
+      const program = onHost(login);
+      await stack.up({ program });
+      await server.exec("rm", "/tmp/file");
+      const { drifted, stdout } = await previewed(stack, { program });
+      assert.deepEqual(drifted, ["file"], stdout);
+    }
+    await journal();
+  });
 
   it("one that refuses connections fails after four attempts", async () => {
     const { resource, error } = await failure(onHost({ port: 1 }));

@@ -24,6 +24,11 @@ up() {
   echo "written"
 }
 
+holds() {
+  [ ! -e "$FILE.unreadable" ] || return 1
+  [ -e "$FILE" ] || drifted "$FILE is missing"
+}
+
 down() {
   note down
   rm -f "$FILE"

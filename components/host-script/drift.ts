@@ -1,0 +1,77 @@
+import * as pulumi from "@pulumi/pulumi";
+import { probesOn, progress, reportDrift, reportUnknown } from "../lib/probing.ts";
+import { valueIfKnown } from "../lib/valueIfKnown.ts";
+import type { Host, SshHost } from "./host.ts";
+import type { LastRun } from "./lastRun.ts";
+import { type Answer, ask, type Place, PROBE_MARK } from "./probe.ts";
+import { assignments } from "./scriptText.ts";
+
+// A probe runs the script that the state has, with the variables and the login that the state has. So it waits for no other resource,
+// and all probes of a host begin together, when the program does.
+
+/** Whether a script can tell that what it has made no longer holds. A function `holds` that never says so has another purpose. */
+export const hasProbe = (script: string): boolean => /^holds *\(\)/m.test(script) && /\b(drifted|lost) /.test(script);
+
+export interface Assessment {
+  /** Whether the script's text or variables differ from the recorded ones, so that it runs anyway. */
+  readonly isChanged: boolean;
+  /** Undefined if it was not asked. */
+  readonly answer?: Answer;
+  /** Number of repairs since its text or variables last changed. It is part of the update command: one more makes an update. */
+  readonly repairs: number;
+}
+
+interface Script {
+  readonly host: Host;
+  /** The other host that its probe is about, if any. */
+  readonly subject: SshHost | undefined;
+  readonly last: LastRun | undefined;
+  readonly stdin: pulumi.Output<string>;
+  readonly isProbed: boolean;
+}
+
+export const isDrift = (answer: Answer | undefined): boolean => answer?.kind === "drifted" || answer?.kind === "lost";
+
+/** Decides whether a script must run again although nothing in the program has changed. */
+export async function assess({ host, subject, last, stdin, isProbed }: Script): Promise<Assessment> {
+  if (!last) return { isChanged: true, repairs: 0 };
+  const asks = isProbed && probesOn() && last.stdin?.includes(PROBE_MARK);
+  const probe = asks ? beginProbe(await placeOf(host, subject, last), last) : undefined;
+  try {
+    // The address of a host that Pulumi manages is known once the host is ready.
+    const [text] = await Promise.all([valueIfKnown(stdin), host.kind === "ssh" && valueIfKnown(host.connection.host)]);
+    const isChanged = text !== last.stdin;
+    const answer = isChanged && !pulumi.runtime.isDryRun() ? undefined : await probe?.latest();
+    const earlier = Number(/ update (\d+)$/.exec(last.update ?? "")?.[1] ?? 0);
+    return { isChanged, answer, repairs: isChanged ? 0 : earlier + (isDrift(answer) ? 1 : 0) };
+  } finally {
+    probe?.withdraw();
+  }
+}
+
+const placeOf = async (host: Host, subject: SshHost | undefined, { connection }: LastRun): Promise<Place> => ({
+  name: subject?.name,
+  slowness: (await valueIfKnown(subject?.slowness)) ?? 1,
+  ...(host.kind === "ssh" && { login: connection, sudo: host.sudo }),
+});
+
+/** Asks now, and once more at the script's turn if others have run since: a host that was off may be on by then. */
+function beginProbe(place: Place, { stdin, stdout = "" }: LastRun) {
+  const question = { place, script: `${assignments({ PULUMI_COMMAND_STDOUT: stdout })}\n${stdin}` };
+  const { changes } = progress();
+  const first = ask(question);
+  return {
+    withdraw: first.withdraw,
+    latest: async (): Promise<Answer> => {
+      if (progress().changes === changes) return first.answer;
+      first.withdraw();
+      return isDrift(await first.answer) ? first.answer : ask(question).answer;
+    },
+  };
+}
+
+export async function reportAssessment({ answer, isChanged }: Assessment, command: pulumi.Resource): Promise<void> {
+  if (answer === undefined || answer.kind === "holds") return;
+  if (isDrift(answer)) await reportDrift(answer.reason, command);
+  else if (!isChanged) await reportUnknown(answer.reason, command);
+}

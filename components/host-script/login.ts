@@ -1,0 +1,64 @@
+import { rmSync } from "node:fs";
+import { mkdtemp, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { loginProblem, type SshJump, sshOptions } from "../lib/sshOptions.ts";
+import type { Login } from "./lastRun.ts";
+
+/**
+ * Calls `use` with the ssh command for a connection of the command provider, and the environment that it needs. The provider runs
+ * commands only as resources, and ssh reads keys only from files: they are in a private folder until `use` ends, or calls `loggedIn`.
+ */
+export async function withLogin<T>(
+  login: Login,
+  slowness: number,
+  use: (ssh: readonly string[], env: NodeJS.ProcessEnv, loggedIn: () => void) => Promise<T>,
+): Promise<T> {
+  const folder = await mkdtemp(join(tmpdir(), "dockernet-login-"));
+  const remove = () => removeFolder(folder);
+  // A program whose update fails exits at once.
+  if (folders.size === 0) process.once("exit", removeFolders);
+  folders.add(folder);
+  const write = async (name: string, text: string, mode: number) => {
+    await writeFile(join(folder, name), `${text.trimEnd()}\n`, { mode });
+    return join(folder, name);
+  };
+  const targetOf = async (name: string, { host, user = "root", port = 22, hostKey, privateKey }: Login) => {
+    const keyFile = privateKey === undefined ? undefined : await write(name, privateKey, 0o600);
+    const target: SshJump = { address: host, user, port, hostKey, keyFile, slowness };
+    const problem = loginProblem(target);
+    if (problem) throw new Error(problem);
+    return target;
+  };
+  try {
+    const target = await targetOf("key", login);
+    const options = sshOptions({ ...target, jump: login.proxy && (await targetOf("jump-key", login.proxy)) });
+    const secret = login.privateKeyPassword ?? login.password;
+    const env = {
+      ...(login.agentSocketPath !== undefined && { SSH_AUTH_SOCK: login.agentSocketPath }),
+      ...(secret !== undefined && {
+        SSH_ASKPASS: await write("askpass", '#!/bin/sh\nprintf "%s\\n" "$DOCKERNET_SECRET"', 0o700),
+        SSH_ASKPASS_REQUIRE: "force",
+        DOCKERNET_SECRET: secret,
+      }),
+    };
+    // ssh takes the first value of an option. A shared connection would outlive the run.
+    const own = ["-o", "ControlPath=none", ...(secret === undefined ? [] : ["-o", "BatchMode=no"])];
+    const destination = ["-l", target.user, "-p", String(target.port), "--", target.address];
+    return await use(["ssh", ...own, ...options, ...destination], env, remove);
+  } finally {
+    remove();
+  }
+}
+
+const folders = new Set<string>();
+
+function removeFolder(folder: string): void {
+  rmSync(folder, { recursive: true, force: true });
+  folders.delete(folder);
+  if (folders.size === 0) process.off("exit", removeFolders);
+}
+
+function removeFolders(): void {
+  for (const folder of folders) removeFolder(folder);
+}

@@ -1,0 +1,141 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { createInterface } from "node:readline";
+import * as pulumi from "@pulumi/pulumi";
+import { perRun } from "../lib/connection.ts";
+import { ANSWER_MS, progress } from "../lib/probing.ts";
+import { quote } from "../lib/quote.ts";
+import type { Login } from "./lastRun.ts";
+import { withLogin } from "./login.ts";
+import { readScript } from "./scriptText.ts";
+
+/** Begins the lines of an answer (verbs.sh, probes.sh). */
+export const PROBE_MARK = "<dockernet:probe>";
+
+/** Whether what a script has made still holds. For the kinds see verbs.sh. */
+export type Answer =
+  | { readonly kind: "holds" }
+  | { readonly kind: "drifted" | "lost" | "unknown"; readonly reason: string };
+
+/** Where a probe runs; without `login` on this host. */
+export interface Place {
+  /** The host in messages. */
+  readonly name?: string;
+  readonly login?: Login;
+  readonly sudo?: boolean;
+  readonly slowness: number;
+}
+
+interface Question {
+  readonly script: string;
+  readonly answer: Promise<Answer>;
+  /** Only the first answer counts. */
+  readonly settle: (answer: Answer) => void;
+}
+
+/** Time to collect the questions for a host. */
+const COLLECT_MS = 20;
+/** Time for all answers of a host that is up, in an update: it waits longer than a preview, because it has to act on them. */
+const UPDATE_MS = 30_000;
+const PROBES = readScript(new URL("probes.sh", import.meta.url));
+
+const batches = perRun(() => new Map<string, Question[]>());
+
+/** Runs the verb `holds` of a script. Questions for one host share a connection, and run there side by side. */
+export function ask({ script, place }: { readonly script: string; readonly place: Place }) {
+  let settle: Question["settle"] = () => undefined;
+  const answer = new Promise<Answer>((resolve) => {
+    settle = resolve;
+  });
+  const [waiting, key] = [batches(), JSON.stringify(place)];
+  const batch = waiting.get(key) ?? [];
+  if (batch.push({ script, answer, settle }) === 1) {
+    waiting.set(key, batch);
+    setTimeout(() => {
+      waiting.delete(key);
+      void askAll(place, batch);
+    }, COLLECT_MS);
+  }
+  return { answer, withdraw: () => settle({ kind: "unknown", reason: "its answer is no longer needed" }) };
+}
+
+async function askAll(place: Place, questions: readonly Question[]): Promise<void> {
+  const { name, login, sudo } = place;
+  const address = login && `${login.host}:${login.port ?? 22}`;
+  const shell = [...(sudo ? ["sudo", "-n"] : []), "sh", "-s"];
+  const run = async (): Promise<string> => {
+    if (!login || !address) return (await converse({ command: shell }, place, questions)).problem;
+    const known = progress().silent.get(address);
+    if (known !== undefined) return known;
+    const { problem, isSilent } = await withLogin(login, place.slowness, (ssh, env, onAnswer) =>
+      converse({ command: [...ssh, shell.join(" ")], env, onAnswer }, place, questions),
+    );
+    if (isSilent) progress().silent.set(address, problem);
+    return problem;
+  };
+  const problem = await run().catch((error: Error) => error.message);
+  const reason = `cannot tell what still holds on ${name ?? login?.host ?? "this host"}: ${printable(problem)}`;
+  for (const { settle } of questions) settle({ kind: "unknown", reason });
+}
+
+/** A shell on a host, which reads its standard input. */
+interface Shell {
+  readonly command: readonly string[];
+  readonly env?: NodeJS.ProcessEnv;
+  /** Called when the host first answers. */
+  readonly onAnswer?: () => void;
+}
+
+/** Settles each question as soon as its answer comes. Returns why the others have none. */
+async function converse(
+  { command: [program = "", ...args], env, onAnswer }: Shell,
+  { slowness }: Place,
+  questions: readonly Question[],
+): Promise<{ readonly problem: string; readonly isSilent: boolean }> {
+  const firstMs = ANSWER_MS * slowness;
+  const allMs = pulumi.runtime.isDryRun() ? firstMs : UPDATE_MS * slowness;
+  const child = spawn(program, args, { env: { ...process.env, ...env } });
+  let [hasAnswered, errors] = [false, ""];
+  child.stderr.on("data", (part) => {
+    errors = `${errors}${part}`.slice(-1000);
+  });
+  createInterface({ input: child.stdout }).on("line", (line) => {
+    const [mark, index, kind, ...words] = line.split(" ");
+    if (mark !== PROBE_MARK) return;
+    if (!hasAnswered) onAnswer?.();
+    hasAnswered = true;
+    questions[Number(index)]?.settle(readAnswer(kind, printable(words.join(" "))));
+  });
+  // If the command ends before it has read its input, its own error says why.
+  child.stdin.on("error", () => undefined);
+  const asked = questions.map(({ script }, index) => `printf '%s' ${quote(script)} | answer ${index} &`);
+  child.stdin.end([`LIMIT_SEC=${Math.ceil(allMs / 1000) + 1}`, PROBES, ...asked, "wait\n"].join("\n"));
+
+  let timer: NodeJS.Timeout | undefined;
+  const late = new Promise<string>((resolve) => {
+    const end = (ms: number) => resolve(`no answer within ${Math.round(ms / 1000)} s`);
+    timer = setTimeout(() => {
+      if (hasAnswered) timer = setTimeout(end, allMs - firstMs, allMs);
+      else end(firstMs);
+    }, firstMs);
+  });
+  const ended = once(child, "close").then(([code]) => errors.trim().split("\n").at(-1) || `exit code ${code}`);
+  const answered = Promise.all(questions.map(({ answer }) => answer)).then(() => "");
+  try {
+    const problem = await Promise.race([late, ended, answered]);
+    return { problem, isSilent: !hasAnswered && /no answer within|timed out|No route to host/.test(problem) };
+  } finally {
+    clearTimeout(timer);
+    // Probes that still run end by their own time limit.
+    child.kill();
+    for (const stream of child.stdio) stream?.destroy();
+  }
+}
+
+function readAnswer(kind: string | undefined, reason: string): Answer {
+  if (kind === "holds") return { kind };
+  return kind === "drifted" || kind === "lost" ? { kind, reason } : { kind: "unknown", reason };
+}
+
+/** Without control characters, and without the beginning of Pulumi's own color codes. */
+const printable = (text: string): string => text.replaceAll(/\p{Cc}|<\{%/gu, "").trim();

@@ -1,0 +1,145 @@
+import assert from "node:assert/strict";
+import type { EngineEvent, PreviewOptions } from "@pulumi/pulumi/automation/index.js";
+import { nameIn } from "../../../components/lib/recorded.ts";
+import { run } from "../../../toolchain/run.ts";
+import { eventually } from "../assertions.ts";
+import type { TestStack } from "../stacks/stack.ts";
+import { unchanged } from "./environment.ts";
+
+/** What a preview shows, by the names of resources without their hosts. */
+export async function previewed(stack: TestStack, options: PreviewOptions = {}) {
+  const events: EngineEvent[] = [];
+  const { stdout, changeSummary } = await stack.preview({ ...options, onEvent: (event) => events.push(event) });
+  const short = (urn = "") => nameIn(urn).replace(/@.*/, "");
+  const steps = events.flatMap(({ resourcePreEvent }) => resourcePreEvent?.metadata ?? []);
+  const warned = (beginning: RegExp) =>
+    events.flatMap(({ diagnosticEvent: each }) => (each && beginning.test(each.message) ? [short(each.urn)] : []));
+  return {
+    stdout,
+    operations: Object.keys(changeSummary),
+    updated: steps.filter(({ op }) => op === "update").map(({ urn }) => short(urn)),
+    drifted: warned(/drift: \S/),
+    unknown: warned(/left unchanged: \S/),
+  };
+}
+
+/** Asserts that a preview has an update with a reason for each of these resources, that it removes nothing, and that one `up` ends it. */
+export async function repairedByUp(
+  { stack }: { readonly stack: TestStack },
+  names: readonly string[],
+  options: Pick<PreviewOptions, "refresh"> = {},
+): Promise<void> {
+  // On a busy machine a probe may be too late for a preview.
+  await eventually(async () => {
+    const { stdout, operations, updated, drifted } = await previewed(stack, options);
+    const unnamed = names.filter((name) => !updated.includes(name) || !drifted.includes(name));
+    const harmful = operations.filter((op) => !["same", "update", "create", "refresh"].includes(op));
+    assert.deepEqual({ unnamed, harmful }, { unnamed: [], harmful: [] }, stdout);
+  }, 60_000);
+  await stack.up(options);
+  await unchanged({ stack });
+}
+
+/** A stack with the resources and objects of the labs `namespaces`, `links` and `overlay`. */
+export interface Scene {
+  readonly stack: TestStack;
+  /** The beginning of its names on this host. */
+  readonly prefix: string;
+  readonly keyFile: string;
+}
+
+/** `$P` is the prefix of names, and `on N SCRIPT` runs a script on a node. */
+const shell = ({ prefix, keyFile }: Scene, script: string): Promise<string> =>
+  run("sh", ["-euc", `on() { docker exec "$P"docker-node"$1" sh -euc "$2"; }\n${script}`], {
+    env: { P: prefix, KEY_FILE: keyFile },
+  });
+
+interface Drift {
+  readonly what: string;
+  readonly cause: string;
+  /** The resources that the preview must name. */
+  readonly names: readonly string[];
+  /** Whether the Docker provider has objects to find missing. */
+  readonly refresh?: boolean;
+}
+
+export const DRIFTS: readonly Drift[] = [
+  {
+    what: "a namespace is deleted, a linked container stopped, containers disconnected, and both members stopped",
+    cause: `ip netns delete "$P"test1; docker stop "$P"test8; docker network disconnect "$P"links-net "$P"peer8
+      on 2 'docker network disconnect demo test13'
+      for node in 1 2; do on $node "systemctl stop dockernet-etcd-docker-node$node"; done`,
+    names: ["test1", "veth-test", "test8", "peer8", "test13", "etcd-docker-node1", "etcd-docker-node2"],
+  },
+  {
+    what: "an address, a loopback, a link's network, a key file and a member's unit are lost",
+    cause: `ip -n "$P"test2 address flush dev veth-test2; ip -n "$P"test1 link set lo down
+      docker network disconnect bridge "$P"test8; rm "$KEY_FILE"
+      on 1 'rm /etc/systemd/system/dockernet-etcd-docker-node1.service'`,
+    names: ["veth-test", "test1", "test8", "user-key-file", "etcd-docker-node1"],
+  },
+  {
+    what: "a bridge network, the overlay network, an image and an engine's store are removed",
+    cause: `docker stop "$P"peer7; docker network disconnect "$P"links-net "$P"peer8; docker network rm "$P"links-net
+      on 1 'docker network disconnect demo test12'
+      on 2 'docker rm --force test13; docker image prune --all --force; docker network rm demo
+        rm /etc/systemd/system/docker.service.d/zz-*; systemctl daemon-reload; systemctl restart docker'`,
+    names: ["peer7", "peer8", "test12", "demo", "tiny-docker-node2-sent", "docker-node2"],
+    refresh: true,
+  },
+  {
+    what: "both nodes are stopped",
+    cause: `docker stop "$P"docker-node1 "$P"docker-node2`,
+    names: ["docker-node1", "docker-node2"],
+  },
+  {
+    what: "a node is stopped, and the other one's member, for which its engine waits",
+    cause: `on 2 'systemctl stop dockernet-etcd-docker-node2'; docker stop "$P"docker-node1`,
+    names: ["docker-node1", "etcd-docker-node2"],
+  },
+];
+
+const FILL = `on 1 'ETCDCTL_API=3 etcdctl put kept yes; docker exec test12 touch /kept'
+  for each in test8 peer7 peer8; do docker exec "$P$each" touch /kept; done`;
+
+/** Fails unless all data is there, and packets take each path that a drift has cut. */
+const WHOLE = `on 2 '[ "$(ETCDCTL_API=3 etcdctl get --print-value-only kept)" = yes ]'
+  for each in test8 peer7 peer8; do docker exec "$P$each" test -e /kept; done
+  on 1 'docker exec test12 sh -ec "test -e /kept; ping -c 1 -W 2 test13"'
+  far=$(ip -n "$P"test2 -o -4 address show dev veth-test2 | awk '{ sub("/.*", "", $4); print $4 }')
+  for address in "$far" 127.0.0.1; do ip netns exec "$P"test1 ping -c 1 -W 2 "$address"; done
+  docker exec "$P"test8 grep test7 /etc/hosts
+  ping -c 1 -W 2 "$(docker inspect --format '{{.NetworkSettings.Networks.bridge.IPAddress}}' "$P"test8)"
+  nsenter --net --target "$(docker inspect --format '{{.State.Pid}}' "$P"peer8)" \\
+    ping -c 1 -W 2 "$(docker inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' "$P"peer7)"
+  test -s "$KEY_FILE"`;
+
+/** A test for each drift, which causes it `times` times. */
+export function itRepairs(scene: () => Scene, drifts: readonly Drift[], times: number): void {
+  for (const { what, cause, names, refresh } of drifts) {
+    it(`previews and repairs it when ${what}`, async () => {
+      await shell(scene(), FILL);
+      for (let time = 0; time < times; time += 1) {
+        await shell(scene(), cause);
+        await repairedByUp(scene(), names, { refresh });
+        await eventually(() => shell(scene(), WHOLE), 60_000);
+      }
+    });
+  }
+}
+
+export function itLeavesSilentHost(scene: () => Scene): void {
+  it("changes nothing, and warns, while a host does not answer", async () => {
+    const { stack } = scene();
+    await shell(scene(), `${FILL}; on 2 'iptables --insert INPUT ! --in-interface lo --jump DROP'`);
+    try {
+      const { stdout, operations, unknown } = await previewed(stack);
+      assert.deepEqual(operations, ["same"], stdout);
+      assert.ok(unknown.includes("tiny-docker-node2-sent"), stdout);
+      await stack.up({ expectNoChanges: true });
+    } finally {
+      await shell(scene(), "on 2 'iptables --delete INPUT ! --in-interface lo --jump DROP'");
+    }
+    await eventually(() => shell(scene(), WHOLE), 120_000);
+  });
+}

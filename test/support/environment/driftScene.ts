@@ -1,0 +1,19 @@
+import { join } from "node:path";
+import { PROJECT } from "../../../toolchain/environment.ts";
+import type { Scene } from "./drift.ts";
+import { type Environment, recovers } from "./environment.ts";
+import { sharedEnvironment } from "./overlay.ts";
+
+/** The shared overlay environment for the drift tests of a `describe`. All its checks must pass after each. */
+export function sharedScene(): () => Scene & Environment {
+  let lab: Environment;
+  before(async () => {
+    lab = await sharedEnvironment();
+  });
+  afterEach(() => recovers(lab, 90_000));
+  return () => ({
+    ...lab,
+    prefix: `dockernet-${lab.name}-`,
+    keyFile: join(PROJECT, ".dockernet", "keys", lab.name, "id_ed25519"),
+  });
+}
