@@ -1,10 +1,15 @@
 import { buildLabs } from "./stacks/environment/buildLabs.ts";
+import { showUrls } from "./stacks/environment/showUrls.ts";
 import { withKnownHosts } from "./stacks/settings/knownHosts.ts";
-import { readConfig } from "./stacks/settings/readConfig.ts";
+import { hidesOutputs, readConfig } from "./stacks/settings/readConfig.ts";
 
 // The SDK captures a stack trace for every property of every resource: a third of the time of a preview. Node.js's
 // option --stack-trace-limit in NODE_OPTIONS, with any number but its default, turns stack traces on again.
 if (Error.stackTraceLimit === 10) Error.stackTraceLimit = 0;
 
 /** Builds the labs that the stack's settings name; what it returns are the stack's outputs. */
-export default async () => buildLabs(await withKnownHosts(readConfig()));
+export default async () => {
+  const outputs = buildLabs(await withKnownHosts(readConfig()));
+  if (hidesOutputs()) showUrls(outputs.urls);
+  return outputs;
+};

@@ -22,6 +22,9 @@ export function readConfig(): Config {
   return { ...parseConfig(identity, settings, origin(), engine), secret };
 }
 
+/** Whether the CLI leaves out the stack's outputs, of which `checks` and `topology` have about 2000 lines. */
+export const hidesOutputs = (): boolean => /^(true|1)$/i.test(process.env.PULUMI_OPTION_SUPPRESS_OUTPUTS ?? "");
+
 /** Source of images: DOCKERNET_IMAGES if set, else what the set-up of this checkout found. */
 function origin(): string | undefined {
   const known = process.env.DOCKERNET_IMAGES || foundOrigin();

@@ -19,4 +19,9 @@ case " $* " in
 *" -f"* | *" --file"* | *" -C"* | *" --cwd"*) ;;
 *" plugin install "*"resource "*) [ ! -e PulumiPlugin.yaml ] || cd / ;;
 esac
+# Two of this project's outputs are data for the lab command. Those of another program are for its user.
+case " $* " in
+*" -C"* | *" --cwd"*) ;;
+*) [ "$(pwd -P)" != "$root" ] || export PULUMI_OPTION_SUPPRESS_OUTPUTS="${PULUMI_OPTION_SUPPRESS_OUTPUTS:-true}" ;;
+esac
 exec "$DOCKERNET_PULUMI" "$@"

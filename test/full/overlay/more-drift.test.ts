@@ -1,0 +1,48 @@
+import assert from "node:assert/strict";
+import { PROJECT } from "../../../toolchain/environment.ts";
+import { run } from "../../../toolchain/run.ts";
+import { DRIFTS, itLeavesSilentHost, itRepairs, repairedByUp } from "../../support/environment/drift.ts";
+import { sharedScene } from "../../support/environment/driftScene.ts";
+import { unchanged } from "../../support/environment/environment.ts";
+import { on } from "../../support/environment/onNode.ts";
+
+describe("drift in an environment", function () {
+  this.timeout(900_000);
+  const scene = sharedScene();
+
+  itRepairs(scene, DRIFTS, 2);
+  itLeavesSilentHost(scene);
+
+  it("never starts a new cluster with a member that has lost its data", async () => {
+    const lab = scene();
+    const data = "/var/lib/dockernet-etcd-docker-node2/data";
+    await on(lab, 1, "systemctl stop dockernet-etcd-docker-node1");
+    await on(lab, 2, `systemctl stop dockernet-etcd-docker-node2; mv ${data} ${data}.away`);
+    try {
+      await assert.rejects(lab.stack.up(), /docker-node2: it has no data/);
+      await on(lab, 2, `test ! -e ${data}/member`);
+    } finally {
+      await on(lab, 2, `rm -rf ${data}; mv ${data}.away ${data}`);
+    }
+    await repairedByUp(lab, ["etcd-docker-node2"]);
+  });
+
+  it("looks for none if the setting probes is false", async () => {
+    const lab = scene();
+    await run("ip", ["netns", "delete", `${lab.prefix}test1`]);
+    await lab.stack.setConfig("dockernet:probes", { value: "false" });
+    await unchanged(lab).finally(() => lab.stack.removeConfig("dockernet:probes"));
+    await repairedByUp(lab, ["test1"]);
+  });
+
+  it("prints at most 25 lines for an unchanged npx pulumi up, and still has the outputs", async () => {
+    const { name, env } = scene();
+    const pulumi = (...args: string[]) =>
+      run(`${PROJECT}/node_modules/.bin/pulumi`, [...args, "--stack", name], { cwd: PROJECT, env });
+    const printed = await pulumi("up", "--yes");
+    assert.ok(printed.split("\n").length <= 25, printed);
+    const urls = Object.values<string>(JSON.parse(await pulumi("stack", "output", "urls", "--json")));
+    assert.ok(urls.length > 0 && urls.every((url) => printed.split("Diagnostics:").at(-1)?.includes(url)), printed);
+    assert.ok(JSON.parse(await pulumi("stack", "output", "checks", "--json")).length > 0);
+  });
+});
