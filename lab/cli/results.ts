@@ -1,4 +1,5 @@
 import type { Result } from "../checks/verify.ts";
+import { jsonOf } from "./json.ts";
 import { table } from "./table.ts";
 
 export const resultTable = (results: readonly Result[]): string =>
@@ -17,7 +18,7 @@ export function labSummary(results: readonly Result[]): string {
 }
 
 export const resultJson = (results: readonly Result[]): string =>
-  JSON.stringify(
+  jsonOf(
     results.map(({ check: { id, row, lab, title }, passed, actual, ms }) => ({
       id,
       row,
@@ -27,8 +28,8 @@ export const resultJson = (results: readonly Result[]): string =>
       actual,
       ms,
     })),
-    undefined,
-    2,
+    "title",
+    "actual",
   );
 
 export const tally = (results: readonly Result[]): string => {

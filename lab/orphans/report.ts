@@ -1,3 +1,4 @@
+import { jsonOf } from "../cli/json.ts";
 import { table } from "../cli/table.ts";
 import type { Removal } from "./remove.ts";
 import type { Leftover, Survey } from "./survey.ts";
@@ -27,7 +28,7 @@ export const removalLine = ({ leftover, outcome, reason }: Removal): string =>
 
 /** Formats everything as JSON; after removals, each orphan has its outcome. */
 export const surveyJson = ({ leftovers, alone, warnings, unseen }: Survey, removals: readonly Removal[]): string =>
-  JSON.stringify(
+  jsonOf(
     {
       leftovers: leftovers.map((leftover) => {
         const { kind, name, id, environment, ours, unneeded, stays } = leftover;
@@ -39,6 +40,5 @@ export const surveyJson = ({ leftovers, alone, warnings, unseen }: Survey, remov
       warnings,
       unseen,
     },
-    undefined,
-    2,
+    "host",
   );

@@ -175,6 +175,7 @@ describe("reports", () => {
       passed: true,
       actual: "nothing published",
       ms: 12,
+      ...{ says: common.title, found: "nothing published" },
     });
   });
 });

@@ -1,4 +1,5 @@
 import { Command } from "commander";
+import { jsonOf } from "../../cli/json.ts";
 import { runDoctor } from "../../doctor/doctor.ts";
 import { hasProblem, report } from "../../doctor/report.ts";
 
@@ -14,6 +15,6 @@ export const doctorCommand = (): Command =>
     .option("--json", "print the findings as JSON")
     .action(async (environment: string, { verbose, json }: { readonly verbose?: true; readonly json?: true }) => {
       const findings = await runDoctor(environment);
-      console.log(json ? JSON.stringify(findings, undefined, 2) : report(findings, verbose));
+      console.log(json ? jsonOf(findings, "fix") : report(findings, verbose));
       process.exitCode = hasProblem(findings) ? 1 : 0;
     });

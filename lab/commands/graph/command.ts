@@ -4,6 +4,7 @@ import { Command, Option } from "commander";
 import { LAB_NAMES } from "../../../stacks/labs/index.ts";
 import { printable } from "../../../toolchain/printable.ts";
 import { LabError } from "../../cli/errors.ts";
+import { jsonOf } from "../../cli/json.ts";
 import { drawPage } from "../../page/page.ts";
 import { drawDot } from "../../picture/dot.ts";
 import { liveModel } from "../../picture/liveModel.ts";
@@ -22,7 +23,7 @@ const FORMATS: Readonly<
   html: { draw: drawPage, endings: [".html", ".htm"] },
   mermaid: { draw: drawMermaid, endings: [".mmd", ".mermaid"] },
   dot: { draw: drawDot, endings: [".dot", ".gv"] },
-  json: { draw: (model) => `${printable(JSON.stringify(model, undefined, 2))}\n`, endings: [".json"] },
+  json: { draw: (model) => `${printable(jsonOf(model, "title", "actual"))}\n`, endings: [".json"] },
 };
 const STANDARD_OUTPUT = "-";
 

@@ -1,4 +1,5 @@
 import { Command } from "commander";
+import { jsonOf } from "../../cli/json.ts";
 import { inspect, inspectCode, inspectTables } from "../../inspect/inspect.ts";
 import { requireEngine } from "../../state/engineIdentity.ts";
 import { readOutputs } from "../../state/outputs.ts";
@@ -16,6 +17,6 @@ export const inspectCommand = (): Command =>
     .action(async (environment: string, { json }: { readonly json?: true }) => {
       await requireEngine(environment);
       const found = await inspect(environment, await readOutputs(environment));
-      console.log(json ? JSON.stringify(found, undefined, 2) : inspectTables(found));
+      console.log(json ? jsonOf(found, "host") : inspectTables(found));
       process.exitCode = inspectCode(found);
     });

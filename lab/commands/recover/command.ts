@@ -1,5 +1,6 @@
 import { Command, Option } from "commander";
 import { agreed } from "../../cli/confirm.ts";
+import { jsonOf } from "../../cli/json.ts";
 import { resultTable, tally } from "../../cli/results.ts";
 import type { Finding } from "../../observe/finding.ts";
 import { type Plan, planFor } from "../../repair/plan.ts";
@@ -64,15 +65,14 @@ function planText(environment: string, { steps, first, foreign, checks }: Plan):
 }
 
 const planJson = (environment: string, { steps, first, foreign }: Plan): string =>
-  JSON.stringify(
+  jsonOf(
     {
       environment,
       first: first.map(({ id, what, fix }) => ({ id, what, fix })),
       steps: steps.map(({ id, what, fix }) => ({ id, found: what, does: fix })),
       foreign: foreign.map(({ id, what, fix }) => ({ id, what, fix })),
     },
-    undefined,
-    2,
+    "fix",
   );
 
 function outcome(environment: string, { results, foreign }: Recovered): string {
