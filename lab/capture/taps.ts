@@ -77,9 +77,7 @@ async function tapsOf(context: Context, node: TopologyNode): Promise<Tap[]> {
   const { id, kind, name, facts } = node;
   const { on, session } = environmentHost(context, hostOf(id));
   const enter = await netnsExecOf(context, node);
-  const all = await interfacesOf(session, enter);
-  if (all.length === 0)
-    throw new LabError(`the interfaces of ${name} cannot be read; run npx lab explain ${context.environment} ${id}`);
+  const all = await interfacesOf(session, enter, name);
   const label = kind === "network" && on !== undefined ? `${name}@${on}` : name;
   const taps = (isOwn: (each: Interface) => boolean, filter?: string): Tap[] =>
     all

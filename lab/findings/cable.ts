@@ -23,8 +23,6 @@ export async function cableFaults(
     seen.interfaces(),
     seen.networks(),
   ]);
-  // An engine always has networks. Without a quorum of its store it does not say which.
-  if (inside.length === 0 || networks.size === 0) return [];
   const enter = netnsExecOfProcess(pid).join(" ");
   // An interface on a network that the state does not list is reported with that network instead.
   const owned = (each: Interface) => Object.values(addresses).some((address) => hasAddress(each, address));

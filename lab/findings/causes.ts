@@ -13,6 +13,7 @@ import { type Named, objectFaults } from "./object.ts";
 import { firewallFaults, hostPortFaults, listenerFaults, type Traffic } from "./packet.ts";
 import { portFaults } from "./port.ts";
 import { serviceFaults, swarmNodeFaults } from "./swarm.ts";
+import { judged } from "./unseen.ts";
 
 /** Faults that make a check fail: those of the objects that it is about, and else those of the rest of its lab. */
 export async function causesOf(context: Context, check: Check): Promise<Finding[]> {
@@ -24,7 +25,8 @@ export async function causesOf(context: Context, check: Check): Promise<Finding[
     betweenFaults(context, check),
     hostPortFaults(context, check.lab),
   ]);
-  const isSymptom = ({ level }: Finding) => level === "warning";
+  // What could not be seen on a host that answers is no cause either.
+  const isSymptom = ({ id, level }: Finding) => level === "warning" || id === "unseen";
   const faults = found.flat().sort((a, b) => Number(isSymptom(a)) - Number(isSymptom(b)));
   if (faults.some((each) => !isSymptom(each))) return distinct(faults);
   const hosts = [...new Set(participants.map(({ on }) => environmentHost(context, on)))];
@@ -109,5 +111,9 @@ async function packetFaults(
 
 async function extraInterface(context: Context, at: Source, name: string): Promise<Finding[]> {
   const host = environmentHost(context, typeof at === "object" && "host" in at ? at.host : undefined);
-  return foreignInterfaces(host.name, [name], await observe(host.session).interfaces());
+  const interfaces = observe(host.session).interfaces();
+  return judged(
+    host,
+    interfaces.then((all) => foreignInterfaces(host.name, [name], all)),
+  );
 }

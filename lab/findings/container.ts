@@ -6,19 +6,20 @@ import { cableFaults } from "./cable.ts";
 import { type Context, type EnvironmentHost, upAgain } from "./context.ts";
 import { type Expected, expectedOf } from "./expected.ts";
 import { foreignObject } from "./foreign.ts";
-import { hostFaults } from "./host.ts";
 import { hostsFileFaults } from "./hostsFile.ts";
-import { presenceOf } from "./presence.ts";
 import { isTask } from "./swarm.ts";
+import { judged } from "./unseen.ts";
 
 /** What is wrong with a container of an environment, the likeliest cause first. */
-export async function containerFaults(context: Context, host: EnvironmentHost, name: string): Promise<Finding[]> {
+export const containerFaults = (context: Context, host: EnvironmentHost, name: string): Promise<Finding[]> =>
+  judged(host, faultsOf(context, host, name));
+
+async function faultsOf(context: Context, host: EnvironmentHost, name: string): Promise<Finding[]> {
   const expected = expectedOf(context.outputs.topology, name, host.on);
   const container = (await observe(host.session).containers()).get(name);
   // The managers know why: they start another container for a task, and never the same one again.
   const isLostTask = !container?.running && isTask(context, name);
   if (!container || isLostTask) {
-    if ((await presenceOf(host, "container", name)) === "unknown") return hostFaults(host);
     return isLostTask
       ? [warning("task-missing", `no task of the service ${name} runs on ${host.name}`)]
       : [problem("container-missing", `there is no container ${name} on ${host.name}`, upAgain(context))];
@@ -37,7 +38,7 @@ export async function containerFaults(context: Context, host: EnvironmentHost, n
     ...own,
     ...(container.paused ? [paused] : []),
     ...(expected ? [...networkFaults(context, container, expected), ...publishFaults(container, expected)] : []),
-    ...(await cableFaults(host, container, expected)),
+    ...(await judged(host, cableFaults(host, container, expected))),
     ...(await hostsFileFaults(host, container, expected?.links ?? [])),
     ...nameFaults(context, container),
     ...environmentFaults(context, container),
@@ -56,10 +57,8 @@ const wantedNetworks = ({ networks }: Pick<Expected, "networks">): string[] =>
   networks.filter((network) => network !== GWBRIDGE);
 
 /** The networks on which a container should be and is not. */
-export const missingNetworks = (
-  { addresses }: Pick<Container, "addresses">,
-  expected: Pick<Expected, "networks">,
-): string[] => wantedNetworks(expected).filter((network) => !(network in addresses));
+const missingNetworks = ({ addresses }: Pick<Container, "addresses">, expected: Pick<Expected, "networks">): string[] =>
+  wantedNetworks(expected).filter((network) => !(network in addresses));
 
 function networkFaults(context: Context, container: Container, expected: Expected): Finding[] {
   const { name, addresses, details } = container;

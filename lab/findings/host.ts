@@ -1,6 +1,5 @@
 import { failureTolerance } from "../../components/lib/etcd.ts";
 import { hostOf } from "../../stacks/topology/nodeId.ts";
-import type { TopologyNode } from "../../stacks/topology/topology.ts";
 import { clusterStore } from "../observe/engineInfo.ts";
 import { enginesOf, hindrances, restartOf } from "../observe/engineSettings.ts";
 import { hostCertificates, judgeCertificates } from "../observe/etcd/certificates.ts";
@@ -8,7 +7,7 @@ import { etcdRoom, roomProblems } from "../observe/etcd/room.ts";
 import { etcdHealthy, etcdStopped, etcdVersion, storedNetwork } from "../observe/etcd.ts";
 import { type Finding, onHost, problem, skipped } from "../observe/finding.ts";
 import { ProbeError } from "../observe/probeError.ts";
-import { type Context, type EnvironmentHost, environmentHost } from "./context.ts";
+import { type Context, type EnvironmentHost, environmentHost, upAgain } from "./context.ts";
 
 /** Why nothing can be seen on a host: it does not answer. */
 async function reachFaults({ session, name, machine }: EnvironmentHost): Promise<Finding[]> {
@@ -18,10 +17,6 @@ async function reachFaults({ session, name, machine }: EnvironmentHost): Promise
   const what = `${name} does not answer by SSH: it is off, its address leads elsewhere, or its host key is another one`;
   return [skipped("ssh", what)];
 }
-
-/** Why an object of that kind cannot be seen on its host; none when it can, or is not there. */
-export const unseenFaults = (host: EnvironmentHost, kind: TopologyNode["kind"]): Promise<Finding[]> =>
-  kind === "namespace" ? reachFaults(host) : hostFaults(host);
 
 /** What is wrong with a host and its engine: nothing is to be seen without either. */
 export async function hostFaults(host: EnvironmentHost): Promise<Finding[]> {
@@ -104,7 +99,7 @@ async function stoppedFaults(context: Context, { session, name }: EnvironmentHos
   if (!(await etcdStopped(session))) return [];
   const unit = `dockernet-etcd-${member}`;
   const hasUnit = (await session.read(["systemctl", "cat", unit])) !== undefined;
-  const fix = hasUnit ? `on ${name}: systemctl start ${unit}` : `npx lab recover ${context.environment}`;
+  const fix = hasUnit ? `on ${name}: systemctl start ${unit}` : upAgain(context);
   return [problem("etcd-stopped", `no etcd runs on ${name}, so it has no part in the quorum`, fix)];
 }
 

@@ -1,30 +1,24 @@
-import { type Finding, onHost, problem, skipped } from "../observe/finding.ts";
+import { type Finding, onHost, problem } from "../observe/finding.ts";
 import type { Interface } from "../observe/interfaces.ts";
 import { netnsExec } from "../observe/netnsExec.ts";
 import { observe } from "../observe/observe.ts";
-import type { Context, EnvironmentHost } from "./context.ts";
+import { type Context, type EnvironmentHost, upAgain } from "./context.ts";
 import { type ExpectedEnd, endsOf } from "./expected.ts";
-import { unseenFaults } from "./host.ts";
-import { presenceOf } from "./presence.ts";
 import { neighbourFaults } from "./routes.ts";
+import { judged } from "./unseen.ts";
 
 const LOOPBACK = { interface: "lo", address: "127.0.0.1/8" };
 
-export async function namespaceFaults(context: Context, host: EnvironmentHost, name: string): Promise<Finding[]> {
+export const namespaceFaults = (context: Context, host: EnvironmentHost, name: string): Promise<Finding[]> =>
+  judged(host, faultsOf(context, host, name));
+
+async function faultsOf(context: Context, host: EnvironmentHost, name: string): Promise<Finding[]> {
   const seen = observe(host.session);
-  const presence = await presenceOf(host, "namespace", name);
-  if (presence === "unknown") {
-    const unseen = await unseenFaults(host, "namespace");
-    return unseen.length > 0 ? unseen : [skipped("namespaces", `${host.name} does not list its network namespaces`)];
-  }
-  if (presence === "missing") {
-    const again = ["**Namespace**:Command::*", "**VethPair**:Command::*"].map((urn) => `--replace '${urn}'`).join(" ");
+  if (!(await seen.namespaces()).includes(name)) {
     const what = `there is no network namespace ${name} on ${host.name}: it was deleted, or the host was rebooted`;
-    return [problem("namespace-missing", what, `npx pulumi up -s ${context.environment} ${again}`)];
+    return [problem("namespace-missing", what, upAgain(context))];
   }
   const inside = await seen.inside(name);
-  // A namespace that cannot be inspected is not a fault; it is listed separately.
-  if (inside.length === 0) return [];
   const ends = endsOf(context.outputs.topology, name, host.on);
   if (!ends) return [];
   const strange = inside.filter((each) => each.name !== "lo" && !ends.some((end) => end.interface === each.name));

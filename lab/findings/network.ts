@@ -3,13 +3,14 @@ import { driverOf } from "../networks/drivers.ts";
 import { type Finding, onHost, problem } from "../observe/finding.ts";
 import { observe } from "../observe/observe.ts";
 import { type Context, type EnvironmentHost, upAgain } from "./context.ts";
-import { hostFaults } from "./host.ts";
-import { presenceOf } from "./presence.ts";
+import { judged } from "./unseen.ts";
 
-export async function networkFaults(context: Context, host: EnvironmentHost, name: string): Promise<Finding[]> {
+export const networkFaults = (context: Context, host: EnvironmentHost, name: string): Promise<Finding[]> =>
+  judged(host, faultsOf(context, host, name));
+
+async function faultsOf(context: Context, host: EnvironmentHost, name: string): Promise<Finding[]> {
   const network = (await observe(host.session).networks()).get(name);
   if (!network) {
-    if ((await presenceOf(host, "network", name)) === "unknown") return hostFaults(host);
     return [problem("network-missing", `there is no network ${name} on ${host.name}`, upAgain(context))];
   }
   const { findings } = driverOf(network);

@@ -7,6 +7,7 @@ import { listeners } from "../observe/listeners.ts";
 import { netnsExecOfProcess } from "../observe/netnsExec.ts";
 import { type Host, observe } from "../observe/observe.ts";
 import type { Context } from "./context.ts";
+import { judged } from "./unseen.ts";
 
 /** Packets between containers of a host, or between them and other addresses. */
 export interface Traffic {
@@ -22,11 +23,14 @@ export interface Traffic {
 }
 
 /** Returns the firewall rules that are not Docker's and may interfere with packets. */
-export async function firewallFaults({ session, on }: Host, traffic: Traffic): Promise<Finding[]> {
+export const firewallFaults = (host: Host, traffic: Traffic): Promise<Finding[]> =>
+  judged(host, ruleFaults(host, traffic));
+
+async function ruleFaults({ session, on }: Host, traffic: Traffic): Promise<Finding[]> {
   const seen = observe(session);
   const { containers: names, addresses, protocol, port, failure, own } = traffic;
   const [firewall, networks, containers] = [await seen.firewall(), await seen.networks(), await seen.containers()];
-  if (!firewall || networks.size === 0) return [];
+  if (!firewall) return [];
   const ends = names.flatMap((name) => Object.entries(containers.get(name)?.addresses ?? {}));
   // Frames that leave through a network's parent bypass the host's firewall.
   if (ends.some(([network]) => isOnParent(networks.get(network)?.driver))) return [];
@@ -63,7 +67,9 @@ export async function hostPortFaults({ outputs, hosts }: Context, lab: string): 
     .filter(({ name }) => names.includes(name))
     .map(async (host) => {
       const faults = (await Promise.all(traffic.map((each) => firewallFaults(host, each)))).flat();
-      return faults.map((each) => ({ ...each, what: `on ${host.name}, ${each.what}` }));
+      return faults.map((each) =>
+        each.level === "skipped" ? each : { ...each, what: `on ${host.name}, ${each.what}` },
+      );
     });
   return (await Promise.all(found)).flat();
 }

@@ -2,10 +2,11 @@ import { stackLabels } from "../../components/lib/identity.ts";
 import { hostId, nodeId } from "../../stacks/topology/nodeId.ts";
 import type { Topology, TopologyNode } from "../../stacks/topology/topology.ts";
 import { type Container, ownContainers } from "../observe/containers.ts";
-import { isUp, namespacesOn } from "../observe/interfaces.ts";
+import { isUp } from "../observe/interfaces.ts";
 import { labelled } from "../observe/labels.ts";
+import { needsRoot } from "../observe/netnsExec.ts";
 import { type Host, observe } from "../observe/observe.ts";
-import { ProbeError } from "../observe/probeError.ts";
+import { ifSeen } from "../observe/probeError.ts";
 import { identityOf } from "../state/environments.ts";
 import { markOf } from "../state/ours.ts";
 
@@ -22,25 +23,18 @@ const LISTED = ["network", "container", "namespace"] as const;
 type Listed = (typeof LISTED)[number];
 export const isListed = (kind: string): kind is Listed => LISTED.some((each) => each === kind);
 
-/** Whether an object is on a host. Findings, `lab inspect` and the picture all ask here, and so agree. */
-export async function presenceOf({ session }: Host, kind: Listed, name: string): Promise<Presence> {
-  try {
-    if (kind === "container") return ofContainer((await session.containers()).get(name));
-    if (kind === "namespace") {
-      const names = await namespacesOn(session);
-      if (!names) return "unknown";
-      return names.includes(name) ? "up" : "missing";
-    }
-    const network = (await session.networks()).get(name);
-    if (!network) return "missing";
-    const all = await observe(session).interfaces();
-    // Without the host's interfaces, only the engine describes the bridge.
-    if (network.driver !== "bridge" || all.length === 0) return "up";
-    return all.some((each) => each.name === network.bridge && isUp(each)) ? "up" : "down";
-  } catch (error) {
-    if (error instanceof ProbeError) return "unknown";
-    throw error;
-  }
+/** Whether an object is on a host. `lab inspect` and the picture both ask here, and so agree. */
+export const presenceOf = async (host: Host, kind: Listed, name: string): Promise<Presence> =>
+  (await ifSeen(observedPresence(host, kind, name))) ?? "unknown";
+
+async function observedPresence({ session }: Host, kind: Listed, name: string): Promise<Presence> {
+  const { containers, namespaces, networks, interfaces } = observe(session);
+  if (kind === "container") return ofContainer((await containers()).get(name));
+  if (kind === "namespace") return (await namespaces()).includes(name) ? "up" : "missing";
+  const network = (await networks()).get(name);
+  if (!network) return "missing";
+  if (network.driver !== "bridge") return "up";
+  return (await interfaces()).some((each) => each.name === network.bridge && isUp(each)) ? "up" : "down";
 }
 
 function ofContainer(container: Container | undefined): Presence {
@@ -66,8 +60,9 @@ export async function unexpectedOn(environment: string, { nodes }: Topology, hos
   ].filter(({ id }) => !nodes.some((each) => each.id === id));
 }
 
-/** The namespaces whose loopback says that they are an environment's. */
+/** The namespaces whose loopback says that they are an environment's. Only root sees that. */
 export async function markedNamespaces(environment: string, { session }: Host): Promise<string[]> {
+  if (needsRoot(session)) return [];
   const { namespaces, inside } = observe(session);
   const marked = (await namespaces()).map(async (name) =>
     (await inside(name)).some((each) => each.name === "lo" && each.alias === markOf(environment)) ? [name] : [],

@@ -7,6 +7,7 @@ import { etcdMember, storeKeys } from "../observe/etcd.ts";
 import type { Interface } from "../observe/interfaces.ts";
 import { labelFilters, labelled } from "../observe/labels.ts";
 import { expectedMachines, type HostMachine, machineNames, readMachines } from "../observe/machines.ts";
+import { needsRoot } from "../observe/netnsExec.ts";
 import type { Network } from "../observe/networks.ts";
 import { type Host, observe } from "../observe/observe.ts";
 import type { OverlayFacts } from "../observe/overlayFacts.ts";
@@ -110,7 +111,7 @@ async function namespacesOf(environment: string, host: Host, expected: readonly 
   const wanted = [...expected.map(({ name }) => name), ...(await markedNamespaces(environment, host))];
   const shown = async (name: string) => ({
     name,
-    interfaces: (await inside(name)).map(({ link: _, ...rest }) => rest),
+    interfaces: (needsRoot(host.session) ? [] : await inside(name)).map(({ link: _, ...rest }) => rest),
   });
   return Promise.all((await namespaces()).filter((name) => wanted.includes(name)).map(shown));
 }

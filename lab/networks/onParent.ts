@@ -62,8 +62,6 @@ function interfaceFaults({ container, network, inside }: Wired): Finding[] {
 }
 
 function parentFaults({ name: host }: Pick<Host, "name">, network: Network, outside: readonly Interface[]): Finding[] {
-  // The list of the host's interfaces may be empty without root, or if the engine runs elsewhere.
-  if (outside.length === 0) return [];
   const { driver, name, options } = network;
   const { parent = "" } = options;
   const found = outside.find((each) => each.name === parent);

@@ -1,5 +1,7 @@
 import * as z from "zod";
 import { PARENT_DRIVERS } from "../../stacks/topology/parts.ts";
+import { needsRoot } from "./netnsExec.ts";
+import { ProbeError } from "./probeError.ts";
 import { readJson } from "./readJson.ts";
 import type { HostSession } from "./session.ts";
 
@@ -110,16 +112,24 @@ export const readInterfaces = (json: string): ReadonlyMap<string, string> =>
 /** Command that lists the interfaces of a network namespace with everything read from them. */
 export const LIST: readonly string[] = ["ip", "-j", "-d", "-s", "address", "show"];
 
-/**
- * Returns the interfaces of the network namespace that `enter` enters, by default the host's; none without permission.
- */
-export async function interfacesOf(session: HostSession, enter: readonly string[] = []): Promise<Interface[]> {
-  return parseInterfaces((await session.read([...enter, ...LIST])) ?? "[]");
+/** Returns the interfaces of the network namespace that `enter` enters, by default the host's. Throws a ProbeError without them. */
+export async function interfacesOf(
+  session: HostSession,
+  enter: readonly string[] = [],
+  what = enter.length === 0 ? "the host" : "a network namespace",
+): Promise<Interface[]> {
+  const printed = await session.read([...enter, ...LIST]);
+  if (printed !== undefined) return parseInterfaces(printed);
+  const why = enter.length > 0 && needsRoot(session) ? "that needs root" : "ip address failed there";
+  throw new ProbeError(`the interfaces of ${what} could not be listed: ${why}`);
 }
 
-/** Returns the names of a host's named network namespaces (ip-netns(8)); undefined if it does not list them. */
-export const namespacesOn = async (session: HostSession): Promise<string[] | undefined> =>
-  (await session.read(["ip", "netns", "list"]))?.split("\n").flatMap((line) => line.split(" ")[0] || []);
+/** Returns the names of a host's named network namespaces (ip-netns(8)). Throws a ProbeError if it does not list them. */
+export async function namespacesOn(session: HostSession): Promise<string[]> {
+  const printed = await session.read(["ip", "netns", "list"]);
+  if (printed === undefined) throw new ProbeError("the network namespaces could not be listed: ip netns list failed");
+  return printed.split("\n").flatMap((line) => line.split(" ")[0] || []);
+}
 
 /**
  * Returns, by interface name, the network namespace of the other end of its cable, by name or else number: ip shows the

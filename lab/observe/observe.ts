@@ -1,9 +1,12 @@
 import type { Container } from "./containers.ts";
-import { firewallOf } from "./firewall/read.ts";
-import { type Interface, interfacesOf, LIST, namespacesOn, parseInterfaces } from "./interfaces.ts";
+import { factsOn } from "./facts.ts";
+import { FIREWALL_FACTS, readFirewall } from "./firewall/read.ts";
+import type { Firewall } from "./firewall/rules.ts";
+import { type Interface, interfacesOf, namespacesOn } from "./interfaces.ts";
 import { netnsExec, netnsExecOfProcess } from "./netnsExec.ts";
 import type { Network } from "./networks.ts";
 import { overlayFacts } from "./overlayFacts.ts";
+import { ifSeen, ProbeError } from "./probeError.ts";
 import type { HostSession } from "./session.ts";
 
 /** A host of an environment. */
@@ -24,21 +27,30 @@ export interface Cable {
 }
 
 /**
- * What is on a host. Each part is read when it is first asked for, and once in a session. What cannot be seen, without an
- * answer or as another user than root, is empty or undefined.
+ * What is on a host. Each part is read when it is first asked for, and once in a session. What cannot be seen throws a ProbeError, so
+ * that an empty answer means that nothing is there. `judged` (findings/unseen.ts) turns the error into a finding.
  */
 export function observe(session: HostSession) {
-  const containers = (): Promise<ReadonlyMap<string, Container>> => session.containers().catch(() => new Map());
-  const networks = (): Promise<ReadonlyMap<string, Network>> => session.networks().catch(() => new Map());
+  const { containers, networks } = session;
   const interfaces = () => interfacesOf(session);
 
-  /** The interfaces in a container, or in the network namespace of that name. */
+  /** The interfaces in a container, or in the network namespace of that name; none in a namespace that is gone. */
   async function inside(place: Container | string): Promise<Interface[]> {
-    if (typeof place === "string") return interfacesOf(session, netnsExec(place));
-    const seen = await interfacesOf(session, netnsExecOfProcess(place.pid));
-    return seen.length > 0
-      ? seen
-      : parseInterfaces((await session.read(["docker", "exec", place.name, ...LIST])) ?? "[]");
+    if (typeof place === "string") {
+      return interfacesOf(session, netnsExec(place), `the network namespace ${place}`).catch(async (error) => {
+        if ((await session.attempt(["test", "!", "-e", `/var/run/netns/${place}`])) === undefined) throw error;
+        return [];
+      });
+    }
+    const seen = await ifSeen(interfacesOf(session, netnsExecOfProcess(place.pid)));
+    return seen ?? interfacesOf(session, ["docker", "exec", place.name], `the container ${place.name}`);
+  }
+
+  /** Undefined for a user who may not list the rules. */
+  async function firewall(): Promise<Firewall | undefined> {
+    const facts = await factsOn(session, FIREWALL_FACTS);
+    if (!facts) throw new ProbeError("the firewall's rules could not be listed");
+    return readFirewall(facts);
   }
 
   async function cables(container: Container): Promise<Cable[]> {
@@ -60,8 +72,8 @@ export function observe(session: HostSession) {
     interfaces,
     inside,
     cables,
-    namespaces: async () => (await namespacesOn(session)) ?? [],
-    firewall: () => firewallOf(session),
+    namespaces: () => namespacesOn(session),
+    firewall,
     overlay: ({ id }: Network) => overlayFacts(session, id),
   };
 }

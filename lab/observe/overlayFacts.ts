@@ -1,5 +1,6 @@
 import * as z from "zod";
 import { parseInterfaces } from "./interfaces.ts";
+import { ProbeError } from "./probeError.ts";
 import { readJson } from "./readJson.ts";
 import type { HostSession } from "./session.ts";
 
@@ -32,7 +33,12 @@ export async function overlayFacts(session: HostSession, networkId: string): Pro
   const script =
     "inside ip -d -j link show type vxlan; inside bridge -j fdb show dev vxlan0; inside ip -j neigh show dev vxlan0";
   const printed = await session.read(inOverlay(networkId, script));
-  const [links, fdb, neighbours] = (printed ?? "").split("\n").filter((line) => line !== "");
+  if (printed === undefined) {
+    const all = await session.read(["sh", "-c", "[ ! -e /var/run/docker/netns ] || ls /var/run/docker/netns"]);
+    if (all?.includes(networkId.slice(0, 10)) === false) return undefined;
+    throw new ProbeError("the network namespace of the overlay network could not be inspected");
+  }
+  const [links, fdb, neighbours] = printed.split("\n").filter((line) => line !== "");
   if (links === undefined || fdb === undefined) return undefined;
   const { mtu, vni } = parseInterfaces(links, "ip link")[0]?.link ?? {};
   if (mtu === undefined || vni === undefined) return undefined;

@@ -6,6 +6,7 @@ import { etcdMember } from "../observe/etcd.ts";
 import { isolationOf, masquerade, publishing } from "../observe/firewall/needed.ts";
 import { type Interface, isOnParent, isUp } from "../observe/interfaces.ts";
 import { type Host, observe } from "../observe/observe.ts";
+import { ifSeen } from "../observe/probeError.ts";
 import { defaultRoute } from "../observe/routes.ts";
 import { interfacesBySysfs } from "../observe/sysfs.ts";
 import type { ModelLink, ModelNode, State } from "./model.ts";
@@ -30,7 +31,12 @@ const known = (facts: Readonly<Record<string, string | undefined>>): Record<stri
 
 export const canBeSeen = async (host: Host): Promise<boolean> => (await hostFaults(host)).length === 0;
 
-export async function seeNode({ node, host }: Placed): Promise<Seen> {
+export const seeNode = async (placed: Placed): Promise<Seen> => (await ifSeen(observedNode(placed))) ?? UNKNOWN;
+
+export const seeLink = async (link: ModelLink, from: Placed, to: Placed): Promise<Seen> =>
+  (await ifSeen(observedLink(link, from, to))) ?? UNKNOWN;
+
+async function observedNode({ node, host }: Placed): Promise<Seen> {
   const { kind, name, facts } = node;
   if (kind === "host") {
     return { state: stateOf(host !== undefined), live: known({ route: host && (await defaultRoute(host.session)) }) };
@@ -85,7 +91,7 @@ async function seePort({ session }: Host, { name, facts }: ModelNode): Promise<S
   return { state: stateOf(published.length > 0), live: known({ published: published.join(", "), nat }) };
 }
 
-export async function seeLink(link: ModelLink, from: Placed, to: Placed): Promise<Seen> {
+async function observedLink(link: ModelLink, from: Placed, to: Placed): Promise<Seen> {
   const [{ host }, { host: far }] = [from, to];
   if (!host || !far) return UNKNOWN;
   const { kind, facts } = link;
@@ -114,8 +120,7 @@ export async function seeLink(link: ModelLink, from: Placed, to: Placed): Promis
 
 /** The interfaces in a container; fewer facts of them where only its own shell can look. */
 async function insideOf({ session }: Host, container: Container): Promise<readonly Interface[]> {
-  const seen = await observe(session).inside(container);
-  return seen.length > 0 ? seen : interfacesBySysfs(session, container.name);
+  return (await ifSeen(observe(session).inside(container))) ?? interfacesBySysfs(session, container.name);
 }
 
 /**
@@ -141,7 +146,7 @@ async function seePlug(host: Host, { facts }: ModelLink, from: string, to: strin
     ends.find((each) => each.peer?.master === undefined && each.end.name === facts.fromInterface) ??
     {};
   if (!end) return { ...MISSING, live: known({ fromAddress }) };
-  const bridged = network.driver !== "bridge" || outside.length === 0 || peer?.master === network.bridge;
+  const bridged = network.driver !== "bridge" || peer?.master === network.bridge;
   const live = { fromInterface: end.name, fromAddress, fromMac: end.link.mac, toInterface: peer?.name };
   return {
     state: stateOf(isUp(end) && bridged && (!peer || isUp(peer))),
@@ -168,13 +173,10 @@ const packetsOf = ({ link: { rx, tx } }: Interface) => ({ rxPackets: rx?.toStrin
 /** A cable between two namespaces, or from the host to the namespace of an outside host. */
 async function seeCable({ session }: Host, { facts }: ModelLink, from: ModelNode, to: ModelNode): Promise<Seen> {
   const { interfaces, namespaces, inside } = observe(session);
-  if ((await interfaces()).length === 0) return UNKNOWN;
   const there = await namespaces();
   const [own, other] = await Promise.all(
     [from, to].map(({ kind, name }) => (kind === "host" ? interfaces() : there.includes(name) ? inside(name) : [])),
   );
-  if ([own, other].some((all, index) => there.includes([from, to][index]?.name ?? "") && all?.length === 0))
-    return UNKNOWN;
   const [a, b] = [
     own?.find(({ name }) => name === facts.fromInterface),
     other?.find(({ name }) => name === facts.toInterface),

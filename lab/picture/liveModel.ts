@@ -4,6 +4,7 @@ import { verify } from "../checks/verify.ts";
 import { contextOf } from "../findings/context.ts";
 import { unexpectedOn } from "../findings/presence.ts";
 import { type Host, observe } from "../observe/observe.ts";
+import { ifSeen } from "../observe/probeError.ts";
 import { readJournal } from "../state/journal.ts";
 import type { Outputs } from "../state/outputs.ts";
 import { withMarks } from "./checkMarks.ts";
@@ -58,7 +59,7 @@ async function withUnexpected(environment: string, topology: Topology, hosts: re
   const nodes = [...topology.nodes];
   const links = [...topology.links];
   for (const host of hosts) {
-    const unexpected = await unexpectedOn(environment, topology, host);
+    const unexpected = (await ifSeen(unexpectedOn(environment, topology, host))) ?? [];
     nodes.push(...unexpected);
     const containers = await observe(host.session).containers();
     for (const { id: from, name } of unexpected.filter(({ kind }) => kind === "container")) {

@@ -69,9 +69,8 @@ describe("faults of a container on a macvlan network", () => {
   };
   const titles = (...args: Parameters<typeof faults>) => faults(...args).map(({ what }) => what);
 
-  it("are none if all is well, or if the host's interfaces cannot be listed", () => {
+  it("are none if all is well", () => {
     assert.deepEqual(faults([eth0]), []);
-    assert.deepEqual(faults([eth0], []), []);
   });
 
   it("are a lost interface, one that is down, and one in another mode, each with its repair", () => {

@@ -1,6 +1,5 @@
 import * as z from "zod";
 import { observe } from "../../observe/observe.ts";
-import { ProbeError } from "../../observe/probeError.ts";
 import { running } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
@@ -19,7 +18,6 @@ export default checkKind("macvlan", fields, {
     const session = sessions(undefined);
     const { inside, interfaces } = observe(session);
     const all = await inside(await running(session, check.container));
-    if (all.length === 0) throw new ProbeError("the program ip does not run there, so no interface can be seen");
     const own = all.find(({ name }) => name === "eth0");
     if (!own) return { passed: false, actual: `${check.container} has no eth0` };
     const { mac, mode } = own.link;

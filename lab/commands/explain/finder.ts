@@ -1,9 +1,9 @@
 import { hostOf } from "../../../stacks/topology/nodeId.ts";
 import type { TopologyNode } from "../../../stacks/topology/topology.ts";
 import { labelled } from "../../cli/table.ts";
-import { type Context, type EnvironmentHost, environmentHost, namesOf } from "../../findings/context.ts";
-import { unseenFaults } from "../../findings/host.ts";
+import { type Context, type EnvironmentHost, namesOf } from "../../findings/context.ts";
 import { objectFaults } from "../../findings/object.ts";
+import { ifSeen } from "../../observe/probeError.ts";
 import { type Explanation, explanation, faultRows } from "./format.ts";
 
 /** An object that the user named. */
@@ -21,7 +21,7 @@ export interface Found {
 /** Finds the object of a kind by its name on one of the hosts. */
 export type Finder = (context: Context, hosts: readonly EnvironmentHost[], name: string) => Promise<Found | undefined>;
 
-/** Looks on one host after the other, by the names that the object may have, and then in the state. */
+/** Looks on one host after the other, by the names that the object may have, and then in the state, which also has those of a silent host. */
 export const onHosts =
   (
     kind: TopologyNode["kind"],
@@ -30,7 +30,7 @@ export const onHosts =
   async (context, hosts, name) => {
     const names = namesOf(context, name);
     for (const host of hosts) {
-      const found = await find(context, host, names);
+      const found = await ifSeen(find(context, host, names));
       if (found) return found;
     }
     const node = context.outputs.topology.nodes.find(
@@ -45,10 +45,8 @@ export const onHosts =
 
 /** Explains what is in the state and on no host. */
 async function explainMissing(context: Context, { id, kind, name, lab }: TopologyNode): Promise<Explanation> {
-  const on = hostOf(id);
-  const unseen = await unseenFaults(environmentHost(context, on), kind);
-  const faults = unseen.length > 0 ? unseen : await objectFaults(context, { kind, name, on });
-  const there = unseen.length > 0 ? "whether it is there cannot be seen" : "not there";
+  const faults = await objectFaults(context, { kind, name, on: hostOf(id) });
+  const there = faults.some(({ level }) => level === "skipped") ? "whether it is there cannot be seen" : "not there";
   const head = `${name} is a ${kind}${lab ? ` of the lab ${lab}` : ""}, and ${there}`;
   return explanation(faults, head, labelled(faultRows(faults)));
 }

@@ -10,6 +10,7 @@ import { firewallFaults } from "../../findings/packet.ts";
 import { SERVICE_LABEL } from "../../observe/containers.ts";
 import { distinct, type Finding } from "../../observe/finding.ts";
 import { observe } from "../../observe/observe.ts";
+import { ifSeen } from "../../observe/probeError.ts";
 import { type Path, pathBetween } from "../../topology/paths.ts";
 import { entriesOf, isolationEntries } from "./entries.ts";
 import { type Explanation, explanation, faultRows, picture } from "./format.ts";
@@ -26,7 +27,7 @@ export async function explainPath(context: Context, start: TopologyNode, end: To
   const hops = await Promise.all(
     path.hops.map(async (hop) => [
       names(hop.to),
-      [hop.by, ...(await entriesOf(context, hop, { target, networks }))].join("; "),
+      [hop.by, ...((await ifSeen(entriesOf(context, hop, { target, networks }))) ?? [])].join("; "),
     ]),
   );
   const isBlocked = path.blocked !== undefined;
@@ -35,16 +36,16 @@ export async function explainPath(context: Context, start: TopologyNode, end: To
     ...(await firewallFaultsOf(context, nodes, isBlocked ? "arrived" : "lost")),
   ]);
   const answer = target && end.kind !== "port" && (await pingedFrom(context, start, target));
-  const rules = isBlocked && path.apart ? await isolationEntries(context, path.apart) : [];
+  const rules = isBlocked && path.apart ? await ifSeen(isolationEntries(context, path.apart)) : [];
   return explanation(
     faults,
     `from ${start.name} to ${end.name}${isBlocked ? ", which does not arrive" : ""}`,
     picture([[start.name, `a ${start.kind}${target ? `, which sends to ${target}` : ""}`], ...hops]),
     labelled([
       ...(isBlocked ? [["blocked", `at ${names(path.at)}: ${path.blocked}`]] : []),
-      ...rules.map((rule) => ["rule", rule]),
+      ...(rules ?? []).map((rule) => ["rule", rule]),
       ...(answer ? [["ping", `${answer} from ${target}`]] : []),
-      ...(await nameRow(context, start, end)),
+      ...((await ifSeen(nameRow(context, start, end))) ?? []),
       ...faultRows(faults),
       ...(await unseenRows(placeOf(context, start))),
     ]),

@@ -4,7 +4,9 @@ import { labelled } from "../../../cli/table.ts";
 import type { Context, EnvironmentHost } from "../../../findings/context.ts";
 import { addressClass } from "../../../observe/addresses.ts";
 import type { Interface } from "../../../observe/interfaces.ts";
+import { needsRoot } from "../../../observe/netnsExec.ts";
 import { hasAddress, observe } from "../../../observe/observe.ts";
+import { ifSeen } from "../../../observe/probeError.ts";
 import { routeTo } from "../../../observe/routes.ts";
 import type { Finder } from "../finder.ts";
 import { type Explanation, explanation } from "../format.ts";
@@ -41,15 +43,18 @@ async function explainAddress(
 }
 
 async function ownerOf({ hosts, outputs: { topology } }: Context, address: string): Promise<Owner | undefined> {
+  const unseen: string[] = [];
   for (const host of hosts) {
-    const found = await ownerOn(host, address);
-    if (found) return found;
+    const found = await ifSeen(ownerOn(host, address).then((owner) => ({ owner })));
+    if (found?.owner) return found.owner;
+    if (!found) unseen.push(host.name);
   }
   const outside = topology.links.find(
     ({ kind, facts }) => kind === "veth" && facts.toAddress?.startsWith(`${address}/`),
   );
   const far = topology.nodes.find(({ id }) => id === outside?.to);
-  return far && { what: `${far.name}, a host of the outside, behind ${outside?.facts.fromInterface}`, id: far.id };
+  if (far) return { what: `${far.name}, a host of the outside, behind ${outside?.facts.fromInterface}`, id: far.id };
+  return unseen.length > 0 ? { what: `unknown: ${unseen.join(", ")} could not be asked` } : undefined;
 }
 
 async function ownerOn({ name: host, on, session }: EnvironmentHost, address: string): Promise<Owner | undefined> {
@@ -66,7 +71,7 @@ async function ownerOn({ name: host, on, session }: EnvironmentHost, address: st
     const only = own.kind === undefined ? undefined : on;
     return { what: `${host}, on its interface ${own.name}`, id: hostId(on), only };
   }
-  for (const name of await namespaces()) {
+  for (const name of needsRoot(session) ? [] : await namespaces()) {
     const found = having((await inside(name)).filter((each) => each.name !== "lo"));
     const what = `the network namespace ${name} on ${host}, on its interface ${found?.name}`;
     if (found) return { what, id: nodeId("namespace", name, on), only: name };

@@ -6,6 +6,7 @@ import { driverOf } from "../../../networks/drivers.ts";
 import { addressClass } from "../../../observe/addresses.ts";
 import { type Container, nameInTopology, SERVICE_LABEL } from "../../../observe/containers.ts";
 import { type Cable, observe } from "../../../observe/observe.ts";
+import { ifSeen } from "../../../observe/probeError.ts";
 import { onHosts } from "../finder.ts";
 import { type Explanation, explanation, faultRows, picture } from "../format.ts";
 import { reached } from "../probe.ts";
@@ -33,8 +34,9 @@ async function explainContainer(
   const task = service === container.name ? "" : `, a task of the service ${service},`;
   const head = `${container.name} is a container${task} on ${host.name}${lab ? `, of the lab ${lab}` : ""}, ${running ? "running" : "stopped"}`;
   if (!running) return explanation(faults, head, labelled(faultRows(faults)));
-  const cables = await observe(host.session).cables(container);
-  const paths = await Promise.all(Object.keys(addresses).map((network) => pathOf(host, container, network, cables)));
+  const cables = (await ifSeen(observe(host.session).cables(container))) ?? [];
+  const ways = Promise.all(Object.keys(addresses).map((network) => pathOf(host, container, network, cables)));
+  const paths = (await ifSeen(ways)) ?? [];
   const facts = [
     ...Object.entries(addresses).map(([network, address]) => [
       "address",

@@ -2,6 +2,7 @@ import { labelled } from "../../../cli/table.ts";
 import type { Context, EnvironmentHost } from "../../../findings/context.ts";
 import { type Interface, inWords } from "../../../observe/interfaces.ts";
 import { observe } from "../../../observe/observe.ts";
+import { ifSeen } from "../../../observe/probeError.ts";
 import type { Finder } from "../finder.ts";
 import { explanation, sections } from "../format.ts";
 
@@ -16,8 +17,9 @@ interface Placed {
   readonly found: Interface;
 }
 
-/** All interfaces of all hosts, including those in containers and namespaces. */
-const allInterfaces = async ({ hosts }: Context): Promise<Placed[]> => (await Promise.all(hosts.map(placedOn))).flat();
+/** The interfaces that can be seen on all hosts, including those in containers and namespaces. */
+const allInterfaces = async ({ hosts }: Context): Promise<Placed[]> =>
+  (await Promise.all(hosts.map((host) => ifSeen(placedOn(host))))).flatMap((found) => found ?? []);
 
 async function placedOn({ session, name }: EnvironmentHost): Promise<Placed[]> {
   const { containers, interfaces, inside, namespaces } = observe(session);
@@ -29,7 +31,7 @@ async function placedOn({ session, name }: EnvironmentHost): Promise<Placed[]> {
       { where: name, found: interfaces() },
       ...running.map((each) => ({ where: `the container ${each.name} on ${name}`, found: inside(each) })),
       ...(await namespaces()).map((each) => ({ where: `the namespace ${each} on ${name}`, found: inside(each) })),
-    ].map(async ({ where, found }) => (await found).map((each) => ({ where, found: each }))),
+    ].map(async ({ where, found }) => ((await ifSeen(found)) ?? []).map((each) => ({ where, found: each }))),
   );
   return all.flat();
 }

@@ -1,5 +1,4 @@
 import { nodeId } from "../../../../stacks/topology/nodeId.ts";
-import { LabError } from "../../../cli/errors.ts";
 import { labelled } from "../../../cli/table.ts";
 import type { Context, EnvironmentHost } from "../../../findings/context.ts";
 import { endsOf } from "../../../findings/expected.ts";
@@ -23,7 +22,6 @@ async function explainNamespace(context: Context, host: EnvironmentHost, namespa
   const { name: on, session } = host;
   const inside = netnsExec(namespace);
   const [interfaces, routes] = [await observe(session).inside(namespace), await routesOf(session, inside)];
-  if (interfaces.length === 0) throw new LabError(`only root can look into the network namespace ${namespace}`);
   const far = await farNamespaces(session, inside);
   const ends = endsOf(context.outputs.topology, namespace, host.on) ?? [];
   const rows = interfaces.map((each) => {

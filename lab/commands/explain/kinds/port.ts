@@ -1,5 +1,6 @@
 import { labelled } from "../../../cli/table.ts";
 import { type Context, upAgain } from "../../../findings/context.ts";
+import { hostFaults } from "../../../findings/host.ts";
 import { behind, meantAt, portFaults } from "../../../findings/port.ts";
 import { problem } from "../../../observe/finding.ts";
 import { publishing } from "../../../observe/firewall/needed.ts";
@@ -21,6 +22,8 @@ const PATIENCE_SEC = 2;
 
 async function explainPort(context: Context, port: number): Promise<Explanation> {
   const { here } = context;
+  const unseen = await hostFaults(here);
+  if (unseen.length > 0) return explanation(unseen, `port ${port} of this host`, labelled(faultRows(unseen)));
   const [containers, programs, firewall] = await Promise.all([
     behind(here, port),
     listeners(here.session, port),
@@ -48,8 +51,7 @@ async function explainPort(context: Context, port: number): Promise<Explanation>
   ];
   const silent = `no process listens on port ${port}, which the lab publishes for ${meant[0]?.container}`;
   const missing = meant.length > 0 && programs.length === 0 ? [problem("port-listener", silent, upAgain(context))] : [];
-  const found = await portFaults(context, port);
-  const faults = found.some(({ level }) => level === "skipped") ? found : [...missing, ...found];
+  const faults = [...missing, ...(await portFaults(context, port))];
   return explanation(
     faults,
     `port ${port} of this host ${first ? `is published for ${first.container.name}` : "is published for no container"}`,
