@@ -1,9 +1,8 @@
 import { parseArgs } from "node:util";
 import { keepCopies } from "../toolchain/copies.ts";
 import { main } from "../toolchain/main.ts";
-import { prepareFor, UPDATES } from "./state/engineIdentity.ts";
+import { prepareFor } from "./state/engineIdentity.ts";
 import { environments, isOtherProject } from "./state/environments.ts";
-import { upgradeState } from "./state/firstRelease.ts";
 import { refuseDamaged } from "./state/lost.ts";
 import { refuseMoved } from "./state/movedHosts.ts";
 import { hasStack, makeStack } from "./state/pulumi.ts";
@@ -50,13 +49,7 @@ await main(async () => {
 
   // The file's name leaves out the organization and project that a backend puts before a stack's name.
   const name = stack?.split("/").at(-1) ?? "";
-  if (isOtherProject(cwd)) {
-    // Its components may be of the first release, too.
-    const updates = own.some((each) => UPDATES.includes(each));
-    if (updates)
-      await upgradeState(name || "program", await recordedResources({ stack, cwd: cwd ?? "." }), { stack, cwd });
-    return 0;
-  }
+  if (isOtherProject(cwd)) return 0;
   if (given(READ_SETTINGS)) refuseBrokenSettings(name);
   // Settings come before the first `up`, and Pulumi sets none without a stack.
   const sets = args.includes("config") && given(SET) && environments().includes(name);

@@ -12,19 +12,14 @@ import { onVms } from "./doctor/needs.ts";
 import { hasProblem, report } from "./doctor/report.ts";
 import { checkSettings } from "./doctor/settings.ts";
 import { containerTable, inspect } from "./inspect/inspect.ts";
-import { stoppedMemberSteps } from "./repair/members.ts";
-import { isAcrossHosts, labsOf } from "./repair/plan.ts";
-import { rebuild, runScripts } from "./repair/rebuild.ts";
 import { requireEngine } from "./state/engineIdentity.ts";
 import { environments } from "./state/environments.ts";
 import { endDrill, readJournal } from "./state/journal.ts";
 import { refuseDamaged } from "./state/lost.ts";
-import { movedHosts } from "./state/movedHosts.ts";
 import { type Outputs, readOutputs } from "./state/outputs.ts";
-import { hasStack, makeStack, pulumi } from "./state/pulumi.ts";
+import { hasStack, makeStack } from "./state/pulumi.ts";
 import { readSettingsFile, refuseBrokenSettings } from "./state/settingsFile.ts";
-import { recordedResources } from "./state/stackExport.ts";
-import { startNodes } from "./state/startNodes.ts";
+import { up } from "./state/up.ts";
 
 const DEFAULT_ENVIRONMENT = "practice";
 /** Prints every container and check. */
@@ -43,39 +38,18 @@ await main(async () => {
   refuseDamaged(environment);
   // The doctor would take a drill for a problem of the host.
   if (readJournal(environment)) await requireEngine(environment).then(() => endDrill(environment));
-  // A refresh looks for each host at the address in the state, and a doctor for an etcd cluster that the move has stopped.
-  const resources = await recordedResources({ stack: environment });
-  const moved = movedHosts(environment, resources);
-  if (moved.length > 0 && (await pulumi(environment, ["up"])) !== 0) return 1;
   const findings = await runDoctor(environment, {}, { quick: true });
   console.log(`\n${report(findings)}\n`);
   if (hasProblem(findings)) return 1;
-  if (resources.length === 0 && !(await hasStack(environment))) await makeStack(environment);
-  // The refresh also repairs what was stopped or removed by hand.
-  const code = (await startNodes(environment, resources)) || (await pulumi(environment, ["up", "--refresh"]));
+  if (!(await hasStack(environment))) await makeStack(environment);
+  const code = await up(environment);
   if (code !== 0) {
     console.log(`\n${report(await runDoctor(environment))}`);
     return code;
   }
   const outputs = await readOutputs(environment);
-  const results = await verifyInSight(outputs);
-  const failed = results.filter(({ passed }) => !passed);
-  const repaired = await repair(environment, failed, moved.length > 0);
-  return show(environment, outputs, repaired ? await verifyInSight(outputs) : results, words.includes(VERBOSE));
+  return show(environment, outputs, await verifyInSight(outputs), words.includes(VERBOSE));
 });
-
-/** Repairs what a refresh cannot see, if its cause is known; returns whether it did. */
-async function repair(environment: string, failed: readonly Result[], hasMoved: boolean): Promise<boolean> {
-  const ranScripts = await runScripts(environment, labsOf(failed.filter((each) => !isAcrossHosts([each]))));
-  const kinds = failed.flatMap(({ check }) => (check.lab === "overlay" ? check.kind : []));
-  const [stopped] = kinds.length > 0 ? await stoppedMemberSteps(environment, await readOutputs(environment)) : [];
-  if (stopped) return (await stopped.repair?.()) === 0;
-  // A host or a member that does not answer is no reason to remove anything.
-  const losesPackets = kinds.length > 0 && kinds.every((kind) => kind === "ping" || kind === "vxlan");
-  if (!hasMoved || !losesPackets) return ranScripts;
-  console.log("\nThe engines look for containers at the old address: restarting them, and recreating the overlay lab.");
-  return (await rebuild(environment, ["overlay"], "everything")) === 0;
-}
 
 /**
  * Whether the settings ask for virtual machines. Errors in the settings are reported later, with the doctor's findings.

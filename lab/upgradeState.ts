@@ -1,5 +1,2 @@
-import { text } from "node:stream/consumers";
-import { upgraded } from "./state/firstRelease.ts";
-
-// For a program of one's own: pulumi stack export | node dockernet/lab/upgradeState.ts | pulumi stack import
-process.stdout.write(JSON.stringify(upgraded(JSON.parse(await text(process.stdin)))));
+// Scripts written for 21b81e5 pipe a state of the first release through this. The components take such a state as it is.
+process.stdin.pipe(process.stdout);

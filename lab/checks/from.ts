@@ -1,23 +1,16 @@
 import { existsSync } from "node:fs";
 import { LabError } from "../cli/errors.ts";
 import type { Container } from "../observe/containers.ts";
-import type { Finding } from "../observe/finding.ts";
 import { readInterfaces } from "../observe/interfaces.ts";
 import { needsRoot, netnsExec, netnsExecOfContainer } from "../observe/netnsExec.ts";
 import { ProbeError } from "../observe/probeError.ts";
 import type { HostSession, HostSessions, Said } from "../observe/session.ts";
 import type { Source, Target } from "./fields.ts";
 
-/** What a repair needs to know of a failed check; `on` is a host. */
-export type Found = Pick<Finding, "id" | "on">;
-
 /** What a probe found: whether the check's title is true, and the fact that decided it. */
 export interface ProbeResult {
   readonly passed: boolean;
-  /** For people. */
   readonly actual: string;
-  /** For programs. @default - nothing that a repair needs, or it could not be seen */
-  readonly found?: readonly Found[];
 }
 
 /** How long one probe waits for an answer before it calls that silence. */

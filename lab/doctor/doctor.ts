@@ -33,7 +33,7 @@ const TIMEOUT_MS = 20_000;
 /**
  * Checks whether an environment can come up on its hosts, and changes nothing. The variables in `env` are passed to Pulumi,
  * which reads the settings and the existing resources. A `quick` look leaves out practice nodes that share this host's kernel and disk
- * and have no certificates that could end.
+ * and have no certificates that could end. It only warns about hosts that are in use already: `up` repairs them, or says why it cannot.
  */
 export async function runDoctor(
   environment: string,
@@ -58,6 +58,7 @@ export async function runDoctor(
     lookAtAddresses(config),
     lookThere(config, hosts, Object.keys(state.hosts).length > 0),
   ]);
+  const isInUse = ({ on = "" }: Finding) => Object.hasOwn(state.hosts, on);
   const size = own ? config.hosts.length : config.nodes.count;
   return [
     ...pulumi,
@@ -67,7 +68,9 @@ export async function runDoctor(
       publicAddresses(config).map((what) => warning("public", what)),
     ),
     ...(config.labs.includes("overlay") ? found("settings", [judgeSize(size)]) : []),
-    ...(own || onVms(config) ? there : fixedBy(there, `npm start -- ${environment} starts it again`)),
+    ...(own || onVms(config)
+      ? there.flatMap((each) => (quick && isInUse(each) ? fixedBy([each]) : each))
+      : fixedBy(there, `npm start -- ${environment} starts it again`)),
   ];
 }
 

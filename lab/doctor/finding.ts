@@ -6,12 +6,12 @@ export const HERE = "this host";
 export const found = (on: string, findings: readonly Finding[]): Finding[] => findings.map((each) => ({ ...each, on }));
 
 /**
- * Lowers problems of a host that an `up` recreates to warnings, except the output of a login shell: it still makes `up`
+ * Lowers problems of a host that an `up` repairs to warnings, except the output of a login shell: it still makes `up`
  * fail.
  */
-export const fixedBy = (findings: readonly Finding[], fix: string): Finding[] =>
+export const fixedBy = (findings: readonly Finding[], fix?: string): Finding[] =>
   findings.map((each) =>
-    each.level === "problem" && each.id !== "login-shell" ? { ...each, level: "warning", fix } : each,
+    each.level === "problem" && each.id !== "login-shell" ? { ...each, level: "warning", fix: fix ?? each.fix } : each,
   );
 
 const KIB_PER_MIB = 1024;

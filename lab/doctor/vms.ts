@@ -51,9 +51,9 @@ export function judgeMachines(machines: readonly HostMachine[] | undefined, envi
   return machines.map((machine): Finding => {
     const what = machineTitle(machine);
     if (machine.state === "running") return ok(id, what);
-    const isLost = machine.state === "damaged" || machine.state === "gone";
-    const again = isLost ? "recreates it with an empty disk" : "starts it with its disk";
-    return problem(id, what, `npx lab recover ${environment}, which ${again}`);
+    return machine.state === "damaged" || machine.state === "gone"
+      ? problem(id, what, `npx lab recover ${environment}, which recreates it with an empty disk`)
+      : warning(id, what, `npx pulumi up -s ${environment}, which starts it with its disk`);
   });
 }
 

@@ -1,3 +1,6 @@
+import type { HostAccess } from "../../stacks/checks/schema.ts";
+import { errorTail } from "../../toolchain/run.ts";
+import { LabError } from "../cli/errors.ts";
 import { type FactScript, readFacts, shellScript } from "../observe/facts.ts";
 import type { Finding } from "../observe/finding.ts";
 import { runOverSsh } from "../observe/overSsh.ts";
@@ -11,35 +14,42 @@ const RELEASE_MS = 180_000;
 
 /** Releases what a crash of a host has left in the cluster store, so that containers cannot start. */
 export async function endpointSteps(outputs: Outputs): Promise<Finding[]> {
-  const stale = await onHosts(outputs, "stale", LOOK_MS);
+  // Of a host that does not answer nothing is known, and the checks say so.
+  const found = await Promise.all(
+    withStore(outputs).map((host) => endpointsOn(host, "stale", LOOK_MS).catch(() => [])),
+  );
+  const stale = found.flat();
   return stepFor(stale, {
     id: "endpoint-stale",
     what: `a crash, or a stop without a quorum of etcd, has left endpoints in the cluster store, so that no container can have their names: ${stale.join(", ")}`,
     fix:
       "docker network disconnect --force removes the endpoints, and an engine that attaches no container after the crash " +
       "is started once more; the containers keep their networks",
-    repair: () => releaseEndpoints(outputs),
+    repair: () => release(withStore(outputs).filter((_, index) => found[index]?.length)),
   });
 }
 
-export async function releaseEndpoints(outputs: Outputs): Promise<void> {
-  await onHosts(outputs, "release", RELEASE_MS);
+type StoreHost = readonly [name: string, access: HostAccess];
+
+const withStore = ({ hosts, topology }: Outputs): StoreHost[] =>
+  Object.entries(hosts).filter(([host]) => topology.nodes.some(({ kind, name }) => kind === "member" && name === host));
+
+export const releaseEndpoints = (outputs: Outputs): Promise<void> => release(withStore(outputs));
+
+async function release(hosts: readonly StoreHost[]): Promise<void> {
+  const left = await Promise.all(hosts.map((host) => endpointsOn(host, "release", RELEASE_MS)));
+  if (left.flat().length === 0) return;
+  throw new LabError(`these endpoints could not be removed: ${left.flat().join(", ")}; check that etcd has a quorum`);
 }
 
-/** Runs a verb of endpoints.sh on every host with a member; returns the endpoints that it prints. */
-async function onHosts({ hosts, topology }: Outputs, call: FactScript["call"], limitMs: number): Promise<string[]> {
-  const withStore = Object.entries(hosts).filter(([name]) =>
-    topology.nodes.some(({ kind, name: member }) => kind === "member" && member === name),
-  );
-  const found = await Promise.all(
-    withStore.map(async ([name, access]) => {
-      const { slowness = 1 } = access;
-      const script = shellScript([{ script: SCRIPT, call }], slowness);
-      const printed = await runOverSsh(access, script, { timeoutMs: limitMs * slowness }).catch(() => "");
-      return readFacts(printed)
-        .all("endpoint")
-        .map((line) => `${line.split(" ")[0]} on ${name}`);
-    }),
-  );
-  return found.flat();
+/** Runs a verb of endpoints.sh; returns the endpoints that it prints. */
+async function endpointsOn([name, access]: StoreHost, call: FactScript["call"], limitMs: number): Promise<string[]> {
+  const { slowness = 1 } = access;
+  const script = shellScript([{ script: SCRIPT, call }], slowness);
+  const printed = await runOverSsh(access, script, { timeoutMs: limitMs * slowness }).catch((error) => {
+    throw new LabError(`the endpoints of ${name} could not be removed: ${errorTail(error, 3)}`);
+  });
+  return readFacts(printed)
+    .all("endpoint")
+    .map((line) => `${line.split(" ")[0]} on ${name}`);
 }

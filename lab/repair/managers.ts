@@ -9,21 +9,21 @@ import { hostNamed, hostSessions } from "../observe/sessions.ts";
 import { managersOf } from "../observe/swarm.ts";
 import { markOf } from "../state/ours.ts";
 import { type Outputs, readOutputs } from "../state/outputs.ts";
-import { pulumi } from "../state/pulumi.ts";
-import { rerun } from "../state/rerun.ts";
-import { type Resource, readExport, scriptNameOf } from "../state/stackExport.ts";
+import { pulumi, replace } from "../state/pulumi.ts";
+import { type Resource, readExport, scriptNameOf, urnsOf } from "../state/stackExport.ts";
 import { stepOn } from "./step.ts";
 import type { FoundSwarm, NodeState } from "./swarmNodes.ts";
 
 const NODE = new URL("../../components/swarm-cluster/node.sh", import.meta.url);
 /** Time limit of a verb of that script on a host of usual speed. */
 const NODE_MS = 240_000;
-const LEAVE_MS = 60_000;
+/** Time for a node to leave, or to become a manager. */
+const ROLE_MS = 60_000;
 
 /** The steps after which Pulumi can give each node of a swarm its place again, and {@link isHeld} if it must not be recreated. */
 export function lossSteps(environment: string, swarm: FoundSwarm | undefined): Finding[] {
   if (!swarm) return [];
-  const { managers, states, hasQuorum, off } = swarm;
+  const { managers, states, hasQuorum, off, demoted } = swarm;
   const all = [...states.keys()];
   const are = (names: readonly string[], ...wanted: NodeState[]) =>
     names.filter((name) => wanted.includes(states.get(name) ?? "silent"));
@@ -34,8 +34,6 @@ export function lossSteps(environment: string, swarm: FoundSwarm | undefined): F
   const excluded = hasQuorum ? are(all, "excluded") : [];
   const [first = ""] = managers;
   const rejoins = survivor !== "" && [...lost, ...excluded].includes(first);
-  const out = [...are(all, "left"), ...excluded, ...(goesAlone ? others : [])];
-  const left = out.filter((name) => !(rejoins && name === first));
   const holders =
     hasQuorum || goesAlone ? are(managers, "apart") : are(managers, "there", "apart", "excluded", "silent");
   return [
@@ -47,11 +45,11 @@ export function lossSteps(environment: string, swarm: FoundSwarm | undefined): F
         "services and networks are kept, and the others join again",
       repair: () => goOnAlone(environment, survivor, others),
     }),
-    ...stepOn(off, {
+    ...stepOn(rejoins && off.includes(first) ? [first] : [], {
       id: "node-stopped",
-      what: `practice nodes that do not run: ${off.join(", ")}`,
-      fix: "npx pulumi up --target starts them again, with their data if that is left",
-      repair: () => recreate(environment, off),
+      what: `the practice node ${first} is gone`,
+      fix: "npx pulumi up --target creates it again",
+      repair: () => recreate(environment, first),
     }),
     ...stepOn(excluded, {
       id: "node-excluded",
@@ -65,11 +63,17 @@ export function lossSteps(environment: string, swarm: FoundSwarm | undefined): F
       fix: `${first} joins the swarm again through another manager`,
       repair: () => rejoin(environment, first),
     }),
-    ...stepOn(left, {
-      id: "node-left",
-      what: `nodes whose engines are not in the swarm any more: ${left.join(", ")}`,
-      fix: "npx pulumi up runs their scripts again, which makes them join with the current token",
-      repair: () => joinAgain(environment, left),
+    ...stepOn(demoted.includes(first) ? [first] : [], {
+      id: "first-manager-demoted",
+      what: `${first}, which gives the other nodes their roles, is no manager`,
+      fix: "docker node promote on another manager",
+      repair: () => promote(environment, first),
+    }),
+    ...stepOn(survivor === "" && holders.length === 0 ? are([first], "left") : [], {
+      id: "swarm-lost",
+      what: "all managers have left the swarm, and its data is gone",
+      fix: "npx pulumi up --replace creates a new swarm, with the lab's networks and services; volumes are kept",
+      repair: async () => replace(environment, urnsOf(nodeScriptsOf(first, (await readExport(environment)).resources))),
     }),
     ...stepOn(holders, {
       id: "swarm-held",
@@ -94,51 +98,44 @@ async function goOnAlone(environment: string, survivor: string, others: readonly
 
 async function leave(environment: string, names: readonly string[]): Promise<void> {
   const sessions = hostSessions((await readOutputs(environment)).hosts);
-  for (const name of names) await sessions(name).run(["docker", "swarm", "leave", "--force"], LEAVE_MS);
+  for (const name of names) await sessions(name).run(["docker", "swarm", "leave", "--force"], ROLE_MS);
 }
 
-async function recreate(environment: string, names: readonly string[]): Promise<void> {
-  const { resources } = await readExport(environment);
-  const targets = resources.filter(({ urn }) => urn.includes("PracticeNodes$")).flatMap(({ urn }) => ["--target", urn]);
-  if ((await pulumi(environment, ["up", "--refresh", ...targets])) === 0) return;
-  throw new LabError(
-    `${names.join(", ")} could not be recreated; fix the errors above, then npx lab recover ${environment}`,
-  );
+async function recreate(environment: string, name: string): Promise<void> {
+  if ((await pulumi(environment, ["up", "--refresh", "--target", "**PracticeNodes$**"])) === 0) return;
+  throw new LabError(`${name} could not be recreated; fix the errors above, then npx lab recover ${environment}`);
+}
+
+/** Runs a command on the first of the other managers on which it succeeds. */
+async function onOtherManager(environment: string, outputs: Outputs, first: string, command: readonly string[]) {
+  const sessions = hostSessions(outputs.hosts);
+  const managers = outputs.checks.flatMap((check) => (check.kind === "swarmNodes" ? managersOf(check) : []));
+  for (const manager of managers.filter((name) => name !== first)) {
+    const printed = await sessions(manager).attempt(command);
+    if (printed !== undefined) return { manager, printed };
+  }
+  throw new LabError(`no other manager answers for ${first}; start them, then npx lab recover ${environment}`);
 }
 
 /** The token, with which it joins as a manager, is never in an argument. */
 async function rejoin(environment: string, first: string): Promise<void> {
   const outputs = await readOutputs(environment);
-  const sessions = hostSessions(outputs.hosts);
-  const others = outputs.checks.flatMap((check) => (check.kind === "swarmNodes" ? managersOf(check) : []));
-  for (const through of others.filter((name) => name !== first)) {
-    const TOKEN = await sessions(through).attempt(["docker", "swarm", "join-token", "--quiet", "manager"]);
-    if (TOKEN === undefined) continue;
-    await onNode(outputs, first, "rejoin", {
-      TOKEN,
-      JOIN: lanAddress(outputs, through),
-      OWNER: markOf(environment),
-    });
-    await joinAgain(environment, []);
-    return;
-  }
-  throw new LabError(`no manager lets ${first} into the swarm; start the others, then npx lab recover ${environment}`);
+  const token = ["docker", "swarm", "join-token", "--quiet", "manager"];
+  const { manager, printed: TOKEN } = await onOtherManager(environment, outputs, first, token);
+  await onNode(outputs, first, "rejoin", { TOKEN, JOIN: lanAddress(outputs, manager), OWNER: markOf(environment) });
 }
 
-/** The script of the first manager prints its id and the token with which the others join: both may be other ones than before. */
-async function joinAgain(environment: string, names: readonly string[]): Promise<void> {
+async function promote(environment: string, first: string): Promise<void> {
   const outputs = await readOutputs(environment);
-  const { resources } = await readExport(environment);
-  const first = outputs.checks.flatMap((check) => (check.kind === "swarmNodes" ? check.on : []));
-  await rerun(
-    environment,
-    [...new Set([...first, ...names])].flatMap((name) => nodeScriptOf(name, resources)?.urn ?? []),
-  );
+  const session = hostSessions(outputs.hosts)(first);
+  const id = await session.run(["docker", "info", "--format", "{{.Swarm.NodeID}}"]);
+  await onOtherManager(environment, outputs, first, ["docker", "node", "promote", id]);
+  await session.run(["sh", "-c", "until docker node ls --quiet; do sleep 0.5; done"], ROLE_MS);
 }
 
 /** The script that makes a host a node of the swarm, in a state. */
-const nodeScriptOf = (name: string, resources: readonly Resource[]): Resource | undefined =>
-  resources.find((each) => each.urn.includes("SwarmCluster$command:") && scriptNameOf(each) === `swarm-${name}`);
+const nodeScriptsOf = (name: string, resources: readonly Resource[]): Resource[] =>
+  resources.filter((each) => each.urn.includes("SwarmCluster$command:") && scriptNameOf(each) === `swarm-${name}`);
 
 /** The address at which other hosts reach a host. */
 const lanAddress = ({ topology }: Outputs, name: string): string =>

@@ -1,12 +1,10 @@
 import { contextOf, environmentHost } from "../findings/context.ts";
 import { membersOf } from "../findings/host.ts";
 import { etcdRoom, roomProblems } from "../observe/etcd/room.ts";
-import { etcdHealthy, etcdStopped } from "../observe/etcd.ts";
+import { etcdHealthy } from "../observe/etcd.ts";
 import { type Finding, problem } from "../observe/finding.ts";
-import type { HostSession } from "../observe/session.ts";
 import type { Outputs } from "../state/outputs.ts";
 import { replace } from "../state/pulumi.ts";
-import { rerun } from "../state/rerun.ts";
 import { type Resource, readExport, scriptNameOf } from "../state/stackExport.ts";
 import { stepOn } from "./step.ts";
 
@@ -16,34 +14,28 @@ export function memberSessions(environment: string, outputs: Outputs) {
   return membersOf(context).map((each) => ({ ...each, session: environmentHost(context, each.on).session }));
 }
 
-/** Starts members that do not run although their data is whole. Their script knows how, with systemd and without. */
-export async function stoppedMemberSteps(environment: string, outputs: Outputs): Promise<Finding[]> {
-  const looks = memberSessions(environment, outputs).map(async ({ name, client, session }) => {
-    const room = (await etcdStopped(session)) && (await etcdRoom(session, name, [client]));
-    return room && roomProblems(room).length === 0 ? [name] : [];
-  });
-  const stopped = (await Promise.all(looks)).flat();
-  return stepOn(stopped, {
-    id: "member-stopped",
-    what: `etcd does not run on ${stopped.join(", ")}`,
-    fix: "starts it with its data",
-    repair: async () => rerun(environment, await scriptsOf(environment, stopped)),
-  });
-}
-
 /**
- * Replaces the members that a cluster with a quorum works without: their data is lost or damaged. Each leaves the cluster and joins it
- * again with an empty folder, and the others send it their data.
+ * Replaces members whose data is damaged, while the others have a quorum. Each joins its cluster again with an empty folder. That deletes
+ * its data, so etcd's own complaint about it must be there: a member that only does not answer is left alone.
  */
-export async function lostMemberSteps(environment: string, outputs: Outputs): Promise<Finding[]> {
-  const members = memberSessions(environment, outputs);
-  const states = await Promise.all(members.map(({ session }) => stateOf(session)));
-  const lost = members.flatMap(({ name }, index) => (states[index] === "lost" ? [name] : []));
-  return stepOn(states.includes("healthy") ? lost : [], {
+export async function damagedMemberSteps(
+  environment: string,
+  members: ReturnType<typeof memberSessions>,
+): Promise<Finding[]> {
+  const looks = members.map(async ({ name, client, session }) => {
+    if (await etcdHealthy(session)) return "healthy";
+    const room = await etcdRoom(session, name, [client]);
+    // A full disk causes complaints, too.
+    const ids = room && !room.gone ? roomProblems(room).map(({ id }) => id) : [];
+    return ids.join() === "etcd-replace" ? "damaged" : "other";
+  });
+  const states = await Promise.all(looks);
+  const damaged = members.flatMap(({ name }, index) => (states[index] === "damaged" ? [name] : []));
+  return stepOn(states.includes("healthy") ? damaged : [], {
     id: "member-lost",
-    what: `the etcd cluster has a quorum without ${lost.join(", ")}`,
-    fix: "replaces these members",
-    repair: async () => replace(environment, await scriptsOf(environment, lost)),
+    what: `etcd does not start with its data on ${damaged.join(", ")}, and the cluster has a quorum without that`,
+    fix: "deletes that data; the other members send theirs",
+    repair: async () => replace(environment, await scriptsOf(environment, damaged)),
   });
 }
 
@@ -54,10 +46,6 @@ export async function lostQuorum(environment: string, outputs: Outputs): Promise
   const fix = `npx lab explain ${environment} 9.3 tells why; after a loss of data, npx lab restore ${environment}`;
   return problem("etcd-quorum", "the lab overlay is not recreated, because etcd has no quorum", fix);
 }
-
-/** Of a host that does not answer nothing is known: it may be off, or have another address, with all of its data. */
-const stateOf = async (session: HostSession): Promise<"healthy" | "lost" | "unseen"> =>
-  (await etcdHealthy(session)) ? "healthy" : (await session.read(["true"])) === undefined ? "unseen" : "lost";
 
 async function scriptsOf(environment: string, names: readonly string[]): Promise<string[]> {
   const { resources } = await readExport(environment);

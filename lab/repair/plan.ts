@@ -15,9 +15,8 @@ import { readLocks } from "../state/locks.ts";
 import { lostState, notUp } from "../state/lost.ts";
 import { markOf } from "../state/ours.ts";
 import { type Outputs, readOutputs } from "../state/outputs.ts";
-import { pulumi } from "../state/pulumi.ts";
 import { NO_STACK, readExport } from "../state/stackExport.ts";
-import { detachedSteps } from "./detached.ts";
+import { up } from "../state/up.ts";
 import { endpointSteps } from "./endpoints.ts";
 import { crowdedSteps } from "./etcd.ts";
 import { deadRunSteps, lostStep, moveStep, refreshStep } from "./interrupted.ts";
@@ -25,10 +24,9 @@ import { unrecordedSteps } from "./leftovers.ts";
 import { refuseLive } from "./locks.ts";
 import { machineSteps } from "./machines.ts";
 import { isHeld, lossSteps } from "./managers.ts";
-import { stoppedMemberSteps } from "./members.ts";
+import { damagedMemberSteps, memberSessions } from "./members.ts";
 import { restartSteps } from "./restarts.ts";
 import { step } from "./step.ts";
-import { swarmSteps } from "./swarm.ts";
 import { findSwarm } from "./swarmNodes.ts";
 
 /** What is wrong with an environment. */
@@ -54,7 +52,7 @@ export async function planFor(environment: string, moves = false, afterDrill = f
   refuseLive(environment, locks, all, url);
   const deadRun = deadRunSteps(orphans(all, { checkout: PROJECT, backendUrl: url }), locks);
   const unseen = (...steps: readonly Finding[]): Plan => ({
-    steps: [...deadRun, ...steps, ...updateSteps(environment, UNKNOWN, true)],
+    steps: [...deadRun, ...steps, ...updateSteps(environment, UNKNOWN)],
     ...{ first: [], foreign: [], checks: 0 },
   });
 
@@ -95,7 +93,7 @@ export async function planFor(environment: string, moves = false, afterDrill = f
   const isOff = machines.some(({ state }) => state !== "unsupervised");
   const results = isOff || !outputs ? [] : await verify(outputs);
   const failed = results.filter(({ passed }) => !passed);
-  const findings = outputs && failed.length > 0 ? await damageSteps(environment, outputs, failed) : [];
+  const findings = outputs && failed.length > 0 ? await damageSteps(environment, outputs) : [];
   const damage = findings.filter((each) => !isHeld(each));
   const mayLack = pending.length === 0 && (failed.length > 0 || !outputs);
   const unrecorded = mayLack ? await unrecordedSteps(environment, resources, outputs?.topology) : [];
@@ -104,25 +102,20 @@ export async function planFor(environment: string, moves = false, afterDrill = f
   const isWell = repairs.length === 0 && results.length > 0 && failed.length === 0;
   const found = results.length === 0 ? UNKNOWN : failedIn(results, failed);
   return {
-    steps:
-      isWell || first.length > 0
-        ? []
-        : [...repairs, ...updateSteps(environment, found, halfDone.length > 0, findings.find(isHeld))],
+    steps: isWell || first.length > 0 ? [] : [...repairs, ...updateSteps(environment, found, findings.find(isHeld))],
     first,
     foreign: outputs ? await foreigners(environment, outputs, results) : [],
     checks: results.length,
   };
 }
 
-/** Repairs of what Pulumi does not see or cannot change. */
-const damageSteps = async (environment: string, outputs: Outputs, failed: readonly Result[]): Promise<Finding[]> => [
-  ...(await stoppedMemberSteps(environment, outputs)),
+/** Repairs that `pulumi up` cannot make, or must not without consent. */
+export const damageSteps = async (environment: string, outputs: Outputs): Promise<Finding[]> => [
+  ...(await damagedMemberSteps(environment, memberSessions(environment, outputs))),
   ...(await restartSteps(environment, outputs)),
   ...(await crowdedSteps(environment, outputs)),
   ...(await endpointSteps(outputs)),
   ...lossSteps(environment, await findSwarm(environment, outputs)),
-  ...swarmSteps(environment, failed),
-  ...(await detachedSteps(environment, outputs)),
 ];
 
 async function faultyMachines(environment: string, { topology }: Outputs): Promise<HostMachine[]> {
@@ -135,35 +128,25 @@ async function faultyMachines(environment: string, { topology }: Outputs): Promi
 const UNKNOWN = "checks cannot run yet";
 
 /** The last steps of every plan. The last one only says what recover.ts does, since the one before shows which labs still fail. */
-const updateSteps = (environment: string, what: string, isRefreshed: boolean, held?: Finding): Finding[] => [
+const updateSteps = (environment: string, what: string, held?: Finding): Finding[] => [
   step({
     id: "checks",
     what,
-    fix:
-      `npx pulumi up${isRefreshed ? "" : " --refresh"} recreates what was stopped, removed or changed by hand, as far ` +
-      "as Pulumi sees it, and lab verify runs all checks",
-    repair: () => up(environment, isRefreshed),
+    fix: "npx pulumi up --refresh repairs what was stopped, removed or changed, and lab verify runs all checks",
+    repair: () => update(environment),
   }),
   step({
     id: held?.id ?? "unseen-changes",
-    what: "changes that Pulumi does not see, if checks still fail",
+    what: "changes inside of containers and networks, if checks still fail",
     fix:
-      "npx pulumi up --replace recreates lost etcd members if the others have a quorum, then containers of the labs, then all of these; " +
+      "npx pulumi up --replace recreates the containers of their labs, then all of these labs; " +
       (held ? `${held.what}: ${held.fix}` : "volumes, practice nodes, etcd and the swarm are kept with their data"),
   }),
 ];
 
-/**
- * A removed host makes a refresh fail, but Pulumi then knows that it is missing and an `up` without refresh recreates it.
- * A host that starts too slowly is ready at the second try. The state still lists what was on the removed host, until a
- * refresh asks the new one.
- */
-async function up(environment: string, isRefreshed: boolean): Promise<void> {
-  if (!isRefreshed && (await pulumi(environment, ["up", "--refresh"])) === 0) return;
-  for (let tries = 0; tries < 2; tries += 1) {
-    if ((await pulumi(environment, ["up"])) === 0) break;
-  }
-  if (!isRefreshed) await pulumi(environment, ["up", "--refresh"]);
+/** A host that starts slowly is ready at the second try. */
+export async function update(environment: string): Promise<void> {
+  if ((await up(environment)) !== 0) await up(environment);
 }
 
 const failedIn = (results: readonly Result[], failed: readonly Result[]): string =>

@@ -29,17 +29,6 @@ export const isRemade = ({ urn, type, custom }: Resource): boolean =>
 export const remade = (labs: readonly string[], resources: readonly Resource[]): Resource[] =>
   ownedBy(labs, resources).filter(isRemade);
 
-/**
- * Runs the scripts of labs again: a refresh does not see what became of a network namespace or a linked container. Returns whether it
- * ran some.
- */
-export async function runScripts(environment: string, labs: readonly string[]): Promise<boolean> {
-  if (labs.length === 0) return false;
-  const { resources } = await readExport(environment);
-  const scripts = remade(labs, resources).filter(({ type }) => type.startsWith("command:"));
-  return scripts.length > 0 && (await replace(environment, urnsOf(scripts))) === 0;
-}
-
 /** Containers, with which their connections are made anew; or everything that can be recreated. */
 export type Extent = "containers" | "everything";
 

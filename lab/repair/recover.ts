@@ -6,10 +6,9 @@ import { verifyInSight } from "../cli/progress.ts";
 import { foreigners } from "../findings/foreign.ts";
 import type { Finding } from "../observe/finding.ts";
 import { type Outputs, readOutputs } from "../state/outputs.ts";
-import { detachedSteps } from "./detached.ts";
 import { isHeld, lossSteps } from "./managers.ts";
-import { lostMemberSteps, lostQuorum, stoppedMemberSteps } from "./members.ts";
-import { isAcrossHosts, labsOf } from "./plan.ts";
+import { lostQuorum } from "./members.ts";
+import { damageSteps, isAcrossHosts, labsOf, update } from "./plan.ts";
 import { hasNodes, rebuild, renewNodes } from "./rebuild.ts";
 import { findSwarm } from "./swarmNodes.ts";
 
@@ -17,18 +16,6 @@ import { findSwarm } from "./swarmNodes.ts";
 const AGAIN_MS = 10_000;
 /** How long checks may fail before their lab is recreated, in ms; across hosts, until tasks run again. */
 const PATIENCE_MS = { here: 10_000, acrossHosts: 90_000 };
-
-/**
- * Repairs of what shows only after the steps of a plan, or is caused by one: a swarm without a quorum is never recreated while a manager
- * has its data, and a node that joins its swarm again has left it before, which takes its containers off the networks.
- */
-const LATER: readonly ((environment: string, outputs: Outputs) => Promise<readonly Finding[]>)[] = [
-  stoppedMemberSteps,
-  lostMemberSteps,
-  async (environment, outputs) =>
-    lossSteps(environment, await findSwarm(environment, outputs)).filter((each) => !isHeld(each)),
-  detachedSteps,
-];
 
 /** What a round of checks found. */
 interface Round {
@@ -63,9 +50,16 @@ export async function recover(environment: string, steps: readonly Finding[], ne
     await repair?.();
     last = await prove(environment);
   };
-  for (const stepsFor of LATER) {
-    if (hasPassed(last)) return end();
-    for (const step of await stepsFor(environment, last.outputs)) await mend(step);
+  // Some faults show only now that the hosts run.
+  const later = hasPassed(last) ? [] : await damageSteps(environment, last.outputs);
+  const repairs = later.filter(({ repair }) => repair);
+  for (const { what, fix, repair } of repairs) {
+    console.log(`\n${number}${what}: ${fix}`);
+    await repair?.();
+  }
+  if (repairs.length > 0 || (steps.length === 0 && !hasPassed(last))) {
+    await update(environment);
+    last = await prove(environment);
   }
   if (!hasPassed(last)) last = await settled(last);
   if (hasPassed(last)) return end();

@@ -23,6 +23,8 @@ export interface FoundSwarm {
   readonly hasQuorum: boolean;
   /** Practice nodes whose containers do not run. */
   readonly off: readonly string[];
+  /** Managers of the settings that the swarm has as workers. */
+  readonly demoted: readonly string[];
 }
 
 /** How long a leader may answer without the others, on a host of usual speed, and the time between two looks. */
@@ -46,7 +48,10 @@ export async function findSwarm(environment: string, outputs: Outputs): Promise<
   const off = running ? names.filter((name) => isOff(context, name, running)) : [];
   const hasQuorum =
     nodes !== undefined && !(losesQuorum(nodes, found) && (await isLeaderless(ask, slowest(outputs.hosts))));
-  return { managers, states, hasQuorum, off };
+  const demoted = managers.filter((name) =>
+    nodes?.some(({ id, role }) => id === found.get(name)?.nodeId && role === "worker"),
+  );
+  return { managers, states, hasQuorum, off, demoted };
 }
 
 /** What was found on the host of a node. */

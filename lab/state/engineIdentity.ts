@@ -5,12 +5,10 @@ import { attempt, errorTail, run } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
 import { type Finding, problem } from "../observe/finding.ts";
 import { engineAnswers } from "../observe/sessions.ts";
-import { upgradeState } from "./firstRelease.ts";
 import { endDrill } from "./journal.ts";
 import { labelledObjects } from "./labelled.ts";
 import { stateProblem } from "./lost.ts";
 import { markOf } from "./ours.ts";
-import { rejoinNetworks } from "./rejoin.ts";
 import { isMade, type Resource, recordedResources, type StackOptions } from "./stackExport.ts";
 
 const SCRIPT = new URL("../../components/engine-identity/identity.sh", import.meta.url);
@@ -88,12 +86,12 @@ export async function requireEngine(environment: string): Promise<void> {
 }
 
 /** Commands that run the program. */
-export const UPDATES = ["up", "update", "watch"];
+const UPDATES = ["up", "update", "watch"];
 const DESTROYS = ["destroy", "down", "dn"];
 
 /**
  * Refuses a `pulumi` command that would change objects of another engine or another state, or replace those of a renamed
- * stack. A destroy after a rename removes what the state knows. Before an `up`, containers leave networks that are gone.
+ * stack. A destroy after a rename removes what the state knows.
  */
 export async function prepareFor(command: string, options: StackOptions): Promise<void> {
   const resources = await recordedResources(options);
@@ -108,7 +106,4 @@ export async function prepareFor(command: string, options: StackOptions): Promis
   const found = await engineProblem(environment, resources, updates ? "check" : "same_engine");
   if (found) throw refused(found);
   if (updates || DESTROYS.includes(command)) await endDrill(environment);
-  if (!updates) return;
-  await upgradeState(environment, resources, options);
-  await rejoinNetworks(environment);
 }

@@ -91,15 +91,6 @@ export interface StackOptions {
 const selecting = ({ stack, cwd }: StackOptions): string[] =>
   Object.entries({ stack, cwd }).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value]));
 
-/**
- * Replaces the state of a stack by what `edit` makes of its export; secrets stay encrypted.
- */
-export async function editState(options: StackOptions, edit: (exported: string) => unknown): Promise<void> {
-  const stack = (verb: string, input?: string) =>
-    run("pulumi", ["stack", verb, ...selecting(options), "--non-interactive"], input === undefined ? {} : { input });
-  await stack("import", JSON.stringify(edit(await stack("export"))));
-}
-
 /** Pulumi's error for a stack that was never created, or was removed; or for a command that names none. */
 export const NO_STACK = /no stack (named|selected)/;
 

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { upgraded } from "../../lab/state/firstRelease.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { run } from "../../toolchain/run.ts";
 import { RELEASES } from "../support/released/releases.ts";
@@ -36,8 +35,7 @@ for (const { commit } of RELEASES) {
       // In the checkout, `stack init` would write a settings file.
       writeFileSync(join(backend, "Pulumi.yaml"), "name: dockernet\nruntime: nodejs\n");
       await pulumi(["stack", "init", "--cwd", backend]);
-      // As `npx pulumi up` does before it updates a state.
-      await pulumi(["stack", "import", "--cwd", backend], JSON.stringify(upgraded(JSON.parse(state))));
+      await pulumi(["stack", "import", "--cwd", backend], state);
       const file = join(backend, "settings.yaml");
       writeFileSync(file, settings);
       ({ steps, diagnostics = [] } = JSON.parse(

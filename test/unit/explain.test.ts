@@ -9,8 +9,10 @@ import { namespaceFaults } from "../../lab/findings/namespace.ts";
 import { networkFaults } from "../../lab/findings/network.ts";
 import { inspectCode } from "../../lab/inspect/inspect.ts";
 import { problem } from "../../lab/observe/finding.ts";
+import { observe } from "../../lab/observe/observe.ts";
 import { ProbeError } from "../../lab/observe/probeError.ts";
 import { openSession, type Runner } from "../../lab/observe/sessions.ts";
+import { damagedMemberSteps } from "../../lab/repair/members.ts";
 import type { Topology } from "../../stacks/topology/topology.ts";
 
 describe("the state's description of an object", () => {
@@ -96,6 +98,13 @@ describe("an object that cannot be inspected", () => {
       [1, 1, 1],
     );
   });
+  it("throws for each part, and so is never empty", async () => {
+    const seen = observe(openSession("node", () => Promise.reject(new Error("no answer"))));
+    const { containers, networks, interfaces, namespaces, firewall } = seen;
+    const inside = [() => seen.inside("x"), () => seen.inside({ name: "x", pid: 1 } as never)];
+    const parts = [containers, networks, interfaces, namespaces, firewall, () => seen.overlay({ id: "a" } as never)];
+    for (const part of [...parts, ...inside]) await assert.rejects(part(), ProbeError);
+  });
   it("is reported in one sentence by every command", () => assert.ok(new ProbeError("") instanceof LabError));
   it("has its faults with their fixes in the JSON, in addition to the text", () => {
     const told = explanation([problem("interface-down", "lo is down", "ip link set lo up")], "test1 is a namespace");
@@ -143,9 +152,29 @@ describe("an etcd member that does not run", () => {
     return (await memberFaults(context, host)).map((fault) => fault.fix);
   };
 
+  it("loses its data to recover only if etcd complains of it, and the others have a quorum", async () => {
+    const healthy = '{"action":"get"}';
+    const planned = async (...answers: (string | undefined)[]) => {
+      const members = answers.map((said, index) => {
+        const session = openSession("a", async (command) => {
+          const isRoom = command.some((word) => word.endsWith("\nroom"));
+          if (command[0] === "true") return "";
+          if (said === undefined || isRoom === (said === healthy)) throw new Error("no answer");
+          return said;
+        });
+        return { name: names[index] ?? "", on: undefined, client: "", peer: "", session };
+      });
+      return (await damagedMemberSteps("mine", members)).map(({ on }) => on);
+    };
+    assert.deepEqual(await planned(healthy, healthy, "complaint crc mismatch"), ["c"]);
+    for (const said of [undefined, "complaint ", "database 1", "free 0\ncomplaint corrupt"]) {
+      assert.deepEqual(await planned(healthy, healthy, said), []);
+    }
+    assert.deepEqual(await planned(undefined, undefined, "complaint crc mismatch"), []);
+  });
   it("is to be started if it has its data", async () => {
     assert.deepEqual(await fix(["b", "c"], ""), ["on a: systemctl start dockernet-etcd-a"]);
-    assert.deepEqual(await fix(["b", "c"], "", ["pidof"]), ["npx lab recover mine"]);
+    assert.deepEqual(await fix(["b", "c"], "", ["pidof"]), ["npx pulumi up -s mine --refresh"]);
   });
   it("is not to be started if its host could not list its processes", async () => {
     assert.deepEqual((await fix(["b", "c"], "", ["systemctl"])).filter(Boolean), []);

@@ -69,16 +69,16 @@ describe("virtual machines of this host", () => {
     const fixes = (["running", "stopped", "damaged"] as const).map(
       (state) => judgeMachines([machine(state)], "x")[0]?.fix,
     );
-    assert.match(fixes.join("\n"), /^\nnpx lab recover x\b.* its disk\nnpx lab recover x\b.* empty disk$/);
+    assert.match(fixes.join("\n"), /^\nnpx pulumi up -s x\b.* its disk\nnpx lab recover x\b.* empty disk$/);
     assert.equal(judgeMachines(undefined, "x")[0]?.level, "skipped");
     assert.deepEqual(judgeMachines([], "x"), []);
   });
 
-  it("are started again by recover with their disks, and replaced only where the disk is lost", () => {
+  it("are replaced by recover only where the disk is lost", () => {
     const does = (...machines: HostMachine[]) => machineSteps("x", machines).map((step) => step.id);
     assert.deepEqual(does(), []);
-    assert.deepEqual(does(machine("stopped"), machine("disconnected")), ["machine-stopped"]);
-    assert.deepEqual(does(machine("damaged"), machine("stopped")), ["machine-stopped", "machine-lost"]);
+    assert.deepEqual(does(machine("stopped"), machine("disconnected")), []);
+    assert.deepEqual(does(machine("damaged"), machine("stopped")), ["machine-lost"]);
   });
 
   it("are one resource, on which everything on them depends", () => {

@@ -99,24 +99,18 @@ describe("the checks of Swarm mode", () => {
     Status: { State, Err, Message: State },
   });
   const serviceCheck = { ...common, kind: "swarmService" as const, on: "a", service: "web", expect: ["a", "b"] };
-  /** Tasks, what the check says of them, and what it tells a repair. */
-  for (const [what, tasks, expected, ...found] of [
+  /** Tasks, and what the check says of them. */
+  for (const [what, tasks, expected] of [
     ["one task on each host", [task("b"), task("a")], "passed 2 of 2 run, on a, b"],
-    ["a task that is missing", [task("a")], "FAILED 1 of 2 run, on a", "other-tasks"],
-    ["two on one host", [task("a"), task("a")], "FAILED 2 of 2 run, on a, a", "other-tasks"],
-    ["one too many", [task("a"), task("b"), task("b")], "FAILED 3 of 2 run, on a, b, b", "other-tasks"],
+    ["a task that is missing", [task("a")], "FAILED 1 of 2 run, on a"],
+    ["two on one host", [task("a"), task("a")], "FAILED 2 of 2 run, on a, a"],
+    ["one too many", [task("a"), task("b"), task("b")], "FAILED 3 of 2 run, on a, b, b"],
     [
       "a task that waits",
       [task("a"), task("", "pending", "no suitable node")],
       "FAILED 1 of 2 run, on a; pending|no suitable node|",
-      ...["other-tasks", "task-on-its-way "],
     ],
-    [
-      "a task that starts",
-      [task("a"), task("b", "starting")],
-      "FAILED 1 of 2 run, on a; starting on b (starting)",
-      ...["other-tasks", "task-on-its-way b"],
-    ],
+    ["a task that starts", [task("a"), task("b", "starting")], "FAILED 1 of 2 run, on a; starting on b (starting)"],
     [
       "a task that replaces one that failed, and another one",
       [
@@ -126,7 +120,6 @@ describe("the checks of Swarm mode", () => {
         { ...task("b", "failed", "exit (1)"), DesiredState: "shutdown", CreatedAt: "1" },
       ],
       "FAILED 1 of 2 run, on a; ready on b |No such image|",
-      ...["other-tasks", "no-image b"],
     ],
     [
       "a task that failed a moment ago, and one of before",
@@ -137,16 +130,10 @@ describe("the checks of Swarm mode", () => {
         { ...task("a", "failed", "exit (1)"), Slot: 1, DesiredState: "shutdown", CreatedAt: "1" },
       ],
       "FAILED 1 of 2 run, on a; failed on b (disk full)",
-      "other-tasks",
     ],
-    ["no service", undefined, "FAILED |no service web", "no-service"],
+    ["no service", undefined, "FAILED |no service web"],
   ] as const) {
-    it(`of a service: ${what}`, async () => {
-      const probe = () => swarmService.probe(serviceCheck, session(BOTH, tasks));
-      await ends(probe(), expected);
-      const ids = (await probe()).found?.map((each) => ("on" in each ? `${each.id} ${each.on ?? ""}` : each.id));
-      assert.deepEqual(ids ?? [], found);
-    });
+    it(`of a service: ${what}`, () => ends(swarmService.probe(serviceCheck, session(BOTH, tasks)), expected));
   }
 
   it("of a service: a task that is forgotten meanwhile is gone, and a failed look says nothing", async () => {

@@ -24,11 +24,7 @@ export default checkKind("swarmNetwork", fields, {
   how: "a manager is asked for the network: its scope must be the swarm, and its block and settings those of the lab",
   mayBe: "a network that was removed by hand, or made again with other settings",
   async probe({ on, network, expect }, sessions) {
-    const none: ProbeResult = {
-      passed: false,
-      actual: `there is no network ${network}`,
-      found: [{ id: "no-network" }],
-    };
+    const none: ProbeResult = { passed: false, actual: `there is no network ${network}` };
     const { ok, text } = await sessions(on).say(["docker", "network", "inspect", network]);
     if (!ok && /no such network|not found/i.test(text)) {
       // An engine that is cut off from the managers says the same; then this throws.

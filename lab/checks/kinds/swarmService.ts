@@ -1,6 +1,5 @@
 import * as z from "zod";
-import { NO_IMAGE, type SwarmTask, swarmNodes, swarmTasks } from "../../observe/swarm.ts";
-import type { Found } from "../from.ts";
+import { swarmNodes, swarmTasks } from "../../observe/swarm.ts";
 import { checkKind } from "../kind.ts";
 import { container, host } from "../participants.ts";
 
@@ -12,9 +11,6 @@ const fields = {
   expect: z.array(z.string()),
 };
 
-/** The states of a task before it runs (docs.docker.com, How swarm mode works, task states). */
-const ON_ITS_WAY = ["new", "pending", "assigned", "accepted", "preparing", "ready", "starting"];
-
 export default checkKind("swarmService", fields, {
   how: "a manager is asked for the tasks of the service: one must run on each of the hosts, and none elsewhere",
   mayBe:
@@ -23,7 +19,7 @@ export default checkKind("swarmService", fields, {
   async probe({ on, service, expect }, sessions) {
     const session = sessions(on);
     const tasks = await swarmTasks(session, service);
-    if (!tasks) return { passed: false, actual: `there is no service ${service}`, found: [{ id: "no-service" }] };
+    if (!tasks) return { passed: false, actual: `there is no service ${service}` };
     const names = new Map((await swarmNodes(session)).map(({ id, name }) => [id, name]));
     const running = tasks
       .filter(({ state }) => state === "running")
@@ -34,12 +30,6 @@ export default checkKind("swarmService", fields, {
     const waiting = others.map(({ on, state, problem }) => `${state} on ${on ?? "no node"} (${problem})`);
     const passed = waiting.length === 0 && JSON.stringify(running.sort()) === JSON.stringify([...expect].sort());
     const run = `${running.length} of ${expect.length} run${running.length > 0 ? `, on ${running.join(", ")}` : ""}`;
-    const found = passed ? [] : [{ id: "other-tasks" }, ...others.flatMap(foundOf)];
-    return { passed, actual: [run, ...waiting].join("; "), found };
+    return { passed, actual: [run, ...waiting].join("; ") };
   },
 });
-
-function foundOf({ on, state, problem }: Pick<SwarmTask, "state" | "problem"> & { on: string | undefined }): Found[] {
-  if (NO_IMAGE.test(problem) && on !== undefined) return [{ id: "no-image", on }];
-  return ON_ITS_WAY.includes(state) ? [{ id: "task-on-its-way", on }] : [];
-}

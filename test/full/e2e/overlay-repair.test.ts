@@ -102,6 +102,13 @@ describe("an environment with the overlay lab that breaks", function () {
     await unchanged(lab, { refresh: true });
   });
 
+  it("is repaired by npm start after one node was stopped and the other one removed", async () => {
+    await run("docker", ["stop", node(lab, 0)]);
+    await run("docker", ["rm", "--force", node(lab, 1)]);
+    await start();
+    assert.equal(await etcdctl(1, "get", "--print-value-only", "kept"), "yes");
+  });
+
   it("starts the containers again that ran when the engine is restarted after an up, and no other", async () => {
     const create = "docker run --detach --restart unless-stopped --network none";
     const script = `image=$(docker inspect --format '{{.Image}}' test13)

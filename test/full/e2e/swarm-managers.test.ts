@@ -135,7 +135,7 @@ describe("the managers of a swarm on three practice nodes", function () {
     assert.equal(await on(1, "docker", "info", "--format", "{{.Swarm.LocalNodeState}}"), "error");
     settle(2);
     await assert.rejects(lab.stack.up(), /docker swarm ca --rotate/);
-    const harmful = ["majority-lost", "first-manager-left", "node-left", "node-excluded", "swarm-parts"];
+    const harmful = ["majority-lost", "first-manager-left", "swarm-lost", "node-excluded"];
     const steps = await planned(lab);
     assert.deepEqual([steps.filter((id) => harmful.includes(id)), steps.at(-1)], [[], "swarm-held"]);
     const since = Number(await on(1, "date", "+%s"));

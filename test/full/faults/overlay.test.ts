@@ -32,7 +32,7 @@ survives(
       title: "the data of a member of etcd is lost",
       cause: (lab) => changed(lab, 2, `rm -r ${data(2)}/member`),
       finds: [health(2), "etcd-replace"],
-      repair: "lab recover",
+      repair: "pulumi up",
     },
     {
       title: "the log of a member of etcd is damaged",

@@ -122,6 +122,14 @@ survives(
         await prints(lab, 2, "docker info --format '{{.Swarm.ControlAvailable}}'", "false");
       },
       finds: [NODES, "swarm-role"],
+      repair: "pulumi up",
+    },
+    {
+      title: "the first manager is demoted by hand",
+      cause: async (lab) => {
+        await on(lab, 2, "docker node demote docker-node1");
+        await prints(lab, 1, "docker info --format '{{.Swarm.ControlAvailable}}'", "false");
+      },
       repair: "lab recover",
     },
     {
@@ -131,7 +139,7 @@ survives(
         await prints(lab, 4, "docker info --format '{{.Swarm.ControlAvailable}}'", "true");
       },
       finds: [NODES, "swarm-role"],
-      repair: "lab recover",
+      repair: "pulumi up",
       holds: async (lab) =>
         assert.match(
           new X509Certificate(await on(lab, 4, `cat ${DATA}/certificates/swarm-node.crt`)).subject,
@@ -174,7 +182,7 @@ survives(
         await says(lab, 1, 4, "down");
       },
       finds: [NODES, "swarm-left"],
-      repair: "lab recover",
+      repair: "pulumi up",
     },
     {
       title: "the worker is removed from the list of nodes",
@@ -189,7 +197,7 @@ survives(
         await says(lab, 1, 2, "down");
       },
       finds: [NODES, "swarm-left"],
-      repair: "lab recover",
+      repair: "pulumi up",
     },
     {
       title: "the worker's disk is full: the application answers on the other nodes",
@@ -215,7 +223,7 @@ survives(
         await prints(lab, 1, "docker service ps --no-trunc --format '{{.Error}}' web", "No such image");
       },
       finds: ["11.4-web", "service-image"],
-      repair: "lab recover",
+      repair: "pulumi up",
     },
     {
       title: "the label that places a service is removed",
@@ -224,7 +232,7 @@ survives(
         await prints(lab, 1, "docker service ps --no-trunc --format '{{.Error}}' redis", "no suitable node");
       },
       finds: ["11.4-redis", "swarm-label"],
-      repair: "lab recover",
+      repair: "pulumi up",
     },
     {
       title: "the managers' port is closed for the worker",

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { verify } from "../../../lab/checks/verify.ts";
 import { run } from "../../../toolchain/run.ts";
+import { repairedByUp } from "../../support/environment/drift.ts";
 import { type Environment, explains, failures } from "../../support/environment/environment.ts";
 import { recovered } from "../../support/environment/labCommand.ts";
 import { keepsLatecomer, NODES, on as onNode } from "../../support/environment/nodes.ts";
@@ -27,7 +28,7 @@ describe("the swarm lab, changed by hand", function () {
 
   it("keeps a container that gets the name which a check is about to try", () => keepsLatecomer(lab, "namesake"));
 
-  it("explains a service that was scaled and a node that was drained by hand, and recovers both", async () => {
+  it("explains a service that was scaled and a node that was drained by hand, and one up repairs both", async () => {
     await on(0, "docker", "service", "scale", "--detach", "web=1");
     await on(0, "docker", "node", "update", "--availability", "drain", NODES[1]);
     const { checks, hosts } = await lab.outputs();
@@ -35,10 +36,10 @@ describe("the swarm lab, changed by hand", function () {
     assert.deepEqual(failures(await verify({ checks: own, hosts })), ["11.1-nodes", "11.4-web"]);
     await explains(lab, "11.1-nodes", "swarm-availability docker-node2 drain");
     await explains(lab, "11.4-web", "service-scale web");
-    await recovered(lab, "swarm-nodes", "swarm-parts");
+    await repairedByUp(lab, ["swarm-roles", "web"]);
   });
 
-  it("recovers the network and the services, all removed by hand, and keeps the hits", async () => {
+  it("one up repairs the network and the services, all removed by hand, and keeps the hits", async () => {
     const before = await hits();
     await on(1, "docker", "rm", "--force", "test13");
     await on(0, "sh", "-c", "docker rm --force test12; docker service rm web redis");
@@ -46,7 +47,7 @@ describe("the swarm lab, changed by hand", function () {
     const gone = "docker network rm demo; ! docker network inspect demo";
     await on(0, "sh", "-c", `for i in $(seq 80); do if ${gone}; then exit; fi; sleep 0.5; done 2>&1; exit 1`);
     await explains(lab, "11.4-web", "service-missing web");
-    await recovered(lab, "swarm-parts");
+    await repairedByUp(lab, ["demo", "redis", "web"], { refresh: true });
     assert.ok((await hits()) > before);
   });
 
@@ -54,7 +55,7 @@ describe("the swarm lab, changed by hand", function () {
     const id = () => on(0, "docker", "node", "inspect", "--format", "{{.ID}}", NODES[1]);
     const before = await id();
     await run("docker", ["rm", "--force", `dockernet-${lab.name}-${NODES[1]}`]);
-    await recovered(lab, "node-stopped");
+    await recovered(lab);
     assert.equal(await id(), before);
   });
 });

@@ -71,7 +71,8 @@ export function survives(title: string, { settings, fill, kept }: World, faults:
           if (typeof end === "function") await end();
         }
         if (repair) await REPAIRS[repair](lab);
-        else await recovers(lab, RECOVERY_MS);
+        // After an up, tasks that were waiting for it start by themselves.
+        if (repair !== "lab recover") await recovers(lab, RECOVERY_MS);
         await holds?.(lab);
         // It finds locks, processes and operations of killed runs, too.
         const { code, stdout, stderr } = await labCommand(lab, "recover");
