@@ -1,14 +1,22 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { defaultPort, defaultSubnet } from "../../../components/lib/identity.ts";
+import { nameIn } from "../../../components/lib/recorded.ts";
 import { type Checkout, checkOut } from "../../support/released/checkout.ts";
+import { jsonKeys } from "../../support/released/jsonKeys.ts";
 import { writeProgram } from "../../support/released/program.ts";
 import { commitsToTry, LABS } from "../../support/released/releases.ts";
+
+interface Step {
+  readonly op: string;
+  readonly urn: string;
+  readonly replaceReasons?: readonly string[];
+}
 
 const TRIED = commitsToTry();
 const SETTINGS = { labs: LABS };
 
-for (const { commit, keeps, backs, swarms, builds } of TRIED) {
+for (const { commit, keeps, backs, swarms, hasEtcdOnVolume, builds } of TRIED) {
   describe(`what was made at ${commit}, continued with this checkout`, function () {
     this.timeout(20 * 60_000);
     const name = `old-${randomBytes(3).toString("hex")}`;
@@ -31,6 +39,7 @@ for (const { commit, keeps, backs, swarms, builds } of TRIED) {
     const visit = onManager("curl -fsS http://127.0.0.1:5000/");
     let clone: Checkout;
     let swarmHeld: string;
+    let keys: readonly string[];
     let earlier: { readonly hits: number; readonly containers: string };
 
     before(async () => {
@@ -47,6 +56,7 @@ for (const { commit, keeps, backs, swarms, builds } of TRIED) {
       const block = defaultSubnet({ project: "program", stack: name }, 0).replace(/\.0\/24$/, "");
       writeProgram(clone, { name, block, port, image: `${name}:1` });
       await clone.shell(`${program("stack init")}; ${program("up --yes --skip-preview")}; ${welcome}`);
+      keys = await jsonKeys(clone, name);
       earlier = { hits: Number(await clone.shell(hits)), containers: await clone.shell(containers) };
       if (swarms) {
         clone.settle(swarm, { labs: ["swarm"] });
@@ -77,9 +87,33 @@ for (const { commit, keeps, backs, swarms, builds } of TRIED) {
       else await assert.rejects(verify, new RegExp(`error: .* npm start -- ${name} `));
     });
 
+    /** Runs `npm start`, which must make the replacements that a preview has announced, and no others. */
+    const startsAsPreviewed = async (environment: string) => {
+      await clone.shell("npm run setup");
+      const { steps }: { steps: Step[] } = JSON.parse(
+        await clone.shell(`npx pulumi preview --refresh --json -s ${environment}`),
+      );
+      const announced = steps.filter(({ op }) => op === "replace");
+      const printed = await clone.shell(`npm start -- ${environment}`);
+      assert.match(printed, /^[1-9]\d* passed, 0 failed$/m);
+      const made = [...printed.matchAll(/^ \+- \S+:(\w+ \S+) replaced/gm)].map(([, each]) => each);
+      const label = ({ urn }: Step) => `${/(\w+)::[^:]+$/.exec(urn)?.[1]} ${nameIn(urn)}`;
+      // Only the build tells whether an image with other sources gets another id.
+      const certain = announced.filter(({ replaceReasons }) => replaceReasons?.join() !== "image");
+      assert.deepEqual(
+        {
+          unannounced: made.filter((each) => !announced.some((step) => label(step) === each)),
+          unmade: certain.map(label).filter((each) => !made.includes(each)),
+        },
+        { unannounced: [], unmade: [] },
+      );
+      const rebuilt = announced.some(({ urn }) => urn.includes("RemoteImage::"));
+      assert.ok(rebuilt || certain.length === announced.length, announced.map(label).join());
+    };
+
     if (swarms) {
       it("continues its swarm with the same nodes, network, secret and hits, and is then unchanged", async () => {
-        assert.match(await clone.shell(`npm start -- ${swarm}`), /^[1-9]\d* passed, 0 failed$/m);
+        await startsAsPreviewed(swarm);
         assert.equal(await clone.shell(held), swarmHeld);
         assert.match(await clone.shell(visit), /seen 7001 times/);
         await clone.shell(`npx pulumi preview --expect-no-changes -s ${swarm}; npx pulumi destroy --yes -s ${swarm}`);
@@ -88,10 +122,30 @@ for (const { commit, keeps, backs, swarms, builds } of TRIED) {
     }
 
     it("starts green, with its data", async () => {
-      assert.match(await clone.shell(`npm start -- ${name}`), /^[1-9]\d* passed, 0 failed$/m);
+      await startsAsPreviewed(name);
       assert.equal(await clone.shell(containers), earlier.containers);
       await keepsAll();
     });
+
+    it("has all keys of the release's JSON", async () => {
+      const now = await jsonKeys(clone, name);
+      assert.deepEqual(
+        keys.filter((key) => !now.includes(key)),
+        [],
+      );
+    });
+
+    if (!hasEtcdOnVolume) {
+      it("keeps its data when its nodes are restarted, and when they are removed", async () => {
+        for (const verb of ["stop", "rm --force"]) {
+          await clone.shell(
+            `${etcdctl} set /later '${verb}'; docker ${verb} ${node(1)} ${node(2)}; npm start -- ${name}`,
+          );
+          assert.equal(await clone.shell(`${etcdctl} get /later`), verb);
+          await keepsAll();
+        }
+      });
+    }
 
     it("is unchanged in a second up, and has nothing to recover", async () => {
       const now = await clone.shell(`${labelled("ps")} | sort`);

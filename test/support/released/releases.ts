@@ -7,15 +7,31 @@ export interface Release {
   readonly backs: boolean;
   /** Whether it has the lab `swarm`. */
   readonly swarms: boolean;
+  /** Whether its practice nodes keep etcd's data on their volumes. */
+  readonly hasEtcdOnVolume: boolean;
   /** What its README says before a program can import the components. */
   readonly builds: string;
 }
 
 /** Every released commit, the newest last. */
 export const RELEASES: readonly Release[] = [
-  { commit: "81c5658", keeps: "docker-node", backs: false, swarms: false, builds: ":" },
-  { commit: "5f900d0", keeps: "web|docker-node", backs: true, swarms: true, builds: "npm run build" },
-  { commit: "21b81e5", keeps: "web|flask|docker-node", backs: true, swarms: true, builds: "npm run build" },
+  { commit: "81c5658", keeps: "docker-node", backs: false, swarms: false, hasEtcdOnVolume: false, builds: ":" },
+  {
+    commit: "5f900d0",
+    keeps: "web|docker-node",
+    backs: true,
+    swarms: true,
+    hasEtcdOnVolume: false,
+    builds: "npm run build",
+  },
+  {
+    commit: "21b81e5",
+    keeps: "web|flask|docker-node",
+    backs: true,
+    swarms: true,
+    hasEtcdOnVolume: true,
+    builds: "npm run build",
+  },
 ];
 
 /** The labs of the environments that are made with each release. */
