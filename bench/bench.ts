@@ -12,6 +12,7 @@ import { backup, members } from "./etcd.ts";
 import { goals } from "./goals.ts";
 import { outages } from "./outages.ts";
 import { overlay } from "./overlay.ts";
+import { probes } from "./probes.ts";
 import { start } from "./start.ts";
 import { swarm } from "./swarm.ts";
 import { traces } from "./traces.ts";
@@ -23,6 +24,7 @@ const BENCHMARKS: Readonly<Record<string, (run: Run) => Promise<string>>> = {
   containers: async (run) => report("N containers on one network", await containers(run, [10, 40])),
   overlay: async (run) => report("The overlay lab", await overlay(run)),
   traces: async (run) => report("Stack traces in the program", await traces(run)),
+  probes: async (run) => report("Probes for drift", await probes(run)),
   swarm,
   outages,
   etcd: async (run) =>
