@@ -9,14 +9,32 @@ const COMMANDS: readonly Command[] = await Promise.all(
 /** What to run, with the verbs and options of `lab` as in their `--help`. */
 export const commandsPage = (): string => `# Commands
 
-An environment is a Pulumi stack with [settings](../settings.md). \`npx pulumi\` and a Pulumi CLI of your own do the same.
+An environment is a Pulumi stack with [settings](../settings.md).
 
 | command | what it does |
 |---|---|
-| \`npm start -- ENV\` | set up this machine, create or update the environment (by default \`practice\`), and run every check |
-| \`npx pulumi preview -s ENV\` | show what \`up\` would change |
-| \`npx pulumi up -s ENV --refresh\` | create or update it; repairs containers and networks that were changed by hand |
+| \`npm start -- ENV\` | set-up, doctor, \`pulumi up --refresh\` and all checks; by default of \`practice\` |
+| \`npx pulumi preview -s ENV\` | show what \`up\` would change, and what has [drifted](../design.md#drift) |
+| \`npx pulumi up -s ENV\` | create, update or repair it; with \`--refresh\` also stopped or removed containers and networks |
 | \`npx pulumi destroy -s ENV\` | remove everything, data too; images stay as a cache |
+
+## Your own Pulumi CLI
+
+It creates, repairs and destroys the same things. For the short output of \`npx pulumi\`, without about 2000 lines of \`checks\` and
+\`topology\`, set \`PULUMI_OPTION_SUPPRESS_OUTPUTS=true\`. \`pulumi stack output\` still prints them.
+
+\`npx pulumi\` selects the [set-up](../setup.md)'s CLI, backend and passphrase. It also has these guards, which no program can have, because
+they come before the program or apply to commands that run none:
+
+| before | \`npx pulumi\` | your own CLI |
+|---|---|---|
+| a refresh or destroy | refuses another engine than the state's, and one that fails requests | forgets what it does not find there |
+| a refresh or destroy | refuses a host whose address has changed since the last \`up\` | waits for the old address |
+| the first \`up\` | refuses if another state has objects of this environment | fails at the first name that is taken, or shares them |
+| an \`up\` or destroy | undoes a running drill | leaves it |
+| a change of the state | keeps a [copy](../design.md#state) | keeps none |
+| reading a damaged state or settings file | names the file and the remedy | prints its parser's error |
+| \`config set\` | creates the stack | asks for one |
 
 ## npx lab
 
