@@ -9,7 +9,9 @@ MOUNT=/etc/systemd/system/var-lib-private.mount
 
 # A member without a unit is started again by its own script.
 stop_members() {
-  units=$(systemctl list-units --plain --no-legend --state=active,activating 'dockernet-etcd-*' | cut -d ' ' -f 1)
+  # Not in a pipeline, where a failure would look like no members, whose data would then be copied while they write.
+  listed=$(systemctl list-units --plain --no-legend --state=active,activating 'dockernet-etcd-*')
+  units=$(echo "$listed" | cut -d ' ' -f 1)
   # shellcheck disable=SC2086 # one word a unit
   [ -z "$units" ] || systemctl stop $units
   for file in /run/dockernet-etcd-*.pid; do
