@@ -101,11 +101,12 @@ export class Engine {
     if (!host?.startsWith("ssh://")) return ["docker", ...(host ? ["--host", host] : []), ...args];
     // The docker command takes no options for ssh, so it runs on that host.
     const { username, port, hostname } = new URL(host);
-    const silence = progress().silent.get(`${hostname.replace(/^\[|\]$/g, "")}:${port || 22}`);
+    const address = hostname.replace(/^\[|\]$/g, "");
+    const silence = progress().silent.get(`${address}:${port || 22}`);
     if (silence !== undefined) throw new Error(silence);
     const login = [...(username ? ["-l", decodeURIComponent(username)] : []), ...(port ? ["-p", port] : [])];
     const there = ["docker", ...args].map(quote).join(" ");
-    return ["ssh", ...JSON.parse(sshOpts || "[]"), ...login, "--", hostname.replace(/^\[|\]$/g, ""), there];
+    return ["ssh", ...JSON.parse(sshOpts || "[]"), ...login, "--", address, there];
   }
 }
 

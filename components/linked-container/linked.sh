@@ -28,7 +28,7 @@ check() {
   if engine_has container "$NAME" '{{.Id}}' && ! ours; then not_ours container "$NAME"; fi
 }
 
-# Whether the container is as the variables say, and sets `found` to its id. A link names its target, so it must also be newer
+# Whether the container is as the variables say. A link names its target, so it must also be newer
 # than that container.
 current() {
   ours || return 1
@@ -40,7 +40,7 @@ current() {
   [ "$found" = "$wanted" ] || return 1
   # Beside a filter by name, the engine ignores this one.
   engine_says ps --all --filter "since=$TARGET" --format '{{.Names}}'
-  printf '%s\n' "$found" | grep -Fqx "$NAME" && engine_has container "$NAME" '{{.Id}}'
+  printf '%s\n' "$found" | grep -Fqx "$NAME"
 }
 
 # Sets `id`, `status` and `network`, which is `bridge` or empty. Fails if there is no container.

@@ -26,7 +26,7 @@ export const isRemade = ({ urn, type, custom }: Resource): boolean =>
   !urn.includes("ImageCopy$command:remote:");
 
 /** The resources of labs to recreate. */
-export const remade = (labs: readonly string[], resources: readonly Resource[]): Resource[] =>
+const remade = (labs: readonly string[], resources: readonly Resource[]): Resource[] =>
   ownedBy(labs, resources).filter(isRemade);
 
 /** Containers, with which their connections are made anew; or everything that can be recreated. */
