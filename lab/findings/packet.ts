@@ -29,12 +29,14 @@ export const firewallFaults = (host: Host, traffic: Traffic): Promise<Finding[]>
 async function ruleFaults({ session, on }: Host, traffic: Traffic): Promise<Finding[]> {
   const seen = observe(session);
   const { containers: names, addresses, protocol, port, failure, own } = traffic;
-  const [firewall, networks, containers] = [await seen.firewall(), await seen.networks(), await seen.containers()];
+  const firewall = await seen.firewall();
   if (!firewall) return [];
-  const ends = names.flatMap((name) => Object.entries(containers.get(name)?.addresses ?? {}));
+  // Traffic between hosts is judged without the engine, which hangs while its cluster store has no quorum.
+  const [networks, containers] = names.length > 0 ? [await seen.networks(), await seen.containers()] : [];
+  const ends = names.flatMap((name) => Object.entries(containers?.get(name)?.addresses ?? {}));
   // Frames that leave through a network's parent bypass the host's firewall.
-  if (ends.some(([network]) => isOnParent(networks.get(network)?.driver))) return [];
-  const bridges = ends.flatMap(([network]) => networks.get(network)?.bridge ?? []);
+  if (ends.some(([network]) => isOnParent(networks?.get(network)?.driver))) return [];
+  const bridges = ends.flatMap(([network]) => networks?.get(network)?.bridge ?? []);
   const cables = (await seen.interfaces()).filter((each) => each.addresses.length > 0).map(({ name }) => name);
   const all = [...addresses, ...ends.map(([, address]) => address).filter((each) => each !== "")];
   const kind = { protocol: protocol && [protocol], port: port === undefined ? undefined : [String(port)] };
