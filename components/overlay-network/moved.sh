@@ -22,10 +22,12 @@ follow_moves() {
     echo "the engine looks for containers at an address that no host has; it is restarted, with its containers on $NAME" >&2
     # shellcheck disable=SC2086 # one word a container
     timeout 120 docker stop $attached >/dev/null
-    restart
+    # The next run would not know which containers this one has stopped.
+    restarted=0
+    restart || restarted=$?
     # shellcheck disable=SC2086
     timeout 120 docker start $attached >/dev/null
-    return
+    return "$restarted"
   fi
   # Another engine has released the endpoints that this one had at its old address.
   endpoints=$(store ls --quorum --recursive /docker/network/v1.0/endpoint) || return 0

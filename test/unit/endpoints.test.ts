@@ -78,3 +78,14 @@ describe("endpoints in a cluster store", () => {
     assert.deepEqual(asked([others], { addresses: HERE }), ["network disconnect --force n1 web"]);
   });
 });
+
+describe("an engine that sends packets to a host's old address", () => {
+  it("starts the containers that it has stopped, also if its restart fails", () => {
+    const { folder, program, sh } = fakePrograms();
+    program("docker", 'if [ "$1" = ps ]; then echo web; else echo "$*" >>"$0.log"; fi');
+    const script = readScript(new URL("../../components/overlay-network/moved.sh", import.meta.url));
+    const failing = "forwards_to_lost() { :; }; restart() { return 1; }";
+    assert.equal(sh(`set -eu\nNAME=demo ADDRESSES=${HERE}\n${script}\n${failing}\nfollow_moves n1`).status, 1);
+    assert.equal(readFileSync(join(folder, "docker.log"), "utf8"), "stop web\nstart web\n");
+  });
+});
