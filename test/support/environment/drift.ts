@@ -114,6 +114,10 @@ const WHOLE = `on 2 '[ "$(ETCDCTL_API=3 etcdctl get --print-value-only kept)" = 
     ping -c 1 -W 2 "$(docker inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' "$P"peer7)"
   test -s "$KEY_FILE"`;
 
+/** After an outage of its store, an engine learns the names of other hosts' containers at its next heartbeat, within 20 s. */
+const becomesWhole = (scene: Scene, withinMs: number): Promise<void> =>
+  eventually(() => assert.doesNotReject(shell(scene, WHOLE)), withinMs, 1000);
+
 /** A test for each drift, which causes it `times` times. */
 export function itRepairs(scene: () => Scene, drifts: readonly Drift[], times: number): void {
   for (const { what, cause, names, refresh } of drifts) {
@@ -122,7 +126,7 @@ export function itRepairs(scene: () => Scene, drifts: readonly Drift[], times: n
       for (let time = 0; time < times; time += 1) {
         await shell(scene(), cause);
         await repairedByUp(scene(), names, { refresh });
-        await eventually(() => shell(scene(), WHOLE), 60_000);
+        await becomesWhole(scene(), 60_000);
       }
     });
   }
@@ -140,6 +144,6 @@ export function itLeavesSilentHost(scene: () => Scene): void {
     } finally {
       await shell(scene(), "on 2 'iptables --delete INPUT ! --in-interface lo --jump DROP'");
     }
-    await eventually(() => shell(scene(), WHOLE), 120_000);
+    await becomesWhole(scene(), 120_000);
   });
 }
