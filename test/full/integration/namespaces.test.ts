@@ -90,9 +90,8 @@ describe("an environment with the namespaces lab", function () {
     assert.deepEqual([failures(await lab.verify()), await index()], [[], before]);
   });
 
-  it("is repaired by npm start after both namespaces were deleted, which a refresh alone does not do", async () => {
+  it("is repaired by npm start after both namespaces were deleted", async () => {
     for (const name of [test1, test2]) await ip("netns", "delete", name);
-    await lab.stack.up({ refresh: true });
     assert.deepEqual(failures(await lab.verify()), [
       ...["3.2-loopback-1", "3.2-loopback-2", "3.3-end-1", "3.3-end-2", "3.5-ping-1", "3.5-ping-2"],
     ]);

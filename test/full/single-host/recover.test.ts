@@ -49,6 +49,15 @@ describe("lab recover: an environment that was broken by hand", function () {
     const [, hits] = /seen (\d+) times/.exec(await (await fetch(url)).text()) ?? assert.fail("no hits");
     return Number(hits);
   };
+  /** A container that `up` connects again also keeps the connection that was made by hand. The restart gives it eth0 back. */
+  const removeScratch = async () => {
+    const attached = await run("docker", ["ps", "--quiet", "--filter", `network=${named("scratch")}`]);
+    for (const id of attached.split("\n").filter(Boolean)) {
+      await run("docker", ["network", "disconnect", named("scratch"), id]);
+      await run("docker", ["restart", id]);
+    }
+    await run("docker", ["network", "rm", named("scratch")]);
+  };
   const wasGreen = (outcome: Outcome) =>
     assert.match(outcome.stdout, / recovered: \d+ passed, 0 failed/, outcome.stdout + outcome.stderr);
 
@@ -63,7 +72,8 @@ describe("lab recover: an environment that was broken by hand", function () {
           .then(undo)
           .catch(() => {});
     await run("docker", ["rm", "--force", ...["test10", "test11"].map(named)]).catch(() => {});
-    for (const network of ["scratch", "public"]) await run("docker", ["network", "rm", named(network)]).catch(() => {});
+    await removeScratch().catch(() => {});
+    await run("docker", ["network", "rm", named("public")]).catch(() => {});
     await lab.stack.up({ refresh: true });
   });
 
@@ -89,7 +99,7 @@ describe("lab recover: an environment that was broken by hand", function () {
     assert.ok((await visit()) > hits, "the hits are lost");
     assert.deepEqual(await lab.objects(), objects);
     // The second network is not the lab's, so it is kept.
-    await run("docker", ["network", "rm", named("scratch")]);
+    await removeScratch();
   });
 
   it("names objects of other owners with the command that removes them, and all checks pass after it ran", async () => {
@@ -113,7 +123,7 @@ describe("lab recover: an environment that was broken by hand", function () {
     }
     wasGreen(await recover("--yes"));
     assert.deepEqual(failures(await lab.verify()), []);
-    await run("docker", ["network", "rm", named("scratch")]);
+    await removeScratch();
   });
 
   it("has a repair for every mutation", async () => {
@@ -126,6 +136,7 @@ describe("lab recover: an environment that was broken by hand", function () {
     for (const { fix } of plan.foreign) await run("sh", ["-c", fix]);
     wasGreen(await recover("--yes"));
     assert.deepEqual(failures(await lab.verify()), []);
-    for (const network of ["scratch", "public"]) await run("docker", ["network", "rm", named(network)]);
+    await removeScratch();
+    await run("docker", ["network", "rm", named("public")]);
   });
 });
