@@ -129,10 +129,27 @@ async function reconnect(engine: Engine, found: Inspected, lost: readonly Place[
   for (const { name, aliases = [], ipv4Address } of lost) {
     if (networksOf(found)[name]) await engine.run(["network", "disconnect", "--force", "--", name, Id]);
     const options = [...aliases.map((alias) => `--alias=${alias}`), ...(ipv4Address ? [`--ip=${ipv4Address}`] : [])];
-    await engine.run(["network", "connect", ...options, "--", name, Id], { timeoutMs: RESTART_MS });
+    await attach(engine, ["network", "connect", ...options, "--", name, Id]);
   }
   if (!stops) return;
-  await engine.run(["start", Id], { timeoutMs: RESTART_MS });
+  await attach(engine, ["start", Id]);
   const end = Date.now() + RESTART_MS;
   while ((await engine.inspect(Id))?.State.Health?.Status === "starting" && Date.now() < end) await setTimeout(500);
+}
+
+const ATTACH_ATTEMPTS = 3;
+
+/** Runs a command that attaches a container. An engine that has just joined its swarm again may give up after 20 s, and succeed next time. */
+export async function attach(engine: Engine, args: readonly string[]): Promise<void> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      await engine.run(args, { timeoutMs: RESTART_MS });
+      return;
+    } catch (error) {
+      // After the cause, `docker start` prints only the container's id.
+      const cause = /^Error response from daemon: (.*)/m.exec((error as { stderr?: string }).stderr ?? "")?.[1];
+      if (cause === undefined) throw error;
+      if (attempt === ATTACH_ATTEMPTS || !cause.includes("attaching to network failed")) throw new Error(cause);
+    }
+  }
 }

@@ -1,0 +1,31 @@
+import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { Engine } from "../../components/container/engine.ts";
+import { attach } from "../../components/container/networks.ts";
+import { fakeProgramsHere } from "./fakes.ts";
+
+const LATE = "attaching to network failed, make sure your network options are correct: context deadline exceeded";
+
+describe("the start of a container that was connected again", () => {
+  const { folder, program } = fakeProgramsHere();
+
+  /** The number of attempts and the error, if the engine fails this often for this cause. */
+  async function started(failures: number, cause: string) {
+    const log = join(folder, "log");
+    writeFileSync(log, "");
+    const said = `Error response from daemon: ${cause}\\nError: failed to start containers: web\\n`;
+    program("docker", `printf x >>${log}; [ $(wc -c <${log}) -gt ${failures} ] || { printf '${said}' >&2; exit 1; }`);
+    const error = await attach(new Engine({}), ["start", "web"]).catch(({ message }: Error) => message);
+    return [readFileSync(log, "utf8").length, error];
+  }
+
+  it("is tried again while the swarm is late with its network, three times at most", async () => {
+    assert.deepEqual(await started(1, LATE), [2, undefined]);
+    assert.deepEqual(await started(9, LATE), [3, LATE]);
+  });
+
+  it("fails at once with any other cause", async () => {
+    assert.deepEqual(await started(1, "port is already allocated"), [1, "port is already allocated"]);
+  });
+});
