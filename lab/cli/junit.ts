@@ -13,7 +13,13 @@ export function resultJunit(environment: string, results: readonly Result[]): st
     };
   };
   const root = { ...attributes({ name: environment, ...totals(results) }), testsuite: labs.map(suite) };
-  const builder = new XMLBuilder({ ignoreAttributes: false, attributeNamePrefix: MARK, format: true });
+  // By default the value "true" is left out, as in HTML.
+  const builder = new XMLBuilder({
+    ignoreAttributes: false,
+    suppressBooleanAttributes: false,
+    attributeNamePrefix: MARK,
+    format: true,
+  });
   return `<?xml version="1.0" encoding="UTF-8"?>\n${builder.build({ testsuites: root })}`.trimEnd();
 }
 

@@ -62,6 +62,11 @@ describe("results as JUnit XML", () => {
   const list = (name: string) => ["testsuite", "testcase"].includes(name);
   const read = () => new XMLParser({ ignoreAttributes: false, attributeNamePrefix: "", isArray: list }).parse(xml);
 
+  it("are well-formed for any name of an environment", () => {
+    for (const name of ["true", "false", "0", "a&b"])
+      assert.equal(XMLValidator.validate(resultJunit(name, RESULTS)), true);
+  });
+
   it("are well-formed, with a suite per lab, counts, and times in seconds", () => {
     assert.equal(XMLValidator.validate(xml), true);
     const { testsuites } = read();
