@@ -1,11 +1,13 @@
-import { type Finding, onHost, problem } from "../observe/finding.ts";
+import { hostId } from "../../stacks/topology/nodeId.ts";
+import { distinct, type Finding, onHost, problem } from "../observe/finding.ts";
 import { type Failure, foreignRules } from "../observe/firewall/foreignRules.ts";
+import { peerFaults } from "../observe/firewall/peers.ts";
 import { between } from "../observe/firewall/ways.ts";
-import { HOST_PORTS } from "../observe/hostPorts.ts";
+import { HOST_PORTS, isClusterLab } from "../observe/hostPorts.ts";
 import { isOnParent } from "../observe/interfaces.ts";
 import { listeners } from "../observe/listeners.ts";
 import { netnsExecOfProcess } from "../observe/netnsExec.ts";
-import { type Host, observe } from "../observe/observe.ts";
+import { type Host, hasAddress, observe } from "../observe/observe.ts";
 import type { Context } from "./context.ts";
 import { judged } from "./unseen.ts";
 
@@ -29,14 +31,12 @@ export const firewallFaults = (host: Host, traffic: Traffic): Promise<Finding[]>
 async function ruleFaults({ session, on }: Host, traffic: Traffic): Promise<Finding[]> {
   const seen = observe(session);
   const { containers: names, addresses, protocol, port, failure, own } = traffic;
-  const firewall = await seen.firewall();
+  const [firewall, networks, containers] = [await seen.firewall(), await seen.networks(), await seen.containers()];
   if (!firewall) return [];
-  // Traffic between hosts is judged without the engine, which hangs while its cluster store has no quorum.
-  const [networks, containers] = names.length > 0 ? [await seen.networks(), await seen.containers()] : [];
-  const ends = names.flatMap((name) => Object.entries(containers?.get(name)?.addresses ?? {}));
+  const ends = names.flatMap((name) => Object.entries(containers.get(name)?.addresses ?? {}));
   // Frames that leave through a network's parent bypass the host's firewall.
-  if (ends.some(([network]) => isOnParent(networks?.get(network)?.driver))) return [];
-  const bridges = ends.flatMap(([network]) => networks?.get(network)?.bridge ?? []);
+  if (ends.some(([network]) => isOnParent(networks.get(network)?.driver))) return [];
+  const bridges = ends.flatMap(([network]) => networks.get(network)?.bridge ?? []);
   const cables = (await seen.interfaces()).filter((each) => each.addresses.length > 0).map(({ name }) => name);
   const all = [...addresses, ...ends.map(([, address]) => address).filter((each) => each !== "")];
   const kind = { protocol: protocol && [protocol], port: port === undefined ? undefined : [String(port)] };
@@ -56,22 +56,24 @@ export async function listenerFaults({ session }: Host, name: string, port: numb
   });
 }
 
-/** Firewall rules, not Docker's, that may stop packets between the hosts of a lab. */
+/** What the firewalls of a lab's hosts block between them. It asks no engine, which hangs while its cluster store has no quorum. */
 export async function hostPortFaults({ outputs, hosts }: Context, lab: string): Promise<Finding[]> {
-  if (lab !== "overlay" && lab !== "swarm") return [];
-  const names = outputs.checks.flatMap((check) => (check.kind === "shared" && check.lab === lab ? check.hosts : []));
-  const addresses = names.flatMap((name) => outputs.hosts[name]?.address ?? []);
-  const traffic = Object.keys(HOST_PORTS[lab]).map((each): Traffic => {
-    const [protocol, port] = each.split("/") as ["tcp" | "udp", string];
-    return { containers: [], addresses, failure: "lost", own: true, protocol, port: Number(port) };
+  if (!isClusterLab(lab)) return [];
+  const addressOf = (on: string | undefined) =>
+    outputs.topology.nodes.find(({ id }) => id === hostId(on))?.facts.address;
+  const members = hosts.flatMap((host) => {
+    const own = host.on === undefined ? undefined : addressOf(host.on);
+    return own === undefined ? [] : { host, own };
   });
-  const found = hosts
-    .filter(({ name }) => names.includes(name))
-    .map(async (host) => {
-      const faults = (await Promise.all(traffic.map((each) => firewallFaults(host, each)))).flat();
-      return faults.map((each) =>
-        each.level === "skipped" ? each : { ...each, what: `on ${host.name}, ${each.what}` },
-      );
-    });
-  return (await Promise.all(found)).flat();
+  const faultsOn = async ({ session, name, on }: Host, own: string): Promise<Finding[]> => {
+    const seen = observe(session);
+    const firewall = await seen.firewall();
+    if (!firewall) return [];
+    const device = (await seen.interfaces()).find((each) => hasAddress(each, own))?.name;
+    const peers = members.map((each) => each.own).filter((each) => each !== own);
+    const ports = Object.keys(HOST_PORTS[lab]);
+    const faults = peers.flatMap((peer) => ports.flatMap((port) => peerFaults(firewall, { own, device, peer, port })));
+    return onHost(on, distinct(faults)).map((each) => ({ ...each, what: `on ${name}, ${each.what}` }));
+  };
+  return (await Promise.all(members.map(({ host, own }) => judged(host, faultsOn(host, own))))).flat();
 }

@@ -6,13 +6,20 @@ const SHARED = {
   [`udp/${PORTS.vxlan}`]: "VXLAN",
 };
 
-/** Ports that must be open between the hosts of a lab, and their use. */
-export const HOST_PORTS: Readonly<Record<"overlay" | "swarm", Readonly<Record<string, string>>>> = {
-  overlay: { [`tcp/${PORTS.etcdClient}`]: "etcd's clients", [`tcp/${PORTS.etcdPeer}`]: "etcd's members", ...SHARED },
-  swarm: { [`tcp/${PORTS.managers}`]: "the swarm's managers", ...SHARED },
-};
+const ETCD = { [`tcp/${PORTS.etcdClient}`]: "etcd's clients", [`tcp/${PORTS.etcdPeer}`]: "etcd's members" };
 
-export const portsInWords = (lab: keyof typeof HOST_PORTS): string =>
+/** Ports that must be open between the hosts of a lab, and their use. */
+export const HOST_PORTS = {
+  etcd: ETCD,
+  overlay: { ...ETCD, ...SHARED },
+  swarm: { [`tcp/${PORTS.managers}`]: "the swarm's managers", ...SHARED },
+} as const;
+
+/** A lab whose hosts talk to each other. */
+export type ClusterLab = keyof typeof HOST_PORTS;
+export const isClusterLab = (lab: string): lab is ClusterLab => Object.hasOwn(HOST_PORTS, lab);
+
+export const portsInWords = (lab: ClusterLab): string =>
   Object.entries(HOST_PORTS[lab])
     .map(([port, use]) => `${port} (${use})`)
     .join(", ");

@@ -177,11 +177,17 @@ describe("an etcd member that does not run", () => {
     assert.deepEqual(await fix(["b", "c"], "", ["pidof"]), ["npx pulumi up -s mine --refresh"]);
   });
   it("is not to be started if its host could not list its processes", async () => {
-    assert.deepEqual((await fix(["b", "c"], "", ["systemctl"])).filter(Boolean), []);
+    assert.deepEqual(
+      (await fix(["b", "c"], "", ["systemctl"])).filter((each) => each?.includes("systemctl")),
+      [],
+    );
   });
   it("is to be replaced if its data is gone, or the cluster restored if the others have no quorum", async () => {
     assert.deepEqual(await fix(["b", "c"], "gone yes"), ["npx lab recover mine"]);
-    assert.deepEqual(await fix(["c"], "gone yes"), ["npx lab restore mine"]);
+    assert.deepEqual(await fix(["c"], "gone yes"), [
+      "npx lab recover mine --from c, or from a backup: npx lab restore mine",
+    ]);
+    assert.deepEqual(await fix([], "gone yes"), ["npx lab restore mine"]);
   });
 });
 

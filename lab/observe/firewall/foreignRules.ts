@@ -1,4 +1,5 @@
 import { distinct, type Finding, problem } from "../finding.ts";
+import { reachIn } from "./reach.ts";
 import type { Firewall, Rule } from "./rules.ts";
 import { mayHold, onBridges, type Packets, type Way, waysIn } from "./ways.ts";
 
@@ -79,28 +80,36 @@ const CAUSES: Readonly<Record<NonNullable<Failure>, readonly Effect["kind"][]>> 
 
 /** Returns the rules and policies that are not the engine's and may be why packets are lost or arrive. */
 export const foreignRules = (firewall: Firewall, packets: Packets, failure?: Failure, own = false): Finding[] => [
-  ...rulesThat(firewall, packets, failure ? CAUSES[failure] : ["stops", "changes", "passes"], own),
+  ...rulesThat(
+    firewall,
+    packets,
+    failure ? CAUSES[failure] : ["stops", "changes", "passes"],
+    own ? [...PASSING, ...OWN] : PASSING,
+  ),
   ...(failure === "arrived" ? [] : dropping(firewall, packets)),
 ];
 
 /**
- * Returns the rules that are not the engine's and have one of these effects. Excludes rules after the engine's last rule in
+ * Returns the rules at these hooks that packets reach, are not the engine's and have one of these effects. Excludes rules after the engine's last rule in
  * the same chain: the engine has already accepted or dropped the packets.
  */
 export function rulesThat(
   firewall: Firewall,
   packets: Packets,
   effects: readonly Effect["kind"][],
-  own = false,
+  hooks = PASSING,
+  isWanted: (rule: Rule) => boolean = () => true,
 ): Finding[] {
   const all = waysIn(firewall);
-  const hooks = own ? [...PASSING, ...OWN] : PASSING;
+  const bases = firewall.chains.filter(({ hook = "" }) => hooks.includes(hook));
+  const reached = new Map(bases.map((base) => [base, reachIn(firewall, base, packets).rules]));
   const decides = ({ rule }: Way) => isEngines(rule) && DECIDES.includes(rule.target);
   const last = new Map(all.flatMap((way, index) => (decides(way) ? [[way.base, index] as const] : [])));
   const rules = all.flatMap((way, index) => {
     const { rule, base, conditions } = way;
     const effect = effectOf(way);
-    if (!effect || isEngines(rule) || !hooks.includes(way.hook) || !mayHold(conditions, packets)) return [];
+    if (!effect || isEngines(rule) || !isWanted(rule) || !reached.get(base)?.has(rule) || !mayHold(conditions, packets))
+      return [];
     if (!effects.includes(effect.kind)) return [];
     // It changes nothing for packets that the engine would accept anyway.
     if (effect.kind === "passes" && !mayHold(conditions, onBridges(packets))) return [];

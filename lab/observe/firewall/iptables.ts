@@ -12,6 +12,7 @@ const HOOKS: Readonly<Record<string, string>> = {
 const OPTIONS: Readonly<Record<string, Condition["of"]>> = {
   "-s": "source",
   "-d": "destination",
+  "--dst-type": "destinationType",
   "-i": "in",
   "-o": "out",
   "-p": "protocol",
@@ -20,6 +21,9 @@ const OPTIONS: Readonly<Record<string, Condition["of"]>> = {
   "--ctstate": "state",
   "--state": "state",
 };
+
+/** Modules that match nothing beyond the options above. */
+const MODULES = ["tcp", "udp", "icmp", "multiport", "conntrack", "state", "addrtype", "comment"];
 
 /** Reads the output of iptables-save; `command` is the program that changes these rules. */
 export function readIptables(
@@ -47,8 +51,14 @@ function readRule(text: string, table: string, backend: "nft" | "legacy", comman
     return of === undefined ? [] : [{ of, not: words[index - 1] === "!", values }];
   });
   const to = words.findIndex((word) => word === "-j" || word === "-g");
+  const isKnown = (word: string, index: number) =>
+    !word.startsWith("-") ||
+    word === "-A" ||
+    word in OPTIONS ||
+    (word === "-m" && MODULES.includes(words[index + 1] ?? ""));
   return {
     ...{ backend, table, text, conditions },
+    isExact: words.slice(0, to < 0 ? undefined : to).every(isKnown),
     chain: words[1] ?? "",
     // -j CT with this option replaces the target NOTRACK.
     target: words.includes("--notrack") ? "NOTRACK" : to < 0 ? "" : (words[to + 1] ?? ""),

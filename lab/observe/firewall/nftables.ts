@@ -15,6 +15,7 @@ const Printed = z.object({ nftables: z.array(Listed).default([]) });
 
 /** Families without IPv4 packets. */
 const OTHERS = ["ip6", "arp"];
+const IPV6_ONLY = / (meta nfproto ipv6|ip6 \w+ (?!!=)|icmpv6 )/;
 /** Statements that end a packet's path through a chain, or change the packet. */
 const VERDICTS = ["accept", "drop", "reject", "return", "masquerade", "snat", "dnat", "redirect", "notrack"];
 
@@ -42,8 +43,14 @@ export function readNftables(json: string, known: readonly string[]): Pick<Firew
     const table = tableOf(rule);
     const text = [rule.chain, ...rule.expr.map(written)].join(" ");
     const removal = `nft delete rule ${table} ${rule.chain} handle ${rule.handle}`;
+    if (IPV6_ONLY.test(text)) return [];
+    const isExact = rule.expr.every((each) =>
+      "match" in each
+        ? conditionOf(each.match, table, sets).length > 0
+        : !("limit" in each || "quota" in each || "xt" in each),
+    );
     return branches(rule.expr, table, sets).map((branch) => ({
-      ...{ backend, table, chain: rule.chain, text, removal },
+      ...{ backend, table, chain: rule.chain, text, removal, isExact },
       ...branch,
     }));
   });
@@ -84,6 +91,7 @@ const KEYS: Readonly<Record<string, Condition["of"]>> = {
   "ip protocol": "protocol",
   "ip saddr": "source",
   "ip daddr": "destination",
+  "fib daddr type": "destinationType",
   "tcp dport": "port",
   "udp dport": "port",
   "th dport": "port",

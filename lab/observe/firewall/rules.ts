@@ -2,7 +2,7 @@
 export type Backend = "nft" | "legacy" | "nftables";
 
 export interface Condition {
-  readonly of: "source" | "destination" | "in" | "out" | "protocol" | "port" | "state";
+  readonly of: "source" | "destination" | "destinationType" | "in" | "out" | "protocol" | "port" | "state";
   /** Whether the packet must match none of the values. */
   readonly not: boolean;
   readonly values: readonly string[];
@@ -17,6 +17,8 @@ export interface Rule {
   readonly text: string;
   /** Its known conditions; other kinds are omitted. */
   readonly conditions: readonly Condition[];
+  /** Whether it has no other conditions. */
+  readonly isExact: boolean;
   /** Verdict in capitals, or the chain to go to; empty if the packet continues with the next rule. */
   readonly target: string;
   readonly removal: string;

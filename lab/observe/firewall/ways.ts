@@ -38,6 +38,8 @@ export interface Packets {
   /** Source addresses or blocks. */
   readonly source?: readonly string[] | undefined;
   readonly destination?: readonly string[] | undefined;
+  /** What the destination is to this host: `local`, `unicast`, `broadcast`. */
+  readonly destinationType?: readonly string[] | undefined;
   /** Interfaces by which they enter. */
   readonly in?: readonly string[] | undefined;
   readonly out?: readonly string[] | undefined;
@@ -78,6 +80,23 @@ export const mayHold = (conditions: readonly Condition[], packets: Packets): boo
     const known = of === "state" ? ["new"] : packets[of];
     return known === undefined || known.some((each) => not !== values.some((value) => fits(of, value, each)));
   });
+
+/** Whether conditions hold for all of the packets. */
+export const mustHold = (conditions: readonly Condition[], packets: Packets): boolean =>
+  conditions.every(({ of, not, values }) => {
+    const known = of === "state" ? ["new"] : packets[of];
+    const holds = (each: string) =>
+      not ? !values.some((value) => fits(of, value, each)) : values.some((value) => covers(of, value, each));
+    return known !== undefined && known.length > 0 && known.every(holds);
+  });
+
+/** As {@link fits}, but false for a part of a block, and for a value that cannot be read. */
+function covers(of: Condition["of"], value: string, known: string): boolean {
+  if (of === "port") return /^\d/.test(value) && fits(of, value, known);
+  if (of !== "source" && of !== "destination") return fits(of, value, known);
+  const prefix = (block: string) => Number(block.split("/")[1] ?? 32);
+  return /^[\d.]+(\/\d+)?$/.test(value) && prefix(value) <= prefix(known) && fits(of, value, known);
+}
 
 function fits(of: Condition["of"], value: string, known: string): boolean {
   if (of === "source" || of === "destination") return sharesAddress(value, known);

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { type Facts, readFacts } from "../../../lab/observe/facts.ts";
+import type { Manager } from "../../../lab/observe/firewall/managers.ts";
 import { readFirewall } from "../../../lab/observe/firewall/read.ts";
 import type { Firewall } from "../../../lab/observe/firewall/rules.ts";
 import type { Network } from "../../../lab/observe/networks.ts";
@@ -7,11 +8,16 @@ import type { Network } from "../../../lab/observe/networks.ts";
 /** Engines whose rules were recorded: docker0, br-1 with 10.1.0.2 published at 127.0.0.1:8080, and br-2. */
 export const ENGINES = ["20.10", "29", "29-nftables"] as const;
 
-/** Output of read.sh on a host with an engine. */
-export const recorded = (engine: (typeof ENGINES)[number]): string[] =>
-  readFileSync(new URL(`engine-${engine}.txt`, import.meta.url), "utf8")
+const linesOf = (name: string): string[] =>
+  readFileSync(new URL(`${name}.txt`, import.meta.url), "utf8")
     .trim()
     .split("\n");
+
+/** Output of read.sh on a host with an engine. */
+export const recorded = (engine: (typeof ENGINES)[number]): string[] => linesOf(`engine-${engine}`);
+
+/** Output of read.sh on a host whose manager allows SSH, and tcp/2379 for 10.0.0.12 by the command that `opening` gives. */
+export const managed = (manager: Manager): string[] => linesOf(manager);
 
 /** The rules in lines of read.sh. */
 export const firewallIn = (...lines: readonly string[]): Firewall => {
