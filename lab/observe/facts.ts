@@ -28,12 +28,9 @@ export interface FactScript {
   readonly call: string;
 }
 
-/**
- * Several as one script for `sh -s`. They share no function or variable but SLOWNESS, the factor of their time limits on a slow
- * host, and none stops another one.
- */
-export const shellScript = (scripts: readonly FactScript[], slowness = 1): string =>
-  ["LC_ALL=C", "export LC_ALL", `SLOWNESS=${Math.ceil(slowness)}`, ...scripts.map(inSubshell), ""].join("\n");
+/** Several as one script for `sh -s`. They share no function or variable, and none stops another one. */
+export const shellScript = (scripts: readonly FactScript[]): string =>
+  ["LC_ALL=C", "export LC_ALL", ...scripts.map(inSubshell), ""].join("\n");
 
 // A shell reads all of a subshell before it runs it, so no command in it can swallow the rest of the input.
 const inSubshell = ({ script, variables = {}, call }: FactScript): string =>
@@ -51,6 +48,8 @@ const SCRIPT = new URL("facts.sh", import.meta.url);
 const MODULES = [...new Set(LAB_NAMES.flatMap((lab) => modulesAskedOf(describedLab(lab).needs)))].join(" ");
 /** The look at a host, its engine and the kernel modules of all labs; {@link readFacts} reads what it prints. */
 export const HOST_FACTS: FactScript = { script: SCRIPT, variables: { MODULES }, call: "facts" };
+/** The same without its engine. */
+export const SYSTEM_FACTS: FactScript = { ...HOST_FACTS, call: "system" };
 export const IMAGE_FACTS: FactScript = { script: SCRIPT, call: "images" };
 /** The look at its engine alone. */
 export const ENGINE_FACTS: FactScript = { script: SCRIPT, call: "engine" };

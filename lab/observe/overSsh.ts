@@ -50,7 +50,8 @@ async function printedOverSsh(
   options: Omit<RunOptions, "input"> = {},
   first: readonly string[] = [],
 ): Promise<Buffer> {
-  const input = `LC_ALL=C; export LC_ALL\n${FRAME}\nbody() {\n${script}\n}\nrun_framed body\n`;
+  // Scripts multiply their own time limits by SLOWNESS.
+  const input = `export LC_ALL=C SLOWNESS=${Math.ceil(access.slowness ?? 1)}\n${FRAME}\nbody() {\n${script}\n}\nrun_framed body\n`;
   if (access.jump && first.length === 0 && !options.signal?.aborted) await opened(loginTo(access), options.signal);
   return runForBytes("ssh", [...first, ...sshShell(access)], { ...options, input }).catch((error) => {
     throw onItsOwn(access, error);

@@ -152,7 +152,7 @@ async function onNode(
   const address = lanAddress(outputs, name);
   const all = { ADDRESS: address, DATA_ADDRESS: address, ...variables };
   const { slowness = 1 } = access;
-  const script = shellScript([{ script: NODE, variables: all, call: `set -e\n${verb}` }], slowness);
+  const script = shellScript([{ script: NODE, variables: all, call: `set -e\n${verb}` }]);
   const printed = await runOverSsh(access, script, { timeoutMs: NODE_MS * slowness }).catch((error) => {
     throw new LabError(`${name}: ${errorTail(error, 3)}`);
   });

@@ -25,11 +25,12 @@ program_folder() { tail -n 1 "$STATE/program" 2>/dev/null | grep . || dirname "$
 
 version() { version_of "$(program_folder)/etcd"; }
 
-# ctl URL ARGUMENT...: etcdctl, v3 API
+# ctl URL ARGUMENT...: etcdctl, v3 API. It waits for PATIENCE seconds, by default 20, times SLOWNESS.
 ctl() {
   endpoint=$1
   shift
-  ask 120 "$(program_folder)/etcdctl" 3 "$endpoint" --command-timeout "${PATIENCE:-20s}" "$@" </dev/null
+  ask 120 "$(program_folder)/etcdctl" 3 "$endpoint" --dial-timeout "$((2 * ${SLOWNESS:-1}))s" \
+    --command-timeout "$((${PATIENCE:-20} * ${SLOWNESS:-1}))s" "$@" </dev/null
 }
 
 # api URL: a question to the API that has the v2 keys
@@ -87,7 +88,7 @@ keys_v3() {
   printf '%s\n' "$1.v3 $({ ctl "$2" get '' --prefix ${3:+--consistency=s} -w "$format" || printf '\377'; } | "$reader")"
 }
 
-healthy() { PATIENCE=3s ctl "$1" endpoint health 2>&1 | quorate | grep -q .; }
+healthy() { PATIENCE=3 ctl "$1" endpoint health 2>&1 | quorate | grep -q .; }
 
 # await_healthy URL [PID]: waits until a member has a quorum, as long as its process PID lives
 await_healthy() {

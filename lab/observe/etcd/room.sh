@@ -16,7 +16,7 @@ is_gone() { [ "$(id -u)" = 0 ] && [ ! -e "$STATE/data/member" ]; }
 
 # etcdctl knows the paths of the v3 API in its own version; they changed in 3.3 and in 3.4.
 # status FIELD: Revision or DBSize
-status() { PATIENCE=3s ctl "$OWN_MEMBER" endpoint status -w fields 2>/dev/null | sed -n "s/^\"$1\" : //p"; }
+status() { PATIENCE=3 ctl "$OWN_MEMBER" endpoint status -w fields 2>/dev/null | sed -n "s/^\"$1\" : //p"; }
 
 room() {
   echo "folder $STATE"
@@ -29,13 +29,13 @@ room() {
     return
   fi
   echo "database $size"
-  if found=$(PATIENCE=3s ctl "$OWN_MEMBER" alarm list 2>/dev/null); then
+  if found=$(PATIENCE=3 ctl "$OWN_MEMBER" alarm list 2>/dev/null); then
     echo "alarms $(echo "$found" | alarm_names | paste -sd ' ' -)"
   fi
   echo "quota $(api "$OWN_MEMBER/metrics" | sed -n 's/^etcd_server_quota_backend_bytes //p')"
-  PATIENCE=2s ctl "${URLS:?}" endpoint hashkv --rev "$(status Revision)" 2>/dev/null | sed 's/^/hash /' || true
+  PATIENCE=2 ctl "${URLS:?}" endpoint hashkv --rev "$(status Revision)" 2>/dev/null | sed 's/^/hash /' || true
 }
 
 compact() { ctl "$OWN_MEMBER" compact --physical "$(status Revision)" >/dev/null 2>&1 || true; }
-defrag() { PATIENCE=60s ctl "$OWN_MEMBER" defrag >/dev/null; }
+defrag() { PATIENCE=60 ctl "$OWN_MEMBER" defrag >/dev/null; }
 disarm() { ctl "$OWN_MEMBER" alarm disarm >/dev/null; }
