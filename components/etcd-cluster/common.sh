@@ -3,6 +3,8 @@
 # whether it serves the v2 API (yes or no).
 # shellcheck source=components/etcd-cluster/etcdctl.sh
 . ./etcdctl.sh
+# shellcheck source=components/host-script/architecture.sh
+. ../host-script/architecture.sh
 
 UNIT=dockernet-etcd-${NAME-}
 UNIT_FILE=/etc/systemd/system/$UNIT.service
@@ -26,15 +28,6 @@ last_lines() {
   else
     tail -n 100 "$LOG"
   fi | grep -Ev '^( |Usage:|$)' | tail -n 10
-}
-
-# The architecture's name in etcd's archives.
-architecture() {
-  case $(uname -m) in
-  x86_64) echo amd64 ;;
-  aarch64) echo arm64 ;;
-  *) uname -m ;;
-  esac
 }
 
 # etcd 3.4 refuses to start on other architectures without it.

@@ -1,12 +1,16 @@
 # shellcheck shell=sh
 # Installs the program etcd on this host and removes it again: the distribution's package or an archive. A member's script
-# includes this file (member.sh). Variables: SOURCE (package or archive); for an archive URL, with {arch} for the
-# architecture, VERSION, SHA256_AMD64 and SHA256_ARM64; V2 (common.sh). LOOK_SEC is set where nothing may be fetched (look.sh).
+# includes this file (member.sh). Variables: SOURCE (package, archive, or either, which is the archive on a host without apt and without
+# the package); for an archive URL, with {arch} for the architecture, VERSION and its checksums (archives.sh); V2 (common.sh).
+# shellcheck source=components/host-script/packages.sh
+. ../host-script/packages.sh
+# shellcheck source=components/host-script/archives.sh
+. ../host-script/archives.sh
 
-# Packages that were installed for members on this host. They are removed with the last member.
-PACKAGES=/var/lib/dockernet-etcd.packages
-# Exists if the host had a user or settings for etcd before them.
-HAD_ETCD=$PACKAGES.shared
+if [ "${SOURCE-}" = either ]; then
+  if has_apt || [ -x /usr/bin/etcd ]; then SOURCE=package; else SOURCE=archive; fi
+fi
+
 # Links to the programs of an archive. etcdutl is part of etcd since 3.5.
 LINKS="/usr/local/bin/etcd /usr/local/bin/etcdctl /usr/local/bin/etcdutl"
 
@@ -23,51 +27,22 @@ supported() {
 archive_url() { echo "${URL:?}" | sed "s/{arch}/$(architecture)/g"; }
 archive_home() { echo "/usr/local/etcd-v${VERSION:?}-linux-$(architecture)"; }
 
-checksum() {
-  case $(architecture) in
-  amd64) echo "${SHA256_AMD64?}" ;;
-  arm64) echo "${SHA256_ARM64?}" ;;
-  esac
-}
-
 check_package() {
   if [ -x /usr/bin/etcd ]; then
     found=$(version_of /usr/bin/etcd)
   else
-    command -v apt-get >/dev/null || refuse "no package etcd-server is installed, and there is no apt to install it"
-    candidate >/dev/null || fetch_lists
-    found=$(candidate) || refuse "the distribution has no package etcd-server"
+    has_apt || refuse "no package etcd-server is installed, and there is no apt to install it"
+    candidate etcd-server >/dev/null || fetch_lists
+    found=$(candidate etcd-server) || refuse "the distribution has no package etcd-server"
   fi
   supported "$found" "the package etcd-server"
 }
 
-fetch_lists() {
-  [ -z "${LOOK_SEC-}" ] || refuse "which etcd apt would install is unknown: it has no package lists yet" 3
-  apt_get update
-}
-
-# apt_get ARGUMENT...: waits for two minutes for another apt process, such as apt-daily on a host that has just started.
-# DPkg::Lock::Timeout covers only one of apt's locks.
-apt_get() {
-  end=$(($(date +%s) + 120)) waits=
-  until said=$(DEBIAN_FRONTEND=noninteractive apt-get -qq "$@" 2>&1 >/dev/null </dev/null); do
-    held=$(printf '%s\n' "$said" | sed -n 's/.*\(Could not get lock.*\)/\1/p' | head -n 1)
-    [ -n "$held" ] || refuse "apt-get $1 failed: $(printf '%s\n' "$said" | tail -n 3)"
-    [ "$(date +%s)" -lt "$end" ] || refuse "apt-get $1 waited for two minutes for another apt process to end: $held"
-    [ -n "$waits" ] || echo "apt-get $1 waits for another apt process: $held" >&2
-    waits=yes
-    sleep 2
-  done
-}
-
-# The upstream version of the package that apt would install. The options keep apt from writing a cache.
-candidate() { apt-cache -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= policy etcd-server | sed -n 's/^ *Candidate: *\([0-9.]*\).*/\1/p' | grep .; }
-
 check_archive() {
   supported "${VERSION:?}" "the archive"
-  [ -n "$(checksum)" ] || refuse "there is no SHA-256 of an archive for this host's architecture ($(uname -m))"
-  require_program curl curl
-  require_program tar tar
+  check_checksum
+  # shellcheck disable=SC2046 # one word a program
+  can_have $(archive_programs)
   home=$(archive_home)
   if [ -e "$home" ] && [ ! -e "$home/.dockernet" ]; then refuse "$home exists already and was not installed by dockernet"; fi
   for link in $LINKS; do
@@ -79,69 +54,54 @@ check_archive() {
   done
 }
 
-# Members on one host share the program, so only one at a time installs or removes it.
-locked() {
-  exec 9</usr/local
-  flock -w 300 9 || refuse "another member on this host has been busy for five minutes"
-  "$@"
-  exec 9>&-
+install_tools() {
+  adopt_packages
+  # The scripts of a member and the checks call them.
+  if has_apt; then need_programs etcd ip:iproute2 ss:iproute2 curl:curl; fi
+}
+
+# Earlier releases listed the packages in a file of their own.
+adopt_packages() {
+  listed=/var/lib/dockernet-etcd.packages
+  [ -e "$listed" ] || return 0
+  mkdir -p "$LEDGER"
+  # shellcheck disable=SC2046 # one word a package
+  for file in installed needs.etcd $([ ! -e "$listed.shared" ] || echo shared); do add_to "$file" $(cat "$listed"); done
+  rm -f "$listed" "$listed.shared"
 }
 
 install_package() {
-  if [ ! -x /usr/bin/etcd ] || [ ! -x /usr/bin/etcdctl ]; then install_packages; fi
-}
-
-install_packages() {
-  missing=$(for each in etcd-server etcd-client; do dpkg-query -W -f '${Status}' "$each" 2>/dev/null | grep -q 'ok installed$' || echo "$each"; done)
-  if id etcd >/dev/null 2>&1 || [ -e /etc/default/etcd ]; then : >"$HAD_ETCD"; fi
+  if [ -x /usr/bin/etcd ] && [ -x /usr/bin/etcdctl ] && [ ! -e "$LEDGER/unfinished" ]; then return; fi
+  mkdir -p "$LEDGER"
+  # A purge deletes that user and those settings.
+  if [ -z "$(status_of etcd-server)" ] && { id etcd >/dev/null 2>&1 || [ -e /etc/default/etcd ]; }; then add_to shared etcd-server; fi
   was=$(systemctl is-enabled etcd.service 2>/dev/null || :)
-  echo "$missing" >>"$PACKAGES"
   # Debian's package starts a member of its own at installation, on the same ports.
   systemctl mask --runtime --quiet etcd.service 2>/dev/null || true
-  code=0
-  # shellcheck disable=SC2086 # one word a package
-  (apt_get install --no-install-recommends $missing) || code=$?
+  set +e
+  (
+    set -e
+    need_programs etcd /usr/bin/etcd:etcd-server /usr/bin/etcdctl:etcd-client
+  )
+  code=$?
+  set -e
   systemctl unmask --runtime --quiet etcd.service || [ $? = 127 ] # a host without systemctl
   [ "$code" -eq 0 ] || exit "$code"
   [ "$was" = enabled ] || systemctl disable --quiet etcd.service 2>/dev/null || [ $? = 127 ]
 }
 
-# An interrupted download stays in /var/tmp, which is cleared by age, and the next attempt continues it.
-download() {
-  for attempt in 1 2 3 4 5; do
-    [ "$attempt" -eq 1 ] || sleep 2
-    code=0
-    error=$(curl -fsSL --connect-timeout 15 --speed-limit 1000 --speed-time 30 -C - -o "$1" "$(archive_url)" 2>&1) || code=$?
-    case $code in
-    0) return ;;
-    22) rm -f "$1" && break ;; # an HTTP error, which a retry does not change
-    33) rm -f "$1" ;;          # the server does not support ranges
-    esac
-  done
-  refuse "$(archive_url) could not be downloaded: $error"
-}
-
 install_archive() {
   home=$(archive_home)
-  sum=$(checksum)
-  if [ "$(cat "$home/.dockernet" 2>/dev/null)" != "$sum" ]; then
-    part=/var/tmp/dockernet-etcd-$sum.part
-    echo "$sum  $part" | sha256sum --check --status 2>/dev/null || download "$part"
-    found=$(sha256sum "$part" | cut -d ' ' -f 1)
-    if [ "$found" != "$sum" ]; then
-      rm -f "$part"
-      refuse "$(archive_url) has the SHA-256 $found, expected $sum"
-    fi
-    rm -rf "$home.new"
-    mkdir "$home.new"
-    tar -xzf "$part" -C "$home.new" --strip-components 1 --no-same-owner
-    rm -f "$part"
+  if [ "$(cat "$home/.dockernet" 2>/dev/null)" != "$(checksum)" ]; then
+    # shellcheck disable=SC2046 # one word a program
+    need_programs etcd $(archive_programs)
+    unpack_archive etcd "$home.new"
     found=$(version_of "$home.new/etcd")
     if [ "$found" != "$VERSION" ]; then
       rm -rf "$home.new"
       refuse "$(archive_url) has etcd $found, expected $VERSION"
     fi
-    echo "$sum" >"$home.new/.dockernet"
+    checksum >"$home.new/.dockernet"
     rm -rf "$home"
     mv "$home.new" "$home"
   fi
@@ -166,11 +126,20 @@ prune() {
     rm -rf "$home"
   done
   if grep -Fqsx /usr/bin /var/lib/dockernet-etcd-*/program; then return; fi
-  if [ -s "$PACKAGES" ]; then
-    # A purge deletes that user, those settings and /var/lib/etcd, where no member of this project keeps anything.
-    if [ -e "$HAD_ETCD" ] || { [ -e /var/lib/etcd ] && ! rmdir /var/lib/etcd 2>/dev/null; }; then removal=remove; else removal=purge; fi
-    # shellcheck disable=SC2046 # one word a package
-    apt_get "$removal" $(cat "$PACKAGES")
+  adopt_packages
+  [ -d "$LEDGER" ] || return 0
+  # A purge deletes /var/lib/etcd, where no member of this project keeps anything.
+  if grep -Fqsx etcd-server "$LEDGER/installed" && [ -e /var/lib/etcd ] && ! rmdir /var/lib/etcd 2>/dev/null; then add_to shared etcd-server; fi
+  made_user=
+  if grep -Fqsx etcd-server "$LEDGER/installed" && ! grep -Fqsx etcd-server "$LEDGER/shared"; then made_user=yes; fi
+  if ls /var/lib/dockernet-etcd-*/token >/dev/null 2>&1; then
+    release_packages etcd etcd-server etcd-client
+  else
+    release_packages etcd
   fi
-  rm -f "$PACKAGES" "$HAD_ETCD"
+  # After Debian 13 the package keeps its user in a purge.
+  if [ -n "$made_user" ] && [ -z "$(status_of etcd-server)" ] && id etcd >/dev/null 2>&1; then
+    userdel etcd
+    ! getent group etcd >/dev/null || groupdel etcd
+  fi
 }

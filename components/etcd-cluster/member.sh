@@ -38,8 +38,7 @@ SCHEME_FIX="a living cluster is not changed from one to the other: set tls as it
 listener() { ss -H -ltnp "sport = :$1" 2>/dev/null | sed -n 's/.*users:(("\([^"]*\)",pid=\([0-9]*\).*/\1, process \2/p' | head -n 1; }
 
 check_programs() {
-  require_program ss iproute2
-  require_program ip iproute2
+  can_have ip:iproute2 ss:iproute2
   require_program flock util-linux
 }
 
@@ -54,13 +53,13 @@ check_address() {
 # Whose data and unit are on this host: those of another cluster, or of nobody known, are never changed or deleted.
 check_data() {
   ours=
-  for kept in "$STATE" "$PRIVATE"; do
-    if [ -e "$kept/token" ]; then
-      [ "$(cat "$kept/token")" = "${TOKEN?}" ] ||
-        refuse "$kept has the data of another cluster ($(cat "$kept/token")); destroy that one, or remove its data"
+  for home in "$STATE" "$PRIVATE"; do
+    if [ -e "$home/token" ]; then
+      [ "$(cat "$home/token")" = "${TOKEN?}" ] ||
+        refuse "$home has the data of another cluster ($(cat "$home/token")); destroy that one, or remove its data"
       ours=yes
-    elif [ -e "$kept/data" ]; then
-      refuse "$kept/data exists and was not made by this environment; move it away if nothing needs it"
+    elif [ -e "$home/data" ]; then
+      refuse "$home/data exists and was not made by this environment; move it away if nothing needs it"
     fi
   done
   if [ -z "$ours" ] && [ -e "$UNIT_FILE" ] && [ "$(owner_line "$UNIT_FILE")" != "${OWNER:--}" ]; then
@@ -77,6 +76,7 @@ check_tls() {
 }
 
 check_ports() {
+  command -v ss >/dev/null || refuse "cannot tell whether its ports are free before iproute2 is installed" 3
   if ! running; then
     for port in "${CLIENT_PORT:?}" "${PEER_PORT:?}"; do
       holder=$(listener "$port")
@@ -93,7 +93,7 @@ check() {
   check_address
   check_data
   check_tls
-  check_ports
+  if command -v ss >/dev/null; then check_ports; fi
   "check_${SOURCE:?}"
   check_upgrade
 }
@@ -120,8 +120,10 @@ up() {
   own_urls
   echo "$TOKEN" >"$STATE/token"
   echo "${OWNER-}" >"$STATE/owner"
+  if has_data; then existed; fi
+  locked install_tools
+  check_ports
   if has_data; then
-    existed
     CLUSTER=$OWN
     begin_change # one that fails from now on concerns this one
     note_v2

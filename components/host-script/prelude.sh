@@ -20,11 +20,20 @@ must_own() {
     refuse "${3:+$3 }exists already and does not belong to $OWNER; it was left unchanged: use another name, or remove it${2:+ ($2)}"
 }
 
+# has_program NAME: also where the login's PATH leaves out the programs for root.
+has_program() { PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/sbin:/snap/bin command -v "$1" >/dev/null; }
+
 # require_program PROGRAM PACKAGE
 require_program() { command -v "$1" >/dev/null || refuse "the program $1 is missing (package $2)"; }
 
 # has_address ADDRESS: whether an interface of this host has this IPv4 address.
-has_address() { ip -o -4 address show | awk '{ sub("/.*", "", $4); print $4 }' | grep -Fqx "$1"; }
+has_address() {
+  if command -v ip >/dev/null; then
+    ip -o -4 address show | awk '{ sub("/.*", "", $4); print $4 }'
+  else
+    awk '/32 host LOCAL/ { print address } { address = $2 }' /proc/net/fib_trie
+  fi | grep -Fqx "$1"
+}
 
 # alias_of ARGUMENTS: prints the alias of the interface that `ip ARGUMENTS` selects. It names the owner.
 alias_of() { ip -o "$@" 2>/dev/null | sed -n 's/.*\\ *alias //p'; }

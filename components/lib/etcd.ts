@@ -1,3 +1,4 @@
+import { type Archive, archiveProblem, archiveVariables, type Checksums } from "./archives.ts";
 import { isAddress } from "./cidr.ts";
 import { counted, repeated } from "./lists.ts";
 import { PORTS } from "./ports.ts";
@@ -101,14 +102,6 @@ export const endpointProblem = (url: string): string | undefined =>
     ? undefined
     : `expected the URL of an etcd member, such as http://192.168.174.141:2379, got ${JSON.stringify(url)}`;
 
-/** SHA-256 of an archive for each architecture. */
-export interface Checksums {
-  /** For x86-64, in hexadecimal digits. */
-  readonly amd64?: string;
-  /** For 64-bit ARM, in hexadecimal digits. */
-  readonly arm64?: string;
-}
-
 /** Checksums of the releases on GitHub, as several public projects pin them. */
 const RELEASES: Readonly<Record<string, Checksums>> = {
   "3.5.21": {
@@ -117,16 +110,8 @@ const RELEASES: Readonly<Record<string, Checksums>> = {
   },
 };
 
-/** The checksums of an archive: the given ones, else the known ones of the release. */
-export const checksumsOf = (version: string, given?: Checksums): Checksums => given ?? RELEASES[version] ?? {};
-
-/** An error message if an archive's checksums are missing or invalid; undefined otherwise. */
-export function checksumProblem(sha256: Checksums): string | undefined {
-  const sums = Object.entries(sha256);
-  const bad = sums.find(([, sum]) => !/^[0-9a-f]{64}$/.test(sum ?? ""));
-  if (bad) return `expected a SHA-256 of 64 hexadecimal digits for ${bad[0]}, got ${JSON.stringify(bad[1])}`;
-  return sums.length === 0 ? "expected the SHA-256 of the etcd archive for amd64, arm64 or both, got none" : undefined;
-}
+/** The release for hosts without apt. */
+const DEFAULT_VERSION = "3.5.21";
 
 /** The distribution's packages etcd-server and etcd-client, installed by apt if missing. */
 export interface EtcdPackage {
@@ -155,38 +140,29 @@ export interface EtcdArchive {
   readonly url?: string;
 }
 
-/** Download URL of an archive. */
-export const archiveUrl = ({ url, version }: EtcdArchive): string =>
-  url ?? `https://github.com/etcd-io/etcd/releases/download/v${version}/etcd-v${version}-linux-{arch}.tar.gz`;
+/** An archive with its defaults filled in. */
+export const etcdArchive = ({ version, url, sha256 }: Omit<EtcdArchive, "kind">): Archive => ({
+  program: "etcd",
+  version,
+  url: url ?? `https://github.com/etcd-io/etcd/releases/download/v${version}/etcd-v${version}-linux-{arch}.tar.gz`,
+  sha256: sha256 ?? RELEASES[version] ?? {},
+});
 
 /** The source of the program, and whether it serves the v2 API, as variables of install.sh. */
-export function sourceVariables(source: EtcdPackage | EtcdArchive, enableV2 = true): Record<string, string> {
-  const V2 = enableV2 ? "yes" : "no";
-  if (source.kind === "package") return { SOURCE: "package", V2 };
-  const { amd64 = "", arm64 = "" } = checksumsOf(source.version, source.sha256);
-  return {
-    SOURCE: "archive",
-    V2,
-    URL: archiveUrl(source),
-    VERSION: source.version,
-    SHA256_AMD64: amd64,
-    SHA256_ARM64: arm64,
-  };
+export function sourceVariables(
+  source: EtcdPackage | EtcdArchive | undefined,
+  enableV2 = true,
+): Record<string, string> {
+  const own = { SOURCE: source?.kind ?? "either", V2: enableV2 ? "yes" : "no" };
+  if (source?.kind === "package") return own;
+  return { ...own, ...archiveVariables(etcdArchive(source ?? { version: DEFAULT_VERSION })) };
 }
 
 /** An error message if members cannot have their program from there; undefined otherwise. */
-export const sourceProblem = (source: EtcdPackage | EtcdArchive = { kind: "package" }, enableV2 = true) =>
-  source.kind === "package"
-    ? undefined
-    : (versionProblem(source.version, enableV2) ??
-      checksumProblem(checksumsOf(source.version, source.sha256)) ??
-      archiveUrlProblem(archiveUrl(source)));
-
-/** An error message if an archive's URL is invalid; undefined otherwise. */
-const archiveUrlProblem = (url: string): string | undefined =>
-  /^(https?|file):\/\/[^\s'"]+$/.test(url)
-    ? undefined
-    : `expected the URL of an etcd archive, https, http or file, got ${JSON.stringify(url)}`;
+export const sourceProblem = (source?: EtcdPackage | EtcdArchive, enableV2 = true): string | undefined =>
+  source?.kind === "archive"
+    ? (versionProblem(source.version, enableV2) ?? archiveProblem(etcdArchive(source)))
+    : undefined;
 
 /** Flags that cannot be set: they identify the cluster, or are separate arguments. */
 const OWN_FLAGS =

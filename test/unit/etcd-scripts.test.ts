@@ -14,7 +14,7 @@ function member(script: URL, programs: Readonly<Record<string, string>>) {
   for (const [name, text] of Object.entries({ systemctl: "exit 3", ...programs })) program(name, text);
   mkdirSync(join(state, "data"));
   writeFileSync(join(state, "data/wal"), "all writes");
-  const paths = `STATE=${state} DATA=${state}/data ASIDE=${state}/aside PACKAGES=${state}/packages HAD_ETCD=${state}/had`;
+  const paths = `STATE=${state} DATA=${state}/data ASIDE=${state}/aside LEDGER=${state}/ledger`;
   const variables = { NAME: "of-a-test", ALONE: "other lost", SOURCE: "package" };
   return { state, folder, program, run: (verb: string) => sh(etcdText(script, `${paths}\n${verb}`, variables)).status };
 }
@@ -55,11 +55,11 @@ describe("the data of an etcd member", () => {
 describe("the installation of etcd's package", () => {
   it("leaves the host's own etcd.service unmasked if it fails", () => {
     const { folder, run } = member(MEMBER, { "apt-get": "exit 100", systemctl: 'echo "$1" >>"$0.verbs"' });
-    assert.notEqual(run("install_packages"), 0);
+    assert.notEqual(run("install_package"), 0);
     assert.match(readFileSync(join(folder, "systemctl.verbs"), "utf8"), /^mask\nunmask$/m);
   });
 
   it("needs no systemctl", () => {
-    assert.equal(member(MEMBER, { "apt-get": "", systemctl: "exit 127" }).run("install_packages"), 0);
+    assert.equal(member(MEMBER, { "apt-get": "", systemctl: "exit 127" }).run("install_package"), 0);
   });
 });

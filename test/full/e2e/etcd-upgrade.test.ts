@@ -116,7 +116,7 @@ describe("upgrades of a running etcd cluster", function () {
   });
 
   it("3.6 is refused for a cluster store before anything is made", async () => {
-    const said = await failure({ plain: {}, store: { source: v36 } });
+    const said = await failure({ plain: { source: PACKAGE }, store: { source: v36 } });
     assert.match(said, /v2 API.* "3\.6\./);
     assert.doesNotMatch(said, /plain-node1/);
   });

@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import { cpSync, mkdirSync, readFileSync } from "node:fs";
-import { createServer } from "node:http";
 import { join } from "node:path";
 import { build, type GoProgram, goFolder } from "../../../offline/build.ts";
 import { run } from "../../../toolchain/run.ts";
+import { serveFiles } from "../serveFiles.ts";
 
 /** An archive like those of etcd's releases. */
 export interface PackedEtcd {
@@ -46,19 +46,16 @@ export async function packEtcd(minor: Minor, folder: string): Promise<PackedEtcd
 
 /** Serves archives at an address by their file names. */
 export async function serveArchives(archives: readonly PackedEtcd[], address: string) {
-  const server = createServer(({ url = "" }, response) => {
-    const found = archives.find(({ file }) => file.endsWith(url));
-    if (found) response.end(readFileSync(found.file));
-    else response.writeHead(404).end();
-  });
-  await new Promise<void>((resolve) => server.listen(0, address, resolve));
-  const { port } = server.address() as { port: number };
+  const { url, close } = await serveFiles(
+    archives.map(({ file }) => file),
+    address,
+  );
   const sourceOf = ({ version, sha256 }: PackedEtcd) =>
     ({
       kind: "archive",
       version,
       sha256,
-      url: `http://${address}:${port}/etcd-v${version}-linux-{arch}.tar.gz`,
+      url: `${url}/etcd-v${version}-linux-{arch}.tar.gz`,
     }) as const;
-  return { sourceOf, close: () => server.close() };
+  return { sourceOf, close };
 }

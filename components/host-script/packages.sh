@@ -1,0 +1,177 @@
+# shellcheck shell=sh
+# Installs packages with apt and removes them again, with their dependencies. Scripts on one host share them, so a ledger records what was
+# installed here and who needs it. A script includes this file after prelude.sh. LOOK_SEC is set where nothing may be fetched (look.sh).
+
+# Its files: installed; needs.USER; unfinished, while apt runs; shared, packages whose settings or data the host had before.
+LEDGER=/var/lib/dockernet-packages
+
+has_apt() { command -v apt-get >/dev/null; }
+
+# locked COMMAND...: only one script on a host installs or removes programs at a time.
+locked() {
+  exec 9</usr/local
+  flock -w 600 9 || refuse "another script on this host has been installing programs for ten minutes"
+  "$@"
+  exec 9>&-
+}
+
+# apt_get ARGUMENT...: waits for two minutes for another apt process, such as apt-daily on a host that has just started.
+# DPkg::Lock::Timeout covers only one of apt's locks.
+apt_get() {
+  end=$(($(date +%s) + 120)) waits=
+  until said=$(DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 apt-get -qq "$@" 2>&1 >/dev/null </dev/null); do
+    held_lock=$(printf '%s\n' "$said" | sed -n 's/.*\(Could not get lock.*\)/\1/p' | head -n 1)
+    [ -n "$held_lock" ] || refuse "apt-get $1 failed: $(printf '%s\n' "$said" | tail -n 3)"
+    [ "$(date +%s)" -lt "$end" ] || refuse "apt-get $1 waited for two minutes for another apt process to end: $held_lock"
+    [ -n "$waits" ] || echo "apt-get $1 waits for another apt process: $held_lock" >&2
+    waits=yes
+    sleep 2
+  done
+}
+
+# On a new machine cloud-init may still be writing apt's sources. Its other exit codes report errors of its own.
+await_cloud_init() {
+  command -v cloud-init >/dev/null || return 0
+  timeout 300 cloud-init status --wait >/dev/null 2>&1 </dev/null || [ $? != 124 ] ||
+    refuse "cloud-init has not finished after five minutes; cloud-init status --long shows what it does"
+}
+
+# The lists of a machine's image name files that the mirror no longer has.
+has_lists=
+fetch_lists() {
+  [ -z "${LOOK_SEC-}" ] || refuse "cannot tell which version apt would install; run apt-get update there" 3
+  [ -z "$has_lists" ] || return 0
+  await_cloud_init
+  apt_get update
+  has_lists=yes
+}
+
+# candidate PACKAGE: prints the upstream version that apt would install. The options keep apt from writing a cache.
+candidate() {
+  apt-cache -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= policy "$1" |
+    sed -n 's/^ *Candidate: *\([0-9]*:\)\{0,1\}\([0-9][0-9.]*\).*/\2/p' | grep .
+}
+
+# simulated VERB PACKAGE...: prints the packages that apt would newly install, or remove.
+simulated() {
+  plan=$(apt-get --simulate --no-install-recommends "$@" 2>&1 </dev/null) || refuse "apt-get $1 would fail: $(echo "$plan" | tail -n 3)"
+  case $1 in
+  install) echo "$plan" | awk '$1 == "Inst" && $3 !~ /^\[/ { print $2 }' ;;
+  *) echo "$plan" | awk '$1 == "Remv" || $1 == "Purg" { print $2 }' ;;
+  esac
+}
+
+# status_of PACKAGE: installed, config-files and so on; nothing for a package that was never there.
+status_of() { dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null | grep -vx not-installed || :; }
+
+# can_have PROGRAM:PACKAGE...: refuses a missing program unless apt can install it.
+can_have() {
+  for pair; do has_program "${pair%:*}" || has_apt || require_program "${pair%:*}" "${pair#*:}"; done
+}
+
+# need_programs USER PROGRAM:PACKAGE...: installs the packages of those programs that are missing.
+need_programs() {
+  needer=$1 lacking='' needed=''
+  shift
+  for pair; do
+    has_program "${pair%:*}" || lacking="$lacking ${pair#*:}"
+    needed="$needed ${pair#*:}"
+  done
+  [ -n "$lacking" ] || [ -d "$LEDGER" ] || return 0
+  mkdir -p "$LEDGER"
+  # shellcheck disable=SC2086 # one word a package
+  add_to "needs.$needer" $needed
+  finish_packages
+  # shellcheck disable=SC2086
+  [ -z "$lacking" ] || install_packages $lacking
+}
+
+# add_to FILE PACKAGE...
+add_to() {
+  list=$LEDGER/$1
+  shift
+  for package; do grep -Fqsx "$package" "$list" || echo "$package" >>"$list"; done
+}
+
+# The ledger is written first, so that a run that is cut off can be continued or undone.
+install_packages() {
+  fetch_lists
+  new_packages=$(simulated install "$@")
+  for each in $new_packages; do
+    if [ "$(status_of "$each")" = config-files ]; then add_to shared "$each"; fi
+    add_to installed "$each"
+  done
+  echo "$*" >"$LEDGER/unfinished"
+  sync "$LEDGER"/*
+  apt_get install --no-install-recommends --no-remove -o APT::Keep-Downloaded-Packages=false "$@"
+  rm "$LEDGER/unfinished"
+}
+
+finish_packages() {
+  [ -e "$LEDGER/unfinished" ] || return 0
+  # It fails for packages that are only half unpacked, which apt then repairs.
+  DEBIAN_FRONTEND=noninteractive dpkg --configure --pending >/dev/null 2>&1 </dev/null || :
+  fetch_lists
+  apt_get install --fix-broken --no-install-recommends --no-remove
+  # shellcheck disable=SC2046 # one word a package
+  install_packages $(cat "$LEDGER/unfinished")
+}
+
+# release_packages USER [PACKAGE...]: the user needs these no longer, or none at all. Removes what was installed here and nobody needs.
+# BEFORE_PURGE may name a function to call between their removal and their purge.
+release_packages() {
+  [ -d "$LEDGER" ] || return 0
+  needs=$LEDGER/needs.$1
+  shift
+  if [ $# -eq 0 ]; then rm -f "$needs"; else drop_from "$needs" "$@"; fi
+  if [ -e "$LEDGER/unfinished" ]; then DEBIAN_FRONTEND=noninteractive dpkg --configure --pending >/dev/null 2>&1 </dev/null || :; fi
+  unneeded=$(removable)
+  shared=$(echo "$unneeded" | grep -Fx -e "$(cat "$LEDGER/shared" 2>/dev/null)" || :)
+  own=$(echo "$unneeded" | grep -Fvx -e "$shared" || :)
+  # shellcheck disable=SC2046,SC2086 # one word a package
+  {
+    [ -z "$unneeded" ] || apt_get remove $unneeded
+    ${BEFORE_PURGE-}
+    [ -z "$own" ] || apt_get purge $own
+    drop_from "$LEDGER/installed" $unneeded
+  }
+  ls "$LEDGER"/needs.* >/dev/null 2>&1 || rm -r "$LEDGER"
+}
+
+# hand_over_packages USER: they stay, as if the host's owner had installed them.
+hand_over_packages() {
+  [ -e "$LEDGER/needs.$1" ] || return 0
+  # shellcheck disable=SC2046 # one word a package
+  drop_from "$LEDGER/installed" $(cat "$LEDGER/needs.$1")
+  release_packages "$1"
+}
+
+# drop_from PATH PACKAGE...
+drop_from() {
+  list=$1
+  shift
+  [ -e "$list" ] || return 0
+  for package; do
+    grep -Fvx "$package" "$list" >"$LEDGER/next" || :
+    mv "$LEDGER/next" "$list"
+  done
+}
+
+# Prints the packages that were installed here, that no script needs, and that no other package depends on.
+removable() {
+  needed=$(cat "$LEDGER"/needs.* 2>/dev/null | xargs -r apt-cache depends --recurse --installed --important 2>/dev/null | grep '^[a-z0-9]' || :)
+  needed=$(echo "$needed" | cat - "$LEDGER"/needs.* 2>/dev/null || :)
+  free=$(grep -Fsvx -e "$needed" "$LEDGER/installed" | while read -r each; do [ -z "$(status_of "$each")" ] || echo "$each"; done)
+  [ -n "$free" ] || return 0
+  # shellcheck disable=SC2086 # one word a package
+  if takes_only_free $free; then
+    echo "$free"
+    return
+  fi
+  for each in $free; do if takes_only_free "$each"; then echo "$each"; fi; done
+}
+
+takes_only_free() {
+  taken=$(simulated purge "$@") || exit
+  ! echo "$taken" | grep . | grep -Fqvx "$free"
+}

@@ -1,0 +1,14 @@
+import { createReadStream } from "node:fs";
+import { createServer } from "node:http";
+
+/** Serves files at an address by their names. */
+export async function serveFiles(files: readonly string[], address: string) {
+  const server = createServer(({ url = "" }, response) => {
+    const found = files.find((file) => file.endsWith(url));
+    if (found) createReadStream(found).pipe(response);
+    else response.writeHead(404).end();
+  });
+  await new Promise<void>((resolve) => server.listen(0, address, resolve));
+  const { port } = server.address() as { port: number };
+  return { url: `http://${address}:${port}`, close: () => server.close() };
+}
