@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { checked } from "../lib/checked.ts";
@@ -15,11 +16,11 @@ import {
   sourceProblem,
   timingFlags,
 } from "../lib/etcd.ts";
-import { quorumText, type Roster, readRoster, rosterLine } from "../lib/etcdMembership.ts";
+import { quorumText, readRoster, rosterLine } from "../lib/etcdMembership.ts";
 import { type After, formerToken, withAfter } from "../lib/firstRelease.ts";
 import { foreseen } from "../lib/gated.ts";
 import { PORTS } from "../lib/ports.ts";
-import { recordedAs } from "../lib/recorded.ts";
+import { recordedAs, recordedOfType } from "../lib/recorded.ts";
 import { certificatesProblem, issueCertificates } from "./certificates.ts";
 import { EtcdMember, type EtcdMemberPlace, type EtcdSettings } from "./EtcdMember.ts";
 
@@ -35,7 +36,7 @@ export interface EtcdClusterArgs extends EtcdSettings {
   /**
    * The members, 1 to 7. A change adds, removes or replaces members of the running cluster, one after the other, while a
    * quorum is healthy; data and token stay. A member on a host that was lost joins again if the others have a quorum;
-   * without one the update fails and changes nothing. Only if Pulumi replaces the disks of all members at once is the
+   * without one the update fails and changes nothing (see `continueFrom`). Only if Pulumi replaces the disks of all members at once is the
    * cluster empty afterwards.
    */
   readonly members: readonly EtcdClusterMember[];
@@ -45,6 +46,13 @@ export interface EtcdClusterArgs extends EtcdSettings {
    * @default "etcd-cluster"
    */
   readonly tokenPrefix?: pulumi.Input<string>;
+  /**
+   * Name of the member from which the cluster continues after so many hosts have lost their data that no quorum can come back. If the
+   * update finds no quorum, that member starts a cluster of its own with its data (`--force-new-cluster` of etcd), and the others join it.
+   * Writes that only the others had are lost; each member keeps a copy of its old data. This happens once: remove the argument afterwards.
+   * @default - none: an update without a quorum fails
+   */
+  readonly continueFrom?: string;
   /**
    * Time for all members to find each other and elect a leader, in seconds.
    * @default 60
@@ -116,9 +124,12 @@ export class EtcdCluster extends pulumi.ComponentResource {
     super("dockernet:index:EtcdCluster", name, {}, componentOptions(opts));
     opts = withAfter(opts, args.after);
     const { members, quorumTimeoutSec = 60, tokenPrefix = "etcd-cluster", tls = true, ...others } = args;
-    const { rotation = "", certificateDays: days = 365, ...settings } = others;
+    const { rotation = "", certificateDays: days = 365, continueFrom = "", ...settings } = others;
     const [first] = members;
-    const problem = sizeProblem(members.length) ?? sourceProblem(settings.source, settings.enableV2);
+    const problem =
+      sizeProblem(members.length) ??
+      sourceProblem(settings.source, settings.enableV2) ??
+      survivorProblem(continueFrom, members);
     if (problem || !first) throw new pulumi.ResourceError(problem ?? "expected at least one member", this, true);
     const known = checked(
       this,
@@ -138,7 +149,10 @@ export class EtcdCluster extends pulumi.ComponentResource {
           own,
         )
       : undefined;
-    const roster = this.keepRoster(name, { members, known, token }, opts);
+    const printed = this.keepRoster(name, { members, known, token, continueFrom }, opts);
+    const roster = printed.apply(readRoster);
+    const ROSTER = printed.apply(digestOf);
+    const hasExisted = ROSTER.apply(isConfirmed);
     // The scripts of a host that is gone do not run, so its member is no longer one.
     const alive = members.filter(({ host }) => !isGone(host));
     const wanted = known.apply((all) =>
@@ -165,6 +179,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
             initialCluster: wanted.apply(initialCluster),
             peers,
             exists,
+            hasExisted,
             alone,
           },
           childOptions(opts, { parent: this }),
@@ -180,6 +195,8 @@ export class EtcdCluster extends pulumi.ComponentResource {
           PEERS: wanted.apply((all) => all.map(memberLine).join("\n")),
           TOKEN: token,
           SUPERVISOR: settings.supervisor ?? "systemd",
+          OWNER: settings.owner ?? "",
+          ROSTER,
           TIMEOUT: String(quorumTimeoutSec),
           STARTED: pulumi.all(started.map((member) => member.started)).apply((lines) => lines.join("")),
           REPAIRS: Promise.all(started.map((member) => member.repairs)).then((counts) => counts.join(" ")),
@@ -251,9 +268,9 @@ export class EtcdCluster extends pulumi.ComponentResource {
   /** Former members, and whether the cluster may be alive, kept in the state. */
   private keepRoster(
     name: string,
-    { members, known, token }: RosterArgs,
+    { members, known, token, continueFrom }: RosterArgs,
     opts?: pulumi.ComponentResourceOptions,
-  ): pulumi.Output<Roster> {
+  ): pulumi.Output<string> {
     const lines = pulumi
       .all([known, pulumi.all(members.map(({ host }) => hostIdOf(host)))])
       .apply(([all, hosts]) =>
@@ -265,13 +282,13 @@ export class EtcdCluster extends pulumi.ComponentResource {
       `${name}-roster`,
       {
         script: new URL("roster.sh", import.meta.url),
-        variables: { MEMBERS: lines.apply((all) => all.join("\n")), TOKEN: token },
+        variables: { MEMBERS: lines.apply((all) => all.join("\n")), TOKEN: token, CONTINUE_FROM: continueFrom },
         previousOutput: true,
-        expected: "exists (yes|no|lost)|token \\S+|alone \\S+ \\S+|(member|former)( \\S+){5}",
+        expected: "exists (yes|no|lost)|(token|asked) \\S+|alone \\S+ \\S+|(member|former)( \\S+){5}",
       },
       childOptions(opts, { parent: this }),
     );
-    return script.stdout.apply(readRoster);
+    return script.stdout;
   }
 }
 
@@ -279,6 +296,23 @@ interface RosterArgs {
   readonly members: readonly EtcdClusterMember[];
   readonly known: pulumi.Output<Required<MemberIdentity>[]>;
   readonly token: pulumi.Output<string>;
+  readonly continueFrom: string;
+}
+
+const digestOf = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 16);
+
+/** Whether the state has a quorum script that succeeded with this roster. Its host, and so its name and type, may have changed since. */
+async function isConfirmed(roster: string): Promise<boolean> {
+  const types = ["command:local:Command", "command:remote:Command"];
+  const scripts = await Promise.all(types.map((type) => recordedOfType<{ readonly stdin: string }>(type)));
+  return scripts.flat().some(({ stdin }) => stdin?.includes(`\nROSTER='${roster}'\n`));
+}
+
+function survivorProblem(name: string, members: readonly EtcdClusterMember[]): string | undefined {
+  const names = members.filter(({ host }) => !isGone(host)).map(({ memberName }) => memberName);
+  return name === "" || names.includes(name)
+    ? undefined
+    : `expected a member to continue from, one of ${names.join(", ")}, got ${JSON.stringify(name)}`;
 }
 
 /** Time to remove members one after the other, in seconds. */

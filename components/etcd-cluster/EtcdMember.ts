@@ -17,7 +17,7 @@ export interface EtcdSettings {
   /**
    * Source of the program. Another version upgrades the members of a living cluster, one after the other: by one minor
    * version at a time, and never to an older one.
-   * @default { kind: "package" }
+   * @default - the distribution's package; on a host without apt the archive of 3.5.21
    */
   readonly source?: EtcdPackage | EtcdArchive;
   /**
@@ -82,6 +82,8 @@ export interface EtcdMemberArgs extends EtcdSettings {
    * quorum its creation fails.
    */
   readonly exists: pulumi.Output<Roster["exists"]>;
+  /** Whether the cluster has had a quorum since `exists` was decided, which then no longer counts. */
+  readonly hasExisted: pulumi.Output<boolean>;
   /**
    * After the loss of so many members that no quorum can come back: the name of the member that goes on without the others,
    * and a word for what happened; empty if it never did. That member makes a cluster of itself, with its data, once for each
@@ -105,7 +107,7 @@ export class EtcdMember extends pulumi.ComponentResource {
 
   constructor(name: string, args: EtcdMemberArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:EtcdMember", name, {}, componentOptions(opts));
-    const { member, issued, source = { kind: "package" }, enableV2 } = args;
+    const { member, issued, source, enableV2 } = args;
 
     const script = new HostScript(
       name,
@@ -131,6 +133,7 @@ export class EtcdMember extends pulumi.ComponentResource {
           ...sourceVariables(source, enableV2),
         },
         identity: ["NAME", "TOKEN"],
+        hasExisted: args.hasExisted,
         timeoutSec: TURNS_SEC,
         expected: "[A-Za-z0-9-]+: etcd 3[.0-9]+, configuration [0-9a-f]{12}",
       },

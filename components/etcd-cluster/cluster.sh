@@ -15,6 +15,11 @@ ctl() {
   ask "$((sec + 2))" "$(etcdctl_path)" 3 "$urls" --dial-timeout 1s --command-timeout "${sec}s" "$@" </dev/null 2>&1
 }
 
+# continuing MEMBER: how a cluster goes on whose quorum cannot come back. Variable: OWNER, may be empty.
+continuing() {
+  echo "if hosts have lost their data for good, continue from one that has it: ${OWNER:+npx lab recover ${OWNER#*/} --from $1, or in your own program }continueFrom of EtcdCluster"
+}
+
 # What etcdctl says went wrong, without its log.
 reason() { printf '%s\n' "$1" | sed -n 's/^Error: *//p' | tail -n 1 | grep . || echo "no answer"; }
 

@@ -71,7 +71,7 @@ remember() {
   echo "--initial-cluster-token $TOKEN --initial-cluster $1 --initial-cluster-state $2" >"$STATE/bootstrap"
 }
 
-# EXISTS stays as it is after the cluster has started, so it counts only for a member that is new or on a new disk.
+# EXISTS stays as it is after the cluster has started. From then on every run is a repair (hasExisted in EtcdCluster.ts).
 may_found() {
   if repairing; then return 1; fi
   case $EXISTS-$VERB in no-up | lost-*) ;; *) return 1 ;; esac
@@ -88,7 +88,7 @@ enter() {
   end=$(($(date +%s) + ANSWER_SEC))
   until [ -n "${CLUSTER:-}" ] || find_cluster 3; do
     [ "$(date +%s)" -lt "$end" ] ||
-      refuse "it has no data, and no member of its cluster answers with a quorum ($(client_urls | sed 's/,/, /g')), so it cannot join; start the members that are off, or restore a backup; only if its data may be lost, replace its token (the resource that ends in -creation)"
+      refuse "it has no data, and no member of its cluster answers with a quorum ($(client_urls | sed 's/,/, /g')), so it cannot join. Start the members that are off; $(continuing "$(other_member)"). If none has it, restore a backup, or replace the cluster's token (the resource that ends in -creation) for an empty one"
     sleep 1
   done
   end=$(($(date +%s) + CATCH_UP_SEC))
@@ -99,6 +99,9 @@ enter() {
     [ "$again" = no ] || sleep 1
   done
 }
+
+# The name of the only other member, or a placeholder.
+other_member() { echo "$MEMBERS" | tr , '\n' | awk -F = -v own="${NAME:?}" '$1 != own { other = $1; count++ } END { print count == 1 ? other : "MEMBER" }'; }
 
 # wanted NAME PEER_URL: whether the settings have this member, which may not have its new address yet, or no name before it starts.
 wanted() { case ,$MEMBERS, in *",${1:-=}="* | *"=$2,"*) ;; *) return 1 ;; esac }
@@ -208,6 +211,7 @@ resume() {
   if [ -z "$(healthy "$OWN" 1)" ]; then
     if find_cluster 2; then
       if stranger; then
+        if is_alone; then stop_and_copy; fi # the one that went on may lack writes that this one has
         wipe
         enter
         return

@@ -2,7 +2,8 @@
 # Waits until every member of an etcd cluster is healthy, which needs a quorum; then removes the members that are not in the
 # settings, one after the other, while all others stay healthy. Variables: NAME, the member on this host; PEERS and TOKEN
 # (cluster.sh), here the members of the settings only; TIMEOUT in seconds; SUPERVISOR (systemd or nohup); STARTED, REPAIRS
-# and MACHINES of the members, which make this script run again after theirs. After an upgrade it waits until the cluster has
+# and MACHINES of the members, which make this script run again after theirs; ROSTER, which the state keeps as proof of the quorum; OWNER,
+# may be empty. After an upgrade it waits until the cluster has
 # the new version.
 # shellcheck source=components/etcd-cluster/common.sh
 . ./common.sh
@@ -38,6 +39,7 @@ await_all() {
       [ -n "$unhealthy" ] || return 0
       echo "etcd: no quorum after $TIMEOUT s from $(echo "$unhealthy" | paste -sd , - | sed 's/,/, /g'); $NAME's last lines:" >&2
       last_lines >&2
+      [ -n "$(healthy "$(client_urls)" 3)" ] || echo "etcd: start the members that are off; $(continuing "$NAME")" >&2
       return 1
     fi
     sleep 0.3

@@ -4,7 +4,8 @@
 # its data is lost; `alone`, a member and the reason in one word, if so many hosts were replaced that only that member can continue,
 # without the others; a line of name, client URL, peer URL, host and kind for each member in the settings and, after the
 # word `former`, for each former one. Variables: MEMBERS, the lines of the settings, where the kind is `made` if Pulumi
-# creates the host (a host with another id has another, empty disk) or `own`; TOKEN of the cluster;
+# creates the host (a host with another id has another, empty disk) or `own`; TOKEN of the cluster; CONTINUE_FROM, a member that is to go
+# on alone, may be empty: the line `asked` records it, so that this happens once;
 # PULUMI_COMMAND_STDOUT, the previous output of up.
 
 check() { :; }
@@ -62,6 +63,10 @@ up() {
   echo "token $TOKEN"
   now=$(survivor "$last")
   [ -z "$now" ] || echo "etcd cluster: too many hosts were replaced for a quorum: the member $(echo "$now" | cut -d ' ' -f 2) goes on with its data, and the others join it" >&2
+  if [ -n "${CONTINUE_FROM-}" ]; then
+    echo "asked $CONTINUE_FROM"
+    printf '%s\n' "$last" | grep -Fqx "asked $CONTINUE_FROM" || now="alone $CONTINUE_FROM $(date -u +%Y-%m-%dT%H-%M-%SZ)"
+  fi
   printf '%s\n' "${now:-$(printf '%s\n' "$last" | grep '^alone ' || :)}" | grep . || :
   printf '%s\n' "$MEMBERS" | sed 's/^/member /'
   former "$last"

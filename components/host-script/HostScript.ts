@@ -77,6 +77,16 @@ export interface HostScriptArgs {
    * @internal
    */
   readonly reaches?: SshHost;
+  /**
+   * Whether what it makes has existed before, so that every run is a repair (`repairing` in verbs.sh). This alone causes no update.
+   * @internal
+   */
+  readonly hasExisted?: pulumi.Input<boolean>;
+  /**
+   * Whether a replacement creates the new thing first, and takes the old one down at the end of the update.
+   * @internal
+   */
+  readonly overlaps?: boolean;
   /** @internal */
   readonly after?: After;
 }
@@ -150,7 +160,8 @@ export class HostScript {
     const lastRun = lastRunOf(resourceName, host, opts?.parent);
     const isProbed = !isIdle && !args.reaches?.gone && hasProbe(text);
     const subject = args.reaches ?? (host.kind === "ssh" ? host : undefined);
-    const assessed = lastRun.then((last) => assess({ host, subject, last, stdin, isProbed }));
+    const hasExisted = valueIfKnown(args.hasExisted).then(Boolean);
+    const assessed = lastRun.then((last) => assess({ host, subject, last, stdin, isProbed, hasExisted }));
     this.repairs = assessed.then(({ repairs }) => repairs);
 
     // sudo comes first: timeout could not kill root's processes as another user.
@@ -158,7 +169,7 @@ export class HostScript {
     const run = (verb: string) => `${root}timeout -k ${UNDO_SEC} ${timeoutSec} sh -s -- ${verb}`;
     const inputs = {
       stdin,
-      create: run("up"),
+      create: hasExisted.then((isRepair) => run(isRepair ? "up 1" : "up")),
       update: this.repairs.then((count) => run(count === 0 ? "update" : `update ${count}`)),
       delete: run("down"),
       addPreviousOutputInEnv: args.previousOutput ?? false,
@@ -167,7 +178,9 @@ export class HostScript {
     const identifying = [...hostIdentity(host), ...identity.map((key) => variables[key] ?? "")];
     const triggers = lastRun.then((last) => keptTriggers(last, identifying, identity, variables));
     const options = pulumi.mergeOptions(opts, {
-      deleteBeforeReplace: true,
+      deleteBeforeReplace: !args.overlaps,
+      // A replacement uses the new value all the same.
+      ...(args.hasExisted !== undefined && { ignoreChanges: ["create"] }),
       aliases: [{ parent: formerParent(name, opts?.parent, lastRun) }],
       ...(args.secretOutput && { additionalSecretOutputs: ["stdout", "stderr"] }),
       ...(args.once && { ignoreChanges: Object.keys(inputs) }),

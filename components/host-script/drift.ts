@@ -28,13 +28,15 @@ interface Script {
   readonly last: LastRun | undefined;
   readonly stdin: pulumi.Output<string>;
   readonly isProbed: boolean;
+  /** Whether a run for another reason than drift counts as a repair, too. */
+  readonly hasExisted: Promise<boolean>;
 }
 
 export const isDrift = (answer: Answer | undefined): boolean => answer?.kind === "drifted" || answer?.kind === "lost";
 
 /** Decides whether a script must run again although nothing in the program has changed. */
-export async function assess({ host, subject, last, stdin, isProbed }: Script): Promise<Assessment> {
-  if (!last) return { isChanged: true, repairs: 0 };
+export async function assess({ host, subject, last, stdin, isProbed, hasExisted }: Script): Promise<Assessment> {
+  if (!last) return { isChanged: true, repairs: Number(await hasExisted) };
   const asks = isProbed && probesOn() && last.stdin?.includes(PROBE_MARK);
   const probe = asks ? beginProbe(await placeOf(host, subject, last), last) : undefined;
   try {
@@ -43,7 +45,7 @@ export async function assess({ host, subject, last, stdin, isProbed }: Script): 
     const isChanged = text !== last.stdin;
     const answer = isChanged && !pulumi.runtime.isDryRun() ? undefined : await probe?.latest();
     const earlier = Number(/ update (\d+)$/.exec(last.update ?? "")?.[1] ?? 0);
-    return { isChanged, answer, repairs: isChanged ? 0 : earlier + (isDrift(answer) ? 1 : 0) };
+    return { isChanged, answer, repairs: isChanged ? Number(await hasExisted) : earlier + (isDrift(answer) ? 1 : 0) };
   } finally {
     probe?.withdraw();
   }

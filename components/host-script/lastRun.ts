@@ -28,8 +28,9 @@ export const lastRunOf = (name: string, host: Host, parent?: pulumi.Resource): P
 /** Whether these variables have the values of the last run. One that a preview does not know has not. */
 async function unchanged({ stdin = "" }: LastRun, names: readonly string[], variables: Variables): Promise<boolean> {
   const each = names.map(async (name) => {
-    if (variables[name] === undefined) return !`\n${stdin}`.includes(`\n${name}='`);
-    const value = await valueIfKnown(variables[name]);
+    const value = variables[name] === undefined ? "" : await valueIfKnown(variables[name]);
+    // An earlier release may not have had the variable.
+    if (value === "" && !`\n${stdin}`.includes(`\n${name}='`)) return true;
     return value !== undefined && `\n${stdin}`.includes(`\n${assignments({ [name]: value })}\n`);
   });
   return !(await Promise.all(each)).includes(false);

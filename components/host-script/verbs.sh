@@ -46,7 +46,7 @@ tidy() {
 # Called by an up that finds the object, which an earlier run has made: a failure must not remove it.
 existed() { : >"$kept/existed"; }
 
-# Whether this update repairs drift: up has succeeded before with the same text and variables.
+# Whether this run repairs what has existed before: drift, or an object that the component knows to be lost.
 repairing() { [ -n "$dockernet_repairs" ]; }
 
 undo() {

@@ -10,9 +10,9 @@ const member = (number: number, hostId: string, { address = `10.0.0.${number}`, 
 };
 
 /** Runs the script for these members; `last` is what it printed the last time. */
-const ran = (members: readonly string[], last = "", TOKEN = "etcd-cluster-0123456789ab") =>
+const ran = (members: readonly string[], last = "", TOKEN = "etcd-cluster-0123456789ab", CONTINUE_FROM = "") =>
   spawnSync("sh", ["-c", '. "$0" && up', SCRIPT.pathname], {
-    env: { ...process.env, MEMBERS: members.join("\n"), TOKEN, PULUMI_COMMAND_STDOUT: last },
+    env: { ...process.env, MEMBERS: members.join("\n"), TOKEN, CONTINUE_FROM, PULUMI_COMMAND_STDOUT: last },
     encoding: "utf8",
   });
 
@@ -37,6 +37,14 @@ describe("the roster of an etcd cluster", () => {
     const later = roster([member(1, "a"), member(2, "c")], lost);
     assert.deepEqual(readRoster(later), { exists: "yes", alone: "node1 lost-b", former: [] });
     assert.equal(readRoster(roster([member(1, "d"), member(2, "c")], later)).alone, "node2 lost-a");
+  });
+
+  it("names the member that it is asked to continue from, once for each time that it is asked", () => {
+    const next = (last: string, from = "") => roster(both, last, "t", from);
+    const asked = next(next(""), "node2").replace(/^(alone node2) .+/m, "$1 earlier");
+    assert.equal(readRoster(asked).alone, "node2 earlier");
+    for (const from of ["node2", ""]) assert.equal(readRoster(next(asked, from)).alone, "node2 earlier");
+    assert.match(readRoster(next(next(asked), "node2")).alone, /^node2 \d{4}-/);
   });
 
   it("names no survivor if the others have a quorum, if members are removed, or if a host is not one of Pulumi's", () => {

@@ -7,7 +7,7 @@ import {
 } from "../../components/cluster-store-engine/ClusterStoreEngine.ts";
 import { EtcdCluster, type EtcdClusterArgs } from "../../components/etcd-cluster/EtcdCluster.ts";
 import type { Host } from "../../components/host-script/HostScript.ts";
-import { checksumProblem, checksumsOf, evenSizeWarning, failureTolerance } from "../../components/lib/etcd.ts";
+import { etcdArchive, evenSizeWarning, failureTolerance, sourceProblem } from "../../components/lib/etcd.ts";
 import { OverlayNetwork } from "../../components/overlay-network/OverlayNetwork.ts";
 import { inputsOf, type Registered, recordResources, resolved, settled, textOf } from "./mocks.ts";
 
@@ -67,9 +67,10 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
   });
 
   it("an archive of a known release needs no checksum", () => {
-    assert.match(checksumsOf("3.5.21").arm64 ?? "", /^[0-9a-f]{64}$/);
-    assert.equal(checksumProblem(checksumsOf("3.5.21")), undefined);
-    assert.deepEqual(checksumsOf("3.5.21", { amd64: SHA256 }), { amd64: SHA256 });
+    const version = "3.5.21";
+    assert.match(etcdArchive({ version }).sha256.arm64 ?? "", /^[0-9a-f]{64}$/);
+    assert.equal(sourceProblem({ kind: "archive", version }), undefined);
+    assert.deepEqual(etcdArchive({ version, sha256: { amd64: SHA256 } }).sha256, { amd64: SHA256 });
   });
 
   it("EtcdCluster starts its members with one token, and checks the quorum on the first one", async () => {
@@ -187,7 +188,7 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
     new OverlayNetwork("demo", { networkName: "demo", subnet: "10.10.0.0/24", engines, clusterToken: "t", labels });
     await settled(seen);
     const scripts = seen.filter(({ type }) => type === REMOTE).map(({ name }) => name);
-    assert.deepEqual(scripts.sort(), ["demo", "demo-engine-2", "demo-engine-3"]);
+    assert.deepEqual(scripts.sort(), ["demo", "demo-engine-2", "demo-engine-3", "demo-mtu-1", "demo-mtu-2"]);
     assert.match(scriptOf("demo"), /^LABELS='dockernet\.lab=overlay\ndockernet\.stack=practice'$/m);
     assert.match(
       scriptOf("demo-engine-3"),
