@@ -7,6 +7,7 @@ import { foreseen, gated } from "../lib/gated.ts";
 import { labelLines, labelLinesProblem } from "../lib/labels.ts";
 import { ownLabels } from "../lib/ownLabels.ts";
 import { reservedProblem } from "../lib/ranges.ts";
+import { mtuProblem, mtuVariables } from "./mtu.ts";
 
 /** An engine with a cluster store. */
 export interface OverlayEngine {
@@ -34,6 +35,11 @@ export interface OverlayNetworkArgs {
   readonly engines: readonly OverlayEngine[];
   /** Token of the etcd cluster behind the store. If the cluster changes, the network is replaced. */
   readonly clusterToken: pulumi.Input<string>;
+  /**
+   * MTU of the path between the hosts, 576 to 65485 bytes. Containers get 50 bytes less, which VXLAN needs. A change replaces the network.
+   * @default - the smallest MTU of the hosts' interfaces when the network is created, at most 1500
+   */
+  readonly mtu?: pulumi.Input<number>;
   /**
    * Labels of the network, without spaces. An existing network of the same name with other labels is refused and not
    * changed.
@@ -101,8 +107,8 @@ export class OverlayNetwork extends pulumi.ComponentResource {
   constructor(name: string, args: OverlayNetworkArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:OverlayNetwork", name, {}, componentOptions(opts));
     const [first, ...others] = args.engines;
-    const { networkName, subnet } = args;
-    const known = checked(this, { networkName, subnet, labels: args.labels ?? {} }, overlayProblem);
+    const { networkName, subnet, mtu = 0 } = args;
+    const known = checked(this, { networkName, subnet, mtu, labels: args.labels ?? {} }, overlayProblem);
     if (!first) throw new pulumi.ResourceError("expected at least one engine, got none", this, true);
 
     const addresses = pulumi
@@ -112,6 +118,7 @@ export class OverlayNetwork extends pulumi.ComponentResource {
       ADDRESS: addresses.apply((all) => all[index] ?? ""),
       ADDRESSES: addresses.apply((all) => all.join(" ")),
     });
+    const joined = others.map(({ host, store }) => ({ host, joined: store }));
     const network = new HostScript(
       name,
       {
@@ -125,8 +132,9 @@ export class OverlayNetwork extends pulumi.ComponentResource {
           STORE: pulumi.all(args.engines.map(({ store }) => store)).apply(([store = ""]) => store),
           CLUSTER: args.clusterToken,
           ...endpoints(0),
+          ...mtuVariables(name, known.mtu, joined, childOptions(opts, { parent: this })),
         },
-        identity: ["NAME", "SUBNET", "LABELS", "CLUSTER"],
+        identity: ["NAME", "SUBNET", "LABELS", "CLUSTER", "MTU"],
         determinedBy: [],
         expected: NETWORK_ID,
       },
@@ -158,11 +166,13 @@ export class OverlayNetwork extends pulumi.ComponentResource {
 function overlayProblem({
   networkName,
   subnet,
+  mtu,
   labels,
 }: {
   readonly networkName: string;
   readonly subnet: string;
+  readonly mtu: number;
   readonly labels: Readonly<Record<string, string>>;
 }): string | undefined {
-  return reservedProblem(subnet) ?? networkNameProblem(networkName) ?? labelLinesProblem(labels);
+  return reservedProblem(subnet) ?? networkNameProblem(networkName) ?? mtuProblem(mtu) ?? labelLinesProblem(labels);
 }

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # An overlay network in the cluster store of this host's engine. Variables: NAME; SUBNET; LABELS, one per line; STORE,
 # the URL that the engine must report; CLUSTER, the token of the etcd cluster behind it; ADDRESS and ADDRESSES
-# (endpoints.sh of the cluster store).
+# (endpoints.sh of the cluster store); MTU and OTHER_MTUS (mtu.sh).
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/overlay-network/named.sh
@@ -12,6 +12,8 @@
 . ./settled.sh
 # shellcheck source=components/overlay-network/moved.sh
 . ./moved.sh
+# shellcheck source=components/overlay-network/mtu.sh
+. ./mtu.sh
 
 SUBJECT="overlay network ${NAME:?}"
 
@@ -34,7 +36,7 @@ up() {
     echo "$id"
   else
     # shellcheck disable=SC2046 # one word a label, which has no spaces
-    engine network create --driver overlay --subnet "$SUBNET" $(label_options) "$NAME"
+    engine network create --driver overlay --subnet "$SUBNET" $(mtu_options) $(label_options) "$NAME"
   fi
 }
 

@@ -7,6 +7,7 @@ import { foreseen, gated } from "../lib/gated.ts";
 import { labelLines, labelLinesProblem } from "../lib/labels.ts";
 import { ownLabels } from "../lib/ownLabels.ts";
 import { reservedProblem } from "../lib/ranges.ts";
+import { mtuProblem, mtuVariables } from "../overlay-network/mtu.ts";
 
 /** A node whose containers are to join a network. */
 export interface SwarmNetworkUser {
@@ -40,8 +41,8 @@ export interface SwarmNetworkArgs {
    */
   readonly encrypted?: pulumi.Input<boolean>;
   /**
-   * Largest packet of the network in bytes, 576 to 65485. VXLAN adds 50 bytes, which the network between the hosts must carry.
-   * @default - the engine's: 1450
+   * MTU of the path between the hosts, 576 to 65485 bytes. Containers get 50 bytes less, which VXLAN needs.
+   * @default - the smallest MTU of the hosts' interfaces when the network is created, at most 1500
    */
   readonly mtu?: pulumi.Input<number>;
   /**
@@ -85,6 +86,7 @@ export class SwarmNetwork extends pulumi.ComponentResource {
     const { networkName, subnet = "", mtu = 0, labels = {} } = args;
     const known = checked(this, { networkName, subnet, mtu, labels }, networkProblem);
     const ENCRYPTED = pulumi.output(args.encrypted ?? false).apply(String);
+    const others = (args.users ?? []).map(({ host }) => ({ host, joined: args.clusterId }));
     const network = new HostScript(
       name,
       {
@@ -95,7 +97,7 @@ export class SwarmNetwork extends pulumi.ComponentResource {
           SUBNET: known.subnet,
           ATTACHABLE: pulumi.output(args.attachable ?? true).apply(String),
           ENCRYPTED,
-          MTU: known.mtu.apply((size) => (size === 0 ? "" : String(size))),
+          ...mtuVariables(name, known.mtu, others, childOptions(opts, { parent: this })),
           LABELS: ownLabels(known.labels).apply(labelLines),
           CLUSTER: args.clusterId,
         },
@@ -132,11 +134,10 @@ function networkProblem({
   mtu = 0,
   labels = {},
 }: pulumi.Unwrap<Omit<SwarmNetworkArgs, "manager" | "clusterId" | "users">>): string | undefined {
-  const isMtu = mtu === 0 || (Number.isInteger(mtu) && mtu >= 576 && mtu <= 65_485);
   return (
     networkNameProblem(networkName) ??
     (subnet === "" ? undefined : reservedProblem(subnet)) ??
-    (isMtu ? undefined : `expected an MTU of 576 to 65485 bytes, got ${mtu}`) ??
+    mtuProblem(mtu) ??
     labelLinesProblem(labels)
   );
 }

@@ -1,10 +1,14 @@
 # shellcheck shell=sh
 # An overlay network of a swarm, made on this host, a manager. Variables: NAME; SUBNET, may be empty; ATTACHABLE and ENCRYPTED,
-# true or false; MTU, may be empty; LABELS, a line each; CLUSTER, the id of the swarm.
+# true or false; MTU and OTHER_MTUS (mtu.sh); LABELS, a line each; CLUSTER, the id of the swarm.
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/overlay-network/named.sh
 . ../overlay-network/named.sh
+# shellcheck source=components/cluster-store-engine/shown.sh
+. ../cluster-store-engine/shown.sh
+# shellcheck source=components/overlay-network/mtu.sh
+. ../overlay-network/mtu.sh
 # shellcheck source=components/swarm-network/encryption.sh
 . ./encryption.sh
 # shellcheck source=components/swarm-cluster/manager.sh
@@ -32,9 +36,8 @@ up() {
   if [ -n "${SUBNET-}" ]; then set -- "$@" --subnet "$SUBNET"; fi
   if [ "${ATTACHABLE:?}" = true ]; then set -- "$@" --attachable; fi
   if [ "${ENCRYPTED:?}" = true ]; then set -- "$@" --opt encrypted; fi
-  if [ -n "${MTU-}" ]; then set -- "$@" --opt "com.docker.network.driver.mtu=$MTU"; fi
   # shellcheck disable=SC2046 # one word a label, which has no spaces
-  engine network create "$@" $(label_options) "$NAME"
+  engine network create "$@" $(mtu_options) $(label_options) "$NAME"
 }
 
 holds() {

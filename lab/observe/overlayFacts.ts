@@ -60,3 +60,6 @@ export async function netnsExecOfOverlay(
   const file = await session.read(inOverlay(networkId, 'echo "$at"'));
   return file ? ["nsenter", `--net=${file}`] : undefined;
 }
+
+/** What VXLAN puts before a packet, in bytes (RFC 7348). */
+export const VXLAN_BYTES = 50;

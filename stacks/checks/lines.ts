@@ -10,9 +10,10 @@ type To = Target | string;
 const container = <T extends object>(at: T | string): T | In => (typeof at === "string" ? { container: at } : at);
 const source = (at: From): Source => (at === "host" ? at : container(at as Exclude<Source, "host"> | string));
 
-/** A ping gets a reply; `size` is its data in bytes. */
-export function ping(id: string, title: string, from: From, to: To, size?: number): LabCheck {
-  const sized = size === undefined ? {} : { size };
+type Sized = Pick<Extract<LabCheck, { kind: "ping" }>, "size" | "between">;
+
+/** A ping gets a reply. */
+export function ping(id: string, title: string, from: From, to: To, sized: Sized = {}): LabCheck {
   return { id, title, kind: "ping", from: source(from), to: container(to), ...sized, expect: "reply" };
 }
 

@@ -4,7 +4,7 @@ import type { LabCheck } from "./schema.ts";
 
 export { DEMO, OUTSIDER, overlayContainer, type Placed } from "./overlayNames.ts";
 
-/** Bytes of data that fill a packet of the network: its MTU is 1500 less VXLAN's 50, an echo's own headers are 28. */
+/** Bytes of data that fill a packet of the network between hosts with an MTU of 1500: VXLAN takes 50, and an echo's own headers 28. */
 const FULL_SIZE = 1422;
 
 /**
@@ -12,10 +12,12 @@ const FULL_SIZE = 1422;
  * container on each host, and an outsider on the first.
  */
 export function overlayNetworkChecks(
-  hosts: readonly string[],
+  hosts: readonly { readonly name: string; readonly address: string }[],
   [first, second, ...further]: readonly Placed[],
   outsider: string,
 ): LabCheck[] {
+  const names = hosts.map(({ name }) => name);
+  const between = Object.fromEntries(hosts.slice(0, 2).map(({ name, address }) => [name, address]));
   return [
     ...(first
       ? [
@@ -29,20 +31,23 @@ export function overlayNetworkChecks(
       : []),
     {
       id: "9.5-shared",
-      title: `${hosts.join(" and ")} show ${DEMO} with one id`,
+      title: `${names.join(" and ")} show ${DEMO} with one id`,
       kind: "shared",
       network: DEMO,
-      hosts: [...hosts],
+      hosts: names,
     },
-    ...(first && second ? pairChecks(first, second, outsider) : []),
+    ...(first && second ? pairChecks(first, second, outsider, between) : []),
     ...(first ? further.map((each) => reaches(each, first)) : []),
   ];
 }
 
+/** Addresses of hosts, by their names. */
+type Addresses = Record<string, string>;
+
 /** What two containers on two hosts show of the network. */
-const pairChecks = (first: Placed, second: Placed, outsider: string): LabCheck[] => [
-  ...pings(first, second),
-  ...pings(second, first),
+const pairChecks = (first: Placed, second: Placed, outsider: string, between: Addresses): LabCheck[] => [
+  ...pings(first, second, between),
+  ...pings(second, first, between),
   silence(
     "9.8-outsider",
     `${outsider} on ${first.on}, which is not on ${DEMO}, does not reach ${second.container}`,
@@ -59,9 +64,12 @@ const pairChecks = (first: Placed, second: Placed, outsider: string): LabCheck[]
   },
 ];
 
-const pings = (from: Placed, to: Placed): LabCheck[] => [
+const pings = (from: Placed, to: Placed, between: Addresses): LabCheck[] => [
   reaches(from, to),
-  ping(`9.8-full-${from.container}`, "and by its address, with packets of full size", from, to, FULL_SIZE),
+  ping(`9.8-full-${from.container}`, "and by its address, with packets of full size", from, to, {
+    size: FULL_SIZE,
+    between,
+  }),
 ];
 
 function reaches(from: Placed, to: Placed): LabCheck {

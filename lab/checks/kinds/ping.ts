@@ -5,6 +5,7 @@ import { ProbeError } from "../../observe/probeError.ts";
 import { Source, Target } from "../fields.ts";
 import { addressOf, PATIENCE_SEC, sayFrom } from "../from.ts";
 import { checkKind } from "../kind.ts";
+import { overlayFit } from "../mtu.ts";
 
 const fields = {
   from: Source,
@@ -14,6 +15,11 @@ const fields = {
    * @default - ping's own, 56
    */
   size: z.int().optional(),
+  /**
+   * For containers of an overlay network, the address of each one's host. The packet then fills the network's MTU, whatever `size` says.
+   * @default - none
+   */
+  between: z.record(z.string(), z.string()).optional(),
   expect: z.enum(["reply", "silence"]),
 };
 
@@ -21,8 +27,11 @@ export default checkKind("ping", fields, {
   how: "one echo request is sent (icmp(7)), and whether a reply comes is compared with what the lesson says",
   mayBe: "no way there or back, an end that is down, a firewall rule, or an aim that does not run",
   isSlow: ({ expect }) => expect === "silence",
-  async probe({ from, to, size, expect }, sessions) {
+  async probe({ from, to, size: given, between, expect }, sessions) {
     const address = await addressOf(sessions, to);
+    const fit = between && "container" in to ? await overlayFit(sessions, to, address, between) : undefined;
+    if (fit?.problem) return { passed: false, actual: fit.problem };
+    const size = fit?.size ?? given;
     const command = pingCommand(address, PATIENCE_SEC, size);
     // A name must be resolved by the container itself.
     const said = await sayFrom(sessions, from, command, isIPv4(address) ? "network" : "container");
