@@ -49,6 +49,7 @@ export class RemoteEngine extends pulumi.ComponentResource {
     super("dockernet:index:RemoteEngine", name, {}, componentOptions(opts));
     const { connection, identity, resource, storage } = args.host;
     const user = pulumi.output(connection.user ?? "root").apply(encodeURI); // a domain's user has a backslash
+    const machine = identity ?? args.address ?? connection.host;
 
     this.provider = new docker.Provider(
       name,
@@ -60,14 +61,14 @@ export class RemoteEngine extends pulumi.ComponentResource {
         parent: this,
         // A restart would interrupt what uses the engine.
         dependsOn: previousAt(engineOf(args.host)),
-        // The old provider is still needed then, to delete resources on the old host.
-        replaceOnChanges: resource || identity !== undefined ? [] : ["host"],
+        // After a move the old provider is still needed, to delete resources on the old host. Another port or user is no move.
+        ...(!resource && { replacementTrigger: machine }),
       }),
     );
     if (args.host.gone) goneProviders.add(this.provider);
     this.options = {
       provider: this.provider,
-      ...(resource ? { deletedWith: resource } : { replacementTrigger: identity ?? args.address ?? connection.host }),
+      ...(resource ? { deletedWith: resource } : { replacementTrigger: machine }),
       ...(storage && { replaceWith: [storage] }),
     };
 

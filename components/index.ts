@@ -2,6 +2,7 @@
 export { BridgeNetwork, type BridgeNetworkArgs } from "./BridgeNetwork.ts";
 export { Container, type ContainerArgs, type Publish } from "./Container.ts";
 export { ClusterStoreEngine, type ClusterStoreEngineArgs } from "./cluster-store-engine/ClusterStoreEngine.ts";
+export { DockerEngine, type DockerEngineArgs } from "./docker-engine/DockerEngine.ts";
 export { EndpointRelease, type EndpointReleaseArgs } from "./endpoint-release/EndpointRelease.ts";
 export { EtcdCluster, type EtcdClusterArgs, type EtcdClusterMember } from "./etcd-cluster/EtcdCluster.ts";
 export type { EtcdMemberPlace, EtcdSettings } from "./etcd-cluster/EtcdMember.ts";
@@ -15,9 +16,11 @@ export {
   type SshHost,
 } from "./host-script/HostScript.ts";
 export { ImageCopy, type ImageCopyArgs } from "./image-copy/ImageCopy.ts";
+export type { Checksums } from "./lib/archives.ts";
 export type { BuiltImage } from "./lib/builtImage.ts";
 export type { Healthcheck, Limits, Logging, Mount, NetworkPlace, SecretFile, Ulimit } from "./lib/containerParts.ts";
-export type { Checksums, EtcdArchive, EtcdPackage } from "./lib/etcd.ts";
+export type { DockerArchive } from "./lib/engineSource.ts";
+export type { EtcdArchive, EtcdPackage } from "./lib/etcd.ts";
 export type { ServicePolicy, ServicePort } from "./lib/serviceArgs.ts";
 export type { ServiceFilePlace } from "./lib/serviceFiles.ts";
 export type { SwarmPlace } from "./lib/swarm.ts";

@@ -60,7 +60,7 @@ check_engine() {
   said=$(timeout "$ANSWER_SEC" docker version --format '{{.Server.Version}} {{.Server.APIVersion}}' 2>/dev/null) ||
     refuse "it does not answer; start it first"
   version=${said% *} api=${said##* }
-  has_stores || refuse "it is version $version, and Docker dropped cluster stores in 23.0: use 20.10, or Swarm mode"
+  has_stores || refuse "it is version $version, and Docker dropped cluster stores in 23.0: use 20.10, or Swarm mode (the labs etcd and swarm in place of overlay)"
   swarm=$(info '{{.Swarm.LocalNodeState}}') || refuse "it does not answer in time" 3
   [ "$swarm" = inactive ] ||
     refuse "it is in Swarm mode, which excludes a cluster store; leave the swarm first (docker swarm leave)"

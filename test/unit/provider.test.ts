@@ -40,6 +40,7 @@ const INPUTS: Readonly<Record<string, object>> = {
   BridgeNetwork: { networkName: "net", subnet: "172.30.5.0/24", labels: { a: "b" } },
   ClusterStoreEngine: { host: SSH, endpoint: "http://10.0.0.11:2379", clusterToken: "t", address: "10.0.0.11" },
   Container: { containerName: "web", image: "sha256:0", network: "net", publish: { port: 8080, containerPort: 80 } },
+  DockerEngine: { host: SSH },
   EtcdCluster: { members: [{ memberName: "node1", address: "10.0.0.11", host: { kind: "ssh", node: "node" } }] },
   HitCounter: {
     network: "net",

@@ -7,9 +7,10 @@ import { imageSource, type ServiceName } from "../../../stacks/environment/image
 import { imageOrigin } from "../../../toolchain/baseImage.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 
-/** Components whose examples need another host. The tests in test/full/e2e create them on practice nodes. */
+/** Components whose examples need another host. The tests in test/full create them on hosts that they make. */
 const ELSEWHERE = [
   "ClusterStoreEngine",
+  "DockerEngine",
   "EtcdCluster",
   "ImageCopy",
   "OverlayNetwork",

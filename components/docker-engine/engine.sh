@@ -1,0 +1,105 @@
+# shellcheck shell=sh
+# A Docker engine on this host: the one that it has, or else one that is installed here (source.sh) and removed again (removal.sh). Verbs:
+# those of verbs.sh, and
+#   look install   makes checks without a change (look.sh)
+#   owned          prints the owner of an engine that was installed here (owned.sh); takes no variables
+# Variables: OWNER (project/stack), which is all that down needs; those of source.sh.
+# shellcheck source=components/host-script/prelude.sh
+. ../host-script/prelude.sh
+# shellcheck source=components/host-script/look.sh
+. ../host-script/look.sh
+# shellcheck source=components/host-script/owned.sh
+. ../host-script/owned.sh
+# shellcheck source=components/host-script/packages.sh
+. ../host-script/packages.sh
+# shellcheck source=components/docker-engine/source.sh
+. ./source.sh
+# shellcheck source=components/docker-engine/removal.sh
+. ./removal.sh
+
+SUBJECT="Docker engine of this host"
+# Its files: owner; source; before (removal.sh); group, if the group docker was made here; member, the user who was added to it; complete.
+STATE=/var/lib/dockernet-engine
+STORE_DROP_IN=/etc/systemd/system/docker.service.d/zz-dockernet-cluster-store.conf
+
+has_engine() { has_program dockerd || has_program docker || [ -e /etc/systemd/system/docker.service ]; }
+is_ours() { [ "$(cat "$STATE/owner" 2>/dev/null)" = "${OWNER:?}" ]; }
+is_complete() { [ -e "$STATE/complete" ] && has_program dockerd && has_program docker; }
+
+check() {
+  if has_engine && ! is_ours; then return; fi
+  as_root
+  is_ours || check_install
+}
+
+up() {
+  if is_ours && is_complete; then existed; elif is_ours || ! has_engine; then locked install_engine; fi
+  if is_ours; then
+    start_engine
+    : >"$STATE/complete"
+  fi
+  # Of the program, because an engine that waits for its cluster store does not answer.
+  env PATH="$PATH:/usr/sbin:/snap/bin" dockerd --version 2>/dev/null | sed -n 's/^Docker version \([^, ]*\).*/\1/p' | grep . || echo unknown
+}
+
+install_engine() {
+  # Another script may have installed one while this one waited for the lock.
+  if has_engine && ! is_ours; then return; fi
+  if ! is_ours; then
+    source=$(choose_source)
+    mkdir -p "$STATE"
+    echo "$source" >"$STATE/source"
+    note_folders
+    getent group docker >/dev/null || : >"$STATE/group"
+    echo "$OWNER" >"$STATE/owner"
+    sync "$STATE"/*
+  fi
+  # shellcheck disable=SC2046 # one word a program
+  need_programs engine $(engine_programs)
+  "install_$(cat "$STATE/source")"
+  getent group docker >/dev/null || groupadd --system docker
+  # Pulumi's provider reaches the engine as this user, without sudo.
+  if [ "${SUDO_USER:-root}" != root ] && ! id -nG "$SUDO_USER" | tr ' ' '\n' | grep -qx docker; then
+    echo "$SUDO_USER" >"$STATE/member"
+    usermod --append --groups docker "$SUDO_USER"
+  fi
+  systemctl daemon-reload
+  systemctl --quiet enable docker.service
+  sync --file-system /usr "$STATE"
+}
+
+start_engine() {
+  systemctl --quiet is-active docker.service && return
+  systemctl reset-failed docker.service docker.socket 2>/dev/null || :
+  if [ -e "$STORE_DROP_IN" ]; then
+    # It waits for a quorum of etcd, whose members may be repaired only after this script.
+    systemctl start --no-block docker.service
+  elif ! timeout 180 systemctl start docker.service; then
+    journalctl -u docker.service -n 10 -o cat --no-pager >&2 || :
+    refuse "it does not start; its last lines are above"
+  fi
+}
+
+# An engine that was there before is its owner's to start.
+holds() {
+  has_engine || lost "it is missing"
+  is_ours || return 0
+  is_complete || drifted "its installation is incomplete"
+  case $(systemctl show -p ActiveState --value docker.service) in inactive | failed) drifted "it does not run" ;; esac
+}
+
+down() {
+  [ -d "$STATE" ] || return 0
+  as_root
+  is_ours || return 0
+  users=$(engine_users)
+  if [ -n "$users" ]; then
+    echo "$SUBJECT: it is in use ($users), so it stays installed; this stack no longer manages it" >&2
+    locked hand_over_packages engine
+  else
+    locked remove_engine
+  fi
+  rm -r "$STATE"
+}
+
+owned() { [ ! -d "$STATE" ] || found engine docker.service "$(owner_file "$STATE")"; }

@@ -1,0 +1,89 @@
+# shellcheck shell=sh
+# Where a missing Docker engine comes from: the distribution's package if its version fits, else Docker's static archive. engine.sh includes
+# this file after packages.sh. Variables: OLDEST and NEWEST, the major versions that fit; VERSION of the archive; its URL, with {arch} for
+# the architecture, and its checksums (archives.sh).
+# shellcheck source=components/host-script/architecture.sh
+. ../host-script/architecture.sh
+# shellcheck source=components/host-script/archives.sh
+. ../host-script/archives.sh
+
+# A folder of its own: the archive's containerd and runc must not hide those of the host.
+ARCHIVE_HOME=/usr/local/lib/dockernet-engine
+# The PATH of sudo may lack /usr/local/bin.
+LINKS="/usr/bin/docker /usr/bin/dockerd"
+UNIT_FILE=/etc/systemd/system/docker.service
+
+archive_url() { echo "${URL:?}" | sed "s/{arch}/$(uname -m)/g"; }
+
+check_install() {
+  if has_engine; then return; fi
+  [ -d /run/systemd/system ] || refuse "there is none, and this host is not run by systemd; install Docker yourself"
+  for folder in containers image volumes; do
+    [ ! -e "/var/lib/docker/$folder" ] ||
+      refuse "there is none, but /var/lib/docker has the data of an earlier one; install that version again, or move the folder away"
+  done
+  # shellcheck disable=SC2046 # one word a program
+  can_have $(engine_programs) $(archive_programs)
+  has_apt || check_checksum
+}
+
+# Prints `package` or `archive`.
+choose_source() {
+  if has_apt; then
+    fetch_lists
+    major=$(candidate docker.io | cut -d . -f 1)
+    if [ "${major:-0}" -ge "${OLDEST:?}" ] && [ "${major:-0}" -le "${NEWEST:?}" ]; then
+      echo package
+      return
+    fi
+  fi
+  check_checksum
+  echo archive
+}
+
+# What an engine needs, and the scripts that configure it. With AppArmor in the kernel it starts no container without the parser.
+engine_programs() {
+  echo iptables:iptables ip:iproute2 curl:curl ps:procps
+  if [ -d /sys/kernel/security/apparmor ] && grep -qsx Y /sys/module/apparmor/parameters/enabled; then echo apparmor_parser:apparmor; fi
+}
+
+install_package() {
+  # The command is a package of its own from Debian 13 on.
+  if candidate docker-cli >/dev/null; then command=docker-cli; else command=docker.io; fi
+  need_programs engine dockerd:docker.io "docker:$command"
+}
+
+install_archive() {
+  # shellcheck disable=SC2046 # one word a program
+  need_programs engine $(archive_programs)
+  unpack_archive docker "$ARCHIVE_HOME"
+  found=$("$ARCHIVE_HOME/dockerd" --version 2>&1) || refuse "the engine of $(archive_url) does not run here: $found"
+  case $found in "Docker version ${VERSION:?}"[!0-9]*) ;; *) refuse "$(archive_url) has $found, expected $VERSION" ;; esac
+  for link in $LINKS; do ln -sfn "$ARCHIVE_HOME/${link##*/}" "$link"; done
+  unit >"$UNIT_FILE"
+}
+
+# dockerd starts the archive's containerd itself. KillMode lets containers outlive a restart with live-restore.
+unit() {
+  cat <<EOF
+[Unit]
+Description=Docker engine $VERSION
+Wants=network-online.target
+After=network-online.target firewalld.service
+
+[Service]
+Type=notify
+Environment=PATH=$ARCHIVE_HOME:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+ExecStart=$ARCHIVE_HOME/dockerd
+ExecReload=/bin/sh -c "kill -s HUP \$MAINPID"
+Restart=always
+RestartSec=2
+TimeoutStartSec=infinity
+Delegate=yes
+KillMode=process
+TasksMax=infinity
+
+[Install]
+WantedBy=multi-user.target
+EOF
+}

@@ -1,0 +1,89 @@
+import assert from "node:assert/strict";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { assignments, readScript } from "../../components/host-script/scriptText.ts";
+import { engineSourceProblem, engineVariables } from "../../components/lib/engineSource.ts";
+import { sourceVariables } from "../../components/lib/etcd.ts";
+import { scratchFolder } from "../support/workshop.ts";
+import { fakePrograms } from "./fakes.ts";
+
+const script = (path: string) => readScript(new URL(`../../components/${path}`, import.meta.url));
+const ENGINE = script("docker-engine/engine.sh");
+
+/** A host whose programs are these; all calls of apt-get are in its log. */
+function host(programs: Readonly<Record<string, string>> = {}) {
+  const [{ program, sh, folder }, state] = [fakePrograms(), scratchFolder()];
+  const all = { "apt-get": 'echo "$*" >>"$0.log"', id: "echo 0", systemctl: "", ...programs };
+  for (const [name, text] of Object.entries(all)) program(name, text);
+  const log = join(folder, "apt-get.log");
+  return {
+    state,
+    aptCalls: () => (existsSync(log) ? readFileSync(log, "utf8").trim().split("\n") : []),
+    run: (verb: string, clusterStore = false) => {
+      const variables = assignments({ OWNER: "dockernet/mine", ...engineVariables({ clusterStore }) });
+      return sh(`set -eu\n${variables}\n${ENGINE}\nSTATE=${state} LEDGER=${state}/ledger\n${verb}`);
+    },
+  };
+}
+
+describe("a missing Docker engine", () => {
+  const source = (candidate: string, clusterStore: boolean) =>
+    host({ "apt-cache": `echo "  Candidate: ${candidate}"` })
+      .run("choose_source", clusterStore)
+      .stdout.trim();
+
+  it("comes from the distribution's package if its version fits, and else from the archive", () => {
+    const candidates = ["20.10.24+dfsg1-1", "1:26.1.5+dfsg1-9", "(none)"];
+    assert.deepEqual(
+      [true, false].map((clusterStore) => candidates.map((each) => source(each, clusterStore))),
+      [
+        ["package", "archive", "archive"],
+        ["archive", "package", "archive"],
+      ],
+    );
+  });
+
+  it("waits for cloud-init before it calls apt", () => {
+    const { run, aptCalls } = host({ "cloud-init": 'echo "cloud-init $*" >>"$(dirname "$0")/apt-get.log"; exit 2' });
+    assert.equal(run("fetch_lists").status, 0);
+    assert.deepEqual(aptCalls(), ["cloud-init status --wait", "-qq update"]);
+  });
+
+  it("needs a checksum of an unknown version, and 20.10 for a cluster store", () => {
+    for (const clusterStore of [true, false]) assert.equal(engineSourceProblem({ clusterStore }), undefined);
+    assert.match(engineSourceProblem({ archive: { version: "27.0.1" } }) ?? "", /SHA-256/);
+    assert.match(engineSourceProblem({ clusterStore: true, archive: { version: "28.5.2" } }) ?? "", /20\.10/);
+  });
+});
+
+describe("a Docker engine that this stack has not installed", () => {
+  it("is neither changed nor removed, whatever its version or owner", () => {
+    for (const owner of [undefined, "dockernet/other"]) {
+      const { run, state, aptCalls } = host({ dockerd: "echo Docker version 26.1.5, build x", systemctl: "exit 1" });
+      if (owner) writeFileSync(join(state, "owner"), owner);
+      assert.deepEqual(run("check; up; down", true), { status: 0, stdout: "26.1.5\n", stderr: "" });
+      assert.deepEqual([aptCalls(), existsSync(state)], [[], true]);
+    }
+  });
+});
+
+describe("a Docker engine that this stack has installed", () => {
+  it("stays if it does not say what it holds", () => {
+    const { run, state, aptCalls } = host({ dockerd: "", docker: "exit 1" });
+    writeFileSync(join(state, "owner"), "dockernet/mine");
+    writeFileSync(join(state, "complete"), "");
+    assert.equal(run("remove_engine() { echo removed; }; down").stdout, "");
+    assert.deepEqual([aptCalls(), existsSync(join(state, "owner"))], [[], true]);
+  });
+});
+
+describe("the source of etcd by default", () => {
+  it("is the archive on a host without apt", () => {
+    const choice = script("etcd-cluster/install.sh").replace("[ -x /usr/bin/etcd ]", "false");
+    const source = (hasApt: boolean) => {
+      const text = choice.replace(/^has_apt\(\).*/m, `has_apt() { ${hasApt}; }`);
+      return fakePrograms().sh(`${assignments(sourceVariables(undefined))}\n${text}\necho "$SOURCE $VERSION"`).stdout;
+    };
+    assert.deepEqual([source(true), source(false)], ["package 3.5.21\n", "archive 3.5.21\n"]);
+  });
+});
