@@ -6,7 +6,7 @@ import { compare, type Run, type Timing } from "./compare.ts";
 
 /** A preview of all labs that fit together, without the stack traces that index.ts turns off and with them. */
 export async function traces(benchmark: Run): Promise<Timing[]> {
-  const lab = await makeEnvironment({ labs: LAB_NAMES.filter((name) => name !== "swarm") }, "bench");
+  const lab = await makeEnvironment({ labs: LAB_NAMES.filter((name) => name !== "swarm" && name !== "etcd") }, "bench");
   const subject = (name: string, env: NodeJS.ProcessEnv) => () => ({
     name,
     tasks: { preview: () => run("pulumi", ["preview", "-s", lab.name], { cwd: PROJECT, env: { ...lab.env, ...env } }) },

@@ -1,5 +1,5 @@
-# The overlay lab on two hosts of yours, at the tutorial's addresses. Each needs an engine up to 20.10 and etcd 3.3 to 3.5,
-# which Debian 12 has as docker.io and etcd-server. Put in their host keys: ssh-keyscan -t ed25519 192.168.174.141
+# The overlay lab on two hosts of yours, at the tutorial's addresses. They need only systemd and sshd. Log in to each once with ssh, so
+# that its host key is in your known_hosts, or set hostKey. docs/vms.md has more.
 config:
   dockernet:labs: [overlay]
   dockernet:hosts:
@@ -7,9 +7,7 @@ config:
       address: 192.168.174.141
       user: root
       keyFile: ~/.ssh/id_ed25519
-      hostKey: "?"
     - name: docker-node2
       address: 192.168.174.142
       user: root
       keyFile: ~/.ssh/id_ed25519
-      hostKey: "?"

@@ -2,7 +2,7 @@ import { ownerOf, stackLabels } from "../../components/lib/identity.ts";
 import { hostId } from "../../stacks/topology/nodeId.ts";
 import { isListed, markedNamespaces, presenceOf, unexpectedOn } from "../findings/presence.ts";
 import { type Container, ownContainers } from "../observe/containers.ts";
-import { clusterStore, engineVersion } from "../observe/engineInfo.ts";
+import { clusterStore, engineVersion, lacksEngine } from "../observe/engineInfo.ts";
 import { etcdMember, storeKeys } from "../observe/etcd.ts";
 import type { Interface } from "../observe/interfaces.ts";
 import { labelFilters, labelled } from "../observe/labels.ts";
@@ -72,6 +72,7 @@ async function objectsOn(environment: string, { topology }: Outputs, host: Host)
   const labels = stackLabels(identity);
   // What labs have in common, such as docker0, is there with any engine.
   const expected = topology.nodes.filter(({ lab, in: inside }) => lab !== undefined && inside === hostId(on));
+  if (await lacksEngine(session)) return withoutEngine(environment, host, expected);
   const [containers, all] = await Promise.all([session.containers(), session.networks()]);
   const [engine, store, role, volumes, namespaces, member, keys, machines] = await Promise.all([
     engineVersion(session),
@@ -103,6 +104,14 @@ async function objectsOn(environment: string, { topology }: Outputs, host: Host)
     missing: [...missing.flat(), ...lost.map((name) => ({ kind: "machine", name }))],
     unexpected: unexpected.map(({ kind, name }) => ({ kind, name })),
   };
+}
+
+async function withoutEngine(environment: string, host: Host, expected: readonly Named[]) {
+  const [member, namespaces] = await Promise.all([etcdMember(host.session), namespacesOf(environment, host, expected)]);
+  const isThere = ({ kind, name }: Named) =>
+    kind === "member" ? member?.name === name : kind === "namespace" && namespaces.some((each) => each.name === name);
+  const missing = expected.filter((each) => (isListed(each.kind) || each.kind === "member") && !isThere(each));
+  return { ...NOTHING, engine: "none", member, namespaces, missing };
 }
 
 /** The namespaces that the state has, and those with the environment's mark. */

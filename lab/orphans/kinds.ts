@@ -81,6 +81,12 @@ export const KINDS = kinds({
     madeBy: (name) => ["EtcdMember", name],
     mark: OWNERS_LINE,
   },
+  engine: {
+    script: component("docker-engine/engine.sh"),
+    isNamed: isEngine,
+    madeBy: () => ["DockerEngine"],
+    mark: "its owner's file",
+  },
   "key file": {
     script: component("ssh-key/file.sh"),
     isNamed: (name, identity) => name === join(PROJECT, userKeyFile(identity)),

@@ -5,6 +5,7 @@ import { userKeyFile } from "../../stacks/environment/unlabelled.ts";
 import { PROJECT, PROJECT_NAME } from "../../toolchain/environment.ts";
 import { errorTail } from "../../toolchain/run.ts";
 import { SERVICE_LABEL } from "../observe/containers.ts";
+import { lacksEngine } from "../observe/engineInfo.ts";
 import { shellScript } from "../observe/facts.ts";
 import { readNetworks } from "../observe/networks.ts";
 import { readJson } from "../observe/readJson.ts";
@@ -51,6 +52,7 @@ const lines = (text: string): string[] => text.split("\n").filter((line) => line
 const Volumes = z.array(z.object({ Name: z.string(), Labels: z.record(z.string(), z.string()).nullable() }));
 
 async function dockerObjects(session: HostSession, host: string | undefined): Promise<SweptObject[]> {
+  if (await lacksEngine(session)) return [];
   const inspect = async (kind: "network" | "volume") => {
     const ids = lines(await session.run(["docker", kind, "ls", "--quiet", ...OURS], TIMEOUT_MS));
     return inspected("the host", (command, timeoutMs) => session.run(command, timeoutMs), kind, ids);
@@ -80,7 +82,8 @@ async function dockerObjects(session: HostSession, host: string | undefined): Pr
 }
 
 async function marked(session: HostSession, host: string | undefined): Promise<HostSearch> {
-  const rows = lines(await session.run(["sh", "-c", FIND], TIMEOUT_MS)).map((line) => line.split("\t"));
+  // An argument may have only 128 KiB.
+  const rows = lines(await session.run(["sh", "-s"], TIMEOUT_MS, FIND)).map((line) => line.split("\t"));
   const hidden = rows.filter(([kind]) => kind === "hidden");
   const found = rows.flatMap(([text, name = "", mark]): SweptObject[] => {
     const kind = SWEPT_KINDS.find((each) => each === text);

@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { type Check, checksOf, type HostAccess, type LabOutputs } from "../checks/schema.ts";
 import { buildBridge } from "../labs/bridge/build.ts";
 import { buildCounter } from "../labs/counter/build.ts";
+import { buildEtcd } from "../labs/etcd/build.ts";
 import type { LabName, LabSettings } from "../labs/index.ts";
 import { buildIsolation } from "../labs/isolation/build.ts";
 import { buildLinks } from "../labs/links/build.ts";
@@ -29,6 +30,7 @@ const BUILDS: { readonly [L in LabName]: Build<L> } = {
   overlay: buildOverlay,
   macvlan: buildMacvlan,
   swarm: buildSwarm,
+  etcd: buildEtcd,
 };
 
 const build = <L extends LabName>(name: L, lab: Lab, settings: LabSettings, shared: Shared) =>

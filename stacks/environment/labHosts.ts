@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { AddressReservation } from "../../components/address-reservation/AddressReservation.ts";
+import { DockerEngine } from "../../components/docker-engine/DockerEngine.ts";
 import type { SshHost } from "../../components/host-script/HostScript.ts";
 import { hostAddress } from "../../components/lib/cidr.ts";
 import { gated } from "../../components/lib/gated.ts";
@@ -13,14 +14,14 @@ import { SshKey } from "../../components/ssh-key/SshKey.ts";
 import type { HostAccess } from "../checks/schema.ts";
 import type { LabName } from "../labs/index.ts";
 import { type Config, nodeAddresses, nodeVolume } from "../settings/config.ts";
-import { hostNames } from "../settings/hostNames.ts";
+import { hostEngine, hostNames } from "../settings/hostNeeds.ts";
 import type { OwnHost } from "../settings/hosts.ts";
 import { practiceNodeParts } from "../topology/ofComponents.ts";
 import { hostPart, type TopologyPart } from "../topology/parts.ts";
 import { type ContainerHost, type Ground, Lab, type Network } from "./lab.ts";
 import { userKeyFile, vmInterface, vmName } from "./unlabelled.ts";
 
-/** A host of the labs `overlay` and `swarm`: a practice node or one of the user's, which are the same from here on. */
+/** A host of the labs `etcd`, `overlay` and `swarm`: a practice node or one of the user's, which are the same from here on. */
 export interface LabHost {
   readonly name: string;
   /** The address at which the other hosts reach it. */
@@ -107,13 +108,17 @@ const ownLabHost = ({
   },
 });
 
-/** Refuse names that others use on the user's hosts. */
-export const hostReservations = (config: Config, after: pulumi.Input<pulumi.Resource>[]): AddressReservation[] =>
-  config.hosts.flatMap((host) => {
-    const names = hostNames(config, host.name);
-    const { identity } = config;
-    const args = { host: ownLabHost(host).ssh, identity, subnets: [], ports: [], names };
-    return names.length === 0 ? [] : [new AddressReservation(`names-${host.name}`, args, { dependsOn: after })];
+/** What comes before all labs on the user's hosts: an engine where one is missing, and the refusal of names that others use. */
+export const preparedHosts = (config: Config, after: readonly pulumi.Resource[]): pulumi.Resource[] =>
+  config.hosts.flatMap((own) => {
+    const [{ identity }, { name, ssh: host }, source] = [config, ownLabHost(own), hostEngine(config)];
+    const engine = source
+      ? [new DockerEngine(`engine-${name}`, { host, ...source, owner: ownerOf(identity) }, { dependsOn: [...after] })]
+      : [];
+    const names = hostNames(config, name);
+    if (names.length === 0) return engine;
+    const args = { host, identity, subnets: [], ports: [], names };
+    return [...engine, new AddressReservation(`names-${name}`, args, { dependsOn: [...after, ...engine] })];
   });
 
 const ownLabHosts = (hosts: readonly OwnHost[]): LabHosts => ({

@@ -6,11 +6,11 @@ import type { Config } from "../settings/config.ts";
 import type { TopologyPart } from "../topology/parts.ts";
 import { imageSource, type ServiceName } from "./images.ts";
 import type { Ground } from "./lab.ts";
-import { hostReservations, type LabHost, type LabHosts, labHosts } from "./labHosts.ts";
+import { type LabHost, type LabHosts, labHosts, preparedHosts } from "./labHosts.ts";
 import { hostInterfaces } from "./unlabelled.ts";
 
 /** What the labs of an environment share. */
-export interface Shared extends Ground, Pick<Config, "publishAddress" | "secret"> {
+export interface Shared extends Ground, Pick<Config, "publishAddress" | "secret" | "continueFrom"> {
   /** The hosts in the settings, or practice nodes; created once. */
   readonly hosts: () => readonly LabHost[];
   /** Topology parts of the hosts created so far. */
@@ -19,7 +19,7 @@ export interface Shared extends Ground, Pick<Config, "publishAddress" | "secret"
 
 /** Creates what the labs share. */
 export function share(config: Config): Shared {
-  const { identity, images, publishAddress, reservations, secret = false } = config;
+  const { identity, images, publishAddress, reservations, secret = false, continueFrom } = config;
   const engine = usesEngine(config) ? new EngineIdentity("engine", { identity, address: config.engine }) : undefined;
   const after = engine ? [engine] : [];
   const reservation = new AddressReservation(
@@ -33,7 +33,7 @@ export function share(config: Config): Shared {
       interfaces: hostInterfaces(identity),
       names: [...reservations.names],
     },
-    { dependsOn: [...after, ...hostReservations(config, after)] },
+    { dependsOn: [...after, ...preparedHosts(config, after)] },
   );
   const brought = new Map<ServiceName, ServiceImage>();
   const bring = (service: ServiceName): ServiceImage => {
@@ -52,14 +52,11 @@ export function share(config: Config): Shared {
     made ??= labHosts(config, ground);
     return made.hosts;
   };
-  return { ...ground, publishAddress, secret, hosts, parts: () => made?.parts ?? [] };
+  return { ...ground, publishAddress, secret, continueFrom, hosts, parts: () => made?.parts ?? [] };
 }
 
-/**
- * Whether the environment uses an engine. A lab that needs none still uses one if it is on a practice node, or on a
- * host with other labs.
- */
-const usesEngine = ({ labs, settings }: Config): boolean =>
+/** Whether the environment uses the engine of this host: for a lab, or for practice nodes. */
+const usesEngine = ({ labs, settings, hosts: ownHosts }: Config): boolean =>
   labs
     .map((name) => [describedLab(name), settings[name]] as const)
-    .some(([{ needs, hosts }, own]) => needs.engine || hosts?.(own) !== undefined);
+    .some(([{ needs, hosts }, own]) => needs.engine || (ownHosts.length === 0 && hosts?.(own) !== undefined));

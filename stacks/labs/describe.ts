@@ -1,4 +1,5 @@
 import type * as z from "zod";
+import type { EngineSource } from "../../components/lib/engineSource.ts";
 import type { Identity } from "../../components/lib/identity.ts";
 import type { ServiceName } from "../environment/images.ts";
 
@@ -90,6 +91,11 @@ export interface LabDescription<S extends z.ZodObject = z.ZodObject, R = unknown
    * @default - none but the one that runs Pulumi
    */
   hosts?(settings: NoInfer<R>): "all" | readonly string[] | undefined;
+  /**
+   * The engine that it installs on hosts of the user's that have none.
+   * @default - none
+   */
+  hostEngine?(settings: NoInfer<R>): EngineSource;
   readonly needs: Needs;
   /**
    * What it creates on this host, or on the one that its settings name, by the names in `practice`: other environments have names

@@ -1,6 +1,7 @@
 import { bridge } from "./bridge/description.ts";
 import { counter } from "./counter/description.ts";
 import type { LabDescription } from "./describe.ts";
+import { etcd } from "./etcd/description.ts";
 import { isolation } from "./isolation/description.ts";
 import { links } from "./links/description.ts";
 import { macvlan } from "./macvlan/description.ts";
@@ -10,7 +11,7 @@ import { ports } from "./ports/description.ts";
 import { swarm } from "./swarm/description.ts";
 
 /** The labs. The place of a lab in this list picks its share of an environment's subnets and ports: append only. */
-export const LABS = { ports, counter, namespaces, bridge, links, isolation, overlay, macvlan, swarm };
+export const LABS = { ports, counter, namespaces, bridge, links, isolation, overlay, macvlan, swarm, etcd };
 export type LabName = keyof typeof LABS;
 
 export const LAB_NAMES = Object.keys(LABS) as LabName[];

@@ -9,8 +9,7 @@ import type { HostObjects } from "../labs/describe.ts";
 import { describedLab, LAB_NAMES, type LabName, type LabSettings } from "../labs/index.ts";
 import { EVERY_ADDRESS, type HostSettings, LOCAL } from "./fields.ts";
 import { type OwnHost, ownHost } from "./hosts.ts";
-import { keysAt, Settings } from "./schema.ts";
-import { valueProblem } from "./words.ts";
+import { keysAt, parseSettings, type Settings } from "./schema.ts";
 
 /** A stack's settings with every default filled in. */
 export interface Config {
@@ -22,6 +21,8 @@ export interface Config {
   readonly publishAddress: string;
   /** Whether variables of the swarm's front end are secrets; no other setting can be one. */
   readonly secret?: boolean;
+  /** The member from which the etcd cluster continues in this update: `lab recover --from`. */
+  readonly continueFrom?: string;
   readonly images: ImageOrigin;
   /** Where the Docker engine of this host is, as DOCKER_HOST says it. */
   readonly engine: string;
@@ -78,7 +79,7 @@ export function parseConfig(
   images = "official",
   engine = DEFAULT_ENGINE,
 ): Config {
-  const result = Settings.safeParse(Object.fromEntries(Object.entries(raw).map(decode)), { error: valueProblem });
+  const result = parseSettings(Object.fromEntries(Object.entries(raw).map(decode)));
   if (!result.success) throw refusal(identity, result.error.issues.map(describe));
   if (images !== "official" && images !== "debian") {
     throw refusal(identity, [`environment variable DOCKERNET_IMAGES: expected official or debian, got ${images}`]);
@@ -122,6 +123,7 @@ export function parseConfig(
       (describedLab(name).problems?.(own, names.length) ?? []).map((each) => `${name}.${each}`),
     ),
     ...(labs.includes("overlay") && labs.includes("swarm") ? [TWO_GENERATIONS] : []),
+    ...(labs.includes("overlay") && labs.includes("etcd") ? [TWO_CLUSTERS] : []),
     ...clashes(reservations.ports, (a, b) => a === b).map(
       ([a, b]) => `${b.setting}: ${b.value} is ${a.setting} already`,
     ),
@@ -135,6 +137,8 @@ export function parseConfig(
 
 const TWO_GENERATIONS =
   "labs: expected overlay or swarm, got both; the networks of an engine are either in a cluster store or in a swarm";
+
+const TWO_CLUSTERS = "labs: expected etcd or overlay, got both; overlay has the same etcd cluster";
 
 const practiceNodes = (labs: readonly LabName[], { overlay, swarm }: LabSettings): PracticeNodes =>
   labs.includes("swarm")
@@ -186,7 +190,7 @@ export const reachableAddress = (publishAddress: string): string =>
 /** The hosts that the setting `hosts` names, of which nothing else is looked at; throws what is wrong with it. */
 export function parseHosts(raw = "[]"): HostSettings[] {
   const [, value] = decode(["hosts", raw]);
-  const result = Settings.safeParse({ hosts: value }, { error: valueProblem });
+  const result = parseSettings({ hosts: value });
   if (!result.success) throw new RunError(result.error.issues.map(describe).join("\n  "));
   return result.data.hosts;
 }

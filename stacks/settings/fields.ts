@@ -82,8 +82,27 @@ export const cable = z
   })
   .readonly();
 
+const mtuRange = expected("576 to 65485 bytes");
+export const mtu = z
+  .int(expected("a whole number"))
+  .min(576, mtuRange)
+  .max(65_485, mtuRange)
+  .optional()
+  .describe("MTU of the path between the hosts; containers get 50 bytes less. By default that of their interfaces");
+
 /** A text that is not empty. */
 export const text = (what: string) => z.string(expected(what)).min(1, expected(what));
+
+export const checksums = z.strictObject({ amd64: text("a checksum").optional(), arm64: text("a checksum").optional() });
+
+/** Where the engine for a host of the user's comes from, if the host has none and no package fits. */
+export const engineArchive = z.strictObject({
+  version: text("a version")
+    .optional()
+    .describe("Version of Docker for a host that has none, and no package that fits"),
+  url: text("a URL").optional().describe("URL of its archive, such as a mirror's; by default Docker's download site"),
+  sha256: checksums.optional().describe("Its checksums, `amd64` and `arm64`; known for 20.10.24 and 28.5.2"),
+});
 
 const user = z
   .string(expected("a user"))
@@ -119,10 +138,14 @@ export const host = z.strictObject({
     .regex(/^[A-Za-z0-9][A-Za-z0-9-]{0,62}$/, hostName)
     .describe("Its name, also in `sshConfig`"),
   address: z
-    .ipv4(expected("an IPv4 address"))
+    .ipv4(
+      expected("an IPv4 address of one of its interfaces (a DNS name to log in at goes into sshConfig, as HostName)"),
+    )
     .superRefine(usable(hostAddressProblem))
     .describe("Address at which the other hosts reach it"),
-  hostKey: hostKey("host").describe("Its ed25519 host key: `ssh-ed25519 AAAA…`"),
+  hostKey: hostKey("host")
+    .optional()
+    .describe("Its ed25519 host key: `ssh-ed25519 AAAA…`; by default the one in your `known_hosts`"),
   user: user.optional().describe("User to log in as; by default `root`"),
   port: port.describe("Port of its SSH server; by default 22"),
   keyFile: keyFile.optional().describe("Private key. Without it the SSH agent must have the key"),

@@ -11,6 +11,7 @@ import {
   readSshConfig,
   refuseUnsupported,
   type SshConfig,
+  USUAL_FILES,
 } from "./sshConfig.ts";
 import { configuredKey, keyFileOf, keyOfAgent, keyOfFile, type UserKey } from "./userKey.ts";
 
@@ -44,8 +45,7 @@ export type OwnJump = pulumi.Unwrap<JumpHost>;
 
 /** Fills in a host's settings from its ssh_config(5) and reads its key; throws what is wrong in a sentence. */
 export function ownHost(settings: HostSettings): OwnHost {
-  const { name, address, hostKey, sudo, slowness, gone } = settings;
-  const own = { name, address, hostKey, sudo, slowness, gone };
+  const { name, address, sudo, slowness, gone } = settings;
   const config = settings.sshConfig === undefined ? undefined : readSshConfig(inHome(settings.sshConfig), name);
   refuseUnsupported(config ?? {}, name);
   const ssh = {
@@ -53,6 +53,8 @@ export function ownHost(settings: HostSettings): OwnHost {
     user: settings.user ?? config?.user?.[0] ?? "root",
     port: settings.port ?? Number(config?.port?.[0] ?? 22),
   };
+  const hostKey = settings.hostKey ?? knownHostKey(config ?? USUAL_FILES, ssh.address, ssh.port, "hostKey");
+  const own = { name, address, hostKey, sudo, slowness, gone };
   if (gone) {
     const keyFile = keyFileOf(settings.keyFile, config);
     return { ...own, ssh: { ...ssh, ...(keyFile && { keyFile }) }, privateKey: "" };
@@ -95,7 +97,7 @@ function jumpHost(
     throw new Error(`jump.address: expected an address or name, or an sshConfig that has a ProxyJump for ${host}`);
   }
   const port = jump?.port ?? named?.port ?? Number(own?.port?.[0] ?? 22);
-  const hostKey = jump?.hostKey ?? (own && knownHostKey(own, address, port));
+  const hostKey = jump?.hostKey ?? (own && knownHostKey(own, address, port, "jump.hostKey"));
   if (hostKey === undefined) {
     throw new Error(`jump.hostKey: ${expectedHostKey("jump host")}`);
   }

@@ -19,7 +19,11 @@ export function readConfig(): Config {
     .map(([key, value]) => [key.slice(own.length), value] as const);
   const settings = withPreset(identity.stack, Object.fromEntries(raw));
   const secret = process.env.PULUMI_CONFIG_SECRET_KEYS?.includes(`"${own}swarm"`) === true;
-  return { ...parseConfig(identity, settings, origin(), engine), secret };
+  return {
+    ...parseConfig(identity, settings, origin(), engine),
+    secret,
+    continueFrom: process.env.DOCKERNET_CONTINUE_FROM,
+  };
 }
 
 /** Whether the CLI leaves out the stack's outputs, of which `checks` and `topology` have about 2000 lines. */

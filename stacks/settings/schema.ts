@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { describedLab, LAB_NAMES, type LABS, LABS_BY_ROW, type LabName } from "../labs/index.ts";
 import { EVERY_ADDRESS, host, hostAddressProblem, MOST_HOSTS, usable } from "./fields.ts";
-import { expected } from "./words.ts";
+import { expected, valueProblem } from "./words.ts";
 
 /** Labs that are built by default: those of `basics` that need neither root nor another host. */
 const DEFAULT_LABS: readonly LabName[] = LABS_BY_ROW.filter((name) => {
@@ -46,6 +46,29 @@ export const Settings = z.strictObject({
     .default([])
     .describe("Your hosts, in place of practice nodes"),
 });
+
+/** Checks settings. A number or boolean in quotes counts as one, because YAML written by tools has such. */
+export function parseSettings(
+  given: Readonly<Record<string, unknown>>,
+): z.ZodSafeParseResult<z.output<typeof Settings>> {
+  const result = Settings.safeParse(given, { error: valueProblem, reportInput: true });
+  const quoted = (result.error?.issues ?? []).filter(isQuoted);
+  if (quoted.length === 0) return result;
+  const plain = structuredClone(given) as Record<PropertyKey, unknown>;
+  for (const { path, input } of quoted) {
+    const within = path.slice(0, -1).reduce((each, key) => each[key] as typeof plain, plain);
+    within[path.at(-1) ?? ""] = JSON.parse(String(input));
+  }
+  return Settings.safeParse(plain, { error: valueProblem });
+}
+
+function isQuoted(issue: z.core.$ZodIssue): boolean {
+  const { input } = issue;
+  if (typeof input !== "string" || !/^(true|false|(0|[1-9]\d*)(\.\d+)?)$/.test(input)) return false;
+  const value = JSON.parse(input);
+  if (issue.code === "invalid_value") return issue.values.includes(value);
+  return issue.code === "invalid_type" && issue.expected === typeof value;
+}
 
 /** Names of the settings at a path, such as `hosts.1`. */
 export function keysAt(path: readonly PropertyKey[]): string[] {

@@ -86,11 +86,17 @@ const chain = (host: string, value: string) =>
     `sshConfig: ${host} is reached by ProxyJump ${value}, a chain of jump hosts, and Pulumi can use one; expected a single host`,
   );
 
+/** The known_hosts files of a host without a configuration. */
+export const USUAL_FILES: SshConfig = {
+  userknownhostsfile: ["~/.ssh/known_hosts"],
+  globalknownhostsfile: ["/etc/ssh/ssh_known_hosts"],
+};
+
 /**
  * The ed25519 key of a host from the known_hosts files in its configuration. Like ssh, looks up HostKeyAlias, else the
- * address with its port, and ignores revoked keys. Throws unless there is exactly one.
+ * address with its port, and ignores revoked keys. Throws unless there is exactly one; `setting` is for that message.
  */
-export function knownHostKey(config: SshConfig, address: string, port: number): string {
+export function knownHostKey(config: SshConfig, address: string, port: number, setting: string): string {
   const name = config.hostkeyalias?.[0] ?? (port === DEFAULT_PORT ? address : `[${address}]:${port}`);
   const lines = [config.userknownhostsfile, config.globalknownhostsfile]
     .flatMap((lists = []) => lists.flatMap((list) => filesIn(config, list)))
@@ -100,7 +106,7 @@ export function knownHostKey(config: SshConfig, address: string, port: number): 
   const keys = [...new Set(keysOf(/^[^@#]\S* (ssh-ed25519 \S+)/))].filter((key) => !revoked.includes(key));
   if (keys.length === 1 && keys[0] !== undefined) return keys[0];
   throw new Error(
-    `jump.hostKey: expected one ed25519 host key of ${name} in the known_hosts files of sshConfig, got ${keys.length}; set jump.hostKey to what ssh-keyscan -t ed25519 -p ${port} ${address} shows, once you have compared it on that host: cat /etc/ssh/ssh_host_ed25519_key.pub`,
+    `${setting}: expected one ed25519 host key of ${name} in known_hosts, got ${keys.length}; set ${setting} to what ssh-keyscan -t ed25519 -p ${port} ${address} shows, once you have compared it on that host: cat /etc/ssh/ssh_host_ed25519_key.pub`,
   );
 }
 

@@ -116,7 +116,7 @@ export const BAD_SETTINGS: readonly Bad[] = [
   ["ports.port", { ports: { port: 80.5 } }],
   ["ports.port", { ports: { port: -1 } }],
   ["ports.port", { ports: { port: null } }],
-  ["ports.port", { ports: { port: "80" } }],
+  ["ports.port", { ports: { port: "80 " } }],
   ["ports.prot", { ports: { prot: 80 } }],
   ["ports.subnet", { ports: { subnet: "10.0.0.0" } }],
   ["ports.subnet", { ports: { subnet: "10.0.0.1/24" } }],

@@ -25,6 +25,23 @@ describe("parseConfig", () => {
     assert.equal(new Set(ports.map(({ value }) => value)).size, 3);
   });
 
+  it("takes a number or boolean in quotes as one, and leaves texts alone", () => {
+    const quoted = { ports: '{"port":"8080"}', swarm: '{"debian":"12","services":"false","environment":{"N":"1"}}' };
+    const plain = { ports: '{"port":8080}', swarm: '{"debian":12,"services":false,"environment":{"N":"1"}}' };
+    assert.deepEqual(parse(quoted), parse(plain));
+    assert.throws(() => parse({ ports: '{"port":"70000"}' }), /ports\.port: .* 65535/);
+  });
+
+  it("names sshConfig for a host's address that is a DNS name", () => {
+    const hosts = JSON.stringify([{ name: "a", address: "vm1.example.org", hostKey: "ssh-ed25519 A" }]);
+    assert.throws(() => parse({ hosts }), /hosts\.0\.address: .*sshConfig/);
+  });
+
+  it("takes the lab etcd with swarm, and not with overlay, which has the cluster", () => {
+    assert.deepEqual(parse({ labs: '["etcd","swarm"]' }).labs, ["etcd", "swarm"]);
+    assert.throws(() => parse({ labs: '["etcd","overlay"]' }), /labs: .*etcd or overlay/);
+  });
+
   it("uses the stack's settings", () => {
     const raw = { labs: '["counter"]', counter: '{"subnet":"172.20.8.0/24","gateway":"172.20.8.254","port":5000}' };
     const config = parse({ ...raw, publishAddress: "0.0.0.0" });

@@ -48,6 +48,17 @@ describe("ownHost", () => {
     }
   };
 
+  it("takes a host key that the settings leave out from known_hosts, and refuses a host that is not there", () => {
+    const keyFile = openKey("for-known");
+    const hostKey = readFileSync(`${keyFile}.pub`, "utf8").split(" ").slice(0, 2).join(" ");
+    const known = join(folder, "known");
+    writeFileSync(known, `10.0.0.1 ${hostKey}\n`);
+    const sshConfig = configFile("Host a", "  HostName 10.0.0.1", `  UserKnownHostsFile ${known}`);
+    const settings = { ...SETTINGS, hostKey: undefined, keyFile, sshConfig };
+    assert.equal(ownHost(settings).hostKey, hostKey);
+    assert.throws(() => ownHost({ ...settings, port: 2222 }), naming("hostKey", "[10.0.0.1]:2222"));
+  });
+
   for (const [what, options] of [
     ["OpenSSH's format", ["-t", "ed25519"]],
     ["PEM", ["-t", "ecdsa", "-m", "PEM"]],

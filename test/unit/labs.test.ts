@@ -16,7 +16,18 @@ describe("the labs", () => {
   });
 
   it("keep their places in the list, which pick their subnets and ports", () => {
-    const places = ["ports", "counter", "namespaces", "bridge", "links", "isolation", "overlay", "macvlan", "swarm"];
+    const places = [
+      "ports",
+      "counter",
+      "namespaces",
+      "bridge",
+      "links",
+      "isolation",
+      "overlay",
+      "macvlan",
+      "swarm",
+      "etcd",
+    ];
     assert.deepEqual(LAB_NAMES.slice(0, places.length), places);
   });
 
@@ -24,8 +35,8 @@ describe("the labs", () => {
     for (const name of LAB_NAMES) assert.ok(existsSync(join(PROJECT, "docs", `${name}.md`)), name);
   });
 
-  it("are in the order of the rows, no row twice", () => {
-    const rows = LABS_BY_ROW.map((name) => describedLab(name).row);
+  it("are in the order of the rows, no row twice but in etcd, which is a part of overlay", () => {
+    const rows = LABS_BY_ROW.filter((name) => name !== "etcd").map((name) => describedLab(name).row);
     assert.deepEqual(
       rows,
       [...new Set(rows)].sort((a, b) => a - b),

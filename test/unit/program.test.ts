@@ -141,7 +141,8 @@ describe("the program", () => {
     assert.deepEqual(rowsOf(shared), ["1.1", "9.5", "9.8"]);
     for (const { lab: _, ...check } of shared) {
       const twin = outputs.checks.find(({ id }) => id === check.id);
-      assert.deepEqual({ ...twin, lab: "swarm" }, { ...check, lab: "swarm" });
+      const same = { lab: "swarm", between: "the addresses of its hosts" };
+      assert.deepEqual({ ...twin, ...same }, { ...check, ...same });
     }
   });
 
@@ -305,7 +306,7 @@ describe("the program", () => {
     // A script on a host is one resource, a command of the provider's.
     const others = ["HostScript.ts", "AddressClaim.ts", "LabContainer.ts", "PublishedService.ts"]; // the last three are former names
     const classes = files.filter((file) => /^[A-Z]\w+\.ts$/.test(basename(file)) && !others.includes(basename(file)));
-    assert.equal(classes.length, 25);
+    assert.equal(classes.length, 26);
     for (const file of classes) {
       const name = basename(file, ".ts");
       const module = await import(new URL(file, folder).href);

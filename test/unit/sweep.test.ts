@@ -38,6 +38,7 @@ const nameOf = (kind: SweptKind, environment: string): fc.Arbitrary<string> => {
         ...["veth-outside", "vm-node1", "vm-node7"].map((base) => interfaceName(identity, base)),
       );
     case "cluster store":
+    case "engine":
     case "swarm node":
       return fc.constant("docker.service");
     case "key file":

@@ -1,5 +1,4 @@
 import { ClusterStoreEngine } from "../../../components/cluster-store-engine/ClusterStoreEngine.ts";
-import { EtcdCluster } from "../../../components/etcd-cluster/EtcdCluster.ts";
 import { ImageCopy } from "../../../components/image-copy/ImageCopy.ts";
 import { lastHostAddress } from "../../../components/lib/cidr.ts";
 import { GWBRIDGE } from "../../../components/lib/dockerNames.ts";
@@ -11,34 +10,19 @@ import { ENGINE, type Lab, TINY } from "../../environment/lab.ts";
 import { accessTo, containerHost } from "../../environment/labHosts.ts";
 import type { Shared } from "../../environment/shared.ts";
 import { etcdClusterParts, overlayNetworkParts } from "../../topology/ofComponents.ts";
+import { clusterOf } from "../etcd/build.ts";
 import type { LabSettings } from "../index.ts";
 import { overlayChecks } from "./checks.ts";
 
 /** Row 9 of the tutorial: one network across hosts, whose engines keep it in an etcd cluster. */
 export function buildOverlay(lab: Lab, settings: LabSettings["overlay"], shared: Shared): LabOutputs {
-  const { network: subnet, supervisor, archive, certificates, listen } = settings;
+  const { network: subnet, mtu, listen } = settings;
   const owner = ownerOf(shared.identity);
   const inLab = { parent: lab };
 
-  // The hosts: the user's own, or practice nodes. On those etcd has no TLS by default, as in the tutorial.
+  // The hosts: the user's own, or practice nodes. Each gets a member of etcd.
   const hosts = shared.hosts();
-  const tls = settings.tls ?? hosts.every(({ ssh }) => ssh.resource === undefined);
-
-  // etcd: one member on each host.
-  const members = hosts.map(({ name, address, ssh }) => ({ memberName: name, address, host: ssh, tls }));
-  const etcd = new EtcdCluster(
-    "etcd",
-    {
-      members,
-      tls,
-      owner,
-      supervisor,
-      source: archive ? { kind: "archive", ...archive } : { kind: "package" },
-      rotation: certificates.rotation,
-      certificateDays: certificates.days,
-    },
-    inLab,
-  );
+  const { etcd, members } = clusterOf(lab, settings, shared);
 
   // The engines: each keeps its networks in the member on its own host.
   const { token: clusterToken, caCertificate, clientCertificate, clientKey } = etcd;
@@ -55,7 +39,7 @@ export function buildOverlay(lab: Lab, settings: LabSettings["overlay"], shared:
   // The network: one engine creates it, and the others find it in etcd.
   const demo = new OverlayNetwork(
     DEMO,
-    { networkName: DEMO, subnet, engines, clusterToken, labels: lab.labels },
+    { networkName: DEMO, subnet, mtu, engines, clusterToken, labels: lab.labels },
     inLab,
   );
   const network = { name: DEMO, networkName: demo.networkName, beside: GWBRIDGE };

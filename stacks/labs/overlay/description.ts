@@ -1,27 +1,9 @@
 import * as z from "zod";
-import { block, MOST_HOSTS, text } from "../../settings/fields.ts";
+import { engineSourceProblem } from "../../../components/lib/engineSource.ts";
+import { block, engineArchive, MOST_HOSTS, mtu, text } from "../../settings/fields.ts";
 import { expected } from "../../settings/words.ts";
 import { BRIDGED, describeLab } from "../describe.ts";
-
-const sha256 = z.strictObject({ amd64: text("a checksum").optional(), arm64: text("a checksum").optional() });
-
-/** Where the program etcd comes from, beside the distribution's packages. */
-const archive = z.strictObject({
-  version: text("a version").describe("Version of etcd, from an archive in place of Debian's package"),
-  url: text("a URL").optional().describe("URL of the archive; by default etcd's releases on GitHub"),
-  sha256: sha256.optional().describe("Its checksums, `amd64` and `arm64`; known for 3.5.21"),
-});
-
-/** The certificates of the etcd cluster, with TLS. */
-const certificates = z.strictObject({
-  rotation: text("a word").default("").describe("A word. Another one renews the certificates"),
-  days: z
-    .int(expected("a whole number"))
-    .min(1, expected("1 to 3650 days"))
-    .max(3650, expected("1 to 3650 days"))
-    .default(365)
-    .describe("Days for which they are valid"),
-});
+import { CLUSTER_SETTINGS } from "../etcd/description.ts";
 
 const settings = z.strictObject({
   subnet: block(8, 24).optional().describe("LAN of the practice nodes"),
@@ -36,14 +18,13 @@ const settings = z.strictObject({
     .default("container")
     .describe("What practice nodes are"),
   network: block(8, 28).default("10.10.0.0/24").describe("Block of the overlay network"),
-  supervisor: z.enum(["systemd", "nohup"], expected("systemd or nohup")).default("systemd").describe("What runs etcd"),
+  mtu,
+  engine: engineArchive.optional(),
   listen: z
     .array(text("a socket"))
     .default([])
     .describe("More sockets of the engines, such as the tutorial's `tcp://0.0.0.0:2375`, which gives root to everyone"),
-  archive: archive.optional(),
-  tls: z.boolean(expected("true or false")).optional().describe("TLS for etcd; by default on hosts of your own"),
-  certificates: certificates.prefault({}),
+  ...CLUSTER_SETTINGS,
 });
 
 export const overlay = describeLab({
@@ -52,7 +33,10 @@ export const overlay = describeLab({
   /** `subnet` is the LAN of the practice nodes, `network` the block of the overlay network. */
   resolve: (own, share) => ({ ...own, subnet: own.subnet ?? share.subnet }),
   uses: ({ network }) => ({ network: [network] }),
+  problems: ({ engine: archive }) =>
+    [engineSourceProblem({ clusterStore: true, archive })].flatMap((each) => (each ? `engine: ${each}` : [])),
   hosts: () => "all",
+  hostEngine: ({ engine: archive }) => ({ clusterStore: true, archive }),
   needs: { ...BRIDGED, images: ["tiny"], modules: [...BRIDGED.modules, "vxlan"], spoiledBy: ["userns-remap"] },
   presets: { practice: { subnet: "192.168.174.0/24" } },
 });

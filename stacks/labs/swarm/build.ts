@@ -89,7 +89,7 @@ const swarmOf = (
 
 function networkIn(
   lab: Lab,
-  { network: subnet }: Settings,
+  { network: subnet, mtu }: Settings,
   hosts: readonly SuppliedHost[],
   clusterId: SwarmCluster["clusterId"],
 ): Network {
@@ -98,7 +98,7 @@ function networkIn(
   const users = others.map(({ ssh: host, tiny }) => ({ host, image: tiny.imageId }));
   const { networkName } = new SwarmNetwork(
     DEMO,
-    { networkName: DEMO, manager: first.ssh, clusterId, subnet, users, labels: lab.labels },
+    { networkName: DEMO, manager: first.ssh, clusterId, subnet, mtu, users, labels: lab.labels },
     { parent: lab },
   );
   return { name: DEMO, networkName, beside: GWBRIDGE };

@@ -23,7 +23,7 @@ export function swarmChecks(
   const [first, second] = containers;
   const [on = ""] = names;
   return [
-    ...overlayNetworkChecks(names, containers, outsider),
+    ...overlayNetworkChecks(hosts, containers, outsider),
     {
       id: "11.1-nodes",
       title: `the swarm has ${names.length} nodes, ${settings.managers} of them managers, and all are ready`,

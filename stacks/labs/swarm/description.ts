@@ -1,7 +1,8 @@
 import * as z from "zod";
+import { engineSourceProblem } from "../../../components/lib/engineSource.ts";
 import { poolsProblem } from "../../../components/lib/swarm.ts";
 import { overlayObjects } from "../../checks/overlayNames.ts";
-import { block, MOST_HOSTS, port } from "../../settings/fields.ts";
+import { block, engineArchive, MOST_HOSTS, mtu, port } from "../../settings/fields.ts";
 import { expected } from "../../settings/words.ts";
 import { BRIDGED, describeLab } from "../describe.ts";
 
@@ -17,6 +18,8 @@ const settings = z.strictObject({
     .default(13)
     .describe("Debian of the practice nodes. 13 has engine 26.1, 12 has 20.10"),
   network: block(8, 28).default("10.10.0.0/24").describe("Block of the overlay network"),
+  mtu,
+  engine: engineArchive.optional(),
   pool: block(8, 24).default("10.20.0.0/16").describe("Blocks for networks that set none"),
   services: z.boolean().default(true).describe("Whether the hit counter runs"),
   environment: z
@@ -38,11 +41,13 @@ export const swarm = describeLab({
   /** `subnet` is the LAN of the practice nodes, `network` the block of the overlay network, `port` of each host. */
   resolve: (own, share) => ({ ...own, subnet: own.subnet ?? share.subnet, port: own.port ?? 5000 }),
   uses: ({ network, pool }) => ({ network: [network], pool: [pool] }),
-  problems: ({ managers, pool }, hosts) => [
+  problems: ({ managers, pool, engine: archive }, hosts) => [
+    ...[engineSourceProblem({ archive })].flatMap((each) => (each ? `engine: ${each}` : [])),
     ...(managers > hosts ? [`managers: expected at most as many as there are hosts, ${hosts}, got ${managers}`] : []),
     ...[poolsProblem([pool], POOL_PREFIX)].flatMap((problem) => (problem === undefined ? [] : [`pool: ${problem}`])),
   ],
   hosts: () => "all",
+  hostEngine: ({ engine: archive }) => ({ archive }),
   hostObjects: ({ services }, host) => ({
     ...overlayObjects(host),
     ...(services && host === 0 && { volume: [HITS], service: ["redis", "web"] }),

@@ -1,3 +1,4 @@
+import type { EngineSource } from "../../components/lib/engineSource.ts";
 import { describedLab } from "../labs/index.ts";
 import { type Config, objectNames } from "./config.ts";
 
@@ -15,3 +16,7 @@ export function hostNames({ identity, labs, settings, hosts }: Config, host: str
     ];
   });
 }
+
+/** The engine that labs install on hosts of the user's; undefined if they need none there. */
+export const hostEngine = ({ labs, settings }: Config): EngineSource | undefined =>
+  labs.map((lab) => describedLab(lab).hostEngine?.(settings[lab])).find((each) => each !== undefined);

@@ -1,0 +1,45 @@
+import { EtcdCluster } from "../../../components/etcd-cluster/EtcdCluster.ts";
+import { ownerOf } from "../../../components/lib/identity.ts";
+import type { LabOutputs } from "../../checks/schema.ts";
+import type { Lab } from "../../environment/lab.ts";
+import { accessTo } from "../../environment/labHosts.ts";
+import type { Shared } from "../../environment/shared.ts";
+import { etcdClusterParts } from "../../topology/ofComponents.ts";
+import type { LabSettings } from "../index.ts";
+import { etcdChecks } from "./checks.ts";
+
+/** Rows 9.1 to 9.3 of the tutorial: an etcd cluster, on hosts with or without Docker. */
+export function buildEtcd(lab: Lab, settings: LabSettings["etcd"], shared: Shared): LabOutputs {
+  const { etcd, members } = clusterOf(lab, settings, shared);
+  lab.record(...etcdClusterParts(members));
+  return {
+    urls: {},
+    hosts: Object.fromEntries(shared.hosts().map((host) => [host.name, accessTo(host)])),
+    checks: etcdChecks(members),
+    quorum: etcd.quorum,
+  };
+}
+
+/** One member on each host. The resource has the same name in both labs, so a change between them keeps the data. */
+export function clusterOf(lab: Lab, settings: LabSettings["etcd"], shared: Shared) {
+  const { supervisor, archive, certificates } = settings;
+  const hosts = shared.hosts();
+  // On practice nodes etcd has no TLS by default, as in the tutorial.
+  const tls = settings.tls ?? hosts.every(({ ssh }) => ssh.resource === undefined);
+  const members = hosts.map(({ name, address, ssh }) => ({ memberName: name, address, host: ssh, tls }));
+  const etcd = new EtcdCluster(
+    "etcd",
+    {
+      members,
+      tls,
+      supervisor,
+      source: archive && { kind: "archive", ...archive },
+      rotation: certificates.rotation,
+      certificateDays: certificates.days,
+      continueFrom: shared.continueFrom,
+      owner: ownerOf(shared.identity),
+    },
+    { parent: lab },
+  );
+  return { etcd, members };
+}

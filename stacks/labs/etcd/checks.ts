@@ -1,0 +1,56 @@
+import { clientUrl, type MemberIdentity, ownUrl, peerUrl } from "../../../components/lib/etcd.ts";
+import type { LabCheck } from "../../checks/schema.ts";
+
+/** What must be true of an etcd cluster: rows 9.1 to 9.3 of the tutorial. */
+export function etcdChecks(members: readonly MemberIdentity[]): LabCheck[] {
+  const names = members.map(({ memberName }) => memberName);
+  return [
+    {
+      id: "9.1-version",
+      title: `the same etcd runs on ${names.join(" and ")}, and it has the v2 API`,
+      kind: "versions",
+      hosts: names,
+    },
+    ...members.flatMap((member) => memberChecks(member, members)),
+  ];
+}
+
+/** Flags with which etcd takes nothing from clients and peers that have no certificate of its CA. */
+const TLS_FLAGS = ["--client-cert-auth", "--peer-client-cert-auth"];
+
+function memberChecks(own: MemberIdentity, members: readonly MemberIdentity[]): LabCheck[] {
+  const { memberName: name, address, tls = false } = own;
+  return [
+    {
+      id: `9.2-member-${name}`,
+      title: `etcd on ${name} was started with the tutorial's flags${tls ? ", and those of TLS" : ""}`,
+      kind: "process",
+      on: name,
+      program: "etcd",
+      expect: [
+        `--name=${name}`,
+        `--initial-advertise-peer-urls=${peerUrl(own)}`,
+        `--listen-peer-urls=${peerUrl(own)}`,
+        `--listen-client-urls=${clientUrl(own)},${ownUrl(own)}`,
+        `--advertise-client-urls=${clientUrl(own)}`,
+        ...(tls ? TLS_FLAGS : []),
+      ],
+    },
+    {
+      id: `9.3-health-${name}`,
+      title: `etcd on ${name} has a quorum, and knows ${members.length} members`,
+      kind: "quorum",
+      on: name,
+      members: Object.fromEntries(members.map((member) => [member.memberName, clientUrl(member)])),
+    },
+    ...(tls ? [certificatesCheck(name, address)] : []),
+  ];
+}
+
+const certificatesCheck = (on: string, address: string): LabCheck => ({
+  id: `9.3-certificates-${on}`,
+  title: `the certificates of etcd and the engine on ${on} are valid`,
+  kind: "certificates",
+  on,
+  address,
+});
