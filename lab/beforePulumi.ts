@@ -3,11 +3,12 @@ import { keepCopies } from "../toolchain/copies.ts";
 import { main } from "../toolchain/main.ts";
 import { prepareFor } from "./state/engineIdentity.ts";
 import { environments, isOtherProject } from "./state/environments.ts";
+import { refuseMoved } from "./state/logins.ts";
 import { refuseDamaged } from "./state/lost.ts";
-import { refuseMoved } from "./state/movedHosts.ts";
 import { hasStack, makeStack } from "./state/pulumi.ts";
+import { adoptLogins } from "./state/recordedLogins.ts";
 import { refuseBrokenSettings } from "./state/settingsFile.ts";
-import { recordedResources } from "./state/stackExport.ts";
+import { hostsIn, recordedResources } from "./state/stackExport.ts";
 
 /** Commands that read a stack's settings file. Pulumi's own errors do not name the file. */
 const READ_SETTINGS = words("preview pre up update destroy down dn refresh watch config");
@@ -17,6 +18,7 @@ const CHANGE_STATE = words("up update destroy down dn refresh import cancel stat
 const USE_ENGINE = words("up update destroy down dn refresh import watch");
 const SET = words("set set-all");
 const PREVIEW = words("preview pre");
+const DESTROY = words("destroy down dn");
 /** Commands that go to each host at the address in the state. */
 const USE_ADDRESSES = words("destroy down dn refresh");
 /** Commands that read a state and are no way to replace it. Of a damaged one, Pulumi says no more than `EOF`. */
@@ -64,7 +66,8 @@ await main(async () => {
   const uses = previews ? "refresh" : own.find((each) => USE_ENGINE.has(each));
   if (uses !== undefined) await prepareFor(uses, { stack, cwd });
   if (stack !== undefined && (refreshes || own.some((each) => USE_ADDRESSES.has(each)))) {
-    refuseMoved(name, await recordedResources({ stack, cwd }));
+    refuseMoved(name, hostsIn(await recordedResources({ stack, cwd })));
+    if (!previews) await adoptLogins(stack, own.some((each) => DESTROY.has(each)) ? "destroy" : "refresh");
   }
   return 0;
 });

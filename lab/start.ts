@@ -44,7 +44,9 @@ await main(async () => {
   if (!(await hasStack(environment))) await makeStack(environment);
   const code = await up(environment);
   if (code !== 0) {
-    console.log(`\n${report(await runDoctor(environment))}`);
+    const causes = await runDoctor(environment);
+    if (hasProblem(causes)) console.log(`\n${report(causes)}`);
+    console.log(`\npulumi up failed; its errors are above. Fix them, then run npm start -- ${environment} again`);
     return code;
   }
   const outputs = await readOutputs(environment);

@@ -7,6 +7,7 @@ import { Check } from "../checks/kinds.ts";
 import { LabError } from "../cli/errors.ts";
 import { refused, secondState } from "./engineIdentity.ts";
 import { requireSettings } from "./environments.ts";
+import { withLogins } from "./logins.ts";
 import { refuseDamaged } from "./lost.ts";
 import { fileOutputs, NO_STACK } from "./stackExport.ts";
 
@@ -18,8 +19,13 @@ const Outputs = z.object({
 });
 export type Outputs = z.infer<typeof Outputs>;
 
-/** Reads the outputs of an environment's last `pulumi up` from its state. */
+/** Reads the outputs of an environment's last `pulumi up` from its state, with the logins of its settings. */
 export async function readOutputs(environment: string, env: NodeJS.ProcessEnv = {}): Promise<Outputs> {
+  const outputs = await recordedOutputs(environment, env);
+  return { ...outputs, hosts: withLogins(environment, outputs.hosts) };
+}
+
+async function recordedOutputs(environment: string, env: NodeJS.ProcessEnv): Promise<Outputs> {
   const inFile = Outputs.safeParse(fileOutputs(environment, { ...process.env, ...env }.PULUMI_BACKEND_URL));
   if (inFile.success) return inFile.data;
   const args = ["stack", "output", "--json", "--non-interactive", "--stack", environment];
@@ -42,3 +48,7 @@ export async function readOutputs(environment: string, env: NodeJS.ProcessEnv = 
 
 const notUp = (environment: string): LabError =>
   new LabError(`environment ${environment} is not up: npm start -- ${environment}`);
+
+/** Whether the engine of a host, or of any, keeps its networks in the environment's etcd cluster. */
+export const hasStore = ({ checks }: Pick<Outputs, "checks">, host?: string): boolean =>
+  checks.some((check) => check.kind === "store" && (host === undefined || check.on === host));

@@ -2,15 +2,21 @@ import { keepCopies } from "../../toolchain/copies.ts";
 import { errorTail, run, stream } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
 import { prepareFor } from "./engineIdentity.ts";
+import { adoptLogins } from "./recordedLogins.ts";
 import { NO_STACK, readExport } from "./stackExport.ts";
 
 /**
  * Runs a `pulumi` command that changes an environment, on this terminal; returns its exit code. Refuses to run on an
  * engine other than the environment's.
  */
-export async function pulumi(environment: string, args: readonly string[]): Promise<number> {
+export async function pulumi(
+  environment: string,
+  args: readonly string[],
+  env: NodeJS.ProcessEnv = {},
+): Promise<number> {
   await prepareFor(args[0] ?? "", { stack: environment });
-  return pulumiAnywhere(environment, args);
+  if (args[0] === "refresh" || args.includes("--refresh")) await adoptLogins(environment, "refresh");
+  return pulumiAnywhere(environment, args, env);
 }
 
 /** Whether there is a stack, readable or not: why a state cannot be read, the next command tells. */
@@ -36,12 +42,16 @@ export const replace = async (environment: string, urns: readonly string[]): Pro
  * Same as {@link pulumi}, on any engine. A terminal shows resources in place. Elsewhere each would be up to four lines, so only those are
  * printed that have changed.
  */
-export function pulumiAnywhere(environment: string, [command = "", ...args]: readonly string[]): Promise<number> {
+export function pulumiAnywhere(
+  environment: string,
+  [command = "", ...args]: readonly string[],
+  env: NodeJS.ProcessEnv = {},
+): Promise<number> {
   keepCopies();
   const { isTTY } = process.stdout;
   const display = ["--suppress-outputs", ...(isTTY ? [] : ["--suppress-progress"])];
   const all = [command, "--yes", "--skip-preview", "--stack", environment, ...display, ...args];
-  return stream("pulumi", all, {}, isTTY ? undefined : (line) => !UNCHANGED.test(line));
+  return stream("pulumi", all, env, isTTY ? undefined : (line) => !UNCHANGED.test(line));
 }
 
 /** A line for a resource that is the same, or whose change or refresh has only begun: `~  TYPE NAME refreshing (0s)`. */

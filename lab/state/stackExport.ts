@@ -122,7 +122,7 @@ function fileResources(stack: string, backendUrl = process.env.PULUMI_BACKEND_UR
 }
 
 /** Marks each value of a state that JSON cannot represent, such as a secret (pulumi, sdk/go/common/resource/sig). */
-const SIGNATURE = "4dabf18193072939515e22adb298388d";
+export const SIGNATURE = "4dabf18193072939515e22adb298388d";
 
 /** Reads the outputs of a stack in a file backend without starting the CLI; undefined if only the CLI can read them. */
 export function fileOutputs(stack: string, backendUrl: string | undefined): unknown {

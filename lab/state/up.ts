@@ -1,14 +1,15 @@
 import { hostSessions } from "../observe/sessions.ts";
+import { withLogins } from "./logins.ts";
 import { pulumi } from "./pulumi.ts";
 import { hostsIn, type Resource, recordedResources, urnsOf } from "./stackExport.ts";
 
 /**
  * `pulumi up --refresh`; returns the exit code. The refresh finds what the Docker provider has made and is stopped or gone. It comes before
- * the program, and fails for a host that is off or has another login by now. So those hosts are left out, and get an update first.
+ * the program, and fails for a host that is off, has moved or has lost its engine. So those hosts are left out, and get an update first.
  * (`--run-program` would refresh each resource at its turn, but the CLI panics if one has an alias.)
  */
 export async function up(environment: string): Promise<number> {
-  const unreached = await onUnreachedEngines(await recordedResources({ stack: environment }));
+  const unreached = await onUnreachedEngines(environment, await recordedResources({ stack: environment }));
   if (unreached.length > 0) {
     const excluded = urnsOf(unreached).flatMap((urn) => ["--exclude", urn]);
     const code = (await pulumi(environment, ["refresh", ...excluded])) || (await pulumi(environment, ["up"]));
@@ -17,9 +18,9 @@ export async function up(environment: string): Promise<number> {
   return pulumi(environment, ["up", "--refresh"]);
 }
 
-/** The resources on engines that do not answer with the login that the state has. Each provider has the name of its host. */
-async function onUnreachedEngines(resources: readonly Resource[]): Promise<Resource[]> {
-  const hosts = hostsIn(resources);
+/** The resources on engines that do not answer at the address that the state has. Each provider has the name of its host. */
+async function onUnreachedEngines(environment: string, resources: readonly Resource[]): Promise<Resource[]> {
+  const hosts = withLogins(environment, hostsIn(resources));
   const sessions = hostSessions(hosts);
   const found = Object.keys(hosts).map(async (name) => {
     const own = resources.filter(({ provider }) => provider?.includes(`pulumi:providers:docker::${name}::`));

@@ -1,0 +1,43 @@
+import type { HostAccess } from "../../stacks/checks/schema.ts";
+import { parseHosts } from "../../stacks/settings/config.ts";
+import { accessToOwn, type OwnHost, ownHost } from "../../stacks/settings/hosts.ts";
+import { LabError } from "../cli/errors.ts";
+import { readSettingsFile } from "./settingsFile.ts";
+
+type Hosts = Readonly<Record<string, HostAccess>>;
+
+/** The user's hosts in the settings. Those with a problem are left out, because the program reports it. */
+export function hostsOfSettings(environment: string): OwnHost[] {
+  const attempt = <T>(read: () => T[]): T[] => {
+    try {
+      return read();
+    } catch {
+      return [];
+    }
+  };
+  const listed = attempt(() => parseHosts(readSettingsFile(environment)?.values.hosts));
+  return listed.filter(({ gone }) => !gone).flatMap((settings) => attempt(() => [ownHost(settings)]));
+}
+
+/** The hosts of the last `up`, with the logins that the settings have now. At another address may be another machine. */
+export function withLogins(environment: string, recorded: Hosts): Hosts {
+  if (Object.keys(recorded).length === 0) return recorded;
+  const current = hostsOfSettings(environment).flatMap((host) => {
+    const last = recorded[host.name];
+    if (last?.address !== host.ssh.address) return [];
+    return [[host.name, { ...accessToOwn(host), ...(last.identity !== undefined && { identity: last.identity }) }]];
+  });
+  return { ...recorded, ...Object.fromEntries(current) };
+}
+
+/** Refuses what Pulumi does at the addresses in its state, such as a refresh, while hosts with the same key have others. */
+export function refuseMoved(environment: string, recorded: Hosts): void {
+  const moved = hostsOfSettings(environment).flatMap(({ name, hostKey, ssh: { address } }) => {
+    const last = recorded[name];
+    const isSame = last?.hostKey.split(" ")[1] === hostKey.split(" ")[1];
+    return last && isSame && last.address !== address ? `${name} from ${last.address} to ${address}` : [];
+  });
+  if (moved.length > 0) {
+    throw new LabError(`the state has old addresses: ${moved.join(", ")}. First run: npx pulumi up -s ${environment}`);
+  }
+}

@@ -1,0 +1,86 @@
+import { isDeepStrictEqual } from "node:util";
+import { dialLimits } from "../../components/lib/dialLimits.ts";
+import { sshOptions } from "../../components/lib/sshOptions.ts";
+import { accessToOwn, type OwnHost } from "../../stacks/settings/hosts.ts";
+import { keepCopies } from "../../toolchain/copies.ts";
+import { errorTail, run } from "../../toolchain/run.ts";
+import { LabError } from "../cli/errors.ts";
+import { hostsOfSettings } from "./logins.ts";
+import { NO_STACK, nameOf, SIGNATURE } from "./stackExport.ts";
+
+// A refresh and a destroy do not run the program, so they log in as the state says. Virtual machines of Lima and Vagrant have another port
+// or key after each restart, and Pulumi has no command that changes a resource's inputs without running it.
+
+type Values = Record<string, unknown>;
+
+interface Recorded {
+  readonly urn: string;
+  readonly type: string;
+  readonly inputs?: Values;
+  readonly outputs?: Values;
+}
+
+/** Which logins a command uses. Scripts keep theirs for a refresh, so that the next update runs them again: the host may be new. */
+export type Use = "refresh" | "destroy";
+
+/** Writes the logins of the settings into the state of a stack, where they differ. */
+export async function adoptLogins(stack: string, use: Use): Promise<void> {
+  const hosts = hostsOfSettings(stack.split("/").at(-1) ?? stack);
+  if (hosts.length === 0) return;
+  const pulumi = (args: readonly string[], input?: string) =>
+    run("pulumi", ["stack", ...args, "--stack", stack, "--non-interactive"], { input }).catch((error) => {
+      if (NO_STACK.test(errorTail(error, 3))) return "{}";
+      throw new LabError(`the logins in the state could not be compared with the settings:\n${errorTail(error, 3)}`);
+    });
+  const exported = JSON.parse(await pulumi(["export", "--show-secrets"]));
+  const before: readonly Recorded[] = exported.deployment?.resources ?? [];
+  const resources = withLoginsOf(hosts, before, use);
+  if (isDeepStrictEqual(resources, before)) return;
+  // An import would forget them.
+  if (exported.deployment.pending_operations?.length) return;
+  keepCopies();
+  await pulumi(["import"], JSON.stringify({ ...exported, deployment: { ...exported.deployment, resources } }));
+}
+
+export const withLoginsOf = (hosts: readonly OwnHost[], resources: readonly Recorded[], use: Use): Recorded[] =>
+  resources.map((resource) => {
+    const [name, { type, inputs, outputs }] = [nameOf(resource), resource];
+    const isScript = type === "command:remote:Command" && use === "destroy";
+    const host = hosts.find((each) => (isScript ? name.endsWith(`@${each.name}`) : name === each.name));
+    if (!host || !(isScript || type === "pulumi:providers:docker")) return resource;
+    const change = (values: Values) => ({ ...values, ...(isScript ? scriptLogin : engineLogin)(host, values) });
+    return { ...resource, ...(inputs && { inputs: change(inputs) }), ...(outputs && { outputs: change(outputs) }) };
+  });
+
+/** The inputs of RemoteEngine's provider. */
+function engineLogin(own: OwnHost, { host }: Values): Values {
+  const { address, user, port } = own.ssh;
+  if (typeof host !== "string" || !host.includes(`@${address}:`)) return {};
+  return { host: `ssh://${encodeURI(user)}@${address}:${port}`, sshOpts: JSON.stringify(sshOptions(accessToOwn(own))) };
+}
+
+/** The inputs of a HostScript's command. */
+function scriptLogin({ ssh, hostKey, privateKey, jump, sudo }: OwnHost, values: Values): Values {
+  const recorded = revealed(values.connection) as Values | undefined;
+  if (recorded?.host !== ssh.address || typeof values.delete !== "string") return {};
+  const { address: host, keyFile: _, ...login } = jump ?? {};
+  const proxy = jump && { ...dialLimits(), ...(recorded.proxy as Values), privateKey: undefined, host, ...login };
+  const current = JSON.stringify({ ...recorded, user: ssh.user, port: ssh.port, hostKey, privateKey, proxy });
+  return {
+    delete: values.delete.replace(/^(sudo -n )?/, sudo ? "sudo -n " : ""),
+    ...(!isDeepStrictEqual(JSON.parse(current), recorded) && {
+      connection: { [SIGNATURE]: SECRET, plaintext: current },
+    }),
+  };
+}
+
+/** The signature's value in a secret. */
+const SECRET = "1b47061264138c4ac30d75fd1eb44270";
+
+/** A value of an export with `--show-secrets`, without the wrappers of its secrets. */
+const revealed = (value: unknown): unknown =>
+  value === undefined
+    ? undefined
+    : JSON.parse(JSON.stringify(value), (_, each) =>
+        each?.[SIGNATURE] === SECRET ? revealed(JSON.parse(each.plaintext)) : each,
+      );
