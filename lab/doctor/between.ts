@@ -1,30 +1,43 @@
 import { evenSizeWarning } from "../../components/lib/etcd.ts";
-import type { PracticeNodes } from "../../stacks/settings/config.ts";
+import type { Config } from "../../stacks/settings/config.ts";
 import { engineInfo } from "../observe/engineInfo.ts";
 import { type Facts, readFacts, shellScript } from "../observe/facts.ts";
 import { type Finding, ok, problem, skipped, warning } from "../observe/finding.ts";
-import { HOST_PORTS } from "../observe/hostPorts.ts";
+import { managerOf, opening } from "../observe/firewall/managers.ts";
+import { readFirewall } from "../observe/firewall/read.ts";
+import { HOST_PORTS, isClusterLab } from "../observe/hostPorts.ts";
 import { enter } from "./access.ts";
 import { found } from "./finding.ts";
 import type { Looked } from "./host.ts";
-
-type OverlayLab = PracticeNodes["lab"];
+import { overlayOf } from "./needs.ts";
 
 /** A host whose SSH login succeeded. */
 type Known = Looked & { readonly facts: Facts };
 
-/** What VXLAN puts before a packet, in bytes (RFC 7348), and the largest packet that the overlay sends. */
-const VXLAN_BYTES = 50;
-const OVERLAY_MTU = 1450;
-const WHOLE = OVERLAY_MTU + VXLAN_BYTES;
+/** The MTU of Ethernet, which overlay networks do not exceed by themselves. */
+const ETHERNET = 1500;
 /** Clocks that differ by more make logs that cannot be compared, and etcd complain. */
 const CLOCK_SEC = 5;
 const PEERS = new URL("peers.sh", import.meta.url);
 
-/** What hosts of one overlay are to each other, beside what each of them is. */
-export async function lookBetween(looked: readonly Looked[], lab: OverlayLab = "overlay"): Promise<Finding[]> {
-  const known = looked.filter((each): each is Known => each.facts !== undefined);
-  const reached = await Promise.all(known.map((each) => lookAtPeers(each, known, lab)));
+/** What the labs of an environment need of the path between two hosts. */
+export interface PathNeeds {
+  /** Open ports, and their use. */
+  readonly ports: Readonly<Record<string, string>>;
+  /** The lab with an overlay network, and the size of the packets that this sends; undefined without one. */
+  readonly overlay?: { readonly lab: string; readonly mtu: number } | undefined;
+}
+
+/** Compares the hosts of a cluster: names, clocks, ports and MTU. */
+export async function lookBetween(looked: readonly Looked[], { labs, settings }: Config): Promise<Finding[]> {
+  const known = looked.filter((each): each is Known => each.facts !== undefined && each.host.labs.some(isClusterLab));
+  const lab = overlayOf(labs);
+  const followed = Math.min(ETHERNET, ...known.map(({ facts, host }) => ownMtu(facts, host.address)));
+  const needs = {
+    ports: Object.assign({}, ...labs.filter(isClusterLab).map((each) => HOST_PORTS[each])),
+    overlay: lab && { lab, mtu: settings[lab].mtu ?? followed },
+  };
+  const reached = await Promise.all(known.map((each) => lookAtPeers(each, known, needs)));
   return [...alike(known), ...clocks(known), ...reached.flat()];
 }
 
@@ -71,23 +84,21 @@ export function clocks(known: readonly Known[]): Finding[] {
   });
 }
 
-async function lookAtPeers({ host, facts }: Known, all: readonly Known[], lab: OverlayLab): Promise<Finding[]> {
+async function lookAtPeers(from: Known, all: readonly Known[], needs: PathNeeds): Promise<Finding[]> {
+  const { host, facts } = from;
   const others = all.filter((each) => each.host !== host);
   if (others.length === 0) return [];
   const variables = {
     PEERS: others.map((each) => each.host.address).join(" "),
     SIZE: String(ownMtu(facts, host.address)),
-    PORTS: Object.keys(HOST_PORTS[lab]).join(" "),
+    PORTS: Object.keys(needs.ports).join(" "),
   };
-  const entered = await enter(
-    host.access,
-    shellScript([{ script: PEERS, variables, call: "peers" }], host.access.slowness),
-  );
+  const entered = await enter(host.access, shellScript([{ script: PEERS, variables, call: "peers" }]));
   if ("refused" in entered) return found(host.name, [entered.refused]);
   const answers = readFacts(entered.printed);
   return found(
     host.name,
-    others.flatMap((other) => judgePeer(answers, ownMtu(facts, host.address), other, lab)),
+    others.flatMap((other) => judgePeer(answers, from, other, needs)),
   );
 }
 
@@ -97,50 +108,56 @@ const ownMtu = (facts: Facts, address: string): number =>
     facts
       .all("address")
       .find((line) => line.startsWith(`${address} `))
-      ?.split(" ")[1] ?? WHOLE,
+      ?.split(" ")[1] ?? ETHERNET,
   );
 
 /** How a host reaches another one. */
-export function judgePeer(answers: Facts, mtu: number, { host, facts }: Known, lab: OverlayLab = "overlay"): Finding[] {
-  const said = new Map(answers.all(host.address).map((line) => line.split(" ") as [string, string]));
-  return [
-    judgeWhole(host.name, mtu, Number(said.get("whole") ?? 0)),
-    ...judgePorts(host.name, said, facts, HOST_PORTS[lab]),
-  ];
+export function judgePeer(answers: Facts, from: Known, to: Known, { ports, overlay }: PathNeeds): Finding[] {
+  const said = new Map(answers.all(to.host.address).map((line) => line.split(" ") as [string, string]));
+  return [judgeWhole(from, to.host.name, said.get("whole"), overlay), ...judgePorts(from, to, said, ports)];
 }
 
-function judgeWhole(name: string, mtu: number, whole: number): Finding {
+function judgeWhole(
+  { host, facts }: Known,
+  name: string,
+  said: string | undefined,
+  overlay: PathNeeds["overlay"],
+): Finding {
   const id = "mtu";
-  const largest = `packets of more than ${whole} bytes do not get to ${name} whole`;
-  if (whole === 0) {
-    return skipped(id, `${name} does not answer ping, so that the size of packets between them cannot be told`);
+  if (said === "no-ping") {
+    const what = `ping is not installed on ${host.name}, so the path MTU to ${name} is unknown`;
+    return skipped(id, what, "apt-get install iputils-ping");
   }
-  if (whole < WHOLE) {
-    return warning(id, largest, {
-      why: `the overlay's packets have ${OVERLAY_MTU} bytes, and ${VXLAN_BYTES} of VXLAN before them: the large ones are lost`,
-      fix: `ip link set dev INTERFACE mtu ${WHOLE}, on both, and on what is between`,
+  const [whole, own] = [Number(said ?? 0), ownMtu(facts, host.address)];
+  if (whole === 0) return skipped(id, `${name} does not answer ping, so the path MTU is unknown`);
+  if (overlay && whole < overlay.mtu) {
+    return warning(id, `the path MTU to ${name} is ${whole}, and the overlay sends packets of ${overlay.mtu} bytes`, {
+      why: "the large ones are lost",
+      fix: `set dockernet:${overlay.lab} mtu: ${whole}`,
     });
   }
-  if (whole < mtu) {
-    return warning(id, `this side's MTU is ${mtu}, but ${largest}`, {
-      why: `the overlay's MTU is ${OVERLAY_MTU} and fits; etcd's own packets may be lost`,
+  if (whole < own) {
+    return warning(id, `this side's MTU is ${own}, but the path MTU to ${name} is ${whole}`, {
+      why: "large packets of etcd and of the engines may be lost",
       fix: `ip link set dev INTERFACE mtu ${whole}, or raise what is between`,
     });
   }
-  const note = whole > WHOLE ? `; the overlay's MTU is ${OVERLAY_MTU} all the same` : "";
-  return ok(id, `packets of ${whole} bytes get to ${name} whole${note}`);
+  return ok(id, `packets of ${whole} bytes get to ${name} whole`);
 }
 
 function judgePorts(
-  name: string,
+  from: Known,
+  { host: { name }, facts }: Known,
   said: ReadonlyMap<string, string>,
-  facts: Facts,
-  ports: Readonly<Record<string, string>>,
+  ports: PathNeeds["ports"],
 ): Finding[] {
   const id = "peer-port";
   // Who listens for datagrams does not answer, either.
   const info = engineInfo(facts);
-  const inUse = !info || Boolean(facts.get("engine.store")) || info.Swarm?.LocalNodeState === "active";
+  const isBare = facts.get("engine.absent") !== undefined;
+  const inUse = !isBare && (!info || Boolean(facts.get("engine.store")) || info.Swarm?.LocalNodeState === "active");
+  const firewall = readFirewall(facts);
+  const manager = firewall && managerOf(firewall);
   return Object.entries(ports).map(([port, use]): Finding => {
     const answer = said.get(port);
     const is = `${port} of ${name}, for ${use},`;
@@ -148,9 +165,13 @@ function judgePorts(
     if (answer !== "silent") return ok(id, `${is} is let through`);
     const isTcp = port.startsWith("tcp");
     if (!isTcp && inUse) return ok(id, `${is} is in use; lab verify proves that packets get there`);
-    return (isTcp ? problem : warning)(id, `${is} is silent: a firewall drops or rejects what comes for it`, {
-      why: "the overlay's hosts have to reach each other there",
-      fix: `let it through on ${name}: iptables -I INPUT -p ${port.slice(0, 3)} --dport ${port.slice(4)} -j ACCEPT`,
-    });
+    return (isTcp ? problem : warning)(
+      id,
+      `${is} is silent: ${manager ?? "a firewall"} drops or rejects what comes for it`,
+      {
+        why: `the hosts must reach each other there${manager ? "" : "; a rule of iptables lasts until the next boot, and a cloud has a firewall of its own"}`,
+        fix: `on ${name}: ${opening(manager, port, [from.host.address])}`,
+      },
+    );
   });
 }

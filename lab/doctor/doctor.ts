@@ -21,8 +21,9 @@ import { judgeEngine, judgeSelinux } from "./engine.ts";
 import { judgeBuilds, judgeSettings } from "./engineSettings.ts";
 import { fixedBy, found, HERE } from "./finding.ts";
 import { judgeFirewall } from "./firewall.ts";
-import { type Host, lookAtHost, overlaysOf } from "./host.ts";
-import { labsHere, labsOfUser, labsOn, needEngine, onContainers, onVms } from "./needs.ts";
+import { type Host, lookAtHost } from "./host.ts";
+import { clusterSettings, labsHere, labsOfUser, labsOn, needEngine, onContainers, onVms } from "./needs.ts";
+import { judgeQuorum, standingsOf } from "./quorum.ts";
 import { checkSettings, wrong } from "./settings.ts";
 import { readDeployment } from "./state.ts";
 import { judgeProxies, judgeRoot, judgeSystem } from "./system.ts";
@@ -51,7 +52,7 @@ export async function runDoctor(
   if (state.findings.some(isMisplaced)) return pulumi;
   const { config } = checked;
   const own = config.hosts.length > 0;
-  const skipsNodes = quick && !onVms(config) && !config.settings.overlay.tls;
+  const skipsNodes = quick && !onVms(config) && !clusterSettings(config)?.tls;
   const hosts = own ? ownHosts(config) : practiceNodes(config, skipsNodes ? {} : state.hosts);
   const [here, addresses, there] = await Promise.all([
     lookHere(config, onVms(config) ? hosts.map(({ name }) => name) : []),
@@ -67,7 +68,7 @@ export async function runDoctor(
       "settings",
       publicAddresses(config).map((what) => warning("public", what)),
     ),
-    ...(config.labs.includes("overlay") ? found("settings", [judgeSize(size)]) : []),
+    ...(clusterSettings(config) ? found("settings", [judgeSize(size)]) : []),
     ...(own || onVms(config)
       ? there.flatMap((each) => (quick && isInUse(each) ? fixedBy([each]) : each))
       : fixedBy(there, `npm start -- ${environment} starts it again`)),
@@ -139,9 +140,21 @@ async function judgeRegistry(): Promise<Finding[]> {
 }
 
 async function lookThere(config: Config, hosts: readonly Host[], up: boolean): Promise<Finding[]> {
-  const looked = await Promise.all(hosts.map((host) => lookAtHost(config, host, up)));
-  const overlay = looked.filter(({ host }) => overlaysOf(host.labs).length > 0);
-  return [...looked.flatMap(({ findings }) => findings), ...(await lookBetween(overlay, config.nodes.lab))];
+  const asked = up && clusterSettings(config) ? hosts : [];
+  const standings = await standingsOf(asked.map(({ name, access }) => [name, access]));
+  const refused = [...standings].flatMap(([name, each]) =>
+    typeof each === "string" ? [] : found(name, [each.refused]),
+  );
+  const lost = judgeQuorum(config.identity.stack, standings);
+  const answering = hosts.filter(({ name }) => !refused.some(({ on }) => on === name));
+  const hangs = lost !== undefined && config.labs.includes("overlay");
+  const looked = await Promise.all(answering.map((host) => lookAtHost(config, host, { up, hangs })));
+  return [
+    ...found(answering[0]?.name ?? HERE, lost ? [lost] : []),
+    ...refused,
+    ...looked.flatMap(({ findings }) => findings),
+    ...(await lookBetween(looked, config)),
+  ];
 }
 
 /** The user's hosts that a lab is on. One that is gone is not dialled. */

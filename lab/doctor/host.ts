@@ -1,21 +1,24 @@
+import { engineVariables } from "../../components/lib/engineSource.ts";
 import { sourceVariables } from "../../components/lib/etcd.ts";
 import { ownerOf } from "../../components/lib/identity.ts";
 import { PORTS } from "../../components/lib/ports.ts";
 import type { HostAccess } from "../../stacks/checks/schema.ts";
 import type { LabName } from "../../stacks/labs/index.ts";
 import type { Config } from "../../stacks/settings/config.ts";
-import { hostNames } from "../../stacks/settings/hostNames.ts";
+import { hostEngine, hostNames } from "../../stacks/settings/hostNeeds.ts";
 import { SETTINGS_FACTS } from "../observe/engineSettings.ts";
 import { CERTIFICATE_FACTS, certificatesOf, judgeCertificates } from "../observe/etcd/certificates.ts";
-import { type FactScript, type Facts, HOST_FACTS, readFacts, shellScript } from "../observe/facts.ts";
+import { type FactScript, type Facts, HOST_FACTS, readFacts, SYSTEM_FACTS, shellScript } from "../observe/facts.ts";
 import { type Finding, ok, problem, skipped } from "../observe/finding.ts";
 import { FIREWALL_FACTS } from "../observe/firewall/read.ts";
+import { type ClusterLab, isClusterLab } from "../observe/hostPorts.ts";
 import { enter } from "./access.ts";
 import { LOOK_SEC, obstaclesOf, reservationFacts } from "./addresses.ts";
 import { judgeEngine } from "./engine.ts";
 import { judgeSettings } from "./engineSettings.ts";
 import { found } from "./finding.ts";
 import { judgeFirewall } from "./firewall.ts";
+import { clusterSettings, needEngine, overlayOf } from "./needs.ts";
 import { judgeProxies, judgeSystem } from "./system.ts";
 
 /** A host that SSH reaches, and what an environment does on it. */
@@ -39,21 +42,32 @@ export interface Looked {
 const component = (path: string) => new URL(`../../components/${path}`, import.meta.url);
 const now = () => Date.now() / 1_000;
 
-/** Looks at a host, in one connection. `up` is whether the last `pulumi up` left something on it. */
-export async function lookAtHost(config: Config, host: Host, up: boolean): Promise<Looked> {
+interface Circumstances {
+  /** Whether the last `pulumi up` left something on it. */
+  readonly up: boolean;
+  /** Whether its engine would not answer, because its cluster store has no quorum. */
+  readonly hangs?: boolean;
+}
+
+/** Looks at a host, in one connection. */
+export async function lookAtHost(config: Config, host: Host, { up, hangs }: Circumstances): Promise<Looked> {
   const began = now();
-  const entered = await enter(host.access, shellScript(scriptsOf(config, host, up), host.access.slowness));
+  const scripts = [
+    ...(hangs ? [SYSTEM_FACTS] : engineScripts(config, host)),
+    FIREWALL_FACTS,
+    ...memberScripts(config, host, up),
+  ];
+  const entered = await enter(host.access, shellScript(scripts));
   const between = [began, now()] as const;
   if ("refused" in entered) return { host, between, findings: found(host.name, [entered.refused]) };
   const facts = readFacts(entered.printed);
+  const overlay = overlayOf(host.labs);
   const findings = [
     ok("ssh", letsIn(host.access)),
-    ...judgeHost(facts, host.labs),
-    ...overlaysOf(host.labs).flatMap((lab) => [
-      ...judgeChecks(facts, lab),
-      ...judgeObstacles(obstaclesOf(facts), config, host.name, lab),
-      ...judgeNoise(host.access, entered.noise),
-    ]),
+    ...(hangs ? [skipped("engine", "engine not checked: it waits for a quorum of etcd")] : judgeHost(facts, host.labs)),
+    ...host.labs.filter(isClusterLab).flatMap((lab) => judgeChecks(facts, lab)),
+    ...(overlay ? judgeObstacles(obstaclesOf(facts), config, host.name, overlay) : []),
+    ...(overlay ? judgeNoise(host.access, entered.noise) : []),
     // For another address an `up` makes another certificate.
     ...judgeCertificates(certificatesOf(facts)),
   ];
@@ -63,27 +77,46 @@ export async function lookAtHost(config: Config, host: Host, up: boolean): Promi
 const letsIn = ({ user, address, jump }: HostAccess): string =>
   `${user}@${address} accepts the SSH login${jump ? `, through jump host ${jump.address}` : ""}`;
 
-/** What is sent to it: the doctor's own scripts, and the checks that components make before a change (look.sh). */
-function scriptsOf(config: Config, { name, address, labs, access }: Host, up: boolean): FactScript[] {
-  const limit = { LOOK_SEC: String(Number(LOOK_SEC) * Math.ceil(access.slowness ?? 1)) };
-  const looks: FactScript[] = [HOST_FACTS, FIREWALL_FACTS, SETTINGS_FACTS];
+const limitOf = ({ slowness = 1 }: HostAccess) => ({ LOOK_SEC: String(Number(LOOK_SEC) * Math.ceil(slowness)) });
+
+/** The checks that a component makes before a change (look.sh). Their facts are `check.PART.NAME`. */
+const checksOf = (part: Part, path: string, names: string, variables: FactScript["variables"]): FactScript => ({
+  script: component(path),
+  variables,
+  call: `look ${names} | sed 's/^[a-z]*\\./&${part}./'`,
+});
+
+/** The doctor's own scripts, and the checks of the components that use the engine. */
+function engineScripts(config: Config, { name, address, labs, access }: Host): FactScript[] {
+  const [overlay, source, OWNER] = [overlayOf(labs), hostEngine(config), ownerOf(config.identity)];
+  if (!overlay || !source) return [HOST_FACTS, SETTINGS_FACTS];
+  const limit = limitOf(access);
   const NAMES = hostNames(config, name).join(" ");
-  const reservation = (network: string) =>
-    reservationFacts({ OWNER: ownerOf(config.identity), INTERFACES: "", SUBNETS: network, PORTS: "", NAMES });
-  if (labs.includes("swarm")) {
-    const node: FactScript = {
-      script: component("swarm-cluster/node.sh"),
-      variables: { ADDRESS: address, DATA_ADDRESS: address, OWNER: ownerOf(config.identity), ...limit },
-      call: "look engine address",
-    };
-    return [...looks, node, reservation(config.settings.swarm.network)];
-  }
-  if (!labs.includes("overlay")) return looks;
-  const { supervisor, archive, network } = config.settings.overlay;
-  const source = archive ? ({ kind: "archive", ...archive } as const) : ({ kind: "package" } as const);
-  const member: FactScript = {
-    script: component("etcd-cluster/member.sh"),
-    variables: {
+  return [
+    HOST_FACTS,
+    SETTINGS_FACTS,
+    checksOf("install", "docker-engine/engine.sh", "install", { OWNER, ...engineVariables(source), ...limit }),
+    overlay === "swarm"
+      ? checksOf("swarm", "swarm-cluster/node.sh", "engine address", {
+          ADDRESS: address,
+          DATA_ADDRESS: address,
+          OWNER,
+          ...limit,
+        })
+      : checksOf("store", "cluster-store-engine/engine.sh", "engine settings", limit),
+    reservationFacts({ OWNER, INTERFACES: "", SUBNETS: config.settings[overlay].network, PORTS: "", NAMES }),
+  ];
+}
+
+function memberScripts(config: Config, { name, address, access }: Host, up: boolean): FactScript[] {
+  const cluster = clusterSettings(config);
+  if (!cluster) return [];
+  const { supervisor, archive } = cluster;
+  const member = checksOf(
+    "member",
+    "etcd-cluster/member.sh",
+    `programs supervisor address ports $SOURCE${up ? "" : " data"}`,
+    {
       NAME: name,
       ADDRESS: address,
       CLIENT_PORT: String(PORTS.etcdClient),
@@ -91,17 +124,11 @@ function scriptsOf(config: Config, { name, address, labs, access }: Host, up: bo
       TOKEN: "",
       OWNER: ownerOf(config.identity),
       SUPERVISOR: supervisor,
-      ...sourceVariables(source),
-      ...limit,
+      ...sourceVariables(archive && { kind: "archive", ...archive }),
+      ...limitOf(access),
     },
-    call: `look programs supervisor address ports ${source.kind}${up ? "" : " data"}`,
-  };
-  const store: FactScript = {
-    script: component("cluster-store-engine/engine.sh"),
-    variables: limit,
-    call: "look engine settings",
-  };
-  return [...looks, member, store, reservation(network), CERTIFICATE_FACTS];
+  );
+  return [member, CERTIFICATE_FACTS];
 }
 
 /** What a host of the user's must have. */
@@ -117,51 +144,59 @@ export function judgeHost(facts: Facts, labs: readonly LabName[]): Finding[] {
       fix: `mount -o remount,rw ${folder}; what made it so is in: dmesg`,
     }),
   );
-  return [
-    root,
-    ...(isRoot ? unwritable : []),
-    ...judgeEngine(facts, labs),
-    ...judgeSettings(facts, labs.length > 0 ? ["overlay"] : []),
-    ...judgeSystem(facts, labs),
-    ...judgeFirewall(facts),
-    ...judgeProxies(facts),
-  ];
+  const isBare = facts.get("engine.absent") !== undefined;
+  const engine = isBare
+    ? [ok("engine", needEngine(labs) ? "it has no engine yet; up installs one" : "it has no engine, and needs none")]
+    : [
+        ...judgeEngine(facts, labs),
+        ...judgeSettings(facts, needEngine(labs) ? ["overlay"] : []),
+        ...judgeFirewall(facts),
+      ];
+  return [root, ...(isRoot ? unwritable : []), ...engine, ...judgeSystem(facts, labs, isBare), ...judgeProxies(facts)];
 }
 
-/** A lab whose network several hosts share, and whose components check each host before a change. */
-type OverlayLab = "overlay" | "swarm";
-export const overlaysOf = (labs: readonly LabName[]): OverlayLab[] =>
-  (["overlay", "swarm"] as const).filter((lab) => labs.includes(lab));
+/** A component that checks a host before a change. */
+type Part = "install" | "member" | "store" | "swarm";
+
+const PARTS: Readonly<Record<ClusterLab, readonly Part[]>> = {
+  etcd: ["member"],
+  overlay: ["install", "member", "store"],
+  swarm: ["install", "swarm"],
+};
 
 const ADDRESS_FIX = "set its address to one that ip address shows there; behind NAT, sshConfig has the other one";
 /** How to fix what a check of a component refuses, by the check's name. */
-const FIXES: Readonly<Record<OverlayLab, Readonly<Record<string, string>>>> = {
-  overlay: {
-    programs: "apt-get install iproute2 util-linux",
-    supervisor: "set dockernet:overlay supervisor: nohup",
+const fixesIn = (lab: ClusterLab): Readonly<Record<Part, Readonly<Record<string, string>>>> => ({
+  install: { install: "do that on the host, or install Docker there yourself" },
+  member: {
+    programs: "install iproute2 and util-linux",
+    supervisor: `set dockernet:${lab} supervisor: nohup`,
     address: ADDRESS_FIX,
     ports: "stop what listens there; of Debian's own etcd: systemctl disable --now etcd",
-    package: "use Debian 12, or set dockernet:overlay archive, for example version: 3.5.21",
-    archive: "install what is missing, or leave out dockernet:overlay archive for the distribution's package",
+    package: `set dockernet:${lab} archive, for example version: 3.5.21`,
+    archive: `install what is missing, or leave out dockernet:${lab} archive for the distribution's package`,
     data: "pulumi destroy the environment that made it, or remove it",
-    engine: "use an engine of 20.10 there, such as Debian 12's docker.io",
+  },
+  store: {
+    engine:
+      "set dockernet:labs to [etcd, swarm], which gives the cluster and an overlay on a current engine; or use hosts without Docker",
     settings: "apt-get install python3; or correct /etc/docker/daemon.json, then systemctl restart docker",
   },
-  swarm: {
-    engine: "do that on the host, then again",
-    address: ADDRESS_FIX,
-  },
-};
+  swarm: { engine: "do that on the host, then again", address: ADDRESS_FIX },
+});
 
-export const judgeChecks = (facts: Facts, lab: OverlayLab): Finding[] =>
-  Object.entries(FIXES[lab]).flatMap(([name, fix]): Finding[] => {
-    const id = `${lab}-${name}`;
-    const unseen = facts.get(`unseen.${name}`);
-    if (unseen !== undefined) return [skipped(id, unseen)];
-    const said = facts.get(`check.${name}`);
-    if (said === undefined) return [];
-    return [said === "" ? ok(id, `lab ${lab}, check ${name}: passed`) : problem(id, said, fix)];
-  });
+export const judgeChecks = (facts: Facts, lab: ClusterLab): Finding[] =>
+  PARTS[lab].flatMap((part) =>
+    Object.entries(fixesIn(lab)[part]).flatMap(([name, fix]): Finding[] => {
+      if (name === "engine" && facts.get("engine.absent") !== undefined) return [];
+      const id = `${lab}-${name}`;
+      const unseen = facts.get(`unseen.${part}.${name}`);
+      if (unseen !== undefined) return [skipped(id, unseen)];
+      const said = facts.get(`check.${part}.${name}`);
+      if (said === undefined) return [];
+      return [said === "" ? ok(id, `lab ${lab}, check ${name}: passed`) : problem(id, said, fix)];
+    }),
+  );
 
 /** What a login shell prints before the command that it is given. */
 function judgeNoise({ user, address }: HostAccess, noise: string): Finding[] {
@@ -174,7 +209,7 @@ function judgeNoise({ user, address }: HostAccess, noise: string): Finding[] {
 }
 
 /** What occupies the overlay's block, or a name that the lab needs on a host. */
-const judgeObstacles = (obstacles: Facts, config: Config, host: string, lab: OverlayLab): Finding[] => [
+const judgeObstacles = (obstacles: Facts, config: Config, host: string, lab: "overlay" | "swarm"): Finding[] => [
   ...hostNames(config, host)
     .flatMap((name) => obstacles.all(name))
     .map((what) =>

@@ -1,5 +1,5 @@
 import type { ServiceName } from "../../stacks/environment/images.ts";
-import { describedLab, type LabName } from "../../stacks/labs/index.ts";
+import { describedLab, type LabName, type LabSettings } from "../../stacks/labs/index.ts";
 import type { Config } from "../../stacks/settings/config.ts";
 
 const hostsOf = ({ settings }: Config, lab: LabName) => describedLab(lab).hosts?.(settings[lab]);
@@ -43,3 +43,13 @@ export const onContainers = (config: Config): boolean => hasNodes(config) && !on
 export const modulesOf = (labs: readonly LabName[]): string[] => [
   ...new Set(labs.flatMap((lab) => needsOf(lab).modules)),
 ];
+
+/** The settings of the environment's etcd cluster; undefined without one. */
+export function clusterSettings({ labs, settings }: Config): LabSettings["etcd"] | undefined {
+  const lab = (["etcd", "overlay"] as const).find((each) => labs.includes(each));
+  return lab && settings[lab];
+}
+
+/** The lab whose network the hosts share, if there is one. */
+export const overlayOf = (labs: readonly LabName[]) =>
+  (["overlay", "swarm"] as const).find((lab) => labs.includes(lab));

@@ -18,7 +18,11 @@ udp() { echo "$1 udp/$2 $(answer "exec 3<>/dev/udp/$1/$2 && echo >&3 && sleep 0.
 
 # The size of the largest packet that arrives unfragmented, of some common sizes.
 whole() {
-  for size in "${SIZE:?}" 1500 1492 1480 1450 1400 1280; do
+  if ! command -v ping >/dev/null; then
+    echo "$1 whole no-ping"
+    return
+  fi
+  for size in "${SIZE:?}" 1500 1492 1480 1460 1450 1400 1280; do
     [ "$size" -le "$SIZE" ] || continue
     if ping -n -q -c 1 -W "${SLOWNESS:-1}" -M "do" -s $((size - 28)) "$1" >/dev/null 2>&1; then
       echo "$1 whole $size"

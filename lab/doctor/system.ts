@@ -8,15 +8,15 @@ import { modulesOf, needEngine, needsOf } from "./needs.ts";
 const LEAST_DISK_MIB = 1024;
 const LEAST_MEMORY_MIB = 512;
 
-/** What the labs need of a host beside its engine: kernel, rights, disk, memory. */
-export const judgeSystem = (facts: Facts, labs: readonly LabName[]): Finding[] => [
+/** What the labs need of a host beside its engine: kernel, rights, disk, memory. The installation of an engine sees to the rest on a bare one. */
+export const judgeSystem = (facts: Facts, labs: readonly LabName[], isBare = false): Finding[] => [
   ...modulesOf(labs).map((name) => judgeModule(facts, name, withoutModule(name))),
   ...labs.flatMap((lab) =>
     Object.entries(needsOf(lab).without ?? {}).map(([name, consequence]) =>
       judgeModule(facts, name, ok("kernel-feature", `lab ${lab}: the kernel has no ${name}: ${consequence}`)),
     ),
   ),
-  ...(needEngine(labs) ? [judgeForwarding(facts), ...judgeAppArmor(facts.get("apparmor"))] : []),
+  ...(needEngine(labs) && !isBare ? [judgeForwarding(facts), ...judgeAppArmor(facts.get("apparmor"))] : []),
   ...judgeRoom(facts),
 ];
 

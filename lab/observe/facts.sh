@@ -1,8 +1,10 @@
 # shellcheck shell=sh
-# Verbs that print facts of a host, a line `KEY VALUE` for each: facts, engine, images. They change nothing: no kernel
+# Verbs that print facts of a host, a line `KEY VALUE` for each: system, engine, facts (both), images. They change nothing: no kernel
 # module is loaded and no file is written. Variable of facts: MODULES, the kernel modules to look for, separated by spaces. SLOWNESS, the
 # factor of time limits, is 1 by default.
 
+# shellcheck source=components/host-script/prelude.sh
+. ../../components/host-script/prelude.sh
 # shellcheck source=components/host-script/kernelModule.sh
 . ../../components/host-script/kernelModule.sh
 # shellcheck source=components/cluster-store-engine/shown.sh
@@ -14,6 +16,7 @@ VERSION='engine.speaks {{.Server.APIVersion}} {{.Server.MinAPIVersion}}{{range .
 engine() {
   if ! command -v docker >/dev/null; then
     echo "engine.missing docker"
+    has_program dockerd || echo "engine.absent yes"
     return
   fi
   [ -z "${DOCKER_API_VERSION:-}" ] || echo "engine.api $DOCKER_API_VERSION"
@@ -30,7 +33,7 @@ engine() {
 # Where the kernel has AppArmor, an engine loads a profile for its containers with this program.
 apparmor() {
   [ -d /sys/kernel/security/apparmor ] && grep -qsx Y /sys/module/apparmor/parameters/enabled || return 0
-  if (PATH=$PATH:/usr/sbin:/sbin && command -v apparmor_parser >/dev/null); then echo "apparmor there"; else echo "apparmor missing"; fi
+  if has_program apparmor_parser; then echo "apparmor there"; else echo "apparmor missing"; fi
 }
 
 images() { timeout "$((8 * ${SLOWNESS:-1}))" docker image ls --format 'image {{.Repository}}:{{.Tag}}' 2>/dev/null; }
@@ -55,6 +58,11 @@ proxies() {
 }
 
 facts() {
+  system
+  engine
+}
+
+system() {
   echo "time $(date +%s)"
   echo "user $(id -u) $(id -un)"
   echo "hostname $(hostname 2>/dev/null || cat /proc/sys/kernel/hostname)"
@@ -68,5 +76,4 @@ facts() {
   done
   proxies
   apparmor
-  engine
 }

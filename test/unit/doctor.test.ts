@@ -16,6 +16,7 @@ import { passphrase } from "../../lab/doctor/state.ts";
 import { judgeWritable } from "../../lab/doctor/writable.ts";
 import { readFacts } from "../../lab/observe/facts.ts";
 import type { Finding } from "../../lab/observe/finding.ts";
+import { HOST_PORTS } from "../../lab/observe/hostPorts.ts";
 import type { Network } from "../../lab/observe/networks.ts";
 import { parseStackConfig } from "../../lab/state/stackConfig.ts";
 import { builtImage } from "../../stacks/environment/images.ts";
@@ -118,7 +119,12 @@ const HOSTS: readonly (readonly [what: string, Facets, ...expected: string[]])[]
     { "rules.nft": undefined, "rules.nftables": { nftables: [] } },
     "problem firewall",
   ],
-  ["a rule of the user's", addedRules("*filter", "-A DOCKER-USER -i eth1 -j DROP"), "warning firewall"],
+  [
+    "a rule of the user's",
+    { "rules.nft": ["*filter", "-A DOCKER-USER -i eth1 -j DROP", ...RULES] },
+    "warning firewall",
+  ],
+  ["a rule after one that returns", addedRules("*filter", "-A DOCKER-USER -i eth1 -j DROP")],
   [
     "a rule in a table of its own",
     addedRules("*raw", ":PREROUTING ACCEPT [0:0]", "-A PREROUTING -s 10.1.0.2/32 -j DROP"),
@@ -229,7 +235,11 @@ describe("lab doctor judges", () => {
   });
 
   it("results of the components' own checks, and what they could not read", () => {
-    const said = facts({ "check.ports": "", "check.engine": "it is version 28.0.0", "unseen.package": "no lists" });
+    const said = facts({
+      "check.member.ports": "",
+      "check.store.engine": "it is version 28.0.0",
+      "unseen.member.package": "no lists",
+    });
     assert.deepEqual(bad(judgeChecks(said, "overlay")), ["skipped overlay-package", "problem overlay-engine"]);
     assert.equal(judgeChecks(said, "overlay").length, 3);
   });
@@ -263,14 +273,18 @@ describe("lab doctor judges", () => {
 
     const other = known("a", engine("20.10.24"));
     const quiet = ["tcp/2379 refused", "tcp/2380 open", "tcp/7946 refused", "udp/7946 refused", "udp/4789 refused"];
-    const judge = (mtu: number, seen: readonly string[], to = other) =>
-      bad(judgePeer(facts({ "10.0.0.1": seen }), mtu, to));
+    const judge = (mtu: number, seen: readonly string[], to = other) => bad(judged(mtu, seen, to));
+    const judged = (mtu: number, seen: readonly string[], to = other) => {
+      const needs = { ports: HOST_PORTS.overlay, overlay: { lab: "overlay", mtu: Math.min(mtu, 1500) } };
+      return judgePeer(facts({ "10.0.0.1": seen }), known("bb", { address: `10.0.0.2 ${mtu}` }), to, needs);
+    };
 
     it("full-size packets", () => {
       assert.deepEqual(judge(1500, ["whole 1500", ...quiet]), []);
       assert.deepEqual(judge(9000, ["whole 9000", ...quiet]), []);
       assert.deepEqual(judge(9000, ["whole 1500", ...quiet]), ["warning mtu"]);
       assert.deepEqual(judge(1500, ["whole 1450", ...quiet]), ["warning mtu"]);
+      assert.deepEqual(judge(1460, ["whole 1460", ...quiet]), []);
       assert.deepEqual(judge(1500, ["whole 0", ...quiet]), ["skipped mtu"]);
     });
 
@@ -285,6 +299,11 @@ describe("lab doctor judges", () => {
       const after = judge(1500, ["whole 1500", ...quiet.slice(0, 3), ...silent.slice(3)], store);
       assert.deepEqual(after, []);
       assert.equal(judge(1500, ["whole 1500"]).length, 5, "a host without bash");
+    });
+
+    it("a closed port, which the fix opens for the other host alone", () => {
+      const [, closed] = judged(1500, ["whole 1500", "tcp/2379 silent"]);
+      assert.equal(closed?.fix, "on a: iptables -I INPUT -s 10.0.0.2 -p tcp --dport 2379 -j ACCEPT");
     });
 
     it("their number", () => {

@@ -162,7 +162,7 @@ describe("lab doctor on this host", function () {
     );
     await assert.rejects(command("vms"), {
       code: 1,
-      stdout: /^PROBLEM {2}settings .*\n.*hosts\.0\.hostKey: expected ssh-ed25519/,
+      stdout: /^PROBLEM {2}settings .*\n.*hosts\.0\.hostKey: .* known_hosts/,
     });
     await assert.rejects(command("nowhere"), {
       code: 2,
@@ -224,6 +224,7 @@ describe("lab doctor on a user's hosts", function () {
     const script = `#!/bin/sh\ncase "$*" in *json*) echo 'engine ${info}';; version*) echo ${version};; *Swarm*) echo inactive;; esac\n`;
     await on(index, "sh", "-c", `printf '%s' "$0" >/usr/local/bin/docker; chmod +x /usr/local/bin/docker`, script);
   };
+  const config = parseConfig({ project: "dockernet", stack: "doctor" }, { labs: '["overlay"]' });
   const look = (index: number, change: Partial<HostAccess> = {}, labs: readonly LabName[] = ["overlay"]) => {
     const { server, address } = host(index);
     const access = {
@@ -235,8 +236,7 @@ describe("lab doctor on a user's hosts", function () {
       sudo: false,
       ...change,
     };
-    const config = parseConfig({ project: "dockernet", stack: "doctor" }, { labs: '["overlay"]' });
-    return lookAtHost(config, { name: `node${index + 1}`, address, access, labs }, false);
+    return lookAtHost(config, { name: `node${index + 1}`, address, access, labs }, { up: false });
   };
   const refused = async (change: Partial<HostAccess>) => bad((await look(0, change)).findings).join("\n");
   const file = (text: string, mode: number) => {
@@ -253,7 +253,7 @@ describe("lab doctor on a user's hosts", function () {
     const network = "ip address; ip route; iptables-nft-save | grep -v '^[#:]'; cat /proc/net/ip_tables_names";
     const state = async () => `${await on(0, "sh", "-c", files)}\n${await net(0, "sh", "-c", network)}`.split("\n");
     const before = await state();
-    await lookBetween([await look(0), await look(1)]);
+    await lookBetween([await look(0), await look(1)], config);
     assert.deepEqual(await state(), before);
   });
 
@@ -344,7 +344,7 @@ describe("lab doctor on a user's hosts", function () {
     await engine(0, "20.10.24");
     for (const expected of [
       /^problem overlay-supervisor: .* node1: .*systemd$/m,
-      /^problem overlay-engine: .* 28\.2\.2\b.* 23\.0/m,
+      /^problem overlay-engine: .* 28\.2\.2\b.* 23\.0.* etcd and swarm/m,
       /^problem overlay-data: .*\(other\)/m,
       /^skipped overlay-package: .* node1: .*apt /m,
     ]) {
@@ -354,7 +354,7 @@ describe("lab doctor on a user's hosts", function () {
 
   it("checks hosts against each other: ports, full-size packets, names, clocks", async () => {
     const both = async () => Promise.all([look(0), look(1)]);
-    const whole = bad(await lookBetween(await both()));
+    const whole = bad(await lookBetween(await both(), config));
     assert.deepEqual(whole, [], whole.join("\n"));
 
     await net(1, "iptables", "-I", "INPUT", "-p", "tcp", "--dport", "2380", "-j", "DROP");
@@ -365,11 +365,11 @@ describe("lab doctor on a user's hosts", function () {
     for (const [program, script] of Object.entries({ date, hostname })) {
       await on(1, "sh", "-c", `printf "%b" "$1" >"$0"; chmod +x "$0"`, `/usr/local/bin/${program}`, script);
     }
-    const broken = bad(await lookBetween(await both()));
+    const broken = bad(await lookBetween(await both(), config));
     for (const expected of [
       /^problem hostname: .* node1$/m,
       /^warning clock: .* (5\d|60) s behind/m,
-      /^warning mtu: .* 1400 .* node[12]\b/m,
+      /^warning mtu: .* node[12] is 1400\b/m,
       /^problem peer-port: tcp\/2380 .*node2\b.* silent/m,
       /^warning peer-port: udp\/4789 of node2, for VXLAN, is silent/m,
     ]) {

@@ -188,7 +188,7 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
     const config = parseConfig({ project: "dockernet", stack: "doctor" }, {});
     const problem = async (change: Partial<HostAccess>) => {
       const host = { name: names[1], address: addresses[1], access: { ...access, ...change }, labs: [] };
-      const { findings } = await lookAtHost(config, host, true);
+      const { findings } = await lookAtHost(config, host, { up: true });
       return findings.map(({ id, level, what }) => `${level} ${id}: ${what}`).join("\n");
     };
     const stranger = join(work, "stranger");
