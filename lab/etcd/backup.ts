@@ -4,7 +4,7 @@ import { LabError } from "../cli/errors.ts";
 import { contextOf, type EnvironmentHost, environmentHost } from "../findings/context.ts";
 import { membersOf } from "../findings/host.ts";
 import { copyProblem, digestOf, inKeys } from "../observe/etcd/keys.ts";
-import { etcdDownload, keysIn } from "../observe/etcd/script.ts";
+import { etcdDownload, etcdScript, keysIn } from "../observe/etcd/script.ts";
 import { etcdMember } from "../observe/etcd.ts";
 import type { Facts } from "../observe/facts.ts";
 import { hostNamed } from "../observe/sessions.ts";
@@ -19,17 +19,28 @@ const MAX_BYTES = 300 * 2 ** 20;
 /** Prints one step of a command. */
 export type Report = (line: string) => void;
 
+/** A copy, and whether its member had a quorum: without one it may lack the last writes. */
+interface Copied {
+  readonly taken: Taken;
+  readonly hadQuorum: boolean;
+}
+
 /** Copies the etcd cluster of an environment and verifies the copy. Throws a LabError if there is no good copy. */
-export async function takeBackup(environment: string, outputs: Outputs, report: Report): Promise<Taken> {
+export async function takeBackup(
+  environment: string,
+  outputs: Outputs,
+  report: Report,
+  from?: string,
+): Promise<Copied> {
   const context = contextOf(environment, outputs);
   const members = membersOf(context);
   if (members.length === 0)
-    throw new LabError(`environment ${environment} has no etcd cluster; the lab overlay has one`);
-  const hosts = members.map(({ on }) => environmentHost(context, on));
-  const source = await sourceOf(environment, hosts);
+    throw new LabError(`environment ${environment} has no etcd cluster; the labs etcd and overlay have one`);
+  const hosts = members.filter(({ name }) => name === (from ?? name)).map(({ on }) => environmentHost(context, on));
+  const { source, hadQuorum } = await sourceOf(environment, hosts);
   report(`copying the data of ${source.name}, and starting a scratch member from the copy`);
   const access = hostNamed(outputs.hosts, source.name);
-  const variables = { NAME: source.name, MAX_BYTES: String(MAX_BYTES) };
+  const variables = { NAME: source.name, MAX_BYTES: String(MAX_BYTES), QUORUM: hadQuorum ? "yes" : "no" };
   const { facts, bytes } = await etcdDownload(source.name, access, SCRIPT, "backup", variables);
   const file = (key: string, from: number) => {
     const size = Number(facts.get(key));
@@ -42,7 +53,7 @@ export async function takeBackup(environment: string, outputs: Outputs, report: 
   if (problem) throw new LabError(`the copy of ${source.name} is not good: ${problem}; nothing was written, try again`);
   const data = file("data", 0);
   await unpackedBytes({ data });
-  return {
+  const taken = {
     environment,
     time: new Date().toISOString(),
     etcd: factOf(facts, "version", source.name),
@@ -53,29 +64,46 @@ export async function takeBackup(environment: string, outputs: Outputs, report: 
     data,
     snapshot: file("snapshot", data.length),
   };
+  return { taken, hadQuorum };
+}
+
+interface Where {
+  readonly file?: string | undefined;
+  /** The member to copy. */
+  readonly from?: string;
 }
 
 /** Takes a backup into a file, by default into one of the environment's own folder; returns it with the file's path and size. */
-export async function saveBackup(environment: string, outputs: Outputs, report: Report, file?: string) {
+export async function saveBackup(environment: string, outputs: Outputs, report: Report, { file, from }: Where = {}) {
   const began = performance.now();
-  const taken = await takeBackup(environment, outputs, report);
+  const { taken, hadQuorum } = await takeBackup(environment, outputs, report, from);
   const target = file ?? resolve(backupsFolder(environment), backupName(new Date(taken.time)));
   const content = packBackup(taken);
   writeBackup(target, content);
-  report(`the scratch member holds ${inKeys(digestOf(taken.keys))}, as the cluster does`);
+  report(`the scratch member holds ${inKeys(digestOf(taken.keys))}${hadQuorum ? ", as the cluster does" : ""}`);
+  if (!hadQuorum)
+    report(`etcd has no quorum, so this copy may be behind: it lacks writes that ${taken.source} has not confirmed`);
   report(`${target}, ${content.length} bytes, in ${elapsed(began)}`);
-  return { taken, target, bytes: content.length };
+  return { taken, hadQuorum, target, bytes: content.length };
 }
 
-/** The leader, whose log has every committed entry; else a member with a quorum. */
-async function sourceOf(environment: string, hosts: readonly EnvironmentHost[]): Promise<EnvironmentHost> {
+/** The leader, whose log has every committed entry; else a member with a quorum; else the one that has got furthest. */
+async function sourceOf(environment: string, hosts: readonly EnvironmentHost[]) {
   const found = await Promise.all(hosts.map(async (host) => ({ host, member: await etcdMember(host.session) })));
   const healthy = found.filter(({ member }) => member?.healthy);
   const best = healthy.find(({ member }) => member?.role === "leader") ?? healthy[0];
-  if (best) return best.host;
+  if (best) return { source: best.host, hadQuorum: true };
+  const indexes = await Promise.all(
+    hosts.map(async (host) => {
+      const facts = await etcdScript(host, SCRIPT, "progress", { NAME: host.name }).catch(() => undefined);
+      return Number(facts?.get("index") ?? -1);
+    }),
+  );
+  const source = hosts[indexes.indexOf(Math.max(0, ...indexes))];
+  if (source) return { source, hadQuorum: false };
   throw new LabError(
-    `no member of etcd in environment ${environment} has a quorum (asked: ${hosts.map(({ name }) => name).join(", ")}), ` +
-      `so nothing is known to be whole; npx lab explain ${environment} 9.3 says why`,
+    `no member of etcd in environment ${environment} answers with data (asked: ${hosts.map(({ name }) => name).join(", ")}); ` +
+      `npx lab explain ${environment} 9.3 says why`,
   );
 }
 

@@ -1,12 +1,13 @@
 import { failureTolerance } from "../../components/lib/etcd.ts";
 import { hostOf } from "../../stacks/topology/nodeId.ts";
-import { clusterStore } from "../observe/engineInfo.ts";
+import { clusterStore, lacksEngine } from "../observe/engineInfo.ts";
 import { enginesOf, hindrances, restartOf } from "../observe/engineSettings.ts";
 import { hostCertificates, judgeCertificates } from "../observe/etcd/certificates.ts";
 import { etcdRoom, roomProblems } from "../observe/etcd/room.ts";
 import { etcdHealthy, etcdStopped, etcdVersion, storedNetwork } from "../observe/etcd.ts";
 import { type Finding, onHost, problem, skipped } from "../observe/finding.ts";
 import { ProbeError } from "../observe/probeError.ts";
+import { hasStore } from "../state/outputs.ts";
 import { type Context, type EnvironmentHost, environmentHost, upAgain } from "./context.ts";
 
 /** Why nothing can be seen on a host: it does not answer. */
@@ -23,6 +24,7 @@ export async function hostFaults(host: EnvironmentHost): Promise<Finding[]> {
   const { session, on } = host;
   const unreached = await reachFaults(host);
   if (unreached.length > 0) return unreached;
+  if (await lacksEngine(session)) return [];
   try {
     await Promise.all([session.containers(), session.networks()]);
     return [];
@@ -57,7 +59,7 @@ export async function memberFaults(context: Context, host: EnvironmentHost): Pro
   );
   const answers = await Promise.all(members.map((each) => etcdVersion(session, each.client)));
   const silent = members.filter((_, index) => answers[index] === undefined);
-  const cures = curesOf(context.environment, name, silent.length <= failureTolerance(members.length));
+  const cures = curesOf(context.environment, name, wayBack(context.environment, members, silent, own));
   const crowded = (room ? roomProblems(room) : []).map(({ id, what }) =>
     problem(id, `etcd on ${name}: ${what}`, cures[id]),
   );
@@ -67,7 +69,7 @@ export async function memberFaults(context: Context, host: EnvironmentHost): Pro
     silent.map((each) => stoppedFaults(context, environmentHost(context, each.on), each.name)),
   );
   const certificates = judgeCertificates((await hostCertificates(session)) ?? [], addressOf(own.client));
-  const store = await clusterStore(session);
+  const store = hasStore(context.outputs, name) ? await clusterStore(session) : undefined;
   return [
     ...crowded,
     ...others.flat(),
@@ -77,7 +79,8 @@ export async function memberFaults(context: Context, host: EnvironmentHost): Pro
       : [
           problem(
             "etcd-quorum",
-            `the member ${own.name} has no quorum: ${arithmetic(members.length, members.length - silent.length)}`,
+            `the member ${own.name} has no quorum: ${arithmetic(members.length, members.length - silent.length)}. ` +
+              `If the others have lost their data for good, run npx lab recover ${context.environment} --from ${own.name}`,
           ),
         ]),
     ...silent.map((each) =>
@@ -105,10 +108,20 @@ async function stoppedFaults(context: Context, { session, name }: EnvironmentHos
 
 const addressOf = (url: string): string => URL.parse(url)?.hostname ?? "";
 
-const curesOf = (environment: string, host: string, haveQuorum: boolean): Readonly<Record<string, string>> => ({
+type Member = ReturnType<typeof membersOf>[number];
+
+/** How a member that has lost its data gets it back. */
+function wayBack(environment: string, members: readonly Member[], silent: readonly Member[], own: Member): string {
+  if (silent.length <= failureTolerance(members.length)) return `npx lab recover ${environment}`;
+  const survivor = members.find((each) => each !== own && !silent.includes(each));
+  const restore = `npx lab restore ${environment}`;
+  return survivor ? `npx lab recover ${environment} --from ${survivor.name}, or from a backup: ${restore}` : restore;
+}
+
+const curesOf = (environment: string, host: string, withoutData: string): Readonly<Record<string, string>> => ({
   "etcd-free": `on ${host}: free disk space, such as that of journalctl --vacuum-size=50M; etcd then starts by itself`,
   "etcd-compact": `npx lab recover ${environment}`,
-  "etcd-replace": `npx lab ${haveQuorum ? "recover" : "restore"} ${environment}`,
+  "etcd-replace": withoutData,
   "etcd-restore": `npx lab restore ${environment}`,
 });
 

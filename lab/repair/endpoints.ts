@@ -4,7 +4,7 @@ import { LabError } from "../cli/errors.ts";
 import { type FactScript, readFacts, shellScript } from "../observe/facts.ts";
 import type { Finding } from "../observe/finding.ts";
 import { runOverSsh } from "../observe/overSsh.ts";
-import type { Outputs } from "../state/outputs.ts";
+import { hasStore, type Outputs } from "../state/outputs.ts";
 import { stepFor } from "./step.ts";
 
 const SCRIPT = new URL("endpoints.sh", import.meta.url);
@@ -31,8 +31,8 @@ export async function endpointSteps(outputs: Outputs): Promise<Finding[]> {
 
 type StoreHost = readonly [name: string, access: HostAccess];
 
-const withStore = ({ hosts, topology }: Outputs): StoreHost[] =>
-  Object.entries(hosts).filter(([host]) => topology.nodes.some(({ kind, name }) => kind === "member" && name === host));
+const withStore = (outputs: Outputs): StoreHost[] =>
+  Object.entries(outputs.hosts).filter(([host]) => hasStore(outputs, host));
 
 export const releaseEndpoints = (outputs: Outputs): Promise<void> => release(withStore(outputs));
 
@@ -45,7 +45,7 @@ async function release(hosts: readonly StoreHost[]): Promise<void> {
 /** Runs a verb of endpoints.sh; returns the endpoints that it prints. */
 async function endpointsOn([name, access]: StoreHost, call: FactScript["call"], limitMs: number): Promise<string[]> {
   const { slowness = 1 } = access;
-  const script = shellScript([{ script: SCRIPT, call }], slowness);
+  const script = shellScript([{ script: SCRIPT, call }]);
   const printed = await runOverSsh(access, script, { timeoutMs: limitMs * slowness }).catch((error) => {
     throw new LabError(`the endpoints of ${name} could not be removed: ${errorTail(error, 3)}`);
   });

@@ -43,8 +43,8 @@ export async function damagedMemberSteps(
 export async function lostQuorum(environment: string, outputs: Outputs): Promise<Finding | undefined> {
   const healthy = await Promise.all(memberSessions(environment, outputs).map(({ session }) => etcdHealthy(session)));
   if (healthy.length === 0 || healthy.includes(true)) return undefined;
-  const fix = `npx lab explain ${environment} 9.3 tells why; after a loss of data, npx lab restore ${environment}`;
-  return problem("etcd-quorum", "the lab overlay is not recreated, because etcd has no quorum", fix);
+  const fix = `npx lab explain ${environment} 9.3 tells why; after a loss of data, npx lab recover ${environment} --from MEMBER, or npx lab restore ${environment}`;
+  return problem("etcd-quorum", "etcd has no quorum, so nothing that uses it is recreated", fix);
 }
 
 async function scriptsOf(environment: string, names: readonly string[]): Promise<string[]> {

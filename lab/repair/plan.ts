@@ -5,6 +5,7 @@ import { type Result, verify } from "../checks/verify.ts";
 import { LabError } from "../cli/errors.ts";
 import { foreigners } from "../findings/foreign.ts";
 import type { Finding } from "../observe/finding.ts";
+import { isClusterLab } from "../observe/hostPorts.ts";
 import { expectedMachines, type HostMachine, machineNames, readMachines } from "../observe/machines.ts";
 import { orphans, processes } from "../observe/processes.ts";
 import { here } from "../observe/sessions.ts";
@@ -27,6 +28,7 @@ import { isHeld, lossSteps } from "./managers.ts";
 import { damagedMemberSteps, memberSessions } from "./members.ts";
 import { restartSteps } from "./restarts.ts";
 import { step } from "./step.ts";
+import { quorumForUser, survivorSteps } from "./survivor.ts";
 import { findSwarm } from "./swarmNodes.ts";
 
 /** What is wrong with an environment. */
@@ -40,11 +42,19 @@ export interface Plan {
   readonly checks: number;
 }
 
+export interface PlanOptions {
+  /** Whether it may move to the current engine. */
+  readonly moves?: boolean | undefined;
+  /** The member from which its etcd cluster is to continue. */
+  readonly from?: string | undefined;
+  readonly afterDrill?: boolean;
+}
+
 /**
  * Inspects an environment; changes nothing. Throws a LabError if it cannot be recovered, is not up, or is on another
  * engine and does not move (`moves`).
  */
-export async function planFor(environment: string, moves = false, afterDrill = false): Promise<Plan> {
+export async function planFor(environment: string, { moves, from, afterDrill }: PlanOptions = {}): Promise<Plan> {
   const url = await backendUrl();
   const backend = backendFolder(url);
   const all = processes();
@@ -87,7 +97,11 @@ export async function planFor(environment: string, moves = false, afterDrill = f
     return { steps: [step(undo)], first: [], foreign: [], checks: 0 };
   }
 
+  if (from !== undefined)
+    return unseen(...halfDone, ...(await survivorSteps(environment, await readOutputs(environment), from)));
   const outputs = await readOutputs(environment).catch(() => undefined);
+  const quorum = outputs && (await quorumForUser(environment, outputs));
+  if (quorum) return { steps: [], first: [quorum], foreign: [], checks: 0 };
   const machines = outputs ? await faultyMachines(environment, outputs) : [];
   // Checks on a host that is off would only wait for it.
   const isOff = machines.some(({ state }) => state !== "unsupervised");
@@ -158,5 +172,4 @@ const failedIn = (results: readonly Result[], failed: readonly Result[]): string
 export const labsOf = (results: readonly Result[]): string[] => [...new Set(results.map(({ check }) => check.lab))];
 
 /** Whether a lab across hosts has failed checks. */
-export const isAcrossHosts = (failed: readonly Result[]): boolean =>
-  labsOf(failed).some((lab) => lab === "overlay" || lab === "swarm");
+export const isAcrossHosts = (failed: readonly Result[]): boolean => labsOf(failed).some(isClusterLab);

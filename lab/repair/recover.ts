@@ -70,7 +70,8 @@ export async function recover(environment: string, steps: readonly Finding[], ne
     overlay: await lostQuorum(environment, last.outputs),
   };
   for (const held of Object.values(holds)) if (held) console.log(`\n${held.what}: ${held.fix}`);
-  const labs = labsOf(failedIn(last)).filter((lab) => !holds[lab]);
+  // The lab etcd has nothing that could be recreated without its data.
+  const labs = labsOf(failedIn(last)).filter((lab) => !holds[lab] && lab !== "etcd");
   const what = "checks still fail";
   for (const extent of ["containers", "everything"] as const) {
     const repair = () => rebuild(environment, labs, extent);

@@ -30,7 +30,7 @@ const ROOMS: Readonly<Record<string, readonly string[]>> = {
   inspect: ["observe", "state", "cli", "findings"],
   doctor: ["observe", "state", "cli", "findings"],
   orphans: ["observe", "state", "cli"],
-  repair: ["observe", "state", "cli", "checks", "findings", "etcd", "orphans"],
+  repair: ["observe", "state", "cli", "checks", "findings", "doctor", "etcd", "orphans"],
   // Output formats use the type of a result.
   cli: ["checks"],
 };

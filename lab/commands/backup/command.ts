@@ -17,7 +17,7 @@ export const backupCommand = (): Command =>
   new Command("backup")
     .summary("copy the etcd cluster of an environment into a file")
     .description(
-      "Copies both keyspaces of the etcd cluster, v2 and v3, from one healthy member into one file. The copy is written " +
+      "Copies both keyspaces of the etcd cluster, v2 and v3, from one member into one file. Without a quorum it may lack the last writes. The copy is written " +
         "once a scratch member has started from it and holds the same keys. The file has no password and is readable by " +
         "its owner only. Exit codes: 0 the backup is good, 2 there is none.",
     )
@@ -35,12 +35,16 @@ async function backup(environment: string, given: string | undefined, { keep, js
   const file = given === undefined ? undefined : resolve(given);
   if (file) refuseExisting(file);
   const report = (line: string) => (json ? undefined : console.log(`backup: ${line}`));
-  const { taken, target, bytes } = await saveBackup(environment, await readOutputs(environment), report, file);
-  const removed = keep === undefined ? [] : prune(backupsFolder(environment), keep);
+  const { taken, hadQuorum, target, bytes } = await saveBackup(environment, await readOutputs(environment), report, {
+    file,
+  });
+  // A copy that may be behind must not push out one that is whole.
+  const removed = keep === undefined || !hadQuorum ? [] : prune(backupsFolder(environment), keep);
   if (json) {
     const { keys, data: _data, snapshot: _snapshot, ...about } = taken;
-    const summary = { file: target, bytes, ...about, keys: digestOf(keys), removed };
+    const summary = { file: target, bytes, ...about, keys: digestOf(keys), hadQuorum, removed };
     console.log(JSON.stringify(summary, undefined, 2));
   }
+  if (!hadQuorum) report(`to continue from that member: npx lab recover ${environment} --from ${taken.source}`);
   for (const each of removed) report(`removed ${each}`);
 }

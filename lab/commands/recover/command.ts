@@ -13,6 +13,7 @@ interface Options {
   readonly json?: true;
   readonly move?: true;
   readonly newNodes?: true;
+  readonly from?: string;
 }
 
 export const recoverCommand = (): Command =>
@@ -30,6 +31,10 @@ export const recoverCommand = (): Command =>
       "--new-nodes",
       "if all else fails, recreate the practice nodes without the data on them, after a backup of etcd",
     )
+    .option(
+      "--from <member>",
+      "after etcd has lost its quorum for good, back up this member and continue from its data",
+    )
     .addOption(new Option("--dry-run", "show the plan only").conflicts("yes"))
     .addOption(new Option("--json", "show the plan only, as JSON").conflicts("yes"))
     .action(async (environment: string, options: Options) => {
@@ -37,9 +42,9 @@ export const recoverCommand = (): Command =>
     });
 
 async function run(environment: string, options: Options, afterDrill = false): Promise<number> {
-  const { yes, dryRun, json, move, newNodes } = options;
+  const { yes, dryRun, json, move, newNodes, from } = options;
   requireSettings(environment);
-  const plan = await planFor(environment, move, afterDrill);
+  const plan = await planFor(environment, { moves: move, from, afterDrill });
   console.log(json ? planJson(environment, plan) : planText(environment, plan));
   const { steps, first } = plan;
   if (steps.length === 0) return first.length > 0 ? 1 : 0;

@@ -14,7 +14,7 @@ import { releaseEndpoints } from "../../repair/endpoints.ts";
 import { rebuild } from "../../repair/rebuild.ts";
 import { recover } from "../../repair/recover.ts";
 import { requireEngine } from "../../state/engineIdentity.ts";
-import { readOutputs } from "../../state/outputs.ts";
+import { hasStore, readOutputs } from "../../state/outputs.ts";
 import { readExport } from "../../state/stackExport.ts";
 
 /** The lab whose engines keep their networks in etcd. */
@@ -53,7 +53,7 @@ async function run(environment: string, given: string | undefined, options: Opti
   const outputs = await readOutputs(environment);
   const targets = targetsOf(contextOf(environment, outputs));
   if (targets.length === 0)
-    throw new LabError(`environment ${environment} has no etcd cluster; the lab overlay has one`);
+    throw new LabError(`environment ${environment} has no etcd cluster; the labs etcd and overlay have one`);
   const members = await Promise.all(targets.map(lookAt));
   const reasons = refusals(environment, backup, members, bytes);
   if (reasons.length > 0) throw new LabError(`${file} cannot be restored: ${reasons.join("; ")}; nothing was changed`);
@@ -67,11 +67,12 @@ async function run(environment: string, given: string | undefined, options: Opti
   }
   if (options.dryRun || options.json || !(options.yes || (await agreed()))) return 1;
   console.log("");
-  const living = targets.find((_, index) => members[index]?.healthy);
+  const usesStore = hasStore(outputs);
+  const living = usesStore ? targets.find((_, index) => members[index]?.healthy) : undefined;
   const isSame = !isOther(backup, members) && hasNetworks(backup, (await readExport(environment)).resources);
   await restore(targets, backup, living ?? (isSame ? "backup" : "none"), (line) => console.log(`restore: ${line}`));
   if (living || isSame) await releaseEndpoints(outputs);
-  else await rebuild(environment, [ETCD_LAB], "everything");
+  else if (usesStore) await rebuild(environment, [ETCD_LAB], "everything");
   const first = await verify(await readOutputs(environment));
   const results = first.every(({ passed }) => passed) ? first : (await recover(environment, [])).results;
   const failed = results.filter(({ passed }) => !passed);
