@@ -5,7 +5,7 @@ export const SHARING = ["single-host", "overlay", "swarm", "own-hosts"];
 export const FILES_OF: Readonly<Record<string, readonly string[]>> = {
   unit: ["test/unit/*.test.ts"],
   integration: ["test/{gate,full/integration}/*.test.ts", "test/{gate,full}/single-host/*.test.ts"],
-  e2e: ["test/{gate,full}/{e2e,overlay,swarm,own-hosts}/*.test.ts"],
+  e2e: ["test/{gate,full}/{e2e,overlay,swarm,own-hosts,bare-hosts}/*.test.ts"],
   released: ["test/full/released/*.test.ts"],
   fresh: ["test/full/fresh/*.test.ts"],
   faults: ["test/full/faults/*.test.ts"],

@@ -32,6 +32,8 @@ export interface Environment {
   readonly objects: () => Promise<string[]>;
   /** Destroys it, whatever its state, and fails if anything is left. */
   readonly remove: () => Promise<void>;
+  /** Removes its settings and state alone, for one whose hosts are gone. */
+  readonly forget: () => void;
 }
 
 /** Creates an environment with these settings, without an `up`. Its name begins with `prefix`. */
@@ -54,8 +56,13 @@ export async function makeEnvironment(
   const stack = testStack(await LocalWorkspace.createStack({ stackName: name, workDir: PROJECT }, { envVars }));
 
   const objects = () => listObjects(name);
+  const forget = () => {
+    rmSync(file, { force: true });
+    rmSync(scratch, { recursive: true });
+  };
   return {
     name,
+    forget,
     stack,
     env: envVars,
     objects,
@@ -68,8 +75,7 @@ export async function makeEnvironment(
         const left = await objects();
         if (left.length > 0) throw new Error(`destroy left behind: ${left.join(", ")}`);
       } finally {
-        rmSync(file, { force: true });
-        rmSync(scratch, { recursive: true });
+        forget();
       }
     },
   };

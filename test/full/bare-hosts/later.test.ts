@@ -1,0 +1,122 @@
+import assert from "node:assert/strict";
+import { existsSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { backupsFolder, readBackup } from "../../../lab/etcd/backupFile.ts";
+import { readableKey } from "../../../lab/observe/etcd/keys.ts";
+import { PROJECT } from "../../../toolchain/environment.ts";
+import { run } from "../../../toolchain/run.ts";
+import { messageOf } from "../../support/assertions.ts";
+import { failures, recovers, unchanged } from "../../support/environment/environment.ts";
+import { labCommand } from "../../support/environment/labCommand.ts";
+import { etcdctl, freshPair } from "../../support/hosts/freshPair.ts";
+import { scratchFolder } from "../../support/workshop.ts";
+
+describe("the overlay lab on two hosts of Debian 13 with an MTU of 1460, over the weeks", function () {
+  this.timeout(1_200_000);
+  const pair = freshPair("trixie", 1460);
+  const { hosts, lab } = pair;
+  const settle = (overlay?: object) => pair.settle(["overlay"], overlay);
+  const inProject = (program: string, ...args: string[]) => run(program, args, { cwd: PROJECT, env: lab().env });
+  const start = () => inProject(process.execPath, "lab/start.ts", lab().name);
+  const npxPulumi = (...args: string[]) =>
+    inProject("npx", "pulumi", ...args, "--yes", "--skip-preview", "-s", lab().name);
+  const mtu = () => hosts().on("h1", "docker exec test12 cat /sys/class/net/eth0/mtu");
+  after(() => rmSync(backupsFolder(lab().name), { recursive: true, force: true }));
+
+  it("says where ping is missing", async () => {
+    settle();
+    const [found] = (await pair.doctor()).filter(({ id, on }) => id === "mtu" && on === "h1");
+    assert.match(found?.what ?? "", /^ping is not installed on h1\b/);
+  });
+
+  it("runs no engine from an archive with another checksum, and that start ends with its failure", async () => {
+    const sum = "0".repeat(64);
+    settle({ engine: { ...pair.engine(), sha256: { amd64: sum, arm64: sum } } });
+    const { stdout } = await start().then(
+      () => assert.fail("the start succeeded"),
+      (error) => error,
+    );
+    assert.ok(stdout.includes(`expected ${sum}`), stdout);
+    assert.match(stdout.trim().split("\n").at(-1), /up failed/);
+    assert.equal(await hosts().on("h1", "command -v dockerd || :"), "");
+  });
+
+  it("passes all checks the first time, with an MTU that follows the hosts'", async () => {
+    settle();
+    await pair.comesUp(20);
+    assert.equal(await mtu(), "1410");
+  });
+
+  it("passes all checks after both hosts have rebooted", () => pair.survivesReboot());
+
+  it("takes the MTU of the settings, and fails the same checks each time if that is too large", async () => {
+    settle({ mtu: 1500 });
+    await lab().stack.up();
+    for (const _ of [1, 2]) assert.deepEqual(failures(await lab().verify()), ["9.8-full-test12", "9.8-full-test13"]);
+    settle();
+    await lab().stack.up();
+    assert.equal(await mtu(), "1410");
+  });
+
+  it("names the host that is off, and does not call the other one slow", async () => {
+    await hosts().stop("h2");
+    const [problems, recovered] = [await pair.problems(), await labCommand(lab(), "recover", "--yes")];
+    await hosts().start("h2");
+    assert.deepEqual(
+      problems.map(({ on, id }) => `${on} ${id}`),
+      ["h1 etcd-quorum", "h2 ssh"],
+    );
+    for (const text of [problems[0]?.what ?? "", recovered.stdout]) assert.match(text, /h2 is off/);
+    await recovers(lab(), 180_000);
+  });
+
+  it("starts and refreshes with the login of the settings", async () => {
+    const container = () => hosts().on("h2", "docker ps --quiet");
+    const before = await container();
+    for (const command of [start, () => npxPulumi("refresh"), () => lab().stack.up()]) {
+      await hosts().changeLogin("h2");
+      settle();
+      await command();
+    }
+    assert.equal(await container(), before);
+    await unchanged(lab());
+  });
+
+  it("keeps all keys when a host is rebuilt, and names the command for that in each error", async () => {
+    await hosts().on("h1", etcdctl("h1", "put kept yes"));
+    await hosts().rebuild("h2");
+    settle();
+    const command = `npx lab recover ${lab().name} --from h1`;
+
+    const file = join(scratchFolder(), "etcd.tar");
+    const backup = await labCommand(lab(), "backup", file);
+    assert.equal(backup.code, 0, backup.stderr);
+    assert.ok(readBackup(file).keys.map(readableKey).includes('"kept"'));
+    assert.match(backup.stdout, /may be behind/);
+    const told = {
+      backup: backup.stdout,
+      doctor: JSON.stringify(await pair.problems()),
+      recover: (await labCommand(lab(), "recover", "--yes")).stdout,
+      up: await messageOf(lab().stack.up()),
+    };
+    for (const [who, text] of Object.entries(told)) assert.ok(text.includes(command), `${who}: ${text}`);
+    assert.equal(await hosts().on("h2", "pidof etcd || :"), "");
+
+    const continued = await labCommand(lab(), "recover", "--from", "h1", "--yes");
+    assert.match(continued.stdout, / recovered: 20 passed, 0 failed/, continued.stdout + continued.stderr);
+    assert.ok(existsSync(backupsFolder(lab().name)));
+    assert.equal(await hosts().on("h2", etcdctl("h2", "get --print-value-only kept")), "yes");
+    await unchanged(lab());
+    assert.equal((await labCommand(lab(), "recover", "--from", "h1", "--yes")).code, 2);
+  });
+
+  it("destroys with the login of the settings, and keeps an engine that has somebody's volume", async () => {
+    await hosts().on("h2", "docker volume create theirs");
+    await hosts().changeLogin("h1");
+    settle();
+    assert.match(await npxPulumi("destroy"), /volume theirs/);
+    await hosts().on("h1", "rm /etc/ssh/sshd_config.d/port.conf");
+    await pair.isBare("h1");
+    assert.equal(await hosts().on("h2", "docker volume ls --quiet"), "theirs");
+  });
+});

@@ -1,0 +1,86 @@
+import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { backupsFolder } from "../../../lab/etcd/backupFile.ts";
+import { recovers } from "../../support/environment/environment.ts";
+import { labCommand } from "../../support/environment/labCommand.ts";
+import { etcdctl, freshPair } from "../../support/hosts/freshPair.ts";
+import { scratchFolder } from "../../support/workshop.ts";
+
+describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
+  this.timeout(1_200_000);
+  const pair = freshPair("bookworm");
+  const { hosts, lab } = pair;
+  const install = (packages: string) =>
+    hosts().on("h2", `apt-get -qq update; apt-get -qq install --no-install-recommends ${packages}`);
+
+  it("passes its checks, and installs no engine", async () => {
+    pair.settle(["etcd"]);
+    await pair.comesUp(7);
+    assert.equal(await hosts().on("h1", "command -v docker dockerd || :"), "");
+    for (const command of ["inspect", "doctor"]) assert.equal((await labCommand(lab(), command)).code, 0, command);
+  });
+
+  it("restores a backup", async () => {
+    const file = join(scratchFolder(), "etcd.tar");
+    await hosts().on("h1", etcdctl("h1", "put kept yes"));
+    assert.equal((await labCommand(lab(), "backup", file)).code, 0);
+    await hosts().on("h1", etcdctl("h1", "del kept"));
+    const { code, stdout, stderr } = await labCommand(lab(), "restore", file, "--yes");
+    assert.equal(code, 0, stdout + stderr);
+    assert.equal(await hosts().on("h2", etcdctl("h2", "get --print-value-only kept")), "yes");
+  });
+
+  it("starts no new cluster with a member that is replaced while the other one is off", async () => {
+    await hosts().on("h1", "systemctl mask --runtime --now dockernet-etcd-h1; systemctl stop dockernet-etcd-h1");
+    await lab().stack.setConfig("dockernet:probes", { value: "false" });
+    await assert.rejects(lab().stack.up({ replace: ["**Command::etcd-h2@h2"] }), /--from h1/);
+    assert.equal(await hosts().on("h2", "pidof etcd || :"), "");
+    await hosts().on("h1", "systemctl unmask --runtime dockernet-etcd-h1");
+    pair.settle(["etcd"]);
+    const { stdout, stderr } = await labCommand(lab(), "recover", "--from", "h1", "--yes");
+    rmSync(backupsFolder(lab().name), { recursive: true, force: true });
+    assert.match(stdout, / recovered: 7 passed/, stdout + stderr);
+    assert.equal(await hosts().on("h2", etcdctl("h2", "get --print-value-only kept")), "yes");
+  });
+
+  it("names ufw, and its commands open the ports for the other host alone", async () => {
+    await install("ufw");
+    await hosts().on(
+      "h2",
+      "sed -i s/^IPV6=yes/IPV6=no/ /etc/default/ufw; ufw logging off; ufw allow 22/tcp; ufw --force enable",
+    );
+    await hosts().on("h2", "systemctl restart --no-block dockernet-etcd-h2");
+    const fixes = (await pair.problems()).flatMap(({ id, fix = "" }) => (id === "peer-port" ? fix : []));
+    const peer = hosts().settings[0]?.address;
+    const commands = [2379, 2380].map((port) => `on h2: ufw prepend allow from ${peer} to any port ${port} proto tcp`);
+    assert.deepEqual(fixes, commands);
+    const { stdout } = await labCommand(lab(), "explain", "9.3-health-h1", "--json");
+    const faults: { id: string; fix: string }[] = JSON.parse(stdout).faults;
+    assert.deepEqual(
+      faults.filter(({ id }) => id.startsWith("firewall")).map(({ fix }) => fix),
+      commands,
+    );
+    for (const fix of fixes) await hosts().on("h2", fix.replace("on h2: ", ""));
+    await recovers(lab(), 60_000);
+  });
+
+  it("keeps its keys when the lab becomes overlay, also if the power fails during the installation", async () => {
+    await hosts().on("h2", "ufw disable");
+    pair.settle(["overlay"]);
+    const interrupted = lab()
+      .stack.up()
+      .catch(() => undefined);
+    await hosts().on(
+      "h1",
+      "until grep -qs docker.io /var/lib/dockernet-packages/unfinished && pidof dpkg; do sleep 0.1; done",
+    );
+    await hosts().cutPower("h1");
+    await hosts().start("h1");
+    await interrupted;
+    await pair.comesUp(20);
+    assert.equal(await hosts().on("h2", etcdctl("h2", "get --print-value-only kept")), "yes");
+    await lab().stack.destroy();
+    await pair.isBare("h1");
+  });
+});

@@ -1,0 +1,135 @@
+import assert from "node:assert/strict";
+import { cpSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { hostAddress } from "../../../components/lib/cidr.ts";
+import { CAPABILITIES } from "../../../components/practice-node/PracticeNode.ts";
+import { debianImage } from "../../../stacks/environment/images.ts";
+import { PROJECT } from "../../../toolchain/environment.ts";
+import { run } from "../../../toolchain/run.ts";
+import { eventually } from "../assertions.ts";
+import { imagesFrom } from "../images/origin.ts";
+import { scratchFolder, workshop } from "../workshop.ts";
+
+/** Debian 12, 13 and testing. */
+export type Release = "bookworm" | "trixie" | "testing";
+
+/** Packages, units, users and files of a host, without logs and the records of apt, dpkg, sudo and systemd. */
+const CONTENTS = `dpkg-query -W -f '\${Package} \${db:Status-Status}\\n' | grep -v ' not-installed$'
+  systemctl list-unit-files --no-legend --state=enabled,disabled,masked,masked-runtime | awk '{ print $1, $2 }'
+  cat /etc/passwd /etc/group; ls /sys/class/net
+  find / /var/lib/docker -xdev | grep -Ev '^/var/(log|cache|backups|lib/(apt|dpkg|systemd|sudo|wtmpdb|lastlog))/|^/etc/[a-z]+-$|/.sudo_as_admin' | sort -u`;
+
+async function bareImage(release: Release): Promise<string> {
+  const context = scratchFolder();
+  cpSync(join(PROJECT, "test/support/images/bare"), context, { recursive: true });
+  for (const file of ["entrypoint.sh", "sshd.conf"]) cpSync(join(PROJECT, "images/node", file), join(context, file));
+  const args = [`BASE=${debianImage(imagesFrom())}`, `RELEASE=${release}`].flatMap((each) => ["--build-arg", each]);
+  const tag = `dockernet-test/bare:${release}`;
+  await run("docker", ["build", "--quiet", "--tag", tag, ...args, context], { env: { BUILDX_BUILDER: "default" } });
+  return tag;
+}
+
+async function makeKey(file: string): Promise<string> {
+  for (const each of [file, `${file}.pub`]) rmSync(each, { force: true });
+  await run("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-C", "", "-f", file]);
+  return readFileSync(`${file}.pub`, "utf8").trim();
+}
+
+export type BareHosts = Awaited<ReturnType<typeof makeBareHosts>>;
+
+/** Two containers that stand in for new virtual machines, h1 and h2, on a LAN with this MTU. */
+export async function makeBareHosts(release: Release, mtu = 1500) {
+  const { name: lan, subnet, work } = workshop("dockernet-bare");
+  const image = await bareImage(release);
+  const keyFile = join(work, "id_ed25519");
+  await makeKey(keyFile);
+  /** The setting `hosts`. */
+  const settings = ["h1", "h2"].map((name, index) => {
+    return {
+      name,
+      address: hostAddress(subnet, index + 11),
+      user: "admin",
+      keyFile,
+      sudo: true,
+      port: 22,
+      hostKey: "",
+    };
+  });
+  const settingsOf = (name: string) => settings.find((each) => each.name === name) ?? assert.fail(name);
+  const container = (name: string) => `${lan}-${name}`;
+  const on = (name: string, script: string) => run("docker", ["exec", container(name), "sh", "-euc", script]);
+  const booted = (name: string) =>
+    eventually(() => assert.doesNotReject(on(name, "systemctl is-active ssh")), 120_000, 500);
+
+  /** Gives a host a new host key, and the user's present key. */
+  const installKeys = async (name: string) => {
+    const folder = join(work, name);
+    mkdirSync(folder, { recursive: true });
+    settingsOf(name).hostKey = await makeKey(join(folder, "ssh_host_ed25519_key"));
+    cpSync(`${settingsOf(name).keyFile}.pub`, join(folder, "authorized_keys"));
+    await run("docker", ["cp", `${folder}/.`, `${container(name)}:/etc/ssh`]);
+  };
+  const create = async (name: string) => {
+    await run("docker", [
+      ...["create", "--name", container(name), "--hostname", name, "--label", `dockernet.test=${lan}`, "--tty"],
+      ...["--network", lan, "--ip", settingsOf(name).address, "--volume", "/var/lib/docker", "--stop-timeout", "30"],
+      "--cgroupns=private",
+      ...CAPABILITIES.flatMap((each) => ["--cap-add", each]),
+      ...["seccomp", "apparmor"].flatMap((each) => ["--security-opt", `${each}=unconfined`]),
+      ...["/run:exec", "/run/lock", "/tmp:exec"].flatMap((each) => ["--tmpfs", each]),
+      image,
+    ]);
+    await installKeys(name);
+    await start(name);
+  };
+  const start = async (name: string) => {
+    await run("docker", ["start", container(name)]);
+    await booted(name);
+  };
+  const discard = (name: string) => run("docker", ["rm", "--force", "--volumes", container(name)]);
+
+  await run("docker", ["network", "create", "--subnet", subnet, "--opt", `com.docker.network.driver.mtu=${mtu}`, lan]);
+  const remove = async () => {
+    for (const { name } of settings) await discard(name);
+    await run("docker", ["network", "rm", lan]);
+  };
+  try {
+    for (const { name } of settings) await create(name);
+  } catch (error) {
+    await remove();
+    throw error;
+  }
+  return {
+    settings,
+    /** The address of this host on their LAN. */
+    gateway: hostAddress(subnet, 1),
+    /** Runs a script on a host, as root. */
+    on,
+    start,
+    stop: (name: string) => run("docker", ["stop", container(name)]),
+    cutPower: (name: string) => run("docker", ["kill", container(name)]),
+    /** Replaces a host with one that has an empty disk and another host key. */
+    async rebuild(name: string) {
+      await discard(name);
+      settingsOf(name).port = 22;
+      await create(name);
+    },
+    /** Gives a host another SSH port, host key and user key, as Vagrant does. */
+    async changeLogin(name: string) {
+      const own = settingsOf(name);
+      Object.assign(own, { port: own.port + 1000, keyFile: join(work, `id_${name}_${own.port}`) });
+      await makeKey(own.keyFile);
+      await installKeys(name);
+      await on(name, `echo Port ${own.port} >/etc/ssh/sshd_config.d/port.conf; systemctl restart ssh`);
+    },
+    contents: (name: string) => on(name, CONTENTS).then((text) => text.split("\n")),
+    remove,
+  };
+}
+
+/** Asserts that a host has the contents that it had. */
+export async function isAsItWas(hosts: BareHosts, name: string, before: readonly string[]): Promise<void> {
+  const [was, is] = [new Set(before), new Set(await hosts.contents(name))];
+  const only = (some: Set<string>, others: Set<string>) => [...some].filter((line) => !others.has(line));
+  assert.deepEqual({ added: only(is, was), removed: only(was, is) }, { added: [], removed: [] });
+}

@@ -1,0 +1,72 @@
+import assert from "node:assert/strict";
+import { runDoctor } from "../../../lab/doctor/doctor.ts";
+import { type Environment, failures, makeEnvironment, recovers, unchanged } from "../environment/environment.ts";
+import { type BareHosts, isAsItWas, makeBareHosts, type Release } from "./bareHosts.ts";
+import { serveDockerArchive } from "./dockerArchive.ts";
+
+/** A script that runs etcdctl on the host of a member. */
+export const etcdctl = (host: string, words: string) =>
+  `cd /etc/dockernet-etcd-${host}/now; etcdctl --cacert ca.pem --cert cert.pem --key key.pem --endpoints https://127.0.0.1:2379 ${words}`;
+
+/** Bare hosts and an environment on them, which exist during the tests of the suite that calls this. */
+export function freshPair(release: Release, mtu?: number) {
+  let hosts: BareHosts;
+  let lab: Environment;
+  let archive: Awaited<ReturnType<typeof serveDockerArchive>>;
+  let bare: string[];
+
+  before(async () => {
+    hosts = await makeBareHosts(release, mtu);
+    archive = await serveDockerArchive(hosts.gateway);
+    lab = await makeEnvironment();
+    bare = await hosts.contents("h1");
+  });
+  after(async () => {
+    archive?.close();
+    await hosts?.remove();
+    lab?.forget();
+  });
+
+  const pair = {
+    hosts: () => hosts,
+    lab: () => lab,
+    /** The setting for the archive that this host serves. */
+    engine: () => archive.engine,
+    /** Writes the settings, with the present logins of the hosts. */
+    settle: (labs: readonly string[], overlay: object = {}) =>
+      lab.settle({ labs, hosts: hosts.settings, overlay: { engine: archive.engine, ...overlay } }),
+    doctor: () => runDoctor(lab.name, lab.env),
+    problems: async () => (await pair.doctor()).filter(({ level }) => level === "problem"),
+    /** One `up` passes this many checks, and a preview then shows no change. */
+    async comesUp(checks: number) {
+      await lab.stack.up();
+      const results = await lab.verify();
+      assert.deepEqual([failures(results), results.length], [[], checks]);
+      await unchanged(lab);
+    },
+    async survivesReboot() {
+      await Promise.all(["h1", "h2"].map((name) => hosts.stop(name).then(() => hosts.start(name))));
+      await recovers(lab, 180_000);
+    },
+    isBare: (name: string) => isAsItWas(hosts, name, bare),
+  };
+  return pair;
+}
+
+/** The tests of a lab's life on two bare hosts. */
+export function itLivesOnBareHosts(release: Release, labs: readonly string[], checks: number) {
+  const pair = freshPair(release);
+
+  it("passes the doctor, and all checks after one up", async () => {
+    pair.settle(labs);
+    assert.deepEqual(await pair.problems(), []);
+    await pair.comesUp(checks);
+  });
+
+  it("passes all checks after both hosts have rebooted", () => pair.survivesReboot());
+
+  it("leaves packages, units, users and files as they were", async () => {
+    await pair.lab().stack.destroy();
+    for (const name of ["h1", "h2"]) await pair.isBare(name);
+  });
+}
