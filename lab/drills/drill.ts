@@ -53,7 +53,7 @@ function isUsersHost({ outputs }: Context, on: string | undefined): boolean {
 export const failing = async ({ outputs }: Context, which: string): Promise<Result[]> =>
   (await verify({ ...outputs, checks: select(outputs.checks, [which]) })).filter(({ passed }) => !passed);
 
-/** What is wrong behind a drill's symptom, even if a workaround hides it. */
+/** What is wrong behind a drill's symptom. */
 export async function causes(context: Context, { shows }: Drill): Promise<Finding[]> {
   const found = await Promise.all(
     select(context.outputs.checks, [shows.check]).map((check) => causesOf(context, check)),

@@ -45,7 +45,7 @@ export const drillCommand = (): Command =>
     .option("--level <level>", "only those of this level, 1 to 3", wholeNumber(1, 3))
     .option("--yes-on-my-hosts", "allow a drill on your own hosts")
     .addOption(action("hint", "show the next hint"))
-    .addOption(action("check", "end the drill if its cause is mended"))
+    .addOption(action("check", "end the drill if all checks of its lab pass"))
     .addOption(action("solve", "show the cause and its fix"))
     .addOption(action("stop", "undo the drill"))
     .option("--json", "print JSON")
@@ -102,12 +102,9 @@ async function goOn(context: Context, journal: Journal, { hint, check, solve }: 
   }
   if (!check) return { drill: drill.name, symptom: drill.symptom };
   const failed = (await failing(context, drill.lab)).map((each) => `${each.check.id}: ${each.actual}`);
-  if (failed.length > 0 || (await causes(context, drill)).some(({ id }) => id === drill.shows.finding)) {
+  if (failed.length > 0) {
     process.exitCode = 1;
-    return {
-      result: "unsolved",
-      ...(failed.length > 0 ? { failed } : { note: "the symptom is gone, but its cause is still there" }),
-    };
+    return { result: "unsolved", failed };
   }
   await undoDrill(environment);
   return { result: "solved", lesson: drill.teaches };

@@ -52,7 +52,7 @@ describe("a running drill", function () {
     await fc.assert(property, { seed: 7, numRuns: 6, endOnFailure: true });
   });
 
-  it("gives hints one by one, shows in the picture, and accepts no workaround and no second drill", async () => {
+  it("gives hints one by one, shows in the picture, starts no second drill, and accepts a rule that lets the packet pass", async () => {
     const { hints, symptom } = named("invisible");
     await says(lab, 0, "drill", "--start", "invisible");
     await says(lab, 2, "drill", "--start", "self");
@@ -62,8 +62,9 @@ describe("a running drill", function () {
     assert.equal((await says(lab, 1, "drill", "--check")).failed.length, 1);
     const workaround = (await says(lab, 0, "drill", "--solve")).fix[0].replace("DROP", "ACCEPT");
     await run("sh", ["-c", workaround.replace(" -D ", " -I ")]);
-    const { result, failed } = await says(lab, 1, "drill", "--check").finally(() => run("sh", ["-c", workaround]));
-    assert.deepEqual([result, failed], ["unsolved", undefined]);
+    const { result } = await says(lab, 0, "drill", "--check").finally(() => run("sh", ["-c", workaround]));
+    assert.equal(result, "solved");
+    assert.ok(!(await run("iptables", ["-S", "OUTPUT"])).includes(lab.name));
   });
 
   it("touches no object of another owner, and no host of the user without leave", async () => {
