@@ -23,7 +23,9 @@ STATE=/var/lib/dockernet-engine
 STORE_DROP_IN=/etc/systemd/system/docker.service.d/zz-dockernet-cluster-store.conf
 
 has_engine() { has_program dockerd || has_program docker || [ -e /etc/systemd/system/docker.service ]; }
-is_ours() { [ "$(cat "$STATE/owner" 2>/dev/null)" = "${OWNER:?}" ]; }
+has_our_mark() { [ "$(cat "$STATE/owner" 2>/dev/null)" = "${OWNER:?}" ]; }
+# The mark comes before the programs. After an interruption, or over ours, somebody may have installed an engine by hand.
+is_ours() { has_our_mark && "is_from_$(cat "$STATE/source")"; }
 is_complete() { [ -e "$STATE/complete" ] && has_program dockerd && has_program docker; }
 
 check() {
@@ -45,7 +47,7 @@ up() {
 install_engine() {
   # Another script may have installed one while this one waited for the lock.
   if has_engine && ! is_ours; then return; fi
-  if ! is_ours; then
+  if ! has_our_mark; then
     source=$(choose_source)
     mkdir -p "$STATE"
     echo "$source" >"$STATE/source"
@@ -91,15 +93,20 @@ holds() {
 down() {
   [ -d "$STATE" ] || return 0
   as_root
-  is_ours || return 0
-  users=$(engine_users)
-  if [ -n "$users" ]; then
-    echo "$SUBJECT: it is in use ($users), so it stays installed; this stack no longer manages it" >&2
-    locked hand_over_packages engine
+  has_our_mark || return 0
+  if is_ours; then
+    users=$(engine_users)
+    if [ -n "$users" ]; then leave_engine "it is in use ($users)"; else locked remove_engine; fi
   else
-    locked remove_engine
+    leave_engine "somebody else has installed it"
+    is_archive_used || rm -rf "$ARCHIVE_HOME"
   fi
   rm -r "$STATE"
+}
+
+leave_engine() {
+  echo "$SUBJECT: $1, so it stays installed; this stack no longer manages it" >&2
+  locked hand_over_packages engine
 }
 
 owned() { [ ! -d "$STATE" ] || found engine docker.service "$(owner_file "$STATE")"; }

@@ -39,7 +39,7 @@ remove_engine() {
   remove_rules
   [ ! -e /sys/class/net/docker0 ] || ip link delete docker0
   if [ "$(cat "$STATE/source")" = archive ]; then
-    for link in $LINKS; do [ "$(readlink "$link")" != "$ARCHIVE_HOME/${link##*/}" ] || rm "$link"; done
+    for link in $LINKS; do if is_archive_link "$link"; then rm "$link"; fi; done
     rm -rf "$UNIT_FILE" "$ARCHIVE_HOME"
   fi
   BEFORE_PURGE=keep_data release_packages engine

@@ -47,6 +47,30 @@ engine_programs() {
   if [ -d /sys/kernel/security/apparmor ] && grep -qsx Y /sys/module/apparmor/parameters/enabled; then echo apparmor_parser:apparmor; fi
 }
 
+# Whether nothing but install_package has installed an engine. That may not have got as far.
+is_from_package() {
+  daemon=$(path_of dockerd) || return 0
+  case $daemon in /usr/local/* | /snap/*) return 1 ;; esac
+  status=$(status_of docker.io) || exit
+  [ "${status:-config-files}" != config-files ] && grep -Fqsx docker.io "${LEDGER:?}/installed"
+}
+
+# The same for install_archive.
+is_from_archive() {
+  for link in $LINKS $(path_of dockerd); do
+    [ ! -e "$link" ] || is_archive_link "$link" || return 1
+  done
+  [ ! -s "$UNIT_FILE" ] || is_archive_unit
+}
+
+is_archive_link() { [ "$(readlink "$1")" = "$ARCHIVE_HOME/${1##*/}" ]; }
+is_archive_unit() { grep -Fqs "$ARCHIVE_HOME" "$UNIT_FILE"; }
+
+is_archive_used() {
+  for link in $LINKS; do if is_archive_link "$link"; then return; fi; done
+  is_archive_unit
+}
+
 install_package() {
   # The command is a package of its own from Debian 13 on.
   if candidate docker-cli >/dev/null; then command=docker-cli; else command=docker.io; fi

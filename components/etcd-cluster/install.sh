@@ -74,7 +74,8 @@ install_package() {
   if [ -x /usr/bin/etcd ] && [ -x /usr/bin/etcdctl ] && [ ! -e "$LEDGER/unfinished" ]; then return; fi
   mkdir -p "$LEDGER"
   # A purge deletes that user and those settings.
-  if [ -z "$(status_of etcd-server)" ] && { id etcd >/dev/null 2>&1 || [ -e /etc/default/etcd ]; }; then add_to shared etcd-server; fi
+  status=$(status_of etcd-server) || exit
+  if [ -z "$status" ] && { id etcd >/dev/null 2>&1 || [ -e /etc/default/etcd ]; }; then add_to shared etcd-server; fi
   was=$(systemctl is-enabled etcd.service 2>/dev/null || :)
   # Debian's package starts a member of its own at installation, on the same ports.
   systemctl mask --runtime --quiet etcd.service 2>/dev/null || true
@@ -138,7 +139,8 @@ prune() {
     release_packages etcd
   fi
   # After Debian 13 the package keeps its user in a purge.
-  if [ -n "$made_user" ] && [ -z "$(status_of etcd-server)" ] && id etcd >/dev/null 2>&1; then
+  status=$(status_of etcd-server) || exit
+  if [ -n "$made_user" ] && [ -z "$status" ] && id etcd >/dev/null 2>&1; then
     userdel etcd
     ! getent group etcd >/dev/null || groupdel etcd
   fi

@@ -62,7 +62,13 @@ simulated() {
 }
 
 # status_of PACKAGE: installed, config-files and so on; nothing for a package that was never there.
-status_of() { dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null | grep -vx not-installed || :; }
+status_of() {
+  has_apt || return 0
+  # Exit code 1 means that there is no such package.
+  known=$(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null) || [ $? = 1 ] ||
+    refuse "cannot tell whether $1 is installed; dpkg-query -W $1 says why" 3
+  [ "$known" = not-installed ] || echo "$known"
+}
 
 # can_have PROGRAM:PACKAGE...: refuses a missing program unless apt can install it.
 can_have() {
@@ -98,7 +104,8 @@ install_packages() {
   fetch_lists
   new_packages=$(simulated install "$@")
   for each in $new_packages; do
-    if [ "$(status_of "$each")" = config-files ]; then add_to shared "$each"; fi
+    status=$(status_of "$each") || exit
+    if [ "$status" = config-files ]; then add_to shared "$each"; fi
     add_to installed "$each"
   done
   echo "$*" >"$LEDGER/unfinished"
@@ -161,7 +168,10 @@ drop_from() {
 removable() {
   needed=$(cat "$LEDGER"/needs.* 2>/dev/null | xargs -r apt-cache depends --recurse --installed --important 2>/dev/null | grep '^[a-z0-9]' || :)
   needed=$(echo "$needed" | cat - "$LEDGER"/needs.* 2>/dev/null || :)
-  free=$(grep -Fsvx -e "$needed" "$LEDGER/installed" | while read -r each; do [ -z "$(status_of "$each")" ] || echo "$each"; done)
+  free=$(grep -Fsvx -e "$needed" "$LEDGER/installed" | while read -r each; do
+    status=$(status_of "$each") || exit
+    [ -z "$status" ] || echo "$each"
+  done) || exit
   [ -n "$free" ] || return 0
   # shellcheck disable=SC2086 # one word a package
   if takes_only_free $free; then

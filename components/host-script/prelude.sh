@@ -20,8 +20,9 @@ must_own() {
     refuse "${3:+$3 }exists already and does not belong to $OWNER; it was left unchanged: use another name, or remove it${2:+ ($2)}"
 }
 
-# has_program NAME: also where the login's PATH leaves out the programs for root.
-has_program() { PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/sbin:/snap/bin command -v "$1" >/dev/null; }
+# path_of PROGRAM: also where the login's PATH leaves out the programs for root.
+path_of() { PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/sbin:/snap/bin command -v "$1"; }
+has_program() { path_of "$1" >/dev/null; }
 
 # require_program PROGRAM PACKAGE
 require_program() { command -v "$1" >/dev/null || refuse "the program $1 is missing (package $2)"; }

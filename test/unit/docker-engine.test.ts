@@ -9,6 +9,7 @@ import { fakePrograms } from "./fakes.ts";
 
 const script = (path: string) => readScript(new URL(`../../components/${path}`, import.meta.url));
 const ENGINE = script("docker-engine/engine.sh");
+const SPIES = ["install", "start", "remove"].map((verb) => `${verb}_engine() { echo ${verb}; }`).join("; ");
 
 /** A host whose programs are these; all calls of apt-get are in its log. */
 function host(programs: Readonly<Record<string, string>> = {}) {
@@ -16,12 +17,18 @@ function host(programs: Readonly<Record<string, string>> = {}) {
   const all = { "apt-get": 'echo "$*" >>"$0.log"', id: "echo 0", systemctl: "", ...programs };
   for (const [name, text] of Object.entries(all)) program(name, text);
   const log = join(folder, "apt-get.log");
+  const paths = `ARCHIVE_HOME=${folder}/archive LINKS=${folder}/dockerd UNIT_FILE=${folder}/unit`;
   return {
     state,
+    /** Leaves what an installation has written before its first program. */
+    begin(source: string) {
+      writeFileSync(join(state, "owner"), "dockernet/mine");
+      writeFileSync(join(state, "source"), source);
+    },
     aptCalls: () => (existsSync(log) ? readFileSync(log, "utf8").trim().split("\n") : []),
     run: (verb: string, clusterStore = false) => {
       const variables = assignments({ OWNER: "dockernet/mine", ...engineVariables({ clusterStore }) });
-      return sh(`set -eu\n${variables}\n${ENGINE}\nSTATE=${state} LEDGER=${state}/ledger\n${verb}`);
+      return sh(`set -eu\n${variables}\n${ENGINE}\nSTATE=${state} LEDGER=${state}/ledger ${paths}\n${verb}`);
     },
   };
 }
@@ -65,12 +72,32 @@ describe("a Docker engine that this stack has not installed", () => {
       assert.deepEqual([aptCalls(), existsSync(state)], [[], true]);
     }
   });
+
+  for (const source of ["archive", "package"]) {
+    it(`is left alone if it came after an interrupted installation from the ${source}`, () => {
+      const { run, state, begin } = host({
+        dockerd: "echo Docker version 26.1.5, build x",
+        "dpkg-query": "echo installed",
+      });
+      begin(source);
+      const { status, stdout } = run(`${SPIES}; check; up; down`, true);
+      assert.deepEqual([status, stdout, existsSync(state)], [0, "26.1.5\n", false]);
+    });
+  }
 });
 
 describe("a Docker engine that this stack has installed", () => {
+  it("stays, with its mark, if dpkg cannot be asked", () => {
+    const { run, state, begin } = host({ dockerd: "", "dpkg-query": "exit 2" });
+    begin("package");
+    const { status, stdout } = run(`${SPIES}; down`);
+    assert.deepEqual([status, stdout, existsSync(join(state, "owner"))], [3, "", true]);
+  });
+
   it("stays if it does not say what it holds", () => {
-    const { run, state, aptCalls } = host({ dockerd: "", docker: "exit 1" });
-    writeFileSync(join(state, "owner"), "dockernet/mine");
+    const { run, state, begin, aptCalls } = host({ dockerd: "", docker: "exit 1", "dpkg-query": "echo installed" });
+    begin("package");
+    run('mkdir "$LEDGER"; add_to installed docker.io');
     writeFileSync(join(state, "complete"), "");
     assert.equal(run("remove_engine() { echo removed; }; down").stdout, "");
     assert.deepEqual([aptCalls(), existsSync(join(state, "owner"))], [[], true]);
