@@ -20,7 +20,13 @@ const ownOptions = (access: HostAccess): string[] => [
 const bannerSec = ({ slowness = 1 }: Pick<HostAccess, "slowness">): number => BANNER_SEC * slowness;
 
 /** What a script printed on a host, and its login shell before that, or why the SSH login failed. */
-export type Entered = { readonly printed: string; readonly noise: string } | { readonly refused: Finding };
+export type Entered = { readonly printed: string; readonly noise: string } | Refusal;
+
+export interface Refusal {
+  readonly refused: Finding;
+  /** Nothing answers at the host's own address. */
+  readonly isOff?: boolean;
+}
 
 /** Runs a script on a host, as root where its settings say so, and tells what is in the way as exactly as it can. */
 export async function enter(access: HostAccess, script: string): Promise<Entered> {
@@ -35,7 +41,7 @@ export async function enter(access: HostAccess, script: string): Promise<Entered
     if (error instanceof LoginShellError) return { refused: ended(error) };
     if (error instanceof TimeoutError) return { refused: late(access, timeoutMs) };
     const said = errorTail((error as Error).cause ?? error, 3);
-    return { refused: (await unreached(access, said)) ?? (await refusal(access, said)) };
+    return (await unreached(access, said)) ?? { refused: await refusal(access, said) };
   }
 }
 
@@ -60,18 +66,24 @@ const REJECTED = /Permission denied|Too many authentication failures/i;
  * Why the SSH server of a host shows no banner, and which one it is on the way to it; undefined if ssh has said enough.
  * No other dial follows a rejected key, since OpenSSH 9.8 and newer shut out an address that has failed a few times.
  */
-async function unreached(access: HostAccess, said: string): Promise<Finding | undefined> {
+async function unreached(access: HostAccess, said: string): Promise<Refusal | undefined> {
   const { jump } = access;
   if (!NO_LOGIN.test(said)) return undefined;
-  if (REJECTED.test(said)) return jump && refusal({ ...jump, sudo: false }, said, "jump host ");
+  if (REJECTED.test(said)) return jump && { refused: await refusal({ ...jump, sudo: false }, said, "jump host ") };
   const first = jump ?? access;
   const banner = await readSshBanner(first.address, first.port, jump ? BANNER_SEC : bannerSec(access));
-  if (!isServer(banner)) return noServer(jump ?? access, jump ? "jump host " : "", banner);
+  if (!isServer(banner))
+    return jump ? { refused: noServer(jump, "jump host ", banner) } : hostRefusal(access, "", banner);
   if (!jump) return undefined;
   const there = await readBannerThrough(jump, access);
-  if (!("kind" in there)) return there;
-  return isServer(there) ? undefined : noServer(access, `through jump host ${jump.address}, `, there);
+  if (!("kind" in there)) return { refused: there };
+  return isServer(there) ? undefined : hostRefusal(access, `through jump host ${jump.address}, `, there);
 }
+
+const hostRefusal = (access: HostAccess, label: string, banner: SshBanner): Refusal => ({
+  refused: noServer(access, label, banner),
+  isOff: banner.kind === "silent" || banner.kind === "unreachable",
+});
 
 const isServer = (banner: SshBanner): boolean => banner.kind === "banner" && banner.line.startsWith("SSH-");
 

@@ -1,12 +1,12 @@
 import type { HostAccess } from "../../stacks/checks/schema.ts";
 import { readFacts, shellScript } from "../observe/facts.ts";
 import { type Finding, problem } from "../observe/finding.ts";
-import { enter } from "./access.ts";
+import { enter, type Refusal } from "./access.ts";
 
 const ASK = new URL("../observe/etcd/ask.sh", import.meta.url);
 
 /** A host's part in the etcd cluster: its member has a quorum, has data and no quorum, or has no data; or the login fails. */
-export type Standing = "quorum" | "data" | "empty" | { readonly refused: Finding };
+export type Standing = "quorum" | "data" | "empty" | "unknown" | Refusal;
 
 /** By the name of the member. */
 export type Standings = ReadonlyMap<string, Standing>;
@@ -25,7 +25,7 @@ async function standingOf(name: string, access: HostAccess): Promise<Standing> {
   const entered = await enter(access, script);
   if ("refused" in entered) return entered;
   const said = readFacts(entered.printed).get("standing");
-  return said === "quorum" || said === "empty" ? said : "data";
+  return said === "quorum" || said === "data" || said === "empty" ? said : "unknown";
 }
 
 /** The problem of a cluster without a quorum, from the standings of its hosts; undefined if it has one, or no host can tell. */
@@ -34,7 +34,7 @@ export function judgeQuorum(environment: string, standings: Standings): Finding 
   if (having(standings, "quorum").length > 0 || survivor === undefined) return undefined;
   const reasons = [...standings].flatMap(([name, standing]) => {
     if (typeof standing === "string") return standing === "empty" ? `${name} has no data` : [];
-    return `${name} ${standing.refused.id === "ssh" ? "is off" : "refuses the login"}`;
+    return `${name} ${standing.isOff ? "is off" : "cannot be reached over SSH"}`;
   });
   const continuing = `npx lab recover ${environment} --from ${survivor}`;
   if (reasons.length === 0) return problem("etcd-quorum", "etcd has no quorum", `npm start -- ${environment}`);

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Single questions to etcd from a member's host, with the certificates of the member there if it has any.
 #   ask_member SEC URL   prints the answer; a URL that begins with a slash is that of the host's own member
-#   standing             prints whether the member NAME has a quorum, only data, or is empty
+#   standing             prints whether the member NAME has a quorum, only data, or is empty; nothing if only root could tell
 #   certificates         prints a fact for each certificate that etcd or the engine uses: whose it is, the certificate and the CAs
 #                  that it comes with, in base64
 # shellcheck source=components/etcd-cluster/etcdctl.sh
@@ -24,7 +24,9 @@ ask_member() {
 standing() {
   if ask_member 2 '/v2/keys/?quorum=true' 2>/dev/null | grep -q '"action":"get"'; then
     echo "standing quorum"
-  elif [ "$(id -u)" = 0 ] && [ ! -e "/var/lib/dockernet-etcd-${NAME:?}/data/member" ]; then
+  elif [ -e "/var/lib/dockernet-etcd-${NAME:?}/data/member" ]; then
+    echo "standing data"
+  elif [ "$(id -u)" = 0 ]; then
     echo "standing empty"
   fi
 }
