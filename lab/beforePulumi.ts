@@ -5,7 +5,7 @@ import { prepareFor } from "./state/engineIdentity.ts";
 import { environments, isOtherProject } from "./state/environments.ts";
 import { refuseMoved } from "./state/logins.ts";
 import { refuseDamaged } from "./state/lost.ts";
-import { hasStack, makeStack } from "./state/pulumi.ts";
+import { forgetGoneEngines, hasStack, makeStack } from "./state/pulumi.ts";
 import { adoptLogins } from "./state/recordedLogins.ts";
 import { refuseBrokenSettings } from "./state/settingsFile.ts";
 import { hostsIn, recordedResources } from "./state/stackExport.ts";
@@ -65,6 +65,7 @@ await main(async () => {
   const previews = (refreshes && own.some((each) => PREVIEW.has(each))) || args.includes("--preview-only");
   const uses = previews ? "refresh" : own.find((each) => USE_ENGINE.has(each));
   if (uses !== undefined) await prepareFor(uses, { stack, cwd });
+  if (stack !== undefined && uses !== undefined && !previews) await forgetGoneEngines(stack);
   if (stack !== undefined && (refreshes || own.some((each) => USE_ADDRESSES.has(each)))) {
     refuseMoved(name, hostsIn(await recordedResources({ stack, cwd })));
     if (!previews) await adoptLogins(stack, own.some((each) => DESTROY.has(each)) ? "destroy" : "refresh");

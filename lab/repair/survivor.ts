@@ -6,7 +6,7 @@ import { contextOf } from "../findings/context.ts";
 import { membersOf } from "../findings/host.ts";
 import type { Finding } from "../observe/finding.ts";
 import { hostNamed } from "../observe/sessions.ts";
-import { hostsOfSettings } from "../state/logins.ts";
+import { goneHosts, hostsOfSettings } from "../state/logins.ts";
 import type { Outputs } from "../state/outputs.ts";
 import { pulumi } from "../state/pulumi.ts";
 import { step } from "./step.ts";
@@ -17,7 +17,8 @@ const askMembers = (environment: string, outputs: Outputs) =>
 /** A loss of the quorum that no update repairs: too many members have no data, or are on hosts of the user's that do not answer. */
 export async function quorumForUser(environment: string, outputs: Outputs): Promise<Finding | undefined> {
   const standings = await askMembers(environment, outputs);
-  const silent = hostsOfSettings(environment).filter(({ name }) => typeof standings.get(name) === "object");
+  const own = [...hostsOfSettings(environment).map(({ name }) => name), ...goneHosts(environment)];
+  const silent = own.filter((name) => typeof standings.get(name) === "object");
   const lost = having(standings, "empty").length + silent.length;
   return lost > failureTolerance(standings.size) ? judgeQuorum(environment, standings) : undefined;
 }

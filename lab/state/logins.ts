@@ -6,18 +6,23 @@ import { readSettingsFile } from "./settingsFile.ts";
 
 type Hosts = Readonly<Record<string, HostAccess>>;
 
-/** The user's hosts in the settings. Those with a problem are left out, because the program reports it. */
-export function hostsOfSettings(environment: string): OwnHost[] {
-  const attempt = <T>(read: () => T[]): T[] => {
-    try {
-      return read();
-    } catch {
-      return [];
-    }
-  };
-  const listed = attempt(() => parseHosts(readSettingsFile(environment)?.values.hosts));
-  return listed.filter(({ gone }) => !gone).flatMap((settings) => attempt(() => [ownHost(settings)]));
+/** Settings with a problem are left out, because the program reports it. */
+function ifValid<T>(read: () => T[]): T[] {
+  try {
+    return read();
+  } catch {
+    return [];
+  }
 }
+
+const listedHosts = (environment: string) => ifValid(() => parseHosts(readSettingsFile(environment)?.values.hosts));
+
+/** The user's hosts in the settings, without those that are gone. */
+export const hostsOfSettings = (environment: string): OwnHost[] =>
+  listedHosts(environment).flatMap((settings) => (settings.gone ? [] : ifValid(() => [ownHost(settings)])));
+
+export const goneHosts = (environment: string): string[] =>
+  listedHosts(environment).flatMap(({ name, gone }) => (gone ? name : []));
 
 /** The hosts of the last `up`, with the logins that the settings have now. At another address may be another machine. */
 export function withLogins(environment: string, recorded: Hosts): Hosts {

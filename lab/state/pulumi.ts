@@ -2,8 +2,9 @@ import { keepCopies } from "../../toolchain/copies.ts";
 import { errorTail, run, stream } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
 import { prepareFor } from "./engineIdentity.ts";
+import { goneHosts } from "./logins.ts";
 import { adoptLogins } from "./recordedLogins.ts";
-import { NO_STACK, readExport } from "./stackExport.ts";
+import { isOnEngineOf, NO_STACK, readExport, recordedResources, urnsOf } from "./stackExport.ts";
 
 /**
  * Runs a `pulumi` command that changes an environment, on this terminal; returns its exit code. Refuses to run on an
@@ -15,6 +16,7 @@ export async function pulumi(
   env: NodeJS.ProcessEnv = {},
 ): Promise<number> {
   await prepareFor(args[0] ?? "", { stack: environment });
+  await forgetGoneEngines(environment);
   if (args[0] === "refresh" || args.includes("--refresh")) await adoptLogins(environment, "refresh");
   return pulumiAnywhere(environment, args, env);
 }
@@ -57,6 +59,15 @@ export function pulumiAnywhere(
 /** A line for a resource that is the same, or whose change or refresh has only begun: `~  TYPE NAME refreshing (0s)`. */
 const UNCHANGED =
   /^.{4}\w+:[\w/]+:\w+ \S+ +(\w+ing( original| replacement)?( \([\d.]+m?s\).*)?|refresh \([\d.]+m?s\))? *$/;
+
+/** The Docker provider connects to its engine before it does anything, so no program can delete what was on a host that is gone. */
+export async function forgetGoneEngines(stack: string): Promise<void> {
+  const gone = goneHosts(stack.split("/").at(-1) ?? stack);
+  if (gone.length === 0) return;
+  const resources = await recordedResources({ stack });
+  const lost = resources.filter((resource) => gone.some((host) => isOnEngineOf(host, resource)));
+  if (lost.length > 0) await forget(stack, urnsOf(lost));
+}
 
 /** Deletes resources and their dependents from the state, without looking at the actual objects. */
 export async function forget(environment: string, urns: readonly string[]): Promise<void> {

@@ -135,3 +135,7 @@ export function hostsIn(resources: readonly Resource[]): Readonly<Record<string,
   const stack = resources.find(({ type }) => type === "pulumi:pulumi:Stack");
   return z.record(z.string(), HostAccess).safeParse(stack?.outputs?.hosts).data ?? {};
 }
+
+/** The Docker provider of a host has the host's name. */
+export const isOnEngineOf = (host: string, { provider = "" }: Resource): boolean =>
+  provider.includes(`pulumi:providers:docker::${host}::`);

@@ -1,7 +1,7 @@
 import { hostSessions } from "../observe/sessions.ts";
 import { withLogins } from "./logins.ts";
-import { pulumi } from "./pulumi.ts";
-import { hostsIn, type Resource, recordedResources, urnsOf } from "./stackExport.ts";
+import { forgetGoneEngines, pulumi } from "./pulumi.ts";
+import { hostsIn, isOnEngineOf, type Resource, recordedResources, urnsOf } from "./stackExport.ts";
 
 /**
  * `pulumi up --refresh`; returns the exit code. The refresh finds what the Docker provider has made and is stopped or gone. It comes before
@@ -9,6 +9,7 @@ import { hostsIn, type Resource, recordedResources, urnsOf } from "./stackExport
  * (`--run-program` would refresh each resource at its turn, but the CLI panics if one has an alias.)
  */
 export async function up(environment: string): Promise<number> {
+  await forgetGoneEngines(environment);
   const unreached = await onUnreachedEngines(environment, await recordedResources({ stack: environment }));
   if (unreached.length > 0) {
     const excluded = urnsOf(unreached).flatMap((urn) => ["--exclude", urn]);
@@ -18,12 +19,12 @@ export async function up(environment: string): Promise<number> {
   return pulumi(environment, ["up", "--refresh"]);
 }
 
-/** The resources on engines that do not answer at the address that the state has. Each provider has the name of its host. */
+/** The resources on engines that do not answer at the address that the state has. */
 async function onUnreachedEngines(environment: string, resources: readonly Resource[]): Promise<Resource[]> {
   const hosts = withLogins(environment, hostsIn(resources));
   const sessions = hostSessions(hosts);
   const found = Object.keys(hosts).map(async (name) => {
-    const own = resources.filter(({ provider }) => provider?.includes(`pulumi:providers:docker::${name}::`));
+    const own = resources.filter((resource) => isOnEngineOf(name, resource));
     return own.length > 0 && (await sessions(name).attempt(["docker", "ps", "--quiet"])) === undefined ? own : [];
   });
   return (await Promise.all(found)).flat();

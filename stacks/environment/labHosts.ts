@@ -39,7 +39,13 @@ export interface LabHosts {
 export const labHosts = (config: Config, ground: Ground): LabHosts =>
   config.hosts.length > 0 ? ownLabHosts(config.hosts) : practiceNodes(config, ground);
 
-/** How the lab command gets into a host. */
+/** A host that is gone keeps its scripts, which then do nothing and can be deleted without it. It has no containers or checks. */
+export const isAlive = ({ ssh }: LabHost): boolean => !ssh.gone;
+
+/** How the lab command gets into the hosts. */
+export const accessToAll = (hosts: readonly LabHost[]): Record<string, pulumi.Output<HostAccess>> =>
+  Object.fromEntries(hosts.map((host) => [host.name, accessTo(host)]));
+
 export const accessTo = ({ ssh: host }: LabHost): pulumi.Output<HostAccess> =>
   pulumi
     .all([

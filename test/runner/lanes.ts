@@ -17,6 +17,7 @@ const LONG = [
   "overlay-repair",
   "without-docker",
   "fresh",
+  "gone",
   "swarm",
   "swarm-managers",
   "etcd",

@@ -2,7 +2,7 @@ import { EtcdCluster } from "../../../components/etcd-cluster/EtcdCluster.ts";
 import { ownerOf } from "../../../components/lib/identity.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
 import type { Lab } from "../../environment/lab.ts";
-import { accessTo } from "../../environment/labHosts.ts";
+import { accessToAll, isAlive } from "../../environment/labHosts.ts";
 import type { Shared } from "../../environment/shared.ts";
 import { etcdClusterParts } from "../../topology/ofComponents.ts";
 import type { LabSettings } from "../index.ts";
@@ -14,7 +14,7 @@ export function buildEtcd(lab: Lab, settings: LabSettings["etcd"], shared: Share
   lab.record(...etcdClusterParts(members));
   return {
     urls: {},
-    hosts: Object.fromEntries(shared.hosts().map((host) => [host.name, accessTo(host)])),
+    hosts: accessToAll(shared.hosts().filter(isAlive)),
     checks: etcdChecks(members),
     quorum: etcd.quorum,
   };
@@ -41,5 +41,5 @@ export function clusterOf(lab: Lab, settings: LabSettings["etcd"], shared: Share
     },
     { parent: lab },
   );
-  return { etcd, members };
+  return { etcd, members: members.filter(({ host }) => !host.gone) };
 }

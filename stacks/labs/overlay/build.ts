@@ -7,7 +7,7 @@ import { OverlayNetwork } from "../../../components/overlay-network/OverlayNetwo
 import { DEMO, OUTSIDER, overlayContainer } from "../../checks/overlay.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
 import { ENGINE, type Lab, TINY } from "../../environment/lab.ts";
-import { accessTo, containerHost } from "../../environment/labHosts.ts";
+import { accessToAll, containerHost, isAlive } from "../../environment/labHosts.ts";
 import type { Shared } from "../../environment/shared.ts";
 import { etcdClusterParts, overlayNetworkParts } from "../../topology/ofComponents.ts";
 import { clusterOf } from "../etcd/build.ts";
@@ -47,9 +47,10 @@ export function buildOverlay(lab: Lab, settings: LabSettings["overlay"], shared:
   // The containers: test12 on the first host, test13 on the second, and so on.
   const places = hosts.map((host) => {
     const tiny = new ImageCopy(`tiny-${host.name}`, { image: shared.image("tiny"), host: host.ssh }, inLab);
-    return containerHost(lab, host, tiny.imageId, demo.networkName);
+    return isAlive(host) ? containerHost(lab, host, tiny.imageId, demo.networkName) : undefined;
   });
-  const containers = places.map((place, index) => {
+  const containers = places.flatMap((place, index) => {
+    if (!place) return [];
     const name = overlayContainer(index);
     // Fixed, because engines keep sending an address's packets to a lost host. From the end, because they hand out the first free one.
     const address = lastHostAddress(subnet, index + 1);
@@ -57,12 +58,14 @@ export function buildOverlay(lab: Lab, settings: LabSettings["overlay"], shared:
     return { container: name, on: place.on };
   });
   // One that is not on the network, and must not reach them.
-  lab.container(OUTSIDER, { ...TINY, network: ENGINE.bridge }, places[0]);
+  const first = places.find((place) => place !== undefined);
+  if (first) lab.container(OUTSIDER, { ...TINY, network: ENGINE.bridge }, first);
 
-  lab.record(...etcdClusterParts(members), ...overlayNetworkParts(DEMO, subnet, hosts));
+  const alive = hosts.filter(isAlive);
+  lab.record(...etcdClusterParts(members), ...overlayNetworkParts(DEMO, subnet, alive));
   return {
     urls: {},
-    hosts: Object.fromEntries(hosts.map((host) => [host.name, accessTo(host)])),
+    hosts: accessToAll(alive),
     checks: overlayChecks(members, containers, OUTSIDER),
     quorum: etcd.quorum,
   };

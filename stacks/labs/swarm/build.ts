@@ -11,7 +11,7 @@ import { SwarmService } from "../../../components/swarm-service/SwarmService.ts"
 import { DEMO, OUTSIDER, overlayContainer } from "../../checks/overlay.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
 import { type ContainerHost, ENGINE, type Lab, type Network, TINY } from "../../environment/lab.ts";
-import { accessTo, containerHost, type LabHost } from "../../environment/labHosts.ts";
+import { accessToAll, containerHost, isAlive, type LabHost } from "../../environment/labHosts.ts";
 import type { Shared } from "../../environment/shared.ts";
 import { EVERY_ADDRESS } from "../../settings/fields.ts";
 import { isSwarmPublished } from "../../settings/publicAddresses.ts";
@@ -37,21 +37,23 @@ export function buildSwarm(lab: Lab, settings: Settings, shared: Shared): LabOut
 
   const { clusterId } = swarmOf(lab, settings, shared, hosts);
   const network = networkIn(lab, settings, hosts, clusterId);
-  const engines = hosts.map((host) => containerHost(lab, host, host.tiny.imageId, network.networkName));
-  const containers = engines.map((engine, index) => {
+  const engines = hosts.map((host) =>
+    isAlive(host) ? containerHost(lab, host, host.tiny.imageId, network.networkName) : undefined,
+  );
+  const containers = engines.flatMap((engine, index) => {
+    if (!engine) return [];
     const name = overlayContainer(index);
     lab.container(name, { ...TINY, hostname: name, network }, engine);
     return { container: name, on: engine.on };
   });
-  lab.container(OUTSIDER, { ...TINY, network: ENGINE.bridge }, engines[0]);
-  for (const engine of settings.services ? engines.slice(0, 1) : []) {
-    hitCounter(lab, settings, shared, { hosts, first, engine, clusterId, network, isPublished });
-  }
+  const [engine] = engines;
+  if (engine) lab.container(OUTSIDER, { ...TINY, network: ENGINE.bridge }, engine);
+  if (settings.services) hitCounter(lab, settings, shared, { hosts, first, engine, clusterId, network, isPublished });
 
   lab.record(...overlayNetworkParts(DEMO, settings.network, hosts));
   return {
     urls: settings.services && isPublished ? { counter: `http://${first.address}:${settings.port}/` } : {},
-    hosts: Object.fromEntries(hosts.map((host) => [host.name, accessTo(host)])),
+    hosts: accessToAll(hosts),
     checks: swarmChecks(settings, hosts, containers, OUTSIDER, isPublished),
   };
 }
@@ -104,11 +106,11 @@ function networkIn(
   return { name: DEMO, networkName, beside: GWBRIDGE };
 }
 
-/** What the services of the hit counter stand on; `engine` is that of the host of redis. */
+/** What the services of the hit counter stand on; `engine` is that of the host of redis, unless that is gone. */
 interface Place {
   readonly hosts: readonly SuppliedHost[];
   readonly first: SuppliedHost;
-  readonly engine: ContainerHost;
+  readonly engine: ContainerHost | undefined;
   readonly clusterId: SwarmCluster["clusterId"];
   readonly network: Network;
   readonly isPublished: boolean;
@@ -125,11 +127,13 @@ function hitCounter(lab: Lab, { port, environment }: Settings, shared: Shared, p
     Object.entries(environment).map(([name, value]) => [name, shared.secret ? pulumi.secret(value) : value]),
   );
   const common = { manager: first.ssh, clusterId, networks: [network.networkName], labels: lab.labels };
-  const hits = new docker.Volume(
-    HITS,
-    { name: HITS, labels: labelList(lab.labels) },
-    { parent: lab, deleteBeforeReplace: true, ...engine.options },
-  );
+  const hits =
+    engine &&
+    new docker.Volume(
+      HITS,
+      { name: HITS, labels: labelList(lab.labels) },
+      { parent: lab, deleteBeforeReplace: true, ...engine.options },
+    );
   const store = new SwarmService(
     SERVICES.redis,
     {
@@ -141,7 +145,7 @@ function hitCounter(lab: Lab, { port, environment }: Settings, shared: Shared, p
       command: [...REDIS.command],
       healthcheck: REDIS.healthcheck,
       capabilities: [...REDIS.capabilities],
-      volume: { name: hits.name, path: REDIS.data },
+      volume: { name: hits?.name ?? HITS, path: REDIS.data },
     },
     { parent: lab },
   );
@@ -160,7 +164,7 @@ function hitCounter(lab: Lab, { port, environment }: Settings, shared: Shared, p
     { parent: lab, dependsOn: [store, ...webs] },
   );
   const networks = [network.name, GWBRIDGE];
-  lab.record(containerPart({ name: SERVICES.redis, image: "redis", networks, listens: REDIS.port, on: engine.on }));
+  lab.record(containerPart({ name: SERVICES.redis, image: "redis", networks, listens: REDIS.port, on: first.name }));
   for (const { name: on } of hosts) {
     lab.record(
       containerPart({ name: SERVICES.web, image: "web", networks, listens: WEB.port, on }),
