@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
+import { isGone } from "../host-script/host.ts";
 import { checked } from "../lib/checked.ts";
 import { childOptions, componentOptions } from "../lib/childOptions.ts";
 import {
@@ -318,7 +319,6 @@ function survivorProblem(name: string, members: readonly EtcdClusterMember[]): s
 /** Time to remove members one after the other, in seconds. */
 const REMOVALS_SEC = 240;
 
-const isGone = (host: Host): boolean => host.kind === "ssh" && host.gone === true;
 const machineOf = (host?: Host) => (host?.kind === "ssh" ? host.resource : undefined);
 
 const placeOf = (

@@ -10,6 +10,7 @@ import { loginProblem } from "../lib/sshOptions.ts";
 import { valueIfKnown } from "../lib/valueIfKnown.ts";
 import { assess, hasProbe, isDrift, reportAssessment } from "./drift.ts";
 import type { Host, JumpHost, PinnedConnection, SshHost } from "./host.ts";
+import { isGone } from "./host.ts";
 import { foreseenOutput, keptTriggers, lastRunOf } from "./lastRun.ts";
 import { assignments, readScript, withVerbs } from "./scriptText.ts";
 
@@ -147,7 +148,7 @@ export class HostScript {
     opts = withAfter(opts, args.after);
     const { host = LOCAL, script, variables = {}, identity = [], determinedBy, timeoutSec = 300 } = args;
     const resourceName = host.kind === "ssh" && host.name !== undefined ? `${name}@${host.name}` : name;
-    const isIdle = args.once === true || (host.kind === "ssh" && host.gone === true);
+    const isIdle = args.once === true || isGone(host);
 
     const text = readScript(script);
     const hostId: NonNullable<HostScriptArgs["variables"]> =
@@ -162,7 +163,7 @@ export class HostScript {
     const subject = args.reaches ?? (host.kind === "ssh" ? host : undefined);
     const hasExisted = valueIfKnown(args.hasExisted).then(Boolean);
     const assessed = lastRun.then((last) => assess({ host, subject, last, stdin, isProbed, hasExisted }));
-    this.repairs = assessed.then(({ repairs }) => repairs);
+    this.repairs = assessed.then(({ repairs }) => (isGone(host) ? 0 : repairs));
 
     // sudo comes first: timeout could not kill root's processes as another user.
     const root = host.kind === "ssh" && host.sudo ? "sudo -n " : "";

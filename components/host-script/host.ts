@@ -101,3 +101,5 @@ export type PinnedConnection = Omit<types.input.remote.ConnectionArgs, "proxy"> 
   /** Its ed25519 host key, as printed by `ssh-keyscan -t ed25519` without the host: `ssh-ed25519 AAAA…`. */
   readonly hostKey: pulumi.Input<string>;
 };
+
+export const isGone = (host: Host): boolean => host.kind === "ssh" && host.gone === true;

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
+import { isGone } from "../host-script/host.ts";
 import { checked } from "../lib/checked.ts";
 import { childOptions, componentOptions } from "../lib/childOptions.ts";
 import { networkNameProblem } from "../lib/dockerNames.ts";
@@ -114,9 +115,11 @@ export class OverlayNetwork extends pulumi.ComponentResource {
     const addresses = pulumi
       .all(args.engines.map(({ address = "" }) => address))
       .apply((all) => (all.includes("") ? [] : all));
+    // The endpoints of any other address are released.
+    const isAlive = args.engines.map(({ host }) => !isGone(host));
     const endpoints = (index: number) => ({
       ADDRESS: addresses.apply((all) => all[index] ?? ""),
-      ADDRESSES: addresses.apply((all) => all.join(" ")),
+      ADDRESSES: addresses.apply((all) => all.filter((_, each) => isAlive[each]).join(" ")),
     });
     const joined = others.map(({ host, store }) => ({ host, joined: store }));
     const network = new HostScript(
