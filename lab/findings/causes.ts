@@ -8,7 +8,7 @@ import { distinct, type Finding } from "../observe/finding.ts";
 import { observe } from "../observe/observe.ts";
 import { type Context, environmentHost, namesOf } from "./context.ts";
 import { foreignInterfaces } from "./foreign.ts";
-import { gossipFaults, memberFaults, storedFaults } from "./host.ts";
+import { gossipFaults, memberFaults, storedFaults, withoutWaitingEngines } from "./host.ts";
 import { type Named, objectFaults } from "./object.ts";
 import { firewallFaults, hostPortFaults, listenerFaults, type Traffic } from "./packet.ts";
 import { portFaults } from "./port.ts";
@@ -27,7 +27,7 @@ export async function causesOf(context: Context, check: Check): Promise<Finding[
   ]);
   // What could not be seen on a host that answers is no cause either.
   const isSymptom = ({ id, level }: Finding) => level === "warning" || id === "unseen";
-  const faults = found.flat().sort((a, b) => Number(isSymptom(a)) - Number(isSymptom(b)));
+  const faults = withoutWaitingEngines(found.flat()).sort((a, b) => Number(isSymptom(a)) - Number(isSymptom(b)));
   if (faults.some((each) => !isSymptom(each))) return distinct(faults);
   const hosts = [...new Set(participants.map(({ on }) => environmentHost(context, on)))];
   const unfit = (await Promise.all(hosts.map(({ session }) => unfitOn(session, settingsThatSpoil(check.lab))))).flat();

@@ -35,6 +35,12 @@ export async function hostFaults(host: EnvironmentHost): Promise<Finding[]> {
   }
 }
 
+/** An engine that runs cannot list its networks while its cluster store is down. That is a consequence, not a second cause. */
+export function withoutWaitingEngines(findings: readonly Finding[]): Finding[] {
+  const isStoreDown = findings.some(({ id, level }) => id.startsWith("etcd-") && level === "problem");
+  return findings.filter(({ id, fix }) => !(isStoreDown && id === "engine" && fix === undefined));
+}
+
 /** What keeps engines of an environment from reaching each other, though each answers. */
 export async function gossipFaults(hosts: readonly EnvironmentHost[]): Promise<Finding[]> {
   const engines = await enginesOf(hosts.filter(({ on }) => on !== undefined));
