@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { createServer, type Server } from "node:net";
-import { join } from "node:path";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { run } from "../../toolchain/run.ts";
 import { refused } from "../support/badSettings.ts";
+import { NPX_PULUMI } from "../support/environment/begin.ts";
 import { type Environment, failures, makeEnvironment, unchanged } from "../support/environment/environment.ts";
 
 interface Resource {
@@ -13,8 +13,6 @@ interface Resource {
   readonly inputs: { readonly networksAdvanced: readonly { readonly name: string }[] };
 }
 
-/** The project's own `pulumi` command. */
-const PULUMI = join(PROJECT, "toolchain", "commands", "pulumi.sh");
 const UNCHANGED = /^(same|refresh)$/;
 
 describe("an environment with the ports and counter labs", function () {
@@ -105,7 +103,7 @@ describe("an environment with the ports and counter labs", function () {
     const redis = await run("docker", ["inspect", "--format", "{{.Id}}", named("redis")]);
     await run("docker", ["stop", "--time", "1", ...["redis", "flask-redis", "web", "web-unpublished"].map(named)]);
     await run("docker", ["network", "rm", named("counter-net"), named("ports-net")]);
-    await run("sh", [PULUMI, "up", "--yes", "--refresh", "--stack", lab.name], { cwd: PROJECT, env: lab.env });
+    await run("sh", [NPX_PULUMI, "up", "--yes", "--refresh", "--stack", lab.name], { cwd: PROJECT, env: lab.env });
     assert.deepEqual(failures(await lab.verify()), []);
     assert.ok((await visits()) > before);
     assert.equal(await run("docker", ["inspect", "--format", "{{.Id}}", named("redis")]), redis);

@@ -4,18 +4,16 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import fc from "fast-check";
-import { processes } from "../../../lab/observe/processes.ts";
+import { end, processes } from "../../../lab/observe/processes.ts";
 import { isMade, parseExport, urnsOf } from "../../../lab/state/stackExport.ts";
-import { PROJECT } from "../../../toolchain/environment.ts";
 import { attempt, run } from "../../../toolchain/run.ts";
 import { eventually } from "../../support/assertions.ts";
-import { begin, beginPulumi } from "../../support/environment/begin.ts";
+import { begin, beginPulumi, NPX_PULUMI } from "../../support/environment/begin.ts";
 import type { Environment } from "../../support/environment/environment.ts";
 import { type Fault, survives } from "../../support/environment/survives.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
 const CONTAINER = /docker:index\/container:Container::/;
-const NPX_PULUMI = join(PROJECT, "toolchain", "commands", "pulumi.sh");
 const SMALL_DISK = new URL("small-disk.sh", import.meta.url).pathname;
 
 const backendOf = (lab: Environment) => fileURLToPath(lab.env.PULUMI_BACKEND_URL ?? "");
@@ -38,6 +36,13 @@ const signals = (...names: readonly NodeJS.Signals[]) =>
       await setTimeout(400);
     }
   });
+
+/** An `up` that fails at once. The CLI may then exit before it has stopped its language host, which `lab recover` would report. */
+async function refusedUp(lab: Environment) {
+  const up = beginPulumi(lab, "up");
+  assert.notEqual(await up.ended, 0);
+  await end(processes().filter(({ session }) => session === up.pid));
+}
 
 /** An engine that answers pings, and fails all other requests. */
 async function failingEngine(socket: string) {
@@ -157,10 +162,10 @@ survives("an environment whose runs are interrupted", { settings: { labs: ["name
       await lab.stack.destroy();
       const first = beginPulumi(lab, "up");
       await first.began("creating", CONTAINER);
-      assert.notEqual(await beginPulumi(lab, "up").ended, 0);
+      await refusedUp(lab);
       assert.equal(await first.ended, 0);
       const env = { ...lab.env, PULUMI_CONFIG_PASSPHRASE: "another one" };
-      assert.notEqual(await beginPulumi({ ...lab, env }, "up").ended, 0);
+      await refusedUp({ ...lab, env });
     },
   },
   {

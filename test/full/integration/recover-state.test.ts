@@ -3,20 +3,20 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { delimiter, join } from "node:path";
+import { setTimeout } from "node:timers/promises";
 import { DEFAULT_ENGINE } from "../../../components/lib/dockerNames.ts";
 import { labelled } from "../../../lab/observe/labels.ts";
 import { orphans, processes } from "../../../lab/observe/processes.ts";
 import { here } from "../../../lab/observe/sessions.ts";
+import { lookAtState } from "../../../lab/state/copies.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { backendFolder, locksFolder, stacksFolder } from "../../../toolchain/fileBackend.ts";
 import { run, which } from "../../../toolchain/run.ts";
 import { eventually } from "../../support/assertions.ts";
+import { NPX_PULUMI } from "../../support/environment/begin.ts";
 import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
 import { labCommand, type Outcome } from "../../support/environment/labCommand.ts";
 import { scratchFolder } from "../../support/workshop.ts";
-
-/** The project's own `pulumi` command. */
-const PULUMI = join(PROJECT, "toolchain", "commands", "pulumi.sh");
 
 describe("lab recover: a dead run, and a lost state", function () {
   this.timeout(400_000);
@@ -102,10 +102,20 @@ describe("lab recover: a dead run, and a lost state", function () {
       env,
     });
     up.stdout.resume();
-    await until("a creation is in the state", () => readFileSync(state, "utf8").includes('"type":"creating"'));
-    process.kill(
-      JSON.parse(readFileSync(join(locksFolder(backend, lab.name), locks()[0] ?? ""), "utf8")).pid,
-      "SIGKILL",
+    const isCreating = () => readFileSync(state, "utf8").includes('"type":"creating"');
+    await until("a creation is in the state", isCreating);
+    const { pid } = JSON.parse(readFileSync(join(locksFolder(backend, lab.name), locks()[0] ?? ""), "utf8"));
+    // A kill in the middle of a write damages the state, which other tests cover.
+    await eventually(
+      async () => {
+        process.kill(pid, "SIGSTOP");
+        await setTimeout(200);
+        const isBetweenWrites = lookAtState(backend, lab.name).kind === "good" && isCreating();
+        process.kill(pid, isBetweenWrites ? "SIGKILL" : "SIGCONT");
+        assert.ok(isBetweenWrites);
+      },
+      60_000,
+      10,
     );
     await until("orphans are found", () => orphans(processes(), owner()).length > 0);
 
@@ -131,7 +141,7 @@ describe("lab recover: a dead run, and a lost state", function () {
     assert.equal(verified.code, 2);
     assert.match(verified.stderr, /truncated .*700 .*npx lab recover/);
     for (const command of ["preview", "cancel"]) {
-      const pulumi = run("sh", [PULUMI, command, "--stack", lab.name], { cwd: PROJECT, env: lab.env });
+      const pulumi = run("sh", [NPX_PULUMI, command, "--stack", lab.name], { cwd: PROJECT, env: lab.env });
       await assert.rejects(pulumi, /truncated .*700 .*npx lab recover/);
     }
 
@@ -187,7 +197,7 @@ describe("lab recover: a dead run, and a lost state", function () {
       const before = readFileSync(state);
       enter();
       for (const args of [["up", "--refresh"], ["refresh"], ["destroy"]]) {
-        await assert.rejects(run("sh", [PULUMI, ...args, "--yes", "-s", lab.name], { env: lab.env }), refusal);
+        await assert.rejects(run("sh", [NPX_PULUMI, ...args, "--yes", "-s", lab.name], { env: lab.env }), refusal);
       }
       for (const args of [["verify"], ["inspect"], ["recover", "--yes"]]) {
         const { code, stderr } = await labCommand(lab, args[0] ?? "", ...args.slice(1));

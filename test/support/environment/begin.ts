@@ -2,13 +2,17 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { stateFile } from "../../../toolchain/fileBackend.ts";
 import type { Environment } from "./environment.ts";
 
-/** A command that runs in a process group of its own. */
+/** What `npx pulumi` runs. */
+export const NPX_PULUMI = join(PROJECT, "toolchain", "commands", "pulumi.sh");
+
+/** A command that runs in a session of its own. */
 export interface Running {
   readonly pid: number;
   /** Waits until the state says that it has begun, or finished, an operation on a resource whose URN matches. */
