@@ -30,6 +30,8 @@ function words(text: string): ReadonlySet<string> {
   return new Set(text.split(" "));
 }
 
+const isSet = (flag: unknown): boolean => flag === true || flag === "true" || flag === "1";
+
 /** Checks before a `pulumi` command with these arguments; run by toolchain/commands/pulumi.sh. */
 await main(async () => {
   const args = process.argv.slice(2);
@@ -40,6 +42,7 @@ await main(async () => {
       stack: { type: "string", short: "s" },
       cwd: { type: "string", short: "C" },
       refresh: { type: "boolean", short: "r" },
+      yes: { type: "boolean", short: "y" },
     },
     strict: false,
   });
@@ -61,11 +64,12 @@ await main(async () => {
   }
   if (given(CHANGE_STATE)) keepCopies();
   if (stack !== undefined && own.some((each) => READ_STATE.has(each))) refuseDamaged(stack);
-  const refreshes = values.refresh === true || values.refresh === "true";
+  const refreshes = isSet(values.refresh);
   const previews = (refreshes && own.some((each) => PREVIEW.has(each))) || args.includes("--preview-only");
   const uses = previews ? "refresh" : own.find((each) => USE_ENGINE.has(each));
   if (uses !== undefined) await prepareFor(uses, { stack, cwd });
-  if (stack !== undefined && uses !== undefined && !previews) await forgetGoneEngines(stack);
+  const isConfirmed = isSet(values.yes) || isSet(process.env.PULUMI_SKIP_CONFIRMATIONS);
+  if (stack !== undefined && uses !== undefined && !previews) await forgetGoneEngines(stack, { isConfirmed });
   if (stack !== undefined && (refreshes || own.some((each) => USE_ADDRESSES.has(each)))) {
     refuseMoved(name, hostsIn(await recordedResources({ stack, cwd })));
     if (!previews) await adoptLogins(stack, own.some((each) => DESTROY.has(each)) ? "destroy" : "refresh");

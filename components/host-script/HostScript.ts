@@ -148,7 +148,7 @@ export class HostScript {
     opts = withAfter(opts, args.after);
     const { host = LOCAL, script, variables = {}, identity = [], determinedBy, timeoutSec = 300 } = args;
     const resourceName = host.kind === "ssh" && host.name !== undefined ? `${name}@${host.name}` : name;
-    const isIdle = args.once === true || isGone(host);
+    const isIdle = args.once === true || isGone(args.reaches ?? host);
 
     const text = readScript(script);
     const hostId: NonNullable<HostScriptArgs["variables"]> =
@@ -159,7 +159,7 @@ export class HostScript {
     const stdin = pulumi.interpolate`${pulumi.all({ ...variables, ...own }).apply(assignments)}\n${withVerbs(text)}`;
 
     const lastRun = lastRunOf(resourceName, host, opts?.parent);
-    const isProbed = !isIdle && !args.reaches?.gone && hasProbe(text);
+    const isProbed = !isIdle && hasProbe(text);
     const subject = args.reaches ?? (host.kind === "ssh" ? host : undefined);
     const hasExisted = valueIfKnown(args.hasExisted).then(Boolean);
     const assessed = lastRun.then((last) => assess({ host, subject, last, stdin, isProbed, hasExisted }));

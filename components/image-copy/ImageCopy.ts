@@ -40,7 +40,6 @@ export class ImageCopy extends pulumi.ComponentResource {
       {
         host: { kind: "local" },
         reaches: args.host,
-        once: args.host.gone === true,
         script: new URL("send.sh", import.meta.url),
         variables: {
           IMAGE: image,

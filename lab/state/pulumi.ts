@@ -16,7 +16,7 @@ export async function pulumi(
   env: NodeJS.ProcessEnv = {},
 ): Promise<number> {
   await prepareFor(args[0] ?? "", { stack: environment });
-  await forgetGoneEngines(environment);
+  await forgetGoneEngines(environment, { isConfirmed: true });
   if (args[0] === "refresh" || args.includes("--refresh")) await adoptLogins(environment, "refresh");
   return pulumiAnywhere(environment, args, env);
 }
@@ -61,12 +61,17 @@ const UNCHANGED =
   /^.{4}\w+:[\w/]+:\w+ \S+ +(\w+ing( original| replacement)?( \([\d.]+m?s\).*)?|refresh \([\d.]+m?s\))? *$/;
 
 /** The Docker provider connects to its engine before it does anything, so no program can delete what was on a host that is gone. */
-export async function forgetGoneEngines(stack: string): Promise<void> {
+export async function forgetGoneEngines(stack: string, { isConfirmed }: { isConfirmed: boolean }): Promise<void> {
   const gone = goneHosts(stack.split("/").at(-1) ?? stack);
   if (gone.length === 0) return;
   const resources = await recordedResources({ stack });
   const lost = resources.filter((resource) => gone.some((host) => isOnEngineOf(host, resource)));
-  if (lost.length > 0) await forget(stack, urnsOf(lost));
+  if (lost.length === 0) return;
+  const what = `the Docker resources on ${gone.join(" and ")} (gone: true)`;
+  // Pulumi asks only later, and a "no" would not undo this.
+  if (!isConfirmed) throw new LabError(`${what} must first be removed from the state; add --yes to confirm that`);
+  await forget(stack, urnsOf(lost));
+  console.error(`Removed ${what} from the state.`);
 }
 
 /** Deletes resources and their dependents from the state, without looking at the actual objects. */

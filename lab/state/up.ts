@@ -1,6 +1,6 @@
 import { hostSessions } from "../observe/sessions.ts";
-import { withLogins } from "./logins.ts";
-import { forgetGoneEngines, pulumi } from "./pulumi.ts";
+import { goneHosts, withLogins } from "./logins.ts";
+import { pulumi } from "./pulumi.ts";
 import { hostsIn, isOnEngineOf, type Resource, recordedResources, urnsOf } from "./stackExport.ts";
 
 /**
@@ -9,7 +9,6 @@ import { hostsIn, isOnEngineOf, type Resource, recordedResources, urnsOf } from 
  * (`--run-program` would refresh each resource at its turn, but the CLI panics if one has an alias.)
  */
 export async function up(environment: string): Promise<number> {
-  await forgetGoneEngines(environment);
   const unreached = await onUnreachedEngines(environment, await recordedResources({ stack: environment }));
   if (unreached.length > 0) {
     const excluded = urnsOf(unreached).flatMap((urn) => ["--exclude", urn]);
@@ -23,7 +22,9 @@ export async function up(environment: string): Promise<number> {
 async function onUnreachedEngines(environment: string, resources: readonly Resource[]): Promise<Resource[]> {
   const hosts = withLogins(environment, hostsIn(resources));
   const sessions = hostSessions(hosts);
-  const found = Object.keys(hosts).map(async (name) => {
+  const gone = goneHosts(environment);
+  const names = Object.keys(hosts).filter((name) => !gone.includes(name));
+  const found = names.map(async (name) => {
     const own = resources.filter((resource) => isOnEngineOf(name, resource));
     return own.length > 0 && (await sessions(name).attempt(["docker", "ps", "--quiet"])) === undefined ? own : [];
   });

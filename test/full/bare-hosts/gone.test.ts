@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { backupsFolder } from "../../../lab/etcd/backupFile.ts";
+import { begin, NPX_PULUMI } from "../../support/environment/begin.ts";
 import { unchanged } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
 import { etcdctl, freshPair } from "../../support/hosts/freshPair.ts";
@@ -25,6 +26,11 @@ for (const [lost, kept] of [
         labs: ["overlay"],
         hosts: hosts().settings.map((host) => ({ ...host, gone: host.name === lost })),
       });
+
+      const recorded = async () => (await lab().stack.exportStack()).deployment.resources.length;
+      const before = await recorded();
+      assert.notEqual(await begin(lab(), NPX_PULUMI, "up", "--stack", lab().name).ended, 0);
+      assert.equal(await recorded(), before, "an update that nobody confirmed has changed the state");
 
       assert.match((await labCommand(lab(), "recover", "--yes")).stdout, new RegExp(`--from ${kept}`));
       const { code, stdout, stderr } = await labCommand(lab(), "recover", "--from", kept, "--yes");
