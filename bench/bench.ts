@@ -9,6 +9,7 @@ import { SetupError } from "../toolchain/step.ts";
 import { type Run, report } from "./compare.ts";
 import { containers } from "./containers.ts";
 import { backup, members } from "./etcd.ts";
+import { explain } from "./explain.ts";
 import { goals } from "./goals.ts";
 import { outages } from "./outages.ts";
 import { overlay } from "./overlay.ts";
@@ -25,6 +26,7 @@ const BENCHMARKS: Readonly<Record<string, (run: Run) => Promise<string>>> = {
   overlay: async (run) => report("The overlay lab", await overlay(run)),
   traces: async (run) => report("Stack traces in the program", await traces(run)),
   probes: async (run) => report("Probes for drift", await probes(run)),
+  explain: async (run) => report("One answer", await explain(run)),
   swarm,
   outages,
   etcd: async (run) =>

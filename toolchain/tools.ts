@@ -10,6 +10,7 @@ const PACKAGE_OF = {
   mmdebstrap: "mmdebstrap",
   chromium: "chromium",
   tcpdump: "tcpdump",
+  nft: "nftables",
   curl: "curl",
   shellcheck: "shellcheck",
   shfmt: "shfmt",

@@ -1,6 +1,7 @@
 import { withoutPrefix } from "../../components/lib/cidr.ts";
 import { PORTS } from "../../components/lib/ports.ts";
-import { hostOf } from "../../stacks/topology/nodeId.ts";
+import { hostOf, parseNodeId } from "../../stacks/topology/nodeId.ts";
+import { HERE } from "../../stacks/topology/parts.ts";
 import type { TopologyNode } from "../../stacks/topology/topology.ts";
 import { networkOf, running } from "../checks/from.ts";
 import { LabError } from "../cli/errors.ts";
@@ -9,7 +10,9 @@ import { type Interface, interfacesOf } from "../observe/interfaces.ts";
 import { needsRoot, netnsExec, netnsExecOfContainer, netnsExecOfProcess } from "../observe/netnsExec.ts";
 import { hasAddress } from "../observe/observe.ts";
 import { netnsExecOfOverlay } from "../observe/overlayFacts.ts";
-import { adjacencyOf, type Hop } from "../topology/adjacency.ts";
+import { atlasOf } from "../trace/atlas.ts";
+import { objectOf } from "../trace/objects.ts";
+import type { Path } from "../trace/path.ts";
 import type { Place, Way } from "./journeys.ts";
 
 /** A place, and how tcpdump gets there. */
@@ -20,6 +23,8 @@ export interface Tap extends Place {
   readonly interface: Interface;
   /** What concerns its object there, as in pcap-filter(7). */
   readonly filter?: string | undefined;
+  /** Reads only headers, and leaves the interface's mode alone. */
+  readonly isBrief?: boolean;
 }
 
 export const TUNNEL = `udp port ${PORTS.vxlan}`;
@@ -30,45 +35,48 @@ export async function tapsAt(context: Context, node: TopologyNode): Promise<Way<
   if (!isOutside(node)) return { places: await tapsOf(context, node) };
   // The outside is seen at this host's end of its cable.
   const link = topology.links.find(({ kind, to }) => kind === "veth" && to === node.id);
-  const near = link ? await tapsOf(context, adjacencyOf(topology).node(link.from)) : [];
+  const near = await tapsOf(context, HERE);
   return { places: near.filter((tap) => tap.interface.name === link?.facts.fromInterface) };
 }
 
-/** The interfaces that packets pass on these hops, on their way to the address `target`. */
-export async function tapsAlong(context: Context, hops: readonly Hop[], target: string | undefined): Promise<Way<Tap>> {
-  const found = await Promise.all(
-    hops.flatMap((hop) => [tapsOfEnd(context, hop, hop.from), tapsOfEnd(context, hop, hop.to)]),
-  );
-  const places = [...new Map(found.flat().map((tap) => [`${tap.node} ${tap.name}`, tap])).values()];
-  const own = places.flatMap((tap) => tap.interface.addresses.map(withoutPrefix));
-  return { places, addresses: target === undefined ? own : [...own, target] };
+/** The interfaces of a path at which a packet looks different, or enters another object: not both ends of each veth pair. */
+export async function tapsAlong(context: Context, { hops, flow }: Path): Promise<Way<Tap>> {
+  const { nodes } = context.outputs.topology;
+  const shown = hops.filter(({ netns, device, isTunnelled, direction }) => {
+    if (netns.kind === "network") return device.kind === "vxlan";
+    return device.master === undefined && !(isTunnelled && direction === "across");
+  });
+  const taps = shown.map(async (hop): Promise<Tap[]> => {
+    const { netns, device, isTunnelled } = hop;
+    const node = await objectOf(atlasOf(context), hop, hops);
+    if (device.state === "down" || nodes.some((each) => each.id === node && isOutside(each))) return [];
+    const { kind, name, on } = parseNodeId(node);
+    const label = kind === "network" && on !== undefined ? `${name}@${on}` : name || netns.name;
+    return [
+      {
+        node,
+        name: `${label} ${device.name}`,
+        on: netns.host.on,
+        enter: netns.enter,
+        interface: device,
+        filter: isTunnelled ? TUNNEL : undefined,
+      },
+    ];
+  });
+  const places = [...new Map((await Promise.all(taps)).flat().map((tap) => [tap.interface, tap])).values()];
+  const passed = hops.flatMap((hop) => [hop.flow.source ?? "", ...hop.device.addresses.map(withoutPrefix)]);
+  return {
+    places,
+    addresses: [...passed, ...hops.flatMap((hop) => [hop.nextHop, hop.flow.destination]), flow.destination],
+  };
 }
 
-/** The interfaces at one end of a hop. */
-async function tapsOfEnd(context: Context, { link, from, to }: Hop, id: string): Promise<Tap[]> {
-  const nodeOf = adjacencyOf(context.outputs.topology).node;
-  const [node, far] = [nodeOf(id), nodeOf(id === from ? to : from)];
-  const side = link?.from === id ? "from" : "to";
-  if (link?.kind === "vxlan") {
-    const all = await tapsOf(context, nodeOf(node.in ?? ""));
-    return all
-      .filter((tap) => hasAddress(tap.interface, link.facts[`${side}Address`]))
-      .map((tap) => ({ ...tap, filter: TUNNEL }));
-  }
-  const all = isOutside(node) ? [] : await tapsOf(context, node);
-  if (node.kind === "network" || node.kind === "port") return all;
-  if (node.kind === "host" && far.kind === "host")
-    return all.filter((tap) => hasAddress(tap.interface, node.facts.address));
-  if (link?.kind === "publish") {
-    const cables = context.outputs.topology.links.filter((each) => each.kind === "veth" && each.from === id);
-    const bridges = await Promise.all(cables.map((each) => tapsOf(context, nodeOf(each.to))));
-    return [...bridges.flat(), ...all.filter((tap) => tap.interface.name !== "lo")];
-  }
-  // A container that was connected again has its address on an interface with another name.
-  const { addresses = {} } =
-    node.kind === "container" ? await running(environmentHost(context, hostOf(id)).session, node.name) : {};
-  const byAddress = all.filter((tap) => hasAddress(tap.interface, addresses[far.name]));
-  return byAddress.length > 0 ? byAddress : all.filter((tap) => tap.interface.name === link?.facts[`${side}Interface`]);
+/** The interfaces from a published port to its container, for the packets of any client. */
+export async function tapsBehind(context: Context, port: TopologyNode, path: Path): Promise<Way<Tap>> {
+  const inside = context.outputs.topology.links.find(({ from }) => from === port.id)?.facts.port ?? "";
+  const filter = `host ${path.flow.destination} and tcp port ${Number.parseInt(inside, 10)}`;
+  const behind = (await tapsAlong(context, path)).places.map((tap) => ({ ...tap, filter }));
+  return { places: [...(await tapsOf(context, port)), ...behind] };
 }
 
 const isOutside = (node: TopologyNode): boolean => node.kind === "namespace" && node.in === undefined;
@@ -98,10 +106,7 @@ async function tapsOf(context: Context, node: TopologyNode): Promise<Tap[]> {
 }
 
 /** The command that enters the network namespace of an object. */
-export async function netnsExecOf(
-  context: Context,
-  { id, kind, name, facts }: TopologyNode,
-): Promise<readonly string[]> {
+async function netnsExecOf(context: Context, { id, kind, name, facts }: TopologyNode): Promise<readonly string[]> {
   const { session } = environmentHost(context, hostOf(id));
   if (needsRoot(session)) throw new LabError("capturing on this host needs root");
   if (kind === "namespace") return netnsExec(name);

@@ -23,15 +23,16 @@ export interface Listener {
 
 /** Starts tcpdump at a tap, here or over SSH. */
 export function listen(
-  tap: Tap,
+  tap: Omit<Tap, "node">,
   access: HostAccess | undefined,
   filter: string | undefined,
   take: (frame: Frame) => void,
 ): Listener {
   // The capture would see its own output, without end. Port 22 may be behind a forwarded one.
-  const ownTraffic = access && `not tcp port 22 and not tcp port ${access.port}`;
+  const ownTraffic = access && !tap.isBrief && `not tcp port 22 and not tcp port ${access.port}`;
   const filters = tap.filter === TUNNEL ? [TUNNEL] : [tap.filter, filter, ownTraffic].filter(Boolean);
-  const tcpdump = ["tcpdump", "--immediate-mode", "-U", "-B", "16384", "-w", "-", "-i", tap.interface.name];
+  const options = tap.isBrief ? ["--no-promiscuous-mode", "-s", "256", "-B", "256"] : ["-B", "16384"];
+  const tcpdump = ["tcpdump", "--immediate-mode", "-U", ...options, "-w", "-", "-i", tap.interface.name];
   const command = [...tap.enter, ...tcpdump, filters.map((each) => `(${each})`).join(" and ")];
   // Detached, so that Ctrl-C reaches only this process, which still reads the last packets.
   const child = spawn(access ? "ssh" : "sh", access ? sshShell(access) : ["-s"], { detached: true });

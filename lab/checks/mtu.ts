@@ -1,12 +1,10 @@
 import { type Interface, interfacesOf } from "../observe/interfaces.ts";
 import { hasAddress, observe } from "../observe/observe.ts";
 import { VXLAN_BYTES } from "../observe/overlayFacts.ts";
+import { ECHO_BYTES } from "../observe/ping.ts";
 import { ProbeError } from "../observe/probeError.ts";
 import type { HostSessions } from "../observe/session.ts";
 import { running } from "./from.ts";
-
-/** The headers of IPv4 and of an echo request, in bytes. */
-const ECHO_BYTES = 28;
 
 /**
  * The size of a ping that fills a packet of a container's overlay network, and whether the hosts carry that. A ping alone cannot tell:

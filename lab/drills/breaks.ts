@@ -137,9 +137,9 @@ export const rule =
   async (context) => {
     const object = await owned(context, base);
     const [table, ...words] = text(object, context).split(" ");
-    const mark = `${markOf(context.environment)} drill`;
-    const iptables = (verb: string) => sh`iptables --wait -t ${table} ${verb} ${words} -m comment --comment ${mark}`;
-    const isThere = sh`command -v iptables && says ${`"${mark}"`} iptables --wait -t ${table} -S`;
+    // A comment would give the answer away. Nobody else has this rule, because the lab works before the drill.
+    const iptables = (verb: string) => sh`iptables --wait -t ${table} ${verb} ${words}`;
+    const isThere = `command -v iptables && has_rule ${iptables("-C")}`;
     return { on: object.host.on, apply: iptables("-I"), undo: `if ${isThere}; then ${iptables("-D")}; fi` };
   };
 

@@ -4,7 +4,7 @@ import { errorTail } from "../../toolchain/run.ts";
 import { select } from "../checks/select.ts";
 import { type Result, verify } from "../checks/verify.ts";
 import { LabError } from "../cli/errors.ts";
-import { causesOf } from "../findings/causes.ts";
+import { causesOf } from "../diagnosis/failedCheck.ts";
 import { type Context, environmentHost } from "../findings/context.ts";
 import { distinct, type Finding } from "../observe/finding.ts";
 import { beginJournal, refuseRunning, runLocked, undoDrill } from "../state/journal.ts";

@@ -22,6 +22,13 @@ has_link() {
   says "\"ifname\":\"$link\"" "$@" ip -j link show
 }
 
+# has_rule COMMAND...: the command is iptables -C, whose exit code is 1 for a missing rule
+has_rule() {
+  "$@" 2>/dev/null && return
+  [ $? = 1 ] || exit 1
+  return 1
+}
+
 # edit_hosts CONTAINER EXPRESSION: edits its /etc/hosts in place, since the file is mounted
 edit_hosts() {
   file=$(docker inspect --format '{{.HostsPath}}' "$1")

@@ -1,10 +1,13 @@
+import { isInside } from "../../components/lib/cidr.ts";
+import { word } from "../../components/lib/quote.ts";
 import { driverOf } from "../networks/drivers.ts";
 import { endFaults } from "../networks/veth.ts";
 import type { Container } from "../observe/containers.ts";
 import { distinct, type Finding, problem } from "../observe/finding.ts";
 import type { Interface } from "../observe/interfaces.ts";
 import { netnsExecOfProcess } from "../observe/netnsExec.ts";
-import { hasAddress, observe } from "../observe/observe.ts";
+import type { Network } from "../observe/networks.ts";
+import { type Cable, hasAddress, observe } from "../observe/observe.ts";
 import type { EnvironmentHost } from "./context.ts";
 import type { Expected } from "./expected.ts";
 import { neighbourFaults, routeFaults } from "./routes.ts";
@@ -34,6 +37,7 @@ export async function cableFaults(
     return (network && driverOf(network).wiring?.(host, { container, network, cables, inside, outside })) ?? [];
   });
   const unaddressed = isPracticeNode ? [] : cables.filter(({ own, network }) => !network && !strange.includes(own));
+  const misaddressed = addressFaults(container, cables, [...networks.values()]);
   return [
     ...strange.map((each) => {
       const what = `the container ${name} has an unexpected interface: ${each.name}, ${each.kind ?? "of no kind"}, ${each.state}`;
@@ -44,7 +48,34 @@ export async function cableFaults(
       .map(() => problem("interface-down", `the loopback of ${name} is down`, `${enter} ip link set dev lo up`)),
     ...distinct(wiring),
     ...unaddressed.flatMap((cable) => endFaults(host, container, cable)),
-    ...(await routeFaults(host, name, netnsExecOfProcess(pid), cables)),
+    ...misaddressed,
+    // The kernel has removed the route with the address.
+    ...(misaddressed.length > 0 ? [] : await routeFaults(host, name, netnsExecOfProcess(pid), cables)),
     ...(await neighbourFaults(host, name, netnsExecOfProcess(pid))),
   ];
+}
+
+/** Interfaces that lack the address that the engine has given them, or have it with another prefix length. */
+function addressFaults(
+  { name, pid, addresses }: Container,
+  cables: readonly Cable[],
+  networks: readonly Network[],
+): Finding[] {
+  const ip = `${netnsExecOfProcess(pid).join(" ")} ip`;
+  return cables.flatMap(({ own, peer, network = networks.find(({ bridge }) => bridge === peer?.master) }) => {
+    const address = addresses[network?.name ?? ""] ?? "";
+    const subnet = network?.subnets.find((each) => isInside(each, address));
+    const wanted = `${address}/${subnet?.split("/")[1]}`;
+    if (!network || subnet === undefined || own.addresses.includes(wanted)) return [];
+    const dev = `dev ${word(own.name)}`;
+    const wrong = own.addresses.find((each) => each.startsWith(`${address}/`));
+    const isOnlyExit = cables.length === 1 && network.driver === "bridge" && !network.internal;
+    const fix = [
+      wrong && `${ip} address del ${wrong} ${dev}`,
+      `${ip} address add ${wanted} ${dev}`,
+      isOnlyExit && `${ip} route replace default via ${network.gateway}`,
+    ];
+    const what = `${own.name} in ${name} has ${wrong ?? (own.addresses.join(", ") || "no address")}, and the network ${network.name} gives it ${wanted}`;
+    return problem(wrong ? "address-prefix" : "address-missing", what, fix.filter(Boolean).join(" && "));
+  });
 }

@@ -24,19 +24,11 @@ async function faultsOf(context: Context, host: EnvironmentHost, name: string): 
       ? [warning("task-missing", `no task of the service ${name} runs on ${host.name}`)]
       : [problem("container-missing", `there is no container ${name} on ${host.name}`, upAgain(context))];
   }
-  const { details } = container;
   const own = expected ? ownerFaults(context, container) : [];
-  if (!container.running) {
-    const why = details.error === "" ? `ended with exit code ${details.exitCode}` : `could not start: ${details.error}`;
-    return onHost(host.on, [
-      ...own,
-      problem("container-stopped", `the container ${name} does not run: it ${why}`, `docker start ${name}`),
-    ]);
-  }
-  const paused = problem("container-paused", `the container ${name} is paused`, `docker unpause ${name}`);
+  if (!container.running) return onHost(host.on, [...own, stoppedFault(container)]);
   return onHost(host.on, [
     ...own,
-    ...(container.paused ? [paused] : []),
+    ...pausedFaults(container),
     ...(expected ? [...networkFaults(context, container, expected), ...publishFaults(container, expected)] : []),
     ...(await judged(host, cableFaults(host, container, expected))),
     ...(await hostsFileFaults(host, container, expected?.links ?? [])),
@@ -45,6 +37,14 @@ async function faultsOf(context: Context, host: EnvironmentHost, name: string): 
     ...healthFaults(container),
   ]);
 }
+
+export function stoppedFault({ name, details }: Container): Finding {
+  const why = details.error === "" ? `ended with exit code ${details.exitCode}` : `could not start: ${details.error}`;
+  return problem("container-stopped", `the container ${name} does not run: it ${why}`, `docker start ${name}`);
+}
+
+export const pausedFaults = ({ name, paused }: Container): Finding[] =>
+  paused ? [problem("container-paused", `the container ${name} is paused`, `docker unpause ${name}`)] : [];
 
 const ownerFaults = (context: Context, container: Container): Finding[] =>
   foreignObject(context.environment, "container", container).map((each) => ({

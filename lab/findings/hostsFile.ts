@@ -1,7 +1,7 @@
-import { isAddress } from "../../components/lib/cidr.ts";
 import type { Container } from "../observe/containers.ts";
 import { type Finding, problem } from "../observe/finding.ts";
 import { type Host, observe } from "../observe/observe.ts";
+import { readHosts } from "../observe/resolver.ts";
 
 /** Returns the faults of a container's /etc/hosts (hosts(5)), which Docker writes when the container starts. */
 export async function hostsFileFaults(
@@ -13,10 +13,7 @@ export async function hostsFileFaults(
   if (details.networkMode === "host") return [];
   const text = await session.read(["docker", "exec", name, "cat", "/etc/hosts"]);
   if (text === undefined) return [];
-  const entries = text
-    .split("\n")
-    .map((line) => line.replace(/#.*/, "").trim().split(/\s+/))
-    .filter(([address = ""]) => isAddress(address) && !address.startsWith("127."));
+  const entries = readHosts(text).filter(([address = ""]) => !address.startsWith("127."));
   const containers = await observe(session).containers();
   const links = [...details.links].map(([alias, target]) => ({
     alias,

@@ -1,49 +1,12 @@
 import { hostId } from "../../stacks/topology/nodeId.ts";
 import { distinct, type Finding, onHost, problem } from "../observe/finding.ts";
-import { type Failure, foreignRules } from "../observe/firewall/foreignRules.ts";
 import { peerFaults } from "../observe/firewall/peers.ts";
-import { between } from "../observe/firewall/ways.ts";
 import { HOST_PORTS, isClusterLab } from "../observe/hostPorts.ts";
-import { isOnParent } from "../observe/interfaces.ts";
 import { listeners } from "../observe/listeners.ts";
 import { netnsExecOfProcess } from "../observe/netnsExec.ts";
 import { type Host, hasAddress, observe } from "../observe/observe.ts";
 import type { Context } from "./context.ts";
 import { judged } from "./unseen.ts";
-
-/** Packets between containers of a host, or between them and other addresses. */
-export interface Traffic {
-  readonly containers: readonly string[];
-  readonly addresses: readonly string[];
-  /** @default - any */
-  readonly protocol?: "icmp" | "tcp" | "udp" | undefined;
-  readonly port?: number | undefined;
-  /** How they fail. */
-  readonly failure: Failure;
-  /** Whether the host itself is one of the ends. */
-  readonly own: boolean;
-}
-
-/** Returns the firewall rules that are not Docker's and may interfere with packets. */
-export const firewallFaults = (host: Host, traffic: Traffic): Promise<Finding[]> =>
-  judged(host, ruleFaults(host, traffic));
-
-async function ruleFaults({ session, on }: Host, traffic: Traffic): Promise<Finding[]> {
-  const seen = observe(session);
-  const { containers: names, addresses, protocol, port, failure, own } = traffic;
-  const [firewall, networks, containers] = [await seen.firewall(), await seen.networks(), await seen.containers()];
-  if (!firewall) return [];
-  const ends = names.flatMap((name) => Object.entries(containers.get(name)?.addresses ?? {}));
-  // Frames that leave through a network's parent bypass the host's firewall.
-  if (ends.some(([network]) => isOnParent(networks.get(network)?.driver))) return [];
-  const bridges = ends.flatMap(([network]) => networks.get(network)?.bridge ?? []);
-  const cables = (await seen.interfaces()).filter((each) => each.addresses.length > 0).map(({ name }) => name);
-  const all = [...addresses, ...ends.map(([, address]) => address).filter((each) => each !== "")];
-  const kind = { protocol: protocol && [protocol], port: port === undefined ? undefined : [String(port)] };
-  // Packets that are not for a container may leave through any interface that has an address.
-  const others = addresses.length > 0 ? cables : [];
-  return onHost(on, foreignRules(firewall, { ...between(all, bridges, others), ...kind }, failure, own));
-}
 
 /** Returns the listeners on a port that should be closed, in the namespace of a container's processes. */
 export async function listenerFaults({ session }: Host, name: string, port: number): Promise<Finding[]> {

@@ -1,4 +1,5 @@
 import { hostAddress } from "../../components/lib/cidr.ts";
+import { word } from "../../components/lib/quote.ts";
 import { engineSettingsOf, restartOf } from "../observe/engineSettings.ts";
 import { unfitOn } from "../observe/engineVerdicts.ts";
 import { type Finding, problem } from "../observe/finding.ts";
@@ -131,6 +132,12 @@ async function ruleFaults({ session }: Host, network: Network): Promise<Finding[
   if (services.length === 0) return [];
   const unfit = await unfitOn(session, ["iptables"]);
   if (unfit.length > 0) return unfit;
-  const fix = restartOf(await engineSettingsOf(session));
+  // One missing rule is no reason to stop all containers.
+  const isOnlyNat =
+    services.join() === "address translation" &&
+    rules?.chains.some(({ table, name }) => table === "nat" && name === "DOCKER");
+  const fix = isOnlyNat
+    ? `iptables -t nat -A POSTROUTING -s ${network.subnets[0]} ! -o ${word(network.bridge)} -j MASQUERADE`
+    : restartOf(await engineSettingsOf(session));
   return services.map((service) => problem("engine-rules", WITHOUT[service].replace("NAME", network.name), fix));
 }

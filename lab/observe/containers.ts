@@ -35,6 +35,11 @@ export interface Details {
   readonly links: ReadonlyMap<string, string>;
   /** Entries that it was made with (docker-run(1), --add-host), as `name:address`. */
   readonly extraHosts: readonly string[];
+  /** The name servers that it was made with (--dns). */
+  readonly dns: readonly string[];
+  /** The files on the engine's host that are its /etc/hosts and /etc/resolv.conf. */
+  readonly hostsFile: string;
+  readonly resolverFile: string;
   readonly env: readonly string[];
   /** By network the names that its name server gives for it, beside the container's own. */
   readonly aliases: Readonly<Record<string, readonly string[]>>;
@@ -44,6 +49,8 @@ const Networks = z.record(z.string(), z.object({ IPAddress: z.string(), Aliases:
 const Inspected = z.object({
   Id: z.string(),
   Name: z.string(),
+  HostsPath: z.string().default(""),
+  ResolvConfPath: z.string().default(""),
   State: z.object({
     Running: z.boolean(),
     Paused: z.boolean(),
@@ -60,6 +67,7 @@ const Inspected = z.object({
   HostConfig: z.object({
     NetworkMode: z.string(),
     Links: z.array(z.string()).nullish(),
+    Dns: z.array(z.string()).nullish(),
     ExtraHosts: z.array(z.string()).nullish(),
   }),
   NetworkSettings: z.object({
@@ -102,6 +110,9 @@ function detailsOf(inspected: Inspected): Details {
     networkMode: HostConfig.NetworkMode,
     links: new Map(links.map(([, target = "", alias = ""]) => [alias, target])),
     extraHosts: HostConfig.ExtraHosts ?? [],
+    dns: HostConfig.Dns ?? [],
+    hostsFile: inspected.HostsPath,
+    resolverFile: inspected.ResolvConfPath,
     env: Config.Env ?? [],
     aliases: byNetwork(inspected, ({ Aliases }) => Aliases ?? []),
   };
@@ -112,6 +123,15 @@ const byNetwork = <T>(
   read: (endpoint: z.infer<typeof Networks>[string]) => T,
 ): Record<string, T> =>
   Object.fromEntries(Object.entries(NetworkSettings.Networks).map(([network, endpoint]) => [network, read(endpoint)]));
+
+/** A container's TCP ports on IPv4 addresses of its host. */
+export const publishedPorts = ({ published }: Container): { address: string; port: number; inside: number }[] =>
+  published.flatMap((text) => {
+    const [, address, port, inside] = /^([\d.]+):(\d+)->(\d+)\/tcp$/.exec(text) ?? [];
+    return address === undefined ? [] : { address, port: Number(port), inside: Number(inside) };
+  });
+
+export const COMPOSE_SERVICE = "com.docker.compose.service";
 
 /** Label that the engine gives to the container of a task: the name of its service. */
 export const SERVICE_LABEL = "com.docker.swarm.service.name";

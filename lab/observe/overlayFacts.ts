@@ -3,6 +3,7 @@ import { parseInterfaces } from "./interfaces.ts";
 import { ProbeError } from "./probeError.ts";
 import { readJson } from "./readJson.ts";
 import type { HostSession } from "./session.ts";
+import { FdbEntry, Neighbour } from "./tables.ts";
 
 /** A host's view of an overlay network: how its packets travel, and which host each address is on. */
 export interface OverlayFacts {
@@ -14,9 +15,6 @@ export interface OverlayFacts {
   /** Neighbour entries: address of a container, and its MAC address. */
   readonly neighbours: readonly { readonly address: string; readonly mac: string }[];
 }
-
-const Fdb = z.array(z.object({ mac: z.string(), dst: z.string().optional() }));
-const Neighbours = z.array(z.object({ dst: z.string(), lladdr: z.string().optional() }));
 
 /**
  * The command that runs a sh script in which `inside` enters the namespace that the engine keeps for an overlay network, whose
@@ -45,8 +43,10 @@ export async function overlayFacts(session: HostSession, networkId: string): Pro
   return {
     vni,
     mtu,
-    fdb: readJson(Fdb, fdb, "bridge fdb").flatMap(({ mac, dst }) => (dst === undefined ? [] : [{ mac, host: dst }])),
-    neighbours: readJson(Neighbours, neighbours ?? "[]", "ip neigh").flatMap(({ dst, lladdr }) =>
+    fdb: readJson(z.array(FdbEntry), fdb, "bridge fdb").flatMap(({ mac, dst }) =>
+      dst === undefined ? [] : [{ mac, host: dst }],
+    ),
+    neighbours: readJson(z.array(Neighbour), neighbours ?? "[]", "ip neigh").flatMap(({ dst, lladdr }) =>
       lladdr === undefined ? [] : [{ address: dst, mac: lladdr }],
     ),
   };

@@ -1,5 +1,8 @@
 import type { Said } from "./session.ts";
 
+/** The headers of IPv4 and of an echo request, in bytes. */
+export const ECHO_BYTES = 28;
+
 /** Output of a ping that tried; without it, nothing came back because nothing was sent. */
 const TRIED = /^PING |^ping: (connect|send\w*): /m;
 

@@ -14,7 +14,7 @@ const STYLES = ["page.css", "list.css", "canvas.css", "panel.css", "print.css"];
  * Draws the model as an interactive page: one HTML file without network requests. Values of the model are never read as
  * HTML.
  */
-export async function drawPage(model: Model, played?: PageData["played"]): Promise<string> {
+export async function drawPage(model: Model, played?: PageData["played"], paths?: PageData["paths"]): Promise<string> {
   const picture = await drawSvg(model);
   const style = STYLES.map(read).join("");
   const script = await bundle(CODE);
@@ -22,6 +22,7 @@ export async function drawPage(model: Model, played?: PageData["played"]): Promi
   const data: PageData = {
     model,
     played,
+    paths,
     labs: Object.fromEntries(labs.map((lab) => [lab, ofLabs(model, [lab]).nodes.map(({ id }) => id)])),
   };
   const styles = [style, ...[...picture.matchAll(/<style>([^<]*)<\/style>/g)].map(([, text = ""]) => text)];

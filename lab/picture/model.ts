@@ -101,3 +101,12 @@ export function ofLabs(model: Model, labs: readonly string[]): Model {
     checks: model.checks.filter(({ lab }) => labs.includes(lab)),
   };
 }
+
+/** A path as the kernels have it: the nodes after the first, and why it ends early if it does. */
+export interface LivePath {
+  readonly steps: readonly { readonly to: string; readonly by: string }[];
+  readonly blocked: string | undefined;
+}
+
+/** By the ids of both ends, with a space between them. */
+export type LivePaths = Readonly<Record<string, LivePath>>;

@@ -20,6 +20,7 @@ import { NO_STACK, readExport } from "../state/stackExport.ts";
 import { up } from "../state/up.ts";
 import { endpointSteps } from "./endpoints.ts";
 import { crowdedSteps } from "./etcd.ts";
+import { forwardingSteps } from "./forwarding.ts";
 import { deadRunSteps, lostStep, moveStep, refreshStep } from "./interrupted.ts";
 import { unrecordedSteps } from "./leftovers.ts";
 import { refuseLive } from "./locks.ts";
@@ -126,6 +127,7 @@ export async function planFor(environment: string, { moves, from, afterDrill }: 
 /** Repairs that `pulumi up` cannot make, or must not without consent. */
 export const damageSteps = async (environment: string, outputs: Outputs): Promise<Finding[]> => [
   ...(await damagedMemberSteps(environment, memberSessions(environment, outputs))),
+  ...(await forwardingSteps(outputs)),
   ...(await restartSteps(environment, outputs)),
   ...(await crowdedSteps(environment, outputs)),
   ...(await endpointSteps(outputs)),

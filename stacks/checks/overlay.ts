@@ -37,6 +37,11 @@ export function overlayNetworkChecks(
       hosts: names,
     },
     ...(first && second ? pairChecks(first, second, outsider, between) : []),
+    ...hosts.flatMap(({ name: on, address }) =>
+      on === first?.on
+        ? ping("9.8-outsider-host", `${outsider} reaches its host, ${on}`, { container: outsider, on }, { address })
+        : [],
+    ),
     ...(first ? further.map((each) => reaches(each, first)) : []),
   ];
 }

@@ -12,11 +12,15 @@ export interface Suite {
   readonly files: readonly string[];
 }
 
+const needsWorld = () => (canMakeWorld() ? undefined : "it starts an engine of its own, as root");
+
 /** What some files need, which not every machine or clone has. */
 const NEEDS: Readonly<Record<string, () => string | undefined>> = {
   "test/full/integration/python.test.ts": () =>
     which("go") ? undefined : "no Go, with which the toolchain for Python is built",
-  "test/gate/online.test.ts": () => (canMakeWorld() ? undefined : "it starts an engine of its own, as root"),
+  "test/gate/online.test.ts": needsWorld,
+  "test/gate/explain.test.ts": needsWorld,
+  "test/full/integration/explain-labs.test.ts": needsWorld,
   "test/full/released/released.test.ts": () =>
     spawnSync("git", ["merge-base", ...RELEASES.map(({ commit }) => commit)]).status === 0
       ? undefined

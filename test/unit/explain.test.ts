@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { LabError } from "../../lab/cli/errors.ts";
 import { explanation, explanationJson, together } from "../../lab/commands/explain/format.ts";
-import { pinged, unseenRows } from "../../lab/commands/explain/probe.ts";
+import { unseenRows } from "../../lab/commands/explain/probe.ts";
+import { pingProbe } from "../../lab/diagnosis/probes.ts";
 import { containerFaults } from "../../lab/findings/container.ts";
 import { endsOf, expectedOf } from "../../lab/findings/expected.ts";
 import { memberFaults } from "../../lab/findings/host.ts";
@@ -214,10 +215,13 @@ describe("a user who is not root", () => {
   });
 
   it("is told that no echo request was sent, which is not silence", async () => {
-    const ping = (stderr: string) => pinged(async () => ({ ok: false, text: stderr.trim() }), "10.1.0.2");
+    const ping = async (stderr: string) => {
+      const host = hostOf(() => Promise.reject({ stderr }));
+      return (await pingProbe("10.1.0.2").send({ host, enter: [], containers: [] } as never, 1)).result;
+    };
     assert.equal(await ping("PING 10.1.0.2 (10.1.0.2) 56(84) bytes of data.\n100% packet loss\n"), "silence");
     assert.equal(await ping("ping: connect: Network is unreachable\n"), "silence");
     const denied = "nsenter: cannot open /proc/1/ns/net: Permission denied";
-    assert.equal(await ping(`${denied}\n`), `not sent (${denied})`);
+    await assert.rejects(ping(`${denied}\n`), ProbeError);
   });
 });

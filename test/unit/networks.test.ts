@@ -66,7 +66,8 @@ describe("a container whose cable is a port of no bridge", () => {
   for (const [driver, ids] of Object.entries({ bridge: ["cable-unplugged"], overlay: [], "vendor/acme:latest": [] })) {
     it(`has ${ids.length} faults on a network of the driver ${driver}`, async () => {
       const session = {
-        networks: async () => new Map([["net", { id: "1", name: "net", driver, bridge: "br-1" }]]),
+        networks: async () =>
+          new Map([["net", { id: "1", name: "net", driver, bridge: "br-1", subnets: ["10.1.2.0/24"] }]]),
         read: async (command: string[]) => JSON.stringify(command.includes("nsenter") ? inside : outside),
       } as unknown as HostSession;
       const faults = await cableFaults({ name: "b", on: "b", session }, container, undefined);

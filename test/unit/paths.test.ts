@@ -184,6 +184,9 @@ function source(from: Ping["from"]): string {
 function target({ nodes, links }: Topology, from: Ping["from"], to: Ping["to"]): string {
   if ("gateway" in to) return nodeId("network", to.gateway, undefined);
   if ("container" in to) return nodeId("container", to.container, to.on);
+  if (to.address === "127.0.0.1") return source(from);
+  const host = nodes.find(({ kind, facts }) => kind === "host" && facts.address === to.address);
+  if (host) return host.id;
   const ends = links.flatMap(({ from: a, to: b, facts }) => [
     [a, facts.fromAddress] as const,
     [b, facts.toAddress] as const,

@@ -141,7 +141,11 @@ describe("the program", () => {
     assert.deepEqual(rowsOf(shared), ["1.1", "9.5", "9.8"]);
     for (const { lab: _, ...check } of shared) {
       const twin = outputs.checks.find(({ id }) => id === check.id);
-      const same = { lab: "swarm", between: "the addresses of its hosts" };
+      const same = {
+        lab: "swarm",
+        between: "the addresses of its hosts",
+        ...(check.id === "9.8-outsider-host" && { to: "its host" }),
+      };
       assert.deepEqual({ ...twin, ...same }, { ...check, ...same });
     }
   });

@@ -45,6 +45,9 @@ describe("a reader of a host's output", () => {
       networkMode: "links-net",
       links: new Map(),
       extraHosts: [],
+      dns: [],
+      hostsFile: "",
+      resolverFile: "",
       env: ["PATH=/bin"],
       aliases: { "links-net": ["c0ffee"], other: [] },
     });

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { observe } from "../../observe/observe.ts";
+import { hasAddress, observe } from "../../observe/observe.ts";
 import { networkOf, running } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
@@ -16,12 +16,15 @@ export default checkKind("bridged", fields, {
     const session = sessions(undefined);
     const { bridge } = await networkOf(session, network);
     const { inside, interfaces } = observe(session);
-    const own = (await inside(await running(session, container))).find(({ name }) => name === "eth0");
+    const found = await running(session, container);
+    const all = await inside(found);
+    const own =
+      all.find((each) => hasAddress(each, found.addresses[network])) ?? all.find(({ name }) => name === "eth0");
     if (!own) return { passed: false, actual: `${container} has no eth0` };
     const index = own.peer ?? own.index;
     const port = (await interfaces()).find((each) => each.index === index);
-    if (!port) return { passed: false, actual: `eth0@if${index}, and the host has no interface ${index}` };
+    if (!port) return { passed: false, actual: `${own.name}@if${index}, and the host has no interface ${index}` };
     const of = port.master ? `a port of ${port.master}` : "no port of a bridge";
-    return { passed: port.master === bridge, actual: `eth0@if${index} is ${port.name}, ${of}` };
+    return { passed: port.master === bridge, actual: `${own.name}@if${index} is ${port.name}, ${of}` };
   },
 });

@@ -25,7 +25,7 @@ const fields = {
 
 export default checkKind("ping", fields, {
   how: "one echo request is sent (icmp(7)), and whether a reply comes is compared with what the lesson says",
-  mayBe: "no way there or back, an end that is down, a firewall rule, or an aim that does not run",
+  mayBe: "no route there or back, a link that is down, a firewall rule, or a stopped target",
   isSlow: ({ expect }) => expect === "silence",
   async probe({ from, to, size: given, between, expect }, sessions) {
     const address = await addressOf(sessions, to);

@@ -3,24 +3,23 @@ import { once } from "node:events";
 import { existsSync, openSync, writeFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { Command, Option } from "commander";
-import { hostOf } from "../../../stacks/topology/nodeId.ts";
 import type { TopologyNode } from "../../../stacks/topology/topology.ts";
 import { capture } from "../../capture/capture.ts";
-import type { Journey } from "../../capture/journeys.ts";
+import type { Journey, Way } from "../../capture/journeys.ts";
 import { pcapngWriter } from "../../capture/pcapng.ts";
 import { reportOf, reportText } from "../../capture/report.ts";
-import { netnsExecOf, tapsAlong, tapsAt } from "../../capture/taps.ts";
+import { type Tap, tapsAlong, tapsAt, tapsBehind } from "../../capture/taps.ts";
 import { PATIENCE_SEC } from "../../checks/from.ts";
-import { sourceOf } from "../../checks/nodes.ts";
 import { LabError } from "../../cli/errors.ts";
 import { wholeNumber } from "../../cli/numbers.ts";
-import { type Context, contextOf, environmentHost } from "../../findings/context.ts";
+import { type Context, contextOf } from "../../findings/context.ts";
 import { pingAnswer, pingCommand } from "../../observe/ping.ts";
 import { requireEngine } from "../../state/engineIdentity.ts";
 import { readOutputs } from "../../state/outputs.ts";
-import { pathBetween } from "../../topology/paths.ts";
+import { atlasOf } from "../../trace/atlas.ts";
+import { type End, endAt, isAstray, traceBetween } from "../../trace/ends.ts";
+import { endingOf, type Path } from "../../trace/path.ts";
 import { findNode } from "../explain/explain.ts";
-import { targetOf } from "../explain/path.ts";
 
 interface Options {
   readonly filter?: string;
@@ -37,7 +36,7 @@ export const captureCommand = (): Command =>
     .summary("show the packets of an object, or at every hop between two")
     .description(
       "Captures with tcpdump on the hosts, until Ctrl-C or a limit. With two objects it lists each packet between them at every " +
-        "hop. Needs root on this host. Exit codes: 0 success, 2 it could not capture.",
+        "hop. Needs root on this host. Exit codes: 0 success, 1 --ping or --run caused no packet, 2 it could not capture.",
     )
     .argument("<environment>", "stack of this project")
     .argument("<object>", "host, container, namespace, network, port or etcd member, named as for lab explain")
@@ -58,12 +57,12 @@ async function run(environment: string, object: string, other: string | undefine
   await requireEngine(environment);
   const start = await findNode(context, object);
   const end = other === undefined ? undefined : await findNode(context, other);
-  const path = end && pathBetween(context.outputs.topology, start.id, end.id);
-  const target = end && path && (await targetOf(context, path, end));
-  const way = path ? await tapsAlong(context, path.hops, target) : await tapsAt(context, start);
-  if (way.places.length === 0) throw new LabError(`nothing to capture: ${path?.blocked ?? "no interface is up there"}`);
-  if (path?.blocked !== undefined) console.error(`Blocked: ${path.blocked}`);
-  const send = options.ping && (await pinger(context, start, target));
+  const traced = end && (await traceFor(context, start, end));
+  const way = await tapsFor(context, start, traced?.path);
+  const blocked = traced && endingOf(traced.path);
+  if (way.places.length === 0) throw new LabError(`nothing to capture: ${blocked ?? "no interface is up there"}`);
+  if (blocked !== undefined) console.error(`Blocked: ${blocked}`);
+  const send = options.ping && pinger(traced);
 
   const ending = new AbortController();
   const { signal } = ending;
@@ -82,28 +81,56 @@ async function run(environment: string, object: string, other: string | undefine
     console.error(`Capturing at ${way.places.map(({ name }) => name).join(", ")}`);
     return once(signal, "abort");
   };
+  let isEmpty = true;
   const show = (journey: Journey) => {
     if (journey.number > count) return;
+    isEmpty = false;
     save?.(journey);
     console.log(json ? JSON.stringify(reportOf(journey)) : reportText(reportOf(journey)));
     if (journey.number === count) stop();
   };
   const dropped = await capture(context, way, { filter, signal, during, show, isLive: !send }).finally(stop);
+  if (isEmpty && (send || options.run !== undefined)) {
+    console.error(`No packet passed ${way.places.map(({ name }) => name).join(", ")}`);
+    process.exitCode = 1;
+  }
   if (dropped > 0) console.error(`warning: ${dropped} frames came too fast to be captured; use --filter`);
 }
 
+interface Traced {
+  readonly from: End;
+  readonly to: End;
+  readonly path: Path;
+}
+
+async function traceFor(context: Context, start: TopologyNode, end: TopologyNode): Promise<Traced> {
+  const atlas = atlasOf(context);
+  const [from, to] = await Promise.all([endAt(atlas, start.id), endAt(atlas, end.id)]);
+  if ([from, to].some(({ netns }) => netns.inode === undefined))
+    throw new LabError("capturing needs root on the machine of the engine");
+  const path = await traceBetween(atlas, from, to);
+  if (!path) throw new LabError(`nothing to capture: ${to.name} has no address`);
+  return { from, to, path };
+}
+
+function tapsFor(context: Context, start: TopologyNode, path: Path | undefined): Promise<Way<Tap>> {
+  if (!path) return tapsAt(context, start);
+  return start.kind === "port" ? tapsBehind(context, start, path) : tapsAlong(context, path);
+}
+
 /** Sends one ping. A container or namespace first forgets the neighbours that it has learned, so that ARP shows. */
-async function pinger(context: Context, start: TopologyNode, target: string | undefined): Promise<() => Promise<void>> {
-  if (target === undefined || sourceOf(start) === undefined) {
-    throw new LabError("--ping needs a host, container or namespace, and another object with an address");
-  }
-  const { session } = environmentHost(context, hostOf(start.id));
-  const enter = await netnsExecOf(context, start);
-  const isHosts =
-    start.kind === "host" ||
-    context.outputs.topology.links.some(({ kind, from }) => kind === "shares" && from === start.id);
+function pinger(traced: Traced | undefined): () => Promise<void> {
+  const target = traced?.path.hops[0]?.flow.destination;
+  if (!traced || target === undefined) throw new LabError("--ping needs two objects");
+  const { from, to, path } = traced;
+  if (isAstray(path, to.netns)) throw new LabError(`a ping to ${target} would not go to ${to.name}, so none is sent`);
+  const {
+    host: { session },
+    enter,
+    kind,
+  } = from.netns;
   return async () => {
-    if (!isHosts) await session.attempt([...enter, "ip", "neigh", "flush", "all"]);
+    if (kind !== "host") await session.attempt([...enter, "ip", "neigh", "flush", "all"]);
     const said = await session.say([...enter, ...pingCommand(target, PATIENCE_SEC)]);
     const answer = pingAnswer(said);
     if (answer === undefined) throw new LabError(`no ping was sent: ${said.text}`);

@@ -1,41 +1,59 @@
 import { Command } from "commander";
+import { LabError } from "../../cli/errors.ts";
 import { wholeNumber } from "../../cli/numbers.ts";
 import { requireEngine } from "../../state/engineIdentity.ts";
+import { environments } from "../../state/environments.ts";
 import { readOutputs } from "../../state/outputs.ts";
 import { explain, explainWay } from "./explain.ts";
-import { explanationJson } from "./format.ts";
-
-const HTTP = 80;
+import { type Explanation, explanationJson } from "./format.ts";
+import { explainStandalone } from "./standalone.ts";
 
 interface Options {
-  readonly port: number;
+  readonly port?: number;
   readonly json?: true;
 }
 
 export const explainCommand = (): Command =>
   new Command("explain")
-    .summary("show what an object is, what is wrong with it, and the route of its packets")
+    .summary("follow real packets, and name what is wrong and how to fix it")
     .description(
-      "Shows what an object is, the route of its packets, and what is wrong with it. " +
-        "With two objects: the route from one to the other, hop by hop, and where it is broken. " +
+      "Shows what an object is and what is wrong with it. With two objects it asks the kernel for the path, sends probes, and finds " +
+        "where they are lost. `lab explain FROM TO[:PORT]` does that for any container of this host, without an environment. " +
         "Exit codes: 0 no fault found, 1 a fault was found, 2 the object could not be inspected.",
     )
-    .argument("<environment>", "stack of this project")
+    .argument("<environment>", "stack of this project; or FROM: a container, a network namespace or `host`")
     .argument(
       "<object>",
       "[KIND:]NAME[@HOST]: an IPv4 address, the id or row of a check, or the name of a host, container, network, " +
-        "namespace, port (80, 127.0.0.1:80), etcd member or interface",
+        "namespace, port (80, 127.0.0.1:80), etcd member or interface; or TO[:PORT]: a name, an IPv4 address or `host`",
     )
-    .argument("[other]", "destination of packets from the first object")
-    .option("--port <port>", "TCP port of the destination", wholeNumber(1, 65_535), HTTP)
+    .argument("[other]", "destination of packets from the first object, with an optional :PORT")
+    .option(
+      "--port <port>",
+      "TCP port of the destination (default: the one that it serves in its lab)",
+      wholeNumber(1, 65_535),
+    )
     .option("--json", "print JSON, with faults and fixes as a list")
-    .action(async (environment: string, object: string, other: string | undefined, { port, json }: Options) => {
-      const outputs = await readOutputs(environment);
-      await requireEngine(environment);
-      const told =
-        other === undefined
-          ? await explain(environment, outputs, object, port)
-          : await explainWay(environment, outputs, object, other);
+    .action(async (first: string, object: string, other: string | undefined, { port, json }: Options) => {
+      const told = await answer(first, object, other, port);
       console.log(json ? explanationJson(told) : told.text);
       process.exitCode = told.code;
     });
+
+async function answer(
+  first: string,
+  object: string,
+  other: string | undefined,
+  port: number | undefined,
+): Promise<Explanation> {
+  const mayBeSender = other === undefined && !environments().includes(first);
+  const told = mayBeSender ? await explainStandalone(first, object, port) : undefined;
+  if (told) return told;
+  const outputs = await readOutputs(first).catch((error) => {
+    if (mayBeSender && error instanceof LabError)
+      throw new LabError(`there is no container or namespace ${first}, and ${error.message}`);
+    throw error;
+  });
+  await requireEngine(first);
+  return other === undefined ? explain(first, outputs, object, port) : explainWay(first, outputs, object, other, port);
+}

@@ -1,5 +1,6 @@
 import { distance } from "fastest-levenshtein";
-import { parseNodeId } from "../../../stacks/topology/nodeId.ts";
+import { hostId, hostOf, parseNodeId } from "../../../stacks/topology/nodeId.ts";
+import { NODE_KINDS } from "../../../stacks/topology/parts.ts";
 import type { TopologyNode } from "../../../stacks/topology/topology.ts";
 import { LabError } from "../../cli/errors.ts";
 import { type Context, contextOf, namesOf } from "../../findings/context.ts";
@@ -16,6 +17,7 @@ import { findNamespace } from "./kinds/namespace.ts";
 import { findNetwork } from "./kinds/network.ts";
 import { findPort } from "./kinds/port.ts";
 import { explainPath } from "./path.ts";
+import { parseTarget } from "./standalone.ts";
 
 /** Kinds of objects that can be explained, in order of priority. */
 const KINDS: Readonly<Record<string, Finder>> = {
@@ -35,7 +37,7 @@ export async function explain(
   environment: string,
   outputs: Outputs,
   object: string,
-  port: number,
+  port?: number,
 ): Promise<Explanation> {
   const found = await findObject(contextOf(environment, outputs), object);
   return found.explain(port);
@@ -47,9 +49,13 @@ export async function explainWay(
   outputs: Outputs,
   from: string,
   to: string,
+  port?: number,
 ): Promise<Explanation> {
   const context = contextOf(environment, outputs);
-  return explainPath(context, await findNode(context, from), await findNode(context, to));
+  // An address with a port, and `port:80`, name a published port.
+  const [, name = to, named] = /^(?!port:|[\d.]+:)(.+):(\d+)$/.exec(to) ?? [];
+  const wanted = named === undefined ? port : parseTarget(`port:${named}`).port;
+  return explainPath(context, (await findNode(context, from)).id, (await findNode(context, name)).id, wanted);
 }
 
 /**
@@ -76,13 +82,15 @@ async function findObject(context: Context, text: string): Promise<Found> {
   );
 }
 
-/** The same for an object that is in the picture. */
+/** The same for an object that packets can come from or go to, in the state or not. */
 export async function findNode(context: Context, text: string): Promise<TopologyNode> {
   const { id, name } = await findObject(context, text);
   const node = context.outputs.topology.nodes.find((each) => each.id === id);
   if (node) return node;
+  const kind = NODE_KINDS.find((each) => id?.startsWith(`${each}:`));
+  if (id !== undefined && kind) return { id, kind, name, in: hostId(hostOf(id)), facts: {} };
   throw new LabError(
-    `no way is known to ${name}: a way leads between hosts, containers, namespaces, networks, ports and members of the environment`,
+    `${name} is no end of a path; name a host, container, namespace, network, published port or etcd member`,
   );
 }
 

@@ -15,7 +15,7 @@ export interface Found {
    */
   readonly id?: string | undefined;
   /** Says what it is and what is wrong with it; probes of an address go to this TCP port. */
-  readonly explain: (port: number) => Promise<Explanation>;
+  readonly explain: (port?: number) => Promise<Explanation>;
 }
 
 /** Finds the object of a kind by its name on one of the hosts. */

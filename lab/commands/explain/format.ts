@@ -6,6 +6,10 @@ export interface Explanation {
   readonly faults: readonly Finding[];
   /** Exit code of the command: 0 no fault found, 1 a fault was found, 2 the object could not be inspected. */
   readonly code: 0 | 1 | 2;
+  /** The last interface that saw a failing probe, and the first that did not. */
+  readonly lost?:
+    | { readonly last: string | undefined; readonly next: string | undefined; readonly reply: boolean }
+    | undefined;
 }
 
 export const explanation = (faults: readonly Finding[], ...parts: readonly string[]): Explanation => ({
@@ -21,8 +25,12 @@ export const together = (all: readonly Explanation[]): Explanation => ({
 });
 
 /** Formats it as JSON: the faults with their fixes, and the text for people. */
-export const explanationJson = ({ text, faults, code }: Explanation): string =>
-  JSON.stringify({ faults: faults.map(({ id, what, fix }) => ({ id, title: what, fix })), code, text }, undefined, 2);
+export const explanationJson = ({ text, faults, code, lost }: Explanation): string =>
+  JSON.stringify(
+    { faults: faults.map(({ id, what, fix }) => ({ id, title: what, fix })), lost, code, text },
+    undefined,
+    2,
+  );
 
 /** Faults as rows, each with its fix below it; `label` is the label of the fault rows. */
 export const faultRows = (faults: readonly Finding[], label: "fault" | "cause" = "fault"): string[][] =>

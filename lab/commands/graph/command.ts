@@ -5,9 +5,11 @@ import { LAB_NAMES } from "../../../stacks/labs/index.ts";
 import { printable } from "../../../toolchain/printable.ts";
 import { LabError } from "../../cli/errors.ts";
 import { jsonOf } from "../../cli/json.ts";
+import { contextOf } from "../../findings/context.ts";
 import { drawPage } from "../../page/page.ts";
 import { drawDot } from "../../picture/dot.ts";
 import { liveModel } from "../../picture/liveModel.ts";
+import { livePaths } from "../../picture/livePaths.ts";
 import { drawMermaid } from "../../picture/mermaid.ts";
 import { type Model, offlineModel, ofLabs } from "../../picture/model.ts";
 import { drawSvg } from "../../picture/svg.ts";
@@ -57,7 +59,8 @@ export const graphCommand = (): Command =>
     .addOption(new Option("--lab <lab...>", "draw these labs only").choices(LAB_NAMES))
     .option("--capture <file>", "play a file of lab capture --pcap, in the format html")
     .action(async (environment: string, options: Options) => {
-      const { draw, file } = destination(environment, options, process.stdout.isTTY);
+      const { draw, file, name } = destination(environment, options, process.stdout.isTTY);
+      const isPage = name === "html";
       const outputs = await readOutputs(environment);
       if (options.live) await requireEngine(environment);
       const whole = options.live ? await liveModel(environment, outputs) : offlineModel(environment, outputs.topology);
@@ -65,7 +68,9 @@ export const graphCommand = (): Command =>
       if (model.nodes.length === 0)
         throw new LabError(`environment ${environment} has no lab ${options.lab?.join(", ")}`);
       const played = options.capture === undefined ? undefined : playedHops(options.capture, model);
-      write(file, await (played ? drawPage(legible(model), played) : draw(model)));
+      const paths =
+        isPage && options.live ? await livePaths(contextOf(environment, outputs), legible(model)) : undefined;
+      write(file, await (isPage ? drawPage(legible(model), played, paths) : draw(model)));
       process.exitCode = isSound(model) ? 0 : 1;
     });
 

@@ -12,6 +12,7 @@ const HOOKS: Readonly<Record<string, string>> = {
 const OPTIONS: Readonly<Record<string, Condition["of"]>> = {
   "-s": "source",
   "-d": "destination",
+  "--src-type": "sourceType",
   "--dst-type": "destinationType",
   "-i": "in",
   "-o": "out",
@@ -36,12 +37,16 @@ export function readIptables(
   let table = "";
   for (const line of lines) {
     if (line.startsWith("*")) table = line.slice(1);
-    const [, name, policy] = /^:(\S+) (\S+)/.exec(line) ?? [];
-    if (name !== undefined) chains.push({ backend, table, name, hook: HOOKS[name], policy: HOOKS[name] && policy });
-    if (line.startsWith("-A ")) rules.push(readRule(line, table, backend, command));
+    const [, name, policy, decided] = /^:(\S+) (\S+)(?: \[(\d+))?/.exec(line) ?? [];
+    if (name !== undefined)
+      chains.push({ backend, table, name, hook: HOOKS[name], policy: HOOKS[name] && policy, ...counter(decided) });
+    const [, matched, text] = /^(?:\[(\d+):\d+\] )?(-A .*)$/.exec(line) ?? [];
+    if (text !== undefined) rules.push({ ...readRule(text, table, backend, command), ...counter(matched) });
   }
   return { chains, rules };
 }
+
+const counter = (packets: string | undefined) => (packets === undefined ? {} : { packets: Number(packets) });
 
 function readRule(text: string, table: string, backend: "nft" | "legacy", command: string): Rule {
   const words = text.replace(/ --comment ("(\\.|[^"])*"|\S+)/g, "").split(" ");

@@ -11,6 +11,7 @@ const Listed = z.object({
     .object({ family: z.string(), table: z.string(), chain: z.string(), handle: z.int(), expr: z.array(Expression) })
     .optional(),
 });
+const Counter = z.object({ packets: z.number() });
 const Printed = z.object({ nftables: z.array(Listed).default([]) });
 
 /** Families without IPv4 packets. */
@@ -49,8 +50,10 @@ export function readNftables(json: string, known: readonly string[]): Pick<Firew
         ? conditionOf(each.match, table, sets).length > 0
         : !("limit" in each || "quota" in each || "xt" in each),
     );
+    const counter = Counter.safeParse(rule.expr.find((each) => "counter" in each)?.counter).data;
     return branches(rule.expr, table, sets).map((branch) => ({
       ...{ backend, table, chain: rule.chain, text, removal, isExact },
+      ...counter,
       ...branch,
     }));
   });
@@ -91,6 +94,7 @@ const KEYS: Readonly<Record<string, Condition["of"]>> = {
   "ip protocol": "protocol",
   "ip saddr": "source",
   "ip daddr": "destination",
+  "fib saddr type": "sourceType",
   "fib daddr type": "destinationType",
   "tcp dport": "port",
   "udp dport": "port",

@@ -15,7 +15,7 @@ const ROUTED: Readonly<Record<string, readonly string[]>> = { input: ["local"], 
 
 /** Follows packets through a chain and those that it jumps to. A rule after one that certainly takes all of them is not reached. */
 export function reachIn({ rules: all }: Firewall, base: Chain, known: Packets): Reach {
-  const packets = { ...known, destinationType: ROUTED[base.hook ?? ""] };
+  const packets = { ...known, destinationType: ROUTED[base.hook ?? ""] ?? known.destinationType };
   const own = all.filter(({ backend, table }) => backend === base.backend && table === base.table);
   const chains = new Map(own.map(({ chain }) => [chain, [] as Rule[]]));
   for (const rule of own) chains.get(rule.chain)?.push(rule);

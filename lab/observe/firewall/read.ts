@@ -1,4 +1,6 @@
-import { type FactScript, type Facts, factsOn } from "../facts.ts";
+import { type FactScript, type Facts, factsOn, readFacts, shellScript } from "../facts.ts";
+import type { Netns } from "../netns.ts";
+import { ProbeError } from "../probeError.ts";
 import type { HostSession } from "../session.ts";
 import { readIptables } from "./iptables.ts";
 import { readNftables } from "./nftables.ts";
@@ -29,4 +31,21 @@ export function readFirewall(facts: Facts): Firewall | undefined {
 export async function firewallOf(session: HostSession): Promise<Firewall | undefined> {
   const facts = await factsOn(session, FIREWALL_FACTS);
   return facts && readFirewall(facts);
+}
+
+/** The rules of a network namespace, with their counters of this moment; undefined without root. */
+export async function currentFirewallIn({ host, enter, name, inode }: Netns): Promise<Firewall | undefined> {
+  if (inode === undefined) return undefined;
+  const printed = await host.session.attempt([...enter, "sh", "-c", shellScript([FIREWALL_FACTS])]);
+  if (printed === undefined) throw new ProbeError(`the firewall rules of ${name} could not be listed`);
+  return readFirewall(readFacts(printed));
+}
+
+const known = new WeakMap<Netns, Promise<Firewall | undefined>>();
+
+/** The same, read once. */
+export function firewallIn(netns: Netns): Promise<Firewall | undefined> {
+  const firewall = known.get(netns) ?? currentFirewallIn(netns);
+  known.set(netns, firewall);
+  return firewall;
 }

@@ -2,7 +2,16 @@
 export type Backend = "nft" | "legacy" | "nftables";
 
 export interface Condition {
-  readonly of: "source" | "destination" | "destinationType" | "in" | "out" | "protocol" | "port" | "state";
+  readonly of:
+    | "source"
+    | "sourceType"
+    | "destination"
+    | "destinationType"
+    | "in"
+    | "out"
+    | "protocol"
+    | "port"
+    | "state";
   /** Whether the packet must match none of the values. */
   readonly not: boolean;
   readonly values: readonly string[];
@@ -22,6 +31,8 @@ export interface Rule {
   /** Verdict in capitals, or the chain to go to; empty if the packet continues with the next rule. */
   readonly target: string;
   readonly removal: string;
+  /** How many packets it has matched. In nftables a counter is optional. */
+  readonly packets?: number;
 }
 
 export interface Chain {
@@ -32,6 +43,8 @@ export interface Chain {
   readonly hook: string | undefined;
   /** Verdict for packets that no rule decides on: `ACCEPT` or `DROP`. */
   readonly policy: string | undefined;
+  /** How many packets its policy has decided on; only iptables counts them. */
+  readonly packets?: number;
 }
 
 export interface Firewall {

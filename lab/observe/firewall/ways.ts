@@ -40,6 +40,9 @@ export interface Packets {
   readonly destination?: readonly string[] | undefined;
   /** What the destination is to this host: `local`, `unicast`, `broadcast`. */
   readonly destinationType?: readonly string[] | undefined;
+  readonly sourceType?: readonly string[] | undefined;
+  /** @default - `new`: they open a connection */
+  readonly state?: readonly string[] | undefined;
   /** Interfaces by which they enter. */
   readonly in?: readonly string[] | undefined;
   readonly out?: readonly string[] | undefined;
@@ -74,17 +77,17 @@ export const onBridges = ({ bridges, ...packets }: Packets): Packets => ({
   out: packets.out && (bridges ?? packets.out),
 });
 
-/** Whether conditions may hold for some of the packets, which open a connection. */
+/** Whether conditions may hold for some of the packets. */
 export const mayHold = (conditions: readonly Condition[], packets: Packets): boolean =>
   conditions.every(({ of, not, values }) => {
-    const known = of === "state" ? ["new"] : packets[of];
+    const known = of === "state" ? (packets.state ?? ["new"]) : packets[of];
     return known === undefined || known.some((each) => not !== values.some((value) => fits(of, value, each)));
   });
 
 /** Whether conditions hold for all of the packets. */
 export const mustHold = (conditions: readonly Condition[], packets: Packets): boolean =>
   conditions.every(({ of, not, values }) => {
-    const known = of === "state" ? ["new"] : packets[of];
+    const known = of === "state" ? (packets.state ?? ["new"]) : packets[of];
     const holds = (each: string) =>
       not ? !values.some((value) => fits(of, value, each)) : values.some((value) => covers(of, value, each));
     return known !== undefined && known.length > 0 && known.every(holds);

@@ -1,5 +1,5 @@
 import type { ModelLink, ModelNode } from "../../picture/model.ts";
-import { pathBetween } from "../../topology/paths.ts";
+import { type Path, pathBetween } from "../../topology/paths.ts";
 import { factsOf, troubleOf, type View } from "./view.ts";
 import { factWords, linkFacts } from "./words.ts";
 
@@ -20,7 +20,7 @@ export interface Step {
 /** A path from one object to another, with its live state. */
 export interface Route {
   readonly steps: readonly Step[];
-  /** Why packets cannot arrive according to the topology. */
+  /** Why packets cannot arrive. */
   readonly blocked: string | undefined;
   /** The last node that a packet reaches if it does not arrive. */
   readonly at: string | undefined;
@@ -31,8 +31,18 @@ export interface Route {
 /** Facts of an object that concern a packet on its way: addresses, rules and table entries. */
 const ON_THE_WAY = ["interface", "subnet", "gateway", "vni", "fdb", "nat", "isolation", "route"];
 
+function observedPath({ paths, model }: View, start: string, end: string): Path | undefined {
+  const { steps, blocked } = paths[`${start} ${end}`] ?? {};
+  const hops = steps?.map(({ to, by }, index) => {
+    const from = steps[index - 1]?.to ?? start;
+    const link = model.links.find((each) => [each.from, each.to].every((id) => id === from || id === to));
+    return { from, to, by, link };
+  });
+  return hops && (blocked === undefined ? { hops } : { hops, blocked, at: hops.at(-1)?.to ?? start, astray: false });
+}
+
 export function routeBetween(view: View, from: string, to: string): Route {
-  const path = pathBetween(view.model, from, to);
+  const path = observedPath(view, from, to) ?? pathBetween(view.model, from, to);
   const steps = path.hops.map((hop): Step => {
     const link = view.model.links.find((each) => each === hop.link);
     const [start, end] = [view.node(hop.from), view.node(hop.to)];

@@ -1,5 +1,5 @@
 import { counted } from "../../../components/lib/lists.ts";
-import type { Model, ModelCheck, ModelLink, ModelNode } from "../../picture/model.ts";
+import type { LivePaths, Model, ModelCheck, ModelLink, ModelNode } from "../../picture/model.ts";
 import { kindWords } from "./words.ts";
 
 /** A captured packet at one interface. */
@@ -12,6 +12,7 @@ export interface PlayedHop {
 
 export interface PageData {
   readonly played?: readonly PlayedHop[] | undefined;
+  readonly paths?: LivePaths | undefined;
   readonly model: Model;
   /** Ids of each lab's nodes, with the nodes that contain or connect to them. */
   readonly labs: Readonly<Record<string, readonly string[]>>;
@@ -20,9 +21,11 @@ export interface PageData {
 export class View {
   readonly model: Model;
   readonly labs: PageData["labs"];
+  readonly paths: LivePaths;
   readonly #nodes: ReadonlyMap<string, ModelNode>;
 
-  constructor({ model, labs }: PageData) {
+  constructor({ model, labs, paths = {} }: PageData) {
+    this.paths = paths;
     this.model = model;
     this.labs = labs;
     this.#nodes = new Map(model.nodes.map((node) => [node.id, node]));

@@ -32,7 +32,11 @@ export function makeWay(view: View, { go }: Actions, { name, command }: Parts) {
     const swap = button("Swap ends", () => go({ ...state, select: to.id, to: from.id }));
     const close = button("Close path", () => go({ ...state, to: undefined }));
     return [
-      h("p", { class: "kicker" }, "path"),
+      h(
+        "p",
+        { class: "kicker" },
+        `${from.id} ${to.id}` in view.paths ? "path, by the kernel" : "path, by the settings",
+      ),
       h("h2", { tabindex: -1 }, view.label(from), " → ", view.label(to)),
       h("div", { class: "actions" }, swap, close),
       command(from, to),

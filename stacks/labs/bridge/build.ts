@@ -110,6 +110,7 @@ const nameChecks = (test5: string, test6: string, peer5: string, peer6: string):
   ping("4.2-reach", `${test5} reaches ${test6} by its address`, test5, test6),
   knowsNot("4.2-no-name", `${test5} does not know the name test6, since docker0 has no name server`, test5, "test6"),
   knows("4.2-name", `${peer5} knows the name peer6: a user-defined bridge has a name server`, peer5, "peer6", peer6),
+  ping("4.2-peers", `${peer5} reaches ${peer6}`, peer5, peer6),
   silence("4.2-apart", `${test5} does not reach ${peer5} on the other bridge`, test5, peer5),
 ];
 

@@ -1,4 +1,4 @@
-import { attached, driver, interfaces, published, silence, stack, tcp } from "../../checks/lines.ts";
+import { attached, driver, interfaces, ping, published, silence, stack, tcp } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
 import { ENGINE, type Lab } from "../../environment/lab.ts";
 import type { Shared } from "../../environment/shared.ts";
@@ -27,6 +27,7 @@ const noneChecks = (name: string): LabCheck[] => [
   attached("7.1-attached", `${name} is on the network none, without an address`, name, "none", false),
   interfaces("7.1-interfaces", `${name} has nothing but a loopback`, name, ["lo"]),
   stack("7.1-stack", `${name} has a network namespace of its own`, name, "own"),
+  ping("7.1-loopback", `${name} reaches itself`, name, { address: "127.0.0.1" }),
   silence("7.1-silence", `${name} does not reach even the host's docker0`, name, { gateway: "bridge" }),
   published("7.1-unpublished", `no port of the host leads to ${name}`, name),
 ];

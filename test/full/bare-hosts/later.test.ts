@@ -43,7 +43,7 @@ describe("the overlay lab on two hosts of Debian 13 with an MTU of 1460, over th
 
   it("passes all checks the first time, with an MTU that follows the hosts'", async () => {
     settle();
-    await pair.comesUp(20);
+    await pair.comesUp(21);
     assert.equal(await mtu(), "1410");
   });
 
@@ -103,7 +103,7 @@ describe("the overlay lab on two hosts of Debian 13 with an MTU of 1460, over th
     assert.equal(await hosts().on("h2", "pidof etcd || :"), "");
 
     const continued = await labCommand(lab(), "recover", "--from", "h1", "--yes");
-    assert.match(continued.stdout, / recovered: 20 passed, 0 failed/, continued.stdout + continued.stderr);
+    assert.match(continued.stdout, / recovered: 21 passed, 0 failed/, continued.stdout + continued.stderr);
     assert.ok(existsSync(backupsFolder(lab().name)));
     assert.equal(await hosts().on("h2", etcdctl("h2", "get --print-value-only kept")), "yes");
     await unchanged(lab());

@@ -78,7 +78,7 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
     await hosts().cutPower("h1");
     await hosts().start("h1");
     await interrupted;
-    await pair.comesUp(20);
+    await pair.comesUp(21);
     assert.equal(await hosts().on("h2", etcdctl("h2", "get --print-value-only kept")), "yes");
     await lab().stack.destroy();
     await pair.isBare("h1");

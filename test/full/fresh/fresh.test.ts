@@ -19,7 +19,7 @@ describe("a fresh machine", function () {
   /** Expected output of `npm start`: every check passed, and no row of the table says otherwise. */
   const startsGreen = async (user: string) => {
     const printed = await inClone(user, "npm start");
-    assert.match(printed, /^88 passed, 0 failed$/m);
+    assert.match(printed, /^91 passed, 0 failed$/m);
     assert.match(printed, /^ {4}\+ \d+ created$/m);
   };
   const isClean = async (user: string) =>

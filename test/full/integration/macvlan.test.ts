@@ -5,6 +5,7 @@ import type { Outputs } from "../../../lab/state/outputs.ts";
 import { attempt, run } from "../../../toolchain/run.ts";
 import { eventually } from "../../support/assertions.ts";
 import { accusations } from "../../support/environment/accusations.ts";
+import { noticesEachCutOff } from "../../support/environment/cutOff.ts";
 import {
   type Environment,
   failures,
@@ -25,7 +26,7 @@ describe("an environment with the macvlan lab", function () {
   /** Runs a command as root in a container's network namespace. */
   const inside = async (base: string, ...command: string[]) =>
     run("nsenter", ["--net", "--target", await inspect(base, "{{.State.Pid}}"), ...command]);
-  const tell = async (object: string) => (await explain(lab.name, outputs, object, 80)).text;
+  const tell = async (object: string) => (await explain(lab.name, outputs, object)).text;
   const links = async () => {
     const all = JSON.parse(await run("ip", ["-j", "link", "show"])) as { ifname: string; ifalias?: string }[];
     return all.filter(({ ifname }) => ifname === parent);
@@ -68,10 +69,12 @@ describe("an environment with the macvlan lab", function () {
     assert.match(await tell("macvlan-net"), new RegExp(`^Parent: +${parent} up .*, veth; it does not talk`, "m"));
     assert.match(await tell("mac1"), /its parent .* MAC address/);
     const way = async (from: string, to: string) => (await explainWay(lab.name, outputs, from, to)).text;
-    assert.match(await way("mac1", "mac2"), new RegExp(`macvlan interface on ${parent}`));
-    assert.match(await way("mac1", "lan"), new RegExp(`LAN of ${parent}`));
+    assert.match(await way("mac1", "mac2"), new RegExp(`mac1 eth0 .* ${parent} .*mac2 eth0 .*none found`, "s"));
+    assert.match(await way("mac1", "lan"), new RegExp(`mac1 eth0 .* ${parent} .*lan eth0 .*none found`, "s"));
     assert.match(await way("host", "mac1"), new RegExp(`not reach .* parent ${parent}`));
   });
+
+  it("has a check that fails for each container that is cut off", () => noticesEachCutOff(lab));
 
   it("reports an interface in another mode, by its cause, and no other check", async () => {
     await inside("mac1", "ip", "link", "set", "dev", "eth0", "type", "macvlan", "mode", "private");

@@ -38,7 +38,7 @@ describe("an environment with the overlay lab, on existing hosts", function () {
     await lab.stack.up();
     const results = await lab.verify();
     assert.deepEqual(failures(results), []);
-    assert.equal(results.length, 20);
+    assert.equal(results.length, 21);
     await unchanged(lab);
   });
 

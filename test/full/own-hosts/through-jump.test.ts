@@ -130,7 +130,7 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
     await lab.stack.up();
     const results = await lab.verify();
     assert.deepEqual(failures(results), []);
-    assert.equal(results.length, 20);
+    assert.equal(results.length, 21);
     await unchanged(lab);
   });
 
@@ -171,7 +171,7 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
     ]);
     // One connection per host: sshd rejects many simultaneous ones.
     assert.ok((await logins()) - before <= 2);
-    assert.match((await explain(lab.name, outputs, "test13", 80)).text, /^Fault: +none found$/m);
+    assert.match((await explain(lab.name, outputs, "test13")).text, /^Fault: +none found$/m);
     assert.deepEqual(await findLeftovers(lab.name, lab.env), []);
   });
 

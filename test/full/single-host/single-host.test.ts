@@ -56,11 +56,11 @@ describe("two environments with all single-host labs, and a third that conflicts
 
   it("lab explain describes its objects, and the results of ping and TCP connections to them", async () => {
     const outputs = await one.outputs();
-    const tell = async (object: string, port = 80) => (await explain(one.name, outputs, object, port)).text;
+    const tell = async (object: string, port?: number) => (await explain(one.name, outputs, object, port)).text;
     const web = await tell("web-unpublished");
     assert.match(web, /cable.* br-\w+\n/);
-    assert.match(web, /^Meaning: .* is reachable.* open$/m);
-    assert.match(await tell("web-unpublished", 81), /^Meaning: .* is reachable.* closed$/m);
+    assert.match(web, /^TCP 80: +open .*\nPing: +reply /m);
+    assert.match(await tell("web-unpublished", 81), /^TCP 81: +refused .*\nPing: +reply /m);
     assert.match(await tell("web"), /^Published: +127\.0\.0\.1:\d+->80\/tcp$/m);
     assert.match(await tell("test10"), /loopback .*no way/);
     assert.match(await tell("test11"), /has the network of this host itself/);

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { verify } from "../../../lab/checks/verify.ts";
 import { run } from "../../../toolchain/run.ts";
+import { noticesEachCutOff } from "../../support/environment/cutOff.ts";
 import { repairedByUp } from "../../support/environment/drift.ts";
 import { type Environment, explains, failures } from "../../support/environment/environment.ts";
 import { recovered } from "../../support/environment/labCommand.ts";
@@ -25,6 +26,8 @@ describe("the swarm lab, changed by hand", function () {
     await on(1, "docker", "rm", "--force", "test12");
     assert.deepEqual(failed, ["9.8-outsider", "11.3-namesake"]);
   });
+
+  it("has a check that fails for each container that is cut off", () => noticesEachCutOff(lab));
 
   it("keeps a container that gets the name which a check is about to try", () => keepsLatecomer(lab, "namesake"));
 

@@ -34,7 +34,7 @@ describe("an environment with the overlay lab, on two virtual machines", functio
     const all = await lab.verify();
     const wrong = all.filter(({ passed }) => !passed).map(({ check, actual }) => `${check.id}: ${actual}`);
     assert.deepEqual(wrong, []);
-    assert.equal(all.length, 18);
+    assert.equal(all.length, 19);
   });
 
   it("is on machines with kernels and ids of their own, which know each other's names", async () => {
@@ -75,7 +75,7 @@ describe("an environment with the overlay lab, on two virtual machines", functio
     const inspected = await labCommand(lab, "inspect");
     assert.match(inspected.stdout, /docker-node2 .* stopped +no process of it runs/, inspected.stderr);
     const recovered = await labCommand(lab, "recover", "--yes");
-    assert.match(recovered.stdout, / recovered: 18 passed, 0 failed/, recovered.stdout + recovered.stderr);
+    assert.match(recovered.stdout, / recovered: 19 passed, 0 failed/, recovered.stdout + recovered.stderr);
     assert.equal(await onNode("docker-node2", "ETCDCTL_API=3 etcdctl get kept --print-value-only"), "yes");
     await unchanged(lab);
   });

@@ -23,7 +23,7 @@ describe("an environment with the overlay lab, on practice nodes", function () {
   it("passes its checks, and a second preview shows no change", async () => {
     const results = await lab.verify();
     assert.deepEqual(failures(results), []);
-    assert.equal(results.filter(({ check }) => check.lab === "overlay").length, 18);
+    assert.equal(results.filter(({ check }) => check.lab === "overlay").length, 19);
     for (const options of [{}, { refresh: true }]) await unchanged(lab, options);
   });
 
@@ -75,10 +75,10 @@ describe("an environment with the overlay lab, on practice nodes", function () {
   });
 
   it("is explained by lab explain: the route of its containers' packets", async () => {
-    const { text } = await explain(lab.name, await lab.outputs(), "test12", 80);
+    const { text } = await explain(lab.name, await lab.outputs(), "test12");
     assert.match(text, /^test12 .*container .*docker-node1\b.* overlay\b.* running$/m);
     assert.match(text, /vxlan0 +VXLAN network \d+: .* 4789/);
-    const outsider = await explain(lab.name, await lab.outputs(), "outsider", 80);
+    const outsider = await explain(lab.name, await lab.outputs(), "outsider");
     assert.match(outsider.text, /NAT +POSTROUTING -s 172\.17\.0\.0\/16/);
   });
 
@@ -91,7 +91,7 @@ describe("an environment with the overlay lab, on practice nodes", function () {
       [`demo@${NODES[0]}`, `FDB: .* ${address}`],
       ["interface:eth0", `Is: +eth0 up ${address}/24, veth.*`],
     ] as const) {
-      const { text, code } = await explain(lab.name, outputs, object, 80);
+      const { text, code } = await explain(lab.name, outputs, object);
       assert.match(text, new RegExp(`^${row}$`, "m"));
       assert.equal(code, 0, text);
     }

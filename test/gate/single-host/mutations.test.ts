@@ -23,7 +23,7 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
   };
   const tell = (objects: string) => {
     const [from = "", to] = objects.split(" ");
-    return to === undefined ? explain(lab.name, outputs, from, 80) : explainWay(lab.name, outputs, from, to);
+    return to === undefined ? explain(lab.name, outputs, from) : explainWay(lab.name, outputs, from, to);
   };
   const names = async (objects: string, cause: string) => {
     const told = await tell(objects);

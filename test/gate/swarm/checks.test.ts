@@ -19,7 +19,7 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
   it("passes its checks, those of the lab overlay among them, and a second preview shows no change", async () => {
     const results = await lab.verify();
     assert.deepEqual(failures(results), []);
-    assert.equal(results.length, 20);
+    assert.equal(results.length, 21);
     await unchanged(lab, { refresh: true });
   });
 
@@ -54,7 +54,7 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
   it("has a way from one task to another, by the names of their services", async () => {
     const { code, stdout, stderr } = await labCommand(lab, "explain", `web@${NODES[1]}`, "redis");
     assert.equal(code, 0, stdout + stderr);
-    assert.match(stdout, /reply from ([\d.]+)\n.* redis .*\1$/m);
+    assert.match(stdout, /vxlan0 .*reply from ([\d.]+)\n.* redis as \1$/ms);
   });
 
   it("has no fault for lab explain, whatever the object", async () => {

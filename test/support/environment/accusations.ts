@@ -1,5 +1,5 @@
 import pMap from "p-map";
-import { causesOf } from "../../../lab/findings/causes.ts";
+import { causesOf } from "../../../lab/diagnosis/failedCheck.ts";
 import { type Context, contextOf, environmentHost } from "../../../lab/findings/context.ts";
 import { memberFaults } from "../../../lab/findings/host.ts";
 import { objectFaults } from "../../../lab/findings/object.ts";

@@ -73,7 +73,7 @@ export function describeDrills(title: string, drills: readonly Drill[]): void {
 /** Asserts that a command of the project undoes a running drill, and that an earlier one has kept it. */
 export async function undoesDrill(lab: Environment, command: string, earlier?: string): Promise<void> {
   const npx = (line: string) => run("sh", ["-c", `node_modules/.bin/${line} ${lab.name}`], { env: lab.env });
-  const isBroken = async () => (await run("iptables", ["-S", "OUTPUT"])).includes(lab.name);
+  const isBroken = async () => (await run("iptables", ["-S", "OUTPUT"])).includes("-p icmp -j DROP");
   await says(lab, 0, "drill", "--start", "invisible");
   if (earlier) await npx(earlier);
   assert.ok(await isBroken());

@@ -139,7 +139,7 @@ export function faultIn({ faults, text }: Explanation, fault: string) {
 /** Asserts that `lab explain` shows such a fault. With `withinMs` it asks until the hosts have noticed. */
 export async function explains(environment: Environment, object: string, fault: string, withinMs = 0): Promise<void> {
   const shows = async () => {
-    const told = await explain(environment.name, await environment.outputs(), object, 80);
+    const told = await explain(environment.name, await environment.outputs(), object);
     assert.ok(faultIn(told, fault), `no ${fault}:\n${told.text}`);
   };
   await eventually(shows, withinMs, 1_000);

@@ -113,10 +113,10 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
   const REACH = ["4.3-ping", "4.3-nat"];
   return [
     {
-      what: "the loopback of a namespace is set down",
-      ...by(loopbackDown("test1")),
+      what: "the loopback of a namespace and of a container is set down",
+      ...by(loopbackDown("test1"), loopbackDown("test10")),
       causes: { test1: "interface-down test1", "3.2": "interface-down test1" },
-      fails: ["3.2-loopback-1"],
+      fails: ["3.2-loopback-1", "7.1-loopback"],
     },
     {
       what: "the loopback of the other namespace has a second address",
@@ -211,7 +211,7 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
       ...by(...["peer5", "peer6", "web-unpublished", "redis"].map((base) => unplugged(base))),
       causes: { "8.4-counts": "cable-unplugged redis", "8.2": "cable-unplugged redis" },
       fails: [
-        ...["4.2-port-peer5", "4.2-port-peer6", "4.3-ping-peer5", "4.3-nat-peer5", "6.1-ping", "6.1-http"],
+        ...["4.2-port-peer5", "4.2-port-peer6", "4.2-peers", "4.3-ping-peer5", "4.3-nat-peer5", "6.1-ping", "6.1-http"],
         ...["8.1-tcp", "8.2-greeting", "8.3-ping", "8.3-http", "8.4-counts"],
       ],
     },
@@ -232,7 +232,7 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
       ...moved(["bridge-net", "peer6"], ["links-net", "peer7"]),
       causes: { "4.2-name": "container-network peer6 scratch bridge-net" },
       fails: [
-        ...["4.1-attached-peer6", "4.2-port-peer6", "4.2-name"],
+        ...["4.1-attached-peer6", "4.2-port-peer6", "4.2-name", "4.2-peers"],
         ...["5.1-network-name", "5.2-network-name", "5.3-network-service"],
       ],
     },
@@ -272,7 +272,7 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
         await docker("network", "rm", named("public"));
       },
       causes: { "2.1-private-peer5": "container-network peer5 public bridge-net" },
-      fails: ["2.1-private-peer5", "4.1-attached-peer5", "4.2-port-peer5", "4.2-name"],
+      fails: ["2.1-private-peer5", "4.1-attached-peer5", "4.2-port-peer5", "4.2-name", "4.2-peers"],
     },
     {
       what: "containers that should be isolated, or the host's, are on a bridge and published",

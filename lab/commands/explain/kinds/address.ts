@@ -9,8 +9,8 @@ import { hasAddress, observe } from "../../../observe/observe.ts";
 import { ifSeen } from "../../../observe/probeError.ts";
 import { routeTo } from "../../../observe/routes.ts";
 import type { Finder } from "../finder.ts";
-import { type Explanation, explanation } from "../format.ts";
-import { reached, unseenRows } from "../probe.ts";
+import { type Explanation, explanation, faultRows } from "../format.ts";
+import { fromHere, servedPort, unseenRows } from "../probe.ts";
 
 export const findAddress: Finder = async (context, _, name) => {
   if (!isAddress(name)) return undefined;
@@ -26,20 +26,23 @@ interface Owner {
 }
 
 async function explainAddress(
-  { here }: Context,
+  context: Context,
   address: string,
   owner: Owner | undefined,
-  port: number,
+  port: number | undefined,
 ): Promise<Explanation> {
-  const rows = [["owner", owner?.what ?? "none in this environment"]];
-  if (owner?.only !== undefined) {
-    rows.push(["route", `none from this host, and ${owner.only} may have one`]);
-  } else {
-    rows.push(["route", (await routeTo(here.session, address)) ?? "this host has none that leads there"]);
-    rows.push(...(await reached(here, address, port)));
-    if (!owner) rows.push(...(await unseenRows(here)));
-  }
-  return explanation([], `${address} is ${addressClass(address)}`, labelled(rows));
+  const { here } = context;
+  const head = `${address} is ${addressClass(address)}`;
+  const whose = ["owner", owner?.what ?? "none in this environment"];
+  if (owner?.only !== undefined)
+    return explanation([], head, labelled([whose, ["route", `none from this host, and ${owner.only} may have one`]]));
+  const route = ["route", (await routeTo(here.session, address)) ?? "this host has none that leads there"];
+  const { rows, faults } = await fromHere(context, address, port ?? servedPort(context, owner?.id), owner?.id);
+  return explanation(
+    faults,
+    head,
+    labelled([whose, route, ...rows, ...faultRows(faults), ...(await unseenRows(here))]),
+  );
 }
 
 async function ownerOf({ hosts, outputs: { topology } }: Context, address: string): Promise<Owner | undefined> {

@@ -1,7 +1,8 @@
 import { type Check, kindOf } from "../../../checks/kinds.ts";
 import { probe, timeLimit } from "../../../checks/probe.ts";
 import { labelled } from "../../../cli/table.ts";
-import { causesOf } from "../../../findings/causes.ts";
+import { causesOf } from "../../../diagnosis/failedCheck.ts";
+import { diagnoseCheck } from "../../../diagnosis/traffic.ts";
 import type { Context } from "../../../findings/context.ts";
 import { hostSessions } from "../../../observe/sessions.ts";
 import type { Finder } from "../finder.ts";
@@ -25,19 +26,25 @@ async function explainChecks(context: Context, checks: readonly Check[]): Promis
 
 async function explainCheck(context: Context, check: Check, short: boolean): Promise<Explanation> {
   const { hosts } = context.outputs;
-  const { passed, actual } = await probe(check, hostSessions(hosts), timeLimit(hosts));
+  const probed = diagnoseCheck(context, check);
+  const [{ passed, actual }, found] = await Promise.all([probe(check, hostSessions(hosts), timeLimit(hosts)), probed]);
   const head = `${check.id} (row ${check.row}, lab ${check.lab}): ${check.title}`;
   const { how, mayBe } = kindOf(check);
   if (passed) {
     const rows = short ? [] : [["method", how]];
-    return explanation([], head, labelled([...rows, ["result", `passed: ${actual}`]]));
+    // The check's own packet may be too small to meet the fault.
+    const more = found.faults.length > 0 ? [...found.rows, ...faultRows(found.faults)] : [];
+    return explanation(found.faults, head, labelled([...rows, ["result", `passed: ${actual}`], ...more]));
   }
-  const causes = await causesOf(context, check);
+  const causes = await causesOf(context, check, probed);
   const rows = [
     ["method", how],
     ["result", `FAILED: ${actual}`],
     ["possible causes", mayBe],
-    ...faultRows(causes, "cause"),
+    ...found.rows,
+    ...(causes.length > 0
+      ? faultRows(causes, "cause")
+      : [["cause", found.paths.length > 0 ? "not the network, since probes arrive" : "unknown"]]),
     ...(await unseenRows(context.here)),
   ];
   const told = explanation(causes, head, labelled(rows));

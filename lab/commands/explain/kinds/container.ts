@@ -1,5 +1,7 @@
 import { nodeId } from "../../../../stacks/topology/nodeId.ts";
 import { labelled } from "../../../cli/table.ts";
+import { merged } from "../../../diagnosis/reach.ts";
+import { withObserved, withTrafficFaults } from "../../../diagnosis/traffic.ts";
 import { containerFaults } from "../../../findings/container.ts";
 import type { Context, EnvironmentHost } from "../../../findings/context.ts";
 import { driverOf } from "../../../networks/drivers.ts";
@@ -9,7 +11,7 @@ import { type Cable, observe } from "../../../observe/observe.ts";
 import { ifSeen } from "../../../observe/probeError.ts";
 import { onHosts } from "../finder.ts";
 import { type Explanation, explanation, faultRows, picture } from "../format.ts";
-import { reached } from "../probe.ts";
+import { fromHere, servedPort } from "../probe.ts";
 
 export const findContainer = onHosts("container", async (context, host, names) => {
   const containers = await observe(host.session).containers();
@@ -26,11 +28,23 @@ async function explainContainer(
   context: Context,
   host: EnvironmentHost,
   container: Container,
-  port: number,
+  port: number | undefined,
 ): Promise<Explanation> {
   const { addresses, published, running, labels } = container;
   const [service, lab] = [nameInTopology(container), labels["dockernet.lab"]];
-  const faults = await containerFaults(context, host, service);
+  const id = nodeId("container", service, host.on);
+  const [own, networks] = await Promise.all([
+    containerFaults(context, host, service),
+    ifSeen(observe(host.session).networks()),
+  ]);
+  // A host has a route only to the containers on its own bridges.
+  const [, address] =
+    Object.entries(addresses).find(([name]) => host === context.here && networks?.get(name)?.driver === "bridge") ?? [];
+  const [known, seen] = await Promise.all([
+    withTrafficFaults(context, id, own),
+    address ? fromHere(context, address, port ?? servedPort(context, id), id) : merged(),
+  ]);
+  const faults = withObserved(known, seen.faults);
   const task = service === container.name ? "" : `, a task of the service ${service},`;
   const head = `${container.name} is a container${task} on ${host.name}${lab ? `, of the lab ${lab}` : ""}, ${running ? "running" : "stopped"}`;
   if (!running) return explanation(faults, head, labelled(faultRows(faults)));
@@ -45,10 +59,7 @@ async function explainContainer(
     ["published", published.join(", ") || "nothing: no port of the host leads to it"],
     ["names", await nameServer(host, container)],
   ];
-  const [address] = Object.values(addresses).filter((each) => each !== "");
-  // Only from the host that the container is on: others have no route to it.
-  const seen = address !== undefined && host === context.here ? await reached(host, address, port) : [];
-  return explanation(faults, head, ...paths.map(picture), labelled([...facts, ...seen, ...faultRows(faults)]));
+  return explanation(faults, head, ...paths.map(picture), labelled([...facts, ...seen.rows, ...faultRows(faults)]));
 }
 
 async function nameServer({ session }: EnvironmentHost, { name, addresses, details, labels }: Container) {

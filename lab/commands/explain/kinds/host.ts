@@ -1,5 +1,6 @@
 import { hostId } from "../../../../stacks/topology/nodeId.ts";
 import { labelled } from "../../../cli/table.ts";
+import { withTrafficFaults } from "../../../diagnosis/traffic.ts";
 import type { Context, EnvironmentHost } from "../../../findings/context.ts";
 import { hostFaults, memberFaults } from "../../../findings/host.ts";
 import { clusterStore, engineVersion } from "../../../observe/engineInfo.ts";
@@ -27,7 +28,10 @@ async function explainHost(context: Context, host: EnvironmentHost): Promise<Exp
       : `${name} is a host of the environment, at ${outputs.hosts[on]?.address}`;
   const faults = await hostFaults(host);
   if (faults.length > 0) return explanation(faults, head, labelled(faultRows(faults)));
-  const wrong = [...((await host.machine?.()) ?? []), ...(await memberFaults(context, host))];
+  const wrong = await withTrafficFaults(context, hostId(on), [
+    ...((await host.machine?.()) ?? []),
+    ...(await memberFaults(context, host)),
+  ]);
   const seen = observe(session);
   const [engine, store, role, member, routes, containers, interfaces, networks] = await Promise.all([
     engineVersion(session),

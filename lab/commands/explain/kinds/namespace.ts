@@ -1,5 +1,6 @@
 import { nodeId } from "../../../../stacks/topology/nodeId.ts";
 import { labelled } from "../../../cli/table.ts";
+import { withTrafficFaults } from "../../../diagnosis/traffic.ts";
 import type { Context, EnvironmentHost } from "../../../findings/context.ts";
 import { endsOf } from "../../../findings/expected.ts";
 import { namespaceFaults } from "../../../findings/namespace.ts";
@@ -30,7 +31,11 @@ async function explainNamespace(context: Context, host: EnvironmentHost, namespa
     const cable = where === undefined ? "" : `, whose other end is ${other} in the namespace ${where}`;
     return ["interface", `${stateInWords(each)}${cable}`];
   });
-  const faults = await namespaceFaults(context, host, namespace);
+  const faults = await withTrafficFaults(
+    context,
+    nodeId("namespace", namespace, host.on),
+    await namespaceFaults(context, host, namespace),
+  );
   return explanation(
     faults,
     `${namespace} is a network namespace on ${on}: a network stack of its own`,

@@ -1,5 +1,6 @@
 import { nodeId } from "../../../../stacks/topology/nodeId.ts";
 import { labelled } from "../../../cli/table.ts";
+import { withTrafficFaults } from "../../../diagnosis/traffic.ts";
 import type { Context, EnvironmentHost } from "../../../findings/context.ts";
 import { networkFaults } from "../../../findings/network.ts";
 import { driverOf } from "../../../networks/drivers.ts";
@@ -21,7 +22,11 @@ export const findNetwork = onHosts("network", async (context, host, names) => {
 
 async function explainNetwork(context: Context, host: EnvironmentHost, network: Network): Promise<Explanation> {
   const { what, look } = driverOf(network);
-  const faults = await networkFaults(context, host, network.name);
+  const faults = await withTrafficFaults(
+    context,
+    nodeId("network", network.name, host.on),
+    await networkFaults(context, host, network.name),
+  );
   const head = `${network.name} is ${what} on ${host.name}, id ${network.id.slice(0, 12)}`;
   return look
     ? explanation(faults, head, labelled([...(await look(host, network)), ...faultRows(faults)]))

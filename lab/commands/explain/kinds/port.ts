@@ -1,4 +1,5 @@
 import { labelled } from "../../../cli/table.ts";
+import { withTrafficFaults } from "../../../diagnosis/traffic.ts";
 import { type Context, upAgain } from "../../../findings/context.ts";
 import { hostFaults } from "../../../findings/host.ts";
 import { behind, meantAt, portFaults } from "../../../findings/port.ts";
@@ -15,12 +16,12 @@ export const findPort: Finder = async (context, hosts, name) => {
   const [, port] = /^(?:(?:\d+\.){3}\d+:)?(\d{1,5})$/.exec(name) ?? [];
   if (port === undefined || !hosts.includes(context.here)) return undefined;
   const node = context.outputs.topology.nodes.find(({ kind, facts }) => kind === "port" && facts.port === port);
-  return { name, id: node?.id, explain: () => explainPort(context, Number(port)) };
+  return { name, id: node?.id, explain: () => explainPort(context, Number(port), node?.id) };
 };
 
 const PATIENCE_SEC = 2;
 
-async function explainPort(context: Context, port: number): Promise<Explanation> {
+async function explainPort(context: Context, port: number, id = ""): Promise<Explanation> {
   const { here } = context;
   const unseen = await hostFaults(here);
   if (unseen.length > 0) return explanation(unseen, `port ${port} of this host`, labelled(faultRows(unseen)));
@@ -51,7 +52,7 @@ async function explainPort(context: Context, port: number): Promise<Explanation>
   ];
   const silent = `no process listens on port ${port}, which the lab publishes for ${meant[0]?.container}`;
   const missing = meant.length > 0 && programs.length === 0 ? [problem("port-listener", silent, upAgain(context))] : [];
-  const faults = [...missing, ...(await portFaults(context, port))];
+  const faults = await withTrafficFaults(context, id, [...missing, ...(await portFaults(context, port))]);
   return explanation(
     faults,
     `port ${port} of this host ${first ? `is published for ${first.container.name}` : "is published for no container"}`,

@@ -1,0 +1,93 @@
+import { distance } from "fastest-levenshtein";
+import { word } from "../../../components/lib/quote.ts";
+import { stoppedFault } from "../../findings/container.ts";
+import { COMPOSE_SERVICE, type Container, nameInTopology } from "../../observe/containers.ts";
+import { type Finding, onHost, problem } from "../../observe/finding.ts";
+import { EMBEDDED_DNS } from "../../observe/resolver.ts";
+import type { Atlas } from "../../trace/atlas.ts";
+import { type End, nearestAddress, sharedNetworks } from "../../trace/ends.ts";
+import { joining, keptApart } from "./networks.ts";
+
+export const HOST_NAME = "host.docker.internal";
+const COMPOSE_PROJECT = "com.docker.compose.project";
+
+/** The names that somebody might use for a container, whether or not a name server knows them. */
+const namesFor = (container: Container): string[] => [
+  container.name,
+  nameInTopology(container),
+  container.labels[COMPOSE_SERVICE] ?? container.name,
+  container.details.hostname,
+  ...Object.values(container.details.aliases).flat(),
+];
+
+/** The container that a name is most likely meant for. Several Compose projects may each have a `db`. */
+export async function containerMeant({ netns, container }: End, name: string): Promise<Container | undefined> {
+  const all = [...(await netns.host.session.containers()).values()];
+  const rank = (each: Container) =>
+    [each.labels[COMPOSE_PROJECT] === container?.labels[COMPOSE_PROJECT], each.name === name, each.running].reduce(
+      (sum, is) => 2 * sum + Number(is),
+      0,
+    );
+  return all.filter((each) => namesFor(each).includes(name)).sort((a, b) => rank(b) - rank(a))[0];
+}
+
+/** Whether Docker has given a container its name server. */
+export const hasEmbeddedDns = ({ netns }: End): boolean =>
+  netns.kind === "container" &&
+  Object.keys(netns.containers[0]?.addresses ?? {}).some((network) => !["bridge", "none"].includes(network));
+
+export function wrongServer(from: End, servers: readonly string[]): Finding[] {
+  if (!from.container || !hasEmbeddedDns(from) || servers[0] === EMBEDDED_DNS) return [];
+  const what = `/etc/resolv.conf in ${from.name} names ${servers.join(", ") || "no server"}, and only Docker's ${EMBEDDED_DNS} knows containers`;
+  const fix = `echo nameserver ${EMBEDDED_DNS} >${word(from.container.details.resolverFile)}`;
+  return onHost(from.netns.host.on, [problem("name-server", what, fix)]);
+}
+
+export async function hostNameMissing(atlas: Atlas, { name, netns }: End, { details }: Container): Promise<Finding[]> {
+  const gateway = await nearestAddress(atlas, netns, (await atlas.census(netns.host)).root);
+  const fix = `echo ${gateway} ${HOST_NAME} >>${word(details.hostsFile)} # to keep it: --add-host ${HOST_NAME}:host-gateway`;
+  return [
+    problem("name-host", `${name} does not know ${HOST_NAME}: on Linux, Docker adds that name only on request`, fix),
+  ];
+}
+
+/** Why Docker does not resolve a name for this container; nothing if it should. */
+export async function unknownContainer(atlas: Atlas, from: End, name: string, meant: Container): Promise<Finding[]> {
+  const { host } = from.netns;
+  if (!meant.running) return onHost(host.on, [stoppedFault(meant)]);
+  const to = await atlas.ofContainer(host, meant);
+  if (from.netns.kind === "host" || to.kind === "host") {
+    const what = `${from.netns.kind === "host" ? from.name : meant.name} is on the network host, which has no container names`;
+    return [problem("name-unknown", what, `connect to ${await nearestAddress(atlas, from.netns, to)}`)];
+  }
+  const shared = await sharedNetworks(atlas, from.netns, to);
+  if (shared.length === 0) return keptApart(atlas, from.netns, to);
+  const network = shared.find((each) => each !== "bridge");
+  if (network === undefined) {
+    const what = `${from.name} and ${meant.name} share only the default bridge, which has no names`;
+    return [problem("name-default-bridge", what, await joining(atlas, from.netns, to))];
+  }
+  const aliases = (meant.details.aliases[network] ?? []).filter((each) => !meant.id.startsWith(each) || each === name);
+  if ([nameInTopology(meant), meant.name, ...aliases].includes(name)) return [];
+  const what = `on the network ${network}, ${meant.name} does not have the name ${name}`;
+  const options = [...aliases, name].map((each) => `--alias ${word(each)}`).join(" ");
+  const both = `${word(network)} ${meant.name}`;
+  return onHost(host.on, [
+    problem("container-name", what, `docker network disconnect ${both} && docker network connect ${options} ${both}`),
+  ]);
+}
+
+/** A name that nobody has, with the most similar one on the sender's networks. */
+export async function unknownName({ name: sender, netns, container }: End, name: string): Promise<Finding> {
+  const networks = Object.keys(container?.addresses ?? {}).filter((each) => each !== "bridge");
+  const all = networks.length > 0 ? [...(await netns.host.session.containers()).values()] : [];
+  const known = all.flatMap((each) =>
+    networks.flatMap((network) =>
+      each.addresses[network] ? [each.name, ...(each.details.aliases[network] ?? [])] : [],
+    ),
+  );
+  const [near] = known
+    .filter((each) => each !== name && distance(each, name) <= Math.ceil(name.length / 3))
+    .sort((a, b) => distance(a, name) - distance(b, name));
+  return problem("name-unknown", `${sender} does not know the name ${name}`, near && `connect to ${near}`);
+}

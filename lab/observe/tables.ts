@@ -1,0 +1,40 @@
+import * as z from "zod";
+import { type Netns, readIn } from "./netns.ts";
+import { ProbeError } from "./probeError.ts";
+import { readJson } from "./readJson.ts";
+import { Route } from "./routeLookup.ts";
+
+// The kernel's tables in a network namespace.
+
+export const Neighbour = z.object({
+  dst: z.string(),
+  dev: z.string().optional(),
+  lladdr: z.string().optional(),
+  state: z.array(z.string()).default([]),
+});
+export const FdbEntry = z.object({
+  mac: z.string(),
+  ifname: z.string().optional(),
+  master: z.string().optional(),
+  /** The far end of a tunnel. */
+  dst: z.string().optional(),
+  state: z.string().optional(),
+});
+const BridgePort = z.object({ ifname: z.string(), state: z.string().optional(), isolated: z.boolean().default(false) });
+
+async function listed<T extends z.ZodType>(netns: Netns, entry: T, command: string): Promise<z.infer<T>[]> {
+  const printed = await readIn(netns, ...command.split(" "));
+  if (printed === undefined) throw new ProbeError(`${command} failed in ${netns.name}`);
+  return readJson(z.array(entry), printed || "[]", command);
+}
+
+export const neighboursIn = (netns: Netns): Promise<z.infer<typeof Neighbour>[]> =>
+  listed(netns, Neighbour, "ip -j -4 neigh show");
+export const fdbIn = (netns: Netns): Promise<z.infer<typeof FdbEntry>[]> =>
+  listed(netns, FdbEntry, "bridge -j fdb show");
+export const bridgePortsIn = (netns: Netns): Promise<z.infer<typeof BridgePort>[]> =>
+  listed(netns, BridgePort, "bridge -j -d link show");
+
+/** The routes of all tables that cover an address, whether or not the kernel picks them. */
+export const routesCovering = (netns: Netns, address: string): Promise<Route[]> =>
+  listed(netns, Route, `ip -j -4 route show table all match ${address}`);

@@ -1,0 +1,144 @@
+import assert from "node:assert/strict";
+import type { Report } from "../../../lab/capture/report.ts";
+import { type Environment, makeEnvironment } from "../../support/environment/environment.ts";
+import { type Scene, sceneIn } from "../../support/explain/scene.ts";
+import { bringImages } from "../../support/images/bring.ts";
+import { makeWorld, type World } from "../../support/world.ts";
+
+/** What breaks, the finding, and an object, a pair and a check that must all name it. `$P` is the prefix of the lab's names. */
+const FAULTS = [
+  ["sysctl -w net.ipv4.ip_forward=0", "ip-forward", "peer5", "peer5 outside", "4.3-ping-peer5"],
+  ['ip link set "$(veth_of $P-peer6)" mtu 1000', "mtu", "peer6", "peer5 peer6", "4.2-peers"],
+  ['ip link set "$(veth_of $P-peer6)" down', "interface-down", "peer6", "peer5 peer6", "4.2-peers"],
+  [
+    'inside $P-peer6 sh -c "ip -4 address flush eth0; ip address add $(address_of $P-peer6)/32 dev eth0"',
+    "address-prefix",
+    "peer6",
+    "peer5 peer6",
+    "4.2-peers",
+  ],
+  [
+    "docker exec $P-peer5 sh -c 'echo nameserver 192.0.2.2 >/etc/resolv.conf'",
+    "name-server",
+    "peer5",
+    "peer5 peer6",
+    "4.2-name",
+  ],
+  [
+    'nft "table inet mine { chain c { type filter hook forward priority -5; ip daddr $(address_of $P-test6) drop; }; }"',
+    "firewall-rule",
+    "test6",
+    "test5 test6",
+    "4.2-reach",
+  ],
+  ["lab drill $E --start invisible", "firewall-rule", "web-unpublished", "host web-unpublished", "6.1-ping"],
+] as const;
+
+// In a world of its own, because forwarding and nftables concern the whole host.
+describe("lab explain, capture and graph on labs that were changed by hand", function () {
+  this.timeout(400_000);
+  let world: World;
+  let lab: Environment;
+  let scene: Scene;
+
+  before(async () => {
+    await bringImages(["box", "nginx"]);
+    world = await makeWorld();
+    lab = await makeEnvironment({
+      labs: ["bridge", "links", "ports"],
+      publishAddress: "0.0.0.0",
+      ports: { port: 8080 },
+    });
+    scene = sceneIn(world, { ...lab.env, E: lab.name, P: `dockernet-${lab.name}` });
+    await scene.sh("pulumi up --yes --skip-preview -s $E; build_router; build_wan");
+  });
+  afterEach(() => scene.sh("lab drill $E --stop"));
+  after(() => {
+    world?.remove();
+    lab?.forget();
+  });
+
+  const captured = async (words: string): Promise<Report["hops"]> =>
+    JSON.parse(await scene.sh(`lab capture $E ${words} --count 1 --json`)).hops;
+
+  for (const [breaks, finding, ...questions] of FAULTS) {
+    it(`${finding} for ${questions.join(", ")}: one fix, which works`, async () => {
+      await scene.sh(breaks);
+      const fixes = new Set<string>();
+      for (const question of questions) fixes.add(await scene.names(`$E ${question}`, finding));
+      assert.equal(fixes.size, 1, [...fixes].join("\n"));
+      await scene.sh([...fixes].join());
+      for (const question of questions) await scene.isHealthy(`$E ${question}`);
+    });
+  }
+
+  it("turns forwarding on again in lab recover, and keeps the containers", async () => {
+    const before = await scene.sh("docker ps --quiet; sysctl -qw net.ipv4.ip_forward=0");
+    await scene.sh("lab recover $E --yes");
+    assert.equal(await scene.sh("docker ps --quiet"), before);
+  });
+
+  it("follows a network that was connected by hand, in all three commands", async () => {
+    const id = (kind: string, base: string) => `${kind}:dockernet-${lab.name}-${base}`;
+    await scene.sh(await scene.names("$E peer5 peer7", "network-unshared"));
+    const { faults, lost } = await scene.explain("$E peer5 peer7");
+    // It arrives, and differs from the state.
+    assert.deepEqual([faults.map((each) => each.id), lost], [["container-network"], undefined]);
+    const [start, ...rest] = [id("container", "peer5"), id("network", "links-net"), id("container", "peer7")];
+    assert.deepEqual(
+      (await captured("peer5 peer7 --ping --filter icmp")).map(({ node }) => node),
+      [start, ...rest],
+    );
+    const page = await scene.sh("lab graph $E --live --format html || :");
+    const { paths } = JSON.parse(/id="data">(.*?)<\/script>/.exec(page)?.[1] ?? "");
+    const { steps, blocked } = paths[`${start} ${rest[1]}`];
+    assert.deepEqual([steps.map(({ to }: { to: string }) => to), blocked], [rest, undefined]);
+    assert.match(paths[`${id("container", "peer6")} ${rest[1]}`].blocked, /DROP|drop$/);
+    await scene.sh(faults[0]?.fix ?? "false");
+  });
+
+  it("follows a router between two namespaces", async () => {
+    await scene.isHealthy("$E left right");
+    const hops = await captured("left right --ping --filter icmp");
+    assert.deepEqual(
+      hops.map(({ at }) => at),
+      ["left eth0", "router to-left", "router to-right", "right eth0"],
+    );
+  });
+
+  it("shows DNAT for a request from the outside host, and fails if nothing was captured", async () => {
+    const { links } = (await lab.outputs()).topology;
+    const host = links.find(({ to }) => to.endsWith("-outside"))?.facts.fromAddress?.split("/")[0];
+    const curl = `nsenter --net --target $(pgrep -of '^socat TCP4-LISTEN:8080') curl --noproxy '*' -so /dev/null ${host}:8080`;
+    for (const ends of ["outside web", "outside 8080", "8080 web"]) {
+      const hops = await captured(`${ends} --filter tcp --run "${curl}"`);
+      assert.deepEqual(
+        hops.map(({ nat, destination }) => [nat, destination.split(":")[1]]),
+        [
+          [false, "8080"],
+          [true, "80"],
+          [false, "80"],
+        ],
+        ends,
+      );
+    }
+    await assert.rejects(scene.sh("lab capture $E outside web --filter udp --run true"), { code: 1 });
+  });
+
+  it("takes a container that was connected again as the solution of a drill", async () => {
+    const again = "docker network disconnect bridge $P-test6; docker network connect bridge $P-test6";
+    for (const end of ["--check", "--stop"]) {
+      assert.match(
+        await scene.sh(`lab drill $E --start deaf; ${again}; lab drill $E ${end}; lab verify $E --only bridge`),
+        / 0 failed$/,
+      );
+    }
+  });
+
+  it("leaves no hint in the rule of a drill", async () => {
+    assert.match(
+      await scene.sh("lab drill $E --start invisible; iptables -S OUTPUT"),
+      /^-A OUTPUT -d \S+ -p icmp -j DROP$/m,
+    );
+  });
+});

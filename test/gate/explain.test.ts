@@ -1,0 +1,88 @@
+import assert from "node:assert/strict";
+import { CAUSES } from "../support/explain/causes.ts";
+import { type Scene, sceneIn } from "../support/explain/scene.ts";
+import { SURPRISES } from "../support/explain/surprises.ts";
+import { bringImages } from "../support/images/bring.ts";
+import { makeWorld, type World } from "../support/world.ts";
+
+describe("lab explain FROM TO[:PORT], without an environment", function () {
+  this.timeout(300_000);
+  let world: World;
+  let scene: Scene;
+
+  before(async () => {
+    const [IMAGE] = await bringImages(["tiny"]);
+    world = await makeWorld();
+    scene = sceneIn(world, { IMAGE });
+    await scene.sh("build");
+  });
+  after(() => world?.remove());
+
+  const hopsOf = async (words: string) =>
+    [...(await scene.explain(words)).text.matchAll(/^ {2}((?:this )?\w+ \S+)/gm)].map(([, hop]) =>
+      hop?.replace(/veth\w+/, "veth"),
+    );
+
+  it("shows each interface through a router and through DNAT, and takes a Compose service as the sender", async () => {
+    assert.deepEqual(await hopsOf("left right"), ["left eth0", "router to-left", "router to-right", "right eth0"]);
+    assert.deepEqual(await hopsOf("wan 192.0.2.1:15432"), [
+      "wan eth0",
+      "this host uplink",
+      "this host front0",
+      "this host veth",
+      "db eth0",
+    ]);
+    await scene.isHealthy("api database:5432");
+  });
+
+  for (const { what, breaks = ":", ask, finds, follows, tidies = ":" } of CAUSES) {
+    it(`${what}: ${finds}, and nothing after its fix`, async () => {
+      await scene.sh(breaks);
+      try {
+        const fix = await scene.names(ask, finds);
+        const [, target] = /^connect to (\S+)$/.exec(fix) ?? [];
+        if (follows) await scene.sh(follows[1].replace("$1", follows[0].exec(fix)?.[1] ?? assert.fail(fix)));
+        else if (target === undefined) await scene.sh(fix);
+        await scene.isHealthy(target === undefined ? ask : `${ask.split(" ")[0]} ${target}`);
+      } finally {
+        await scene.sh(tidies);
+      }
+    });
+  }
+
+  for (const { what, breaks, undo, ask, last } of SURPRISES) {
+    it(`${what}: names the last hop`, async () => {
+      await scene.sh(breaks);
+      const { code, lost, text } = await scene.explain(ask).finally(() => scene.sh(undo));
+      assert.deepEqual([code, lost?.last], [1, await scene.sh(`echo "${last}"`)], text);
+      await scene.isHealthy(ask);
+    });
+  }
+
+  it("sends nothing if packets for the target would go to somebody else", async () => {
+    const received = () => scene.sh("ip netns exec wan nft list chain inet count c");
+    await scene.sh(
+      "ip netns exec wan nft 'table inet count { chain c { type filter hook prerouting priority 0; ip protocol icmp counter; }; }'",
+    );
+    await scene.sh("ip -n wan address add 198.51.100.2/32 dev lo");
+    const before = await received();
+    assert.equal((await scene.explain("app left")).faults[0]?.id, "address-twice");
+    assert.equal(await received(), before);
+  });
+
+  it("names the cause without tcpdump, and says what it has not seen", async () => {
+    await scene.sh("iptables -I DOCKER-USER -d 172.30.1.11 -j DROP");
+    const hidden = `unshare --mount sh -c 'mount --bind /dev/null "$(command -v tcpdump)"; exec "$@"' sh`;
+    const { faults, lost, text } = await scene
+      .explain("app db", hidden)
+      .finally(() => scene.sh("iptables -D DOCKER-USER 1"));
+    assert.deepEqual([faults.map(({ id }) => id), lost], [["firewall-rule"], undefined]);
+    assert.match(text, /^Not seen: .*tcpdump/m);
+  });
+
+  it("refuses a wrong sender or target in one line", async () => {
+    for (const words of ["nobody db", "app db:0", "app db:70000", "app 'a b'", "app http://db/", "app ::1"]) {
+      assert.match(await scene.sh(`lab explain ${words} 2>&1 || echo $?`), /^error: .*\n2$/, words);
+    }
+  });
+});

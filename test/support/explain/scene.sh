@@ -1,0 +1,72 @@
+# shellcheck shell=sh
+# Somebody else's containers and namespaces, in a world of their own (world.sh). Its default route ends at the namespace wan, so that no
+# probe leaves this machine. Variable: IMAGE, which has BusyBox.
+#
+#   app, db --- front 172.30.1.0/24 --- host --- 192.0.2.0/24 --- wan          left --- router --- right
+
+# start NAME NETWORK LISTEN [OPTION...]: a container, in place of any with that name. LISTEN is [ADDRESS:]PORT, or - for no server.
+start() {
+  name=$1 network=$2 program="httpd -p $3; exec sleep 9999"
+  [ "$3" != - ] || program="exec sleep 9999"
+  shift 3
+  case $* in *--dns*) ;; *) set -- --dns 192.0.2.2 "$@" ;; esac
+  docker rm --force "$name" >/dev/null 2>&1
+  docker run --detach --name "$name" --network "$network" --dns-search . "$@" "${IMAGE:?}" sh -c "$program" >/dev/null
+}
+
+inside() {
+  pid=$(docker inspect --format '{{.State.Pid}}' "$1")
+  shift
+  nsenter --net --target "$pid" "$@"
+}
+
+# veth_of CONTAINER: the host's end of its veth pair.
+veth_of() {
+  index=$(inside "$1" ip -o link show type veth | sed -n '1s/^[^@]*@if\([0-9]*\).*/\1/p')
+  ip -o link | sed -n "s/^$index: \([^@]*\)@.*/\1/p"
+}
+
+address_of() { docker inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' "$1"; }
+
+# routed NAMESPACE NUMBER: joins it to the router. Both have the same interface indexes as other pairs may have.
+routed() {
+  ip netns add "$1"
+  ip -n "$1" link add eth0 type veth peer name "to-$1" netns router
+  ip -n "$1" address add "198.51.100.$(($2 + 2))/28" dev eth0
+  ip -n router address add "198.51.100.$(($2 + 1))/28" dev "to-$1"
+  ip -n router link set "to-$1" up
+  for link in lo eth0; do ip -n "$1" link set $link up; done
+  ip -n "$1" route add default via "198.51.100.$(($2 + 1))"
+}
+
+build_router() {
+  ip netns add router
+  ip -n router link set lo up
+  ip netns exec router sysctl -qw net.ipv4.ip_forward=1
+  routed left 0
+  routed right 16
+}
+
+build_wan() {
+  ip netns add wan
+  ip link add uplink type veth peer name eth0 netns wan
+  ip address add 192.0.2.1/24 dev uplink
+  ip link set uplink up
+  ip -n wan address add 192.0.2.2/24 dev eth0
+  ip -n wan address add 203.0.113.9/32 dev lo
+  for link in lo eth0; do ip -n wan link set $link up; done
+  ip route replace default via 192.0.2.2
+  ip route add 203.0.113.0/24 via 192.0.2.2
+  setsid ip netns exec wan node test/support/explain/wan.ts >/dev/null 2>&1 </dev/null &
+  until ip netns exec wan ss -Hltn | grep -q .; do sleep 0.1; done
+}
+
+build() {
+  build_router
+  build_wan
+  docker network create --subnet 172.30.1.0/24 --opt com.docker.network.bridge.name=front0 front
+  docker network create --subnet 172.30.2.0/24 back
+  start app front - --ip 172.30.1.10 --label com.docker.compose.service=api
+  start db front 5432 --ip 172.30.1.11 --network-alias database --publish 15432:5432
+  start on-host host 7000
+}

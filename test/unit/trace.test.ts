@@ -1,0 +1,99 @@
+import assert from "node:assert/strict";
+import { parseTarget } from "../../lab/commands/explain/standalone.ts";
+import { readDnsReply } from "../../lab/diagnosis/probes.ts";
+import { readIptables } from "../../lab/observe/firewall/iptables.ts";
+import { accepts, socketsIn } from "../../lab/observe/listeners.ts";
+import { commandIn } from "../../lab/observe/netns.ts";
+import { ProbeError } from "../../lab/observe/probeError.ts";
+import { lookUpRoute } from "../../lab/observe/routeLookup.ts";
+import { openSession } from "../../lab/observe/sessions.ts";
+import { packetsOf, translationAt } from "../../lab/trace/nat.ts";
+import { fakePrograms } from "./fakes.ts";
+
+const printing = (...lines: string[]) => openSession("host", async () => lines.join("\n"));
+
+describe("route lookups that share a process", () => {
+  const lookUp = (count: number, ...lines: string[]) => {
+    const netns = { host: { session: printing(...lines) }, enter: [] } as never;
+    return Promise.all(Array.from({ length: count }, () => lookUpRoute(netns, "")));
+  };
+  const route = (dev: string) => JSON.stringify([{ dst: "10.0.0.1", dev }]);
+  const failed = (line: number) => `RTNETLINK answers: error ${line}\nCommand failed -:${line}`;
+
+  it("each get their own route or error", async () => {
+    const answers = await lookUp(4, route("a"), route("b"), failed(1), failed(3));
+    assert.deepEqual(
+      answers.map((each) => ("error" in each ? each.error : each.dev)),
+      ["error 1", "a", "error 3", "b"],
+    );
+  });
+
+  it("fail if an answer is missing, and do not call that a missing route", async () => {
+    await assert.rejects(lookUp(2, route("a")), ProbeError);
+    await assert.rejects(lookUp(1, "sh: ip: not found"), ProbeError);
+  });
+});
+
+describe("destination NAT on a path", () => {
+  const lines = [
+    ...["*nat", ":PREROUTING ACCEPT [7:0]", ":DOCKER - [0:0]"],
+    "[3:180] -A PREROUTING -m addrtype --dst-type LOCAL -j DOCKER",
+    "[0:0] -A DOCKER -i docker0 -j RETURN",
+    "[2:120] -A DOCKER -p tcp -m tcp --dport 8080 -j DNAT --to-destination 172.17.0.2:80",
+  ];
+  const firewall = { ...readIptables(lines, "nft", "iptables"), hasNftables: true };
+  const translated = (device: string, type: string, port: number) => {
+    const packets = {
+      ...packetsOf({ protocol: "tcp", destination: "192.0.2.1", port }),
+      in: [device],
+      destinationType: [type],
+    };
+    const found = translationAt(firewall, "prerouting", packets);
+    return found && [found.address, found.port, found.rule.packets];
+  };
+
+  it("applies to a published port of the host", () =>
+    assert.deepEqual(translated("eth0", "local", 8080), ["172.17.0.2", 80, 2]));
+
+  it("leaves other ports, other hosts and returned packets alone", () => {
+    const others = [
+      translated("eth0", "local", 80),
+      translated("eth0", "unicast", 8080),
+      translated("docker0", "local", 8080),
+    ];
+    assert.deepEqual(others, [undefined, undefined, undefined]);
+  });
+});
+
+describe("the inputs of a diagnosis", () => {
+  it("a socket takes IPv4 connections unless it is bound elsewhere, or to IPv6 alone", async () => {
+    const bound = ["0.0.0.0", "*", "[::ffff:10.0.0.2]", "10.0.0.2%eth0", "[::]", "127.0.0.1"];
+    const sockets = await socketsIn(printing(...bound.map((address) => `LISTEN 0 9 ${address}:80 *:*`)));
+    assert.deepEqual(
+      sockets.map((each) => accepts(each, "10.0.0.2")),
+      [true, true, true, true, false, false],
+    );
+  });
+
+  it("only a name server's clear answer means that a name is unknown", () => {
+    const addresses = (hex: string) => readDnsReply(Buffer.from(hex, "hex")).addresses;
+    assert.deepEqual(["000181830000000000000000", "000181820000000000000000", "00"].map(addresses), [
+      [],
+      undefined,
+      undefined,
+    ]);
+  });
+
+  it("a target is a name or an IPv4 address, with an optional port", () => {
+    assert.deepEqual(parseTarget("my_db.local:5432"), { name: "my_db.local", port: 5432 });
+    for (const text of ["", "-f", "a..b", "db:", "db:65536", "$(id)", "x".repeat(64)])
+      assert.throws(() => parseTarget(text));
+  });
+
+  it("a fix keeps the name of a namespace as one word, and all its commands inside", () => {
+    const { program, sh } = fakePrograms();
+    program("enter", 'NAME=$1; export NAME; shift; exec "$@"');
+    const netns = { host: {}, containers: [], enter: ["enter", "a;b"] } as never;
+    assert.equal(sh(commandIn(netns, "printenv NAME && printenv NAME")).stdout, "a;b\na;b\n");
+  });
+});
