@@ -44,7 +44,9 @@ export const pingProbe = (destination: string, size?: number): Probe => ({
 
 /** Runs a script of bash, whose redirections open sockets. Returns its output if it succeeds in time. */
 async function bySocket(from: Netns, patienceSec: number, script: string, ...args: string[]): Promise<string | Answer> {
-  const timed = ["sh", "-c", 'timeout "$@" 2>&1; echo " $?"', "sh", String(patienceSec), "bash", "-c", script, ...args];
+  // Without --norc, bash runs ~/.bashrc if its input is a socket, as the pipes of Node.js are. That can outlast the probe.
+  const bash = ["bash", "--norc", "-c", script, ...args];
+  const timed = ["sh", "-c", 'timeout "$@" 2>&1; echo " $?"', "sh", String(patienceSec), ...bash];
   const { text } = await from.host.session.say([...from.enter, ...timed]);
   const [, printed = "", code] = /^(.*?)\s*(?<!\S)(\d+)$/s.exec(text) ?? [];
   if (code === "0") return printed;

@@ -4,7 +4,7 @@
 
 # answer COMMAND RESULT: prints RESULT if the command succeeds, else `refused`, or `silent` as behind a firewall.
 answer() {
-  if said=$(timeout "$((2 * ${SLOWNESS:-1}))" bash -c "$1" 2>&1); then
+  if said=$(timeout "$((2 * ${SLOWNESS:-1}))" bash --norc -c "$1" 2>&1); then
     echo "$2"
   else
     case $said in *refused*) echo refused ;; *) echo silent ;; esac

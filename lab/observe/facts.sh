@@ -51,7 +51,7 @@ proxies() {
     state=unknown
     if command -v bash >/dev/null; then
       # shellcheck disable=SC2016 # variables of the shell that is started
-      if timeout "$((2 * ${SLOWNESS:-1}))" bash -c '</dev/tcp/$0/$1' "${at%:*}" "${at##*:}" 2>/dev/null; then state=open; else state=shut; fi
+      if timeout "$((2 * ${SLOWNESS:-1}))" bash --norc -c '</dev/tcp/$0/$1' "${at%:*}" "${at##*:}" 2>/dev/null; then state=open; else state=shut; fi
     fi
     echo "proxy $whose $name $(printf '%s\n' "$url" | sed -E 's|^([a-z0-9]+://)?.*@|\1|') $state"
   done

@@ -1,8 +1,11 @@
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { CAUSES } from "../support/explain/causes.ts";
 import { type Scene, sceneIn } from "../support/explain/scene.ts";
 import { SURPRISES } from "../support/explain/surprises.ts";
 import { bringImages } from "../support/images/bring.ts";
+import { scratchFolder } from "../support/workshop.ts";
 import { makeWorld, type World } from "../support/world.ts";
 
 describe("lab explain FROM TO[:PORT], without an environment", function () {
@@ -33,6 +36,12 @@ describe("lab explain FROM TO[:PORT], without an environment", function () {
       "db eth0",
     ]);
     await scene.isHealthy("api database:5432");
+  });
+
+  it("does not run the user's .bashrc", async () => {
+    const HOME = scratchFolder();
+    writeFileSync(join(HOME, ".bashrc"), "sleep 5\n");
+    await sceneIn(world, { HOME, SHLVL: "0" }).isHealthy("api database:5432");
   });
 
   for (const { what, breaks = ":", ask, finds, follows, tidies = ":" } of CAUSES) {

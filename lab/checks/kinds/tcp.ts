@@ -23,7 +23,7 @@ export default checkKind("tcp", fields, {
  * Same as {@link probeTcp} from another place, using bash, whose redirections open connections (bash(1), REDIRECTION).
  */
 async function probeTcpFrom(sessions: HostSessions, from: Source, host: string, port: number): Promise<TcpAnswer> {
-  const script = `timeout ${PATIENCE_SEC} bash -c '</dev/tcp/$0/$1' "$0" "$1" 2>/dev/null; echo $?`;
+  const script = `timeout ${PATIENCE_SEC} bash --norc -c '</dev/tcp/$0/$1' "$0" "$1" 2>/dev/null; echo $?`;
   const code = await runFrom(sessions, from, ["sh", "-c", script, host, String(port)]);
   if (code === undefined) throw new ProbeError("no shell runs there");
   return code === "0" ? "open" : code === "124" ? "silent" : "refused";

@@ -8,7 +8,7 @@ import { sharedEnvironment } from "../../support/environment/singleHost.ts";
 /** Mutations that are applied together, in an order in which none undoes another. */
 const OURS = [
   "redis is on its network without its name",
-  "the loopback of a namespace is set down",
+  "the loopback of a namespace and of a container is set down",
   "the loopback of the other namespace has a second address",
   "a process listens on the closed port of the outside host",
   "containers of the default bridge are on a second network, which has a name server",
