@@ -74,9 +74,8 @@ const STARTING_MS = 15_000;
 
 /** Sessions that know their containers and networks. All checks want to know these: the time that it takes is no check's own. */
 async function lookAt({ checks, hosts }: Environment): Promise<HostSessions> {
-  const tasks = checks.some(({ kind }) => kind === "swarmService");
   for (const end = Date.now() + STARTING_MS; ; await setTimeout(500)) {
-    const looked = hostSessions(hosts, { containers: valuesOf(checks, ["container", "of", "like"]), tasks });
+    const looked = hostSessions(hosts, { containers: valuesOf(checks, ["container", "of", "like"]) });
     const wanted = [undefined, ...valuesOf(checks, ["on", "host", "hosts"])].map(looked);
     await Promise.allSettled(wanted.flatMap((session) => [session.containers(), session.networks()]));
     const own = await looked(undefined)

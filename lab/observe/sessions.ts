@@ -31,11 +31,6 @@ export interface LookOptions {
    */
   readonly containers?: readonly string[] | undefined;
   /**
-   * Whether the containers of services' tasks matter, too: their names are not known beforehand.
-   * @default false
-   */
-  readonly tasks?: boolean;
-  /**
    * Whether it is the host that runs this command.
    * @default false
    */
@@ -46,7 +41,7 @@ export interface LookOptions {
 export function openSession(
   name: string,
   runner: Runner,
-  { containers, tasks = false, local = false }: LookOptions = {},
+  { containers, local = false }: LookOptions = {},
 ): HostSession {
   const listed = async (command: readonly string[]) => {
     const printed = await runner(command, TIMEOUT_MS).catch((error) => {
@@ -56,9 +51,9 @@ export function openSession(
   };
   const wanted = async (): Promise<readonly string[]> => {
     if (!containers) return listed(["docker", "ps", "--all", "--quiet"]);
-    return tasks
-      ? [...containers, ...(await listed(["docker", "ps", "--quiet", "--filter", `label=${SERVICE_LABEL}`]))]
-      : containers;
+    if (local) return containers;
+    // On a node, a name may be that of a service, whose tasks have generated names.
+    return [...containers, ...(await listed(["docker", "ps", "--quiet", "--filter", `label=${SERVICE_LABEL}`]))];
   };
   const bound = (command: readonly string[], signal?: AbortSignal) =>
     runner(command, signal ? undefined : TIMEOUT_MS, signal);
@@ -143,7 +138,7 @@ function once<T>(make: () => Promise<T>): () => Promise<T> {
 /** The hosts of an environment: this one, and the others over SSH. */
 export function hostSessions(
   hosts: Readonly<Record<string, HostAccess>> = {},
-  options: Pick<LookOptions, "containers" | "tasks"> = {},
+  options: Pick<LookOptions, "containers"> = {},
 ): HostSessions {
   const own = here(options.containers);
   const known = Object.fromEntries(

@@ -34,7 +34,7 @@ for address; do (ping -c 1 -W ${PATIENCE_SEC} "$address" >/dev/null 2>&1 && echo
 export async function reachMatrix({ topology, hosts }: Outputs, labs: readonly string[] = []): Promise<Pair[]> {
   const stacks = stacksOf(topology, labs);
   const containers = topology.nodes.filter(({ kind }) => kind === "container").map(({ name }) => name);
-  const all = hostSessions(hosts, { containers, tasks: topology.nodes.some(({ lab }) => lab === "swarm") });
+  const all = hostSessions(hosts, { containers });
   const rows = await pMap(stacks, (from) => rowOf(topology, all, from, stacks), { concurrency: AT_ONCE });
   return rows.flat();
 }
