@@ -20,7 +20,8 @@ export default checkKind("dns", fields, {
   mayBe: "another network than the lesson's, a name that was not given, or an entry in /etc/hosts",
   participants: ({ from, expect }) => [...endOf(from), ...(expect === "unknown" ? [] : endOf(expect))],
   async probe({ from, name, expect }, sessions) {
-    const script = `timeout ${2 * PATIENCE_SEC} getent ahostsv4 "$0"; echo "exit code $?"`;
+    // By default the resolver waits five seconds before it asks again.
+    const script = `RES_OPTIONS="timeout:1 attempts:${PATIENCE_SEC}" timeout ${2 * PATIENCE_SEC} getent ahostsv4 "$0"; echo "exit code $?"`;
     const said = await runFrom(sessions, from, ["sh", "-c", script, name]);
     const [, code] = /exit code (\d+)$/.exec(said ?? "") ?? [];
     if (code === undefined || NOT_RUN.includes(code)) throw new ProbeError("the program getent does not run there");
