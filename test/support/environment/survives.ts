@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { eventually } from "../assertions.ts";
 import { type Environment, explains, makeEnvironment, recovers, unchanged } from "./environment.ts";
 import { labCommand } from "./labCommand.ts";
 
@@ -75,8 +76,12 @@ export function survives(title: string, { settings, fill, kept }: World, faults:
         if (repair !== "lab recover") await recovers(lab, RECOVERY_MS);
         await holds?.(lab);
         // It finds locks, processes and operations of killed runs, too.
-        const { code, stdout, stderr } = await labCommand(lab, "recover");
-        assert.equal(code, 0, stdout + stderr);
+        const needsNoRepair = async () => {
+          const { code, stdout, stderr } = await labCommand(lab, "recover");
+          assert.equal(code, 0, stdout + stderr);
+        };
+        // A node that was cut off gossips that the others have failed, so checks that have passed can fail once more.
+        await eventually(needsNoRepair, repair ? 0 : RECOVERY_MS, 1_000);
         await unchanged(lab);
         assert.deepEqual(await has(), before);
       });
