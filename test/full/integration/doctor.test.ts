@@ -81,7 +81,7 @@ describe("lab doctor on this host", function () {
       /^ip (-o )?-4 (address|route) show ?$/,
       /^ip -4 (-oneline (rule show|route show table all)|route get \S+) ?$/,
       /^iptables --version ?$/,
-      /^iptables-(nft|legacy)-save *$/,
+      /^iptables-(nft|legacy)-save --counters *$/,
       /^nft -j list ruleset ?$/,
       /^modprobe --dry-run --quiet \w+ ?$/,
     ];
