@@ -138,8 +138,13 @@ async function reconnect(engine: Engine, found: Inspected, lost: readonly Place[
 }
 
 const ATTACH_ATTEMPTS = 3;
+/**
+ * An engine that has just rejoined its swarm may give up after 20 s. While it cleans up that attempt, it may remove its copy of the network
+ * under the next one, which then fails with the network's swarm id.
+ */
+const TRANSIENT = /attaching to network failed|network [a-z0-9]{25} not found/;
 
-/** Runs a command that attaches a container. An engine that has just joined its swarm again may give up after 20 s, and succeed next time. */
+/** Runs a command that attaches a container, and repeats it after a transient error. */
 export async function attach(engine: Engine, args: readonly string[]): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
     try {
@@ -149,7 +154,7 @@ export async function attach(engine: Engine, args: readonly string[]): Promise<v
       // After the cause, `docker start` prints only the container's id.
       const cause = /^Error response from daemon: (.*)/m.exec((error as { stderr?: string }).stderr ?? "")?.[1];
       if (cause === undefined) throw error;
-      if (attempt === ATTACH_ATTEMPTS || !cause.includes("attaching to network failed")) throw new Error(cause);
+      if (attempt === ATTACH_ATTEMPTS || !TRANSIENT.test(cause)) throw new Error(cause);
     }
   }
 }

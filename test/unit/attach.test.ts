@@ -25,6 +25,11 @@ describe("the start of a container that was connected again", () => {
     assert.deepEqual(await started(9, LATE), [3, LATE]);
   });
 
+  it("is tried again if the engine has just removed its copy of the network, but not for an unknown name", async () => {
+    assert.deepEqual(await started(1, "network 25lvbemil917qfi5fzzxtsxah not found"), [2, undefined]);
+    assert.deepEqual(await started(1, "network demo not found"), [1, "network demo not found"]);
+  });
+
   it("fails at once with any other cause", async () => {
     assert.deepEqual(await started(1, "port is already allocated"), [1, "port is already allocated"]);
   });
