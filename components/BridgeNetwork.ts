@@ -11,7 +11,7 @@ export interface BridgeNetworkArgs {
   /** The network's name on the engine, as `docker network ls` shows it. */
   readonly networkName: pulumi.Input<string>;
   /**
-   * IPv4 block of the network in CIDR notation, for example `172.20.8.0/24`. It must not overlap another network.
+   * IPv4 subnet of the network in CIDR notation, for example `172.20.8.0/24`. It must not overlap another network.
    * @default - the engine chooses a free one; no container can have a fixed address then
    */
   readonly subnet?: pulumi.Input<string>;
@@ -21,12 +21,12 @@ export interface BridgeNetworkArgs {
    */
   readonly gateway?: pulumi.Input<string>;
   /**
-   * IPv4 block, part of the subnet, from which the engine chooses addresses. The others are free for containers with an `address`.
+   * IPv4 range within the subnet from which the engine allocates addresses. The others are free for containers with an `address`.
    * @default - the subnet
    */
   readonly ipRange?: pulumi.Input<string>;
   /**
-   * IPv6 block in addition to the subnet, for example `fd00:1::/64`. Its first host address is that of the bridge.
+   * IPv6 subnet in addition to the IPv4 one, for example `fd00:1::/64`. The bridge gets its first host address.
    * @default - none: IPv4 only
    */
   readonly ipv6?: pulumi.Input<string>;
@@ -37,7 +37,7 @@ export interface BridgeNetworkArgs {
   readonly internal?: pulumi.Input<boolean>;
   /**
    * Options of the driver, such as `com.docker.network.driver.mtu` (docker-network-create(1)).
-   * @default - those of the engine
+   * @default - the engine's
    */
   readonly options?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
@@ -50,7 +50,7 @@ export interface BridgeNetworkArgs {
 }
 
 /**
- * An engine whose settings enable IPv6 on new networks (`default-network-opts`) would add a second block, and after a refresh
+ * An engine whose settings enable IPv6 on new networks (`default-network-opts`) would add a second subnet, and after a refresh
  * Pulumi would replace the network to remove it.
  */
 const IPV4_ONLY = { "com.docker.network.enable_ipv6": "false" };
@@ -75,7 +75,7 @@ export class BridgeNetwork extends pulumi.ComponentResource {
   readonly networkId: pulumi.Output<string>;
   /** The network's name, to pass to a container. */
   readonly networkName: pulumi.Output<string>;
-  /** IPv4 block of the network. */
+  /** IPv4 subnet of the network. */
   readonly subnet: pulumi.Output<string>;
   /** IPv4 address of the bridge. */
   readonly gateway: pulumi.Output<string>;

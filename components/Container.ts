@@ -24,10 +24,10 @@ export type { ContainerArgs, Publish };
  * Let each container of a user-defined network depend on the previous one (`dependsOn`), or engines up to 28.0 may refuse to remove
  * the network (docs/design.md).
  *
- * A container that has lost a network is an update in the preview, and `up` connects it again.
+ * If a container has lost a network, the preview shows an update and `up` reconnects it.
  *
  * All outputs are known once the container is ready: its health check passes, or without one it has stayed up for 3 seconds. A
- * container that does not get there fails the `up`, which shows its last output. One that exits, or is restarted three times, fails
+ * container that never becomes ready fails the `up`, which shows its last output. One that exits, or is restarted three times, fails
  * at once and is removed.
  *
  * @example
@@ -73,7 +73,7 @@ export class Container extends pulumi.ComponentResource {
       pulumi.mergeOptions(containerOptions(this, opts), {
         ignoreChanges: ignoredInputs(args),
         replacementTrigger: replacementTrigger(args, inputs, opts?.replacementTrigger),
-        // After an update that failed for want of an alias, the state has this component, and Pulumi no longer passes its aliases on.
+        // After an update that failed because of a missing alias, the state has this component, and Pulumi no longer passes its aliases on.
         ...(opts?.aliases && { aliases: [handover.then(({ urn }) => urn ?? { name })] }),
         ...(args.job && { additionalSecretOutputs: ["containerLogs"] }),
       }),
@@ -96,14 +96,14 @@ export class Container extends pulumi.ComponentResource {
 
 const FORMER_TYPES = ["dockernet:index:LabContainer", "dockernet:index:PublishedService"];
 
-/** The id of a job, once it has ended with exit code 0. */
+/** The id of a job, once it has exited with code 0. */
 const succeeded = ({ id, urn, exitCode, containerLogs }: docker.Container): pulumi.Output<string> =>
   pulumi.unsecret(
     pulumi.all([id, urn, exitCode, containerLogs]).apply(([known, urn, code = 0, logs = ""]) => {
       if (code === 0) return known;
       throw new pulumi.RunError(
         `the job ended with exit code ${code}; its last output:\n${lastLines(logs)}\n` +
-          `When the cause is gone, run it again: pulumi up --replace '${urn}'`,
+          `Fix the cause, then run it again: pulumi up --replace '${urn}'`,
       );
     }),
   );

@@ -18,7 +18,7 @@ export interface MacvlanNetworkArgs {
    * exist. Older engines refuse an interface that another macvlan network uses.
    */
   readonly parent: pulumi.Input<string>;
-  /** IPv4 block of the LAN in CIDR notation, for example `192.168.1.0/24`. It must not overlap another network. */
+  /** IPv4 subnet of the LAN in CIDR notation, for example `192.168.1.0/24`. It must not overlap another network. */
   readonly subnet: pulumi.Input<string>;
   /**
    * IPv4 address of the LAN's router, the containers' default gateway. The engine creates nothing with this address.
@@ -26,7 +26,7 @@ export interface MacvlanNetworkArgs {
    */
   readonly gateway?: pulumi.Input<string>;
   /**
-   * IPv4 block, part of the subnet, from which the engine chooses addresses. Exclude those of other machines and of the
+   * IPv4 range within the subnet from which the engine allocates addresses. Exclude those of other machines and of the
    * LAN's DHCP server, which the engine does not know.
    * @default - the subnet
    */
@@ -64,7 +64,7 @@ export class MacvlanNetwork extends pulumi.ComponentResource {
   readonly networkId: pulumi.Output<string>;
   /** The network's name, to pass to a container. */
   readonly networkName: pulumi.Output<string>;
-  /** IPv4 block of the network. */
+  /** IPv4 subnet of the network. */
   readonly subnet: pulumi.Output<string>;
   /** IPv4 address of the LAN's router. */
   readonly gateway: pulumi.Output<string>;

@@ -15,7 +15,7 @@ export interface OutsideHostArgs {
   readonly image: pulumi.Input<string>;
   /** Name of the host's end of the veth pair, at most 15 bytes (IFNAMSIZ in netdevice(7)). */
   readonly interface: pulumi.Input<string>;
-  /** IPv4 block of the veth pair in CIDR notation: the host gets the first address, the outside host the second. */
+  /** IPv4 subnet of the veth pair in CIDR notation: the host gets the first address, the outside host the second. */
   readonly subnet: pulumi.Input<string>;
   /**
    * TCP port of its web server, which returns each visitor's source address.
@@ -40,7 +40,7 @@ const PORT = 8080;
 
 /**
  * A simulated outside host: a network namespace behind a veth pair to the engine's host, with a web server in it. Its
- * only route is to the block of the veth pair, so it can only reply to packets from an address of the host. The
+ * only route is to the subnet of the veth pair, so it can only reply to packets from an address of the host. The
  * container that keeps it uses the host's network and the capabilities NET_ADMIN, for the veth pair, and SYS_ADMIN, for
  * the namespace (network_namespaces(7)). Both are removed with the container.
  *

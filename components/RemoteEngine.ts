@@ -61,7 +61,7 @@ export class RemoteEngine extends pulumi.ComponentResource {
         parent: this,
         // A restart would interrupt what uses the engine.
         dependsOn: previousAt(engineOf(args.host)),
-        // After a move the old provider is still needed, to delete resources on the old host. Another port or user is no move.
+        // After a move the old provider is still needed, to delete resources on the old host. A new port or user is not a move.
         ...(!resource && { replacementTrigger: machine }),
       }),
     );

@@ -33,7 +33,7 @@ export class ServiceImage extends pulumi.ComponentResource {
   constructor(name: string, args: ServiceImageArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:ServiceImage", name, {}, componentOptions(opts));
 
-    // What matters of `build` is in the tag. The rest differs between providers and folders.
+    // The tag covers the relevant parts of `build`. The rest differs between providers and folders.
     const own = { parent: this, ignoreChanges: ["build"] };
     const image = new docker.RemoteImage(name, imageArgs(args.source), childOptions(opts, own));
 

@@ -8,12 +8,12 @@ export interface AddressReservationArgs {
   readonly host: Host;
   /** Owner of the reservation: networks and containers with its labels do not conflict. */
   readonly identity: Identity;
-  /** IPv4 blocks in CIDR notation. */
+  /** IPv4 subnets in CIDR notation. */
   readonly subnets: pulumi.Input<pulumi.Input<string>[]>;
   /** TCP ports of the host, as `ADDRESS:PORT`. */
   readonly ports: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * The setting that chooses each block and port, as `SETTING VALUE`. A value that moves from one setting to another in
+   * The setting that chooses each subnet and port, as `SETTING VALUE`. A value that moves from one setting to another in
    * the same update is refused, because the old network or container is deleted too late.
    * @default - no such check
    */

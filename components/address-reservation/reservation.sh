@@ -1,12 +1,12 @@
 # shellcheck shell=sh
 # Checks that names, subnets and ports are free on an engine and its host. Verbs: those of verbs.sh, and
 #   obstacles   prints a line per conflict: KIND/NAME, subnet/BLOCK, address/ADDRESS or port/ADDRESS:PORT, then a sentence.
-#               Fails with 1 if the engine does not say whose the names are, with 3 if it does not list its blocks, with 4 if
+#               Fails with 1 if the engine does not say whose the names are, with 3 if it does not list its subnets, with 4 if
 #               the host does not list its routes or ports
 # Variables: OWNER (project/stack), whose objects are ignored; INTERFACES, whose routes are ignored; SUBNETS; PORTS
 # (ADDRESS:PORT); NAMES (KIND/NAME, of a container, network, volume or service on the engine, or of an interface or network namespace). Each list is separated by spaces and may be empty. For the verbs of verbs.sh: SETTINGS,
 # lines of a setting and its value; PULUMI_COMMAND_STDOUT, the SETTINGS of the last update. For obstacles, optional:
-# LOOK_SEC, the time limit of one question to the engine, in seconds.
+# LOOK_SEC, the time limit of one request to the engine, in seconds.
 # shellcheck disable=SC2016 # templates of docker and programs of awk have variables of their own
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
@@ -17,7 +17,7 @@ ANSWER_SEC=${LOOK_SEC:-300}
 
 engine() { timeout "$ANSWER_SEC" docker "$@"; }
 
-# awk functions: whether two blocks or addresses overlap, and whether the first is inside the second.
+# awk functions: whether two subnets or addresses overlap, and whether the first is inside the second.
 BLOCKS='
   function number(address, octet) { split(address, octet, "."); return ((octet[1] * 256 + octet[2]) * 256 + octet[3]) * 256 + octet[4] }
   function bits(block) { return block ~ /\// ? substr(block, index(block, "/") + 1) : 32 }
@@ -25,12 +25,12 @@ BLOCKS='
   function shared(a, b) { return same(a, b, bits(a) < bits(b) ? bits(a) : bits(b)) }
   function inside(a, b) { return bits(a) >= bits(b) && same(a, b, bits(b)) }'
 
-# overlapping SUBNET: reads lines of a block and its description, prints the descriptions of overlapping blocks.
+# overlapping SUBNET: reads lines of a subnet and its description, prints the descriptions of overlapping subnets.
 overlapping() {
   awk -v mine="$1" "$BLOCKS"' { block = $1; sub(/^[^ ]+ /, ""); if (shared(mine, block)) print }'
 }
 
-# Prints every IPv4 block of the engine's networks: BLOCK INTERFACE PROJECT/STACK NAME. The interface is the bridge.
+# Prints every IPv4 subnet of the engine's networks: BLOCK INTERFACE PROJECT/STACK NAME. The interface is the bridge.
 engine_blocks() {
   ids=$(engine network ls --quiet) || return
   echo "$ids" | xargs timeout "$ANSWER_SEC" docker network inspect --format \
@@ -38,12 +38,12 @@ engine_blocks() {
     awk '$1 ~ /^[0-9.]+\/[0-9]+$/'
 }
 
-# Reads the output of engine_blocks, prints the block and description of each network that is not the owner's.
+# Reads the output of engine_blocks, prints the subnet and description of each network that is not the owner's.
 networks() {
   awk -v owner="$OWNER" 'NF && $3 != owner { print $1, "the network " $4 " (" $1 ")" ($3 == "/" ? "" : " of environment " $3) }'
 }
 
-# Reads the output of engine_blocks, prints the block and description of every route, address and policy rule of the
+# Reads the output of engine_blocks, prints the subnet and description of every route, address and policy rule of the
 # host, in all tables. Left out: default routes, addresses and routes of an engine's bridges, and the owner's
 # interfaces.
 routes() {
@@ -117,7 +117,7 @@ engine_names() {
     service_names
 }
 
-# The same of services, whose list has no labels. Only managers of a swarm know any.
+# The same for services, whose list has no labels. Only managers of a swarm know any.
 service_names() {
   case " $NAMES" in *" service/"*) ;; *) return 0 ;; esac
   if ! ids=$(engine service ls --quiet 2>&1); then
@@ -127,7 +127,7 @@ service_names() {
     'service/{{.Spec.Name}} {{index .Spec.Labels "dockernet.project"}}/{{index .Spec.Labels "dockernet.stack"}}'
 }
 
-# The same of interfaces and network namespaces with these names, whose owner is an alias. Only root sees that of a namespace.
+# The same for interfaces and network namespaces with these names, whose owner is an alias. Only root sees that of a namespace.
 host_names() {
   for name in $NAMES; do
     path=${name#*/}
@@ -162,7 +162,7 @@ obstacles() {
   done
   local_engine || return 0
   for address in $(echo "${PORTS-}" | tr ' ' '\n' | sed 's/:.*//' | sort -u); do
-    is_local "$address" || echo "address/$address address $address is on no interface of this host"
+    is_local "$address" || echo "address/$address address $address is not on any interface of this host"
   done
   for port in ${PORTS-}; do
     sockets=$(ss --listening --tcp --numeric --no-header "sport = :${port##*:}") || return 4
@@ -180,18 +180,18 @@ exchanged() {
     case $value in
     */*) echo "$others" | grep / | overlapping "$value" ;;
     *) echo "$others" | sed -n "s/^$value //p" ;;
-    esac | sed -n "1s|^|$setting is to get $value, which is of |p"
+    esac | sed -n "1s|^|$setting cannot use $value: it belongs to |p"
   done
 }
 
 check() {
   moved=$(exchanged | head -n 1)
   [ -z "$moved" ] || refuse "$moved until this update is done; change one of the two first, then the other"
-  # The engine itself refuses a block of another network.
+  # The engine itself refuses a subnet of another network.
   found=$(obstacles) || case $? in
   3) ;;
-  4) refuse "this host does not say which subnets and ports are free; check that ip route and ss work here" ;;
-  *) refuse "the engine does not say which names are free; check that docker ps works here" ;;
+  4) refuse "cannot determine which subnets and ports are free; check that ip route and ss work here" ;;
+  *) refuse "cannot determine which names are free on the engine; check that docker ps works here" ;;
   esac
   first=$(echo "$found" | head -n 1)
   case $first in

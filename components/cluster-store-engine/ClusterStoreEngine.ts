@@ -20,14 +20,14 @@ export interface ClusterStoreEngineArgs {
   /** Client URL of a member of the etcd cluster, with its v2 API, for example `https://192.168.174.141:2379`. */
   readonly endpoint: pulumi.Input<string>;
   /**
-   * The CAs of the etcd cluster, in PEM. For an endpoint with https, together with the other two. The engine would go on
+   * The CAs of the etcd cluster, in PEM. An https endpoint needs this, `clientCertificate` and `clientKey`. The engine would run
    * without TLS if one was missing or damaged (`kv.cacertfile`, `kv.certfile`, `kv.keyfile` of `--cluster-store-opt`), so
    * that is refused.
    * @default "" (without TLS)
    */
   readonly caCertificate?: pulumi.Input<string>;
   /**
-   * The certificate in PEM with which the engine asks etcd.
+   * The engine's client certificate for etcd, in PEM.
    * @default "" (without TLS)
    */
   readonly clientCertificate?: pulumi.Input<string>;
@@ -126,7 +126,7 @@ export class ClusterStoreEngine extends pulumi.ComponentResource {
 
     if (args.host.kind === "ssh") takeTurn(engineOf(args.host), script.command);
 
-    // The key makes the whole text of the script a secret, and what it prints is none.
+    // The key makes the whole script secret, but its output is not.
     this.store = pulumi.unsecret(script.stdout);
     this.registerOutputs({ store: this.store });
   }
@@ -155,7 +155,7 @@ function storeProblem({ endpoint, secure, ...credentials }: StoreSettings): stri
     return `the endpoint ${endpoint} needs caCertificate, clientCertificate and clientKey, which are outputs of EtcdCluster`;
   }
   return endpoint.startsWith("http:") && credentials.key !== ""
-    ? `the endpoint ${endpoint} is without TLS, and caCertificate, clientCertificate and clientKey are only for https`
+    ? `the endpoint ${endpoint} does not use TLS; caCertificate, clientCertificate and clientKey are only for https`
     : undefined;
 }
 

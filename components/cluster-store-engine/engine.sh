@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Makes this host's Docker engine keep its networks in an etcd cluster, by a drop-in of its systemd unit. Verbs: those of
 # verbs.sh, and
-#   look NAME...   makes checks without a change (look.sh): engine, settings; store, with the variable OWNER
+#   look NAME...   runs read-only checks (look.sh): engine, settings; store, with the variable OWNER
 #   owned          prints the owner of the store that is set here (owned.sh); takes no variables
 # Variables of check and up: ENDPOINT, etcd's client URL; CLUSTER, the token of the etcd cluster; ADDRESS and PORT, which the
 # engine advertises to the others; BOOT_SEC, how long it waits for etcd when it starts, in seconds; STARTED, the script that its
@@ -122,7 +122,7 @@ check() {
   check_settings
   require_program ss iproute2
   has_address "${ADDRESS:?}" ||
-    refuse "no interface of this host has the address $ADDRESS, which the other engines would be told"
+    refuse "no interface of this host has the address $ADDRESS, which would be advertised to the other engines"
   check_etcd
 }
 
@@ -263,7 +263,7 @@ holds() {
 }
 
 roll_back() {
-  echo "$SUBJECT: it does not start with it; its last lines:" >&2
+  echo "$SUBJECT: the engine does not start with this store; its last lines:" >&2
   journalctl -u docker.service -n 10 -o cat --no-pager >&2
   if [ -e "$STATE/previous" ]; then mv "$STATE/previous" "$DROP_IN"; else rm -f "$DROP_IN"; fi
   restart && echo "the previous configuration was restored" >&2

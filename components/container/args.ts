@@ -20,8 +20,8 @@ export interface ContainerArgs extends Limits {
   readonly hostname?: pulumi.Input<string>;
   /**
    * The image: an id, such as {@link ServiceImage.imageId}, or a reference, such as `nginx:1.28-alpine`, which the engine pulls if it
-   * does not have it. Another image behind the same tag is not noticed; {@link ServiceImage} keeps to a digest. The login to a
-   * registry is `registryAuth` of `docker.Provider`.
+   * does not have it. A tag that moves to a new image is not detected; {@link ServiceImage} pins a digest. For registry credentials
+   * use `registryAuth` of `docker.Provider`.
    */
   readonly image: pulumi.Input<string>;
   /**
@@ -43,7 +43,7 @@ export interface ContainerArgs extends Limits {
    */
   readonly aliases?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Further user-defined networks to join, if `network` is one, too.
+   * Additional user-defined networks to join. `network` must also be user-defined.
    * @default - none
    */
   readonly networks?: readonly NetworkPlace[];
@@ -53,19 +53,19 @@ export interface ContainerArgs extends Limits {
    */
   readonly publish?: Publish;
   /**
-   * Further ports to publish.
+   * Additional ports to publish.
    * @default - none
    */
   readonly ports?: readonly Publish[];
   /**
    * Health check: a command that exits 0 when the container is ready. Runs with `sh -c` inside the container, for at most 30 seconds,
-   * every second until it passes, then twice a minute. For other times, or an image without a shell, give a {@link Healthcheck}.
+   * every second until it passes, then twice a minute. For other timings, or an image without a shell, pass a {@link Healthcheck}.
    * @default - ready when it has stayed up for 3 seconds
    */
   readonly healthcheck?: pulumi.Input<string> | Healthcheck;
   /**
    * Whether the container is ready when the health check of its image (`HEALTHCHECK`) passes. Without this argument or a
-   * `healthcheck`, that of the image is replaced.
+   * `healthcheck`, the image's check is overridden.
    * @default false
    */
   readonly imageHealthcheck?: boolean;
@@ -81,18 +81,18 @@ export interface ContainerArgs extends Limits {
    */
   readonly stayUpSec?: number;
   /**
-   * Whether the container does one job and ends, such as a migration. It is ready when it has ended with exit code 0; any other
-   * code fails the `up`, also the next one, until the container is replaced. It runs again only when it is replaced.
+   * Whether the container is a one-off job, such as a migration. It is ready when it has exited with code 0; any other
+   * code fails this and every later `up` until the container is replaced. It runs again only when it is replaced.
    * @default false
    */
   readonly job?: boolean;
   /**
-   * When the engine starts the container again after it has ended. Not for a job.
+   * Restart policy. Not allowed for a job.
    * @default "unless-stopped"
    */
   readonly restart?: pulumi.Input<"no" | "on-failure" | "always" | "unless-stopped">;
   /**
-   * Seconds that the container has to end after its stop signal, before it is killed. A new value applies to Pulumi at once, and to
+   * Seconds to wait after the stop signal before killing the container. A new value applies to Pulumi at once, and to
    * `docker stop` from the next replacement on.
    * @default 10
    */
@@ -124,7 +124,7 @@ export interface ContainerArgs extends Limits {
    */
   readonly user?: pulumi.Input<string>;
   /**
-   * Folder in which the command starts.
+   * Working directory of the command.
    * @default - the image's
    */
   readonly workingDir?: pulumi.Input<string>;
@@ -140,7 +140,7 @@ export interface ContainerArgs extends Limits {
    */
   readonly envFiles?: readonly string[];
   /**
-   * Kernel capabilities to add, such as `NET_ADMIN` (capabilities(7)). `SETUID` brings `KILL`, which the engine's init needs to pass
+   * Kernel capabilities to add, such as `NET_ADMIN` (capabilities(7)). `SETUID` implies `KILL`, which the engine's init needs to pass
    * the stop signal to another user's process.
    * @default - none
    */
@@ -174,7 +174,7 @@ export interface ContainerArgs extends Limits {
    */
   readonly volume?: { readonly name: pulumi.Input<string>; readonly path: pulumi.Input<string> };
   /**
-   * Further volumes, files and folders of the engine's host, and folders in memory.
+   * Additional volumes, bind mounts and tmpfs mounts.
    * @default - none
    */
   readonly mounts?: readonly Mount[];
@@ -196,7 +196,7 @@ export interface ContainerArgs extends Limits {
   readonly secrets?: readonly SecretFile[];
   /**
    * DNS servers that the engine asks for names outside of its networks.
-   * @default - those of the engine
+   * @default - the engine's
    */
   readonly dns?: pulumi.Input<pulumi.Input<string>[]>;
   /**
@@ -205,7 +205,7 @@ export interface ContainerArgs extends Limits {
    */
   readonly extraHosts?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
-   * Where its output goes.
+   * Logging driver and its options.
    * @default - the engine's setting
    */
   readonly logging?: Logging;

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 
-// Not Node's parseEnv: it ends a value at any #, which would cut a password short without a word.
+// Not Node's parseEnv: it ends a value at any #, which would silently truncate a password.
 
 const ASSIGNMENT = /^(?:export\s+)?([^\s=]+)\s*(?:=\s*(.*))?$/;
 const QUOTED = /^(?:'([^']*)'|"((?:[^"\\]|\\.)*)")\s*(?:#.*)?$/;

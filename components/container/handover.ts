@@ -62,7 +62,7 @@ export async function beginHandover(successor: Successor): Promise<Handover> {
   const changed = await surelyChanged(old, inputs);
   if (changed) await hold();
 
-  // Earlier releases recorded no time to stop, so the provider would kill the container.
+  // Earlier releases recorded no stop grace period, so the provider would kill the container.
   const seconds = (await valueIfKnown(inputs.destroyGraceSeconds)) ?? 0;
   const abrupt = !old.destroyGraceSeconds && seconds > 0 && !old.attach && seen.mayRun;
   const stops = abrupt && changed && seen.container !== undefined;

@@ -21,7 +21,7 @@ export const hostPortsOf = (
     const engine = connection() && (await engineOf(container));
     const found = await engine?.inspect(id).catch((error: Error) => {
       void pulumi.log.warn(
-        `hostPorts is empty, because the engine's choice cannot be read: ${error.message}`,
+        `hostPorts is empty, because the ports that the engine assigned cannot be read: ${error.message}`,
         container,
       );
     });

@@ -84,8 +84,9 @@ function combinationProblem({
   ...args
 }: ContainerArgs): string | undefined {
   if (!Number.isInteger(stayUpSec) || stayUpSec < 0) return `stayUpSec: expected whole seconds, got ${stayUpSec}`;
-  if (job && restart !== undefined) return "a job ends: omit restart";
-  if (job && (args.healthcheck !== undefined || args.imageHealthcheck)) return "a job ends: omit its health check";
+  if (job && restart !== undefined) return "a job runs to completion: omit restart";
+  if (job && (args.healthcheck !== undefined || args.imageHealthcheck))
+    return "a job runs to completion: omit its health check";
   if (args.healthcheck !== undefined && args.imageHealthcheck)
     return "expected healthcheck or imageHealthcheck, got both";
   if (readOnly === true && secrets) return "secrets need a writable container: omit readOnly";
@@ -183,7 +184,7 @@ const memoryMounts = (mounts: readonly pulumi.Unwrap<Mount>[]) => {
 
 const hostList = (hosts: Readonly<Record<string, string>>) => Object.entries(hosts).map(([host, ip]) => ({ host, ip }));
 
-/** How the provider finds out that the container does what it is for. */
+/** How the provider decides that the container is ready. */
 function readiness(component: pulumi.Resource, args: ContainerArgs): Partial<docker.ContainerArgs> {
   const { job, imageHealthcheck, stayUpSec = 3, healthTimeoutSec, init = true } = args;
   if (job) return { attach: true, logs: true, mustRun: false, restart: "no" };

@@ -58,11 +58,7 @@ async function repair({ component, inputs, restarts }: Connected, old: Recorded)
   await reportDrift(reason, component);
   if (pulumi.runtime.isDryRun()) return true;
   await reconnect(engine, found, lost, restarts).catch((error: Error) => {
-    throw new pulumi.ResourceError(
-      `container ${old.name} could not be connected again: ${error.message}`,
-      component,
-      true,
-    );
+    throw new pulumi.ResourceError(`container ${old.name} could not be reconnected: ${error.message}`, component, true);
   });
   return true;
 }
@@ -138,10 +134,7 @@ async function reconnect(engine: Engine, found: Inspected, lost: readonly Place[
 }
 
 const ATTACH_ATTEMPTS = 3;
-/**
- * An engine that has just rejoined its swarm may give up after 20 s. While it cleans up that attempt, it may remove its copy of the network
- * under the next one, which then fails with the network's swarm id.
- */
+/** A manager that rejoins its swarm can remove its copy of the overlay while a container starts on it. */
 const TRANSIENT = /attaching to network failed|network [a-z0-9]{25} not found/;
 
 /** Runs a command that attaches a container, and repeats it after a transient error. */

@@ -6,7 +6,7 @@ import { childOptions } from "../lib/childOptions.ts";
  * does nothing; with `replaceOnChanges` the container is replaced.
  */
 const NEVER_IN_PLACE = ["healthcheck", "init", "tmpfs"];
-/** With another limit the engine also wants another one for swap, which it chooses only for a new container. */
+/** A new memory limit needs a new swap limit, which the engine chooses only for a new container. */
 const LIMITS = ["memory"];
 /**
  * A container that failed its health check. The official provider keeps it, and Pulumi would take it as healthy at the next

@@ -51,7 +51,7 @@ function likelyCause({ found: { State }, output = "", args, exited }: FailedStar
   }
   if (exited) {
     const ended = State.ExitCode === 0 && State.Status !== "running";
-    return ended ? "its command ends. Set `job: true`, or `stayUpSec: 0` if it need not stay up." : undefined;
+    return ended ? "its command exits. Set `job: true`, or `stayUpSec: 0` if it need not stay up." : undefined;
   }
   if (/executable file not found|sh: no such file/.test(probe?.Output ?? "") && !args.imageHealthcheck) {
     return ownCheck

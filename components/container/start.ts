@@ -16,8 +16,8 @@ const RESTARTS = 3;
 
 /**
  * Says why a new container does not get ready: the provider says only that it is not healthy, and only after the whole timeout.
- * `id` ends the watch. This uses the docker command, because the provider's `getLogs` fails on lines of certain lengths, and it is no
- * `onError` hook, because that hides the errors of a later `pulumi destroy` and crashes Pulumi's mocks.
+ * `id` ends the watch. This uses the docker command, because the provider's `getLogs` fails on lines of certain lengths, and it is not
+ * an `onError` hook, because that hides the errors of a later `pulumi destroy` and crashes Pulumi's mocks.
  */
 export function watchStart(
   component: pulumi.Resource,

@@ -6,7 +6,7 @@ import { quote } from "../lib/quote.ts";
 import type { ContainerArgs } from "./args.ts";
 import { covers } from "./covers.ts";
 
-// The provider's comparison of some inputs would replace a container that is as it should be, or miss a change. Pulumi ignores their
+// The provider's comparison of some inputs would replace an up-to-date container, or miss a change. Pulumi ignores their
 // changes, and a replacement trigger has their values.
 
 type Inputs = docker.ContainerArgs;

@@ -14,7 +14,7 @@ export interface DataVolumeArgs {
 }
 
 /**
- * The volume of a component. An engine takes an existing volume for the new one, which a destroy would then delete, so a script
+ * The volume of a component. The engine would reuse an existing volume, which a destroy would then delete, so a script
  * refuses that first. `opts` are the component's.
  */
 export function dataVolume(

@@ -31,8 +31,8 @@ const INSTALL_SEC = 1800;
 
 /**
  * Installs a Docker engine on a host that has none, with what it needs: iptables, AppArmor's parser, a unit and the group `docker`. An
- * engine that is there, of any version, is never changed, nor is one upgraded that was installed here. Deleting this resource removes an
- * engine that it has installed, with its images and packages; one that still has containers or volumes stays, with a message.
+ * existing engine of any version is never changed, and one installed here is never upgraded. Deleting this resource removes an engine
+ * that it has installed, with its images and packages; one that still has containers or volumes stays, with a message.
  *
  * List it in `dependsOn` of what uses the engine.
  *

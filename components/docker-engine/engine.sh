@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # A Docker engine on this host: the one that it has, or else one that is installed here (source.sh) and removed again (removal.sh). Verbs:
 # those of verbs.sh, and
-#   look install   makes checks without a change (look.sh)
+#   look install   runs read-only checks (look.sh)
 #   owned          prints the owner of an engine that was installed here (owned.sh); takes no variables
 # Variables: OWNER (project/stack), which is all that down needs; those of source.sh.
 # shellcheck source=components/host-script/prelude.sh
@@ -82,7 +82,7 @@ start_engine() {
   fi
 }
 
-# An engine that was there before is its owner's to start.
+# Starting a pre-existing engine is up to its owner.
 holds() {
   has_engine || lost "it is missing"
   is_ours || return 0

@@ -26,7 +26,7 @@ engine_users() {
     timeout 60 docker ps --all --format 'container {{.Names}}' &&
       timeout 60 docker volume ls --format 'volume {{.Name}}' &&
       timeout 60 docker info --format '{{if ne .Swarm.LocalNodeState "inactive"}}a swarm{{end}}'
-  ) || refuse "it does not say whether it has containers or volumes, so it was left installed; check that docker ps works there"
+  ) || refuse "cannot determine whether it has containers or volumes, so it was left installed; check that docker ps works there"
   echo "$used" | grep . | awk 'NR <= 5 { printf "%s%s", (NR > 1 ? ", " : ""), $0 } END { if (NR > 5) printf " and %d more", NR - 5 }'
 }
 

@@ -17,10 +17,10 @@ archive_url() { echo "${URL:?}" | sed "s/{arch}/$(uname -m)/g"; }
 
 check_install() {
   if has_engine; then return; fi
-  [ -d /run/systemd/system ] || refuse "there is none, and this host is not run by systemd; install Docker yourself"
+  [ -d /run/systemd/system ] || refuse "it is not installed, and this host does not run systemd; install Docker yourself"
   for folder in containers image volumes; do
     [ ! -e "/var/lib/docker/$folder" ] ||
-      refuse "there is none, but /var/lib/docker has the data of an earlier one; install that version again, or move the folder away"
+      refuse "it is not installed, but /var/lib/docker has the data of an earlier one; install that version again, or move the folder away"
   done
   # shellcheck disable=SC2046 # one word a program
   can_have $(engine_programs) $(archive_programs)
@@ -47,7 +47,7 @@ engine_programs() {
   if [ -d /sys/kernel/security/apparmor ] && grep -qsx Y /sys/module/apparmor/parameters/enabled; then echo apparmor_parser:apparmor; fi
 }
 
-# Whether nothing but install_package has installed an engine. That may not have got as far.
+# Whether nothing but install_package has installed an engine. It may not have finished.
 is_from_package() {
   daemon=$(path_of dockerd) || return 0
   case $daemon in /usr/local/* | /snap/*) return 1 ;; esac

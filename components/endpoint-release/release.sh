@@ -10,7 +10,7 @@ SUBJECT="containers of network ${NETWORK:?}"
 check() { :; }
 up() { :; }
 
-# A network that is already removed has no containers. A container that was disconnected in the meantime is no failure.
+# A network that is already removed has no containers. A container that was disconnected in the meantime is not a failure.
 down() {
   engine_says ps --all --quiet --filter "network=$NETWORK" --filter "label=${LABEL:?}"
   for container in $found; do

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Records the Docker engine of an environment and the owner of what is on it. check refuses, before anything changes:
-#   same_engine   another engine, whose refresh would take what it does not show for deleted
+#   same_engine   another engine, on which a refresh would treat all missing objects as deleted
 #   same_owner    a renamed stack, whose update would replace everything, data too
 # Exit codes: 1 another engine, 3 no engine answers, 4 the engine fails requests, 5 renamed.
 # Variables: OWNER (project/stack); ADDRESS of the engine; PULUMI_COMMAND_STDOUT, the previous output of up: the engine's
@@ -11,7 +11,7 @@
 SUBJECT="environment ${OWNER:?}"
 STACK=${OWNER##*/}
 
-# deny MESSAGE CODE FIX: refuses, with the way out in a line of its own.
+# deny MESSAGE CODE FIX: refuses, with the fix on its own line.
 deny() {
   refuse "$1
 $3" "$2"
@@ -29,7 +29,7 @@ engine() {
     refuse "no Docker engine answers at ${ADDRESS:?}${1:+, and it is on the engine of $1}: $error" 3
   fi
   told=$(timeout 10 docker info --format "{{.ID}} $data {{.Name}} $ADDRESS") || told=
-  echo "$told" | grep -Ex '[^ ]+ [0-9a-f]{64} [^ ]+ [^ ]+' || refuse "the Docker engine at $ADDRESS does not tell its id" 3
+  echo "$told" | grep -Ex '[^ ]+ [0-9a-f]{64} [^ ]+ [^ ]+' || refuse "the Docker engine at $ADDRESS does not report its id" 3
 }
 
 # name ID DATA HOST ADDRESS: prints the name of an engine in messages.
@@ -66,7 +66,7 @@ same_owner() {
   set -- ${PULUMI_COMMAND_STDOUT:-}
   [ "${5:-$OWNER}" = "$OWNER" ] ||
     deny "the stack was renamed, and what it has made belongs to $5, so an update would replace everything, data too" 5 \
-      "go back by npx pulumi stack rename ${5##*/} --stack $STACK"
+      "undo the rename: npx pulumi stack rename ${5##*/} --stack $STACK"
 }
 
 check() {

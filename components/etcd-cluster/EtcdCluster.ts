@@ -42,13 +42,13 @@ export interface EtcdClusterArgs extends EtcdSettings {
    */
   readonly members: readonly EtcdClusterMember[];
   /**
-   * Prefix of the cluster's token; each creation of a cluster appends a random part. Another prefix replaces the cluster
+   * Prefix of the cluster's token; each creation of a cluster appends a random part. Changing the prefix replaces the cluster
    * with a new, empty one. `protect: true` on this resource makes the preview refuse that.
    * @default "etcd-cluster"
    */
   readonly tokenPrefix?: pulumi.Input<string>;
   /**
-   * Name of the member from which the cluster continues after so many hosts have lost their data that no quorum can come back. If the
+   * Name of the member to recover the cluster from when too many hosts have lost their data to regain a quorum. If the
    * update finds no quorum, that member starts a cluster of its own with its data (`--force-new-cluster` of etcd), and the others join it.
    * Writes that only the others had are lost; each member keeps a copy of its old data. This happens once: remove the argument afterwards.
    * @default - none: an update without a quorum fails
@@ -61,19 +61,19 @@ export interface EtcdClusterArgs extends EtcdSettings {
   readonly quorumTimeoutSec?: number;
   /**
    * Whether members and clients talk TLS only, with certificates of the cluster's own CA, which openssl makes on the host
-   * that runs Pulumi. Clients need the outputs `caCertificate`, `clientCertificate` and `clientKey`. A running cluster is
-   * not changed from one to the other: the update fails before it changes a host.
+   * that runs Pulumi. Clients need the outputs `caCertificate`, `clientCertificate` and `clientKey`. TLS cannot be turned on or off in
+   * a running cluster: the update fails before it changes a host.
    * @default true
    */
   readonly tls?: boolean;
   /**
-   * A word for the present certificates. Another one renews the CA and all certificates, on one member after the other
-   * while the cluster serves.
+   * A label for the current certificates. Changing it renews the CA and all certificates, one member at a time, while the cluster
+   * keeps serving.
    * @default ""
    */
   readonly rotation?: pulumi.Input<string>;
   /**
-   * How long certificates are valid, in days, from 1 to 3650. Another number renews all certificates.
+   * How long certificates are valid, in days, from 1 to 3650. Changing it renews all certificates.
    * @default 365
    */
   readonly certificateDays?: pulumi.Input<number>;
@@ -83,7 +83,7 @@ export interface EtcdClusterArgs extends EtcdSettings {
 
 /**
  * An etcd cluster, with the v2 API for Docker's cluster store unless `enableV2` is false. All members of a new cluster
- * start at the same time; those of a living one are added, changed and removed one after the other, and a
+ * start at the same time; those of a running one are added, changed and removed one after the other, and a
  * preview says what a change does to the quorum. Members and clients talk TLS, unless `tls` is false. A change to an even size causes
  * a warning, because it tolerates no more failures than one member less.
  *
@@ -105,14 +105,14 @@ export class EtcdCluster extends pulumi.ComponentResource {
   get endpoints(): EtcdCluster["clientUrls"] {
     return this.clientUrls;
   }
-  /** Peer URL of each member, by member name. Known like the client URLs. */
+  /** Peer URL of each member, by member name. Known once every member confirms the quorum. */
   readonly peerUrls: pulumi.Output<Record<string, string>>;
   /**
    * Members, quorum and the failures that it tolerates, in words. It is known in a preview: as an output of the stack, it
    * shows what a change of the members does.
    */
   readonly quorum: pulumi.Output<string>;
-  /** The CAs of the cluster's certificates, in PEM, one after the other; empty without TLS. Known like the client URLs. */
+  /** The CAs of the cluster's certificates, as concatenated PEM; empty without TLS. Known once every member confirms the quorum. */
   readonly caCertificate: pulumi.Output<string>;
   /** Certificate for clients in PEM; empty without TLS. */
   readonly clientCertificate: pulumi.Output<string>;
@@ -154,7 +154,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
     const roster = printed.apply(readRoster);
     const ROSTER = printed.apply(digestOf);
     const hasExisted = ROSTER.apply(isConfirmed);
-    // The scripts of a host that is gone do not run, so its member is no longer one.
+    // The scripts of a host that is gone do not run, so its member no longer counts.
     const alive = members.filter(({ host }) => !isGone(host));
     const wanted = known.apply((all) =>
       all.filter((_, index) => alive.length === 0 || alive.includes(members[index] ?? first)),
@@ -243,7 +243,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
     if (warning) await pulumi.log.warn(`etcd cluster ${name}: ${warning}`, this);
   }
 
-  /** The token is drawn once and kept in the state, so that it survives every member. */
+  /** The token is generated once and kept in the state, so that it survives every member. */
   private drawToken(
     name: string,
     prefix: pulumi.Output<string>,

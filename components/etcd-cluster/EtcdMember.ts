@@ -15,7 +15,7 @@ import type { Issued } from "./certificates.ts";
 /** Settings of a member that do not identify its cluster. */
 export interface EtcdSettings {
   /**
-   * Source of the program. Another version upgrades the members of a living cluster, one after the other: by one minor
+   * Source of the program. Changing the version upgrades the members of a running cluster, one after the other: by one minor
    * version at a time, and never to an older one.
    * @default - the distribution's package; on a host without apt the archive of 3.5.21
    */
@@ -75,7 +75,7 @@ export interface EtcdMemberArgs extends EtcdSettings {
    * change of it neither restarts nor replaces the member.
    */
   readonly initialCluster: pulumi.Output<string>;
-  /** Members that the cluster has or had, which a member without data asks for the living cluster to join. */
+  /** Members that the cluster has or had, which a member without data asks for the running cluster to join. */
   readonly peers: pulumi.Output<readonly MemberIdentity[]>;
   /**
    * Whether the cluster may be alive. A member without data then never starts another one: without an answer from a
@@ -86,8 +86,8 @@ export interface EtcdMemberArgs extends EtcdSettings {
   readonly hasExisted: pulumi.Output<boolean>;
   /**
    * After the loss of so many members that no quorum can come back: the name of the member that goes on without the others,
-   * and a word for what happened; empty if it never did. That member makes a cluster of itself, with its data, once for each
-   * such word (`--force-new-cluster` of etcd); a copy of the data stays beside it. The others join it.
+   * and an id for the incident; empty if there was none. That member starts a single-member cluster from its data, once for each id
+   * (`--force-new-cluster` of etcd); a copy of the data stays beside it. The others join it.
    */
   readonly alone: pulumi.Output<string>;
   /** Its certificate for servers and clients, and the CAs that it demands of both; undefined without TLS. */
@@ -97,7 +97,7 @@ export interface EtcdMemberArgs extends EtcdSettings {
 /**
  * One member of an etcd cluster. A member of a new cluster waits for the others, so all must be created at the same
  * time. If the cluster is alive, the member joins it. Deleting the member makes it leave its cluster and deletes its data;
- * changing its settings, program or supervisor keeps it. Members of a living cluster are changed one after the other.
+ * changing its settings, program or supervisor keeps it. Members of a running cluster are changed one after the other.
  */
 export class EtcdMember extends pulumi.ComponentResource {
   /** Name, version and a hash of the running configuration. Known once the member listens for its peers. */
@@ -140,7 +140,7 @@ export class EtcdMember extends pulumi.ComponentResource {
       childOptions(opts, { parent: this }),
     );
 
-    // The key makes the whole text of the script a secret, and what it prints is none.
+    // The key makes the whole script secret, but its output is not.
     this.started = pulumi.unsecret(script.stdout);
     this.repairs = script.repairs;
     this.registerOutputs({ started: this.started });

@@ -13,7 +13,7 @@ after_the_loss() {
   fi
   end=$(($(date +%s) + ANSWER_SEC))
   until find_cluster 3; do
-    [ "$(date +%s)" -lt "$end" ] || refuse "the member ${ALONE%% *}, which goes on with its data, does not answer with a quorum"
+    [ "$(date +%s)" -lt "$end" ] || refuse "the member ${ALONE%% *}, from which the cluster is being recovered, does not answer with a quorum"
     sleep 1
   done
   stop_and_copy # the other one may lack writes that this one has
@@ -43,7 +43,7 @@ go_on_alone() {
   until [ -n "$(healthy "$OWN" 2)" ]; do
     if ! kill -0 "$forced" 2>/dev/null || [ "$(date +%s)" -ge "$end" ]; then
       kill "$forced" 2>/dev/null || :
-      refuse "it does not go on without the others ($aside has its data): $(tail -n 2 "$STATE/alone.log")"
+      refuse "it failed to start as a single-member cluster ($aside has its data): $(tail -n 2 "$STATE/alone.log")"
     fi
     sleep 0.3
   done

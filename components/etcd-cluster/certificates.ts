@@ -60,7 +60,7 @@ export function issueCertificates(
 /** An error message if the settings of certificates are invalid; undefined otherwise. */
 export function certificatesProblem({ rotation, days }: { readonly rotation: string; readonly days: number }) {
   if (!/^[\w.-]{0,64}$/.test(rotation)) {
-    return `expected a word of letters, digits, dots, hyphens and underscores for the rotation, got ${JSON.stringify(rotation)}`;
+    return `expected only letters, digits, dots, hyphens and underscores for the rotation, got ${JSON.stringify(rotation)}`;
   }
   return Number.isInteger(days) && days >= 1 && days <= 3650
     ? undefined

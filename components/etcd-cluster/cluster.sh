@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Questions to an etcd cluster, and the removal of a member. A script includes this file after common.sh, and http.sh. Variables: NAME of this host's member; PEERS, a line of name, client URL and peer URL for each
-# member that the cluster has or had; TOKEN.
+# Queries to an etcd cluster, and the removal of a member. A script includes this file after common.sh, and http.sh. Variables: NAME of
+# this host's member; PEERS, a line of name, client URL and peer URL for each member that the cluster has or had; TOKEN.
 
 # The key with the cluster's token, in the cluster itself (API v3).
 MARK=dockernet/token

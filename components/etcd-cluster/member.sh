@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # One etcd member on this host: its program (install.sh), its data, its process (process.sh), and its place in the cluster
 # (membership.sh). Verbs: those of verbs.sh, and
-#   look NAME...   makes checks without a change (look.sh): programs, supervisor, address, data, ports, package, archive
+#   look NAME...   runs read-only checks (look.sh): programs, supervisor, address, data, ports, package, archive
 #   owned          prints the members on this host and their owners (owned.sh); takes no variables
 # Variables: NAME, which is all that down needs; with the others it leaves its cluster first. Of check, look and up: ADDRESS,
 # PEER_PORT, CLIENT_PORT; TOKEN, of look empty if the cluster does not exist yet; SUPERVISOR (systemd or nohup); V2 (yes or no);
@@ -33,7 +33,7 @@
 . ./upgrade.sh
 
 SUBJECT="etcd member ${NAME-}"
-SCHEME_FIX="a living cluster is not changed from one to the other: set tls as it was, or replace the token, which makes an empty cluster (pulumi up --replace, with the resource that ends in -creation)"
+SCHEME_FIX="TLS cannot be turned on or off in a running cluster: set tls as it was, or replace the token, which makes an empty cluster (pulumi up --replace, with the resource that ends in -creation)"
 
 listener() { ss -H -ltnp "sport = :$1" 2>/dev/null | sed -n 's/.*users:(("\([^"]*\)",pid=\([0-9]*\).*/\1, process \2/p' | head -n 1; }
 
@@ -43,7 +43,7 @@ check_programs() {
 }
 
 check_supervisor() {
-  [ "${SUPERVISOR:?}" != systemd ] || [ -d /run/systemd/system ] || refuse "this host is not run by systemd"
+  [ "${SUPERVISOR:?}" != systemd ] || [ -d /run/systemd/system ] || refuse "this host does not run systemd"
 }
 
 check_address() {
@@ -67,7 +67,7 @@ check_data() {
   fi
 }
 
-# The URLs of a living cluster's members are in its data, so they are not changed.
+# The URLs of a running cluster's members are in its data, so they are not changed.
 check_tls() {
   case $(cat "$STATE/bootstrap" 2>/dev/null) in
   *=https://*) [ -n "${CERTIFICATE-}" ] || refuse "its cluster runs with TLS, and $SCHEME_FIX" ;;
@@ -152,7 +152,7 @@ up() {
   } | sha256sum | cut -c 1-12)"
 }
 
-# Whether the other members are up, and so whether there is a quorum, is their own question.
+# Whether the other members are up, and so whether there is a quorum, is left to their own probes.
 holds() {
   as_root
   check_data

@@ -8,7 +8,7 @@ own_urls() {
   PEER=$(scheme)://${ADDRESS-}:${PEER_PORT-}
   OWN=$(scheme)://${ADDRESS-}:${CLIENT_PORT-}
 }
-# Time for an answer of the living cluster, and for a new member to catch up with it, in seconds.
+# Time for an answer of the running cluster, and for a new member to catch up with it, in seconds.
 ANSWER_SEC=30
 CATCH_UP_SEC=120
 HEALTH_SEC=60
@@ -77,7 +77,7 @@ may_found() {
   case $EXISTS-$VERB in no-up | lost-*) ;; *) return 1 ;; esac
 }
 
-# A member without data starts the first cluster together with the others, or joins the living one. etcd itself refuses to
+# A member without data starts the first cluster together with the others, or joins the running one. etcd itself refuses to
 # start the first one again while members of it answer.
 enter() {
   if may_found && ! find_cluster 1; then
@@ -180,7 +180,7 @@ catch_up() {
   await_health
 }
 
-# Whether the living cluster does not have the member to which this host's data belongs: it was removed there, or was added
+# Whether the running cluster does not have the member to which this host's data belongs: it was removed there, or was added
 # once more without its data. Certain only of a cluster with this one's mark.
 stranger() {
   own=$(member_id) all=$(rows "$CLUSTER")
@@ -200,9 +200,9 @@ check_move() {
   # With TLS, a member takes HTTP/2 from its peers for gRPC.
   known=$(for url in $others; do http 3 --http1.1 "$url/members" 2>/dev/null | tr '{' '\n' | grep '"id"' || :; done)
   [ "$MEMBERS" = "$NAME=$PEER" ] || [ -n "$known" ] ||
-    refuse "this host has another address, and no other member answers at its own, where this one would look for it; start them, or change the address of one host at a time"
+    refuse "this host's address has changed, and no other member answers at its last known address; start them, or change the address of one host at a time"
   ! printf '%s\n' "$known" | grep -Fv "\"name\":\"$NAME\"" | grep -Fq "\"$PEER\"" ||
-    refuse "this host has the address at which the others still look for another member; give it one that none of them had"
+    refuse "this host's address is still registered to another member; give it one that none of them had"
 }
 
 # A member with data keeps it, whatever the settings say of the others.

@@ -119,7 +119,7 @@ holds_systemd() {
     # It waits for a quorum, or ends at each start.
     sleep 1
     later=$(systemctl show -p MainPID "$UNIT")
-    echo "$shown" | grep -Fqx "$later" || drifted "it ends at each start"
+    echo "$shown" | grep -Fqx "$later" || drifted "it exits at each start"
     ;;
   esac
   case $shown in *UnitFileState=enabled*) ;; *) drifted "it would not start with its host" ;; esac

@@ -83,7 +83,7 @@ await_version() {
 end_alarm() {
   case $(alarms "$(client_urls)") in
   "") ;;
-  *CORRUPT*) echo "etcd: alarm CORRUPT: a member has other data than the others, and the v3 API refuses writes: restore a backup" >&2 ;;
+  *CORRUPT*) echo "etcd: alarm CORRUPT: a member's data differs from the others', and the v3 API refuses writes: restore a backup" >&2 ;;
   *)
     ctl "$(client_urls)" 5 alarm disarm >/dev/null || :
     ctl "$(client_urls)" 5 put "$MARK" "$TOKEN" >/dev/null ||

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Whose turn it is to change a living etcd cluster. A script includes this file after prelude.sh and cluster.sh, whose variable
+# Whose turn it is to change a running etcd cluster. A script includes this file after prelude.sh and cluster.sh, whose variable
 # CLUSTER it uses.
 
 # The keys of the member that is being changed, and of the last one whose change failed, in the cluster itself (API v3).
@@ -73,7 +73,7 @@ take_turn() {
 end_turn() { [ -z "${lease-}" ] || ctl "$CLUSTER" 3 lease revoke "$lease" >/dev/null || :; }
 
 # in_turn COMMAND...: runs it while no other member changes the cluster. If it fails, this script ends, and those that wait
-# for their turn are left unchanged. The exit code 75 is no failure: it sets again to yes (EX_TEMPFAIL of sysexits.h).
+# for their turn are left unchanged. The exit code 75 is not a failure: it sets again to yes (EX_TEMPFAIL of sysexits.h).
 in_turn() {
   take_turn
   set +e

@@ -8,7 +8,7 @@ LEAST_OF_3_5=26
 # The key of a cluster that has served the v2 API before, in the cluster itself (API v3).
 SERVED_V2=dockernet/served-v2
 
-# Refuses a version that etcd does not take the data with. Sets upgrade to yes if the minor version changes.
+# Refuses a version that cannot use the existing data. Sets upgrade to yes if the minor version changes.
 check_upgrade() {
   has_data || return 0
   own_urls
@@ -21,7 +21,7 @@ check_upgrade() {
   [ "$next" -ge "$cluster" ] ||
     refuse "its cluster is etcd 3.$cluster, and a downgrade to $WANTED is not supported: keep 3.$cluster, or make a new cluster of 3.$next and restore the keys of a backup into it"
   [ "$next" -le $((cluster + 1)) ] ||
-    refuse "its cluster is etcd 3.$cluster, and an upgrade skips no minor version: set $(before "$next") before $WANTED"
+    refuse "its cluster is etcd 3.$cluster, and an upgrade cannot skip a minor version: set $(before "$next") before $WANTED"
   [ "$next" -lt 6 ] || check_3_6
   # shellcheck disable=SC2034 # used by membership.sh
   upgrade=yes
@@ -44,7 +44,7 @@ check_3_6() {
     esac
   done
   if served_v2 || [ "$(ctl "$CLUSTER" 3 get --print-value-only "$SERVED_V2")" = yes ]; then
-    refuse "its cluster has served the v2 API, and etcd 3.6 stops at the writes to it that are left in its log: copy the v3 keys into a new cluster of $WANTED"
+    refuse "its cluster has served the v2 API, and etcd 3.6 fails on the v2 writes left in its log: copy the v3 keys into a new cluster of $WANTED"
   fi
 }
 

@@ -23,8 +23,8 @@ export interface HostScriptArgs {
    */
   readonly host?: Host;
   /**
-   * URL of a .sh file that defines `check`, `up` and `down`, and to find drift `holds` (see verbs.sh). It may include others with
-   * `. ./FILE`.
+   * URL of a .sh file that defines `check`, `up` and `down`, and optionally `holds` to detect drift (see verbs.sh). It may include
+   * others with `. ./FILE`.
    */
   readonly script: URL;
   /**
@@ -40,7 +40,7 @@ export interface HostScriptArgs {
   readonly identity?: readonly string[];
   /**
    * Names of the variables that decide what `up` prints, in addition to `identity`. While they keep their values, the preview of an
-   * update has the recorded output, and so announces no replacement of what uses it.
+   * update uses the recorded output, so it does not show dependent resources as replaced.
    * @default - the output of an update is unknown in a preview
    */
   readonly determinedBy?: readonly string[];
@@ -68,7 +68,7 @@ export interface HostScriptArgs {
    */
   readonly expected?: string;
   /**
-   * Whether it draws a value, such as a key, and so never runs again for another text. In the preview of an update its output would
+   * Whether it generates a value, such as a key, and so never reruns when its text changes. In the preview of an update its output would
    * be unknown, and everything that the value identifies would be shown as replaced.
    * @internal
    */
@@ -116,7 +116,7 @@ const INPUTS = [
  *
  * If the script defines `holds`, every preview and update calls it. It only reads, and ends with `drifted REASON` if what `up` has made
  * is no longer as it should be: the preview then shows an update with that reason, and `up` runs again. If it fails or its host does not
- * answer, nothing changes, with a warning. For another host this one needs OpenSSH 8.5 or newer. The setting `dockernet:probes: false`
+ * answer, nothing changes, with a warning. Probing a remote host needs OpenSSH 8.5 or newer locally. The setting `dockernet:probes: false`
  * turns all probes off.
  *
  * @example
@@ -247,7 +247,7 @@ function remoteCommand(name: string, host: SshHost, args: Process, options: pulu
 }
 
 /**
- * The connection, once it is valid. Its host key must be of ed25519, because for RSA the provider offers SHA-1, which servers
+ * The connection, once it is valid. Its host key must be ed25519, because for RSA the provider offers SHA-1, which servers
  * reject.
  */
 const pinned = <T extends Pick<PinnedConnection, "host" | "user" | "port" | "hostKey">>(connection: T): T => {

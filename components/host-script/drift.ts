@@ -6,10 +6,10 @@ import type { LastRun } from "./lastRun.ts";
 import { type Answer, ask, type Place, PROBE_MARK } from "./probe.ts";
 import { assignments } from "./scriptText.ts";
 
-// A probe runs the script that the state has, with the variables and the login that the state has. So it waits for no other resource,
+// A probe runs the script with the text, variables and login recorded in the state. So it waits for no other resource,
 // and all probes of a host begin together, when the program does.
 
-/** Whether a script can tell that what it has made no longer holds. A function `holds` that never says so has another purpose. */
+/** Whether a script can detect drift. A function `holds` that never reports any has another purpose. */
 export const hasProbe = (script: string): boolean => /^holds *\(\)/m.test(script) && /\b(drifted|lost) /.test(script);
 
 export interface Assessment {

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # What this host's Docker engine has. A script includes this file and prelude.sh. An object is gone only if the engine says "no such"
-# or "not found". If a look fails for another reason, the script ends: otherwise Pulumi would forget what comes back with the engine.
+# or "not found". If a query fails for another reason, the script ends: otherwise Pulumi would forget what comes back with the engine.
 
 # engine_says ARGUMENT...: sets `found` to the output of a docker command
 engine_says() { asked "$@" || unanswered; }

@@ -16,8 +16,8 @@ export interface SshHost {
   /** SSH connection. Fails after 1 s if the connection is refused, after 16 s without an answer. */
   readonly connection: PinnedConnection;
   /**
-   * Identifies the machine, if it may get another address and keep what is on it: its first address, or any text that stays.
-   * @default - the address: at another one is another machine, and everything is deleted from the old one first
+   * Stable id for a machine whose address may change: its first address, or any fixed string.
+   * @default - the address: a new address means a new machine, and everything is deleted from the old one first
    */
   readonly identity?: string;
   /**
@@ -42,7 +42,7 @@ export interface SshHost {
    */
   readonly bootSec?: number;
   /**
-   * Factor for the time limits of programs that look at the host.
+   * Factor for the time limits of programs that probe the host.
    * @default 1
    */
   readonly slowness?: pulumi.Input<number>;

@@ -25,7 +25,7 @@ type Variables = Readonly<Record<string, pulumi.Input<string>>>;
 export const lastRunOf = (name: string, host: Host, parent?: pulumi.Resource): Promise<LastRun | undefined> =>
   recordedAs<Outputs>(`command:${host.kind === "local" ? "local" : "remote"}:Command`, name, parent);
 
-/** Whether these variables have the values of the last run. One that a preview does not know has not. */
+/** Whether these variables have the values of the last run. A value that is unknown in a preview counts as changed. */
 async function unchanged({ stdin = "" }: LastRun, names: readonly string[], variables: Variables): Promise<boolean> {
   const each = names.map(async (name) => {
     const value = variables[name] === undefined ? "" : await valueIfKnown(variables[name]);

@@ -41,7 +41,7 @@ const PROBES = readScript(new URL("probes.sh", import.meta.url));
 
 const batches = perRun(() => new Map<string, Question[]>());
 
-/** Runs the verb `holds` of a script. Questions for one host share a connection, and run there side by side. */
+/** Runs the verb `holds` of a script. Probes of one host share a connection and run in parallel. */
 export function ask({ script, place }: { readonly script: string; readonly place: Place }) {
   let settle: Question["settle"] = () => undefined;
   const answer = new Promise<Answer>((resolve) => {
@@ -74,7 +74,7 @@ async function askAll(place: Place, questions: readonly Question[]): Promise<voi
     return problem;
   };
   const problem = await run().catch((error: Error) => error.message);
-  const reason = `cannot tell what still holds on ${name ?? login?.host ?? "this host"}: ${printable(problem)}`;
+  const reason = `cannot check for drift on ${name ?? login?.host ?? "this host"}: ${printable(problem)}`;
   for (const { settle } of questions) settle({ kind: "unknown", reason });
 }
 

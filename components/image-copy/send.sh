@@ -31,7 +31,7 @@ id_there() { there "docker image inspect --format {{.Id}} $1" </dev/null; }
 # Output of the login shell there would precede its engine's answers, and a Docker client could not read them.
 quiet() {
   noise=$(login true </dev/null 2>/dev/null | head -n 1 | cut -c 1-60)
-  [ -z "$noise" ] || refuse "the login shell of $DESTINATION prints a text of its own ($noise), which Docker takes for the engine's answer; let it print in interactive shells only"
+  [ -z "$noise" ] || refuse "the login shell of $DESTINATION prints text ($noise) that Docker mistakes for the engine's answer; let it print in interactive shells only"
 }
 
 # Prints the digests of the image's configurations, one for each platform.

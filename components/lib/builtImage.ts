@@ -30,7 +30,7 @@ export interface BuiltImage {
    */
   readonly base?: string;
   /**
-   * Debian's release by its code name, for example `trixie`, if the image is to have another one than its base. The
+   * Debian's release by its code name, for example `trixie`, if it should differ from the base image's. The
    * `Dockerfile` gets it in the build argument `RELEASE` and upgrades the base to it; of the packaged images only `node` does.
    * @default - the base's own
    */

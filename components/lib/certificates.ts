@@ -57,11 +57,11 @@ export function credentialsProblem({ caCertificate, certificate, key }: Credenti
   const [own] = certificatesIn(certificate) ?? [];
   if (!own) return "expected the certificate in PEM (-----BEGIN CERTIFICATE-----)";
   if (!trusted.some((ca) => own.checkIssued(ca) && own.verify(ca.publicKey))) {
-    return `the certificate ${nameOf(own.subject)} is not one of the CA ${trusted.map((ca) => nameOf(ca.subject)).join(", ")}`;
+    return `the certificate ${nameOf(own.subject)} was not issued by the CA ${trusted.map((ca) => nameOf(ca.subject)).join(", ")}`;
   }
   const secret = privateKey(key);
   if (!secret) return "expected the key in PEM (-----BEGIN PRIVATE KEY-----), without a passphrase";
-  return own.checkPrivateKey(secret) ? undefined : `the key is not that of the certificate ${nameOf(own.subject)}`;
+  return own.checkPrivateKey(secret) ? undefined : `the key does not match the certificate ${nameOf(own.subject)}`;
 }
 
 function privateKey(text: string) {

@@ -34,7 +34,7 @@ export interface Mount {
   /**
    * Name of the volume, or path on the engine's host. For a `Container` on this host, the path may start with `~/`, or with `./` or
    * `../` for the folder of Pulumi.yaml.
-   * @default - none: an anonymous volume, or memory
+   * @default - none: an anonymous volume, or a tmpfs
    */
   readonly source?: pulumi.Input<string>;
   /** Absolute path inside the container. */
@@ -79,7 +79,7 @@ export interface Logging {
   readonly driver?: pulumi.Input<string>;
   /**
    * Options of the driver, such as `max-size`.
-   * @default - those of the engine
+   * @default - the engine's
    */
   readonly options?: pulumi.Input<Record<string, pulumi.Input<string>>>;
 }
@@ -120,7 +120,7 @@ export interface Ulimit {
   readonly hard: pulumi.Input<number>;
 }
 
-/** What a container may use of its host. */
+/** Resource limits of a container. */
 export interface Limits {
   /**
    * Memory, in MiB. Above it the kernel kills a process of the container.
@@ -153,7 +153,7 @@ export function mountProblem(mounts: readonly pulumi.Unwrap<Mount>[]): string | 
     if (type === "bind" && !source?.startsWith("/"))
       return `${mount}: expected an absolute path as source (a Container also takes ./PATH)`;
     if (type === "tmpfs" && source !== undefined)
-      return `${mount}: memory has no source, got ${JSON.stringify(source)}`;
+      return `${mount}: a tmpfs mount takes no source, got ${JSON.stringify(source)}`;
     if (type === "volume" && source?.includes("/")) {
       return `${mount}: expected the name of a volume, got ${JSON.stringify(source)}; a path needs the type bind`;
     }
@@ -194,8 +194,8 @@ export function capabilitySet(
   return { drops: dropped.map(capabilityName), adds: [...added, ...kill].map(capabilityName) };
 }
 
-/** An error message if this is no time to stop; undefined otherwise. */
+/** An error message if the stop grace period is invalid; undefined otherwise. */
 export const stopGraceProblem = (seconds = 0): string | undefined =>
   Number.isInteger(seconds) && seconds >= 0
     ? undefined
-    : `expected a time to stop of 0 seconds or more, got ${seconds}`;
+    : `expected a stop grace period of 0 seconds or more, got ${seconds}`;

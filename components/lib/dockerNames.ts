@@ -17,7 +17,7 @@ export const DEFAULT_ENGINE = "unix:///var/run/docker.sock";
 export const isEngineNetwork = (name: string): boolean => ["bridge", "none", "host"].includes(name);
 
 /**
- * The engine's bridge for the way out of containers on a network of several hosts. It lets no packet in: they do not reach each other
+ * The engine's bridge for outbound traffic of containers on a multi-host network. It lets no packet in: they do not reach each other
  * there (enable_icc is false), and docker shows none of their addresses on it.
  */
 export const GWBRIDGE = "docker_gwbridge";

@@ -158,7 +158,7 @@ export function sourceVariables(
   return { ...own, ...archiveVariables(etcdArchive(source ?? { version: DEFAULT_VERSION })) };
 }
 
-/** An error message if members cannot have their program from there; undefined otherwise. */
+/** An error message if etcd cannot be installed from this source; undefined otherwise. */
 export const sourceProblem = (source?: EtcdPackage | EtcdArchive, enableV2 = true): string | undefined =>
   source?.kind === "archive"
     ? (versionProblem(source.version, enableV2) ?? archiveProblem(etcdArchive(source)))
@@ -174,7 +174,7 @@ export function flagsProblem(flags: Readonly<Record<string, string>>): string | 
     if (!/^[a-z][a-z0-9-]*$/.test(flag))
       return `expected the name of an etcd flag without leading hyphens, got ${JSON.stringify(flag)}`;
     if (OWN_FLAGS.test(flag))
-      return `the etcd flag ${flag} follows from the members and their certificates and cannot be set`;
+      return `the etcd flag ${flag} is derived from the members and their certificates and cannot be set`;
     if (!/^[\w.:,=/@+-]+$/.test(value)) {
       return `expected a value of letters, digits and _.:,=/@+- for the etcd flag ${flag}, got ${JSON.stringify(value)}`;
     }

@@ -10,7 +10,7 @@ export interface Identity {
 /** The environment that uses the tutorial's names; all others prefix them with project and stack. */
 const TUTORIAL_STACK = "practice";
 
-/** Block for the derived subnets: the upper half of 10.0.0.0/8 (RFC 1918), which does not overlap Docker's pools. */
+/** Range for the derived subnets: the upper half of 10.0.0.0/8 (RFC 1918), which does not overlap Docker's pools. */
 const SUBNET_POOL = "10.128.0.0/9";
 const BLOCKS = 2 ** (20 - 9);
 /** Range of the derived ports: below 32768, the start of Linux's ephemeral ports (ip(7)). */

@@ -11,7 +11,7 @@ export interface NetworkOutputs {
   readonly gateway: pulumi.Output<string>;
 }
 
-/** `pools` are the network's blocks: those of the program, or the engine's choice. */
+/** `pools` are the network's subnets: those of the program, or the engine's choice. */
 export function networkOutputs(
   { id }: docker.Network,
   name: pulumi.Input<string>,

@@ -2,7 +2,7 @@ import { Address6 } from "ip-address";
 import { hostAddress, hostProblem, isInside, isPartOf } from "./cidr.ts";
 import { reservedProblem } from "./ranges.ts";
 
-/** The blocks of a network, and what its engine does with their addresses. */
+/** The subnets of a network, and what its engine does with their addresses. */
 export interface Blocks {
   readonly subnet?: string | undefined;
   readonly gateway?: string | undefined;
@@ -10,14 +10,14 @@ export interface Blocks {
   readonly ipv6?: string | undefined;
 }
 
-/** A block in the Docker provider's form. */
+/** A subnet in the Docker provider's form. */
 export interface Pool {
   readonly subnet?: string;
   readonly gateway?: string;
   readonly ipRange?: string;
 }
 
-/** An error message if no network can have these blocks; undefined otherwise. */
+/** An error message if no network can have these subnets; undefined otherwise. */
 export function poolProblem({ subnet, gateway, ipRange, ipv6 }: Blocks): string | undefined {
   if (subnet === undefined) {
     const [alone] = Object.entries({ gateway, ipRange, ipv6 }).find(([, value]) => value !== undefined) ?? [];
@@ -25,18 +25,19 @@ export function poolProblem({ subnet, gateway, ipRange, ipv6 }: Blocks): string 
   }
   const problem = reservedProblem(subnet) ?? (gateway === undefined ? hostProblem(subnet, 1) : undefined);
   if (problem !== undefined) return problem;
-  if (gateway !== undefined && !isInside(subnet, gateway)) return `expected a host of ${subnet}, got ${gateway}`;
-  if (ipRange !== undefined && !isPartOf(subnet, ipRange)) return `expected a part of ${subnet}, got ${ipRange}`;
+  if (gateway !== undefined && !isInside(subnet, gateway))
+    return `expected a host address in ${subnet}, got ${gateway}`;
+  if (ipRange !== undefined && !isPartOf(subnet, ipRange)) return `expected a range within ${subnet}, got ${ipRange}`;
   return ipv6 === undefined ? undefined : ipv6Problem(ipv6);
 }
 
 function ipv6Problem(text: string): string | undefined {
   if (!text.includes("/") || !Address6.isValid(text)) {
-    return `expected an IPv6 block such as fd00:1::/64, got ${JSON.stringify(text)}`;
+    return `expected an IPv6 subnet such as fd00:1::/64, got ${JSON.stringify(text)}`;
   }
   const block = new Address6(text);
   const shown = `${block.startAddress().correctForm()}${block.subnet}`;
-  return shown === text ? undefined : `expected the form ${shown} of an IPv6 block, got ${text}`;
+  return shown === text ? undefined : `expected the IPv6 subnet written as ${shown}, got ${text}`;
 }
 
 /** The pools of a network; undefined if the engine chooses. */

@@ -2,9 +2,9 @@
 export const PORTS = {
   etcdClient: 2379,
   etcdPeer: 2380,
-  /** Of a swarm's managers. */
+  /** Swarm management traffic. */
   managers: 2377,
-  /** By which engines tell each other of containers. */
+  /** Gossip between engines about their containers. */
   gossip: 7946,
   vxlan: 4789,
 } as const;

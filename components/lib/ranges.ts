@@ -24,13 +24,13 @@ const RESERVED = [
 
 const asBlock = (addresses: string): string => (isAddress(addresses) ? `${addresses}/32` : addresses);
 
-/** An error message if a block or address overlaps a reserved range; undefined otherwise. */
+/** An error message if a subnet or address overlaps a reserved range; undefined otherwise. */
 export function reservedProblem(addresses: string): string | undefined {
   const found = RESERVED.find(([range]) => overlap(range, asBlock(addresses)));
   return found && `${addresses} cannot be used: ${found[0]} is reserved for ${found[1]} (${found[2]})`;
 }
 
-/** Whether a block or address contains public addresses. */
+/** Whether a subnet or address contains public addresses. */
 export function isPublic(addresses: string): boolean {
   const [first = ""] = addresses.split("/");
   return ![...PRIVATE, ...SHARED, LOOPBACK, "0.0.0.0/32"].some(

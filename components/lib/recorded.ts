@@ -20,7 +20,7 @@ const resources = perRun(async (): Promise<Readonly<Record<string, Resource>>> =
     .invoke("pulumi:pulumi:readStackResourceOutputs", { stackName })
     .catch(async (error: Error) => {
       await pulumi.log.warn(
-        `cannot read the state, so no drift is found, and a new container starts with empty anonymous volumes: ${error.message}`,
+        `cannot read the state, so drift is not detected, and a new container starts with empty anonymous volumes: ${error.message}`,
       );
       return { outputs: {} };
     });

@@ -4,7 +4,7 @@ import type { Host } from "../host-script/HostScript.ts";
 import type { Healthcheck } from "./containerParts.ts";
 import type { ServiceFilePlace } from "./serviceFiles.ts";
 
-/** How the tasks of a service are changed one after the other, or changed back. */
+/** Settings for a service's rolling update or rollback. */
 export interface ServicePolicy {
   /**
    * Number of tasks that are changed at the same time; 0 means all.
@@ -12,20 +12,19 @@ export interface ServicePolicy {
    */
   readonly parallelism?: number;
   /**
-   * Time after each of them, in seconds. With ports in mode `host`, a load balancer must find the first host again before the
+   * Delay after each batch, in seconds. With ports in mode `host`, a load balancer must find the first host again before the
    * second one stops answering: set more than the time for which it avoids a host that failed (nginx: `fail_timeout`, 10 s).
    * @default - 10 in an update of more than one task with a port in mode `host`; else 0
    */
   readonly delaySec?: number;
   /**
-   * What happens if a changed task does not become healthy: `rollback`, which only an update may, `pause` or `continue`. Pulumi
-   * keeps the arguments of before for an update that fails: after a `pause`, a program that has them again shows no change.
-   * @default - `rollback` of an update, `pause` of a rollback
+   * What happens if a changed task does not become healthy: `rollback` (updates only), `pause` or `continue`. Pulumi
+   * keeps the old arguments if an update fails: after a `pause`, reverting the program to them shows no change.
+   * @default - `rollback` for an update, `pause` for a rollback
    */
   readonly failureAction?: "pause" | "continue" | "rollback";
   /**
-   * Whether the old task stops before the new one starts (`stop-first`) or after it (`start-first`). Two tasks cannot have one
-   * port of a host.
+   * Whether the old task stops before the new one starts (`stop-first`) or after it (`start-first`). Two tasks cannot share a host port.
    * @default "stop-first"
    */
   readonly order?: "stop-first" | "start-first";
@@ -55,11 +54,11 @@ export interface ServicePort {
   readonly mode?: "host" | "ingress";
 }
 
-/** A secret or a config of a service, with either a content of its own or one that the swarm has already. */
+/** A secret or a config of a service, either given as `content` or already in the swarm. */
 export interface ServiceFile extends ServiceFilePlace {
   /**
-   * Content, in UTF-8: less than 500 KiB of a secret, 1000 KiB of a config (500 before engine 23.0). Encrypted in Pulumi's state,
-   * and never shown. Another content updates the service, and the secret or config of before is removed when all tasks have the
+   * Content, in UTF-8: less than 500 KiB for a secret, 1000 KiB for a config (500 before engine 23.0). Encrypted in Pulumi's state,
+   * and never shown. Changing it updates the service, and the old secret or config is removed when all tasks have the
    * new one.
    * @default - that of `existing`
    */
@@ -119,8 +118,8 @@ export interface SwarmServiceArgs
    */
   readonly replicas?: pulumi.Input<number>;
   /**
-   * Whether the service does one job and ends, such as a migration. It is ready when each task has ended with exit code 0; any other
-   * code fails the `up`. It runs again only when it is replaced, as by any change of its arguments.
+   * Whether the service is a one-off job, such as a migration. It is ready when each task has exited with code 0; any other
+   * code fails the `up`. It runs again only when it is replaced, which any change of its arguments causes.
    * @default false
    */
   readonly job?: boolean;
@@ -140,7 +139,7 @@ export interface SwarmServiceArgs
    */
   readonly constraints?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * What the service's name gives: the addresses of its tasks, in turn (`dnsrr`), or one address from which the kernel
+   * What the service's name resolves to: its tasks' addresses, round-robin (`dnsrr`), or one address from which the kernel
    * distributes connections (`vip`), which needs `ip_vs` in the kernel.
    * @default "dnsrr"
    */
@@ -152,7 +151,8 @@ export interface SwarmServiceArgs
   readonly publish?: readonly ServicePort[];
   /**
    * Health check: a command that exits 0 when a task is ready. Runs with `sh -c` inside the container, for at most 5 seconds, every
-   * second until it passes, then twice a minute. For other times, or an image without a shell, give a {@link Healthcheck}. A task that fails it is replaced.
+   * second until it passes, then twice a minute. For other timings, or an image without a shell, pass a {@link Healthcheck}. A task
+   * that fails it is replaced.
    * @default - the image's; without one a task is ready when it has stayed up for 3 seconds
    */
   readonly healthcheck?: pulumi.Input<string> | Healthcheck;
@@ -162,7 +162,7 @@ export interface SwarmServiceArgs
    */
   readonly healthTimeoutSec?: number;
   /**
-   * Time that a task has to end after SIGTERM before it is killed, in seconds: enough for the longest request that it answers.
+   * Time to wait after SIGTERM before killing a task, in seconds: enough for the longest request that it answers.
    * @default - the engine's: 10
    */
   readonly stopGraceSec?: pulumi.Input<number>;
@@ -187,12 +187,12 @@ export interface SwarmServiceArgs
    */
   readonly configs?: readonly ServiceFile[];
   /**
-   * How tasks are changed when the service is.
-   * @default - one after the other, with time between them for load balancers; a failure takes the update back
+   * Rolling update settings.
+   * @default - one after the other, with time between them for load balancers; a failure rolls the update back
    */
   readonly update?: ServicePolicy;
   /**
-   * How tasks are changed back by an update that fails, if its `failureAction` is `rollback`.
+   * How a failed update is rolled back, if its `failureAction` is `rollback`.
    * @default - one after the other; a failure pauses the rollback
    */
   readonly rollback?: ServicePolicy;

@@ -84,8 +84,8 @@ interface Holder {
 }
 
 /**
- * Name of a file in the swarm, where no content can be changed: another content is another name. The hash in it is a slow one
- * (scrypt), because managers show names, from which a short password could be found by trying.
+ * Name of a file in the swarm, where content is immutable, so new content needs a new name. The hash in it is a slow one
+ * (scrypt), because managers show names, from which a short password could be brute-forced.
  */
 export function nameInSwarm(kind: ServiceFileKind, file: KnownFile, { serviceName, clusterId }: Holder): string {
   if (file.existing !== undefined) return file.existing;

@@ -66,7 +66,7 @@ function settingsProblem({
   if (rollback.failureAction === "rollback") {
     return "expected pause or continue after a failed rollback, got rollback";
   }
-  if (job && (restart ?? healthcheck) !== undefined) return "a job ends: omit restart and healthcheck";
+  if (job && (restart ?? healthcheck) !== undefined) return "a job runs to completion: omit restart and healthcheck";
   const constraint = constraints.find((each) => !/^[\w.-]+\s*(==|!=)\s*\S+$/.test(each));
   return constraint && `expected a constraint such as node.labels.disk==ssd, got ${JSON.stringify(constraint)}`;
 }
@@ -95,7 +95,7 @@ export function serviceParts(
   };
 }
 
-/** Keys without a value are not in its JSON. Their order is: the engine gets a stored service again as it has it. */
+/** Keys without a value are left out of the JSON. Key order matters: an unchanged service must serialize identically. */
 const serviceSpec = (shape: ServiceShape, files: object) => ({
   Name: shape.serviceName,
   Labels: shape.labels ?? {},

@@ -17,7 +17,7 @@ export interface SshTarget {
 /** A jump host as an SSH destination. */
 export type SshJump = Omit<SshTarget, "jump"> & { readonly user: string; readonly port: number };
 
-/** What ssh and shells could take for something else than a user: an option, several words, characters of a shell. */
+/** User names that ssh or a shell could misread: an option, several words, shell metacharacters. */
 const NO_USER = /^$|^-|\\$|[\s\p{Cc}'"`;&<>|(){}]/u;
 
 export const isUser = (text: string): boolean => !NO_USER.test(text);

@@ -10,7 +10,7 @@ export interface SwarmPlace {
   /** IPv4 address that the node advertises to the others (TCP ports 2377 of a manager and 7946, UDP port 7946). */
   readonly address: string;
   /**
-   * IPv4 address to which the other nodes send the packets of containers (VXLAN).
+   * IPv4 address to which the other nodes send container traffic (VXLAN).
    * @default - `address`
    */
   readonly dataAddress?: string;
@@ -25,7 +25,7 @@ export interface SwarmPlace {
    */
   readonly availability?: "active" | "pause" | "drain";
   /**
-   * Labels of the node, which services are placed by (`node.labels.KEY==VALUE`). Any other label of the node is removed.
+   * Labels of the node, for placement constraints (`node.labels.KEY==VALUE`). Any other label of the node is removed.
    * @default - none
    */
   readonly labels?: Readonly<Record<string, string>>;
@@ -60,14 +60,14 @@ export const dataPortProblem = (port: number): string | undefined =>
     ? undefined
     : `expected a UDP port of 1024 to 49151 for a swarm's VXLAN packets, got ${port}`;
 
-/** An error message if blocks cannot be pools for networks of this prefix length; undefined otherwise. */
+/** An error message if subnets cannot be pools for networks of this prefix length; undefined otherwise. */
 export function poolsProblem(pools: readonly string[], prefix: number): string | undefined {
   const [wrong] = pools.flatMap((pool) => reservedProblem(pool) ?? []);
   if (wrong) return wrong;
   const small = pools.find((pool) => Number(pool.split("/")[1]) > prefix);
   const isPrefix = Number.isInteger(prefix) && prefix <= 29;
   if (small === undefined && isPrefix) return undefined;
-  return `expected pools of a swarm that are larger than a network of /${prefix}, and at most /29, got ${small ?? prefix}`;
+  return `expected swarm address pools of /${prefix} or larger, and a prefix length of at most /29, got ${small ?? prefix}`;
 }
 
 /** A node as a line for the scripts: id, name, role, availability and labels. */

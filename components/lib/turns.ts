@@ -7,7 +7,7 @@ import type { SshHost } from "../host-script/HostScript.ts";
  */
 const turns = new WeakMap<object, pulumi.Resource>();
 
-/** For `dependsOn`: what had its turn at `place` before. A plain name is no place. */
+/** For `dependsOn`: what had its turn at `place` before. A plain name does not count as a place. */
 export const previousAt = (place: unknown): pulumi.Resource[] => {
   const previous = isPlace(place) ? turns.get(place) : undefined;
   return previous ? [previous] : [];

@@ -29,7 +29,7 @@ export interface OverlayNetworkArgs {
   /** The network's name on every engine. */
   readonly networkName: pulumi.Input<string>;
   /**
-   * IPv4 block of the network in CIDR notation, for example `10.10.0.0/24`. It must not overlap a route of the hosts.
+   * IPv4 subnet of the network in CIDR notation, for example `10.10.0.0/24`. It must not overlap a route of the hosts.
    */
   readonly subnet: pulumi.Input<string>;
   /** The engines, at least one; the network is created on the first. */
@@ -56,8 +56,8 @@ const NETWORK_ID = "[0-9a-f]{64}";
  * An overlay network on engines that share a cluster store, like `docker network create -d overlay` on the first
  * engine. Its containers reach each other across hosts through VXLAN (RFC 7348).
  *
- * Give its containers fixed addresses where a host may be lost (`address` of {@link Container}): an engine goes on looking
- * for an address on the host that it was told of first, even if a container on another one has it later.
+ * Give its containers fixed addresses where a host may be lost (`address` of {@link Container}): an engine keeps sending an address's
+ * packets to the first host that had it, even after a container on another host takes it.
  *
  * All outputs are known once every engine shows the network.
  *
@@ -70,14 +70,14 @@ const NETWORK_ID = "[0-9a-f]{64}";
  * const { imageId: node } = new dockernet.ServiceImage("node", { source: dockernet.packagedImage("node") });
  * const { imageId: box } = new dockernet.ServiceImage("box", { source: dockernet.packagedImage("box") });
  *
- * // Two hosts. Those of your own are { kind: "ssh", connection: { host: address, hostKey: "ssh-ed25519 AAAA…" } }.
+ * // Two hosts. For your own, use { kind: "ssh", connection: { host: address, hostKey: "ssh-ed25519 AAAA…" } }.
  * const hosts = ["node1", "node2"].map((name, index) => {
  *   const address = `192.168.174.${141 + index}`;
  *   const args = { containerName: name, image: node, network: lan, address, userKey };
  *   return { name, address, host: new dockernet.PracticeNode(name, args).host };
  * });
  *
- * // On each a member of an etcd cluster, and an engine that keeps its networks there
+ * // Each runs an etcd member and an engine that keeps its networks there
  * const members = hosts.map(({ name, address, host }) => ({ memberName: name, address, host }));
  * const etcd = new dockernet.EtcdCluster("etcd", { members });
  * const { clientUrls, token: clusterToken, caCertificate, clientCertificate, clientKey } = etcd;
@@ -87,7 +87,7 @@ const NETWORK_ID = "[0-9a-f]{64}";
  *   return { host, address, store: new dockernet.ClusterStoreEngine(name, { host, address, ...cluster }).store };
  * });
  *
- * // A network of both engines, and on each a container of it
+ * // A network across both engines, with a container on each
  * const demo = { networkName: "demo", subnet: "10.10.0.0/24", engines, clusterToken };
  * const { networkName: network } = new dockernet.OverlayNetwork("demo", demo);
  * for (const { name, host } of hosts) {
@@ -102,7 +102,7 @@ export class OverlayNetwork extends pulumi.ComponentResource {
   readonly networkId: pulumi.Output<string>;
   /** The network's name, to pass to a container on any of the engines. */
   readonly networkName: pulumi.Output<string>;
-  /** IPv4 block of the network. */
+  /** IPv4 subnet of the network. */
   readonly subnet: pulumi.Output<string>;
 
   constructor(name: string, args: OverlayNetworkArgs, opts?: pulumi.ComponentResourceOptions) {

@@ -64,7 +64,7 @@ const BOOT_SEC = 120;
  * A virtual machine with systemd, sshd with a pinned host key, its own engine, and a fixed address, which QEMU runs on this
  * host: by KVM where that works, else in software emulation. Needs root. It yields the same host as a
  * {@link PracticeNode}, has a kernel of its own, and is started again when it ends; after a restart of this host systemd starts it, or
- * `pulumi up` where there is none. Its data is on its disk: another network,
+ * `pulumi up` on a host without systemd. Its data is on its disk: another network,
  * address or disk size makes a new machine. It keeps its image, and more memory only restarts it.
  */
 export class PracticeVm extends pulumi.ComponentResource {

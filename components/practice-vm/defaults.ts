@@ -1,4 +1,4 @@
-/** What PracticeVm gives a machine unless its arguments say otherwise; the lab command counts with it, too. */
+/** What PracticeVm gives a machine unless its arguments say otherwise; the lab command uses these, too. */
 export const VM_DEFAULTS = {
   memoryMiB: 1024,
   cpus: 1,

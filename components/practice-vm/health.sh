@@ -12,7 +12,7 @@ machine_state() {
   if [ -n "$damage" ]; then
     echo "damaged $damage"
   elif [ -z "$(emulators)" ]; then
-    if running; then echo "stopped QEMU does not start: $(tail -n 1 "$VMS/$NAME/qemu.log")"; else echo "stopped no process of it runs"; fi
+    if running; then echo "stopped QEMU does not start: $(tail -n 1 "$VMS/$NAME/qemu.log")"; else echo "stopped none of its processes is running"; fi
   elif ! running; then
     echo "unsupervised QEMU runs, and its supervisor does not"
   elif ! connected; then
@@ -23,7 +23,7 @@ machine_state() {
 }
 
 # Prints a missing file, or what is wrong with the disk. While QEMU has the disk open, only QEMU knows the data that is
-# not written yet, and it marks a disk that it finds corrupt. Leaked space, for example after a power cut, is no damage.
+# not written yet, and it marks a disk that it finds corrupt. Leaked space, for example after a power cut, is not damage.
 damage() {
   for each in disk.qcow2 disk.raw vmlinuz initrd arguments settings.tar; do
     if [ ! -s "$VMS/$NAME/$each" ]; then

@@ -28,17 +28,17 @@ export interface SwarmClusterArgs {
    */
   readonly nodes: readonly SwarmNode[];
   /**
-   * UDP port of the packets of containers (VXLAN), 1024 to 49151. Another one replaces the swarm.
+   * UDP port of container traffic (VXLAN), 1024 to 49151. Changing it replaces the swarm.
    * @default 4789 (IANA's vxlan)
    */
   readonly dataPort?: pulumi.Input<number>;
   /**
-   * IPv4 blocks from which the swarm takes the blocks of networks that set none. Others replace the swarm.
+   * IPv4 address pools for networks that set no subnet. Changing them replaces the swarm.
    * @default - the engine's: 10.0.0.0/8
    */
   readonly pools?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Prefix length of a network's block from `pools`.
+   * Prefix length of a network's subnet from `pools`.
    * @default 24
    */
   readonly poolPrefix?: pulumi.Input<number>;
@@ -59,7 +59,7 @@ const SWARM_ID = "[a-z0-9]{25}";
 
 /**
  * Docker engines in Swarm mode: managers, which keep services and networks in a store of their own (Raft), and workers. The
- * token that lets a node in is secret, and only ever in the body of a request. An even number of managers causes a warning.
+ * join token is secret, and is only ever sent in a request body. An even number of managers causes a warning.
  * Refused without a change: an engine with a cluster store or with live-restore, or in a swarm that was not made here, and
  * an address that the host does not have. Deleting it makes every engine leave.
  *
@@ -80,9 +80,9 @@ const SWARM_ID = "[a-z0-9]{25}";
 export class SwarmCluster extends pulumi.ComponentResource {
   /** Id of the swarm. Known once every node is ready and has its role. */
   readonly clusterId: pulumi.Output<string>;
-  /** Id of each node in the swarm, by its name. Known like the id of the swarm. */
+  /** Id of each node in the swarm, by its name. Known once every node is ready and has its role. */
   readonly nodeIds: pulumi.Output<Record<string, string>>;
-  /** Managers and nodes, in words. Known like the id of the swarm. */
+  /** Managers and nodes, in words. Known once every node is ready and has its role. */
   readonly size: pulumi.Output<string>;
 
   constructor(name: string, args: SwarmClusterArgs, opts?: pulumi.ComponentResourceOptions) {

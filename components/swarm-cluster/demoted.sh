@@ -18,5 +18,5 @@ is_worker() { sed -n '/-END/q; /-BEGIN/!p' "$data/swarm/certificates/swarm-node.
 up() {
   [ "${ROLE:?}" = worker ] || return 0
   data=$(timeout 20 docker info --format '{{.DockerRootDir}}' </dev/null | grep '^/') || refuse "it does not answer; start it first"
-  await "${WITHIN:?}" is_worker || refuse "it has no certificate of a worker after $WITHIN s; keep the managers running, and try again"
+  await "${WITHIN:?}" is_worker || refuse "it has no worker certificate after $WITHIN s; keep the managers running, and try again"
 }

@@ -7,8 +7,8 @@
 # than curl, on the processors on which tasks start.
 get() { curl -sS -f -g -m 20 --noproxy '*' --unix-socket /var/run/docker.sock "http://engine/$1" 2>/dev/null; }
 
-# in_swarm: fails if the engine is in no swarm, and so has no services, secrets and networks of one. A manager without a quorum says of
-# a network that there is none, so this refuses unless the managers answer. One look lasts until a new leader is elected.
+# in_swarm: fails if the engine is in no swarm, and so has no services, secrets and networks of one. A manager without a quorum reports
+# networks as missing, so this refuses unless the managers answer. One request lasts until a new leader is elected.
 in_swarm() {
   require_program curl curl
   for _ in 1 2; do
@@ -19,7 +19,7 @@ in_swarm() {
   refuse "the managers of its swarm do not answer, so nothing was changed: docker info on this host says why; if nothing of the swarm is needed, docker swarm leave --force"
 }
 
-require_manager() { in_swarm || refuse "this host is in no swarm"; }
+require_manager() { in_swarm || refuse "this host is not in a swarm"; }
 
 # request SEC PATH: sends standard input to the engine's API, in the body and not in an argument, which every user sees. Prints
 # its answer, and the HTTP status as the last line.

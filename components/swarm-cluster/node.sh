@@ -1,13 +1,13 @@
 # shellcheck shell=sh
 # This host's Docker engine as a node of a swarm. Verbs: those of verbs.sh, and
-#   look NAME...   makes checks without a change (look.sh): engine, address; takes ADDRESS and DATA_ADDRESS
+#   look NAME...   runs read-only checks (look.sh): engine, address; takes ADDRESS and DATA_ADDRESS
 #   owned          prints the owner of the swarm that is set here (owned.sh); takes no variables
 #   go_alone       makes this manager the only one of its swarm, which has no quorum, and keeps services and networks; prints a line
-#                  `copy FOLDER`, where the managers' data of before is; takes ADDRESS and DATA_ADDRESS
+#                  `copy FOLDER`, where the managers' old data is; takes ADDRESS and DATA_ADDRESS
 #   rejoin         lets this host, which creates the swarm but is in none, join that of JOIN with TOKEN, that of a manager; takes
 #                  ADDRESS, DATA_ADDRESS and OWNER
 # Variables: ADDRESS, which the node advertises to the others; DATA_ADDRESS, to which the others send VXLAN packets; OWNER
-# (project/stack), may be empty. Of the first manager, which creates the swarm: DATA_PORT, UDP port of VXLAN; POOLS, blocks for
+# (project/stack), may be empty. Of the first manager, which creates the swarm: DATA_PORT, UDP port of VXLAN; POOLS, subnets for
 # networks without a subnet, may be empty, and POOL_PREFIX; OTHERS, the addresses of the other managers. Of all others: JOIN, the
 # address of the first; CLUSTER, the id of its swarm; TOKEN, which lets a node in.
 # shellcheck source=components/host-script/prelude.sh
@@ -75,7 +75,7 @@ stuck() {
 
 check_address() {
   for each in "${ADDRESS:?}" "${DATA_ADDRESS:?}"; do
-    has_address "$each" || refuse "no interface of this host has the address $each, which the other nodes would be told"
+    has_address "$each" || refuse "no interface of this host has the address $each, which would be advertised to the other nodes"
   done
 }
 
@@ -101,7 +101,7 @@ has_swarm() {
   said=$(curl -sv -k -m 3 --noproxy '*' -o /dev/null "https://$1:$MANAGER_PORT/" 2>&1) || failure=$?
   case $failure in 7 | 28) ;; *) return 0 ;; esac
   case "$VERB $said" in "up "* | *"Connection refused"*) return 1 ;; esac
-  refuse "this engine is in no swarm, and the manager $1, which may have it, does not answer; start that host first"
+  refuse "this engine is not in a swarm, and the manager $1, which may still have the swarm, does not answer; start that host first"
 }
 
 create() {
@@ -139,11 +139,11 @@ copy_data() {
 has_quorum() { said=$(engine node ls --quiet 2>&1); }
 
 require_lone_manager() {
-  [ "$(info '{{.Swarm.ControlAvailable}}')" = true ] || refuse "it is no manager of a swarm"
+  [ "$(info '{{.Swarm.ControlAvailable}}')" = true ] || refuse "this host is not a swarm manager"
   if has_quorum; then refuse "its managers have a quorum, so it stays one of them"; fi
   case $said in
   *leader* | *deadline*) ;;
-  *) refuse "it does not say whether its managers have a quorum: $(echo "$said" | tail -n 1)" ;;
+  *) refuse "cannot determine whether its managers have a quorum: $(echo "$said" | tail -n 1)" ;;
   esac
 }
 
@@ -151,7 +151,7 @@ require_lone_manager() {
 force_new_cluster() {
   # What it prints when it succeeds has a token.
   said=$(engine swarm init --force-new-cluster --advertise-addr "${ADDRESS:?}" --data-path-addr "${DATA_ADDRESS:?}" 2>&1) ||
-    refuse "it could not go on alone (its data of before is in $1): $(echo "$said" | tail -n 1)"
+    refuse "it could not become the only manager (its old data is in $1): $(echo "$said" | tail -n 1)"
   await 30 has_quorum || :
 }
 
@@ -222,7 +222,7 @@ await_token() {
     fi
     case $said in
     *leader* | *deadline*) sleep 1 ;;
-    *) refuse "it is no manager of its swarm any more; promote it on another manager (docker node promote)" ;;
+    *) refuse "it is no longer a manager of its swarm; promote it on another manager (docker node promote)" ;;
     esac
   done
   no_majority
@@ -236,7 +236,7 @@ up() {
   await_swarm
   if [ "$state" != inactive ] && ! is_member; then
     [ ! -d "$SWARM_DATA/raft" ] ||
-      refuse "it manages another swarm than that of $JOIN; if nothing there is needed: docker swarm leave --force"
+      refuse "it manages a different swarm than $JOIN does; if nothing there is needed: docker swarm leave --force"
     leave
   fi
   if [ "$state" != inactive ]; then :; elif [ -n "${JOIN-}" ]; then join; else create; fi
@@ -270,11 +270,11 @@ EOT
     [ "$node" = "$(recorded node)" ] || lost "it has joined its swarm again, as another node"
     return
   fi
-  [ -n "$swarm" ] || refuse "it is no manager any more, or has no quorum; a manager can promote it (docker node promote)"
+  [ -n "$swarm" ] || refuse "it is no longer a manager, or has no quorum; a manager can promote it (docker node promote)"
   [ "$swarm" = "$(recorded cluster)" ] || refuse "it is in another swarm"
   [ "$node" = "$(recorded node)" ] || drifted "it has joined its swarm again, as another node"
   token=$(engine swarm join-token --quiet worker)
-  [ "$token" = "$(recorded token)" ] || drifted "the token that lets nodes in was rotated"
+  [ "$token" = "$(recorded token)" ] || drifted "the join token was rotated"
 }
 
 down() {

@@ -17,7 +17,7 @@ engine() { timeout 60 docker "$@" </dev/null; }
 node() { engine node inspect --format "$2" "$1" 2>/dev/null; }
 
 check() {
-  said=$(engine node ls --quiet 2>&1) || refuse "this manager has no quorum, or is none: $(echo "$said" | tail -n 1 | cut -c 1-200)"
+  said=$(engine node ls --quiet 2>&1) || refuse "this host is not a manager, or has no quorum: $(echo "$said" | tail -n 1 | cut -c 1-200)"
 }
 
 is_ready() { [ "$(node "$1" '{{.Status.State}}')" = ready ]; }
@@ -111,7 +111,7 @@ up() {
   echo "$(echo "$NODES" | grep -c '^[^ ]* [^ ]* manager ') managers, $(echo "$NODES" | grep -c .) nodes"
 }
 
-# Labels and nodes that were added by hand are no drift.
+# Labels and nodes that were added by hand are not drift.
 holds() {
   # shellcheck disable=SC2016,SC2046 # a template of Go; one word a node
   asked node inspect --format '{{.ID}} {{.Status.State}} {{.Spec.Role}} {{.Spec.Availability}} {{range $key, $value := .Spec.Labels}}{{$key}}={{$value}} {{end}}' \

@@ -25,7 +25,7 @@ export interface SwarmNetworkArgs {
   /** Id of the swarm: {@link SwarmCluster.clusterId}. If it changes, the network is replaced. */
   readonly clusterId: pulumi.Input<string>;
   /**
-   * IPv4 block of the network in CIDR notation. It must not overlap a route of the hosts.
+   * IPv4 subnet of the network in CIDR notation. It must not overlap a route of the hosts.
    * @default - the engine chooses one from the swarm's pools
    */
   readonly subnet?: pulumi.Input<string>;
@@ -46,7 +46,7 @@ export interface SwarmNetworkArgs {
    */
   readonly mtu?: pulumi.Input<number>;
   /**
-   * Nodes on which the network must be usable before its outputs are known: an engine that is no manager shows it only
+   * Nodes on which the network must be usable before its outputs are known: an engine that is not a manager shows it only
    * while a container is on it.
    * @default - none
    */
@@ -63,7 +63,7 @@ export interface SwarmNetworkArgs {
  * An overlay network of a swarm, like `docker network create -d overlay --attachable` on a manager. The managers keep it; its
  * containers reach each other across hosts through VXLAN (RFC 7348). Any change replaces it.
  *
- * All outputs are known once a container of each user has joined it.
+ * All outputs are known once a container on each node in `users` has joined it.
  *
  * @example
  * ```ts

@@ -12,12 +12,12 @@ export type { ServiceFile, SwarmServiceArgs };
 
 /**
  * A service of a swarm, like `docker service create`: the swarm's managers decide where its tasks run, and replace those that
- * end, fail their health check or lose their node. Another name or swarm replaces it; every other change updates it in
+ * end, fail their health check or lose their node. Changing the name or swarm replaces it; every other change updates it in
  * place, one task after the other. A service of the same name of another owner is refused and not changed. Secrets and configs
  * belong to their service: they are created before it is, and removed after it.
  *
  * All outputs are known once every task is ready: its health check passes, or without one it has stayed up for 3 seconds. A service
- * that does not get there fails the `up` with the last output of a task, and an update is taken back.
+ * that never becomes ready fails the `up` with the last output of a task, and an update is rolled back.
  *
  * @example
  * ```ts

@@ -45,7 +45,7 @@ tasks_have() {
   get "tasks?filters={\"service\":[\"$id\"]${2-}}" | grep -o "\"$1\":\"[a-z0-9]*\"" | cut -d '"' -f 4 | sort -u | paste -sd ' ' -
 }
 
-# Whether every task runs, which with a health check means that it is healthy. One question tells of the update and the tasks.
+# Whether every task runs, which with a health check means that it is healthy. One request covers the update and the tasks.
 runs() {
   now=$(get "services?status=true&filters={\"id\":[\"$id\"]}") || return 1
   case $(printf '%s\n' "$now" | sed -n 's/.*"UpdateStatus":{"State":"\([a-z_]*\)".*/\1/p') in
@@ -58,7 +58,7 @@ runs() {
   [ -n "$tasks" ] && [ "${tasks%/*}" = "${tasks#*/}" ] && [ "${tasks#*/}" -gt 0 ]
 }
 
-# Whether the same tasks run as in the looks of STAY seconds before, since the engine replaces one that ends. An update that was
+# Whether the same tasks run as STAY seconds ago, since the engine replaces one that ends. An update that was
 # just accepted has not stopped anything yet.
 stays() {
   if runs && ids=$(tasks_have ID ',"desired-state":["running"]') && [ -n "$ids" ] && [ "$ids" = "${same:-$ids}" ]; then

@@ -14,7 +14,7 @@ export interface VethEnd {
   readonly namespace: pulumi.Input<string>;
   /** Name of the interface, at most 15 bytes (IFNAMSIZ in netdevice(7)). */
   readonly interface: pulumi.Input<string>;
-  /** IPv4 address with prefix length, for example `192.168.1.1/24`. Both ends must be in the same block. */
+  /** IPv4 address with prefix length, for example `192.168.1.1/24`. Both ends must be in the same subnet. */
   readonly address: pulumi.Input<string>;
 }
 

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # A veth pair between two network namespaces (veth(4)). Variables: A_NAMESPACE, A_NAME and A_ADDRESS (with prefix
-# length), and the same with B_ for the other end; NETWORK, the block of both addresses; MTU of both ends, in bytes; OWNER
+# length), and the same with B_ for the other end; NETWORK, the subnet of both addresses; MTU of both ends, in bytes; OWNER
 # (project/stack), the alias of both ends.
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
@@ -18,7 +18,7 @@ connected() {
     [ "$(number "$B_NAMESPACE" "$B_NAME" iflink)" = "$(number "$A_NAMESPACE" "$A_NAME" ifindex)" ]
 }
 
-# Prints the first route of the host, of any table and type, that overlaps the block. Ignores default routes and their
+# Prints the first route of the host, of any table and type, that overlaps the subnet. Ignores default routes and their
 # two halves.
 routes() {
   {
@@ -72,7 +72,7 @@ end_holds() {
   links=$(ip -n "$1" -o link show)
   link=$(echo "$links" | grep -F ": $2@") || drifted "$2 is missing in the namespace $1"
   case $link in *,UP[,\>]*) ;; *) drifted "$2 is down" ;; esac
-  case $link in *" mtu ${MTU:?} "*) ;; *) drifted "$2 has another MTU than $MTU" ;; esac
+  case $link in *" mtu ${MTU:?} "*) ;; *) drifted "$2 has the wrong MTU, expected $MTU" ;; esac
   addresses=$(ip -n "$1" -o -4 address show dev "$2")
   has=$(echo "$addresses" | awk '{ print $4 }' | paste -sd ' ' -)
   [ "$has" = "$3" ] || drifted "$2 has ${has:-no address}, expected $3"
