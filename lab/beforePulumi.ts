@@ -21,7 +21,7 @@ const PREVIEW = words("preview pre");
 const DESTROY = words("destroy down dn");
 /** Commands that go to each host at the address in the state. */
 const USE_ADDRESSES = words("destroy down dn refresh");
-/** Commands that read a state and are no way to replace it. Of a damaged one, Pulumi says no more than `EOF`. */
+/** Commands that need an intact state. For a damaged one, Pulumi only prints `EOF`. */
 const READ_STATE = words("preview pre up update destroy down dn refresh watch cancel");
 /** Commands whose subcommands may have one of the names above. */
 const GROUPS = words("stack state config");

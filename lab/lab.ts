@@ -4,7 +4,7 @@ import { main } from "../toolchain/main.ts";
 /** Exit code of a command that could not run; 1 means that it ran and found a fault. */
 const COULD_NOT_RUN = 2;
 
-/** Each command, loaded when it runs: all of them take several times as long. */
+/** Commands load on demand: loading all of them takes several times as long. */
 const COMMANDS: Readonly<Record<string, () => Promise<() => Command>>> = {
   doctor: async () => (await import("./commands/doctor/command.ts")).doctorCommand,
   verify: async () => (await import("./commands/verify/command.ts")).verifyCommand,
@@ -22,7 +22,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<() => Command>>> = {
 await main(async () => {
   const lab = new Command("lab")
     .description("Verify, inspect and repair an environment, which is a stack of this project.")
-    .showHelpAfterError("(lab --help lists the commands, lab COMMAND --help the options of one)")
+    .showHelpAfterError("(lab --help lists the commands, lab COMMAND --help lists a command's options)")
     .helpCommand(false)
     .configureOutput({ writeErr: (text) => console.error(text.trimEnd()) })
     .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : COULD_NOT_RUN));

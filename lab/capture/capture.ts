@@ -17,7 +17,7 @@ export interface CaptureOptions {
   /** Runs once every tap listens. The capture ends with it, or with the signal. */
   readonly during: () => Promise<unknown>;
   readonly show: (journey: Journey) => void;
-  /** Whether packets are shown as they come. At the end, none is torn apart by a host that reports late. */
+  /** Shows packets as they arrive. Otherwise they are shown at the end, so a host that reports late cannot split a journey. */
   readonly isLive: boolean;
 }
 

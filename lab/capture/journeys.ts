@@ -79,7 +79,7 @@ export class Journeys {
     );
   }
 
-  /** On a way the addresses tell the direction: clocks of two hosts differ by more than a hop takes. */
+  /** Along a path, addresses give the direction: the clocks of two hosts differ by more than a hop takes. */
   #inOrder(sightings: readonly Sighting[]): readonly Sighting[] {
     const [{ addresses }, packet] = [this.#way, sightings[0]?.packet];
     if (!addresses || !packet) return sightings.toSorted((a, b) => a.frame.time - b.frame.time);

@@ -21,7 +21,7 @@ export interface Tap extends Place {
   /** The command that enters its network namespace; empty for the host's own. */
   readonly enter: readonly string[];
   readonly interface: Interface;
-  /** What concerns its object there, as in pcap-filter(7). */
+  /** Selects the object's packets, as in pcap-filter(7). */
   readonly filter?: string | undefined;
   /** Reads only headers, and leaves the interface's mode alone. */
   readonly isBrief?: boolean;
@@ -33,7 +33,7 @@ export const TUNNEL = `udp port ${PORTS.vxlan}`;
 export async function tapsAt(context: Context, node: TopologyNode): Promise<Way<Tap>> {
   const { topology } = context.outputs;
   if (!isOutside(node)) return { places: await tapsOf(context, node) };
-  // The outside is seen at this host's end of its cable.
+  // The outside is seen at this host's end of its veth pair.
   const link = topology.links.find(({ kind, to }) => kind === "veth" && to === node.id);
   const near = await tapsOf(context, HERE);
   return { places: near.filter((tap) => tap.interface.name === link?.facts.fromInterface) };

@@ -10,7 +10,7 @@ import { type Frame, framesIn } from "./pcap.ts";
 import { type Tap, TUNNEL } from "./taps.ts";
 
 const SCRIPT = readScript(new URL("tcpdump.sh", import.meta.url));
-/** How often a capture is told to go on, and after how long without that it ends. */
+/** The heartbeat interval, and how long a capture survives without one. */
 const [BEAT_MS, SILENCE_SEC] = [2_000, 15];
 const LAST_WORDS_MS = 1_000;
 
@@ -28,7 +28,7 @@ export function listen(
   filter: string | undefined,
   take: (frame: Frame) => void,
 ): Listener {
-  // The capture would see its own output, without end. Port 22 may be behind a forwarded one.
+  // Otherwise the capture would see its own output in a loop. Port 22 may be behind a forwarded port.
   const ownTraffic = access && !tap.isBrief && `not tcp port 22 and not tcp port ${access.port}`;
   const filters = tap.filter === TUNNEL ? [TUNNEL] : [tap.filter, filter, ownTraffic].filter(Boolean);
   const options = tap.isBrief ? ["--no-promiscuous-mode", "-s", "256", "-B", "256"] : ["-B", "16384"];

@@ -3,7 +3,7 @@ import { PATIENCE_SEC } from "./from.ts";
 /** Timeout of a request to a page that has to ask its back end first. */
 const PAGE_MS = 2 * PATIENCE_SEC * 1_000;
 
-/** Tells a page that nobody has visited it: the hit counter (images/web) counts such requests apart. */
+/** Marks a probe, so that the hit counter (images/web) does not count it as a visit. */
 export const CHECK_HEADER = { "lab-check": "1" };
 
 /**

@@ -1,6 +1,6 @@
 import * as z from "zod";
 
-/** The host that a container or namespace is on, by its name; left out, the one that runs `lab`. */
+/** Name of the host of a container or namespace. Defaults to the host that runs `lab`. */
 const on = z.string().optional();
 export const InContainer = z.strictObject({ container: z.string(), on });
 
@@ -20,7 +20,7 @@ export type Source = z.infer<typeof Source>;
 export const Target = z.union([
   InContainer,
   z.strictObject({ gateway: z.string() }),
-  /** `of` names the container that keeps the address: without it some other host's would be probed. */
+  /** `of` names the container that holds the address. If it is stopped, the probe would reach an unrelated host. */
   z.strictObject({ address: z.string(), of: z.string().optional() }),
 ]);
 export type Target = z.infer<typeof Target>;

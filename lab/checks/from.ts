@@ -19,7 +19,7 @@ export const PATIENCE_SEC = 3;
 export async function running(session: HostSession, name: string): Promise<Container> {
   const container = (await session.containers()).get(name);
   if (!container) throw new ProbeError(`there is no container ${name}`);
-  if (!container.running) throw new ProbeError(`the container ${name} does not run`);
+  if (!container.running) throw new ProbeError(`the container ${name} is not running`);
   return container;
 }
 
@@ -47,7 +47,7 @@ export async function addressOf(sessions: HostSessions, target: Target): Promise
   return address;
 }
 
-/** A command of the container's own, or one that needs nothing of it but its network. */
+/** Whether a command runs inside the container, or only in its network namespace. */
 export type By = "container" | "network";
 
 /** What a command printed there; undefined when it failed. */
@@ -61,7 +61,7 @@ export async function runFrom(
   return ok ? text : undefined;
 }
 
-/** As {@link runFrom}, with what a command that failed said. */
+/** Like {@link runFrom}, but also returns the output of a failed command. */
 export async function sayFrom(
   sessions: HostSessions,
   source: Source,
@@ -77,7 +77,7 @@ export async function sayFrom(
   }
   const container = await running(session, source.container);
   const enter = by === "network" ? netnsExecOfContainer(session, container) : undefined;
-  // Its network answers all the same, since the kernel does that; its own programs stand still.
+  // The kernel still answers for a paused container, but its programs are frozen.
   if (!enter && container.paused) throw new ProbeError(`the container ${source.container} is paused`);
   return session.say([...(enter ?? ["docker", "exec", container.name]), ...command]);
 }
@@ -87,12 +87,12 @@ async function reachable(session: HostSession, namespace: string): Promise<void>
   const { local } = session;
   const there = local ? existsSync(file) : (await session.attempt(["test", "-e", file])) !== undefined;
   if (!there) throw new ProbeError(`there is no network namespace ${namespace}`);
-  if (needsRoot(session)) throw new LabError("only root can look into a network namespace");
+  if (needsRoot(session)) throw new LabError("only root can inspect a network namespace");
 }
 
 /** The interfaces there, by name, each with its state and addresses. */
 export async function interfacesAt(sessions: HostSessions, at: Source): Promise<ReadonlyMap<string, string>> {
   const text = await runFrom(sessions, at, ["ip", "-j", "address", "show"], "network");
-  if (text === undefined) throw new ProbeError("the program ip does not run there, so no interface can be seen");
+  if (text === undefined) throw new ProbeError("cannot list the interfaces: the ip command failed there");
   return readInterfaces(text);
 }

@@ -24,7 +24,7 @@ export interface Proof<C> {
   readonly how: string;
   /** Possible causes of a failure. */
   readonly mayBe: string;
-  /** Looks from outside; throws a ProbeError if that is impossible. The signal aborts it at once. */
+  /** Probes from outside; throws a ProbeError if that is impossible. The signal aborts it at once. */
   probe(check: C, sessions: HostSessions, signal: AbortSignal): Promise<ProbeResult>;
   /**
    * The objects whose faults make a check fail.
@@ -43,7 +43,7 @@ export interface Proof<C> {
   isSlow?(check: C): boolean;
 }
 
-/** A kind of check: its name, the fields that its checks have beside those of every check, and how they are proved. */
+/** Defines a kind of check: its name, its extra fields and its probe. */
 export const checkKind = <K extends string, F extends z.ZodRawShape>(
   kind: K,
   fields: F,

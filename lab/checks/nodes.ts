@@ -6,7 +6,7 @@ import type { HostSessions } from "../observe/session.ts";
 import type { Path } from "../topology/paths.ts";
 import type { Source } from "./fields.ts";
 
-/** Where commands run that have the network of a node; undefined if there is no shell. */
+/** Where to run commands in a node's network namespace; undefined if it has no shell. */
 export function sourceOf({ id, kind, name, in: inside }: TopologyNode): Source | undefined {
   const on = hostOf(id);
   if (kind === "host") return on === undefined ? "host" : { host: on };
@@ -26,7 +26,7 @@ export async function addressOn(
 ): Promise<string | undefined> {
   const node = (id: string | undefined) => topology.nodes.find((each) => each.id === id);
   const last = hops.findLast((hop) => hop.to === to.id);
-  // The link from a network with a parent has no addresses; the parent's cable has them.
+  // The link from a network with a parent has no addresses; the parent's veth pair has them.
   const cable = [last?.link, ...topology.links].find(
     (link) => link?.kind === "veth" && [link.from, link.to].includes(to.id),
   );

@@ -10,13 +10,13 @@ export interface Participant {
 export const host = (name: string): Participant => ({ kind: "host", name, on: name });
 export const container = (name: string, on?: string): Participant => ({ kind: "container", name, on });
 
-/** The fields by which checks name objects. */
+/** The fields of a check that name objects. */
 export interface Named {
   readonly from?: Source;
   readonly to?: Target;
   readonly at?: Source;
   readonly container?: string;
-  /** The host of that container, if it is another one than `on`. */
+  /** The host of that container, if it differs from `on`. */
   readonly holder?: string;
   readonly like?: string;
   readonly network?: string;

@@ -6,7 +6,7 @@ import { LabError } from "../cli/errors.ts";
 export function select(checks: readonly Check[], patterns: readonly string[]): Check[] {
   const unknown = patterns.filter((pattern) => !checks.some((check) => isMeant(check, pattern)));
   if (unknown.length > 0)
-    throw new LabError(`there is no check ${unknown.join(", ")}; there are\n${whatThereIs(checks)}`);
+    throw new LabError(`there is no check ${unknown.join(", ")}; choose from\n${whatThereIs(checks)}`);
   return checks.filter((check) => patterns.length === 0 || patterns.some((pattern) => isMeant(check, pattern)));
 }
 

@@ -19,7 +19,7 @@ export interface Environment {
   readonly hosts: Readonly<Record<string, HostAccess>>;
 }
 
-/** Who is told of each check. */
+/** Notified when each check starts and ends. */
 export interface Observer {
   readonly begins: (check: Check) => void;
   readonly ends: (result: Result) => void;
@@ -27,7 +27,7 @@ export interface Observer {
 
 export interface VerifyOptions {
   /**
-   * How long a check may take, in seconds; after that it has failed. On slow hosts it may take their factor longer.
+   * Timeout of a check, in seconds. It is multiplied by the slowest host's factor.
    * @default 20
    */
   readonly timeoutSec?: number | undefined;
@@ -36,14 +36,14 @@ export interface VerifyOptions {
 }
 
 /**
- * How many checks are made side by side: most wait, and too many at once would only wait for each other. On a slow host they are
- * fewer, since all that runs there takes processor time from the others.
+ * How many checks run in parallel. Most just wait, but too many would queue behind each other. Slow hosts get
+ * fewer, because checks compete for the CPU there.
  */
 const AT_ONCE = { most: 8, least: 2 };
 const atOnce = (hosts: Environment["hosts"]): number =>
   Math.max(AT_ONCE.least, Math.floor(AT_ONCE.most / slowest(hosts)));
 
-/** Proves every check, side by side, and after all others those that count, of each kind one by one. */
+/** Runs the checks in parallel. Those that must run alone come last, one at a time per kind. */
 export async function verify({ checks, hosts }: Environment, options: VerifyOptions = {}): Promise<Result[]> {
   if (!(await engineAnswers())) throw new LabError("no Docker engine answers, so nothing can be verified");
   const looked = await lookAt({ checks, hosts });
@@ -72,7 +72,7 @@ export async function verify({ checks, hosts }: Environment, options: VerifyOpti
 /** How long checks wait for containers of this host that are starting: an `up` waits for new ones, but not for those that were stopped. */
 const STARTING_MS = 15_000;
 
-/** Sessions that know their containers and networks. All checks want to know these: the time that it takes is no check's own. */
+/** Preloads containers and networks. Every check needs them, so loading does not count towards any check's time. */
 async function lookAt({ checks, hosts }: Environment): Promise<HostSessions> {
   for (const end = Date.now() + STARTING_MS; ; await setTimeout(500)) {
     const looked = hostSessions(hosts, { containers: valuesOf(checks, ["container", "of", "like"]) });

@@ -42,5 +42,5 @@ export function conclusion(environment: string, results: readonly Result[]): str
   const failed = results.filter(({ passed }) => !passed);
   if (failed.length === 0) return tally(results);
   const hints = failed.map(({ check }) => `hint: npx lab explain ${environment} ${check.id}`);
-  return [...hints, "", `${tally(results)}; back to green: npx lab recover ${environment}`].join("\n");
+  return [...hints, "", `${tally(results)}; to repair: npx lab recover ${environment}`].join("\n");
 }

@@ -10,7 +10,7 @@ export interface Answer {
   readonly ok: boolean;
   /** In a word: `reply`, `silence`, `open`, `refused`, `unreachable`. */
   readonly result: string;
-  /** Of a name that a server knows. */
+  /** Set by DNS probes. */
   readonly addresses?: readonly string[];
 }
 

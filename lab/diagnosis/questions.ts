@@ -46,7 +46,7 @@ export async function reachName(atlas: Atlas, from: End, name: string, service: 
     const netns = await containerAt(atlas, from, name);
     return merged(await reach(atlas, from.netns, { address: name, netns, ...service }), pausedIn(netns));
   }
-  // Only containers have names for containers. For anybody else, the name stands for the address.
+  // Only containers resolve container names. For other senders, the name stands for the container's address.
   const meant = from.container || name === "localhost" ? undefined : await ifSeen(containerMeant(from, name));
   if (meant && !meant.running) return merged({ faults: [stoppedFault(meant)] });
   if (meant)

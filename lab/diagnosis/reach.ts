@@ -39,7 +39,7 @@ export function notProbed(error: unknown): Diagnosis {
 
 export interface Target {
   readonly address: string;
-  /** The namespace that is meant, if that is known. Nothing is then sent to another. */
+  /** The intended namespace, if known. Nothing is then sent to any other. */
   readonly netns?: Netns | undefined;
   readonly port?: number | undefined;
   /**

@@ -6,7 +6,7 @@ import { markOf } from "../state/ours.ts";
 import { type Owned, owned } from "./objects.ts";
 
 /**
- * Two scripts for a host, which may call the functions of undo.sh. `undo` is right after any part of `apply`, after a repair by
+ * Two scripts for a host, which may call the functions of undo.sh. `undo` is safe after any part of `apply`, after a repair by
  * hand, and a second time. Nothing that `apply` does outlasts a reboot.
  */
 export interface Change {
@@ -23,11 +23,12 @@ function sh(
   code: TemplateStringsArray,
   ...values: readonly (string | number | readonly string[] | undefined)[]
 ): string {
-  if (values.includes(undefined)) throw new LabError("the lab is not as this drill expects it; run npx lab recover");
+  if (values.includes(undefined))
+    throw new LabError("the lab is not in the state that this drill expects; run npx lab recover");
   return String.raw({ raw: code }, ...values.map((value) => [value].flat().map(String).map(quote).join(" ")));
 }
 
-/** A change that is gone with its object. */
+/** A change that disappears with its object. */
 const of =
   (base: string, plan: (object: Owned) => readonly [apply: string, undo: string]): Break =>
   async (context) => {
@@ -56,7 +57,7 @@ export const loopbackDown = (base: string): Break => of(base, ({ enter }) => set
 export const down = (base: string): Break => of(base, ({ enter, device }) => set(enter, device.name, "down", "up"));
 export const cableDown = (base: string): Break => of(base, ({ peer }) => set([], peer?.name, "down", "up"));
 
-/** Takes a container's cable out of its bridge, and perhaps into another one. */
+/** Detaches a container's veth peer from its bridge, and optionally attaches it to another. */
 export const unplugged = (base: string, bridge?: string): Break =>
   of(base, ({ peer }) => set([], peer?.name, bridge ? `master ${bridge}` : "nomaster", `master ${peer?.master}`));
 

@@ -27,7 +27,7 @@ import { nodeNamed } from "./objects.ts";
 export interface Drill {
   readonly name: string;
   readonly lab: string;
-  /** 1: one look finds it. 2: two objects must be compared. 3: packets must be followed. */
+  /** 1: one command finds it. 2: two objects must be compared. 3: packets must be followed. */
   readonly level: 1 | 2 | 3;
   readonly breaks: Break;
   readonly symptom: string;
@@ -49,7 +49,7 @@ const BY_LAB: Readonly<Record<string, Readonly<Record<string, Omit<Drill, "name"
       breaks: loopbackDown("test1"),
       symptom: "test1 cannot ping 127.0.0.1.",
       shows: { at: "test1", check: "3.2-loopback-1", finding: "interface-down" },
-      hints: ["No cable is involved.", "List the interfaces of test1 with their states."],
+      hints: ["No veth pair is involved.", "List the interfaces of test1 with their states."],
       teaches: "Packets to a namespace's own addresses pass lo, which is down until someone sets it up.",
     },
     carrier: {
@@ -57,13 +57,13 @@ const BY_LAB: Readonly<Record<string, Readonly<Record<string, Omit<Drill, "name"
       breaks: down("test2"),
       symptom: "test1 does not reach test2, although nothing in test1 has changed.",
       shows: { at: "test1", check: "3.5-ping-1", finding: "interface-down" },
-      hints: ["ip link in test1 says NO-CARRIER.", "A cable has two ends."],
+      hints: ["ip link in test1 says NO-CARRIER.", "A veth pair has two ends."],
       teaches: "One end of a veth pair has a carrier only while the other is up.",
     },
     mute: {
       level: 1,
       breaks: readdressed("test2"),
-      symptom: "Both ends of the cable are up, and test2 does not answer test1.",
+      symptom: "Both ends of the veth pair are up, and test2 does not answer test1.",
       shows: { at: "test1", check: "3.5-ping-1", finding: "address-missing" },
       hints: ["A capture shows ARP requests without a reply.", "Who has the address that test1 asks for?"],
       teaches: "A link carries frames without any address, but only the owner of an address answers ARP.",
@@ -100,7 +100,7 @@ const BY_LAB: Readonly<Record<string, Readonly<Record<string, Omit<Drill, "name"
       symptom: "Nobody reaches test6, although its eth0 is up.",
       shows: { at: "test6", check: "4.2-reach", finding: "cable-unplugged" },
       hints: ["Capture between test5 and test6: where do packets end?", "List the ports of docker0."],
-      teaches: "The host's end of the cable must be a port of the bridge. The engine does not notice if it leaves.",
+      teaches: "The host's end of the veth pair must be a port of the bridge. The engine does not notice if it leaves.",
     },
     stranger: {
       level: 3,
@@ -109,7 +109,7 @@ const BY_LAB: Readonly<Record<string, Readonly<Record<string, Omit<Drill, "name"
       shows: { at: "test6", check: "4.2-reach", finding: "cable-elsewhere" },
       hints: [
         "docker inspect shows the engine's records, not the kernel's.",
-        "Which bridge is the master of test6's cable?",
+        "Which bridge is the master of test6's veth peer?",
       ],
       teaches: "The bridge decides who is a neighbour, whatever the addresses are.",
     },
@@ -140,11 +140,11 @@ const BY_LAB: Readonly<Record<string, Readonly<Record<string, Omit<Drill, "name"
     "one-way": {
       level: 3,
       breaks: rule("bridge-net", ({ subnet }) => `nat POSTROUTING -s ${subnet} -j RETURN`),
-      symptom: "Pings of peer5 arrive at the outside host, and no reply comes.",
+      symptom: "Pings from peer5 arrive at the outside host, and no reply comes.",
       shows: { at: "peer5", check: "4.3-ping-peer5", finding: "firewall-rule" },
       hints: [
         "Capture from peer5 and from test5, and compare the source addresses.",
-        "Read the chain POSTROUTING of the table nat from the top.",
+        "Read the POSTROUTING chain of the nat table from the top.",
       ],
       teaches: "The outside has no route to a container. MASQUERADE lends it the address of the host.",
     },
@@ -196,7 +196,7 @@ const BY_LAB: Readonly<Record<string, Readonly<Record<string, Omit<Drill, "name"
       symptom: "web-unpublished answers ping and accepts connections, but sends no page.",
       shows: { at: "web-unpublished", check: "6.1-http", finding: "container-paused" },
       hints: ["The kernel does both without nginx.", "Read its status in docker ps."],
-      teaches: "Only an answer of the program proves that a service is available.",
+      teaches: "Only a response from the program proves that a service is available.",
     },
     invisible: {
       level: 2,
@@ -211,7 +211,7 @@ const BY_LAB: Readonly<Record<string, Readonly<Record<string, Omit<Drill, "name"
       breaks: unplugged("web"),
       symptom: "The published port of web accepts connections, but no page comes.",
       shows: { at: "web", check: "6.2-http", finding: "cable-unplugged" },
-      hints: ["Which process listens on that port?", "Try the container's address, and follow its cable."],
+      hints: ["Which process listens on that port?", "Try the container's address, and follow its veth pair."],
       teaches: "docker-proxy accepts the connection, and then needs the bridge to reach the container.",
     },
   },
@@ -232,8 +232,8 @@ const BY_LAB: Readonly<Record<string, Readonly<Record<string, Omit<Drill, "name"
       ),
       symptom: "test11 listens on its port, and connections are refused.",
       shows: { at: "test11", check: "7.2-socket", finding: "firewall-rule" },
-      hints: ["Its sockets are those of the host.", "Read the chain INPUT."],
-      teaches: "On the network host, the host's own firewall applies. A published port would bypass it.",
+      hints: ["Its sockets are those of the host.", "Read the INPUT chain."],
+      teaches: "On the host network, the host's own firewall applies. A published port would bypass it.",
     },
   },
   counter: {
@@ -243,7 +243,7 @@ const BY_LAB: Readonly<Record<string, Readonly<Record<string, Omit<Drill, "name"
       symptom: "The counter sends no greeting, although flask-redis can ping redis.",
       shows: { at: "flask-redis", check: "8.2-greeting", finding: "container-paused" },
       hints: ["Each visit waits for the back end.", "Ask redis itself, with redis-cli."],
-      teaches: "A fault of the back end shows at the front end.",
+      teaches: "A fault in the back end shows up at the front end.",
     },
     nameless: {
       level: 3,
@@ -266,7 +266,7 @@ const BY_LAB: Readonly<Record<string, Readonly<Record<string, Omit<Drill, "name"
     amnesia: {
       level: 1,
       breaks: memberStopped("test13"),
-      symptom: "Running containers reach each other, but the store of the networks is unhealthy.",
+      symptom: "Running containers reach each other, but the cluster store is unhealthy.",
       shows: { at: "test13", check: "9.3-health-*", finding: "etcd-stopped" },
       hints: ["Ask etcdctl for the health of the cluster.", "Which units run on the host of test13?"],
       teaches: "Packets do not need etcd. Every change of a network does, and two members tolerate no failure.",
@@ -280,7 +280,7 @@ const BY_LAB: Readonly<Record<string, Readonly<Record<string, Omit<Drill, "name"
       symptom: "test12 resolves test13, but gets no reply. Their hosts reach each other.",
       shows: { at: "test12", check: "9.8-name-test12", finding: "firewall-rule" },
       hints: ["Capture between the two: which hop is the last?", "To the second host, the ping is a UDP packet."],
-      teaches: "An overlay needs UDP port 4789 between its hosts. Names travel another way, so they still work.",
+      teaches: "An overlay needs UDP port 4789 between its hosts. Names take a different path, so they still work.",
     },
     "cut-off": {
       level: 3,

@@ -33,7 +33,7 @@ export async function start(context: Context, drill: Drill, onOwnHosts: boolean)
   if (isUsersHost(context, on) && !onOwnHosts)
     throw new LabError(`this drill changes your host ${on}; allow that with --yes-on-my-hosts`);
   if ((await failing(context, lab)).length > 0)
-    throw new LabError(`the lab ${lab} is broken already; run npx lab recover ${environment}`);
+    throw new LabError(`the lab ${lab} is already broken; run npx lab recover ${environment}`);
   beginJournal(environment, { drill: name, symptom, node: nodeNamed(context, shows.at).id, hints: 0, on, undo });
   try {
     await runLocked(environmentHost(context, on).session, apply);

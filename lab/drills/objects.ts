@@ -17,9 +17,9 @@ export interface Owned {
   readonly enter: readonly string[];
   /** A function of undo.sh with its arguments, true while this very object is there. */
   readonly isThere: readonly string[];
-  /** Its end of a cable, its bridge, or its tunnel. */
+  /** Its end of a veth pair, its bridge, or its tunnel. */
   readonly device: Interface;
-  /** The host's end of a container's cable. */
+  /** The host's end of a container's veth pair. */
   readonly peer?: Interface | undefined;
   readonly gateway?: string | undefined;
   readonly subnet?: string | undefined;
@@ -32,7 +32,7 @@ export function nodeNamed(context: Context, base: string): TopologyNode {
   return node;
 }
 
-/** Looks an object up; refuses one of another owner. */
+/** Looks up an object; throws if the environment does not own it. */
 export async function owned(context: Context, base: string): Promise<Owned> {
   const { id, kind, name } = nodeNamed(context, base);
   const host = environmentHost(context, hostOf(id));

@@ -40,7 +40,7 @@ export async function cableFaults(
   const misaddressed = addressFaults(container, cables, [...networks.values()]);
   return [
     ...strange.map((each) => {
-      const what = `the container ${name} has an unexpected interface: ${each.name}, ${each.kind ?? "of no kind"}, ${each.state}`;
+      const what = `the container ${name} has an unexpected interface: ${each.name}, ${each.kind ?? "unknown type"}, ${each.state}`;
       return problem("interface-extra", what, `${enter} ip link delete ${each.name}`);
     }),
     ...inside

@@ -40,7 +40,7 @@ async function faultsOf(context: Context, host: EnvironmentHost, name: string): 
 
 export function stoppedFault({ name, details }: Container): Finding {
   const why = details.error === "" ? `ended with exit code ${details.exitCode}` : `could not start: ${details.error}`;
-  return problem("container-stopped", `the container ${name} does not run: it ${why}`, `docker start ${name}`);
+  return problem("container-stopped", `the container ${name} is not running: it ${why}`, `docker start ${name}`);
 }
 
 export const pausedFaults = ({ name, paused }: Container): Finding[] =>
@@ -52,7 +52,7 @@ const ownerFaults = (context: Context, container: Container): Finding[] =>
     fix: `${each.fix} && ${upAgain(context)}`,
   }));
 
-/** The engine does not list a container of an overlay network on the bridge for its way out. */
+/** The engine does not list the gateway bridge among an overlay container's networks. */
 const wantedNetworks = ({ networks }: Pick<Expected, "networks">): string[] =>
   networks.filter((network) => network !== GWBRIDGE);
 
@@ -67,16 +67,16 @@ function networkFaults(context: Context, container: Container, expected: Expecte
   const missing = missingNetworks(container, expected);
   const extra = found.filter((network) => !wanted.includes(network));
   if (details.networkMode === "host" && missing.length > 0) {
-    const what = `the container ${name} runs with the host's network, the state says ${missing.join(", ")}`;
+    const what = `the container ${name} runs with the host's network, but the state says ${missing.join(", ")}`;
     return [problem("container-network", what, upAgain(context))];
   }
   if (missing.length > 0) {
     const is = extra.length > 0 ? `is on the network ${extra.join(", ")}` : "is on no network";
-    const what = `the container ${name} ${is}, the state says ${missing.join(", ")}`;
+    const what = `the container ${name} ${is}, but the state says ${missing.join(", ")}`;
     return [problem("container-network", what, upAgain(context))];
   }
   return extra.map((network) => {
-    const what = `the container ${name} is on the network ${network}, too, the state says only ${wanted.join(", ")}: it has an interface more, and the name server of a user-defined network`;
+    const what = `the container ${name} is also on the network ${network}, but the state says only ${wanted.join(", ")}: it has an extra interface, and the name server of a user-defined network`;
     return problem("container-network", what, `docker network disconnect ${network} ${name}`);
   });
 }
@@ -86,14 +86,14 @@ function publishFaults({ name, published }: Container, expected: Expected): Find
   const extra = published.filter((each) => !expected.published.includes(each));
   const missing = expected.published.filter((each) => !published.includes(each));
   return [
-    ...extra.map((each) => problem("port-extra", `${each} is published for ${name}, the lab publishes ${lab}`)),
+    ...extra.map((each) => problem("port-extra", `${each} is published for ${name}, but the lab publishes ${lab}`)),
     ...missing.map((each) =>
       problem("port-missing", `${each} is not published for ${name}, so no port of the host leads to it`),
     ),
   ];
 }
 
-/** The names that others of its networks know it by, as far as a check asks for one. */
+/** Reports names that a DNS check expects and the container lacks. */
 function nameFaults({ outputs }: Context, { name, addresses, details }: Container): Finding[] {
   const known = [name, ...Object.values(details.aliases).flat()];
   const asked = outputs.checks.flatMap((check) => {
@@ -115,14 +115,14 @@ function environmentFaults(context: Context, { name, details }: Container): Find
     const found = details.env.find((each) => each.startsWith(`${check.variable}=`));
     if (found === `${check.variable}=${check.expect}`) return [];
     const made = found ?? `no variable ${check.variable}`;
-    const what = `the container ${name} was made with ${made}, the lab has ${check.variable}=${check.expect}`;
+    const what = `the container ${name} was created with ${made}, but the lab has ${check.variable}=${check.expect}`;
     return [problem("container-environment", what, upAgain(context))];
   });
 }
 
 function healthFaults({ name, health, details }: Container): Finding[] {
   if (health !== "unhealthy" && health !== "starting") return [];
-  const said = details.health === "" ? "has printed nothing" : `printed last: ${details.health.split("\n").at(-1)}`;
+  const said = details.health === "" ? "has printed nothing" : `last printed: ${details.health.split("\n").at(-1)}`;
   const what = `the container ${name} is ${health}: its health check ${said}`;
   return [warning("container-health", what, `docker logs ${name}`)];
 }

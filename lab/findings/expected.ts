@@ -49,7 +49,7 @@ export function expectedOf({ nodes, links }: Topology, name: string, on: string 
   };
 }
 
-/** One end of a cable between two namespaces, as recorded in the state. */
+/** One end of a veth pair between two namespaces, as recorded in the state. */
 export interface ExpectedEnd {
   readonly interface: string;
   /** With prefix length. */
@@ -58,7 +58,7 @@ export interface ExpectedEnd {
   readonly other: { readonly namespace: string; readonly interface: string };
 }
 
-/** Returns the recorded ends of cables in a namespace; undefined if the namespace is not recorded. */
+/** Returns the recorded veth ends in a namespace; undefined if the namespace is not recorded. */
 export function endsOf({ nodes, links }: Topology, name: string, on: string | undefined): ExpectedEnd[] | undefined {
   const id = nodeId("namespace", name, on);
   if (!nodes.some((each) => each.id === id)) return undefined;

@@ -15,8 +15,8 @@ import type { Outputs } from "../state/outputs.ts";
 type Named = Pick<Container | Network, "name" | "labels">;
 
 /**
- * What stands in an environment's way on this host, as far as its failed checks and its topology tell: this project did not make it
- * and does not remove it. Nothing if all checks pass.
+ * Foreign objects on this host that conflict with an environment, judging by its failed checks and topology. This project
+ * never removes them. Empty if all checks pass.
  */
 export async function foreigners(
   environment: string,
@@ -45,7 +45,7 @@ export async function foreigners(
   ];
 }
 
-/** Containers and networks of others that have a name of the environment's. */
+/** Foreign containers and networks that use one of the environment's names. */
 export function inTheWay(
   environment: string,
   { topology }: Pick<Outputs, "topology">,
@@ -54,7 +54,7 @@ export function inTheWay(
 ): Finding[] {
   const named = (kind: "container" | "network") =>
     topology.nodes.filter((node) => node.kind === kind && hostOf(node.id) === undefined).map(({ name }) => name);
-  // The default networks are the engine's, and the environment's only to use.
+  // The engine owns the default networks; the environment only uses them.
   const own = named("network").filter((name) => !isEngineNetwork(name));
   return [
     ...named("container").flatMap((name) => foreignObject(environment, "container", containers.get(name))),
@@ -64,22 +64,22 @@ export function inTheWay(
 
 const REMOVES = { container: "docker rm --force", network: "docker network rm" };
 
-/** The finding for an object with a name of the environment's, if another owner has made it. */
+/** Reports an object that has one of the environment's names but a different owner. */
 export function foreignObject(environment: string, kind: keyof typeof REMOVES, object: Named | undefined): Finding[] {
   if (!object || environmentOf(object) === environment) return [];
-  const what = `the ${kind} ${object.name} was not made by this environment, whose labels it lacks`;
+  const what = `the ${kind} ${object.name} was not created by this environment: it lacks the labels`;
   return [problem(`${kind}-foreign`, what, `${REMOVES[kind]} ${object.name}`)];
 }
 
-/** Interfaces of a host that have the names of some in a namespace. Of a veth pair with both of its ends there, one is named. */
+/** Host interfaces named like those that belong in a namespace. A veth pair with both ends on the host is reported once. */
 export function foreignInterfaces(host: string, names: readonly string[], interfaces: readonly Interface[]): Finding[] {
   const found = interfaces.filter(({ name }) => names.includes(name));
   return found.flatMap(({ name, index, peer }) => {
     const other = found.find((each) => each.index === peer && each.peer === index);
     if (other && other.index < index) return [];
     const what = other
-      ? `${host} has a veth pair with the ends ${name} and ${other.name}, and the lab's are in namespaces`
-      : `${host} has an interface ${name}, and the lab's is in a namespace`;
+      ? `${host} has a veth pair with the ends ${name} and ${other.name}, but the lab's are in namespaces`
+      : `${host} has an interface ${name}, but the lab's is in a namespace`;
     return [problem("interface-extra", what, `ip link delete ${name}`)];
   });
 }

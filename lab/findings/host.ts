@@ -10,16 +10,16 @@ import { ProbeError } from "../observe/probeError.ts";
 import { hasStore } from "../state/outputs.ts";
 import { type Context, type EnvironmentHost, environmentHost, upAgain } from "./context.ts";
 
-/** Why nothing can be seen on a host: it does not answer. */
+/** Reports an unreachable host. */
 async function reachFaults({ session, name, machine }: EnvironmentHost): Promise<Finding[]> {
   if ((await session.read(["true"])) !== undefined) return [];
   const own = (await machine?.()) ?? [];
   if (own.length > 0) return own;
-  const what = `${name} does not answer by SSH: it is off, its address leads elsewhere, or its host key is another one`;
+  const what = `${name} does not answer by SSH: it is off, its address leads elsewhere, or its host key has changed`;
   return [skipped("ssh", what)];
 }
 
-/** What is wrong with a host and its engine: nothing is to be seen without either. */
+/** Faults of a host or its engine, which prevent any further inspection. */
 export async function hostFaults(host: EnvironmentHost): Promise<Finding[]> {
   const { session, on } = host;
   const unreached = await reachFaults(host);
@@ -96,7 +96,7 @@ export async function memberFaults(context: Context, host: EnvironmentHost): Pro
       ? [
           problem(
             "engine-store",
-            `the engine of ${name} has no cluster store, so it knows no network of the others`,
+            `the engine of ${name} has no cluster store, so it cannot see the other hosts' networks`,
             `npx pulumi up -s ${context.environment} --refresh`,
           ),
         ]
@@ -109,7 +109,7 @@ async function stoppedFaults(context: Context, { session, name }: EnvironmentHos
   const unit = `dockernet-etcd-${member}`;
   const hasUnit = (await session.read(["systemctl", "cat", unit])) !== undefined;
   const fix = hasUnit ? `on ${name}: systemctl start ${unit}` : upAgain(context);
-  return [problem("etcd-stopped", `no etcd runs on ${name}, so it has no part in the quorum`, fix)];
+  return [problem("etcd-stopped", `etcd is not running on ${name}, so it does not count towards the quorum`, fix)];
 }
 
 const addressOf = (url: string): string => URL.parse(url)?.hostname ?? "";
@@ -125,13 +125,13 @@ function wayBack(environment: string, members: readonly Member[], silent: readon
 }
 
 const curesOf = (environment: string, host: string, withoutData: string): Readonly<Record<string, string>> => ({
-  "etcd-free": `on ${host}: free disk space, such as that of journalctl --vacuum-size=50M; etcd then starts by itself`,
+  "etcd-free": `on ${host}: free disk space, for example with journalctl --vacuum-size=50M; etcd then starts by itself`,
   "etcd-compact": `npx lab recover ${environment}`,
   "etcd-replace": withoutData,
   "etcd-restore": `npx lab restore ${environment}`,
 });
 
-/** Whether etcd has what a host's engine knows of an overlay network. Of an etcd that is silent memberFaults tells. */
+/** Checks that etcd has the overlay network that a host's engine shows. memberFaults reports an unresponsive etcd. */
 export async function storedFaults(
   { environment }: Context,
   { session, name }: EnvironmentHost,
@@ -150,6 +150,6 @@ export const membersOf = ({ outputs: { topology } }: Context) =>
     .filter(({ kind }) => kind === "member")
     .map(({ id, name, facts }) => ({ name, on: hostOf(id), client: facts.client ?? "", peer: facts.peer ?? "" }));
 
-/** How many of a cluster's members there must be for it to decide, and how many there are. */
+/** Compares the number of responding members with the quorum. */
 export const arithmetic = (size: number, answering: number): string =>
   `${answering} of ${size} members answer, ${size - failureTolerance(size)} must, so ${failureTolerance(size)} may fail`;

@@ -37,7 +37,7 @@ export async function hostsFileFaults(
     ...expected
       .filter((alias) => !details.links.has(alias))
       .map((alias) =>
-        problem("link-missing", `the container ${name} has no link by the name ${alias}, the state says one`),
+        problem("link-missing", `the container ${name} has no link named ${alias}, but the state has one`),
       ),
     ...links
       .filter(({ alias, address }) => !entries.some(([at, ...names]) => at === address && names.includes(alias)))

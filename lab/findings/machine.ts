@@ -2,8 +2,8 @@ import { type Finding, problem, skipped } from "../observe/finding.ts";
 import type { HostMachine } from "../observe/machines.ts";
 
 const STATES: Readonly<Record<HostMachine["state"], string>> = {
-  running: "runs",
-  stopped: "does not run",
+  running: "is running",
+  stopped: "is not running",
   unsupervised: "is not supervised",
   disconnected: "is cut off from its LAN",
   damaged: "is damaged",

@@ -37,7 +37,7 @@ const carrierFaults = (name: string, inside: readonly Interface[], { interface: 
   inside
     .filter((each) => each.name === own && each.state === "unplugged")
     .map(() => {
-      const what = `${own} in the namespace ${name} is up without a carrier: the other end of its cable is down, ${other.interface} in the namespace ${other.namespace}`;
+      const what = `${own} in the namespace ${name} is up without a carrier: the other end of its veth pair is down, ${other.interface} in the namespace ${other.namespace}`;
       return problem("interface-down", what, `ip -n ${other.namespace} link set ${other.interface} up`);
     });
 
@@ -50,24 +50,18 @@ function addressFaults(
   const found = inside.find((each) => each.name === wanted.interface);
   const is = `${wanted.interface} in the namespace ${namespace}`;
   if (!found) {
-    const what = `${is} is not there: a cable goes as a whole with either of its ends, or with a namespace that has one`;
+    const what = `${is} is missing: deleting either end of a veth pair, or its namespace, deletes both ends`;
     return [problem("interface-missing", what)];
   }
   const { state, addresses } = found;
   const counted =
     addresses.length > 1
-      ? `there are ${addresses.length} addresses on ${is}, the lab gives it one`
-      : `${is} has another address than the lab gives it`;
+      ? `there are ${addresses.length} addresses on ${is}, but the lab gives it one`
+      : `${is} has the wrong address`;
   const ip = `ip -n ${namespace}`;
   return [
     ...(state === "down"
-      ? [
-          problem(
-            "interface-down",
-            `${is} is down, so nothing goes in or out by it`,
-            `${ip} link set ${wanted.interface} up`,
-          ),
-        ]
+      ? [problem("interface-down", `${is} is down, so it passes no traffic`, `${ip} link set ${wanted.interface} up`)]
       : []),
     ...(addresses.includes(wanted.address)
       ? []

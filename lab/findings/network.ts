@@ -17,7 +17,7 @@ async function faultsOf(context: Context, host: EnvironmentHost, name: string): 
   if (!findings) return [];
   const node = context.outputs.topology.nodes.find(({ id }) => id === nodeId("network", name, host.on));
   const [block, expected] = [network.subnets.join(", "), node?.facts.subnet];
-  const another = `the network ${name} has the block ${block}, the state says ${expected}`;
+  const another = `the network ${name} has the subnet ${block}, but the state says ${expected}`;
   return [
     ...(expected === undefined || expected === block ? [] : [problem("network-block", another, upAgain(context))]),
     ...onHost(host.on, await findings(host, network)),

@@ -34,14 +34,14 @@ export async function portFaults(context: Context, port: number): Promise<Findin
   const faults = await Promise.all(meant.map(({ container }) => containerFaults(context, context.here, container)));
   return [
     ...taken.map((program) =>
-      problem("port-taken", `port ${port} of this host is held by ${program}, and not for the lab's container`),
+      problem("port-taken", `port ${port} of this host is held by ${program}, not by the lab's container`),
     ),
     ...found
       .filter(({ container }) => !meant.some((each) => each.container === container.name))
       .map((each) =>
         problem(
           "port-elsewhere",
-          `port ${each.address}:${port} leads to ${each.container.name}, the state says otherwise`,
+          `port ${each.address}:${port} leads to ${each.container.name}, but the state says otherwise`,
         ),
       ),
     ...faults.flat(),

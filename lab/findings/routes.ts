@@ -1,7 +1,7 @@
 import { type Finding, problem } from "../observe/finding.ts";
 import type { Cable, Host } from "../observe/observe.ts";
 
-/** ARP entries that someone has fixed in a container or namespace, which `enter` enters. No lab has any. */
+/** Permanent ARP entries in the namespace that `enter` enters. No lab creates any. */
 export async function neighbourFaults({ session }: Host, name: string, enter: readonly string[]): Promise<Finding[]> {
   const printed = await session.read([...enter, "ip", "-4", "neigh", "show", "nud", "permanent"]);
   return [...(printed ?? "").matchAll(/^([\d.]+) dev ([\w.-]+) lladdr (\S+)/gm)].map(([, address, device, mac]) => {
@@ -10,7 +10,7 @@ export async function neighbourFaults({ session }: Host, name: string, enter: re
   });
 }
 
-/** A container on a bridge with a way out must have a default route. */
+/** A container on a non-internal bridge must have a default route. */
 export async function routeFaults(
   { session }: Host,
   name: string,

@@ -14,14 +14,14 @@ import {
 } from "../observe/swarm.ts";
 import { type Context, type EnvironmentHost, environmentHost } from "./context.ts";
 
-/** What makes the managers of a swarm put back what was changed by hand. */
+/** The command that reverts manual changes to a swarm. */
 const again = ({ environment }: Context): string => `npx lab recover ${environment}`;
 
 /** Whether a container of an environment is a task of a service, which its swarm replaces. */
 export const isTask = ({ outputs: { checks } }: Context, name: string): boolean =>
   checks.some((check) => check.kind === "swarmService" && check.service === name);
 
-/** Faults that a manager tells of, or the fault that it does not answer. */
+/** Returns the faults that a manager reports, or a fault if it does not answer. */
 const unlessUnanswered = (context: Context, ask: () => Promise<Finding[]>): Promise<Finding[]> =>
   ask().catch((error) => {
     if (error instanceof ProbeError) return [problem("swarm-managers", error.message, again(context))];
@@ -41,8 +41,9 @@ export async function swarmNodeFaults(context: Context, names: readonly string[]
       const own = nodes.filter((node) => node.name === name);
       const [node] = own;
       const wrong = (id: string, what: string) => [problem(id, `${name} ${what}`, again(context))];
-      if (!node) return wrong("swarm-removed", "is no node of the swarm: its engine has left, or was removed");
-      if (own.length > 1) return wrong("swarm-twice", "is two nodes of the swarm: its engine has joined a second time");
+      if (!node) return wrong("swarm-removed", "is not a node of the swarm: its engine has left, or was removed");
+      if (own.length > 1)
+        return wrong("swarm-twice", "is listed twice in the swarm: its engine has joined a second time");
       return [...(node.state === "ready" ? [] : [await silentFault(context, name)]), ...changedFaults(context, node)];
     });
     return (await Promise.all(faults)).flat();
@@ -53,7 +54,7 @@ export async function swarmNodeFaults(context: Context, names: readonly string[]
 async function silentFault(context: Context, name: string): Promise<Finding> {
   const self = await swarmSelf(environmentHost(context, name).session);
   if (self?.state === "inactive") {
-    const what = `${name} is in no swarm: its engine has left, or lost the data of the swarm`;
+    const what = `${name} is not in a swarm: its engine has left, or lost the data of the swarm`;
     return problem("swarm-left", what, again(context));
   }
   if (self?.state === "error") {
@@ -62,7 +63,7 @@ async function silentFault(context: Context, name: string): Promise<Finding> {
   return warning("swarm-silent", `the engine of ${name} does not answer the managers of the swarm`);
 }
 
-/** What was changed of a node by hand. */
+/** Manual changes to a node. */
 function changedFaults(context: Context, { name, role, availability, labels }: SwarmNode): Finding[] {
   const checks = context.outputs.checks.flatMap((check) => (check.kind === "swarmNodes" ? [check] : []));
   const roles = checks.flatMap(({ expect }) => expect[name] ?? []);
@@ -75,10 +76,10 @@ function changedFaults(context: Context, { name, role, availability, labels }: S
     ...roles
       .filter((wanted) => wanted !== role)
       .map((wanted) =>
-        problem("swarm-role", `${name} is a ${role}, the lab has a ${wanted}: it was changed by hand`, fix),
+        problem("swarm-role", `${name} is a ${role}, but the lab expects a ${wanted}: it was changed by hand`, fix),
       ),
     ...missing.map((label) =>
-      problem("swarm-label", `${name} does not have the label ${label}, by which tasks are placed`, fix),
+      problem("swarm-label", `${name} does not have the label ${label}, which is used to place tasks`, fix),
     ),
   ];
 }
@@ -102,7 +103,7 @@ export async function serviceFaults(
         : [
             problem(
               "service-scale",
-              `the service ${service} is to have ${replicas} tasks, the lab ${tasks}: it was scaled by hand`,
+              `the service ${service} is set to ${replicas} tasks, but the lab expects ${tasks}: it was scaled by hand`,
               again(context),
             ),
           ]),

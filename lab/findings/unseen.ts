@@ -3,7 +3,7 @@ import { ProbeError } from "../observe/probeError.ts";
 import type { EnvironmentHost } from "./context.ts";
 import { hostFaults } from "./host.ts";
 
-/** The findings of a rule, or why what it needs could not be observed. That is never a problem, and never nothing. */
+/** A rule's findings. If observation fails, returns the reason as skipped, never as a problem or an empty list. */
 export const judged = (host: EnvironmentHost, findings: Promise<Finding[]>): Promise<Finding[]> =>
   findings.catch(async (error) => {
     if (!(error instanceof ProbeError)) throw error;

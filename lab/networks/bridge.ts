@@ -11,7 +11,7 @@ import { defaultRoute } from "../observe/routes.ts";
 import { addressRows, type Driver, type Wired } from "./driver.ts";
 import { endFaults, missingCable, otherEnd } from "./veth.ts";
 
-const ONLY_ROOT = "only root can list the firewall's";
+const ONLY_ROOT = "only root can list firewall rules";
 
 export const bridge = {
   what: "a bridge network",
@@ -35,7 +35,7 @@ export const bridge = {
     const nat = firewall && masquerade(firewall, network.subnets[0] ?? "");
     return [
       ...addressRows(network),
-      ["bridge", found ? stateInWords(found) : `${network.bridge} is not there`],
+      ["bridge", found ? stateInWords(found) : `${network.bridge} is missing`],
       ...ports.map((port) => {
         const owner = owners.get(port.index) ?? "an interface that is not visible from this host";
         return ["port", `${port.name} ${port.state}, the other end of ${owner}`];
@@ -50,17 +50,20 @@ export const bridge = {
     const firewall = await observe(session).firewall();
     const rule = firewall && masquerade(firewall, network.subnets[0] ?? "")?.text.replace(/^-A /, "");
     const peer = cable?.peer;
-    const port = peer?.master ? `a port of ${peer.master}` : "no port of any bridge";
+    const port = peer?.master ? `a port of ${peer.master}` : "not a port of any bridge";
     const own = `${cable?.own.name ?? "eth0"} ${container.addresses[network.name]}`;
     const nat = firewall
-      ? (rule ?? "no rule MASQUERADE")
-      : "the engine's rules give what leaves the host's address; only root can list them";
+      ? (rule ?? "no MASQUERADE rule")
+      : "the engine's rules give outgoing packets the host's address; only root can list them";
     return [
       [container.name, `${own}, on the network ${network.name}`],
-      [peer?.name ?? "?", peer ? `the other end of its cable, ${port}` : "the other end is not visible from this host"],
+      [
+        peer?.name ?? "?",
+        peer ? `the other end of its veth pair, ${port}` : "the other end is not visible from this host",
+      ],
       [
         network.bridge,
-        `bridge of the network ${network.name} on ${on}, ${network.gateway ?? "without an address"}, the container's way out`,
+        `bridge of the network ${network.name} on ${on}, ${network.gateway ?? "without an address"}, the container's gateway`,
       ],
       ["NAT", nat],
       [on, (await defaultRoute(session)) ?? "has no default route"],
@@ -68,7 +71,7 @@ export const bridge = {
   },
 } satisfies Driver;
 
-/** By the number of a host's interface, what is at the other end of the cable: `eth0 of NAME, ADDRESS`. */
+/** Maps each host interface's index to its veth peer: `eth0 of NAME, ADDRESS`. */
 async function ownersOf(session: Host["session"], { name }: Network): Promise<ReadonlyMap<number, string>> {
   const { containers, cables } = observe(session);
   const members = [...(await containers()).values()].filter(({ running, addresses }) => running && name in addresses);
@@ -89,7 +92,7 @@ function plugFaults(host: Pick<Host, "name">, { container, network, outside }: W
   const fix = `ip link set dev ${peer.name} master ${network.bridge}`;
   if (peer.master === undefined) {
     return [
-      problem("cable-unplugged", `${end} is not a port of any bridge, so nothing leaves the container by it`, fix),
+      problem("cable-unplugged", `${end} is not a port of any bridge, so nothing leaves the container through it`, fix),
     ];
   }
   const what = `${end} is a port of ${peer.master}, and the bridge of the network ${network.name} is ${network.bridge}`;
@@ -99,10 +102,10 @@ function plugFaults(host: Pick<Host, "name">, { container, network, outside }: W
 export function bridgeFaults({ name, bridge, gateway, subnets }: Network, outside: readonly Interface[]): Finding[] {
   const found = outside.find((each) => each.name === bridge);
   const whose = `${bridge}, the bridge of the network ${name},`;
-  if (!found) return [problem("bridge-missing", `${whose} is not there`)];
+  if (!found) return [problem("bridge-missing", `${whose} is missing`)];
   const down = problem("interface-down", `${whose} is down`, `ip link set dev ${bridge} up`);
   const [subnet] = subnets;
-  // An engine may report no gateway for docker0: then it is the block's first address, unless its settings set another.
+  // An engine may report no gateway for docker0: then it is the subnet's first address, unless its settings set another.
   const expected = gateway ?? (name === "bridge" && subnet !== undefined ? hostAddress(subnet, 1) : undefined);
   const lost = problem(
     "address-missing",
@@ -118,7 +121,7 @@ export function bridgeFaults({ name, bridge, gateway, subnets }: Network, outsid
 /** What follows if the engine's rules for a service are missing. */
 const WITHOUT: Readonly<Record<Service, string>> = {
   "address translation":
-    "the rule MASQUERADE for the network NAME is missing, so its containers' packets reach the outside with a private address, and no answer comes back",
+    "the MASQUERADE rule for the network NAME is missing, so its containers' packets reach the outside with a private address, and no answer comes back",
   "the way out": "no rule lets the packets of the network NAME through to the outside",
   isolation: "no rule keeps the network NAME apart from the other bridges",
 };

@@ -4,7 +4,7 @@ import type { Interface } from "../observe/interfaces.ts";
 import type { Network } from "../observe/networks.ts";
 import type { Cable, Host } from "../observe/observe.ts";
 
-/** A container on a network, and its cable there if that could be found. */
+/** A container on a network, and its veth pair there if that could be found. */
 export interface Attached {
   readonly container: Container;
   readonly network: Network;
@@ -13,7 +13,7 @@ export interface Attached {
 
 /** A container with an address on a network, and the interfaces in it and on its host. */
 export interface Wired extends Omit<Attached, "cable"> {
-  /** All of the container's cables, also to other networks. */
+  /** All of the container's veth pairs, also to other networks. */
   readonly cables: readonly Cable[];
   readonly inside: readonly Interface[];
   readonly outside: readonly Interface[];
@@ -24,26 +24,26 @@ export interface Driver {
   /** What such a network is: `a bridge network`. */
   readonly what: string;
   /**
-   * What is wrong with one on a host.
-   * @default - nothing can be
+   * Faults of such a network on a host.
+   * @default - none
    */
   findings?(host: Host, network: Network): Promise<Finding[]>;
   /**
-   * What is wrong with a container's connection to one.
-   * @default - nothing is known of it
+   * Faults of a container's connection to such a network.
+   * @default - not checked
    */
   wiring?(host: Pick<Host, "name">, wired: Wired): Finding[];
   /**
-   * What a host has of one, as rows of a label and a value.
+   * Describes the network on a host, as rows of a label and a value.
    * @default - nothing
    */
   look?(host: Host, network: Network): Promise<string[][]>;
-  /** The way of a container's packets out of it, hop by hop: what passes them, and how. */
+  /** The path of a container's outgoing packets, with a description of each hop. */
   way(host: Host, attached: Attached): Promise<string[][]>;
 }
 
 /** Docker's name server in the containers of user-defined networks (libnetwork, resolver). */
-const NAME_SERVER = "127.0.0.11 in each container, which knows the names of all";
+const NAME_SERVER = "127.0.0.11 in each container, which resolves all their names";
 
 export const addressRows = ({ subnets, gateway, name }: Network): string[][] => [
   ["subnet", subnets.join(", ") || "none"],

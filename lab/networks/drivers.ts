@@ -13,7 +13,7 @@ const DRIVERS: Readonly<Record<string, Driver>> = { bridge, host, ipvlan, macvla
 /** What `lab` knows of a network's driver. */
 export const driverOf = ({ driver }: Pick<Network, "driver">): Driver => DRIVERS[driver] ?? unknown(driver);
 
-/** Of a plug-in only what the engine tells is known, so nothing about it is called wrong. */
+/** For a plug-in, only the engine's records are known, so no faults are reported. */
 const unknown = (driver: string): Driver => ({
   what: `a network of the driver ${driver}`,
   look: async ({ session }, network) => [

@@ -28,7 +28,7 @@ export const onParent = (driver: (typeof PARENT_DRIVERS)[number], { mode, mac }:
       ...addressRows(network),
       [
         "parent",
-        found ? `${inWords(found)}; it does not talk with its own ${driver} interfaces` : `${parent} is not visible`,
+        found ? `${inWords(found)}; it cannot reach its own ${driver} interfaces` : `${parent} is not visible`,
       ],
       ["mode", modeOf(network) ?? mode],
       ...containerRows(await containers(), network),
@@ -37,8 +37,8 @@ export const onParent = (driver: (typeof PARENT_DRIVERS)[number], { mode, mac }:
   },
   way: async ({ name: on }, { container, network }) => [
     [container.name, `eth0 ${container.addresses[network.name]}, on the ${driver} network ${network.name}`],
-    [network.options.parent ?? "?", `its parent on ${on}, by which frames leave with ${mac}`],
-    ["LAN", `router ${network.gateway ?? "none"}; ${on} has no part in it: no bridge, no NAT, no rule of its firewall`],
+    [network.options.parent ?? "?", `its parent on ${on}, where frames leave with ${mac}`],
+    ["LAN", `router ${network.gateway ?? "none"}; ${on} is bypassed: no bridge, no NAT, no firewall rules`],
   ],
 });
 
@@ -56,7 +56,7 @@ function interfaceFaults({ container, network, inside }: Wired): Finding[] {
   if (own.state === "down") return [interfaceDown(container, own.name)];
   const [is, mode] = [own.link.mode, modeOf(network)];
   if (is === undefined || mode === undefined || is === mode) return [];
-  const what = `${own.name} in the container ${name} is in ${driver} mode ${is}, the network ${on} has mode ${mode}`;
+  const what = `${own.name} in the container ${name} is in ${driver} mode ${is}, but the network ${on} has mode ${mode}`;
   const fix = `${netnsExecOfProcess(pid).join(" ")} ip link set dev ${own.name} type ${driver} mode ${mode}`;
   return [problem(`${driver}-mode`, what, fix)];
 }
@@ -73,7 +73,7 @@ function parentFaults({ name: host }: Pick<Host, "name">, network: Network, outs
     ...outside
       .filter((each) => each.parent === found.index)
       .map((each) => {
-        const what = `${host} has ${aDriver(driver)} interface ${each.name} of its own on ${parent}, by which it may reach containers of the network ${name}: created by hand`;
+        const what = `${host} has ${aDriver(driver)} interface ${each.name} of its own on ${parent}, so it may reach containers of the network ${name}: created by hand`;
         return problem("interface-extra", what, `ip link delete ${each.name}`);
       }),
   ];

@@ -8,7 +8,7 @@ import { inOverlay, netnsExecOfOverlay } from "../observe/overlayFacts.ts";
 import { addressRows, containerRows, type Driver } from "./driver.ts";
 import { missingCable } from "./veth.ts";
 
-/** By the scope of an overlay network: who keeps it, what must be open between hosts, and what its loss comes to. */
+/** By overlay scope: where the network is stored, which ports must be open, and what happens if the store is lost. */
 const GENERATIONS: Readonly<Record<string, string[][]>> = {
   global: [
     ["kept by", "etcd, the cluster store of every engine, so every engine shows it"],
@@ -26,7 +26,7 @@ const GENERATIONS: Readonly<Record<string, string[][]>> = {
 };
 
 export const overlay: Driver = {
-  what: "an overlay network, one for several hosts, as seen",
+  what: "an overlay network that spans hosts, as seen",
 
   async findings({ name: on, session }, { id, name }) {
     const enter = await netnsExecOfOverlay(session, id);
@@ -38,7 +38,7 @@ export const overlay: Driver = {
     });
   },
 
-  // The other ends of its cables are in the network's own namespace.
+  // Its veth peers are in the network's own namespace.
   wiring: (_, wired) => missingCable(wired),
 
   async look({ session }, network) {
@@ -49,7 +49,7 @@ export const overlay: Driver = {
       ...addressRows(network),
       ...(GENERATIONS[network.scope] ?? []),
       ...containerRows(await seen.containers(), network),
-      ["VXLAN", vxlan ?? "no container of it runs here"],
+      ["VXLAN", vxlan ?? "none of its containers runs here"],
       ...(facts?.neighbours ?? []).map((each) => ["ARP", `${each.address} is ${each.mac}`]),
       ...(facts?.fdb ?? []).map(({ mac, host: at }) => ["FDB", `${mac} is behind the host ${at}`]),
       ...keys

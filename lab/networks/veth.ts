@@ -6,12 +6,12 @@ import type { Wired } from "./driver.ts";
 
 export const missingCable = ({ container, cables }: Wired): Finding[] =>
   cables.length === 0
-    ? [problem("cable-missing", `no cable leads to the container ${container.name}: it has no eth0`)]
+    ? [problem("cable-missing", `the container ${container.name} has no veth pair: eth0 is missing`)]
     : [];
 
 export const otherEnd = ({ name }: Container, { own }: Cable): string => `the other end of ${own.name} of ${name}`;
 
-/** What is wrong with the two ends of a cable between a container and its host. */
+/** What is wrong with the two ends of a veth pair between a container and its host. */
 export function endFaults(host: Pick<Host, "name">, container: Container, cable: Cable): Finding[] {
   const { own, peer } = cable;
   const end = otherEnd(container, cable);
@@ -23,7 +23,7 @@ export function endFaults(host: Pick<Host, "name">, container: Container, cable:
   return [
     problem(
       "interface-down",
-      `${peer.name}, ${end}, is down: the cable is unplugged`,
+      `${peer.name}, ${end}, is down: the link has no carrier`,
       `ip link set dev ${peer.name} up`,
     ),
   ];
@@ -32,6 +32,6 @@ export function endFaults(host: Pick<Host, "name">, container: Container, cable:
 export const interfaceDown = ({ name, pid }: Container, own: string): Finding =>
   problem(
     "interface-down",
-    `${own} in the container ${name} is down, so nothing goes in or out by it`,
+    `${own} in the container ${name} is down, so it passes no traffic`,
     `${netnsExecOfProcess(pid).join(" ")} ip link set dev ${own} up`,
   );

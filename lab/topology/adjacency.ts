@@ -17,7 +17,7 @@ export interface Neighbour {
   /** Id of the node whose stack it is. */
   readonly stack: string;
   readonly hops: readonly Hop[];
-  /** The first bridge on the path; undefined for a cable. */
+  /** The first bridge on the path; undefined for a direct veth pair. */
   readonly bridge: TopologyNode | undefined;
   /** Whether packets to all other addresses go there. */
   readonly router: boolean;
@@ -67,15 +67,15 @@ export function adjacencyOf({ nodes, links }: Topology): Adjacency {
   };
   const fromStack = (id: string): Hop[] => toStack(id).map((hop) => ({ ...hop, from: hop.to, to: hop.from }));
 
-  /** Returns what is cabled to a bridge and reachable through it. */
+  /** Returns what is attached to a bridge and reachable through it. */
   const members = (bridge: TopologyNode) =>
     (bridge.name === GWBRIDGE ? [] : plugsOf(bridge.id)).map((link) => {
       const end = otherEnd(link, bridge.id);
       const by =
-        link.kind === "veth" ? `veth cable from ${bridgeOf(bridge)} to ${end.name}` : `LAN of ${bridge.facts.parent}`;
+        link.kind === "veth" ? `veth pair from ${bridgeOf(bridge)} to ${end.name}` : `LAN of ${bridge.facts.parent}`;
       return { stack: stackOf(end.id), hops: [{ from: bridge.id, to: end.id, link, by }, ...toStack(end.id)] };
     });
-  /** Returns what is cabled to an overlay network's bridges on other hosts. */
+  /** Returns what is attached to an overlay network's bridges on other hosts. */
   const remoteMembers = (bridge: TopologyNode) =>
     linksOf("vxlan", bridge.id).flatMap((link) => {
       const far = otherEnd(link, bridge.id);
@@ -89,7 +89,7 @@ export function adjacencyOf({ nodes, links }: Topology): Adjacency {
     if (bridge.facts.driver !== "bridge") return [];
     const { id, name } = node(bridge.in ?? "");
     const { gateway } = bridge.facts;
-    const by = `the address of that bridge${gateway ? `, ${gateway},` : ""} is one of ${name}`;
+    const by = `the address of that bridge${gateway ? `, ${gateway},` : ""} belongs to ${name}`;
     return [{ stack: id, hops: [...before, { from: bridge.id, to: id, link: undefined, by }], bridge, router: true }];
   };
 
@@ -97,12 +97,12 @@ export function adjacencyOf({ nodes, links }: Topology): Adjacency {
     plugsOf(id).flatMap((link): Neighbour[] => {
       const [other, inside] = [otherEnd(link, id), id === stack ? [] : fromStack(id)];
       if (other.kind !== "network") {
-        const hop = { from: id, to: other.id, link, by: `veth cable to ${other.name}` };
+        const hop = { from: id, to: other.id, link, by: `veth pair to ${other.name}` };
         const hops = [...inside, hop, ...toStack(other.id)];
         return [{ stack: stackOf(other.id), hops, bridge: undefined, router: false }];
       }
       const by =
-        link.kind === "veth" ? `veth cable to ${bridgeOf(other)}` : `${link.kind} interface on ${other.facts.parent}`;
+        link.kind === "veth" ? `veth pair to ${bridgeOf(other)}` : `${link.kind} interface on ${other.facts.parent}`;
       const before = [...inside, { from: id, to: other.id, link, by }];
       const others = [...members(other), ...remoteMembers(other)].map(
         ({ stack, hops }): Neighbour => ({ stack, hops: [...before, ...hops], bridge: other, router: false }),
@@ -115,7 +115,7 @@ export function adjacencyOf({ nodes, links }: Topology): Adjacency {
     nodes
       .filter((each) => each.kind === "network" && each.in === id && each.facts.driver === "bridge")
       .flatMap((bridge) => {
-        const block = bridge.facts.subnet ?? "the block of that network";
+        const block = bridge.facts.subnet ?? "the subnet of that network";
         const by = `the routing table of ${name}: ${block} is on ${bridgeOf(bridge)}`;
         const first = { from: id, to: bridge.id, link: undefined, by };
         return members(bridge).map(({ stack, hops }) => ({ stack, hops: [first, ...hops], bridge, router: false }));

@@ -21,10 +21,10 @@ export interface Blocked {
   /** Id of the last node that has the packet. */
   readonly at: string;
   /**
-   * Whether the packet goes to another owner of that address, by a default route or on a network with the same block.
+   * Whether the packet goes to another owner of that address, by a default route or on a network with the same subnet.
    */
   readonly astray: boolean;
-  /** Ids of the networks that rules of their host keep apart, if that is why: where the packet comes from, and goes to. */
+  /** Ids of the source and destination networks, if the host's isolation rules are the cause. */
   readonly apart?: readonly [from: string, to: string];
 }
 
@@ -114,7 +114,7 @@ const masqueraded = (hop: Hop, { name }: TopologyNode): Hop => ({
 interface Stage {
   readonly stack: TopologyNode;
   readonly target: TopologyNode;
-  /** The bridge by which it arrived. */
+  /** The bridge that it arrived on. */
   readonly entry: TopologyNode | undefined;
   /** The possible next stacks, and the one to take. */
   readonly ways: readonly Neighbour[];
@@ -131,8 +131,8 @@ function troubleOf(adjacency: Adjacency, stage: Stage): Omit<Blocked, "hops" | "
   if (goals.length === 0) return dropped(alone(target));
   const bridge = way?.bridge;
   if (entry && bridge && entry !== bridge && entry.in === bridge.in) {
-    const chains = `the chains DOCKER-ISOLATION of ${stack.name}`;
-    const blocked = `${chains} drop what goes from ${bridgeOf(entry)} to ${bridgeOf(bridge)}`;
+    const chains = `the DOCKER-ISOLATION chains of ${stack.name}`;
+    const blocked = `${chains} drop packets from ${bridgeOf(entry)} to ${bridgeOf(bridge)}`;
     return { ...dropped(blocked), apart: [entry.id, bridge.id] };
   }
   if (way?.stack === target.id) return undefined;
@@ -140,7 +140,7 @@ function troubleOf(adjacency: Adjacency, stage: Stage): Omit<Blocked, "hops" | "
   if (parent && way === undefined) {
     const { driver, parent: name } = parent.facts;
     return dropped(
-      `a host does not reach the containers of ${aDriver(driver)} network through its parent ${name}, nor they it`,
+      `a host and the containers of ${aDriver(driver)} network cannot reach each other through the parent ${name}`,
     );
   }
   const double = target.kind === "host" ? undefined : sameBlock(goals, ways);
@@ -149,13 +149,13 @@ function troubleOf(adjacency: Adjacency, stage: Stage): Omit<Blocked, "hops" | "
   const names = (all: readonly string[]) => [...new Set(all)].join(" and ");
   if (stack.kind === "namespace") {
     const peers = names(ways.map((each) => adjacency.node(each.stack).name));
-    return dropped(`${stack.name} has no default route: its cable leads to ${peers} and no further`);
+    return dropped(`${stack.name} has no default route: its veth pair leads to ${peers} and no further`);
   }
   const places = goals.flatMap(({ bridge }) => {
     if (bridge?.name === GWBRIDGE) return [];
     return bridge
       ? `the network ${bridge.name} of ${adjacency.node(bridge.in ?? "").name}`
-      : `the cable of ${target.name}`;
+      : `the veth pair of ${target.name}`;
   });
   return { blocked: `no route of ${stack.name} leads to ${names(places)}`, astray: true };
 }
@@ -168,10 +168,10 @@ function alone({ kind, name }: TopologyNode): string {
   if (kind === "host") return `no network of the environment leads to ${name}`;
   return kind === "container"
     ? `${name} is on the network none: it has no interface but lo`
-    : `no cable leads to the namespace ${name}: it has no interface but lo`;
+    : `no veth pair leads to the namespace ${name}: it has no interface but lo`;
 }
 
-/** Returns the network here whose block overlaps with that of the target's network; undefined if there is none. */
+/** Returns the network here whose subnet overlaps with that of the target's network; undefined if there is none. */
 function sameBlock(goals: readonly Neighbour[], ways: readonly Neighbour[]): string | undefined {
   const bridges = (all: readonly Neighbour[]) => all.flatMap(({ bridge }) => bridge ?? []);
   const clash = (a: TopologyNode, b: TopologyNode) =>

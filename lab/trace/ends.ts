@@ -22,7 +22,7 @@ export interface End {
 export interface Aim {
   /** Undefined if the object has none. */
   readonly address: string | undefined;
-  /** Of a published port. */
+  /** Set for a published port. */
   readonly port?: number | undefined;
 }
 
@@ -111,7 +111,7 @@ export const flowTo = (destination: string, port?: number): Flow => ({
 /** Whether packets for an object would go to somebody else. They are then not sent. */
 export function isAstray({ ending, at, hops, translations }: Path, to: Netns): boolean {
   if (ending === "delivered") return at !== to && !translations.some(({ netns }) => netns === to);
-  // Between hosts, and without root, parts of a right path are out of sight.
+  // Between hosts, or without root, parts of a correct path are not visible.
   const last = hops.findLast(({ route }) => route);
   return ending === "leaves" && !last?.isTunnelled && !(to.kind === "host" && last?.route?.gateway === undefined);
 }

@@ -46,7 +46,7 @@ export const packetsAt = ({ table }: Chain, { packets, hops }: Passage): Packets
 
 export const stops = ({ target }: Rule): boolean => target === "DROP" || target === "REJECT";
 
-/** The first rule on a path that drops its packet beyond doubt, and the last hop before it. For where no probe is sent. */
+/** The first rule on a path that is certain to drop the packet, and the hop before it. Used when no probe is sent. */
 export async function certainDrop(
   path: Path,
 ): Promise<{ readonly rule: Rule; readonly after: Hop | undefined } | undefined> {

@@ -34,14 +34,14 @@ export interface Hop extends Nic {
  */
 export type Ending = "delivered" | "leaves" | "no-route" | "no-neighbour" | "loop";
 
-/** Where the kernels' tables send a packet. Whether links and firewalls let it pass, only a probe shows. */
+/** Where the kernels' tables send a packet. Only a probe shows whether links and firewalls let it pass. */
 export interface Path {
   readonly hops: readonly Hop[];
   readonly ending: Ending;
   /** The last namespace that routes it, and the packet there. */
   readonly at: Netns;
   readonly flow: Flow;
-  /** The kernel's words for a failed lookup. */
+  /** The kernel's error message for a failed lookup. */
   readonly error?: string;
   /** What NAT has changed, which connection tracking undoes for replies. */
   readonly translations: readonly { readonly netns: Netns; readonly before: Flow; readonly after: Flow }[];

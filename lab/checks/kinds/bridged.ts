@@ -10,8 +10,8 @@ const fields = {
 };
 
 export default checkKind("bridged", fields, {
-  how: "eth0 says the number of its other end (/sys/class/net/eth0/iflink), and the host which bridge that is a port of",
-  mayBe: "a cable that was pulled out of the bridge, or another network than the lesson's",
+  how: "eth0's peer is found by its index (/sys/class/net/eth0/iflink), and must be a port of the network's bridge",
+  mayBe: "a veth pair that was detached from the bridge, or the wrong network",
   async probe({ container, network }, sessions) {
     const session = sessions(undefined);
     const { bridge } = await networkOf(session, network);
@@ -24,7 +24,7 @@ export default checkKind("bridged", fields, {
     const index = own.peer ?? own.index;
     const port = (await interfaces()).find((each) => each.index === index);
     if (!port) return { passed: false, actual: `${own.name}@if${index}, and the host has no interface ${index}` };
-    const of = port.master ? `a port of ${port.master}` : "no port of a bridge";
+    const of = port.master ? `a port of ${port.master}` : "not a port of any bridge";
     return { passed: port.master === bridge, actual: `${own.name}@if${index} is ${port.name}, ${of}` };
   },
 });

@@ -7,9 +7,9 @@ import { checkKind } from "../kind.ts";
 
 /** Timeout of a visit, which may have to queue behind all others. */
 const VISIT_MS = 5 * PATIENCE_SEC * 1_000;
-/** Time between two visits in which those of others are seen. */
+/** Pause between two visits, to detect other visitors. */
 const LOOK_MS = 500;
-/** A gap in the numbers is the counter's fault if it comes back so often: a visitor who has left, such as another check, makes one, too. */
+/** Rounds with a gap before the counter is blamed: a brief visitor, such as another check, also causes one. */
 const ROUNDS = 3;
 
 const fields = {
@@ -21,7 +21,7 @@ const fields = {
 
 export default checkKind("counts", fields, {
   how: "many visits are made at once, and every number in the answers must be there exactly once; none may be missing, unless others visit at the same time",
-  mayBe: "a port that leads nowhere, a back end that cannot be reached, or a count that is not taken in one step",
+  mayBe: "a port that leads nowhere, a back end that cannot be reached, or an increment that is not atomic",
   runsAlone: true,
   async probe({ to, port, requests }, sessions, signal) {
     const url = `http://${await addressOf(sessions, to)}:${port}/`;

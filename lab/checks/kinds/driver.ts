@@ -11,7 +11,7 @@ const fields = {
 
 export default checkKind("driver", fields, {
   how: "the engine is asked for the driver of the container's network",
-  mayBe: "a container that was made with another --network",
+  mayBe: "a container that was created with a different --network",
   async probe({ at, expect }, sessions) {
     const session = sessions(at.on);
     const [name] = Object.keys((await running(session, at.container)).addresses);

@@ -22,7 +22,7 @@ export default checkKind("duplicate", fields, {
     const { subnets } = await networkOf(session, network);
     const containers = [...(await session.containers()).values()];
     if (containers.some(({ name }) => name === container)) {
-      throw new ProbeError(`${on} has a container ${container}, so no second one can be tried`);
+      throw new ProbeError(`${on} already has a container ${container}, so a duplicate cannot be tested`);
     }
     // Any image will do, since the container must never start.
     const image = await session.attempt(["docker", "images", "--quiet", "--no-trunc"]);
@@ -33,7 +33,7 @@ export default checkKind("duplicate", fields, {
     // The name is free while the other host restarts, and taking it then would prevent the container from starting there.
     // So check last, and again, that the container runs.
     const holds = await sessions(holder).attempt(["docker", "inspect", "--format", "{{.State.Running}}", container]);
-    if (holds !== "true") throw new ProbeError(`the container ${container} does not run`);
+    if (holds !== "true") throw new ProbeError(`the container ${container} is not running`);
     // It is removed by its id, since the name may be another one's by now, and before printing, since the reader may have exited.
     const script = `{ id=$(docker create --name "$0" --network "$1" --ip "$3" "$2" true); } 2>&1 || exit 0
       said=$(docker start "$id" 2>&1); code=$?

@@ -14,7 +14,7 @@ const fields = {
 
 export default checkKind("http", fields, {
   how: "a page is fetched by GET, and a line of it compared with what the lesson says",
-  mayBe: "a service that does not run, a back end that it cannot reach, or NAT that did not take place",
+  mayBe: "a stopped service, an unreachable back end, or missing NAT",
   async probe({ from, to, port, expect }, sessions, signal) {
     const url = `http://${await addressOf(sessions, to)}:${port}/`;
     const headers = Object.entries(CHECK_HEADER).flatMap(([name, value]) => ["-H", `${name}: ${value}`]);
@@ -22,6 +22,6 @@ export default checkKind("http", fields, {
     const body = from === "host" ? await fetchPage(url, signal) : await runFrom(sessions, from, fetched);
     if (body === undefined) return { passed: false, actual: `no page at ${url}` };
     const line = new RegExp(expect, "m").exec(body)?.[0];
-    return { passed: line !== undefined, actual: line ?? `another page at ${url}: ${body.trim().slice(0, 60)}` };
+    return { passed: line !== undefined, actual: line ?? `unexpected page at ${url}: ${body.trim().slice(0, 60)}` };
   },
 });

@@ -14,7 +14,7 @@ const fields = {
 };
 
 export default checkKind("interface", fields, {
-  how: "the interfaces of the place are listed (ip-address(8)), and one compared with what the lesson says",
+  how: "the interfaces are listed (ip-address(8)), and one compared with what the lesson says",
   mayBe: "an interface that was set down, deleted, moved or given another address",
   async probe({ at, interface: name, expect }, sessions) {
     const state = (await interfacesAt(sessions, at)).get(name) ?? "absent";

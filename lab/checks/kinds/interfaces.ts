@@ -19,8 +19,8 @@ function renumbered(names: readonly string[]): string[] {
 }
 
 export default checkKind("interfaces", fields, {
-  how: "the names of all interfaces of the place are compared with the lesson's",
-  mayBe: "another network than the lesson's, or an interface added by hand",
+  how: "the names of all interfaces are compared with the lesson's",
+  mayBe: "the wrong network, or an interface added by hand",
   async probe({ at, expect }, sessions) {
     for (let look = 1; ; look += 1) {
       const names = [...(await interfacesAt(sessions, at)).keys()].sort();

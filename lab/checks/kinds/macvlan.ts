@@ -7,13 +7,13 @@ const fields = {
   container: z.string(),
   /** The interface of the host that is the parent of the container's eth0. */
   parent: z.string(),
-  /** The mode of eth0 (ip-link(8)). Its MAC address must be another one than the parent's. */
+  /** The mode of eth0 (ip-link(8)). Its MAC address must differ from the parent's. */
   expect: z.enum(["bridge", "private", "vepa"]),
 };
 
 export default checkKind("macvlan", fields, {
-  how: "the interfaces of the container and of the host are listed: eth0 must be of kind macvlan, on that parent and in that mode, with another MAC address than the parent's (ip-link(8))",
-  mayBe: "another network than the lesson's, or a parent that was deleted, with which its macvlan interfaces go",
+  how: "the interfaces of the container and of the host are listed: eth0 must be of kind macvlan, on that parent and in that mode, with its own MAC address (ip-link(8))",
+  mayBe: "the wrong network, or a parent that was deleted along with its macvlan interfaces",
   async probe(check, sessions) {
     const session = sessions(undefined);
     const { inside, interfaces } = observe(session);
@@ -22,7 +22,7 @@ export default checkKind("macvlan", fields, {
     if (!own) return { passed: false, actual: `${check.container} has no eth0` };
     const { mac, mode } = own.link;
     if (own.parent === undefined)
-      return { passed: false, actual: `eth0 is no macvlan interface, but ${own.kind ?? "of no kind"}` };
+      return { passed: false, actual: `eth0 is not a macvlan interface: its type is ${own.kind ?? "unknown"}` };
     const parent = (await interfaces()).find(({ index }) => index === own.parent);
     const passed = parent?.name === check.parent && mode === check.expect && mac !== "" && mac !== parent.link.mac;
     const whose = parent

@@ -10,7 +10,7 @@ const fields = {
   container: z.string(),
   /** That host. */
   holder: z.string(),
-  /** A container on `on` that is on the network, whose image the second one has, and which is asked for the name. */
+  /** A container on `on` and on the network. It supplies the duplicate's image and looks up the name. */
   like: z.string(),
 };
 
@@ -19,7 +19,7 @@ const JOIN_SEC = 8;
 
 export default checkKind("namesake", fields, {
   how: "a container of the same name is run on the other host, the name is looked up there, and the container removed again",
-  mayBe: "an engine that refuses the name, or a network whose engines do not tell each other of their containers",
+  mayBe: "an engine that refuses the name, or a network whose engines do not tell each other about their containers",
   isSlow: () => true,
   // While it runs, the name has two addresses.
   runsAlone: true,
@@ -28,7 +28,7 @@ export default checkKind("namesake", fields, {
     const first = await running(sessions(holder), container);
     const { name: neighbour } = await running(session, like);
     if ((await session.containers()).has(container)) {
-      throw new ProbeError(`${on} has a container ${container}, so no second one can be tried`);
+      throw new ProbeError(`${on} already has a container ${container}, so a duplicate cannot be tested`);
     }
     // The names of other hosts arrive a moment later. nslookup is BusyBox's, which prints its server's address with a port.
     const script = `image=$(docker inspect --format '{{.Image}}' "$2")

@@ -9,13 +9,13 @@ const fields = {
 };
 
 export default checkKind("private", fields, {
-  how: "the container's address is compared with the private blocks (RFC 1918)",
-  mayBe: "a network with a block of public addresses",
+  how: "the container's address is compared with the private ranges (RFC 1918)",
+  mayBe: "a network with a public subnet",
   async probe({ container }, sessions) {
     const { addresses } = await running(sessions(undefined), container);
     const address = Object.values(addresses).find((each) => each !== "");
     if (address === undefined) return { passed: false, actual: "no address" };
     const range = privateRange(address);
-    return { passed: range !== undefined, actual: `${address}, ${range ? `private, of ${range}` : "public"}` };
+    return { passed: range !== undefined, actual: `${address}, ${range ? `private, in ${range}` : "public"}` };
   },
 });

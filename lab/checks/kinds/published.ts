@@ -9,8 +9,8 @@ const fields = {
 };
 
 export default checkKind("published", fields, {
-  how: "the engine is asked for the ports of the host that lead to the container",
-  mayBe: "a container that was made with other --publish options",
+  how: "the engine is asked for the container's published ports",
+  mayBe: "a container that was created with different --publish options",
   async probe({ container, expect }, sessions) {
     const found = (await running(sessions(undefined), container)).published;
     const passed = JSON.stringify(found) === JSON.stringify([...expect].sort());

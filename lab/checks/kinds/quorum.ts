@@ -12,8 +12,8 @@ const fields = {
 };
 
 export default checkKind("quorum", fields, {
-  how: "a v2 read by quorum is committed, which needs a majority; each member is asked for its version, and the own one for alarms, database size and disk space",
-  mayBe: "members that do not run or cannot reach each other, a full disk, or a database at its quota",
+  how: "a v2 quorum read is made, which needs a majority; each member is asked for its version, and the local one for alarms, database size and disk space",
+  mayBe: "members that are stopped or cannot reach each other, a full disk, or a database at its quota",
   async probe({ on, members }, sessions) {
     const session = sessions(on);
     const names = Object.keys(members).sort();

@@ -8,7 +8,7 @@ const fields = {
 };
 
 export default checkKind("shared", fields, {
-  how: "each engine is asked for the id of the network: it must be one",
+  how: "each engine is asked for the id of the network: all must match",
   mayBe: "an engine without the store, or one that lost it",
   async probe({ network, hosts }, sessions) {
     const ids = await Promise.all(

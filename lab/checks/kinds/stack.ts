@@ -13,13 +13,13 @@ const fields = {
 
 export default checkKind("stack", fields, {
   how: "the container's network namespace, /proc/self/ns/net, is compared with the host's (namespaces(7))",
-  mayBe: "a container that was made with another --network",
+  mayBe: "a container that was created with a different --network",
   async probe({ at, expect }, sessions) {
     const inside = await runFrom(sessions, at, ["readlink", "/proc/self/ns/net"], "network");
-    if (inside === undefined) throw new ProbeError(`no command runs in ${at.container}`);
+    if (inside === undefined) throw new ProbeError(`cannot run commands in ${at.container}`);
     const outside = readlinkSync("/proc/self/ns/net");
     return inside === outside
-      ? { passed: expect === "host", actual: `${inside}, as the host's` }
+      ? { passed: expect === "host", actual: `${inside}, same as the host's` }
       : { passed: expect === "own", actual: `${inside}, the host's is ${outside}` };
   },
 });

@@ -10,7 +10,7 @@ const fields = {
 
 export default checkKind("store", fields, {
   how: "docker info is asked for the engine's cluster store and what it advertises",
-  mayBe: "an engine that was started without its drop-in, or with another one after it",
+  mayBe: "an engine that was started without its drop-in, or with a later drop-in that overrides it",
   async probe({ on, expect }, sessions) {
     const found = await clusterStore(sessions(on));
     if (found === undefined) return { passed: false, actual: `no engine answers on ${on}` };

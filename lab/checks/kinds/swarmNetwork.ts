@@ -6,7 +6,7 @@ import type { ProbeResult } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
 const fields = {
-  /** A manager, which is asked. */
+  /** The manager to query. */
   on: z.string(),
   network: z.string(),
   expect: z.strictObject({ subnet: z.string(), attachable: z.boolean() }),
@@ -21,8 +21,8 @@ const Inspected = z.array(
 );
 
 export default checkKind("swarmNetwork", fields, {
-  how: "a manager is asked for the network: its scope must be the swarm, and its block and settings those of the lab",
-  mayBe: "a network that was removed by hand, or made again with other settings",
+  how: "a manager is asked for the network: its scope must be the swarm, and its subnet and settings must match the lab's",
+  mayBe: "a network that was removed by hand, or recreated with different settings",
   async probe({ on, network, expect }, sessions) {
     const none: ProbeResult = { passed: false, actual: `there is no network ${network}` };
     const { ok, text } = await sessions(on).say(["docker", "network", "inspect", network]);
@@ -36,7 +36,7 @@ export default checkKind("swarmNetwork", fields, {
     if (!found) return none;
     const subnet = (found.IPAM.Config ?? []).map(({ Subnet }) => Subnet).join(", ");
     const passed = found.Scope === "swarm" && found.Attachable === expect.attachable && subnet === expect.subnet;
-    const actual = `scope ${found.Scope}, ${found.Attachable ? "attachable" : "for tasks only"}, block ${subnet || "none"}`;
+    const actual = `scope ${found.Scope}, ${found.Attachable ? "attachable" : "for tasks only"}, subnet ${subnet || "none"}`;
     return { passed, actual };
   },
 });

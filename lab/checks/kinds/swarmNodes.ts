@@ -4,7 +4,7 @@ import { checkKind } from "../kind.ts";
 import { host } from "../participants.ts";
 
 const fields = {
-  /** A manager, which is asked. */
+  /** The manager to query. */
   on: z.string(),
   /** The role of every node, by its host's name. All are ready and active, and the managers reach each other. */
   expect: z.record(z.string(), z.enum(["manager", "worker"])),
@@ -21,7 +21,7 @@ export default checkKind("swarmNodes", fields, {
     const named = (name: string) => nodes.filter((node) => node.name === name);
     const wrong = [
       ...Object.entries(expect).flatMap(([name, role]) => problemOf(name, role, named(name), labels[name])),
-      ...nodes.filter(({ name }) => !(name in expect)).map(({ name }) => `${name} is a node, too`),
+      ...nodes.filter(({ name }) => !(name in expect)).map(({ name }) => `${name} is an unexpected node`),
     ];
     const managers = nodes.filter(({ role }) => role === "manager").map(({ name }) => name);
     const fine = `${nodes.length} nodes are ready, managers: ${managers.join(", ")}`;
@@ -35,8 +35,8 @@ function problemOf(
   [node, other]: readonly SwarmNode[],
   labels: SwarmNode["labels"] | undefined,
 ): string[] {
-  if (!node) return [`${name} is no node`];
-  if (other) return [`${name} is two nodes, ${node.state} and ${other.state}`];
+  if (!node) return [`${name} is not a node`];
+  if (other) return [`${name} is listed twice, ${node.state} and ${other.state}`];
   return [
     ...(node.state === "ready" ? [] : [`${name} is ${node.state}`]),
     ...(node.availability === "active" ? [] : [`${name} is set to ${node.availability}`]),

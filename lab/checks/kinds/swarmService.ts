@@ -4,7 +4,7 @@ import { checkKind } from "../kind.ts";
 import { container, host } from "../participants.ts";
 
 const fields = {
-  /** A manager, which is asked. */
+  /** The manager to query. */
   on: z.string(),
   service: z.string(),
   /** The hosts that each run one task of the service, and no others do. */

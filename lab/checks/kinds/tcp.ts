@@ -10,7 +10,7 @@ const fields = { from: Source, to: Target, port: z.int(), expect: z.enum(["open"
 
 export default checkKind("tcp", fields, {
   how: "a TCP connection is opened: open, refused (the host is up, the port is closed) or silent (nothing comes back)",
-  mayBe: "a service that does not run, one that listens elsewhere, or no way there",
+  mayBe: "a service that is stopped, listens elsewhere or is unreachable",
   async probe({ from, to, port, expect }, sessions) {
     const address = await addressOf(sessions, to);
     const state =
@@ -25,6 +25,6 @@ export default checkKind("tcp", fields, {
 async function probeTcpFrom(sessions: HostSessions, from: Source, host: string, port: number): Promise<TcpAnswer> {
   const script = `timeout ${PATIENCE_SEC} bash --norc -c '</dev/tcp/$0/$1' "$0" "$1" 2>/dev/null; echo $?`;
   const code = await runFrom(sessions, from, ["sh", "-c", script, host, String(port)]);
-  if (code === undefined) throw new ProbeError("no shell runs there");
+  if (code === undefined) throw new ProbeError("cannot run a shell there");
   return code === "0" ? "open" : code === "124" ? "silent" : "refused";
 }

@@ -8,8 +8,8 @@ const fields = {
 };
 
 export default checkKind("versions", fields, {
-  how: "each host's etcd is asked for its version: they must be one, of 3.3 to 3.5",
-  mayBe: "a member that does not run, or an upgrade on one host alone",
+  how: "each host's etcd is asked for its version: all must have the same one, from 3.3 to 3.5",
+  mayBe: "a stopped member, or an upgrade on only one host",
   async probe({ hosts }, sessions) {
     const found = await Promise.all(
       hosts.map(async (host) => (await etcdVersion(sessions(host))) ?? `none on ${host}`),

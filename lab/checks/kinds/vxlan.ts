@@ -30,7 +30,7 @@ export default checkKind("vxlan", fields, {
     const [before, after] = looks.map(([first]) => first?.link);
     if (!before || !after) return { passed: false, actual: `${network} has no VXLAN interface on ${from.on}` };
     const sent = (after.tx ?? 0) - (before.tx ?? 0);
-    const found = `${sent} packets more as VXLAN network ${after.vni}, for ${REQUESTS} requests`;
+    const found = `${sent} packets sent on VXLAN network ${after.vni}, for ${REQUESTS} requests`;
     return { passed: sent >= REQUESTS, actual: found };
   },
 });

@@ -19,7 +19,7 @@ export const backupCommand = (): Command =>
     .description(
       "Copies both keyspaces of the etcd cluster, v2 and v3, from one member into one file. Without a quorum it may lack the last writes. The copy is written " +
         "once a scratch member has started from it and holds the same keys. The file has no password and is readable by " +
-        "its owner only. Exit codes: 0 the backup is good, 2 there is none.",
+        "its owner only. Exit codes: 0 the backup is good, 2 no backup was written.",
     )
     .argument("<environment>", "stack of this project")
     .argument("[file]", "file to write (default: .dockernet/backups/ENVIRONMENT/etcd-TIME.tar)")
@@ -38,7 +38,7 @@ async function backup(environment: string, given: string | undefined, { keep, js
   const { taken, hadQuorum, target, bytes } = await saveBackup(environment, await readOutputs(environment), report, {
     file,
   });
-  // A copy that may be behind must not push out one that is whole.
+  // A possibly stale backup must not displace a complete one.
   const removed = keep === undefined || !hadQuorum ? [] : prune(backupsFolder(environment), keep);
   if (json) {
     const { keys, data: _data, snapshot: _snapshot, ...about } = taken;

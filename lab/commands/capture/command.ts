@@ -42,17 +42,17 @@ export const captureCommand = (): Command =>
     .argument("<object>", "host, container, namespace, network, port or etcd member, named as for lab explain")
     .argument("[other]", "the other end")
     .option("--filter <expression>", "as in pcap-filter(7); between two objects it also selects what a tunnel carries")
-    .option("--count <packets>", "end after this many packets", wholeNumber(1, 1e9))
-    .option("--seconds <seconds>", "end after this time", wholeNumber(1, 86_400))
-    .addOption(new Option("--ping", "send one ping to the other end, then end").conflicts("run"))
-    .option("--run <command>", "run a shell command here, then end")
+    .option("--count <packets>", "stop after this many packets", wholeNumber(1, 1e9))
+    .option("--seconds <seconds>", "stop after this time", wholeNumber(1, 86_400))
+    .addOption(new Option("--ping", "send one ping to the other end, then stop").conflicts("run"))
+    .option("--run <command>", "run a shell command here, then stop")
     .option("--pcap <file>", "also write a pcapng file, for Wireshark and lab graph")
     .option("--json", "print a line of JSON for each packet")
     .action(run);
 
 async function run(environment: string, object: string, other: string | undefined, options: Options): Promise<void> {
   const { filter, count = Number.POSITIVE_INFINITY, seconds, pcap, json } = options;
-  if (pcap !== undefined && existsSync(pcap)) throw new LabError(`${pcap} exists already; choose another file`);
+  if (pcap !== undefined && existsSync(pcap)) throw new LabError(`${pcap} already exists; choose another file`);
   const context = contextOf(environment, await readOutputs(environment));
   await requireEngine(environment);
   const start = await findNode(context, object);
@@ -107,7 +107,7 @@ async function traceFor(context: Context, start: TopologyNode, end: TopologyNode
   const atlas = atlasOf(context);
   const [from, to] = await Promise.all([endAt(atlas, start.id), endAt(atlas, end.id)]);
   if ([from, to].some(({ netns }) => netns.inode === undefined))
-    throw new LabError("capturing needs root on the machine of the engine");
+    throw new LabError("capturing needs root on the engine's machine");
   const path = await traceBetween(atlas, from, to);
   if (!path) throw new LabError(`nothing to capture: ${to.name} has no address`);
   return { from, to, path };

@@ -34,7 +34,7 @@ export const drillCommand = (): Command =>
     .summary("break a lab on purpose, to practise finding the cause")
     .description(
       "Breaks one thing and describes only the symptom. Without an option it shows the running drill, or the list. Needs root for " +
-        "labs on this host. Exit codes: 0 success, 1 --check finds it unsolved, 2 it could not be done.",
+        "labs on this host. Exit codes: 0 success, 1 --check finds it unsolved, 2 the command failed.",
     )
     .argument("<environment>", "stack of this project")
     .addOption(action("list", "list the drills"))

@@ -73,7 +73,7 @@ async function findObject(context: Context, text: string): Promise<Found> {
   }
   for (const { name: where, session } of hosts) {
     await session.containers().catch((error) => {
-      throw new LabError(`${name} could not be looked for on ${where}: ${error.message}`);
+      throw new LabError(`cannot search for ${name} on ${where}: ${error.message}`);
     });
   }
   throw new LabError(
@@ -90,7 +90,7 @@ export async function findNode(context: Context, text: string): Promise<Topology
   const kind = NODE_KINDS.find((each) => id?.startsWith(`${each}:`));
   if (id !== undefined && kind) return { id, kind, name, in: hostId(hostOf(id)), facts: {} };
   throw new LabError(
-    `${name} is no end of a path; name a host, container, namespace, network, published port or etcd member`,
+    `${name} cannot be a source or destination; name a host, container, namespace, network, published port or etcd member`,
   );
 }
 
@@ -110,5 +110,7 @@ function hint(context: Context, name: string): string {
     .sort((a, b) => a.far - b.far)
     .slice(0, SHOWN)
     .map(({ each }) => each);
-  return near.length > 0 ? `there is ${near.join(", ")}` : `npx lab inspect ${context.environment} shows all there is`;
+  return near.length > 0
+    ? `similar names: ${near.join(", ")}`
+    : `npx lab inspect ${context.environment} lists all objects`;
 }

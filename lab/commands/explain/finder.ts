@@ -11,7 +11,7 @@ export interface Found {
   readonly name: string;
   /**
    * Id of its node in the topology.
-   * @default - it is none, and no path leads there
+   * @default - it is not a node, so no path leads to it
    */
   readonly id?: string | undefined;
   /** Says what it is and what is wrong with it; probes of an address go to this TCP port. */
@@ -21,7 +21,7 @@ export interface Found {
 /** Finds the object of a kind by its name on one of the hosts. */
 export type Finder = (context: Context, hosts: readonly EnvironmentHost[], name: string) => Promise<Found | undefined>;
 
-/** Looks on one host after the other, by the names that the object may have, and then in the state, which also has those of a silent host. */
+/** Searches each host for the object's possible names, then the state, which also covers unreachable hosts. */
 export const onHosts =
   (
     kind: TopologyNode["kind"],
@@ -43,10 +43,10 @@ export const onHosts =
     return node && { name, id: node.id, explain: () => explainMissing(context, node) };
   };
 
-/** Explains what is in the state and on no host. */
+/** Explains an object that is in the state but was not found on any host. */
 async function explainMissing(context: Context, { id, kind, name, lab }: TopologyNode): Promise<Explanation> {
   const faults = await objectFaults(context, { kind, name, on: hostOf(id) });
-  const there = faults.some(({ level }) => level === "skipped") ? "whether it is there cannot be seen" : "not there";
+  const there = faults.some(({ level }) => level === "skipped") ? "cannot be inspected" : "is missing";
   const head = `${name} is a ${kind}${lab ? ` of the lab ${lab}` : ""}, and ${there}`;
   return explanation(faults, head, labelled(faultRows(faults)));
 }

@@ -24,7 +24,7 @@ export function fromHere(
 export const servedPort = ({ outputs }: Context, id: string | undefined): number | undefined =>
   Number.parseInt(outputs.topology.nodes.find((node) => node.id === id)?.facts.listens ?? "", 10) || undefined;
 
-/** A row that lists what a user other than root cannot inspect on a host; none for root. */
+/** A row that lists what a non-root user cannot inspect on a host; none for root. */
 export async function unseenRows({ session }: Pick<Host, "session">): Promise<string[][]> {
   if (!needsRoot(session)) return [];
   const namespaces = (await observe(session).namespaces()).length > 0 ? " and the network namespaces" : "";

@@ -5,7 +5,7 @@ import { LabError } from "../../cli/errors.ts";
 import type { PlayedHop } from "../../page/browser/view.ts";
 import type { Model } from "../../picture/model.ts";
 
-/** Hours of playing. */
+/** Enough for hours of playback. */
 const MAX_MIB = 16;
 
 /** The hops in a file of `lab capture --pcap`, all of which must be in the picture. */
@@ -13,7 +13,7 @@ export function playedHops(file: string, { nodes }: Pick<Model, "nodes">): Playe
   const found = statSync(file, { throwIfNoEntry: false });
   if (!found?.isFile()) throw new LabError(`there is no file ${file}`);
   if (found.size > MAX_MIB * 2 ** 20)
-    throw new LabError(`${file} has more than ${MAX_MIB} MiB; capture less, with --count or --filter`);
+    throw new LabError(`${file} is larger than ${MAX_MIB} MiB; capture less, with --count or --filter`);
   const journeys = readPcapng(readFileSync(file));
   if (!journeys) throw new LabError(`${file} is damaged, or was not written by lab capture --pcap`);
   const played = journeys

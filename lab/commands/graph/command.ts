@@ -41,8 +41,8 @@ export const graphCommand = (): Command =>
   new Command("graph")
     .summary("draw an environment")
     .description(
-      "Draws hosts, containers, networks and the cables between them: from the stack's state alone, or with --live as " +
-        "they are now. Exit codes: 0 success, 1 with --live something is not as the state says, 2 it could not be drawn.",
+      "Draws hosts, containers, networks and the links between them: from the stack's state alone, or with --live as " +
+        "they are now. Exit codes: 0 success, 1 with --live something differs from the state, 2 it could not be drawn.",
     )
     .argument("<environment>", "stack of this project")
     .addOption(
@@ -57,7 +57,7 @@ export const graphCommand = (): Command =>
     .addOption(new Option("--live", "inspect hosts and engines, and run the checks of lab verify").conflicts("offline"))
     .addOption(new Option("--offline", "read the state only (default)"))
     .addOption(new Option("--lab <lab...>", "draw these labs only").choices(LAB_NAMES))
-    .option("--capture <file>", "play a file of lab capture --pcap, in the format html")
+    .option("--capture <file>", "play a file written by lab capture --pcap (html format only)")
     .action(async (environment: string, options: Options) => {
       const { draw, file, name } = destination(environment, options, process.stdout.isTTY);
       const isPage = name === "html";
@@ -77,7 +77,7 @@ export const graphCommand = (): Command =>
 export function destination(environment: string, { format, output, capture }: Options, terminal: boolean) {
   const byEnding = Object.entries(FORMATS).find(([, { endings }]) => endings.includes(extname(output ?? "")));
   const name = format ?? byEnding?.[0] ?? (capture === undefined ? "svg" : "html");
-  if (capture !== undefined && name !== "html") throw new LabError("only the format html can play a capture");
+  if (capture !== undefined && name !== "html") throw new LabError("only the html format can play a capture");
   if (output !== undefined && output !== STANDARD_OUTPUT && format === undefined && !byEnding) {
     const endings = Object.values(FORMATS).flatMap((each) => each.endings);
     throw new LabError(`${output}: expected a name that ends in ${endings.join(", ")}, or --format`);

@@ -10,7 +10,7 @@ export const inspectCommand = (): Command =>
     .description(
       "Shows hosts, engines, etcd members, networks, containers, network namespaces, volumes and the tables of an overlay; " +
         "also what is missing, and what the state does not have. " +
-        "Exit codes: 0 as the state says, 1 not as the state says, 2 a host could not be inspected.",
+        "Exit codes: 0 everything matches the state, 1 something differs, 2 a host could not be inspected.",
     )
     .argument("<environment>", "stack of this project")
     .option("--json", "print JSON")

@@ -21,7 +21,7 @@ export const recoverCommand = (): Command =>
     .summary("repair an environment after an interrupted run, lost state or manual changes")
     .description(
       "Shows the faults of an environment and a repair plan, carries it out once confirmed, and runs every check. " +
-        "Objects of others are never changed; each is listed with the command that removes it. " +
+        "Objects that it does not own are never changed; each is listed with the command that removes it. " +
         "Exit codes: 0 every check passes, 1 a check fails or repairs are pending, 2 the environment could not be inspected.",
     )
     .argument("<environment>", "stack of this project")

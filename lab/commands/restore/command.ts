@@ -32,7 +32,7 @@ export const restoreCommand = (): Command =>
     .summary("bring the etcd cluster of an environment back from a backup")
     .description(
       "Shows what is left of the etcd cluster and what a restore would do, carries it out once confirmed, and runs every " +
-        "check. All members start again from the backup, as a new cluster; their data of before is set aside. " +
+        "check. All members start again from the backup, as a new cluster; their old data is set aside. " +
         "Exit codes: 0 every check passes, 1 a check fails or nothing was restored yet, 2 the backup cannot be restored.",
     )
     .argument("<environment>", "stack of this project")
@@ -62,7 +62,7 @@ async function run(environment: string, given: string | undefined, options: Opti
     options.json ? planJson(environment, file, backup, members, risks) : planText(file, backup, members, risks),
   );
   if (risks.length > 0 && !options.overwrite) {
-    if (!options.json) console.log("\nNothing changed: pass --overwrite to restore all the same");
+    if (!options.json) console.log("\nNothing changed: pass --overwrite to restore anyway");
     return 1;
   }
   if (options.dryRun || options.json || !(options.yes || (await agreed()))) return 1;
@@ -85,7 +85,7 @@ function newest(environment: string): string {
   const folder = backupsFolder(environment);
   const name = existsSync(folder) ? backups(readdirSync(folder)).at(-1) : undefined;
   if (name) return join(folder, name);
-  throw new LabError(`there is no backup in ${folder}; name a file, as npx lab backup ${environment} writes it`);
+  throw new LabError(`there is no backup in ${folder}; name a file written by npx lab backup ${environment}`);
 }
 
 function planText(file: string, backup: Backup, members: readonly MemberLook[], risks: readonly string[]): string {

@@ -15,18 +15,18 @@ export const sweepCommand = (): Command =>
     .summary("list orphaned resources; --yes removes them")
     .description(
       "Lists resources that carry the labels or marks of an environment and are orphaned, on this host and on its " +
-        "hosts: containers, virtual machines, networks, volumes, namespaces, cables, etcd members, cluster stores, swarm nodes and key files. Images are " +
+        "hosts: containers, virtual machines, networks, volumes, namespaces, veth pairs, etcd members, cluster stores, swarm nodes and key files. Images are " +
         "kept as a cache. Changes nothing without --yes. Exit codes: 0 no orphan is left, 1 orphans are left, 2 a host " +
         "could not be inspected.",
     )
-    .argument("[environment]", "stack of this project, with a state here or not (default: all that have one)")
+    .argument("[environment]", "stack of this project, even without local state (default: all with local state)")
     .option("--yes", "remove the listed resources")
     .option("--all", "include environments that have no state here; another checkout may use them")
     .option("--json", "print JSON")
     .action(sweep);
 
 async function sweep(environment: string | undefined, { all, yes, json }: Options): Promise<void> {
-  if (environment !== undefined && all) throw new LabError("name an environment or say --all, not both");
+  if (environment !== undefined && all) throw new LabError("name an environment or pass --all, not both");
   const found = await survey({ environment, all });
   if (!json) console.log(surveyTables(found));
   let removals: Removal[] = [];

@@ -12,14 +12,14 @@ import type { Outputs } from "../../state/outputs.ts";
 import { adjacencyOf } from "../../topology/adjacency.ts";
 import { type Path, pathBetween } from "../../topology/paths.ts";
 
-/** What was found of a way, beside what was expected of it. */
+/** The expected and actual reachability of one path. */
 export interface Pair {
   readonly from: string;
   readonly to: string;
   readonly expected: boolean;
   /** Whether a ping was answered; undefined where none was sent. */
   readonly actual: boolean | undefined;
-  /** Why there is no way, or why no ping was sent. */
+  /** Why there is no path, or why no ping was sent. */
   readonly why?: string;
 }
 
@@ -73,17 +73,17 @@ async function rowOf(
     const expected = path.blocked === undefined;
     const pair = { from: from.id, to: to.id, expected };
     if (!isTried(path) || answers === undefined) return { ...pair, actual: undefined, why: path.blocked ?? mute ?? "" };
-    // What does not run has no address, and is not reached.
+    // A stopped container has no address and counts as unreachable.
     const found = address === undefined ? (expected ? false : undefined) : answers.has(address);
     const why = path.blocked ?? mute ?? (address === undefined ? `${to.name} has no address` : undefined);
     return { ...pair, actual: found, ...(why !== undefined && { why }) };
   });
 }
 
-/** A packet that goes astray would ask a stranger. */
+/** A packet that goes astray would probe an unrelated host. */
 const isTried = (path: Path): boolean => path.blocked === undefined || !path.astray;
 
-/** The addresses that answer: none when nothing can be sent from there, and why; undefined without a shell there. */
+/** The addresses that answer. Empty, with a reason, if nothing can be sent; undefined if the source has no shell. */
 async function ask(
   all: HostSessions,
   from: TopologyNode,
@@ -93,7 +93,7 @@ async function ask(
   if (source === undefined) return { why: `${from.name} is outside of all hosts: no shell there` };
   try {
     const { ok, text } = await sayFrom(all, source, ["sh", "-c", PING_ALL, "ping", ...addresses], "network");
-    return ok ? { answers: new Set(text.split("\n")) } : { why: `${from.name} has no program ping` };
+    return ok ? { answers: new Set(text.split("\n")) } : { why: `${from.name} has no ping command` };
   } catch (error) {
     if (error instanceof ProbeError) return { answers: new Set(), why: error.message };
     throw error;
@@ -108,7 +108,7 @@ const mark = ({ expected, actual }: Pair): string =>
 const LEGEND = [
   ["+", "reaches it, as expected"],
   ["-", "does not reach it, as expected"],
-  [".", "no way, and not tried: it has no address, or the packet would leave the environment"],
+  [".", "no path, and not probed: it has no address, or the packet would leave the environment"],
   ["?", "not probed: no shell on that host"],
   ["X", "should reach it, and does not"],
   ["!", "should not reach it, and does"],
@@ -133,7 +133,7 @@ export function matrixTable(pairs: readonly Pair[]): string {
   return [grid, "", table(used), ...(lines.length > 0 ? ["", ...lines] : []), "", tally].join("\n");
 }
 
-/** For people: a container by its name alone, with its host where it is another one than this. */
+/** Display name: `NAME`, or `NAME@HOST` on a remote host. */
 function nameOf(id: string): string {
   const { name, on } = parseNodeId(id);
   return id === HERE ? "this host" : [name, ...(on === undefined ? [] : [on])].join("@");

@@ -84,7 +84,7 @@ function picture(
 ): string {
   const failed = results.filter(({ passed }) => !passed).map(({ check, actual }) => [check.id, check.title, actual]);
   return [
-    `${name}, round ${round} at ${at}: ${trouble || tally(results)}; Ctrl-C ends`,
+    `${name}, round ${round} at ${at}: ${trouble || tally(results)}; Ctrl-C to stop`,
     ...(failed.length > 0 ? ["", table([["FAILED", "CHECK", "ACTUAL"], ...failed])] : []),
     "",
     ...changes.slice(-REMEMBERED).map(({ at: time, line }) => `${time}  ${line}`),

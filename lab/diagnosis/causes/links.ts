@@ -26,7 +26,7 @@ function linksOf(hops: readonly Hop[]): Hop[][] {
   return starts.map((start, index) => hops.slice(start, starts[index + 1]));
 }
 
-/** The largest packet of the sender. On a link of their own no router tells the two ends to send less, so all its interfaces count. */
+/** The sender's largest packet. On a direct link no router reports a smaller MTU, so all its interfaces count. */
 export function fullSize({ hops }: Path): number {
   const counted = linksOf(hops).length === 1 ? hops.filter(({ isTunnelled }) => !isTunnelled) : hops.slice(0, 1);
   return Math.max(...counted.map(mtuOf));

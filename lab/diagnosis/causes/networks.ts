@@ -83,7 +83,7 @@ export async function keptApart(atlas: Atlas, from: Netns, to: Netns | undefined
   if (isWithHost && networks.every(({ driver }) => isOnParent(driver)))
     return fault(
       "network-parent",
-      `a host does not reach its ${first.driver} containers through their parent ${first.options.parent}, nor they it`,
+      `a host and its ${first.driver} containers cannot reach each other through the parent ${first.options.parent}`,
     );
   return !isWithHost && networks.every(({ internal }) => internal)
     ? fault("network-internal", `${inner.name} is only on the internal network ${names(networks)}`)

@@ -87,7 +87,7 @@ function byPolicy({ netns, flow }: Passage, firewall: Firewall, base: Chain): Dr
 const inNetns = (netns: Netns, findings: readonly Finding[]): Finding[] =>
   findings.map((each) => ({ ...each, fix: commandIn(netns, each.fix ?? "") }));
 
-/** Rules other than Docker's that change a packet's addresses on a host, or keep Docker's rules from that. */
+/** Non-Docker rules that rewrite a packet's addresses on a host, or stop Docker's rules from doing so. */
 export async function rewritingRules(path: Path): Promise<Finding[]> {
   const found = passagesOf(path).map(async ({ netns, packets, hooks }) => {
     const firewall = netns.kind === "host" ? await firewallIn(netns) : undefined;

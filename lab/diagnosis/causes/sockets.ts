@@ -24,7 +24,7 @@ export async function socketCauses(
   const [socket] = onPort;
   if (socket) {
     const what = `${socket.owner} in ${at.name} listens on ${socket.address}:${port} only, and the packet is for ${destination}`;
-    // On a host, every address would also be the public one.
+    // On a host, 0.0.0.0 would include its public address.
     return [problem("listener-address", what, `make it listen on ${at.kind === "host" ? destination : "0.0.0.0"}`)];
   }
   const isOwnLoopback = at === from && at.kind === "container" && destination.startsWith("127.");

@@ -36,7 +36,7 @@ async function explainAddress(
   const whose = ["owner", owner?.what ?? "none in this environment"];
   if (owner?.only !== undefined)
     return explanation([], head, labelled([whose, ["route", `none from this host, and ${owner.only} may have one`]]));
-  const route = ["route", (await routeTo(here.session, address)) ?? "this host has none that leads there"];
+  const route = ["route", (await routeTo(here.session, address)) ?? "none from this host"];
   const { rows, faults } = await fromHere(context, address, port ?? servedPort(context, owner?.id), owner?.id);
   return explanation(
     faults,
@@ -56,7 +56,7 @@ async function ownerOf({ hosts, outputs: { topology } }: Context, address: strin
     ({ kind, facts }) => kind === "veth" && facts.toAddress?.startsWith(`${address}/`),
   );
   const far = topology.nodes.find(({ id }) => id === outside?.to);
-  if (far) return { what: `${far.name}, a host of the outside, behind ${outside?.facts.fromInterface}`, id: far.id };
+  if (far) return { what: `${far.name}, an outside host, behind ${outside?.facts.fromInterface}`, id: far.id };
   return unseen.length > 0 ? { what: `unknown: ${unseen.join(", ")} could not be asked` } : undefined;
 }
 
@@ -65,7 +65,7 @@ async function ownerOn({ name: host, on, session }: EnvironmentHost, address: st
   for (const [name, { addresses }] of await containers()) {
     const network = Object.keys(addresses).find((each) => addresses[each] === address);
     if (network === undefined) continue;
-    const what = `the container ${name} on ${host}, by the network ${network}`;
+    const what = `the container ${name} on ${host}, on the network ${network}`;
     return { what, id: nodeId("container", name, on), only: on };
   }
   const having = (all: readonly Interface[]) => all.find((each) => hasAddress(each, address));

@@ -17,7 +17,7 @@ export const findCheck: Finder = async (context, _, name) => {
   return found.length === 0 ? undefined : { name, explain: () => explainChecks(context, found) };
 };
 
-/** Of several checks, passed ones are shortened. */
+/** With several checks, the passed ones are abbreviated. */
 async function explainChecks(context: Context, checks: readonly Check[]): Promise<Explanation> {
   const told: Explanation[] = [];
   for (const check of checks) told.push(await explainCheck(context, check, checks.length > 1));

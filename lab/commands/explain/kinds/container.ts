@@ -18,7 +18,7 @@ export const findContainer = onHosts("container", async (context, host, names) =
   const found = names.map((each) => containers.get(each)).find(Boolean);
   if (!found) return undefined;
   const name = nameInTopology(found);
-  // Of the container that keeps a host of the outside, paths lead to the namespace in it.
+  // If the container holds an outside host, paths lead to the namespace inside it.
   const kept = context.outputs.topology.nodes.find((each) => each.kind === "namespace" && each.name === name);
   const id = kept?.id ?? nodeId("container", name, host.on);
   return { name, id, explain: (port) => explainContainer(context, host, found, port) };
@@ -56,7 +56,7 @@ async function explainContainer(
       "address",
       address === "" ? `none on the network ${network}` : `${address} on ${network}, ${addressClass(address)}`,
     ]),
-    ["published", published.join(", ") || "nothing: no port of the host leads to it"],
+    ["published", published.join(", ") || "no ports"],
     ["names", await nameServer(host, container)],
   ];
   return explanation(faults, head, ...paths.map(picture), labelled([...facts, ...seen.rows, ...faultRows(faults)]));
@@ -70,8 +70,8 @@ async function nameServer({ session }: EnvironmentHost, { name, addresses, detai
   const [network = "none"] = Object.keys(addresses);
   return [
     resolv?.includes("nameserver 127.0.0.11")
-      ? `asks Docker's name server at 127.0.0.11, which knows it by ${[...new Set([name, ...own])].join(", ")}`
-      : `has no name server of Docker's: the network ${network} has none`,
+      ? `asks Docker's name server at 127.0.0.11, which knows it as ${[...new Set([name, ...own])].join(", ")}`
+      : `does not use Docker's name server: the network ${network} has none`,
     ...(linked.length > 0 ? [`knows ${linked.join(", ")}`] : []),
   ].join("; ");
 }

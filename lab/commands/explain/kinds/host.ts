@@ -64,17 +64,14 @@ async function explainHost(context: Context, host: EnvironmentHost): Promise<Exp
       ...(machine === undefined ? [] : [["machine", `the virtual machine ${machine}, which QEMU runs on this host`]]),
       [
         "engine",
-        `Docker ${engine ?? "that does not tell its version"}, with ${containers.size} containers, ${own.length} of this environment`,
+        `Docker ${engine ?? "(version unknown)"}, with ${containers.size} containers, ${own.length} of this environment`,
       ],
       role === undefined
-        ? ["store", store?.url || "none: its networks are its own"]
-        : ["swarm", `${role}: networks of several hosts are kept by the managers`],
+        ? ["store", store?.url || "none: its networks are local"]
+        : ["swarm", `${role}: the managers store multi-host networks`],
       ...(member ? [["etcd", `member ${member.name}, ${member.role}`]] : []),
       ...shown.map((each) => ["interface", `${inWords(each)}${ofNetwork(each.name)}`]),
-      [
-        "beside",
-        `${interfaces.length - shown.length} ends of cables, and bridges of networks that are not the environment's`,
-      ],
+      ["not shown", `${interfaces.length - shown.length} veth interfaces and bridges of unrelated networks`],
       ...routes
         .filter((route) => shown.some((each) => `${route} `.includes(` dev ${each.name} `)))
         .map((route) => ["route", route.trim()]),

@@ -51,10 +51,8 @@ function explainInterfaces(name: string, all: readonly Placed[]): string {
         `${name} is an interface of ${where}`,
         labelled([
           ["is", `${inWords(found)}, number ${found.index}`],
-          ...(found.peer === undefined ? [] : [["cable", cableInWords(found.peer, other)]]),
-          ...(isLoose
-            ? [["bridge", "it is no port of any bridge, so what comes out of the cable goes to this host only"]]
-            : []),
+          ...(found.peer === undefined ? [] : [["veth pair", cableInWords(found.peer, other)]]),
+          ...(isLoose ? [["bridge", "not a port of any bridge, so its frames reach only this host"]] : []),
           ...all
             .filter((each) => each.found.master === name && each.where === where)
             .map((each) => ["port", inWords(each.found)]),
@@ -67,7 +65,7 @@ function explainInterfaces(name: string, all: readonly Placed[]): string {
 const cableInWords = (peer: number, other: Placed | undefined): string =>
   other ? `the other end is ${inWords(other.found)}, of ${other.where}` : `the other end is number ${peer}, elsewhere`;
 
-/** Interface numbers are unique only within a namespace, so both ends of a cable must refer to each other. */
+/** Interface numbers are unique only within a namespace, so both ends of a veth pair must refer to each other. */
 const otherEnd = (all: readonly Placed[], { index, peer, kind }: Interface): Placed | undefined =>
   kind !== "veth"
     ? undefined

@@ -12,7 +12,7 @@ export const findMember: Finder = async (context, _, name) => {
   return own && { name, id: nodeId("member", name, own.on), explain: () => explainMember(context, name) };
 };
 
-/** What a member of an etcd cluster is, and whether the cluster can decide anything. */
+/** Describes an etcd member, and whether its cluster has a quorum. */
 async function explainMember(context: Context, name: string): Promise<Explanation> {
   const members = membersOf(context);
   const own = members.find((each) => each.name === name);
@@ -35,10 +35,10 @@ async function explainMember(context: Context, name: string): Promise<Explanatio
     `${name} is a member of an etcd cluster, on ${host.name}`,
     labelled([
       ["role", self ? `${self.role}, etcd ${version}` : "it does not answer"],
-      ["clients", `${own?.client}, where the engines' store is`],
-      ["peers", `${own?.peer}, where the other members speak to it`],
+      ["clients", `${own?.client}, the engines' cluster store`],
+      ["peers", `${own?.peer}, for the other members`],
       ["knows", known.map((each) => `${each.name} (${each.clientURLs.join(", ")})`).join(", ") || "no members"],
-      ["quorum", `${healthy ? "there is one" : "there is none"}: ${arithmetic(members.length, answering)}`],
+      ["quorum", `${healthy ? "yes" : "no"}: ${arithmetic(members.length, answering)}`],
       ["keys", `${keys.length} below /docker`],
       ["certificates", validity ?? "none: without TLS"],
       ...faultRows(faults),

@@ -47,7 +47,7 @@ async function explainPort(context: Context, port: number, id = ""): Promise<Exp
     ...shared.map(({ name }) => ["expected", `${name} listens here itself, since it has the host's network`]),
     ["listens", programs.join(", ") || "no process"],
     ...dnat.map(({ text }) => ["rule", text]),
-    ...(firewall || first === undefined ? [] : [["rule", "only root can list the firewall's"]]),
+    ...(firewall || first === undefined ? [] : [["rule", "only root can list firewall rules"]]),
     ["TCP probe", `${at}:${port} is ${await probeTcp(at, port, PATIENCE_SEC)}`],
   ];
   const silent = `no process listens on port ${port}, which the lab publishes for ${meant[0]?.container}`;
@@ -55,7 +55,7 @@ async function explainPort(context: Context, port: number, id = ""): Promise<Exp
   const faults = await withTrafficFaults(context, id, [...missing, ...(await portFaults(context, port))]);
   return explanation(
     faults,
-    `port ${port} of this host ${first ? `is published for ${first.container.name}` : "is published for no container"}`,
+    `port ${port} of this host ${first ? `is published for ${first.container.name}` : "is not published for any container"}`,
     labelled([...rows, ...faultRows(faults)]),
   );
 }
