@@ -8,11 +8,11 @@ import { type Finding, problem } from "../observe/finding.ts";
 import { askOverSsh, inCheckout, LoginShellError } from "../observe/overSsh.ts";
 import { readSshBanner, type SshBanner } from "../observe/sshBanner.ts";
 
-/** Time for a host to take a connection, and again to show its banner. */
+/** Timeout of the connection, and again of the banner. */
 const BANNER_SEC = 3;
-/** Time for all that is looked at on a host. */
+/** Timeout of all probes of a host. */
 const LOOK_MS = 20_000;
-/** Where ssh takes nothing from the user's own configuration, keeps no connection, and asks for the time that is left. */
+/** A new connection with a short timeout: a shared one would hide login problems. */
 const ownOptions = (access: HostAccess): string[] => [
   ...["-o", "ControlPath=none"],
   ...["-o", `ConnectTimeout=${Math.ceil(access.jump ? 3 * bannerSec(access) : bannerSec(access))}`],
@@ -28,7 +28,7 @@ export interface Refusal {
   readonly isOff?: boolean;
 }
 
-/** Runs a script on a host, as root where its settings say so, and tells what is in the way as exactly as it can. */
+/** Runs a script on a host, as root where its settings say so, and diagnoses a failed login. */
 export async function enter(access: HostAccess, script: string): Promise<Entered> {
   const { jump } = access;
   const refused = (jump && (await keyProblemOf(jump))) ?? (await keyProblemOf(access));
@@ -47,24 +47,24 @@ export async function enter(access: HostAccess, script: string): Promise<Entered
 
 const ended = ({ message }: LoginShellError): Finding =>
   problem("login-shell", message, {
-    why: "all scripts run by commands over SSH",
-    fix: "take the exit out of ~/.bashrc or the like there, or the forced command out of ~/.ssh/authorized_keys",
+    why: "all scripts run over SSH",
+    fix: "on the host, remove the exit from ~/.bashrc or a similar file, or the forced command from ~/.ssh/authorized_keys",
   });
 
 const late = ({ user, address }: HostAccess, timeoutMs: number): Finding =>
   problem("ssh", `${user}@${address} did not answer within ${timeoutMs / 1_000} s`, {
-    why: "it is busy or slow, or something in its login waits",
-    fix: "see what keeps it busy there (uptime); for a slow host set slowness in dockernet:hosts",
+    why: "it is busy or slow, or a login script hangs",
+    fix: "check its load (uptime); for a slow host set slowness in dockernet:hosts",
   });
 
-/** What ssh says of a connection that ended before a login at the host. */
+/** ssh's errors for a connection that ended before the login. */
 const NO_LOGIN =
   /connect to host|resolve hostname|kex_exchange_identification|banner exchange|Connection (closed|reset) by/;
 const REJECTED = /Permission denied|Too many authentication failures/i;
 
 /**
- * Why the SSH server of a host shows no banner, and which one it is on the way to it; undefined if ssh has said enough.
- * No other dial follows a rejected key, since OpenSSH 9.8 and newer shut out an address that has failed a few times.
+ * Why a host or its jump host sends no SSH banner; undefined if ssh's own error explains the failure.
+ * Does not reconnect after a rejected key, since OpenSSH 9.8 and newer shut out an address that has failed a few times.
  */
 async function unreached(access: HostAccess, said: string): Promise<Refusal | undefined> {
   const { jump } = access;
@@ -87,7 +87,7 @@ const hostRefusal = (access: HostAccess, label: string, banner: SshBanner): Refu
 
 const isServer = (banner: SshBanner): boolean => banner.kind === "banner" && banner.line.startsWith("SSH-");
 
-/** What a host behind a jump host says when it is dialled from there, or why the jump host does not dial it. */
+/** Reads a host's banner through its jump host; returns a finding if the jump host refuses. */
 async function readBannerThrough(jump: JumpAccess, access: HostAccess): Promise<SshBanner | Finding> {
   const { address, port } = access;
   const [ssh = "", ...args] = jumpCommand(inCheckout(jump), `${address}:${port}`);
@@ -101,7 +101,7 @@ async function readBannerThrough(jump: JumpAccess, access: HostAccess): Promise<
     if (/connect failed: Connection refused/i.test(said)) return { kind: "refused" };
     if (/connect failed: /i.test(said)) return { kind: "unreachable" };
     if (/administratively prohibited/.test(said)) {
-      return problem("jump", `jump host ${jump.address} accepts ${jump.user}, but forwards no connection`, {
+      return problem("jump", `jump host ${jump.address} accepts ${jump.user}, but does not forward connections`, {
         why: "the host is reached through it",
         fix: "allow it in its sshd_config: AllowTcpForwarding yes, and PermitOpen; then systemctl reload ssh",
       });
@@ -139,13 +139,13 @@ async function keyProblem(file: string): Promise<Finding | undefined> {
 /** What sshd sends in place of a banner to an address that it does not serve now; the second one before 9.8. */
 const SHUT_OUT = /^(Not allowed at this time|Exceeded MaxStartups)/;
 
-/** `label` says which of the hosts on the way it is. */
+/** `label` distinguishes the host from its jump host. */
 function noServer(host: Pick<HostAccess, "address" | "port" | "slowness">, label: string, banner: SshBanner): Finding {
   const at = `${label}${host.address}:${host.port}`;
   const sec = bannerSec(host);
   const line = "line" in banner ? banner.line : "";
   if (SHUT_OUT.test(line)) {
-    return problem("ssh", `${at} accepts no connection from here for now: ${JSON.stringify(line)}`, {
+    return problem("ssh", `${at} refuses connections from this host for now: ${JSON.stringify(line)}`, {
       why: "its SSH server shuts out an address after failed logins (PerSourcePenalties), or has too many connections",
       fix: "check user and key, wait a minute, then try again; journalctl -u ssh there has the reason",
     });
@@ -164,7 +164,7 @@ function noServer(host: Pick<HostAccess, "address" | "port" | "slowness">, label
   return problem("ssh", what, { why: "all scripts run over SSH", fix });
 }
 
-/** Why ssh or sudo did not run a script, by their own words. */
+/** Why ssh or sudo did not run a script, from their error output. */
 async function refusal(access: HostAccess, said: string, label = ""): Promise<Finding> {
   const { address, user, keyFile, port, jump } = access;
   const through = jump ? `-o ProxyJump=${jump.user}@${jump.address}:${jump.port} ` : "";
@@ -230,7 +230,7 @@ async function shownToScan(access: HostAccess): Promise<Shown | undefined> {
   return key === undefined ? undefined : { fingerprint: fingerprint(key), key };
 }
 
-/** ssh-keyscan(1) knows no jump host. What ssh tells when it is asked to has the fingerprint only. */
+/** ssh-keyscan(1) cannot use a jump host, and `ssh -v` prints only the fingerprint. */
 async function shownToSsh(access: HostAccess): Promise<Shown | undefined> {
   const said = await askOverSsh(access, "true", { timeoutMs: LOOK_MS * (access.slowness ?? 1) }, [
     "-v",

@@ -7,7 +7,7 @@ import { type FactScript, type Facts, readFacts, shellScript } from "../observe/
 import { type Finding, ok, problem, skipped } from "../observe/finding.ts";
 
 const TIMEOUT_MS = 10_000;
-/** How long one question to an engine may take, in seconds: the variable of scripts that only look (look.sh). */
+/** Timeout of one engine query in read-only scripts (look.sh). */
 export const LOOK_SEC = "6";
 const RESERVATION = new URL("../../components/address-reservation/reservation.sh", import.meta.url);
 
@@ -20,10 +20,10 @@ export const reservationFacts = (
   call: "(obstacles && echo complete) | sed 's/^/obstacle /'",
 });
 
-/** What is in the way, in a sentence, by what it occupies: `container/NAME`, `subnet/BLOCK`, `port/ADDRESS:PORT`. */
+/** Descriptions of conflicts, keyed by what is taken: `container/NAME`, `subnet/CIDR`, `port/ADDRESS:PORT`. */
 export const obstaclesOf = (facts: Facts): Facts => readFacts(facts.all("obstacle").join("\n"));
 
-/** Whether the names, blocks and ports of an environment are free on this host, by the look that an `up` makes. */
+/** Whether the names, subnets and ports of an environment are free on this host, using the same check as `up`. */
 export async function lookAtAddresses(config: Config): Promise<Finding[]> {
   const { identity, publishAddress, reservations } = config;
   const obstacles = reservationFacts({
@@ -37,7 +37,7 @@ export async function lookAtAddresses(config: Config): Promise<Finding[]> {
   return judgeAddresses(config, obstaclesOf(readFacts(printed ?? "")));
 }
 
-/** What stands in the way of which setting. */
+/** Attributes each conflict to a setting. */
 export function judgeAddresses(config: Config, obstacles: Facts): Finding[] {
   const { reservations, publishAddress, identity } = config;
   const { lab } = config.nodes;
@@ -46,7 +46,7 @@ export function judgeAddresses(config: Config, obstacles: Facts): Finding[] {
     const inTheWay = obstacles.get(`${id}/${wanted}`);
     if (inTheWay === undefined) return ok(id, `${id === "port" ? "port " : ""}${wanted} is free`);
     const [lab, key] = setting.split(".");
-    const fix = `set another ${key} in dockernet:${lab} (stacks/Pulumi.${identity.stack}.yaml), or remove what has it`;
+    const fix = `set another ${key} in dockernet:${lab} (stacks/Pulumi.${identity.stack}.yaml), or remove what is using it`;
     return problem(id, inTheWay, { why: `${setting} is ${value}`, fix });
   };
   const lan = reservations.subnets.find(({ setting }) => setting === `${lab}.subnet`);
@@ -61,7 +61,7 @@ export function judgeAddresses(config: Config, obstacles: Facts): Finding[] {
     ...(lan && overlap(lan.value, network) ? [lanInOverlay(lab, lan.value, network)] : []),
   ];
   if (obstacles.get("complete") !== undefined) return findings;
-  // A look that ended early has not shown that the rest is free.
+  // A probe that ended early has not shown that the rest is free.
   const unseen = skipped("addresses", "addresses and ports could not be checked");
   return [...findings.filter(({ level }) => level !== "ok"), unseen];
 }
@@ -83,11 +83,11 @@ function takenName(object: string, what: string): Finding {
 const notHere = (what: string, { stack }: Identity): Finding =>
   problem("address", what, {
     why: "published ports listen on it",
-    fix: `set dockernet:publishAddress (stacks/Pulumi.${stack}.yaml) to one that ip -4 address shows, or to 0.0.0.0 for every one`,
+    fix: `set dockernet:publishAddress (stacks/Pulumi.${stack}.yaml) to one that ip -4 address shows, or to 0.0.0.0 for all addresses`,
   });
 
 const lanInOverlay = (lab: string, lan: string, network: string): Finding =>
-  problem(`${lab}-subnet`, `the overlay's block ${network} overlaps the practice nodes' LAN ${lan}`, {
-    why: "a node could not tell the others from containers",
+  problem(`${lab}-subnet`, `the overlay's subnet ${network} overlaps the practice nodes' LAN ${lan}`, {
+    why: "a node could not tell other nodes from containers",
     fix: `set another network or subnet in dockernet:${lab}`,
   });

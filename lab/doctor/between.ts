@@ -16,7 +16,7 @@ type Known = Looked & { readonly facts: Facts };
 
 /** The MTU of Ethernet, which overlay networks do not exceed by themselves. */
 const ETHERNET = 1500;
-/** Clocks that differ by more make logs that cannot be compared, and etcd complain. */
+/** With more drift than this, logs cannot be compared and etcd warns. */
 const CLOCK_SEC = 5;
 const PEERS = new URL("peers.sh", import.meta.url);
 
@@ -41,12 +41,12 @@ export async function lookBetween(looked: readonly Looked[], { labs, settings }:
   return [...alike(known), ...clocks(known), ...reached.flat()];
 }
 
-/** An etcd cluster of an even size; `on` is whose it is. */
+/** Warns about an etcd cluster of an even size. */
 export function judgeSize(size: number): Finding {
   const what = evenSizeWarning(size);
   return what === undefined
     ? ok("cluster-size", `${size} members of etcd, an odd number`)
-    : warning("cluster-size", what, { why: "etcd stands still without a majority" });
+    : warning("cluster-size", what, { why: "etcd stops working without a majority" });
 }
 
 /** Names that engines and etcd tell hosts apart by. */
@@ -56,7 +56,7 @@ export function alike(known: readonly Known[]): Finding[] {
     [
       "machine-id",
       warning,
-      "DHCP servers and systemd take them for one",
+      "DHCP servers and systemd treat them as the same machine",
       "rm /etc/machine-id && systemd-machine-id-setup, then reboot",
     ],
   ] as const;
@@ -65,12 +65,12 @@ export function alike(known: readonly Known[]): Finding[] {
       const value = facts.get(id);
       const before = known.slice(0, index).find((each) => each.facts.get(id) === value);
       if (!before || !value) return [];
-      return found(host.name, [finding(id, `its ${id} is ${value}, as that of ${before.host.name}`, { why, fix })]);
+      return found(host.name, [finding(id, `its ${id} is ${value}, the same as on ${before.host.name}`, { why, fix })]);
     }),
   );
 }
 
-/** Hosts whose clock cannot agree with this one's, however long the question and the answer were on their way. */
+/** Compares each host's clock with this one's, allowing for the round trip. */
 export function clocks(known: readonly Known[]): Finding[] {
   return known.map(({ host, facts, between: [asked, answered] }): Finding => {
     const time = Number(facts.get("time"));
@@ -79,7 +79,7 @@ export function clocks(known: readonly Known[]): Finding[] {
     const off = Math.floor(Math.max(behind, ahead));
     if (off <= CLOCK_SEC) return { on: host.name, ...ok(id, "its clock agrees with this host's") };
     const what = `its clock is ${off} s ${behind > ahead ? "behind" : "ahead of"} this host's`;
-    const why = "etcd complains of such members, and their logs cannot be compared";
+    const why = "etcd warns about clock drift, and the hosts' logs cannot be compared";
     return { on: host.name, ...warning(id, what, { why, fix: "timedatectl set-ntp true, on both" }) };
   });
 }
@@ -132,17 +132,17 @@ function judgeWhole(
   if (whole === 0) return skipped(id, `${name} does not answer ping, so the path MTU is unknown`);
   if (overlay && whole < overlay.mtu) {
     return warning(id, `the path MTU to ${name} is ${whole}, and the overlay sends packets of ${overlay.mtu} bytes`, {
-      why: "the large ones are lost",
+      why: "large packets are lost",
       fix: `set dockernet:${overlay.lab} mtu: ${whole}`,
     });
   }
   if (whole < own) {
     return warning(id, `this side's MTU is ${own}, but the path MTU to ${name} is ${whole}`, {
       why: "large packets of etcd and of the engines may be lost",
-      fix: `ip link set dev INTERFACE mtu ${whole}, or raise what is between`,
+      fix: `ip link set dev INTERFACE mtu ${whole}, or raise the MTU along the path`,
     });
   }
-  return ok(id, `packets of ${whole} bytes get to ${name} whole`);
+  return ok(id, `packets of ${whole} bytes reach ${name} unfragmented`);
 }
 
 function judgePorts(
@@ -152,7 +152,7 @@ function judgePorts(
   ports: PathNeeds["ports"],
 ): Finding[] {
   const id = "peer-port";
-  // Who listens for datagrams does not answer, either.
+  // An open UDP port is as silent as a filtered one.
   const info = engineInfo(facts);
   const isBare = facts.get("engine.absent") !== undefined;
   const inUse = !isBare && (!info || Boolean(facts.get("engine.store")) || info.Swarm?.LocalNodeState === "active");
@@ -161,17 +161,13 @@ function judgePorts(
   return Object.entries(ports).map(([port, use]): Finding => {
     const answer = said.get(port);
     const is = `${port} of ${name}, for ${use},`;
-    if (answer === undefined) return skipped(id, `whether ${is} is let through cannot be told`);
-    if (answer !== "silent") return ok(id, `${is} is let through`);
+    if (answer === undefined) return skipped(id, `cannot determine whether ${is} is reachable`);
+    if (answer !== "silent") return ok(id, `${is} is reachable`);
     const isTcp = port.startsWith("tcp");
     if (!isTcp && inUse) return ok(id, `${is} is in use; lab verify proves that packets get there`);
-    return (isTcp ? problem : warning)(
-      id,
-      `${is} is silent: ${manager ?? "a firewall"} drops or rejects what comes for it`,
-      {
-        why: `the hosts must reach each other there${manager ? "" : "; a rule of iptables lasts until the next boot, and a cloud has a firewall of its own"}`,
-        fix: `on ${name}: ${opening(manager, port, [from.host.address])}`,
-      },
-    );
+    return (isTcp ? problem : warning)(id, `${is} is silent: ${manager ?? "a firewall"} drops or rejects its traffic`, {
+      why: `the hosts must reach each other on this port${manager ? "" : "; an iptables rule lasts until the next boot, and cloud providers have their own firewalls"}`,
+      fix: `on ${name}: ${opening(manager, port, [from.host.address])}`,
+    });
   });
 }

@@ -33,8 +33,8 @@ const TIMEOUT_MS = 20_000;
 
 /**
  * Checks whether an environment can come up on its hosts, and changes nothing. The variables in `env` are passed to Pulumi,
- * which reads the settings and the existing resources. A `quick` look leaves out practice nodes that share this host's kernel and disk
- * and have no certificates that could end. It only warns about hosts that are in use already: `up` repairs them, or says why it cannot.
+ * which reads the settings and the existing resources. A `quick` run skips practice nodes that share this host's kernel and disk
+ * and have no certificates that could expire. It only warns about hosts that are in use already: `up` repairs them, or says why it cannot.
  */
 export async function runDoctor(
   environment: string,
@@ -75,14 +75,14 @@ export async function runDoctor(
   ];
 }
 
-/** Whether nothing says that the engine does not answer. */
+/** True unless a finding says that the engine is down. */
 const answers = (here: readonly Finding[]): boolean =>
   !here.some(({ id, level }) => id === "engine" && level === "problem");
 
-/** An engine that does not answer does not tell either whose networks and ports are the environment's own. */
+/** Only the engine knows which networks and ports are the environment's own. */
 const unknownAddresses = skipped("addresses", "addresses and ports could not be checked: the engine does not answer");
 
-/** `vms` are the hosts that are there already and are virtual machines. */
+/** `vms` are the existing hosts that are virtual machines. */
 async function lookHere(config: Config, vms: readonly string[]): Promise<Finding[]> {
   const labs = labsHere(config);
   const looks = [
@@ -91,7 +91,7 @@ async function lookHere(config: Config, vms: readonly string[]): Promise<Finding
   ];
   const input = shellScript(looks);
   const printed = await run("sh", ["-s"], { timeoutMs: TIMEOUT_MS, input }).catch((error) => {
-    throw new LabError(`this host could not be looked at: ${errorTail(error, 1)}`);
+    throw new LabError(`this host could not be inspected: ${errorTail(error, 1)}`);
   });
   const facts = readFacts(printed);
   // An engine on another host has that one's kernel, rules and disk.
@@ -134,7 +134,7 @@ async function judgeRegistry(): Promise<Finding[]> {
   const id = "images";
   if (process.env.DOCKERNET_IMAGES) return [];
   if ((await imageOrigin()) === "official") return [ok(id, "the image registry answers")];
-  const why = "images would be asked for at Docker Hub";
+  const why = "images would be pulled from Docker Hub";
   const fix = "npm run setup, which builds them from Debian packages";
   return [problem(id, "no image registry answers, and DOCKERNET_IMAGES is not set", { why, fix })];
 }
@@ -166,7 +166,7 @@ const ownHosts = (config: Config): Host[] =>
     })
     .filter(({ labs }) => labs.length > 0);
 
-/** The practice nodes that are there already. */
+/** The practice nodes that already exist. */
 const practiceNodes = (config: Config, hosts: Readonly<Record<string, HostAccess>>): Host[] =>
   nodeNames(config.nodes.count).flatMap((name) => {
     const access = hosts[name];

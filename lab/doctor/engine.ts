@@ -13,7 +13,7 @@ export function judgeEngine(facts: Facts, labs: readonly LabName[], built = hasB
   if (!needEngine(labs)) return [];
   if (facts.get("engine.missing") !== undefined) {
     const fix = "apt-get install docker.io, or the package docker-ce-cli";
-    return [problem("engine", "the command docker is missing", { why: "it is how the labs look at the engine", fix })];
+    return [problem("engine", "the command docker is missing", { why: "the labs use it to inspect the engine", fix })];
   }
   const [info, other] = [engineInfo(facts), otherEngine(facts)];
   if (other !== undefined) return [notDockers([other, info?.ServerVersion].join(" ").trim())];
@@ -48,9 +48,9 @@ function judgeApi(facts: Facts): Finding[] {
   const minor = (version: string) => Number(version.split(".")[1]);
   if (oldest === undefined || !(minor(oldest) > minor(PROVIDER_API))) return [];
   const what = `the engine needs API ${oldest} or newer, and the docker provider supports up to ${PROVIDER_API}`;
-  const why = "the engine refuses all that Pulumi asks of it: client version is too old";
+  const why = "the engine refuses every request from Pulumi: client version is too old";
   const fix =
-    'set "min-api-version": "1.24" in /etc/docker/daemon.json, or take what is there out, then restart the engine: systemctl restart docker';
+    'set "min-api-version": "1.24" in /etc/docker/daemon.json, or remove the current setting, then restart the engine: systemctl restart docker';
   return [problem("engine-api", what, { why, fix })];
 }
 
@@ -81,7 +81,7 @@ function versions(version: string, labs: readonly LabName[]): Finding[] {
     if (!before) return [];
     const id = "engine-version";
     if (major === undefined) {
-      return [skipped(id, `support of lab ${lab} is unknown on an engine of version ${version}: ${before.because}`)];
+      return [skipped(id, `cannot determine whether lab ${lab} is supported on engine ${version}: ${before.because}`)];
     }
     if (major < before.major) return [ok(id, `lab ${lab} is supported on engine ${version}`)];
     const fix = `take ${lab} out of dockernet:labs, or use an engine before ${before.major}`;
@@ -93,19 +93,19 @@ function versions(version: string, labs: readonly LabName[]): Finding[] {
 function limits({ OSType, OperatingSystem, SecurityOptions, Driver, DockerRootDir }: EngineInfo): Finding[] {
   const id = "engine-kind";
   if (OSType === "windows") {
-    const why = "the labs are of Linux networking";
+    const why = "the labs need Linux networking";
     return [problem(id, "the engine runs Windows containers", { why, fix: "switch to Linux containers" })];
   }
   if (DockerRootDir.startsWith("/var/snap/")) {
-    const why = "its AppArmor confinement starts no container with no-new-privileges, which the labs' containers have";
+    const why = "its AppArmor confinement blocks containers with no-new-privileges, which the labs use";
     const fix = "save what you need from it, then: snap remove docker; apt-get install docker.io";
     return [problem(id, "the engine is Ubuntu's snap", { why, fix })];
   }
   const rootless = (SecurityOptions ?? []).some((option) => option.includes("name=rootless"));
   const kind = rootless ? "rootless" : /Docker Desktop/.test(OperatingSystem) ? "Docker Desktop's" : undefined;
   const apart = {
-    why: "its bridges are not this host's, so that no container is reached by its address and checks fail",
-    fix: "use an engine on Linux that root runs",
+    why: "its bridges are not on this host, so container addresses are unreachable and checks fail",
+    fix: "use an engine that runs as root on Linux",
   };
   return [
     ...(kind === undefined ? [] : [warning(id, `the engine is ${kind}`, apart)]),
@@ -122,6 +122,6 @@ export function judgeSelinux(facts: Facts): Finding[] {
 }
 
 const slowStorage = warning("storage-driver", "the engine's storage driver is vfs", {
-  why: "every container is a full copy of its image: slow, and big on the disk",
+  why: "every container is a full copy of its image: this is slow and uses a lot of disk space",
   fix: 'set "storage-driver": "overlay2" in /etc/docker/daemon.json',
 });

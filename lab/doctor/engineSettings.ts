@@ -12,7 +12,7 @@ export function judgeSettings(facts: Facts, labs: readonly LabName[]): Finding[]
   return [...unfitIn(facts)].flatMap(([setting, unfit]): Finding[] => {
     const concerned = labs.filter((lab) => settingsThatSpoil(lab).includes(setting));
     if (concerned.length === 0) return [];
-    const what = `${unfit.what}, with which ${listed(concerned)} cannot pass`;
+    const what = `${unfit.what}, so ${listed(concerned)} cannot pass`;
     return [{ ...unfit, id: "engine-settings", what, fix: fixOf(unfit, concerned) }];
   });
 }
@@ -30,11 +30,11 @@ export function judgeBuilds(facts: Facts, labs: readonly LabName[], config: Conf
   const concerned = labs.filter((lab) => lacking(lab).length > 0);
   if (concerned.length === 0) return [];
   const images = [...new Set(concerned.flatMap(lacking))].map((image) => image.replace(/:.*/, ""));
-  const why = `the steps of a build reach no package mirror, and the engine lacks ${images.join(", ")}`;
+  const why = `build steps cannot reach a package mirror, and the engine lacks ${images.join(", ")}`;
   return [...unfitIn(facts)]
     .filter(([setting]) => STOPS_BUILDS.includes(setting))
     .map(([, unfit]) => {
-      const what = `${unfit.what}, with which the images of ${listed(concerned)} cannot be built`;
+      const what = `${unfit.what}, so the images of ${listed(concerned)} cannot be built`;
       return { ...unfit, id: "engine-builds", what, why, fix: fixOf(unfit, concerned) };
     });
 }

@@ -2,7 +2,7 @@ import { type Finding, ok } from "../observe/finding.ts";
 
 export const HERE = "this host";
 
-/** Says of findings where they are. */
+/** Sets the location of findings. */
 export const found = (on: string, findings: readonly Finding[]): Finding[] => findings.map((each) => ({ ...each, on }));
 
 /**
@@ -16,7 +16,7 @@ export const fixedBy = (findings: readonly Finding[], fix?: string): Finding[] =
 
 const KIB_PER_MIB = 1024;
 
-/** Whether there is as much as `least` of what `what` names, in MiB; nothing if `kib` is unknown. */
+/** Checks for at least `least` MiB; no finding if `kib` is unknown. */
 export function room(
   what: string,
   kib: string | undefined,

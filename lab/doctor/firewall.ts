@@ -28,7 +28,7 @@ export function judgeFirewall(facts: Facts): Finding[] {
     ...(engines === undefined ? [] : judgePrograms(firewall, engines, facts.get("iptables") ?? "")),
     ...judgeForeignRules(firewall, networks),
   ];
-  return findings.length > 0 ? findings : [ok(id, "no firewall rule is in the containers' way")];
+  return findings.length > 0 ? findings : [ok(id, "no firewall rule blocks container traffic")];
 }
 
 /** Rules that the engine wrote for its networks and that are missing. */
@@ -38,7 +38,7 @@ function judgeLost(firewall: Firewall, settings: EngineSettings): Finding[] {
   const lost = lostBy(firewall, settings.networks ?? []);
   if (lost.length === 0) return [];
   const what = `firewall rules that the engine wrote for its networks are gone: ${lostInWords(lost)}`;
-  const why = "it writes them when it starts and when a network is made, and at no other time";
+  const why = "it writes them only when it starts and when a network is created";
   return [problem(id, what, { why, fix: `restart the engine: ${restartOf(settings)}` })];
 }
 
@@ -47,12 +47,12 @@ function judgePrograms(firewall: Firewall, engines: Backend, version: string): F
   const used = version.includes("nf_tables") ? "nft" : "legacy";
   const policies = dropping(firewall, {}).map((policy): Finding => {
     const what = `${policy.what}, and the engine's rules are in ${engines === "nftables" ? engines : `iptables-${engines}`}`;
-    const why = "a packet has to pass both, so that containers reach nothing outside of their bridge";
+    const why = "a packet has to pass both, so containers cannot reach anything outside their bridge";
     return { ...policy, id, what, why };
   });
   if (engines === "nftables" || used === engines) return policies;
   const what = `the command iptables is ${used}, and the engine's rules are in iptables-${engines}`;
-  const why = "rules of yours land in the wrong place";
+  const why = "rules that you add go to the wrong backend";
   const fix = `update-alternatives --set iptables /usr/sbin/iptables-${engines}`;
   return [...policies, warning(id, what, { why, fix })];
 }
@@ -68,7 +68,7 @@ function judgeForeignRules(firewall: Firewall, networks: readonly Network[]): Fi
           { source: blocks, in: names },
           { destination: blocks, out: names },
         ];
-  const why = "packets pass it beside the engine's own rules, so that a lab's may be among those";
+  const why = "it applies in addition to the engine's rules, so it may drop lab traffic";
   const rules = distinct(ways.flatMap((packets) => rulesThat(firewall, packets, ["stops"])));
   return rules.map((rule) => ({ ...rule, id, level: "warning", why }));
 }
@@ -76,7 +76,7 @@ function judgeForeignRules(firewall: Firewall, networks: readonly Network[]): Fi
 const unreadable = (failed: string | undefined): Finding => {
   const [why, fix] =
     failed === undefined
-      ? ["there is no command nft", "apt-get install nftables"]
+      ? ["nft is not installed", "apt-get install nftables"]
       : [
           `nft fails to list them (exit code ${failed})`,
           "use an nft that is as new as the engine's own: nft --version",
@@ -85,6 +85,6 @@ const unreadable = (failed: string | undefined): Finding => {
 };
 
 const noRules = warning(id, "the engine has made no iptables rules", {
-  why: "without them published ports and addresses that are translated (NAT) do not work",
+  why: "without them published ports and NAT do not work",
   fix: 'take "iptables": false out of /etc/docker/daemon.json, or start the engine again after the firewall was reloaded',
 });

@@ -49,7 +49,7 @@ interface Circumstances {
   readonly hangs?: boolean;
 }
 
-/** Looks at a host, in one connection. */
+/** Inspects a host over one connection. */
 export async function lookAtHost(config: Config, host: Host, { up, hangs }: Circumstances): Promise<Looked> {
   const began = now();
   const scripts = [
@@ -68,7 +68,7 @@ export async function lookAtHost(config: Config, host: Host, { up, hangs }: Circ
     ...host.labs.filter(isClusterLab).flatMap((lab) => judgeChecks(facts, lab)),
     ...(overlay ? judgeObstacles(obstaclesOf(facts), config, host.name, overlay) : []),
     ...(overlay ? judgeNoise(host.access, entered.noise) : []),
-    // For another address an `up` makes another certificate.
+    // The address is not checked: `up` issues a new certificate if it changes.
     ...judgeCertificates(certificatesOf(facts)),
   ];
   return { host, facts, between, findings: found(host.name, findings) };
@@ -137,11 +137,11 @@ export function judgeHost(facts: Facts, labs: readonly LabName[]): Finding[] {
   const isRoot = uid === "0";
   const root = isRoot
     ? ok("root", "scripts run as root")
-    : problem("root", `scripts run as ${user}, and only root may do what they do`, "set sudo: true, or user: root");
+    : problem("root", `scripts run as ${user}, but they need root`, "set sudo: true, or user: root");
   const unwritable = facts.all("unwritable").map((folder) =>
     problem("read-only", `${folder} is on a file system that is mounted read-only`, {
       why: "etcd, its data and the engine's settings are written there",
-      fix: `mount -o remount,rw ${folder}; what made it so is in: dmesg`,
+      fix: `mount -o remount,rw ${folder}; dmesg shows the cause`,
     }),
   );
   const isBare = facts.get("engine.absent") !== undefined;
@@ -172,7 +172,7 @@ const fixesIn = (lab: ClusterLab): Readonly<Record<Part, Readonly<Record<string,
     programs: "install iproute2 and util-linux",
     supervisor: `set dockernet:${lab} supervisor: nohup`,
     address: ADDRESS_FIX,
-    ports: "stop what listens there; of Debian's own etcd: systemctl disable --now etcd",
+    ports: "stop what listens there; for Debian's own etcd: systemctl disable --now etcd",
     package: `set dockernet:${lab} archive, for example version: 3.5.21`,
     archive: `install what is missing, or leave out dockernet:${lab} archive for the distribution's package`,
     data: "pulumi destroy the environment that made it, or remove it",
@@ -182,7 +182,7 @@ const fixesIn = (lab: ClusterLab): Readonly<Record<Part, Readonly<Record<string,
       "set dockernet:labs to [etcd, swarm], which gives the cluster and an overlay on a current engine; or use hosts without Docker",
     settings: "apt-get install python3; or correct /etc/docker/daemon.json, then systemctl restart docker",
   },
-  swarm: { engine: "do that on the host, then again", address: ADDRESS_FIX },
+  swarm: { engine: "do that on the host, then try again", address: ADDRESS_FIX },
 });
 
 export const judgeChecks = (facts: Facts, lab: ClusterLab): Finding[] =>
@@ -202,13 +202,14 @@ export const judgeChecks = (facts: Facts, lab: ClusterLab): Finding[] =>
 function judgeNoise({ user, address }: HostAccess, noise: string): Finding[] {
   if (noise === "") return [];
   const said = JSON.stringify(noise.slice(0, 60));
-  const why = "Docker reaches the engine there by a command over SSH, and takes that for the engine's answer";
-  const fix = "let it print for interactive shells only: in ~/.bashrc, before it, case $- in *i*) ;; *) return ;; esac";
+  const why = "Docker reaches the engine through an SSH command, and mistakes this output for the engine's answer";
+  const fix =
+    "print in interactive shells only; add this at the top of ~/.bashrc: case $- in *i*) ;; *) return ;; esac";
   const what = `the login shell of ${user}@${address} prints ${said} before the output of a command`;
   return [problem("login-shell", what, { why, fix })];
 }
 
-/** What occupies the overlay's block, or a name that the lab needs on a host. */
+/** What occupies the overlay's subnet, or a name that the lab needs on a host. */
 const judgeObstacles = (obstacles: Facts, config: Config, host: string, lab: "overlay" | "swarm"): Finding[] => [
   ...hostNames(config, host)
     .flatMap((name) => obstacles.all(name))
@@ -217,8 +218,8 @@ const judgeObstacles = (obstacles: Facts, config: Config, host: string, lab: "ov
     ),
   ...obstacles.all(`subnet/${config.settings[lab].network}`).map((what) =>
     problem(`${lab}-subnet`, what, {
-      why: "containers of the overlay could not reach what is there, or it would not come up",
-      fix: `set another block in dockernet:${lab} network`,
+      why: "containers on the overlay could not reach those addresses, or the overlay would not come up",
+      fix: `set another subnet in dockernet:${lab} network`,
     }),
   ),
 ];

@@ -24,7 +24,7 @@ export const labsOn = (config: Config, host: string): LabName[] =>
     return hosts === "all" || hosts?.includes(host);
   });
 
-/** The images of a lab that is on this host, the one of its practice nodes among them. */
+/** The images of a lab that is on this host, including those of its practice nodes. */
 export const imagesOf = (config: Config, lab: LabName): ServiceName[] => {
   const onNode = config.hosts.length === 0 && hostsOf(config, lab) !== undefined;
   const ofNodes = onVms(config) ? (["node", "vm"] as const) : ([config.nodes.image] as const);

@@ -39,7 +39,7 @@ export async function judgePassphrase(salt: string, env: NodeJS.ProcessEnv, file
   const ways = [
     "set PULUMI_CONFIG_PASSPHRASE to that one",
     // The project's commands set the variable themselves.
-    ...(source === PASSPHRASE && given === undefined ? [] : ["unset the variable to use that of this checkout"]),
+    ...(source === PASSPHRASE && given === undefined ? [] : ["unset the variable to use this checkout's passphrase"]),
     ...(file ? [`delete the line encryptionsalt from ${file} and set its secrets, if any, again`] : []),
   ];
   const why = "Pulumi cannot read the stack's secrets without it";

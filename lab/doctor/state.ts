@@ -81,7 +81,7 @@ function readable(
 ): Finding {
   const id = "state";
   if (failed === undefined) return ok(id, made ? `the state is readable, at ${backend}` : "the stack is empty");
-  if (NO_STACK.test(failed)) return ok(id, `no stack ${environment} was made yet, at ${backend}`);
+  if (NO_STACK.test(failed)) return ok(id, `stack ${environment} does not exist yet at ${backend}`);
   const fix = "npx pulumi whoami --verbose shows the backend; npx pulumi login changes it";
   return problem(id, `the state of ${environment} cannot be read: ${failed.replace(/^error: /, "")}`, fix);
 }
@@ -96,9 +96,9 @@ export function passphrase(
   const id = "passphrase";
   const { PULUMI_CONFIG_PASSPHRASE: given, PULUMI_CONFIG_PASSPHRASE_FILE: file } = env;
   if (given !== undefined || (file && existsSync(file))) return [ok(id, "a passphrase is given")];
-  const what = file ? `the file of the passphrase, ${file}, does not exist` : "no passphrase is given";
+  const what = file ? `the passphrase file ${file} does not exist` : "no passphrase is given";
   const why = "Pulumi encrypts the stack's secrets with it, and asks for it only at a terminal";
-  const fix = "set PULUMI_CONFIG_PASSPHRASE_FILE to a file with it";
+  const fix = "set PULUMI_CONFIG_PASSPHRASE_FILE to a file that contains it";
   return [(process.stdin.isTTY && !file ? warning : problem)(id, what, { why, fix })];
 }
 
@@ -108,18 +108,21 @@ export function judgeLocks(environment: string, locks: readonly Lock[], all: rea
   return locks.map((lock): Finding => {
     const { owner, since, file } = lock;
     const time = since.toISOString().replace(/\..*/, "Z");
-    if (!owner) return problem("lock", `the stack has a lock since ${time} that cannot be read: ${file}`, fix);
+    if (!owner) return problem("lock", `the stack has an unreadable lock from ${time}: ${file}`, fix);
     const { pid, user, host } = owner;
     const what = `the stack is locked by process ${pid} of ${user} on ${host}, since ${time}`;
     return host !== hostname() || holder(lock, all)
-      ? problem("lock", what, { why: "one pulumi at a time works on a stack", fix: "wait for it to end" })
+      ? problem("lock", what, {
+          why: "only one pulumi command can work on a stack at a time",
+          fix: "wait for it to end",
+        })
       : problem("lock", what, { why: "that process exited, and its changes may be incomplete", fix });
   });
 }
 
 function pending(environment: string, count: number): Finding[] {
   if (count === 0) return [];
-  const what = `${count} operations of an up or destroy that broke off are pending`;
+  const what = `${count} operations of an interrupted up or destroy are pending`;
   const why = "Pulumi does not know whether they were done";
   return [warning("pending", what, { why, fix: `npx lab recover ${environment}` })];
 }

@@ -4,11 +4,11 @@ import { type Finding, ok, problem, skipped, warning } from "../observe/finding.
 import { room } from "./finding.ts";
 import { modulesOf, needEngine, needsOf } from "./needs.ts";
 
-/** Room on the engine's disk that images and containers of the labs need, and memory that they do. */
+/** Disk space and memory that the labs' images and containers need. */
 const LEAST_DISK_MIB = 1024;
 const LEAST_MEMORY_MIB = 512;
 
-/** What the labs need of a host beside its engine: kernel, rights, disk, memory. The installation of an engine sees to the rest on a bare one. */
+/** What the labs need of a host beside its engine: kernel, rights, disk, memory. On a bare host, installing the engine sets up the rest. */
 export const judgeSystem = (facts: Facts, labs: readonly LabName[], isBare = false): Finding[] => [
   ...modulesOf(labs).map((name) => judgeModule(facts, name, withoutModule(name))),
   ...labs.flatMap((lab) =>
@@ -50,7 +50,7 @@ function judgeForwarding(facts: Facts): Finding {
   const id = "ip-forward";
   if (facts.get("forward") === "1") return ok(id, "IPv4 forwarding is on");
   return problem(id, "IPv4 forwarding is off (net.ipv4.ip_forward is 0)", {
-    why: "no container reaches anything outside of its host, and no published port leads to one from elsewhere",
+    why: "containers cannot reach other hosts, and other hosts cannot reach published ports",
     fix: "sysctl -w net.ipv4.ip_forward=1, then restart the engine",
   });
 }
@@ -60,7 +60,7 @@ function judgeAppArmor(state: string | undefined): Finding[] {
   const id = "apparmor";
   if (state === "there") return [ok(id, "the engine can load AppArmor profiles")];
   if (state !== "missing") return [];
-  const why = "the engine loads the profile of its containers with it, and starts none without";
+  const why = "the engine needs it to load its profile, and cannot start containers without it";
   const fix = "apt-get install apparmor, then systemctl restart docker";
   return [problem(id, "the kernel has AppArmor, and the program apparmor_parser is missing", { why, fix })];
 }
@@ -69,7 +69,7 @@ function judgeRoom(facts: Facts): Finding[] {
   const [free, folder] = facts.get("disk")?.split(" ") ?? [];
   return [
     ...room(`free on the disk of ${folder}`, free, LEAST_DISK_MIB, (what) =>
-      problem("disk", what, "docker system df shows what takes it"),
+      problem("disk", what, "docker system df shows what uses the space"),
     ),
     ...room("free memory", facts.get("memory"), LEAST_MEMORY_MIB, (what) =>
       warning("memory", what, "stop something, or give the host more"),
@@ -83,10 +83,10 @@ export const judgeProxies = (facts: Facts): Finding[] =>
     const [whose, name, url, state] = line.split(" ");
     const proxy = `${whose === "engine" ? "the engine's " : ""}${name} is the proxy ${url}`;
     const id = "proxy";
-    if (state === "open") return ok(id, `${proxy}, for downloads; requests to the labs go past it`);
-    if (state !== "shut") return skipped(id, `${proxy}; whether it answers cannot be told`);
-    const why = "packages and images are downloaded through it, and that fails";
+    if (state === "open") return ok(id, `${proxy}, for downloads; requests to the labs bypass it`);
+    if (state !== "shut") return skipped(id, `${proxy}; cannot determine whether it answers`);
+    const why = "package and image downloads go through it, and will fail";
     const where =
       whose === "engine" ? "systemctl cat docker shows where it is set" : "often /etc/environment or a profile";
-    return warning(id, `${proxy}, which takes no connection`, { why, fix: `correct it or take it out: ${where}` });
+    return warning(id, `${proxy}, which does not accept connections`, { why, fix: `correct or remove it: ${where}` });
   });

@@ -5,10 +5,10 @@ import { type Finding, ok, problem, skipped, warning } from "../observe/finding.
 import type { HostMachine } from "../observe/machines.ts";
 import { room } from "./finding.ts";
 
-/** The look at what virtual machines need of this host. */
+/** Probes whether this host can run virtual machines. */
 export const VM_FACTS: FactScript = { script: new URL("../observe/vms.sh", import.meta.url), call: "vms" };
 
-/** The disk that machines start from, and what one writes to its own. */
+/** Sizes of the shared base disk, and of each machine's own disk. */
 const BASE_MIB = 2048;
 const OWN_MIB = 1024;
 const NO_VMS = "set dockernet:overlay practiceNodes: container";
@@ -44,7 +44,7 @@ export function judgeVms(facts: Facts, count: number): Finding[] {
   ];
 }
 
-/** What the virtual machines of an environment are that is up; undefined where only root may look. */
+/** Checks an environment's virtual machines. `machines` is undefined without root. */
 export function judgeMachines(machines: readonly HostMachine[] | undefined, environment: string): Finding[] {
   const id = "vm-state";
   if (machines === undefined) return [skipped(id, "virtual machines not checked: needs root")];
@@ -65,5 +65,5 @@ function judgeKvm(state: string | undefined): Finding {
   }
   const what = state === "missing" ? "no KVM: /dev/kvm is missing" : "KVM does not work: no kernel starts with it";
   const why = "virtual machines run in software emulation, about ten times slower: a minute or two to boot";
-  return warning(id, what, { why, fix: `nothing, or ${NO_VMS}` });
+  return warning(id, what, { why, fix: `accept the slowdown, or ${NO_VMS}` });
 }

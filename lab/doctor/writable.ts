@@ -22,6 +22,6 @@ function judge(folder: string): Finding {
     return refused(`the disk of ${folder} is full`, "free some space on it");
   } catch (error) {
     const what = systemProblem(error) ?? String(error);
-    return refused(what, "make it writable for this user, or work in a clone where it is");
+    return refused(what, "make it writable for this user, or use a writable clone");
   }
 }

@@ -36,12 +36,12 @@ export function unpackArchive(archive: Buffer): ArchiveFile[] | undefined {
 
 /**
  * Returns the length of a compressed archive once it is unpacked, without keeping it; undefined if it is longer than `most`. The
- * head of a file says how long the file is, so a small archive that unpacks to much is recognised at once.
+ * header of a file has its size, so a decompression bomb is recognised at once.
  */
 export async function unpackedLength(compressed: Buffer, most: number): Promise<number | undefined> {
   let length = 0;
   let next = 0;
-  // Chunks consist of whole blocks, so no head is in two of them.
+  // Chunks consist of whole blocks, so no header spans two of them.
   for await (const chunk of createGunzip({ chunkSize: 2048 * BLOCK }).end(compressed) as AsyncIterable<Buffer>) {
     for (; next < length + chunk.length; next += BLOCK) {
       const size = Number.parseInt(field(chunk.subarray(next - length), 124, 12), 8) || 0;

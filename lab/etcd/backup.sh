@@ -3,8 +3,8 @@
 # token, the keys of the cluster before and after the copy and of the scratch member, and the sizes of two files (data, snapshot),
 # whose bytes follow a NUL.
 # `etcdctl snapshot save` has the v3 keys alone. The v2 keys are in the snapshots and the log of raft. `etcdctl backup` copies
-# both, and draws the id of a new cluster for the copy, but it leaves out what the log says of members. Each such entry
-# counts in the index of the v2 keys, so that later writes on condition of an index, as Docker's all are, would fail in the
+# both, and generates a new cluster id for the copy, but it leaves out what the log says of members. Each such entry
+# counts in the index of the v2 keys, so that later writes that are conditional on an index, like all of Docker's, would fail in the
 # copy. So a first scratch member reads the whole log and writes a snapshot of raft, and `etcdctl backup` copies that.
 # Removes everything that it creates. Variables: NAME; MAX_BYTES of the copy; QUORUM, yes or no: without one the member's files are
 # copied, and the keys are those of the first scratch member.
@@ -63,7 +63,7 @@ revision() { ctl "$OWN_MEMBER" get none --keys-only -w fields | grep '^"Revision
 take() {
   first=$(revision) || refuse "it has no quorum"
   keys before "$OWN_MEMBER" >"$WORK/before"
-  copy || copy || copy || refuse "etcd wrote snapshots of its own all the time; try again"
+  copy || copy || copy || refuse "etcd kept writing its own snapshots during the copy; try again"
   compress <"$WORK/snapshot" >"$WORK/snapshot.gz"
   # The last 32 bytes are the SHA-256 of the others.
   truncate --size -32 "$WORK/snapshot"
@@ -116,7 +116,7 @@ try() {
 
 backup() {
   umask 077
-  WORK=$(mktemp -d /var/tmp/dockernet-etcd-backup.XXXXXX) || refuse "no folder could be made in /var/tmp"
+  WORK=$(mktemp -d /var/tmp/dockernet-etcd-backup.XXXXXX) || refuse "could not create a folder in /var/tmp"
   trap end EXIT
   trap 'exit 1' INT TERM HUP
   echo "version $(version)"

@@ -50,7 +50,8 @@ export async function takeBackup(
   const keys = (when: string) => keysIn(facts, when, source.name);
   const copy = keys("scratch");
   const problem = copyProblem(copy, keys("before"), keys("after"));
-  if (problem) throw new LabError(`the copy of ${source.name} is not good: ${problem}; nothing was written, try again`);
+  if (problem)
+    throw new LabError(`the copy of ${source.name} failed verification: ${problem}; nothing was written, try again`);
   const data = file("data", 0);
   await unpackedBytes({ data });
   const taken = {

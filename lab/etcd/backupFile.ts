@@ -17,7 +17,7 @@ const MANIFEST = "manifest.json";
 const FORMAT = 1;
 /** Maximum size of a backup, which is held in memory. */
 const MAX_GIB = 0.5;
-/** Maximum size of the unpacked data. A database has 2 GiB, unless its quota is another one, and logs come with it. */
+/** Maximum size of the unpacked data. A database has up to 2 GiB with the default quota, plus its logs. */
 const MAX_UNPACKED_GIB = 3;
 
 const Sum = z.strictObject({ bytes: z.int(), sha256: z.string().regex(/^[0-9a-f]{64}$/) });
@@ -80,19 +80,19 @@ export function packBackup({ keys, data, snapshot, ...about }: Taken): Buffer {
 
 /** Reads a backup from a file's content; throws a LabError with the reason if it is not usable. */
 export function unpackBackup(content: Buffer, file: string): Backup {
-  const refuse = (why: string) => new LabError(`${file} is no usable backup: ${why}; take another file`);
+  const refuse = (why: string) => new LabError(`${file} is not a usable backup: ${why}; use another file`);
   if (content.length === 0) throw refuse("it is empty");
   const files = unpackArchive(content);
-  if (!files) throw refuse("it is not a tar archive, or it ends too early");
+  if (!files) throw refuse("it is not a tar archive, or it is truncated");
   const named = new Map(files.map((each) => [each.name, each.content]));
   const manifest = Manifest.safeParse(jsonOf(named.get(MANIFEST)));
-  if (!manifest.success) throw refuse(`its ${MANIFEST} is missing, damaged or of another version of dockernet`);
+  if (!manifest.success) throw refuse(`its ${MANIFEST} is missing, damaged or from another version of dockernet`);
   for (const [name, sum] of Object.entries(manifest.data.files)) {
     const found = named.get(name);
     if (!found) throw refuse(`it lacks ${name}`);
     const { bytes, sha256 } = sumOf(found);
     if (bytes !== sum.bytes || sha256 !== sum.sha256)
-      throw refuse(`${name} is damaged: its SHA-256 is not the manifest's`);
+      throw refuse(`${name} is damaged: its SHA-256 does not match the manifest`);
   }
   const keys = z.array(EtcdKey).safeParse(jsonOf(named.get(KEYS)));
   if (!keys.success || digestOf(keys.data).sha256 !== manifest.data.keys.sha256) throw refuse(`${KEYS} is damaged`);
@@ -105,7 +105,7 @@ export async function unpackedBytes({ data }: Pick<Backup, "data">): Promise<num
   if (length) return length;
   throw new LabError(
     length === 0
-      ? `the backup's ${DATA} is damaged; take another file`
+      ? `the backup's ${DATA} is damaged; use another file`
       : `the data unpacks to more than ${MAX_UNPACKED_GIB} GiB, the limit of lab backup and lab restore; use etcdctl snapshot`,
   );
 }
@@ -124,7 +124,7 @@ export function readBackup(file: string): Backup {
   try {
     const found = statSync(file);
     if (!found.isFile()) throw new Error("it is not a file");
-    if (found.size > MAX_GIB * 2 ** 30) throw new Error(`it has more than ${MAX_GIB} GiB, so it is no backup`);
+    if (found.size > MAX_GIB * 2 ** 30) throw new Error(`it is larger than ${MAX_GIB} GiB, so it is not a backup`);
     content = readFileSync(file);
   } catch (error) {
     throw new LabError(`${file} could not be read: ${(error as Error).message}`);

@@ -11,7 +11,7 @@
 #   finish             waits for the quorum
 #   put_back           puts the data that was set aside back and starts the member
 #   drop               removes the copy
-# A member of the restored cluster cannot mix with one of the old cluster: etcdctl backup drew another id for it. Variables:
+# A member of the restored cluster cannot mix with one of the old cluster: etcdctl backup gave it a new cluster id. Variables:
 # NAME; STAMP of the restore, in the name of what is set aside; those of the verbs.
 # shellcheck source=lab/observe/etcd/client.sh
 . ../observe/etcd/client.sh
@@ -72,7 +72,7 @@ stop_member() {
 }
 
 start_member() {
-  # What is lost with the folder is in the unit.
+  # Files that were lost with the folder are rebuilt from the unit.
   [ -e "$STATE/token" ] || flag initial-cluster-token >"$STATE/token"
   keep_bootstrap
   [ -e "$STATE/program" ] || last_command | sed 's|/etcd .*||' >"$STATE/program"
@@ -132,7 +132,7 @@ first() {
 
 # The engines know the networks of the cluster that they started with, and the component knows the cluster by its token.
 keep_networks() {
-  ctl "$OWN_MEMBER" put dockernet/token "$(flag initial-cluster-token)" >/dev/null || refuse "it takes no key"
+  ctl "$OWN_MEMBER" put dockernet/token "$(flag initial-cluster-token)" >/dev/null || refuse "it does not accept writes"
   case $(http 20 -X DELETE "$OWN_MEMBER/v2/keys/docker?recursive=true") in
   *'"action":"delete"'* | *'"errorCode":100,'*) ;;
   *) refuse "it did not remove the networks of the earlier cluster" ;;
@@ -140,7 +140,7 @@ keep_networks() {
   printf '%s\n' "$STORE" | while read -r name value; do
     [ -n "$name" ] || continue
     printf 'value=%s' "$value" | http 5 -f -X PUT -d @- "$OWN_MEMBER/v2/keys$name" >/dev/null || exit 1
-  done || refuse "it did not take the engines' networks"
+  done || refuse "it did not store the engines' networks"
 }
 
 await_own() { await_healthy "$OWN_MEMBER" || refuse "no quorum after the restore; its last lines: $(last_lines | tail -n 3)"; }

@@ -78,7 +78,7 @@ export async function restore(
     );
     const [missing] = [...differences(keys, found), ...differences(found, keys)];
     if (missing)
-      throw new LabError(`${first.name} started without the key ${readableKey(missing)} as the backup has it`);
+      throw new LabError(`${first.name} started, but the key ${readableKey(missing)} differs from the backup`);
     report(`${first.name} runs from the backup, with each of its ${keys.length} keys`);
     for (const target of others) {
       const INITIAL = (await on(first, "add", { JOINER: target.name, PEER: target.peer })).get("initial") ?? "";
@@ -90,7 +90,7 @@ export async function restore(
     const left = await putBack(halted, STAMP, report);
     const outcome =
       left.length === 0
-        ? "the data of before was put back"
+        ? "the old data was put back"
         : `the data of ${left.join(", ")} may still be set aside, in data.before-${STAMP}`;
     throw new LabError(`the restore failed, and ${outcome}: ${(error as Error).message}`);
   }

@@ -28,7 +28,7 @@ export interface MemberLook {
  */
 const ROOM = 2;
 
-/** Whether the cluster is another one than that of the backup, or has other members. */
+/** Whether the cluster or its members differ from the backup's. */
 export const isOther = ({ manifest }: Backup, members: readonly MemberLook[]): boolean =>
   members.length !== Object.keys(manifest.members).length ||
   members.some(({ name, peer, token }) => token !== manifest.token || manifest.members[name] !== peer);
@@ -40,7 +40,7 @@ export const hasNetworks = ({ keys }: Backup, resources: readonly Resource[]): b
     .map(({ outputs }) => unframed(String(outputs?.stdout)))
     .every((id) => keys.some(({ key }) => key === `/docker/network/v1.0/network/${id}`));
 
-/** Whether a key is of the engines or of the component, which keep those that they have. */
+/** Whether a key belongs to the engines or the component, which keep their current keys. */
 const isOurs = ({ api, key }: EtcdKey): boolean =>
   api === "v2" ? key.startsWith("/docker/") : Buffer.from(key, "base64").toString("latin1").startsWith("dockernet/");
 
@@ -77,7 +77,7 @@ export function cautions(backup: Backup, members: readonly MemberLook[]): string
     members.some((each) => each.healthy && changes(keys.filter(isLost), each.keys ?? []).length === 0);
   const newer = members.flatMap((member) => {
     if (member.keys === undefined && (member.healthy || (member.running && member.complaint === ""))) {
-      return [`${member.name} runs, and its keys cannot be read`];
+      return [`${member.name} is running, but its keys cannot be read`];
     }
     const changed = changes(member.keys ?? [], keys).filter(isLost);
     const [one] = changed;

@@ -58,7 +58,7 @@ const TABLES: Readonly<Record<string, readonly [header: string, rows: (found: In
     (found) => [
       ...found.namespaces.flatMap(({ name, interfaces }) =>
         interfaces.length === 0
-          ? [[name, found.host, "only root may look", "-", "-"]]
+          ? [[name, found.host, "needs root", "-", "-"]]
           : interfaces.map((each) => {
               const state = each.state + mark(found, "namespace", name);
               return [name, found.host, each.name, state, each.addresses.join(", ") || "-"];

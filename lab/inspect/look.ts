@@ -26,7 +26,7 @@ export interface Named {
 export interface Inspected {
   readonly host: string;
   readonly address: string;
-  /** Whether it could be looked at; without that nothing but its name and address is known. */
+  /** Whether it could be inspected; if not, only its name and address are known. */
   readonly seen: boolean;
   /** Version of its engine, or why nothing is known of it. */
   readonly engine: string;
@@ -37,15 +37,15 @@ export interface Inspected {
   /** With the number of their containers. */
   readonly networks: readonly (Network & { readonly count: number; readonly overlay?: OverlayFacts })[];
   readonly containers: readonly Omit<Container, "details">[];
-  /** Network namespaces that have a name; without interfaces where only root may look. */
+  /** Network namespaces that have a name; their interfaces need root. */
   readonly namespaces: readonly { readonly name: string; readonly interfaces: readonly Omit<Interface, "link">[] }[];
   readonly volumes: readonly string[];
   /** The virtual machines of the environment, which this host runs. */
   readonly machines: readonly HostMachine[];
   readonly keys: readonly { readonly key: string; readonly meaning: string }[];
-  /** What the state has here, and the host does not, or not running. */
+  /** In the state, but missing or stopped on the host. */
   readonly missing: readonly Named[];
-  /** What is marked as the environment's, and the state does not have. */
+  /** Marked as the environment's, but not in the state. */
   readonly unexpected: readonly Named[];
 }
 
@@ -54,7 +54,7 @@ const NOTHING = {
   ...{ keys: [], missing: [], unexpected: [] },
 };
 
-/** Looks at a host. One that does not answer is told as such. */
+/** An unreachable host gives `seen: false`, not an error. */
 export async function inspectHost(environment: string, outputs: Outputs, host: Host): Promise<Inspected> {
   const { name, on } = host;
   const known = { host: name, address: on === undefined ? "-" : (outputs.hosts[on]?.address ?? "-") };
@@ -125,7 +125,7 @@ async function namespacesOf(environment: string, host: Host, expected: readonly 
   return Promise.all((await namespaces()).filter((name) => wanted.includes(name)).map(shown));
 }
 
-/** The virtual machines that the state has; none where only root may look. */
+/** The virtual machines that the state has; empty without root. */
 async function machinesOf(
   session: HostSession,
   owner: string,

@@ -6,11 +6,11 @@ export interface Container {
   readonly id: string;
   readonly name: string;
   readonly running: boolean;
-  /** Whether it is stopped in the midst of running (docker pause). */
+  /** Whether it is frozen (docker pause). */
   readonly paused: boolean;
   /** Of its first process, on the engine's host; 0 when it does not run. */
   readonly pid: number;
-  /** File of the engine's that is its network namespace; there on the engine's host alone. */
+  /** Path of its network namespace; exists only on the engine's host. */
   readonly namespaceFile: string;
   /** `healthy`, `starting`, `unhealthy`, or `-` for a container without a health check. */
   readonly health: string;
@@ -31,7 +31,7 @@ export interface Details {
   readonly hostname: string;
   /** `host`, `none`, or the network that it was made on. */
   readonly networkMode: string;
-  /** Legacy links: by alias the name of the container. */
+  /** Legacy links: container names by alias. */
   readonly links: ReadonlyMap<string, string>;
   /** Entries that it was made with (docker-run(1), --add-host), as `name:address`. */
   readonly extraHosts: readonly string[];
@@ -41,7 +41,7 @@ export interface Details {
   readonly hostsFile: string;
   readonly resolverFile: string;
   readonly env: readonly string[];
-  /** By network the names that its name server gives for it, beside the container's own. */
+  /** Its extra DNS names, by network. */
   readonly aliases: Readonly<Record<string, readonly string[]>>;
 }
 
@@ -137,8 +137,8 @@ export const COMPOSE_SERVICE = "com.docker.compose.service";
 export const SERVICE_LABEL = "com.docker.swarm.service.name";
 
 /**
- * Containers by name. That of a service's task, whose own name is random, goes by the name of the service; if an
- * engine has several of them, one that runs does.
+ * Containers by name. A swarm task has a random name, so it gets the name of its service; if an
+ * engine has several tasks of a service, a running one gets it.
  */
 export function containersByName(containers: readonly Container[]): ReadonlyMap<string, Container> {
   const found = new Map<string, Container>();

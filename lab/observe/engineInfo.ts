@@ -20,7 +20,7 @@ export type EngineInfo = z.infer<typeof Info>;
 
 const read = (facts: Facts): EngineInfo | undefined => Info.safeParse(parsed(facts.get("engine"))).data;
 
-/** It, in what facts.sh has printed; undefined where no engine answers. */
+/** Reads the output of facts.sh; undefined if the engine is down. */
 export function engineInfo(facts: Facts): EngineInfo | undefined {
   const info = read(facts);
   return info && info.ServerVersion !== "" && info.ServerErrors.length === 0 ? info : undefined;
@@ -29,13 +29,13 @@ export function engineInfo(facts: Facts): EngineInfo | undefined {
 /** Why an engine does not answer, as far as `docker info` says it. */
 export const engineErrors = (facts: Facts): readonly string[] => read(facts)?.ServerErrors ?? [];
 
-/** What an engine calls itself if it is another one than Docker's, such as `Podman Engine`. */
+/** What an engine calls itself if it is not Docker, such as `Podman Engine`. */
 export function otherEngine(facts: Facts): string | undefined {
   const name = facts.get("engine.part");
   return name === "Engine" ? undefined : name;
 }
 
-/** The APIs that an engine speaks, as `1.41`; undefined where it does not tell. */
+/** The APIs that an engine speaks, as `1.41`; undefined if it does not report them. */
 export function engineApi(facts: Facts): { readonly newest: string; readonly oldest: string } | undefined {
   const [newest, oldest] = facts.get("engine.speaks")?.split(" ") ?? [];
   return newest === undefined || oldest === undefined ? undefined : { newest, oldest };
@@ -56,7 +56,7 @@ const SHOWN_STORE: FactScript = {
   call: "shown_store",
 };
 
-/** It; undefined where no engine answers. */
+/** Undefined if the engine is down. */
 export async function clusterStore(session: HostSession): Promise<ClusterStore | undefined> {
   const printed = await session.read(["sh", "-c", shellScript([SHOWN_STORE])]);
   const [url = "", advertise = ""] = printed?.split(" ") ?? [];

@@ -76,7 +76,7 @@ export const isLive = (settings: EngineSettings): boolean => settingOf(settings,
 
 const straysInWords = (host: string, { strayThreads }: EngineSettings): string =>
   `the engine of ${host} has ${strayThreads === 1 ? "a thread" : `${strayThreads} threads`} in a network namespace that is gone, ` +
-  "and at times reaches neither etcd nor the other engines; engines before 23.0 get there when the last container of " +
+  "and sometimes cannot reach etcd or the other engines; this happens to engines before 23.0 when the last container of " +
   "an overlay network on their host stops";
 
 /** The address that an engine tells the others in its cluster store. */
@@ -98,12 +98,12 @@ export function apartFrom(engines: ReadonlyMap<string, EngineSettings>): string[
 }
 
 const apartInWords = (host: string): string =>
-  `the engine of ${host} has not met all others of its cluster store, so its containers on overlay networks do not reach theirs; ` +
+  `the engine of ${host} has not discovered all other engines of its cluster store, so its containers on overlay networks do not reach theirs; ` +
   "it joins one of them when it starts";
 
 /**
- * What keeps engines that answer from reaching each other, in words, by their hosts: threads that reach nothing, which are there
- * without any harm, too, and groups that have not met.
+ * Why running engines may not reach each other, by host: stray threads, which can also be
+ * harmless, and gossip groups that have not discovered each other.
  */
 export function hindrances(engines: ReadonlyMap<string, EngineSettings>): ReadonlyMap<string, readonly string[]> {
   const apart = apartFrom(engines);
@@ -126,6 +126,6 @@ export function restartOf(settings: EngineSettings | undefined): string {
       ? "systemctl restart docker"
       : `kill ${pid}, wait until it has ended, then start it as it was: ${command.join(" ")}`;
   return settings && isLive(settings)
-    ? `${again} (running containers go on: live-restore is on)`
-    : `${again} (it stops all containers, other people's, too; those with a restart policy start again)`;
+    ? `${again} (containers keep running: live-restore is on)`
+    : `${again} (it stops all containers, including other people's; those with a restart policy start again)`;
 }

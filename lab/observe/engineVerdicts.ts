@@ -29,32 +29,32 @@ function unfitOf(info: EngineInfo | undefined, settings: EngineSettings): Map<En
       option("enable_icc") === "false",
       "icc",
       "false",
-      "containers on docker0 do not reach each other, but by the ports of a link",
+      "containers on docker0 cannot reach each other, except on linked ports",
     ],
     [
       isPublic,
       "bip",
       settingOf(settings, "bip") ?? subnet ?? "",
-      "containers on docker0 have public addresses, and the lab is of private ones",
+      "containers on docker0 have public addresses, but the lab needs private ones",
     ],
     [
       !writesRules,
       "iptables",
       "false",
-      "the engine writes no firewall rules: what leaves the host keeps its private address, and bridges are not apart",
+      "the engine writes no firewall rules: outbound packets keep their private address, and bridges are not isolated",
     ],
     [
       // An engine that writes no rules reports this for each of its networks.
       writesRules && option("enable_ip_masquerade") === "false",
       "ip-masq",
       "false",
-      "what leaves docker0 keeps its private address, to which the outside has no route",
+      "packets leaving docker0 keep their private address, to which the outside has no route",
     ],
     [
       mapsUsers,
       "userns-remap",
       settingOf(settings, "userns-remap") ?? "default",
-      "no container may have the host's network, and a practice node not the rights that it needs",
+      "containers cannot use the host's network, and practice nodes lack the privileges they need",
     ],
   ];
   const unfit = new Map<EngineSetting, Finding>();

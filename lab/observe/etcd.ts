@@ -16,11 +16,11 @@ const Self = z.object({ name: z.string(), state: z.string() });
 const Value = z.object({ node: z.object({ value: z.string() }) });
 const Stored = z.object({ id: z.string(), name: z.string() });
 
-/** Version of the member that answers a host at a client URL, its own one's by default; undefined where none does. */
+/** Version of the member at a client URL, by default the host's own; undefined if it does not answer. */
 export const etcdVersion = async (session: HostSession, url = ""): Promise<string | undefined> =>
   (await read(session, `${url}/version`, Version))?.etcdserver;
 
-/** Whether a host's own member has a quorum behind it. Its /health says no in an alarm, too, in which the v2 API still writes. */
+/** Whether a host's own member has a quorum. /health would also fail during an alarm, when the v2 API still writes. */
 export const etcdHealthy = async (session: HostSession): Promise<boolean> =>
   (await read(session, `/v2/keys/?quorum=true`, Committed)) !== undefined;
 
@@ -28,7 +28,7 @@ export const etcdHealthy = async (session: HostSession): Promise<boolean> =>
 export const etcdStopped = async (session: HostSession): Promise<boolean> =>
   (await session.read(["sh", "-c", "pidof etcd || [ $? = 1 ]"])) === "";
 
-/** The members that a host's own one knows of, by name; undefined where it does not answer. */
+/** The members that a host's own member knows, by name; undefined where it does not answer. */
 export const etcdMembers = async (session: HostSession) =>
   (await read(session, `/v2/members`, Members))?.members.sort((a, b) => (a.name < b.name ? -1 : 1));
 
@@ -78,18 +78,18 @@ export async function engineKeys(session: HostSession): Promise<string | undefin
   );
 }
 
-/** What the keys below /docker in etcd are for, by their beginning (libnetwork, datastore). */
+/** What the keys below /docker in etcd are for, by prefix (libnetwork, datastore). */
 const MEANINGS: readonly (readonly [prefix: string, meaning: string])[] = [
-  ["/docker/nodes/", "an engine that is there, at the address that it advertises; its entry expires when it is gone"],
+  ["/docker/nodes/", "a running engine and its advertised address; the entry expires when the engine stops"],
   [`${NETWORKS}/`, "a network: its name, id, driver and options"],
   [
     "/docker/network/v1.0/endpoint_count/",
-    "how many containers are on a network, so that it is not removed under them",
+    "how many containers are on a network, so that it is not removed while in use",
   ],
   ["/docker/network/v1.0/endpoint/", "a container on a network: its name, address and MAC address"],
-  ["/docker/network/v1.0/ipam/", "the addresses of a block, and which of them are taken"],
+  ["/docker/network/v1.0/ipam/", "the addresses of a subnet, and which of them are taken"],
   ["/docker/network/v1.0/idm/", "the VXLAN numbers that are taken"],
-  ["/docker/network/v1.0/overlay/", "the block and the VXLAN number of an overlay network"],
+  ["/docker/network/v1.0/overlay/", "the subnet and the VXLAN number of an overlay network"],
   ["/docker/network/v1.0/", "the engines' own record of their store"],
 ];
 

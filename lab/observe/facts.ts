@@ -28,7 +28,7 @@ export interface FactScript {
   readonly call: string;
 }
 
-/** Several as one script for `sh -s`. They share no function or variable, and none stops another one. */
+/** Joins scripts into one for `sh -s`. They share no function or variable, and none stops another one. */
 export const shellScript = (scripts: readonly FactScript[]): string =>
   ["LC_ALL=C", "export LC_ALL", ...scripts.map(inSubshell), ""].join("\n");
 
@@ -46,10 +46,10 @@ const modulesAskedOf = ({ modules, without = {} }: Needs) => [...modules, ...Obj
 
 const SCRIPT = new URL("facts.sh", import.meta.url);
 const MODULES = [...new Set(LAB_NAMES.flatMap((lab) => modulesAskedOf(describedLab(lab).needs)))].join(" ");
-/** The look at a host, its engine and the kernel modules of all labs; {@link readFacts} reads what it prints. */
+/** Probes a host, its engine and the kernel modules of all labs; {@link readFacts} reads what it prints. */
 export const HOST_FACTS: FactScript = { script: SCRIPT, variables: { MODULES }, call: "facts" };
 /** The same without its engine. */
 export const SYSTEM_FACTS: FactScript = { ...HOST_FACTS, call: "system" };
 export const IMAGE_FACTS: FactScript = { script: SCRIPT, call: "images" };
-/** The look at its engine alone. */
+/** Probes only the engine. */
 export const ENGINE_FACTS: FactScript = { script: SCRIPT, call: "engine" };

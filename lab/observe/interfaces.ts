@@ -36,7 +36,7 @@ export interface Interface {
   readonly name: string;
   /** Index, unique only in its network namespace. */
   readonly index: number;
-  /** Index of the other end of its cable, in the namespace of that end; undefined for other interfaces. */
+  /** Index of its veth peer, in the peer's namespace; undefined for other interfaces. */
   readonly peer: number | undefined;
   /** Index of the parent of a macvlan or ipvlan interface, in the parent's namespace; undefined for other interfaces. */
   readonly parent: number | undefined;
@@ -46,7 +46,7 @@ export interface Interface {
   readonly master: string | undefined;
   /** `veth`, `bridge`, `vxlan`, `macvlan`; undefined for a loopback or a network card. */
   readonly kind: string | undefined;
-  /** `unplugged`: up, but the other end of the cable is down. */
+  /** `unplugged`: up, but its peer is down. */
   readonly state: "up" | "down" | "unplugged";
   /** IPv4 addresses with prefix length. */
   readonly addresses: readonly string[];
@@ -67,13 +67,13 @@ export interface Link {
   readonly tx: number | undefined;
 }
 
-/** Whether an interface of this kind, or on a network with this driver, has a parent on the host instead of a cable. */
+/** Whether an interface of this kind, or on a network with this driver, has a parent on the host instead of a veth peer. */
 export const isOnParent = (kind: string | undefined): boolean => PARENT_DRIVERS.some((each) => each === kind);
 
 /** Reads the output of `ip -j address show`, or of another ip command; with `-d`, kinds are known too. */
 export function parseInterfaces(json: string, command = "ip address"): Interface[] {
   const all = readJson(Printed, json, command);
-  // ip shows the other end of a cable, or a parent, by index, or by name if it is in the same namespace.
+  // ip shows a veth peer, or a parent, by index, or by name if it is in the same namespace.
   const ofCable = (link: string | undefined, ifname: string) =>
     all.find((each) => each.ifname === link && each.link === ifname)?.ifindex;
   const byName = (link: string | undefined) => all.find((each) => each.ifname === link)?.ifindex;
@@ -101,7 +101,7 @@ export function parseInterfaces(json: string, command = "ip address"): Interface
   }));
 }
 
-/** Whether packets pass. An interface without a cable has no other end that could be down. */
+/** Whether packets pass. Only a veth interface has a peer that could be down. */
 export const isUp = ({ state, peer }: Interface): boolean =>
   state === "up" || (state === "unplugged" && peer === undefined);
 
@@ -132,7 +132,7 @@ export async function namespacesOn(session: HostSession): Promise<string[]> {
 }
 
 /**
- * Returns, by interface name, the network namespace of the other end of its cable, by name or else number: ip shows the
+ * Returns, by interface name, the network namespace of its veth peer, by name or else number: ip shows the
  * names in text output only.
  */
 export async function farNamespaces(
@@ -147,6 +147,6 @@ export async function farNamespaces(
 /** `eth0 up 10.0.0.2/24` */
 export const stateInWords = ({ name, state, addresses }: Interface): string => [name, state, ...addresses].join(" ");
 
-/** The same with what it is. */
+/** The same, with its kind and bridge. */
 export const inWords = (each: Interface): string =>
   `${stateInWords(each)}${each.kind ? `, ${each.kind}` : ""}${each.master ? `, a port of ${each.master}` : ""}`;

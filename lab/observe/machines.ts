@@ -57,5 +57,5 @@ export const expectedMachines = (
   seen &&
   [...names].map(([host, name]): HostMachine => {
     const found = seen.find((each) => each.name === name && each.owner === owner);
-    return { host, ...(found ?? { name, owner, state: "gone", what: "nothing of it is on this host" }) };
+    return { host, ...(found ?? { name, owner, state: "gone", what: "not found on this host" }) };
   });

@@ -7,16 +7,16 @@ export interface Network {
   readonly driver: string;
   /** `local`, or of an overlay network `global` in a cluster store and `swarm` in a swarm. */
   readonly scope: string;
-  /** IPv4 blocks. */
+  /** IPv4 only. */
   readonly subnets: readonly string[];
-  /** Address of its bridge; undefined for a network without one, and where the engine does not tell it. */
+  /** Address of its bridge; undefined for a network without one, and if the engine does not report it. */
   readonly gateway: string | undefined;
   /** Name of the host's interface that is its bridge, where the driver is `bridge`. */
   readonly bridge: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** What its driver was told: `com.docker.network.bridge.enable_icc` and others. */
+  /** Driver options: `com.docker.network.bridge.enable_icc` and others. */
   readonly options: Readonly<Record<string, string>>;
-  /** Whether it has no way out. */
+  /** Whether it has no outbound access. */
   readonly internal: boolean;
 }
 

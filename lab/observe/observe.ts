@@ -17,7 +17,7 @@ export interface Host {
   readonly session: HostSession;
 }
 
-/** An interface in a container, and the other end of its cable. */
+/** An interface in a container, and its veth peer. */
 export interface Cable {
   readonly own: Interface;
   /** Undefined if the host has no such interface. */

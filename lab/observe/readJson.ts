@@ -5,7 +5,7 @@ import { ProbeError } from "./probeError.ts";
 export function readJson<T extends z.ZodType>(schema: T, printed: string, command: string): z.infer<T> {
   const { success, data } = schema.safeParse(parsed(printed));
   if (success) return data;
-  throw new ProbeError(`${command} printed what was not expected: ${JSON.stringify(printed.trim().slice(0, 100))}`);
+  throw new ProbeError(`${command} printed unexpected output: ${JSON.stringify(printed.trim().slice(0, 100))}`);
 }
 
 /** Parses JSON; undefined for any other text. */

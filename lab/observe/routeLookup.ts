@@ -26,7 +26,7 @@ const waiting = new WeakMap<Netns, Batch>();
 /** Errors come last, so that none lands in the middle of a route. */
 const SCRIPT = 'exec 3>&1; errors=$(printf "route get %s\\n" "$@" | ip -j -force -batch - 2>&1 >&3); echo "$errors"';
 
-/** `ip route get QUERY`. Lookups of the same moment share one process, because a picture needs hundreds. */
+/** `ip route get QUERY`. Concurrent lookups share one process, because a picture needs hundreds. */
 export async function lookUpRoute(netns: Netns, query: string): Promise<Lookup> {
   let batch = waiting.get(netns);
   if (!batch) {
@@ -48,7 +48,7 @@ export async function lookUpRoute(netns: Netns, query: string): Promise<Lookup> 
   return answer;
 }
 
-/** ip prints routes in the order of the queries, and errors with the number of theirs. */
+/** ip prints routes in the order of the queries, and errors with their query's number. */
 export function readLookups(printed: string): Lookup[] {
   const routes = printed.split("\n").filter((line) => line.startsWith("[{"));
   const answers: Lookup[] = routes.flatMap((line) => readJson(z.array(Route), line, "ip route get"));

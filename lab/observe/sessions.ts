@@ -11,9 +11,9 @@ import type { HostSession, HostSessions } from "./session.ts";
 
 /** How long a command on a host may take, unless the caller bounds it. */
 const TIMEOUT_MS = 10_000;
-/** How long the engine may take to tell of all its objects. Of networks it asks its store, which may have no quorum. */
+/** How long the engine may take to describe all its objects. For networks it asks its store, which may have no quorum. */
 const inspectTimeoutMs = (kind: string): number => (kind === "network" ? TIMEOUT_MS : 30_000);
-/** What it says of an object that is not there. */
+/** The engine's error for a missing object. */
 const GONE = /^Error.*: (.*no such |(network|task) \S+ not found)/i;
 
 /** Runs a command on a host and gives what it printed; throws when it fails. */
@@ -85,7 +85,7 @@ export function openSession(
 }
 
 /**
- * The network with the address of its bridge. After its very first start an engine tells the block of docker0 and not
+ * The network with the address of its bridge. After its very first start an engine reports the subnet of docker0 but not
  * its address, which the interface has all the same.
  */
 async function withGateway(network: Network, runner: Runner): Promise<Network> {
@@ -109,15 +109,15 @@ export const engineAnswers = async (): Promise<boolean> =>
   (await attempt("docker", ["version", "--format", "{{.Server.Version}}"], { timeoutMs: TIMEOUT_MS })) !== undefined;
 
 /**
- * What the engine tells of these objects, by name or id. When one is not there, or went away since it was listed, the
- * command fails and tells of the rest all the same; any other failure says nothing of what is there.
+ * Inspects objects by name or id. If one is missing, or went away since it was listed, the
+ * command fails but still prints the rest; any other failure throws.
  */
 export async function inspected(name: string, runner: Runner, kind: string, which: readonly string[]): Promise<string> {
   if (which.length === 0) return "[]";
   const verb = kind === "task" ? ["inspect", "--type", kind] : [kind, "inspect"];
   return runner(["docker", ...verb, ...which], inspectTimeoutMs(kind)).catch((error) => {
     const { stdout = "", stderr = "" } = error;
-    // What ssh remarks on its connection is none of them.
+    // Ignores ssh's messages about its connection.
     const complaints: string[] = stderr.split("\n").filter((line: string) => /^(error|cannot)/i.test(line));
     if (complaints.length > 0 && complaints.every((line) => GONE.test(line))) return stdout;
     throw new ProbeError(`the engine of ${name} did not describe its ${kind}s: ${errorTail(error, 1)}`);

@@ -35,7 +35,7 @@ const Node = z.object({
   ManagerStatus: z.object({ Reachability: z.string().default("") }).nullish(),
 });
 
-/** The nodes of the swarm of which a host is a manager. Throws a ProbeError where it is none, or has no quorum. */
+/** The nodes of the swarm of which a host is a manager. Throws a ProbeError if it is not a manager, or has no quorum. */
 export async function swarmNodes(session: HostSession): Promise<SwarmNode[]> {
   const printed = await asked(session, "docker node inspect $(docker node ls --quiet)");
   return readJson(z.array(Node), printed, "docker node inspect").map(
@@ -62,7 +62,7 @@ const Self = z.object({
 /** An engine whose swarm has just lost its leader looks for another one for 20 seconds before it answers. */
 const SELF_MS = 30_000;
 
-/** What an engine is in a swarm, as it says itself. */
+/** An engine's own view of its swarm membership. */
 export interface SwarmSelf {
   /** `active`; `inactive` in no swarm; `pending` while it finds no manager; `locked` or `error` if it cannot take part. */
   readonly state: string;
@@ -74,7 +74,7 @@ export interface SwarmSelf {
   readonly isManager: boolean;
 }
 
-/** It; undefined where no engine answers. */
+/** Undefined if the engine is down. */
 export async function swarmSelf(session: HostSession): Promise<SwarmSelf | undefined> {
   const command = ["docker", "info", "--format", "{{json .Swarm}}"];
   const printed = await session.run(command, SELF_MS).catch(() => undefined);
@@ -85,7 +85,7 @@ export async function swarmSelf(session: HostSession): Promise<SwarmSelf | undef
   return { state: self.LocalNodeState, nodeId: self.NodeID, problem: self.Error, isManager: self.ControlAvailable };
 }
 
-/** What an engine is in its swarm, in a word; undefined where it is in none. */
+/** Undefined if the engine is not in a swarm. */
 export async function swarmRole(session: HostSession): Promise<"manager" | "worker" | undefined> {
   const self = await swarmSelf(session);
   return self?.state !== "active" ? undefined : self.isManager ? "manager" : "worker";
@@ -113,7 +113,7 @@ export async function nodesOfAny(sessions: HostSessions, managers: readonly stri
   );
 }
 
-/** A manager answers that too few of the others do. */
+/** A manager answers, but has no quorum. */
 export class QuorumError extends ProbeError {}
 
 export interface SwarmTask {
@@ -126,7 +126,7 @@ export interface SwarmTask {
 
 const Task = z.object({
   NodeID: z.string().default(""),
-  /** Number of the task in its service, of a service that has a number of tasks. */
+  /** Number of the task in a replicated service. */
   Slot: z.int().default(0),
   CreatedAt: z.string().default(""),
   DesiredState: z.string(),
@@ -163,13 +163,13 @@ export async function swarmTasks(session: HostSession, service: string): Promise
   }));
 }
 
-/** A task that is about to replace one that failed is to be `ready` until its time has come. */
+/** A task that is about to replace one that failed has the desired state `ready` during the restart delay. */
 const isWanted = ({ DesiredState }: Task): boolean => DesiredState === "running" || DesiredState === "ready";
 
 /** Why the task failed that this one replaces; empty if there is none. `ended` begins with the last one. */
 function before(task: Task, ended: readonly Task[]): string {
   const problem = task.Status.State === "running" ? "" : ended.find((each) => isSamePlace(each, task))?.Status.Err;
-  return problem ? `the one before: ${problem}` : "";
+  return problem ? `previous task: ${problem}` : "";
 }
 
 const isFailed = ({ Status }: Task): boolean => Status.State === "failed" || Status.State === "rejected";
@@ -177,7 +177,7 @@ const isFailed = ({ Status }: Task): boolean => Status.State === "failed" || Sta
 const isSamePlace = (one: Task, other: Task): boolean =>
   one.Slot === other.Slot && (one.Slot !== 0 || one.NodeID === other.NodeID);
 
-/** The number of tasks that a service is to have; undefined of one that has one on each node, or is not there. */
+/** The desired number of tasks; undefined for a global or missing service. */
 export async function swarmReplicas(session: HostSession, service: string): Promise<number | undefined> {
   const format = "{{with .Spec.Mode.Replicated}}{{.Replicas}}{{end}}";
   const printed = await session.attempt(["docker", "service", "inspect", "--format", format, service]);
@@ -192,7 +192,7 @@ async function asked(session: HostSession, command: string): Promise<string> {
 
 /** What a manager's refusal to answer means. */
 function unanswered(text: string): ProbeError {
-  if (/not a swarm manager/i.test(text)) return new ProbeError("the engine is no manager of a swarm");
+  if (/not a swarm manager/i.test(text)) return new ProbeError("the engine is not a swarm manager");
   if (/does not have a leader|deadline exceeded/i.test(text))
     return new QuorumError("the managers of the swarm have no quorum");
   return new ProbeError(`the manager does not answer: ${text.split("\n").at(-1)}`);

@@ -12,13 +12,13 @@ import { nodeNames } from "../../stacks/settings/config.ts";
 import { MOST_HOSTS } from "../../stacks/settings/fields.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 
-/** What is known of a kind of things that can carry no labels, and have a mark. */
+/** A kind of object that cannot have labels, and has an owner mark instead. */
 interface MarkedKind {
   /** The script whose `down` removes one, and whose `owned` prints those on a host. */
   readonly script: URL;
   /** Whether an environment can have one of that name. */
   readonly isNamed: (name: string, identity: Identity) => boolean;
-  /** The component that makes it, and the names by which its script is told from others of the component; none if a host has one. */
+  /** The component that makes it, and the names that identify its script within the component; no names if there is one per host. */
   readonly madeBy: (name: string) => readonly [component: string, ...names: string[]];
   /** Where its mark is, in words. */
   readonly mark: string;
@@ -32,7 +32,7 @@ const isEngine = (name: string) => name === "docker.service";
 const kinds = <K extends string>(all: Readonly<Record<K, MarkedKind | undefined>>) => all;
 
 /**
- * What can be left behind, in the order of its removal: what uses something goes before it. Undefined are the objects of an engine,
+ * What can be left behind, in the order of its removal: what uses something goes before it. Undefined for Docker objects,
  * which have labels.
  */
 export const KINDS = kinds({

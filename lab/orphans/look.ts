@@ -20,11 +20,11 @@ const SCRIPTS = SWEPT_KINDS.flatMap((kind) => (kind === "key file" ? [] : (KINDS
 /** Prints lines of owned.sh. The last line keeps spaces at the end of a mark, which make it another mark, from being trimmed. */
 const FIND = `${shellScript(SCRIPTS.map((script) => ({ script, call: "owned" })))}echo end\n`;
 const KEYS = join(PROJECT, ".dockernet", "keys");
-/** How long one question may take: with many containers, or on a host that is busy, longer than a probe's. */
+/** Longer than a probe's timeout, because a host may be busy or have many containers. */
 const TIMEOUT_MS = 60_000;
 const OURS = ["--filter", `label=dockernet.project=${PROJECT_NAME}`];
 
-/** What a look at a host came to. */
+/** The result of searching a host. */
 export interface HostSearch {
   readonly found: readonly SweptObject[];
   /** What could not be seen, and why. */
@@ -58,11 +58,11 @@ async function dockerObjects(session: HostSession, host: string | undefined): Pr
     return inspected("the host", (command, timeoutMs) => session.run(command, timeoutMs), kind, ids);
   };
   const containers = [...(await session.containers()).values()];
-  // By id and not by name, which an engine gives to two networks without a word.
+  // By id, because an engine allows two networks with the same name.
   const networks = readNetworks(await inspect("network"));
   const volumes = readJson(Volumes, await inspect("volume"), "docker volume inspect");
   return [
-    // Those of tasks go with their service, and come back while it is there.
+    // Task containers are removed with their service, and come back while it exists.
     ...containers
       .filter(({ labels }) => labels[SERVICE_LABEL] === undefined)
       .map(({ id, name, labels }): SweptObject => ({ kind: "container", id, name, labels, host })),
@@ -89,7 +89,7 @@ async function marked(session: HostSession, host: string | undefined): Promise<H
     const kind = SWEPT_KINDS.find((each) => each === text);
     return kind && mark !== undefined ? [{ kind, name, id: name, mark, host }] : [];
   });
-  return { found, unseen: hidden.map(([, what, who]) => `${what}, which only root can look into (this is ${who})`) };
+  return { found, unseen: hidden.map(([, what, who]) => `${what}, which only root can inspect (running as ${who})`) };
 }
 
 /** The keys in files of this checkout, by environment. */

@@ -23,7 +23,7 @@ export function ownerOf(object: SweptObject): string | undefined {
   return KINDS[object.kind]?.isNamed(object.name, identityOf(environment)) ? environment : undefined;
 }
 
-/** Whether the state of an environment says that there is such a thing. In doubt it does. */
+/** Whether the state of an environment has the object; true if in doubt. */
 function isKnown({ kind, id, name, host }: SweptObject, { ids, made }: Inventory): boolean {
   const marked = KINDS[kind];
   if (!marked) return ids.has(id);
@@ -36,19 +36,19 @@ function isKnown({ kind, id, name, host }: SweptObject, { ids, made }: Inventory
   );
 }
 
-/** What tells that it is ours, in words. */
+/** Describes the evidence that this project owns it. */
 export function whyOurs({ kind, labels, mark }: SweptObject): string {
   const { "dockernet.stack": stack, "dockernet.lab": lab } = labels ?? {};
   return labels ? `labels of ${stack}${lab ? `, lab ${lab}` : ""}` : `${KINDS[kind]?.mark}, ${mark}`;
 }
 
-/** Who keeps a network or a volume from being removed: a container that does not go before it. Undefined without one. */
+/** Describes a remaining container that blocks the removal of a network or volume, if any. */
 export function keeper({ kind, users = [], host }: SweptObject, going: readonly SweptObject[]): string | undefined {
   const stays = users.find(({ id }) => !going.some((each) => each.host === host && each.id === id));
   if (!stays) return undefined;
   const environment = environmentOf(stays);
   const whose = environment === undefined ? "which is not this project's" : `of environment ${environment}`;
-  return `the container ${stays.name}, ${whose}, ${kind === "network" ? "is on it" : "has it"}`;
+  return `the container ${stays.name}, ${whose}, ${kind === "network" ? "is on it" : "uses it"}`;
 }
 
 /** Things of an environment that its state does not know, in the order of their removal. */

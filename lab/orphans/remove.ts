@@ -45,7 +45,7 @@ async function remove(leftover: Leftover): Promise<Removal> {
   }
 }
 
-/** Runs the verb `down` of a script, as HostScript does at a destroy; it looks again whose the thing is. */
+/** Runs the verb `down` of a script, as HostScript does at a destroy; it checks the owner again. */
 function run({ kind, id, name, environment, on }: Leftover): Promise<string> {
   const marked = KINDS[kind];
   if (!marked) {
@@ -65,7 +65,7 @@ const LISTS: Partial<Record<SweptKind, string[]>> = {
   volume: ["docker", "volume", "ls", "--quiet"],
 };
 
-/** Whether the engine says that it has no such object; what a script removes it does not mind when it is gone. */
+/** Whether the engine says that it has no such object; scripts already tolerate missing objects. */
 async function isGone({ kind, id, on }: Leftover): Promise<boolean> {
   const list = LISTS[kind];
   const listed = list && (await on.attempt(list));

@@ -82,7 +82,7 @@ export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise
     if (objects > 0 && known?.owner !== markOf(environment)) {
       const now = await renamedTo(environment, stacks.keys(), env);
       if (now !== undefined) {
-        refuse(`the stack ${environment} was renamed to ${now}, and what it has made is in use`);
+        refuse(`the stack ${environment} was renamed to ${now}, and its objects are in use`);
         continue;
       }
     }
@@ -123,7 +123,7 @@ export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise
   return { leftovers: sorted, alone, warnings, unseen };
 }
 
-/** The name that the stack has now which made the objects of this environment. */
+/** The current name of the stack that created the objects of this environment. */
 async function renamedTo(
   environment: string,
   stacks: Iterable<string>,
@@ -137,7 +137,7 @@ async function renamedTo(
 
 const lookHere = (here: HostSession): Promise<HostSearch> =>
   searchHost(here, undefined).catch((error) => {
-    throw new LabError(`this host could not be looked at, so nothing can be swept: ${errorTail(error, 1)}`);
+    throw new LabError(`this host could not be inspected, so nothing can be swept: ${errorTail(error, 1)}`);
   });
 
 /** Orphans of one environment: see {@link survey}. */

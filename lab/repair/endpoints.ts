@@ -14,17 +14,17 @@ const RELEASE_MS = 180_000;
 
 /** Releases what a crash of a host has left in the cluster store, so that containers cannot start. */
 export async function endpointSteps(outputs: Outputs): Promise<Finding[]> {
-  // Of a host that does not answer nothing is known, and the checks say so.
+  // Unreachable hosts are skipped: the checks report them.
   const found = await Promise.all(
     withStore(outputs).map((host) => endpointsOn(host, "stale", LOOK_MS).catch(() => [])),
   );
   const stale = found.flat();
   return stepFor(stale, {
     id: "endpoint-stale",
-    what: `a crash, or a stop without a quorum of etcd, has left endpoints in the cluster store, so that no container can have their names: ${stale.join(", ")}`,
+    what: `a crash, or a stop without a quorum of etcd, has left endpoints in the cluster store, so containers cannot reuse their names: ${stale.join(", ")}`,
     fix:
-      "docker network disconnect --force removes the endpoints, and an engine that attaches no container after the crash " +
-      "is started once more; the containers keep their networks",
+      "docker network disconnect --force removes the endpoints, and an engine that cannot attach containers after the crash " +
+      "is restarted; the containers keep their networks",
     repair: () => release(withStore(outputs).filter((_, index) => found[index]?.length)),
   });
 }

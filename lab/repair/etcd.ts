@@ -24,7 +24,7 @@ export async function crowdedSteps(environment: string, outputs: Outputs): Promi
     const still = await fullness();
     if (!still) return;
     throw new LabError(
-      `${still.what}, also without old revisions: delete v3 keys, or raise the etcd flag quota-backend-bytes`,
+      `${still.what}, even without old revisions: delete v3 keys, or raise the etcd flag quota-backend-bytes`,
     );
   };
   return [

@@ -39,7 +39,7 @@ export const deadRunSteps = (orphans: readonly Process[], locks: readonly Lock[]
 export const lostStep = (environment: string, backend: string, { copy, why }: Lost): Finding =>
   step({
     id: "state-lost",
-    what: `${why}; the newest good copy is of ${copy.time.toISOString()}, with ${copy.resources} resources`,
+    what: `${why}; the newest good copy is from ${copy.time.toISOString()}, with ${copy.resources} resources`,
     fix: `restores ${copy.file} and keeps the current file beside it`,
     repair: async () => restore(backend, environment, copy),
   });
@@ -60,7 +60,7 @@ export const moveStep = (environment: string, why: string, record: string): Find
     },
   });
 
-/** `what` says why the state may not be what there is. */
+/** `what` says why the state may be out of date. */
 export const refreshStep = (environment: string, what: string): Finding =>
   step({
     id: "state-behind",

@@ -39,7 +39,7 @@ export function lossSteps(environment: string, swarm: FoundSwarm | undefined): F
   return [
     ...stepOn(goesAlone ? [survivor] : [], {
       id: "majority-lost",
-      what: `no quorum of managers: ${lost.join(", ")} lost their data, so there is no majority again`,
+      what: `no quorum of managers: ${lost.join(", ")} lost their data, so a majority cannot be restored`,
       fix:
         `copies the managers' data on ${survivor}, then docker swarm init --force-new-cluster there makes it the only manager; ` +
         "services and networks are kept, and the others join again",
@@ -53,19 +53,19 @@ export function lossSteps(environment: string, swarm: FoundSwarm | undefined): F
     }),
     ...stepOn(excluded, {
       id: "node-excluded",
-      what: `engines with the data of a node that the managers do not list, or that is damaged: ${excluded.join(", ")}`,
+      what: `engines whose swarm node is damaged or unknown to the managers: ${excluded.join(", ")}`,
       fix: "docker swarm leave --force there, since the others have a quorum and keep everything",
       repair: () => leave(environment, excluded),
     }),
     ...stepOn(rejoins ? [first] : [], {
       id: "first-manager-left",
-      what: `${first}, which lets the other nodes into the swarm, is in none itself`,
+      what: `${first}, which lets the other nodes into the swarm, is not in a swarm itself`,
       fix: `${first} joins the swarm again through another manager`,
       repair: () => rejoin(environment, first),
     }),
     ...stepOn(demoted.includes(first) ? [first] : [], {
       id: "first-manager-demoted",
-      what: `${first}, which gives the other nodes their roles, is no manager`,
+      what: `${first}, which gives the other nodes their roles, is not a manager`,
       fix: "docker node promote on another manager",
       repair: () => promote(environment, first),
     }),
@@ -85,14 +85,14 @@ export function lossSteps(environment: string, swarm: FoundSwarm | undefined): F
   ];
 }
 
-/** The finding that keeps a swarm from being recreated, and from no other repair. */
+/** The finding that keeps a swarm from being recreated, but allows other repairs. */
 export const isHeld = ({ id }: Finding): boolean => id === "swarm-held";
 
 async function goOnAlone(environment: string, survivor: string, others: readonly string[]): Promise<void> {
   const outputs = await readOutputs(environment);
   const copy = (await onNode(outputs, survivor, "go_alone")).get("copy");
-  console.log(`${survivor} is the only manager of the swarm; the data of before is in ${copy} there`);
-  // They know only the managers of before.
+  console.log(`${survivor} is the only manager of the swarm; the old data is in ${copy} there`);
+  // They know only the old managers.
   await leave(environment, others);
 }
 

@@ -8,7 +8,7 @@ import { replace } from "../state/pulumi.ts";
 import { type Resource, readExport, scriptNameOf } from "../state/stackExport.ts";
 import { stepOn } from "./step.ts";
 
-/** The members of an environment's etcd cluster, each with a new look at its host. */
+/** The members of an environment's etcd cluster, each with a new session on its host. */
 export function memberSessions(environment: string, outputs: Outputs) {
   const context = contextOf(environment, outputs);
   return membersOf(context).map((each) => ({ ...each, session: environmentHost(context, each.on).session }));
@@ -33,7 +33,7 @@ export async function damagedMemberSteps(
   const damaged = members.flatMap(({ name }, index) => (states[index] === "damaged" ? [name] : []));
   return stepOn(states.includes("healthy") ? damaged : [], {
     id: "member-lost",
-    what: `etcd does not start with its data on ${damaged.join(", ")}, and the cluster has a quorum without that`,
+    what: `etcd does not start with its data on ${damaged.join(", ")}, and the cluster has a quorum without that data`,
     fix: "deletes that data; the other members send theirs",
     repair: async () => replace(environment, await scriptsOf(environment, damaged)),
   });
@@ -43,7 +43,7 @@ export async function damagedMemberSteps(
 export async function lostQuorum(environment: string, outputs: Outputs): Promise<Finding | undefined> {
   const healthy = await Promise.all(memberSessions(environment, outputs).map(({ session }) => etcdHealthy(session)));
   if (healthy.length === 0 || healthy.includes(true)) return undefined;
-  const fix = `npx lab explain ${environment} 9.3 tells why; after a loss of data, npx lab recover ${environment} --from MEMBER, or npx lab restore ${environment}`;
+  const fix = `npx lab explain ${environment} 9.3 says why; after a loss of data, npx lab recover ${environment} --from MEMBER, or npx lab restore ${environment}`;
   return problem("etcd-quorum", "etcd has no quorum, so nothing that uses it is recreated", fix);
 }
 

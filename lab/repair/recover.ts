@@ -97,7 +97,9 @@ async function settled(round: Round): Promise<Round> {
   const patienceMs =
     (isAcrossHosts(failed) ? PATIENCE_MS.acrossHosts : PATIENCE_MS.here) * slowest(round.outputs.hosts);
   const ids = failed.map(({ check }) => check.id).join(", ");
-  console.log(`\nwaits up to ${Math.round(patienceMs / 1_000)} s for ${failed.length} checks that still fail (${ids})`);
+  console.log(
+    `\nwaiting up to ${Math.round(patienceMs / 1_000)} s for ${failed.length} checks that still fail (${ids})`,
+  );
   const end = Date.now() + patienceMs;
   let last = round;
   do {

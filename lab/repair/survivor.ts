@@ -44,7 +44,7 @@ export async function survivorSteps(environment: string, outputs: Outputs, survi
     }),
     step({
       id: "etcd-survivor",
-      what: `writes that only other members than ${survivor} had will be lost`,
+      what: `writes that never reached ${survivor} will be lost`,
       fix: `${survivor} starts a cluster of its own with its data, and the other hosts join it`,
       repair: async () => {
         if ((await pulumi(environment, ["up"], { DOCKERNET_CONTINUE_FROM: survivor })) === 0) return;

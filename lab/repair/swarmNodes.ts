@@ -27,7 +27,7 @@ export interface FoundSwarm {
   readonly demoted: readonly string[];
 }
 
-/** How long a leader may answer without the others, on a host of usual speed, and the time between two looks. */
+/** How long a leader may answer without the others, on a host of usual speed, and the time between two probes. */
 const LEADER_MS = 30_000;
 const LOOK_MS = 1_000;
 
@@ -57,7 +57,7 @@ export async function findSwarm(environment: string, outputs: Outputs): Promise<
 /** What was found on the host of a node. */
 export interface FoundNode {
   readonly state: NodeState;
-  /** The id of the node that the engine there is; undefined if it is none. */
+  /** The engine's node id; undefined if it is not in a swarm. */
   readonly nodeId?: string | undefined;
 }
 
@@ -89,7 +89,7 @@ async function isLeaderless(ask: () => Promise<unknown>, slowness: number): Prom
 
 const here = ({ here }: Context) => here.session.containers().catch(() => undefined);
 
-/** The container that a host is, of a practice node. */
+/** The container of a practice node. */
 function containerOf({ outputs }: Context, name: string): string | undefined {
   const within = outputs.topology.nodes.find(({ id }) => id === hostId(name))?.in;
   return within === undefined ? undefined : parseNodeId(within).name;
@@ -115,7 +115,7 @@ async function foundOn(
   return { state: answers ? "apart" : "excluded", nodeId };
 }
 
-/** Whether the managers do not have a node in their list that its engine says it is: it was removed there. */
+/** Whether the managers have removed the node whose id the engine still reports. */
 const isUnlisted = (
   { nodeId }: Pick<SwarmSelf, "nodeId">,
   nodes: readonly Pick<SwarmNode, "id">[] | undefined,

@@ -8,7 +8,7 @@ export async function backendUrl(env: NodeJS.ProcessEnv = {}): Promise<string> {
   if (given) return given;
   const asked = run("pulumi", ["whoami", "--verbose", "--json", "--non-interactive"], { cwd: PROJECT, env });
   const whoami = await asked.catch((error) => {
-    throw new LabError(`Pulumi does not say where it keeps its states:\n${errorTail(error, 3)}`);
+    throw new LabError(`cannot determine Pulumi's backend:\n${errorTail(error, 3)}`);
   });
   return (JSON.parse(whoami) as { url: string }).url;
 }

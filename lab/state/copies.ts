@@ -35,7 +35,7 @@ export function lookAtState(backend: string, stack: string): State {
   }
 }
 
-/** Pulumi reads no state whose file of attributes is empty, and does without one (gocloud.dev, fileblob). */
+/** Pulumi cannot read a state with an empty attributes file, but tolerates a missing one (gocloud.dev, fileblob). */
 const attributesOf = (file: string): string => `${file}.attrs`;
 
 const isThere = (file: string): boolean => statSync(file, { throwIfNoEntry: false }) !== undefined;

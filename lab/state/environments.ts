@@ -26,7 +26,7 @@ export function requireSettings(environment: string): void {
   throw new LabError(`there is no environment ${environment} in stacks/; there are ${environments().join(", ")}`);
 }
 
-/** Whether Pulumi finds another project from a folder, whose stacks are no environments whatever their names. */
+/** Whether Pulumi finds another project from a folder, whose stacks are not environments whatever their names. */
 export function isOtherProject(folder = "."): boolean {
   const file = ["Pulumi.yaml", "Pulumi.yml", "Pulumi.json"].map((name) => resolve(folder, name)).find(existsSync);
   if (file) return parseDocument(readFileSync(file, "utf8")).get("name") !== PROJECT_NAME;

@@ -28,7 +28,7 @@ export async function labelledObjects(environment: string): Promise<string[]> {
         .catch((error) => {
           if (host !== undefined) return ""; // nothing can be changed there either
           throw new LabError(
-            `the Docker engine does not list what environment ${environment} has made: ${errorTail(error, 1)}`,
+            `the Docker engine did not list the objects of environment ${environment}: ${errorTail(error, 1)}`,
           );
         }),
     ),

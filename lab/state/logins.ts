@@ -24,7 +24,7 @@ export const hostsOfSettings = (environment: string): OwnHost[] =>
 export const goneHosts = (environment: string): string[] =>
   listedHosts(environment).flatMap(({ name, gone }) => (gone ? name : []));
 
-/** The hosts of the last `up`, with the logins that the settings have now. At another address may be another machine. */
+/** The hosts of the last `up`, with the logins that the settings have now. A changed address may be a different machine. */
 export function withLogins(environment: string, recorded: Hosts): Hosts {
   if (Object.keys(recorded).length === 0) return recorded;
   const current = hostsOfSettings(environment).flatMap((host) => {

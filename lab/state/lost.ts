@@ -30,13 +30,13 @@ export async function lostState(backend: string, environment: string): Promise<L
   const copies = goodCopies(backend, environment);
   const copy = copyFor(state, copies, there);
   const otherwise =
-    `work there if another checkout or backend has its state, else remove what it has made with ` +
+    `if another checkout or backend has its state, work there; otherwise remove its objects with ` +
     `npx lab sweep ${environment} --yes, then npm start -- ${environment}`;
   if (!copy) throw new LabError(`${why}, and there is no good copy of it: ${otherwise}`);
   if (copy.resources > 0 && there.length > 0 && !knows(copy, there)) {
     const time = copy.time.toISOString();
     throw new LabError(
-      `${why}, and the newest good copy of it, of ${time}, knows nothing of what is there: ${otherwise}`,
+      `${why}, and the newest good copy of it, from ${time}, has none of the existing objects: ${otherwise}`,
     );
   }
   return { copy, why };

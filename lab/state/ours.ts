@@ -5,16 +5,16 @@ import { identityOf } from "./environments.ts";
 /** The mark that scripts leave on what they make for an environment, `project/stack`. */
 export const markOf = (environment: string): string => ownerOf(identityOf(environment));
 
-/** What tells whose an object is: the labels of one of an engine's, the mark of anything else. */
+/** Identifies an object's owner: the labels of a Docker object, the mark of anything else. */
 export interface Marked {
   readonly labels?: Readonly<Record<string, string>>;
   readonly mark?: string;
 }
 
-/** As Pulumi takes the name of a stack. */
+/** Stack names that Pulumi accepts. */
 const STACK = /^[\w.-]{1,100}$/;
 
-/** The environment of this project that an object says to belong to; undefined for everything that is not certainly ours. */
+/** The environment of this project that an object claims to belong to; undefined for everything that is not certainly ours. */
 export function environmentOf({ labels, mark }: Marked): string | undefined {
   const [project, stack = "", ...more] = labels
     ? [labels["dockernet.project"], labels["dockernet.stack"]]

@@ -42,7 +42,7 @@ async function recordedOutputs(environment: string, env: NodeJS.ProcessEnv): Pro
   if (outputs.success) return outputs.data;
   if (text === "{}") throw notUp(environment);
   throw new LabError(
-    `environment ${environment} was made by another release; npm start -- ${environment} continues it, with its data`,
+    `environment ${environment} was made by another release; npm start -- ${environment} updates it and keeps its data`,
   );
 }
 

@@ -21,7 +21,7 @@ export async function pulumi(
   return pulumiAnywhere(environment, args, env);
 }
 
-/** Whether there is a stack, readable or not: why a state cannot be read, the next command tells. */
+/** Whether there is a stack, readable or not: the next command reports an unreadable state. */
 export async function hasStack(environment: string): Promise<boolean> {
   const output = run("pulumi", ["stack", "output", "--stack", environment, "--non-interactive"]);
   return output.then(
@@ -32,7 +32,7 @@ export async function hasStack(environment: string): Promise<boolean> {
 
 export async function makeStack(environment: string): Promise<void> {
   await run("pulumi", ["stack", "init", environment, "--no-select", "--non-interactive"]).catch((error) => {
-    throw new LabError(`the stack ${environment} could not be made:\n${errorTail(error, 3)}`);
+    throw new LabError(`the stack ${environment} could not be created:\n${errorTail(error, 3)}`);
   });
 }
 

@@ -165,9 +165,10 @@ function twice(map: YAMLMap, at: (node: unknown) => string): string[] {
   });
 }
 
-const doubleProblem = (key: string, line: string) => `the key ${key} is there already, in line ${line}`;
+const doubleProblem = (key: string, line: string) => `the key ${key} is already set on line ${line}`;
 const topProblem = (key: string) => `${key} does nothing here; settings are indented below config:`;
-const namespaceProblem = (key: string) => `${key}: no such setting; those of this project begin with ${PROJECT_NAME}:`;
+const namespaceProblem = (key: string) =>
+  `${key}: no such setting; this project's settings begin with ${PROJECT_NAME}:`;
 
 const changedProblem = (value: string) =>
   `Pulumi reads ${value} as another value; put it in quotes, or write a decimal number without leading zeros`;

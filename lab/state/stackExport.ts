@@ -42,7 +42,7 @@ export const urnsOf = (resources: readonly Pick<Resource, "urn">[]): string[] =>
 /** The name of a resource. */
 export const nameOf = ({ urn }: Pick<Resource, "urn">): string => urn.split("::").at(-1) ?? "";
 
-/** The name of a script's resource without the host that ends it, as those on other hosts have. */
+/** The name of a script's resource without its `@host` suffix. */
 export const scriptNameOf = (resource: Pick<Resource, "urn">): string => nameOf(resource).split("@")[0] ?? "";
 
 /** Content of a state. */

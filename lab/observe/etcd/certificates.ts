@@ -3,7 +3,7 @@ import { type FactScript, type Facts, factsOn } from "../facts.ts";
 import { type Finding, problem } from "../finding.ts";
 import type { HostSession } from "../session.ts";
 
-/** Certificates that end within this time should be renewed, in days. */
+/** Certificates that expire within this time should be renewed, in days. */
 const SOON_DAYS = 30;
 const DAY_MS = 86_400_000;
 
@@ -35,7 +35,7 @@ export const certificatesOf = ({ all }: Facts): HostCertificate[] =>
 const text = (base64: string): string => Buffer.from(base64, "base64").toString("utf8");
 const day = (date: Date): string => date.toISOString().slice(0, 10);
 
-/** The problems of a host's certificates, or else when the first one ends. `address` is where the others reach the host. */
+/** The problems of a host's certificates, or else when the first one expires. `address` is where the others reach the host. */
 export function judgeCertificates(found: readonly HostCertificate[], address?: string, now = new Date()): Finding[] {
   if (found.length === 0) return [];
   const id = "certificates";
@@ -53,10 +53,10 @@ function certificateProblem({ whose, certificate, ca }: HostCertificate, address
   const [own] = certificatesIn(certificate) ?? [];
   const trusted = certificatesIn(ca) ?? [];
   if (!own) return `${name} is damaged`;
-  if (own.validToDate < now) return `${name} has expired on ${day(own.validToDate)}`;
+  if (own.validToDate < now) return `${name} expired on ${day(own.validToDate)}`;
   if (own.validFromDate > now) return `${name} is not valid before ${own.validFrom}, by the clock of this host`;
   if (!trusted.some((each) => own.checkIssued(each) && own.verify(each.publicKey))) {
-    return `${name} is of another CA than the cluster's`;
+    return `${name} was not issued by the cluster's CA`;
   }
   if (whose === "etcd" && address !== undefined && own.checkIP(address) === undefined) {
     return `${name} is valid for ${addressesOf(own.subjectAltName)}, not ${address}`;

@@ -133,7 +133,7 @@ export function copyProblem(
   const changed = new Set(differences(before, after));
   const steady = before.filter((key) => !changed.has(key));
   const [missing] = differences(steady, copy);
-  if (missing) return `it lacks the key ${readableKey(missing)}, or has another value of it`;
+  if (missing) return `it lacks the key ${readableKey(missing)}, or has a different value for it`;
   const names = new Set([...before, ...after].map(nameOf));
   const strange = copy.find((key) => !names.has(nameOf(key)));
   return strange && `it has the key ${readableKey(strange)}, which the cluster does not have`;

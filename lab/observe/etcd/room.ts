@@ -74,7 +74,7 @@ export function roomProblems({
   if (gone) {
     problems.push(problem("etcd-replace", `there is no data in ${folder}: its disk is not mounted, or it was deleted`));
   } else if (complaint !== "") {
-    const what = `etcd does not work with the data in ${folder}, which is lost, corrupt or of another cluster (${complaint})`;
+    const what = `etcd does not work with the data in ${folder}, which is lost, corrupt or from another cluster (${complaint})`;
     problems.push(problem("etcd-replace", what));
   }
   if (alarms.includes("CORRUPT") || hashes > 1) {

@@ -44,10 +44,10 @@ function effectOf({ rule, base, hook }: Way): Effect | undefined {
   const isNat = backend !== "nftables" && table === "nat";
   if (target === "DROP" || target === "REJECT") return { kind: "stops", words: "it drops what it matches" };
   if (target === "MASQUERADE" || target === "SNAT" || target === "NETMAP")
-    return { kind: "changes", words: "it changes the address that packets come from" };
+    return { kind: "changes", words: "it changes the source address" };
   if (target === "DNAT" || target === "REDIRECT")
-    return { kind: "changes", words: "it changes the address that packets go to" };
-  if (target === "NOTRACK") return { kind: "changes", words: "what it matches is not tracked, so that it gets no NAT" };
+    return { kind: "changes", words: "it changes the destination address" };
+  if (target === "NOTRACK") return { kind: "changes", words: "what it matches is not tracked, so it gets no NAT" };
   // In a chain that was jumped to, RETURN continues with the next rules of the calling chain.
   const leaves = target === "ACCEPT" || (target === "RETURN" && rule.chain === base.name);
   if (isNat && leaves && hook === "postrouting")
@@ -56,7 +56,7 @@ function effectOf({ rule, base, hook }: Way): Effect | undefined {
       words: "what it matches keeps its source address, since Docker's MASQUERADE comes after it",
     };
   if (isNat && leaves)
-    return { kind: "changes", words: "what it matches goes to no container, since Docker's DNAT comes after it" };
+    return { kind: "changes", words: "what it matches does not reach a container, since Docker's DNAT comes after it" };
   // A packet that one nftables chain accepts continues with the next chain at the same hook.
   return target === "ACCEPT" && backend !== "nftables" && (hook === "forward" || table === "raw")
     ? { kind: "passes", words: "it lets through what Docker's own rules, which come after it, would drop" }
@@ -144,6 +144,6 @@ export function dropping(firewall: Firewall, packets: Packets): Finding[] {
       const program = backend === "nftables" ? "nftables" : `iptables-${backend}`;
       const fix =
         backend === "nftables" ? `nft chain ${table} ${name} '{ policy accept; }'` : `${program} -P ${name} ACCEPT`;
-      return problem("firewall-rule", `${program} drops by the policy of ${table} ${name} what is passed on`, fix);
+      return problem("firewall-rule", `${program} drops forwarded packets by the policy of ${table} ${name}`, fix);
     });
 }

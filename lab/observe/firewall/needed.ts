@@ -7,7 +7,7 @@ import { mayHold, type Way, waysIn } from "./ways.ts";
 const OUTSIDE = { address: "192.0.2.1", interface: "outside" };
 const HIDES: readonly string[] = ["MASQUERADE", "SNAT"];
 
-/** Returns the rule that translates the source addresses of a block to the host's when packets leave. */
+/** Returns the rule that translates the source addresses of a subnet to the host's when packets leave. */
 export const masquerade = (firewall: Firewall, subnet: string): Rule | undefined =>
   waysIn(firewall).find(
     ({ hook, rule, conditions }) =>

@@ -33,7 +33,7 @@ export async function firewallOf(session: HostSession): Promise<Firewall | undef
   return facts && readFirewall(facts);
 }
 
-/** The rules of a network namespace, with their counters of this moment; undefined without root. */
+/** The rules of a network namespace, with their current counters; undefined without root. */
 export async function currentFirewallIn({ host, enter, name, inode }: Netns): Promise<Firewall | undefined> {
   if (inode === undefined) return undefined;
   const printed = await host.session.attempt([...enter, "sh", "-c", shellScript([FIREWALL_FACTS])]);

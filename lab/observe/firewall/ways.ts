@@ -35,7 +35,7 @@ export function waysIn({ chains, rules }: Firewall): Way[] {
 
 /** Known properties of packets. A condition on an unknown property may hold. */
 export interface Packets {
-  /** Source addresses or blocks. */
+  /** Source addresses or subnets. */
   readonly source?: readonly string[] | undefined;
   readonly destination?: readonly string[] | undefined;
   /** What the destination is to this host: `local`, `unicast`, `broadcast`. */
@@ -93,7 +93,7 @@ export const mustHold = (conditions: readonly Condition[], packets: Packets): bo
     return known !== undefined && known.length > 0 && known.every(holds);
   });
 
-/** As {@link fits}, but false for a part of a block, and for a value that cannot be read. */
+/** As {@link fits}, but false for a part of a subnet, and for a value that cannot be read. */
 function covers(of: Condition["of"], value: string, known: string): boolean {
   if (of === "port") return /^\d/.test(value) && fits(of, value, known);
   if (of !== "source" && of !== "destination") return fits(of, value, known);
@@ -111,7 +111,7 @@ function fits(of: Condition["of"], value: string, known: string): boolean {
   return value.toLowerCase() === known.toLowerCase();
 }
 
-/** Whether two blocks overlap; true if one cannot be parsed. */
+/** Whether two subnets overlap; true if one cannot be parsed. */
 function sharesAddress(a: string, b: string): boolean {
   const [one, other] = [a, b].map((each) => (each.includes("/") ? each : `${each}/32`)) as [string, string];
   try {
