@@ -7,7 +7,7 @@ import { hidesOutputs, readConfig } from "./stacks/settings/readConfig.ts";
 // option --stack-trace-limit in NODE_OPTIONS, with any number but its default, turns stack traces on again.
 if (Error.stackTraceLimit === 10) Error.stackTraceLimit = 0;
 
-/** Builds the labs that the stack's settings name; what it returns are the stack's outputs. */
+/** Builds the configured labs and returns the stack's outputs. */
 export default async () => {
   const outputs = buildLabs(await withKnownHosts(readConfig()));
   if (hidesOutputs()) showUrls(outputs.urls);

@@ -7,7 +7,7 @@ export interface PublicName {
   readonly declarations: readonly ts.Declaration[];
 }
 
-/** The public face of a built package, read from its declarations. */
+/** The public API of a built package, read from its declarations. */
 export interface PublicApi {
   readonly names: readonly PublicName[];
   readonly checker: ts.TypeChecker;
@@ -17,7 +17,7 @@ export interface PublicApi {
   readonly errors: readonly string[];
 }
 
-/** Reads the public face of a package that is built in a folder. */
+/** Reads the public API of the built package in a folder. */
 export function publicApi(folder: string): PublicApi {
   const face = join(folder, "dist", "index.d.ts");
   const program = ts.createProgram([face], {
@@ -72,7 +72,7 @@ export function apiReport({ names }: PublicApi): string {
 const original = (symbol: ts.Symbol, checker: ts.TypeChecker): ts.Symbol =>
   symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
 
-/** The statement of a declaration: of a variable's, the whole line. */
+/** For a variable, the enclosing statement; otherwise the declaration itself. */
 const statementOf = (declaration: ts.Declaration): ts.Node =>
   ts.isVariableDeclaration(declaration) && ts.isVariableDeclarationList(declaration.parent)
     ? declaration.parent.parent
@@ -94,16 +94,16 @@ export interface PublicMember {
   readonly name: string;
   readonly type: string;
   readonly meaning: string;
-  /** The value of an optional member; undefined if it is required. */
+  /** The default of an optional member; undefined if it is required. */
   readonly byDefault: string | undefined;
 }
 
-/** An interface, class, alias or function of the public face, as its comment describes it. */
+/** A public interface, class, alias or function, with its doc comment. */
 export interface PublicItem {
   readonly name: string;
   readonly text: string;
   readonly members: readonly PublicMember[];
-  /** What an alias or a function is; empty for others. */
+  /** The type of an alias or function; empty otherwise. */
   readonly type: string;
 }
 

@@ -13,7 +13,7 @@ An environment is a Pulumi stack with [settings](../settings.md).
 
 | command | what it does |
 |---|---|
-| \`npm start -- ENV\` | set-up, doctor, \`pulumi up --refresh\` and all checks; by default of \`practice\` |
+| \`npm start -- ENV\` | set-up, doctor, \`pulumi up --refresh\` and all checks; the default is \`practice\` |
 | \`npx pulumi preview -s ENV\` | show what \`up\` would change, and what has [drifted](../design.md#drift) |
 | \`npx pulumi up -s ENV\` | create, update or repair it; with \`--refresh\` also stopped or removed containers and networks |
 | \`npx pulumi destroy -s ENV\` | remove everything, data too; images stay as a cache |
@@ -23,17 +23,17 @@ An environment is a Pulumi stack with [settings](../settings.md).
 It creates, repairs and destroys the same things. For the short output of \`npx pulumi\`, without about 2000 lines of \`checks\` and
 \`topology\`, set \`PULUMI_OPTION_SUPPRESS_OUTPUTS=true\`. \`pulumi stack output\` still prints them.
 
-\`npx pulumi\` selects the [set-up](../setup.md)'s CLI, backend and passphrase. It also has these guards, which no program can have, because
-they come before the program or apply to commands that run none:
+\`npx pulumi\` selects the [set-up](../setup.md)'s CLI, backend and passphrase. It also adds these guards. A Pulumi program cannot, because
+they run before it starts or on commands that never start it:
 
 | before | \`npx pulumi\` | your own CLI |
 |---|---|---|
-| a refresh or destroy | refuses another engine than the state's, and one that fails requests | forgets what it does not find there |
+| a refresh or destroy | refuses an engine that differs from the one in the state, or that fails requests | forgets what it does not find there |
 | a refresh or destroy | refuses a host whose address has changed since the last \`up\` | waits for the old address |
 | the first \`up\` | refuses if another state has objects of this environment | fails at the first name that is taken, or shares them |
 | an \`up\` or destroy | undoes a running drill | leaves it |
 | a change of the state | keeps a [copy](../design.md#state) | keeps none |
-| reading a damaged state or settings file | names the file and the remedy | prints its parser's error |
+| reading a damaged state or settings file | names the file and the fix | prints its parser's error |
 | \`config set\` | creates the stack | asks for one |
 
 ## npx lab

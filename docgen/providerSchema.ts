@@ -24,7 +24,7 @@ export function providerSchema(api: PublicApi, { name, version, description, lic
     const declaration = api.names
       .find((each) => each.name === component.name)
       ?.declarations.find(ts.isClassDeclaration);
-    if (!declaration) throw new Error(`${component.name} is no class`);
+    if (!declaration) throw new Error(`${component.name} is not a class`);
     const args = declaration.members.find(ts.isConstructorDeclaration)?.parameters[1]?.type;
     if (!args) throw new Error(`${component.name} has no type of arguments`);
     const inputs = types.fields(args, component.name);

@@ -43,11 +43,11 @@ export function referencePages(api: PublicApi): Record<string, string> {
   };
 }
 
-/** A component that has this many arguments of another one refers to its page. */
+/** A component that shares this many arguments with another links to that one's page. */
 const MANY = 5;
 const names = (members: readonly PublicMember[]): string => members.map(({ name }) => `\`${name}\``).join(", ");
 
-/** Whether another type has all the fields of this one, where a reader then finds them. */
+/** Whether another type already documents all the fields of this one. */
 const isPart = ({ name, members }: PublicItem, whole: PublicItem): boolean =>
   members.length > 0 &&
   name !== whole.name &&
@@ -100,9 +100,9 @@ ${types
 type Lister = (owner: string, members: readonly PublicMember[], known?: readonly PublicMember[]) => string;
 
 /**
- * Lists members, required ones first, with their types unless they are texts. The first public type that a member names is a link. A
- * meaning that only repeats the member's name or type is left out, as is the first sentence of one whose name is in `known`, where a
- * reader has just seen it.
+ * Lists members, required ones first, with their types unless they are strings. Links to the first public type that a
+ * member names. Omits a description that only repeats the name or type. For members in `known`, omits the first
+ * sentence, which the reader has just seen.
  */
 function lister(components: readonly PublicComponent[], types: readonly PublicItem[]): Lister {
   const places = new Map([
@@ -142,13 +142,13 @@ function defaultOf(byDefault = "none"): string {
 }
 
 const wordsOf = (text: string): string[] => text.match(/\w+/g) ?? [];
-/** The words of a name or a text, without the ends that inflect them. */
+/** Splits a name or text into words, and drops a trailing s. */
 const stems = (text: string): string[] =>
   wordsOf(text.replaceAll(/([a-z])([A-Z])/g, "$1 $2").toLowerCase()).map((word) => word.replace(/s$/, ""));
 /** Words that tell nothing about a member. */
 const FILLERS = new Set(stems("a an and as at engine for id in it its labels of on selects the to with"));
 
-/** Text whose names of pages of docs/ are links. */
+/** Turns paths under docs/ into links. */
 const linked = (text: string): string => text.replaceAll(/\bdocs\/([\w/-]+\.md)/g, "[docs/$1](../$1)");
 
 /** The first sentence of a text: up to a period before a capital letter or the end. */

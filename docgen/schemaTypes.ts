@@ -17,7 +17,7 @@ const WITHOUT: Readonly<Record<string, readonly string[]>> = { Host: ["resource"
 /** Fields that take the place of a value or a function of the Node.js program. */
 const INSTEAD: Readonly<Record<string, Readonly<Record<string, Property>>>> = {
   Host: {
-    // Not a list of values: Pulumi's YAML refuses an output with one as an argument of the same type.
+    // Not an enum: Pulumi YAML rejects an output that contains one as an argument of the same type.
     kind: {
       type: "string",
       plain: true,
@@ -26,8 +26,7 @@ const INSTEAD: Readonly<Record<string, Readonly<Record<string, Property>>>> = {
     node: {
       type: "string",
       plain: true,
-      description:
-        "The practice node that is the host, as the outputs `host` and `userHost` of `PracticeNode` name it.",
+      description: "Identifies the host's practice node. Set by the `host` and `userHost` outputs of `PracticeNode`.",
     },
   },
   ServiceImageSource: {
@@ -35,7 +34,7 @@ const INSTEAD: Readonly<Record<string, Readonly<Record<string, Property>>>> = {
       type: "string",
       plain: true,
       description:
-        "An image that no registry serves, instead of `repository` and `context`: `web` for `HitCounter`, `box` for `OutsideHost`, `node` for `PracticeNode`. Its `base` is by default Debian's official image.",
+        "An image that no registry serves, instead of `repository` and `context`: `web` for `HitCounter`, `box` for `OutsideHost`, `node` for `PracticeNode`. Its `base` defaults to Debian's official image.",
     },
   },
 };
@@ -44,7 +43,7 @@ const SECRET = /^(content|password|privateKey|privateKeyPassword)$/;
 /** The type of hosts. An output is accepted for it, because practice nodes have their hosts as outputs. */
 const HOST = { $ref: `#/types/${token("Host")}` };
 
-/** Translates the types of declarations, and collects the object types and the lists of values that they name. */
+/** Translates declared types, and collects the object types and enums that they refer to. */
 export class SchemaTypes {
   private readonly checker: ts.TypeChecker;
   private readonly types = new Map<string, object>();
@@ -177,7 +176,7 @@ const SIMPLE: ReadonlyMap<ts.SyntaxKind, string> = new Map([
 function signatureOf({ name, declarations = [] }: ts.Symbol): ts.PropertySignature {
   const signatures = declarations.filter(ts.isPropertySignature);
   const [found] = [...signatures.filter((each) => !each.questionToken), ...signatures];
-  if (!found) throw new Error(`${name} is no field`);
+  if (!found) throw new Error(`${name} is not a field`);
   return found;
 }
 
@@ -186,7 +185,7 @@ function typeOf(member: ts.PropertySignature | ts.PropertyDeclaration): ts.TypeN
   return member.type;
 }
 
-/** The property as an input or an output, with all that is in it. */
+/** Removes `plain` recursively, making the property an input or output. */
 function withoutPlain({ plain: _, ...property }: Property): Property {
   const inner = Object.entries(property).filter(([key]) => key === "items" || key === "additionalProperties");
   return { ...property, ...Object.fromEntries(inner.map(([key, value]) => [key, withoutPlain(value as Property)])) };

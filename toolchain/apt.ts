@@ -56,7 +56,7 @@ async function aptGet(args: readonly string[], until: number): Promise<void> {
     } catch (error) {
       const held = /Could not get lock .*/.exec(errorTail(error))?.[0];
       if (held === undefined || Date.now() > until) throw error;
-      if (!waits) say(`apt-get ${args[0]} waits for another apt process: ${held}`);
+      if (!waits) say(`apt-get ${args[0]} is waiting for another apt process: ${held}`);
       await setTimeout(2_000);
     }
   }

@@ -10,7 +10,7 @@ const SCRIPT = fileURLToPath(new URL("../images/base/base.sh", import.meta.url))
 
 /**
  * Source of this machine's images: DOCKERNET_IMAGES if set, else what the last set-up chose, else `official` if a registry answers.
- * The choice stays because another one replaces every container, and a machine that is offline today still has its images.
+ * The choice is sticky: changing it replaces every container, and a machine that is offline today still has its images.
  */
 export async function imageOrigin(): Promise<ImageOrigin> {
   const said = process.env.DOCKERNET_IMAGES || foundOrigin();

@@ -7,7 +7,7 @@ cd "$(dirname "$0")/.."
 case $PWD in
 # PATH cannot contain the colon; a URL and ssh_config(5) cannot contain the others.
 *:* | *[[:cntrl:]]* | *"\${"*)
-  echo "error: the path of this checkout has a colon, a control character or a dollar sign before a brace, with which no program of it is found: $PWD; move the checkout" >&2
+  echo "error: PATH and ssh cannot handle this checkout's path (it has a colon, a control character or a dollar sign before a brace): $PWD; move the checkout" >&2
   exit 1
   ;;
 esac
@@ -23,17 +23,17 @@ stamp=node_modules/.installed-lock
 if [ "$(cat "$stamp" 2>/dev/null || true)" != "$(installed)" ]; then
   if ! [ -w . ] || { [ -e node_modules ] && ! [ -w node_modules ]; }; then
     echo "error: the npm packages cannot be installed: $PWD or its node_modules cannot be written by $(id -un);" \
-      "work as the user whose they are, or in a clone of your own" >&2
+      "run this as their owner, or use your own clone" >&2
     exit 1
   fi
   began=$(date +%s)
   echo "set-up: installing the npm packages of package-lock.json"
-  # Install scripts are off: the only useful one would fetch a Pulumi plugin, which the set-up does itself. A connection that
-  # says nothing is tried again after a minute, not after npm's five. The other options override user settings that would omit
-  # packages or their commands, such as NODE_ENV=production.
+  # Install scripts are off: the only useful one would fetch a Pulumi plugin, which the set-up does itself. A stalled
+  # connection is retried after one minute instead of npm's five. The other options override user settings that would
+  # omit packages or their commands, such as NODE_ENV=production.
   if ! npm ci --ignore-scripts --include=dev --include=optional --bin-links --package-lock --global=false --dry-run=false \
     --no-audit --no-fund --loglevel=error --fetch-timeout=60000 --fetch-retries=4; then
-    echo "error: npm ci failed, and says above why; the packages come from $(npm config get registry)" >&2
+    echo "error: npm ci failed (see the output above); the packages come from $(npm config get registry)" >&2
     exit 1
   fi
   installed >"$stamp"

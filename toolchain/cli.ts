@@ -73,7 +73,7 @@ export const cli: Step = {
   },
 };
 
-/** Unpacks beside the final folder and then renames, so that an interrupted set-up leaves no half of a CLI. */
+/** Unpacks beside the final folder and then renames, so an interrupted set-up leaves no partial CLI. */
 async function download(url: string): Promise<string> {
   mkdirSync(OFFICIAL, { recursive: true });
   const unpacked = mkdtempSync(join(OFFICIAL, "unpacking-"));

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { save, statusOf } from "./network.ts";
 import { SetupError } from "./step.ts";
 
-/** A release of Pulumi's for this machine, which two sites serve. */
+/** A Pulumi release archive for this platform, available from two sites. */
 export interface Archive {
   /** Its URL on GitHub. */
   readonly release: string;
@@ -22,13 +22,16 @@ const archive = (repository: string, version: string, folder: string, file: stri
 export const cliArchive = (version: string): Archive =>
   archive("pulumi", version, "sdk", `pulumi-v${version}-${process.platform}-${process.arch}.tar.gz`);
 
-/** Providers name the processor as Go does. */
+/** Providers use Go's architecture names. */
 export function providerArchive(name: string, version: string): Archive {
   const machine = `${process.platform}-${process.arch === "x64" ? "amd64" : process.arch}`;
   return archive(`pulumi-${name}`, version, "plugins", `pulumi-resource-${name}-v${version}-${machine}.tar.gz`);
 }
 
-/** A URL that serves an archive; undefined if no site does. With DOCKERNET_PULUMI_MIRROR only that is asked, and must have it. */
+/**
+ * Finds a URL that serves an archive, if any. If DOCKERNET_PULUMI_MIRROR is set, only the mirror is tried, and it must
+ * have the archive.
+ */
 export async function findArchive({ release, path }: Archive): Promise<string | undefined> {
   const mirror = process.env.DOCKERNET_PULUMI_MIRROR;
   if (mirror) return requireServed(mirror, path);
@@ -49,7 +52,7 @@ async function requireServed(mirror: string, path: string): Promise<string> {
   throw new SetupError(`${url} ${answer}; correct or unset the ${setting}`);
 }
 
-/** Downloads an archive into a temporary file, for the time of `use`. */
+/** Downloads an archive to a temporary file, which is removed after `use`. */
 export async function withArchive(url: string, use: (file: string) => Promise<void>): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), "dockernet-download-"));
   try {

@@ -47,7 +47,7 @@ export function readCheckpoint(file: string): Checkpoint {
   return { file, time: statSync(file).mtime, resources: countResources(text) };
 }
 
-/** What is wrong with a file's content. Throws the error if the system did not let it be read, which says nothing of that. */
+/** Describes what is wrong with a file's content. Rethrows I/O errors, which say nothing about the content. */
 export function contentProblem(error: unknown): string {
   const { syscall, message } = error as NodeJS.ErrnoException;
   if (syscall !== undefined) throw error;

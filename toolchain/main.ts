@@ -3,7 +3,7 @@ import { printable } from "./printable.ts";
 import { systemProblem } from "./systemProblem.ts";
 import { UserError } from "./userError.ts";
 
-/** Everything that commands print passes here, because it repeats texts of hosts, files and other programs. */
+/** Sanitizes all output, because it includes text from hosts, files and other programs. */
 for (const name of ["log", "error", "warn"] as const) {
   const print = console[name];
   console[name] = (...all: readonly unknown[]) => print(printable(format(...all)));

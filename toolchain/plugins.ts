@@ -84,7 +84,7 @@ async function make(names: string): Promise<string> {
   return `${names} from source`;
 }
 
-/** Installs from a file: the CLI itself downloads nothing in a folder that is both a program and a package, as this checkout. */
+/** Installs from a file: the CLI downloads nothing in a folder that is both a program and a package, like this checkout. */
 async function install({ name, version }: Plugin, file: string, home: string): Promise<void> {
   const args = ["plugin", "install", "resource", name, `v${version}`, "--file", file, "--reinstall"];
   await run(await requireCli(), args, { env: { PULUMI_HOME: home, PULUMI_SKIP_UPDATE_CHECK: "true" } }).catch(

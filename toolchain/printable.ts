@@ -1,6 +1,6 @@
 /** Characters that control a terminal, reorder text, or that XML cannot contain; not the end of a line. */
 const CONTROLS = /(?!\n)[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029\ufffe\uffff]/gu;
-/** At the end of a text, the password in a URL, which is not a port, or the user of a web address, which may be a token. */
+/** Matches a secret at the end of a string: a URL's password (but not its port), or an HTTP URL's user, which may be a token. */
 const SECRET = /(?<=:\/\/[^/:@]*:)(?!\d+\/).+$|(?<=https?:\/\/)[^/:@]+$/i;
 /** Same, and the password in `user:password`, which programs accept for a proxy as `user:password@host:port`. */
 const BARE_SECRET = new RegExp(`${SECRET.source}|(?<=(?:^|[='])[\\w.%+-]+:)(?!/).+$`, "i");

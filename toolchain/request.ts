@@ -1,7 +1,7 @@
 import { createWriteStream } from "node:fs";
 import { pipeline } from "node:stream/promises";
 
-// The process of network.ts. `request.ts URL` prints the status of the response, `request.ts URL FILE` saves its body.
+// Child process of network.ts. `request.ts URL` prints the response's status; `request.ts URL FILE` saves its body.
 const [address = "", file] = process.argv.slice(2);
 
 try {
@@ -9,7 +9,7 @@ try {
   if (file === undefined) console.log(response.status);
   else if (response.ok && response.body) await pipeline(response.body, createWriteStream(file));
   else throw new Error(`HTTP status ${response.status}`);
-  // A body that nobody reads would keep the process.
+  // An unread body would keep the process alive.
   process.exit(0);
 } catch (error) {
   const { message, cause } = error as Error;

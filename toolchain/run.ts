@@ -63,7 +63,7 @@ export async function runForBytes(command: string, args: readonly string[], opti
   const end = () => running.child.kill("SIGKILL");
   if (signal?.aborted) end();
   signal?.addEventListener("abort", end, { once: true });
-  const late = (cause?: unknown) => new TimeoutError(`${command} was not done in ${timeoutMs} ms`, { cause });
+  const late = (cause?: unknown) => new TimeoutError(`${command} timed out after ${timeoutMs} ms`, { cause });
   const { stdout } = await running
     .catch((error) => {
       Object.assign(error, { stdout: String(error.stdout), stderr: String(error.stderr) });
@@ -79,7 +79,7 @@ export async function runForBytes(command: string, args: readonly string[], opti
 export const attempt = (command: string, args: readonly string[], options?: RunOptions): Promise<string | undefined> =>
   run(command, args, options).catch(() => undefined);
 
-/** Time for the last lines of a command that has ended. */
+/** How long to wait for remaining output after a command exits. */
 const LAST_LINES_MS = 2_000;
 
 /**

@@ -41,7 +41,7 @@ export async function drawPage(model: Model, played?: PageData["played"], paths?
     when:
       model.generatedAt === undefined ? "as the settings say" : `as seen at ${escapeUTF8(readable(model.generatedAt))}`,
     picture,
-    // Without this letter, JSON contains nothing that a browser reads as HTML, such as the end of the script.
+    // With `<` escaped, the JSON cannot close the script element or be read as HTML.
     data: `<script type="application/json" id="data">${JSON.stringify(data).replaceAll("<", "\\u003c")}</script>`,
     script: `<script>${script}</script>`,
   };

@@ -58,7 +58,7 @@ function finderIn(environment: string, { nodes, links }: Topology) {
   return { node, host, end };
 }
 
-/** Ids of the links that a check marks: all on the way of packets that are to arrive, or the one between two objects. */
+/** Ids of the links that a check marks: the whole path if packets should arrive, or the link between two objects. */
 function linksOf(topology: Topology, check: Check, [from, to]: readonly string[]): string[] {
   if (from === undefined || to === undefined) return [];
   if (!("to" in check)) return topology.links.filter((link) => link.from === from && link.to === to).map(linkId);

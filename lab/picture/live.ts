@@ -118,14 +118,14 @@ async function observedLink(link: ModelLink, from: Placed, to: Placed): Promise<
   return attached ? { state: stateOf(running), live: {} } : MISSING;
 }
 
-/** The interfaces in a container; fewer facts of them where only its own shell can look. */
+/** The interfaces in a container. Falls back to the container's own shell, which yields fewer details. */
 async function insideOf({ session }: Host, container: Container): Promise<readonly Interface[]> {
   return (await ifSeen(observe(session).inside(container))) ?? interfacesBySysfs(session, container.name);
 }
 
 /**
- * A container's cable: the end whose peer is a port of the bridge. The ports of an overlay are in a namespace of the
- * overlay.
+ * A container's veth pair: finds the end whose peer is a port of the bridge. An overlay's ports are in its own
+ * namespace.
  */
 async function seePlug(host: Host, { facts }: ModelLink, from: string, to: string): Promise<Seen> {
   const { containers, networks, interfaces } = observe(host.session);
@@ -170,7 +170,7 @@ async function seeOnParent(host: Host, { facts }: ModelLink, from: ModelNode, ne
 
 const packetsOf = ({ link: { rx, tx } }: Interface) => ({ rxPackets: rx?.toString(), txPackets: tx?.toString() });
 
-/** A cable between two namespaces, or from the host to the namespace of an outside host. */
+/** A veth pair between two namespaces, or from the host to the namespace of an outside host. */
 async function seeCable({ session }: Host, { facts }: ModelLink, from: ModelNode, to: ModelNode): Promise<Seen> {
   const { interfaces, namespaces, inside } = observe(session);
   const there = await namespaces();

@@ -1,7 +1,6 @@
 import type { PARENT_DRIVERS } from "../../stacks/topology/parts.ts";
 import type { TopologyLink, TopologyNode } from "../../stacks/topology/topology.ts";
 
-/** A colour on light and on dark paper. */
 type Colour = readonly [light: string, dark: string];
 
 /** The colours of lines and texts. */
@@ -26,7 +25,7 @@ interface NodeLook {
   readonly mermaid: readonly [open: string, close: string];
 }
 
-/** How each kind of node is called and drawn, in the order of lists. */
+/** The name and style of each kind of node, in list order. */
 export const NODE_LOOKS: Readonly<Record<TopologyNode["kind"], NodeLook>> = {
   container: {
     words: ["container", "Containers"],
@@ -83,7 +82,7 @@ const onParent = (driver: string): LinkLook => ({
 });
 
 const OTHER_LINKS = {
-  veth: { words: ["veth cable to", "veth cable to"], dot: { dir: "none" }, mermaid: "---" },
+  veth: { words: ["veth pair to", "veth pair to"], dot: { dir: "none" }, mermaid: "---" },
   shares: {
     words: ["has the network namespace of", "shares its network namespace with"],
     dot: { dir: "none", penwidth: "2" },
@@ -95,7 +94,7 @@ const OTHER_LINKS = {
     dot: { dir: "none", style: "dotted" },
     mermaid: "-.-",
   },
-  publish: { words: ["leads to", "is published as"], dot: {}, mermaid: "-->" },
+  publish: { words: ["forwards to", "is published as"], dot: {}, mermaid: "-->" },
   vxlan: {
     words: ["VXLAN tunnel to", "VXLAN tunnel to"],
     dot: { dir: "none", style: "dashed", penwidth: "2", constraint: "false" },
@@ -114,7 +113,7 @@ const OTHER_LINKS = {
     along: "store",
   },
   link: {
-    words: ["knows by a legacy link", "is known by a legacy link of"],
+    words: ["legacy link to", "legacy link from"],
     dot: { style: "dashed", constraint: "false" },
     mermaid: "-.->",
   },

@@ -102,7 +102,7 @@ export function ofLabs(model: Model, labs: readonly string[]): Model {
   };
 }
 
-/** A path as the kernels have it: the nodes after the first, and why it ends early if it does. */
+/** A path traced in the kernel: the nodes after the first, and why it is blocked, if it is. */
 export interface LivePath {
   readonly steps: readonly { readonly to: string; readonly by: string }[];
   readonly blocked: string | undefined;

@@ -16,7 +16,7 @@ export function wordsOf(node: ModelNode, model: Model): Words {
   };
 }
 
-/** In lines as wide as a node. */
+/** Wrapped to the width of a node. */
 const symptomOf = ({ live }: ModelNode): string[] =>
   (live.symptom && `drill: ${live.symptom}`.match(/\S.{0,32}(?=\s|$)/g)) || [];
 

@@ -1,7 +1,7 @@
 import type { LabCheck, Source, Target } from "./schema.ts";
 
-// Checks of the common kinds, a line each: the id, what is true when it passes, and where. A container of this host is stated by its
-// name alone, and `host` is this host.
+// One-line constructors for common checks. Each takes an id, a title that states what is true on success, and the
+// endpoints. A bare name is a local container; `host` is the local host.
 
 type In = Extract<Source, { container: string }>;
 type From = Source | string;
@@ -31,7 +31,7 @@ export function page(id: string, title: string, from: From, to: To, port: number
   return { id, title, kind: "http", from: source(from), to: container(to), port, expect };
 }
 
-/** A name gives the address of a container. */
+/** A name resolves to a container's address. */
 export function knows(id: string, title: string, from: In | string, name: string, expect: In | string): LabCheck {
   return { id, title, kind: "dns", from: container(from), name, expect: container(expect) };
 }
@@ -40,7 +40,7 @@ export function knowsNot(id: string, title: string, from: string, name: string):
   return { id, title, kind: "dns", from: { container: from }, name, expect: "unknown" };
 }
 
-/** This host answers for a container at these ports, `ADDRESS:PORT->PORT/tcp`, and at no other. */
+/** A container publishes exactly these ports, as `ADDRESS:PORT->PORT/tcp`. */
 export function published(id: string, title: string, name: string, ...expect: string[]): LabCheck {
   return { id, title, kind: "published", container: name, expect };
 }
@@ -50,7 +50,7 @@ export function driver(id: string, title: string, at: In | string, expect: strin
   return { id, title, kind: "driver", at: container(at), expect };
 }
 
-/** Whose network namespace a container has. */
+/** Whether a container has its own network namespace or the host's. */
 export function stack(id: string, title: string, name: string, expect: "own" | "host"): LabCheck {
   return { id, title, kind: "stack", at: { container: name }, expect };
 }

@@ -4,12 +4,12 @@ import type { LabCheck } from "./schema.ts";
 
 export { DEMO, OUTSIDER, overlayContainer, type Placed } from "./overlayNames.ts";
 
-/** Bytes of data that fill a packet of the network between hosts with an MTU of 1500: VXLAN takes 50, and an echo's own headers 28. */
+/** Ping payload that fills a packet at a host MTU of 1500: VXLAN takes 50 bytes, the IP and ICMP headers 28. */
 const FULL_SIZE = 1422;
 
 /**
- * What containers of an overlay network show of it, whatever keeps the network: rows 1.1, 9.5 and 9.8 of the tutorial. There is one
- * container on each host, and an outsider on the first.
+ * Checks common to etcd and Swarm overlays: rows 1.1, 9.5 and 9.8 of the tutorial. Expects one container on each host,
+ * and an outsider on the first.
  */
 export function overlayNetworkChecks(
   hosts: readonly { readonly name: string; readonly address: string }[],
@@ -23,7 +23,7 @@ export function overlayNetworkChecks(
       ? [
           driver(
             "1.1-overlay",
-            `${first.container} is on a network of the class overlay, which is for containers of many hosts`,
+            `${first.container} is on an overlay network, which connects containers across hosts`,
             first,
             "overlay",
           ),
@@ -31,7 +31,7 @@ export function overlayNetworkChecks(
       : []),
     {
       id: "9.5-shared",
-      title: `${names.join(" and ")} show ${DEMO} with one id`,
+      title: `${names.join(" and ")} show ${DEMO} with the same id`,
       kind: "shared",
       network: DEMO,
       hosts: names,
@@ -49,7 +49,7 @@ export function overlayNetworkChecks(
 /** Addresses of hosts, by their names. */
 type Addresses = Record<string, string>;
 
-/** What two containers on two hosts show of the network. */
+/** Checks between two containers on different hosts. */
 const pairChecks = (first: Placed, second: Placed, outsider: string, between: Addresses): LabCheck[] => [
   ...pings(first, second, between),
   ...pings(second, first, between),
@@ -61,7 +61,7 @@ const pairChecks = (first: Placed, second: Placed, outsider: string, between: Ad
   ),
   {
     id: "9.8-vxlan",
-    title: `what ${first.container} sends to ${second.container} leaves ${first.on} as VXLAN`,
+    title: `traffic from ${first.container} to ${second.container} leaves ${first.on} as VXLAN`,
     kind: "vxlan",
     from: first,
     to: second,
@@ -71,7 +71,7 @@ const pairChecks = (first: Placed, second: Placed, outsider: string, between: Ad
 
 const pings = (from: Placed, to: Placed, between: Addresses): LabCheck[] => [
   reaches(from, to),
-  ping(`9.8-full-${from.container}`, "and by its address, with packets of full size", from, to, {
+  ping(`9.8-full-${from.container}`, "and by its address, with full-size packets", from, to, {
     size: FULL_SIZE,
     between,
   }),

@@ -5,44 +5,44 @@ import type { Check } from "../../lab/checks/kinds.ts";
 export type { Source, Target } from "../../lab/checks/fields.ts";
 export type { Check };
 
-/** A check as a lab states it: row and lab are filled in from its id and from the lab that it is in. */
+/** A check as a lab declares it; `checksOf` fills in `row` and `lab`. */
 export type LabCheck = Check extends infer C ? (C extends Check ? Omit<C, "row" | "lab"> : never) : never;
 
-/** An SSH server with its pinned host key, and who logs in. */
+/** An SSH server, its pinned host key, and the login. */
 const access = {
   address: z.string(),
   port: z.int(),
   user: z.string(),
-  /** Without one the ssh agent at SSH_AUTH_SOCK has the key. */
+  /** If omitted, the ssh agent at SSH_AUTH_SOCK is used. */
   keyFile: z.string().optional(),
   hostKey: z.string(),
 };
 
-/** How the lab command gets into a jump host, through which another host is reached. */
+/** How the lab command logs in to a jump host. */
 export const JumpAccess = z.strictObject(access);
 export type JumpAccess = z.infer<typeof JumpAccess>;
 
-/** How the lab command gets into a host of the environment. */
+/** How the lab command logs in to a host. */
 export const HostAccess = z.strictObject({
   ...access,
-  /** Its first address, if it has another one now. */
+  /** The host's original address, if it has changed. */
   identity: z.string().optional(),
-  /** Without one the host is reached straight. */
+  /** If omitted, the connection is direct. */
   jump: JumpAccess.optional(),
   sudo: z.boolean(),
-  /** Factor for time limits; without one 1. */
+  /** Multiplier for timeouts; 1 by default. */
   slowness: z.number().min(1).optional(),
 });
 export type HostAccess = z.infer<typeof HostAccess>;
 
-/** What a lab hands back beside its resources, which are in the topology by themselves. */
+/** A lab's outputs. Its resources are recorded in the topology automatically. */
 export interface LabOutputs {
   /**
    * The hosts of the lab, by name.
-   * @default - none but the one that runs Pulumi
+   * @default - only the host that runs Pulumi
    */
   readonly hosts?: Readonly<Record<string, pulumi.Input<HostAccess>>>;
-  /** Addresses for people, by a name of what answers there. */
+  /** URLs to show to the user, by service name. */
   readonly urls: Readonly<Record<string, string>>;
   readonly checks: readonly LabCheck[];
   /**

@@ -17,7 +17,6 @@ import { joinParts, type Topology } from "../topology/topology.ts";
 import { Lab } from "./lab.ts";
 import { type Shared, share } from "./shared.ts";
 
-/** Builds a lab by its settings. */
 type Build<L extends LabName> = (lab: Lab, settings: LabSettings[L], shared: Shared) => LabOutputs;
 
 const BUILDS: { readonly [L in LabName]: Build<L> } = {
@@ -45,7 +44,7 @@ interface Outputs {
   readonly quorum?: pulumi.Input<string>;
 }
 
-/** Builds the labs that the settings name and joins what they hand back. */
+/** Builds the configured labs and merges their outputs. */
 export function buildLabs(config: Config): Outputs {
   for (const warning of publicAddresses(config)) pulumi.log.warn(warning);
   const shared = share(config);
@@ -64,5 +63,5 @@ export function buildLabs(config: Config): Outputs {
   };
 }
 
-/** In the tutorial's order, within a row in the lab's. */
+/** Sorts by tutorial row; checks within a row keep the lab's order. */
 const byRow = (a: Check, b: Check): number => a.row.localeCompare(b.row, "en", { numeric: true });

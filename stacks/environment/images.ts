@@ -7,7 +7,7 @@ import { DEBIAN } from "../../components/packagedImage.ts";
 /** The services whose images the labs need. */
 export type ServiceName = "nginx" | "redis" | "web" | "box" | "node" | "node13" | "vm" | "vm13" | "tiny";
 
-/** Where images come from: a registry's official ones, or Debian packages where no registry answers. */
+/** Where images come from: a registry, or Debian packages if no registry is reachable. */
 export type ImageOrigin = "official" | "debian";
 
 /** An image that a registry serves, by tag and digest. */
@@ -15,7 +15,6 @@ export interface OfficialImage {
   readonly reference: string;
 }
 
-/** The official images. */
 const OFFICIAL = {
   debian: DEBIAN,
   nginx: "nginx:1.28-alpine@sha256:a8b39bd9cf0f83869a2162827a0caf6137ddf759d50a171451b335cecc87d236",
@@ -30,26 +29,27 @@ export const baseImage = (): string => `dockernet/debian:bookworm-${contentHash(
 /** The Debian image that the project's own images are built on. */
 export const debianImage = (origin: ImageOrigin): string => (origin === "official" ? OFFICIAL.debian : baseImage());
 
-/** Practice nodes whose engine is of today: the same recipe on Debian 13. */
+/** Practice nodes with a current engine: the same Dockerfile on Debian 13. */
 const NODE13 = { repository: "dockernet/node", context: "images/node", release: "trixie" };
 
-/** The same as virtual machines, whose image is built on theirs. */
+/** The VM variant, built on top of that image. */
 const VM13 = { repository: "dockernet/vm", context: "images/vm" };
 
-/** The source of a service's image. What only this project has is built in either case. */
+/** The source of a service's image. The project's own images are always built. */
 export function imageSource(service: ServiceName, origin: ImageOrigin): OfficialImage | BuiltImage {
   if (origin === "official" && (service === "nginx" || service === "redis")) return { reference: OFFICIAL[service] };
   if (service === "node13") return { ...NODE13, base: debianImage(origin) };
   if (service === "vm13") return { ...VM13, base: builtImage("node13", origin) ?? "" };
   return {
     repository: `dockernet/${service}`,
-    // From the project's folder, where Pulumi runs programs and providers: a state that is used in another clone says the same.
+    // Relative to the project's folder, where Pulumi runs programs and providers, so the state also works in another
+    // clone.
     context: `images/${service}`,
     base: (service === "vm" && builtImage("node", origin)) || debianImage(origin),
   };
 }
 
-/** The name and tag of a service's image that is built here; undefined of one that a registry serves. */
+/** The name and tag of a locally built image; undefined if it comes from a registry. */
 export function builtImage(service: ServiceName, origin: ImageOrigin): string | undefined {
   const source = imageSource(service, origin);
   if ("reference" in source) return undefined;

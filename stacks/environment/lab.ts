@@ -8,12 +8,12 @@ import { LAB_TYPE, type LabName } from "../labs/index.ts";
 import { type ContainerPart, containerPart, networkPart, publishPart, type TopologyPart } from "../topology/parts.ts";
 import type { ServiceName } from "./images.ts";
 
-/** What all labs of an environment stand on. */
+/** What every lab of an environment depends on. */
 export interface Ground {
   readonly identity: Identity;
-  /** What takes a block of addresses or a port of the host is made after this. */
+  /** Resources that use a subnet or a host port depend on this. */
   readonly reservation: pulumi.Resource;
-  /** The id of a service's image, which is brought once, whichever labs want it. */
+  /** The id of a service's image. Each is pulled or built once, however many labs use it. */
   readonly image: (service: ServiceName) => pulumi.Output<string>;
 }
 
@@ -21,15 +21,15 @@ export interface Ground {
 export interface Network {
   /** Its name on the engine. */
   readonly name: string;
-  /** The same; of a user-defined network it is known once that exists. */
+  /** The name as an input; for a user-defined network it resolves once the network exists. */
   readonly networkName: pulumi.Input<string>;
   /**
-   * A network of the engine's own, on which it puts each of these containers, too.
+   * A built-in network that the engine also attaches these containers to.
    * @default - none
    */
   readonly beside?: string;
   /**
-   * How containers are connected to it, if not by a cable to a bridge.
+   * The kind of interface that connects containers to it.
    * @default "veth"
    */
   readonly by?: ContainerPart["by"];
@@ -42,7 +42,7 @@ export const ENGINE = {
   host: { name: "host", networkName: "host" },
 } as const satisfies Record<string, Network>;
 
-/** The engine of another host, as a container needs it. */
+/** A remote engine to run a container on. */
 export interface ContainerHost {
   /** The host's name in the settings. */
   readonly on: string;
@@ -63,12 +63,12 @@ export interface ContainerSettings extends Omit<ContainerArgs, Own> {
   readonly address?: string;
   /**
    * TCP port that it listens on.
-   * @default - that of the host where it is published, and else none
+   * @default - the published host port, if any
    */
   readonly listens?: number;
   /**
-   * Where the host answers for that port.
-   * @default - nowhere
+   * The host address and port to publish it on.
+   * @default - not published
    */
   readonly publish?: { readonly address: string; readonly port: number };
 }
@@ -86,21 +86,21 @@ export interface Made {
 }
 
 /**
- * The parent of all resources of a lab, or of the practice nodes that some share. What it makes is recorded as a part of the topology at
- * the same time, so that each thing is stated once.
+ * The parent of a lab's resources, or of the shared practice nodes. It records everything it creates in the topology,
+ * so nothing is declared twice.
  */
 export class Lab extends pulumi.ComponentResource {
-  /** What it is made of, in the order in which it was made. */
+  /** Topology parts, in creation order. */
   readonly parts: TopologyPart[] = [];
-  /** Labels of all that it makes. */
+  /** Labels for everything it creates. */
   readonly labels: Record<string, string>;
   protected readonly ground: Ground;
   /** The last container that joined a network: the next one depends on it (docs/design.md). */
   private readonly joined = new Map<string, pulumi.Resource>();
 
-  /** `lab` is the lab that its things are labelled with, `type` its token. */
+  /** `lab` goes into the labels of its objects; `type` is the Pulumi type token. */
   constructor(name: string, lab: LabName, ground: Ground, type = LAB_TYPE) {
-    // All that it makes waits until the engine and the addresses are known to be the environment's.
+    // Children wait until the engine is verified and the addresses are reserved.
     super(type, name, {}, { dependsOn: ground.reservation, transformations: [formerlyOutside] });
     this.ground = ground;
     this.labels = ownerLabels(ground.identity, lab);
@@ -135,14 +135,14 @@ export class Lab extends pulumi.ComponentResource {
     return { name: own, networkName };
   }
 
-  /** A container, whose name in the tutorial is `base`. On another host than this one that is its name there, too. */
+  /** Creates the container that the tutorial calls `base`. On a remote host that name is used unchanged. */
   container(base: string, settings: ContainerSettings, remote?: ContainerHost): Made {
     const { image, network, address, publish, listens = publish?.port, ...args } = settings;
     const name = remote ? base : this.named(base);
     const container = new Container(
       base,
       {
-        // Those without a health check only sleep.
+        // Containers without a health check only sleep.
         stayUpSec: 0,
         ...args,
         containerName: name,
@@ -164,7 +164,7 @@ export class Lab extends pulumi.ComponentResource {
   }
 }
 
-/** In the first release, what a lab makes was directly in the stack. */
+/** Adds aliases for states of the first release, where a lab's resources are direct children of the stack. */
 const formerlyOutside: pulumi.ResourceTransformation = ({ props, opts }) =>
   opts.parent instanceof Lab
     ? { props, opts: { ...opts, aliases: [{}, ...(opts.aliases ?? [])].map(outside) } }

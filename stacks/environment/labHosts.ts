@@ -21,7 +21,7 @@ import { hostPart, type TopologyPart } from "../topology/parts.ts";
 import { type ContainerHost, type Ground, Lab, type Network } from "./lab.ts";
 import { userKeyFile, vmInterface, vmName } from "./unlabelled.ts";
 
-/** A host of the labs `etcd`, `overlay` and `swarm`: a practice node or one of the user's, which are the same from here on. */
+/** A host of the labs `etcd`, `overlay` and `swarm`. Practice nodes and the user's hosts are treated alike. */
 export interface LabHost {
   readonly name: string;
   /** The address at which the other hosts reach it. */
@@ -29,20 +29,20 @@ export interface LabHost {
   readonly ssh: SshHost;
 }
 
-/** All hosts of an environment, and what they are in its topology. */
+/** All hosts of an environment, with their topology parts. */
 export interface LabHosts {
   readonly hosts: readonly LabHost[];
   readonly parts: readonly TopologyPart[];
 }
 
-/** The hosts that the settings name; without any, as many practice nodes as they say. */
+/** The configured hosts, or practice nodes if there are none. */
 export const labHosts = (config: Config, ground: Ground): LabHosts =>
   config.hosts.length > 0 ? ownLabHosts(config.hosts) : practiceNodes(config, ground);
 
 /** A host that is gone keeps its scripts, which then do nothing and can be deleted without it. It has no containers or checks. */
 export const isAlive = ({ ssh }: LabHost): boolean => !ssh.gone;
 
-/** How the lab command gets into the hosts. */
+/** How the lab command logs in to the hosts. */
 export const accessToAll = (hosts: readonly LabHost[]): Record<string, pulumi.Output<HostAccess>> =>
   Object.fromEntries(hosts.map((host) => [host.name, accessTo(host)]));
 
@@ -69,7 +69,7 @@ export const accessTo = ({ ssh: host }: LabHost): pulumi.Output<HostAccess> =>
       ...(slowness !== 1 && { slowness }),
     }));
 
-/** A host as a place for containers of an image. Its engine is used once `ready` is known: until then it is restarted. */
+/** A host to run an image on. Connections wait for `ready`, because the engine restarts before that. */
 export function containerHost(
   lab: Lab,
   { name, ssh }: LabHost,
@@ -114,7 +114,7 @@ const ownLabHost = ({
   },
 });
 
-/** What comes before all labs on the user's hosts: an engine where one is missing, and the refusal of names that others use. */
+/** Prepares the user's hosts for the labs: installs a missing engine, and rejects names that are already taken. */
 export const preparedHosts = (config: Config, after: readonly pulumi.Resource[]): pulumi.Resource[] =>
   config.hosts.flatMap((own) => {
     const [{ identity }, { name, ssh: host }, source] = [config, ownLabHost(own), hostEngine(config)];
@@ -132,7 +132,7 @@ const ownLabHosts = (hosts: readonly OwnHost[]): LabHosts => ({
   parts: hosts.map(({ name, address }) => hostPart(name, address)),
 });
 
-/** Practice nodes are on a LAN of their own, which is no lab's: several labs may have use for them. */
+/** Practice nodes get their own LAN, because several labs may share them. */
 function practiceNodes({ identity, nodes: { lab, subnet, count, kind, image } }: Config, ground: Ground): LabHosts {
   const nodes = new Lab("practice-nodes", lab, ground, "dockernet:index:PracticeNodes");
   const lan = nodes.network(lab, `${lab}-lan`, { subnet, gateway: hostAddress(subnet, 1) });
@@ -159,18 +159,18 @@ interface Common {
   readonly userKey: SshKey;
   /** Their addresses, by name. */
   readonly addresses: Readonly<Record<string, string>>;
-  /** Image of those that are containers. */
+  /** The image for container nodes. */
   readonly image: "node" | "node13";
 }
 
-/** One of them. */
+/** One practice node. */
 interface Place {
   readonly name: string;
   readonly address: string;
   readonly index: number;
 }
 
-/** Makes practice nodes, one at each call. */
+/** Returns a function that creates one practice node. */
 type Maker = (common: Common) => (place: Place) => SshHost;
 
 const containers: Maker =
@@ -187,10 +187,10 @@ const containers: Maker =
         address,
         volumeName: nodes.named(nodeVolume(name)),
         userKey,
-        // A node keeps its image until it is replaced, as it is for another label.
+        // A node keeps its image until it is replaced; changing this label forces that.
         labels: { ...nodes.labels, ...(lab === "swarm" && image === "node" && { "dockernet.debian": "12" }) },
       },
-      // That of another lab gets another volume, too.
+      // Switching labs also replaces the node's volume.
       { parent: nodes, dependsOn: ground.reservation, replacementTrigger: lab },
     );
     nodes.record(...practiceNodeParts(name, container, lan.name, address));

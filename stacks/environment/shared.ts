@@ -40,7 +40,7 @@ export function share(config: Config): Shared {
     const known = brought.get(service);
     if (known) return known;
     const source = imageSource(service, images);
-    // The image of a virtual machine is built on that of a container.
+    // The VM image is built on the container image.
     const made = new ServiceImage(service, { source }, { dependsOn: service === "vm" ? bring("node") : engine });
     brought.set(service, made);
     return made;

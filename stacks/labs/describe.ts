@@ -3,16 +3,16 @@ import type { EngineSource } from "../../components/lib/engineSource.ts";
 import type { Identity } from "../../components/lib/identity.ts";
 import type { ServiceName } from "../environment/images.ts";
 
-/** What a lab needs of the host that it is on. */
+/** What a lab requires of its host. */
 export interface Needs {
   /** Kernel modules. */
   readonly modules: readonly string[];
   /**
-   * What the lab does without a kernel module, by the names of modules that it does not need.
-   * @default - it has no use for other modules
+   * Optional kernel modules, each with what the lab loses without it.
+   * @default - none
    */
   readonly without?: Readonly<Record<string, string>>;
-  /** Images of its containers, without those of practice nodes. */
+  /** Images of its containers, excluding practice nodes. */
   readonly images: readonly ServiceName[];
   /** Whether it needs a Docker engine, whose containers reach out through the host. */
   readonly engine: boolean;
@@ -22,7 +22,7 @@ export interface Needs {
    */
   readonly before?: { readonly major: number; readonly because: string };
   /**
-   * Settings of dockerd(8) with which its checks cannot pass.
+   * Settings of dockerd(8) that make its checks fail.
    * @default - none
    */
   readonly spoiledBy?: readonly EngineSetting[];
@@ -42,7 +42,6 @@ export const BRIDGED = { modules: ["veth", "bridge", "br_netfilter"], engine: tr
 /** A lab's share of the environment's addresses and ports. */
 export interface Share {
   readonly identity: Identity;
-  /** Block for its network. */
   readonly subnet: string;
   /** Port of this host. */
   readonly port: number;
@@ -53,22 +52,22 @@ export type HostObjects = {
   readonly [kind in "container" | "network" | "volume" | "service" | "interface" | "namespace"]?: readonly string[];
 };
 
-/** The environments that the project brings. */
+/** The built-in environments. */
 export type PresetName = "practice" | "basics" | "swarm";
 
 /**
- * All that is known of a lab before it is built. Its resources and checks are in the file build.ts beside it, which only the program
- * loads: it needs Pulumi's SDK, which takes longer than most commands of `lab`.
+ * A lab's metadata. Its resources and checks are in a separate build.ts that only the Pulumi program loads, because
+ * loading Pulumi's SDK takes longer than most `lab` commands.
  */
 export interface LabDescription<S extends z.ZodObject = z.ZodObject, R = unknown> {
-  /** The first row that is its own: of the tutorial, or one after the tutorial's last. */
+  /** Its first tutorial row. Labs beyond the tutorial continue the numbering. */
   readonly row: number;
   /** Schema of its settings, all of which have a default or are optional. */
   readonly settings: S;
   /** Fills in what the settings leave out. */
   resolve(settings: z.output<S>, share: Share): R;
   /**
-   * Blocks of addresses and ports of this host that it takes, by the settings that choose them.
+   * Subnets and ports that it reserves on this host, keyed by setting.
    * @default - none
    */
   reserves?(settings: NoInfer<R>): {
@@ -76,23 +75,22 @@ export interface LabDescription<S extends z.ZodObject = z.ZodObject, R = unknown
     readonly ports?: Readonly<Record<string, number>>;
   };
   /**
-   * Other addresses and blocks that it uses, by the settings that choose them.
+   * Other addresses and subnets that it uses, keyed by setting.
    * @default - none
    */
   uses?(settings: NoInfer<R>): Readonly<Record<string, readonly string[]>>;
   /**
-   * What is wrong with the settings as a whole, in an environment with that many hosts: each the name of a setting, a colon, and
-   * a sentence.
+   * Validates the settings as a whole, given the number of hosts. Each problem has the form `SETTING: message`.
    * @default - nothing
    */
   problems?(settings: NoInfer<R>, hosts: number): string[];
   /**
    * The hosts that it is on: all of them, or some by name.
-   * @default - none but the one that runs Pulumi
+   * @default - only the host that runs Pulumi
    */
   hosts?(settings: NoInfer<R>): "all" | readonly string[] | undefined;
   /**
-   * The engine that it installs on hosts of the user's that have none.
+   * The engine to install on the user's hosts if they have none.
    * @default - none
    */
   hostEngine?(settings: NoInfer<R>): EngineSource;
@@ -104,11 +102,11 @@ export interface LabDescription<S extends z.ZodObject = z.ZodObject, R = unknown
    */
   readonly objects?: HostObjects;
   /**
-   * What it creates on the engine of each host, by the number of the host; the names are the same in all environments.
+   * What it creates on the engine of the host with this index; the names are the same in all environments.
    * @default - nothing
    */
   hostObjects?(settings: NoInfer<R>, host: number): HostObjects;
-  /** The environments of the project that have it, with their settings for it. */
+  /** The built-in environments that include it, with their settings for it. */
   readonly presets: { readonly [P in PresetName]?: z.input<S> };
 }
 

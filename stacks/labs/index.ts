@@ -19,11 +19,11 @@ export const LAB_NAMES = Object.keys(LABS) as LabName[];
 /** The labs in the order of the tutorial. */
 export const LABS_BY_ROW = LAB_NAMES.toSorted((a, b) => LABS[a].row - LABS[b].row);
 
-/** What is known of a lab, whichever it is. */
+/** A lab's description, widened to the common type. */
 export const describedLab = (name: LabName): LabDescription => LABS[name];
 
 /** The settings of each lab, with every default filled in. */
 export type LabSettings = { readonly [L in LabName]: ReturnType<(typeof LABS)[L]["resolve"]> };
 
-/** The type of the component that is a lab, and the parent of all that it makes. */
+/** Type token of the component that is the parent of a lab's resources. */
 export const LAB_TYPE = "dockernet:index:Lab";

@@ -16,7 +16,7 @@ export interface Config {
   readonly identity: Identity;
   /** The labs that are built. */
   readonly labs: readonly LabName[];
-  /** Of every lab, whether it is built or not. */
+  /** Includes the labs that are not built. */
   readonly settings: LabSettings;
   readonly publishAddress: string;
   /** Whether variables of the swarm's front end are secrets; no other setting can be one. */
@@ -24,13 +24,13 @@ export interface Config {
   /** The member from which the etcd cluster continues in this update: `lab recover --from`. */
   readonly continueFrom?: string;
   readonly images: ImageOrigin;
-  /** Where the Docker engine of this host is, as DOCKER_HOST says it. */
+  /** The address of this host's engine, in DOCKER_HOST format. */
   readonly engine: string;
   /** The user's hosts; without any, labs that need hosts get practice nodes. */
   readonly hosts: readonly OwnHost[];
-  /** What practice nodes are, where there are any. */
+  /** Applies only if the environment uses practice nodes. */
   readonly nodes: PracticeNodes;
-  /** Every block and port of the labs that are built, by the setting that chooses it. */
+  /** The subnets and ports of the labs that are built, each with its setting. */
   readonly reservations: {
     readonly subnets: readonly Reservation<string>[];
     readonly ports: readonly Reservation<number>[];
@@ -39,21 +39,21 @@ export interface Config {
   };
 }
 
-/** Practice nodes, by the settings of the lab that they are for first of all. */
+/** The practice nodes' settings, taken from the lab that owns them. */
 export interface PracticeNodes {
   readonly lab: "overlay" | "swarm";
-  /** Block of their LAN. */
+  /** Subnet of their LAN. */
   readonly subnet: string;
   readonly count: number;
   readonly kind: "container" | "vm";
-  /** Image of those that are containers. */
+  /** The image for container nodes. */
   readonly image: "node" | "node13";
 }
 
 /** The names of practice nodes, which are the tutorial's. */
 export const nodeNames = (count: number): string[] => Array.from({ length: count }, (_, i) => `docker-node${i + 1}`);
 
-/** The place of the first practice node in its LAN, which the tutorial's 192.168.174.141 has. */
+/** Host number of the first practice node, as in the tutorial's 192.168.174.141. */
 const FIRST_PLACE = 141;
 
 /** The addresses of practice nodes, by their names. */
@@ -125,7 +125,7 @@ export function parseConfig(
     ...(labs.includes("overlay") && labs.includes("swarm") ? [TWO_GENERATIONS] : []),
     ...(labs.includes("overlay") && labs.includes("etcd") ? [TWO_CLUSTERS] : []),
     ...clashes(reservations.ports, (a, b) => a === b).map(
-      ([a, b]) => `${b.setting}: ${b.value} is ${a.setting} already`,
+      ([a, b]) => `${b.setting}: ${b.value} is already used by ${a.setting}`,
     ),
     ...clashes(reservations.subnets, overlap).map(
       ([a, b]) => `${b.setting}: ${b.value} overlaps ${a.setting}, ${a.value}`,
@@ -136,9 +136,9 @@ export function parseConfig(
 }
 
 const TWO_GENERATIONS =
-  "labs: expected overlay or swarm, got both; the networks of an engine are either in a cluster store or in a swarm";
+  "labs: expected overlay or swarm, got both; an engine cannot use both a cluster store and a swarm";
 
-const TWO_CLUSTERS = "labs: expected etcd or overlay, got both; overlay has the same etcd cluster";
+const TWO_CLUSTERS = "labs: expected etcd or overlay, got both; overlay already includes the etcd cluster";
 
 const practiceNodes = (labs: readonly LabName[], { overlay, swarm }: LabSettings): PracticeNodes =>
   labs.includes("swarm")
@@ -151,7 +151,7 @@ const practiceNodes = (labs: readonly LabName[], { overlay, swarm }: LabSettings
       }
     : { lab: "overlay", subnet: overlay.subnet, count: overlay.nodes, kind: overlay.practiceNodes, image: "node" };
 
-/** What practice nodes are on this host and its engine. */
+/** The objects that practice nodes create on this host and its engine. */
 const practiceObjects = ({ lab, kind }: PracticeNodes, names: readonly string[]): HostObjects => ({
   network: [`${lab}-lan`],
   ...(kind === "container"
@@ -187,7 +187,7 @@ const reservationsOf = <T>(lab: LabName, values: Readonly<Record<string, T>> = {
 export const reachableAddress = (publishAddress: string): string =>
   publishAddress === EVERY_ADDRESS ? "127.0.0.1" : publishAddress;
 
-/** The hosts that the setting `hosts` names, of which nothing else is looked at; throws what is wrong with it. */
+/** Parses only the setting `hosts`; throws if it is invalid. */
 export function parseHosts(raw = "[]"): HostSettings[] {
   const [, value] = decode(["hosts", raw]);
   const result = parseSettings({ hosts: value });
@@ -214,7 +214,7 @@ function attemptHost(settings: HostSettings, index: number): { host: OwnHost } |
 
 const loopbackProblem = ({ address }: HostSettings, index: number): string[] =>
   isInside(LOOPBACK, address)
-    ? [`hosts.${index}.address: expected an address at which the other hosts reach it, got ${address}`]
+    ? [`hosts.${index}.address: expected an address that the other hosts can reach, got ${address}`]
     : [];
 
 /** The pairs of reservations that cannot both be met. */
@@ -227,7 +227,7 @@ function describe(issue: z.core.$ZodIssue): string {
   if (issue.code === "unrecognized_keys") {
     const before = issue.path.map((part) => `${String(part)}.`).join("");
     const known = keysAt(issue.path).join(", ");
-    return issue.keys.map((key) => `${before}${key}: no such setting; there are ${known}`).join("\n  ");
+    return issue.keys.map((key) => `${before}${key}: no such setting; expected one of ${known}`).join("\n  ");
   }
   return `${issue.path.join(".")}: ${issue.message}`;
 }

@@ -1,8 +1,8 @@
 import { existsSync, realpathSync } from "node:fs";
 
 /**
- * Why the settings of Pulumi's docker provider, by their whole names, choose another engine than `engine`, which scripts and the lab
- * command use; undefined if they do not.
+ * Returns an error message if the docker provider's settings select a different engine from `engine`, which scripts and
+ * the lab command use. The keys of `settings` are fully qualified.
  */
 export function engineSettingProblem(settings: Readonly<Record<string, string>>, engine: string): string | undefined {
   const { "docker:host": host = engine, "docker:context": context = "default" } = settings;

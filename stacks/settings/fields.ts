@@ -12,19 +12,19 @@ import { LOOPBACK, reservedProblem } from "../../components/lib/ranges.ts";
 import { isHostKey, isUser } from "../../components/lib/sshOptions.ts";
 import { expected } from "./words.ts";
 
-/** How many hosts the labs may have: a practice node each, or one of the user's. */
+/** Maximum number of practice nodes or user's hosts. */
 export const MOST_HOSTS = 7;
-/** Of an address to listen on: every one of the host. */
+/** The wildcard listen address. */
 export const EVERY_ADDRESS = "0.0.0.0";
-/** The host that runs Pulumi, where a setting names one. */
+/** The name in settings for the host that runs Pulumi. */
 export const LOCAL = "local";
 
 export const block = (least: number, most: number) =>
-  z.string(expected("an IPv4 block such as 172.20.8.0/24")).superRefine((value, context) => {
+  z.string(expected("an IPv4 subnet such as 172.20.8.0/24")).superRefine((value, context) => {
     try {
       const { subnetMask: prefix } = parseCidr(value);
       if (prefix < least || prefix > most) {
-        context.addIssue(`expected a block of /${least} to /${most}, got ${value}`);
+        context.addIssue(`expected a subnet of /${least} to /${most}, got ${value}`);
         return;
       }
       const problem = reservedProblem(value);
@@ -34,7 +34,7 @@ export const block = (least: number, most: number) =>
     }
   });
 
-/** What is wrong with an address of a host; a loopback address is one of every host. */
+/** Rejects a reserved host address. Loopback is allowed, since every host has it. */
 export const hostAddressProblem = (address: string): string | undefined =>
   isAddress(address) && !isInside(LOOPBACK, address) ? reservedProblem(address) : undefined;
 
@@ -44,9 +44,9 @@ export const usable =
     if (problem) context.addIssue(problem);
   };
 
-/** A network's block: Docker needs room for a bridge and a few containers. */
+/** At least a /28: Docker needs room for a bridge and a few containers. */
 export const network = {
-  subnet: block(8, 28).optional().describe("Block of the lab's network"),
+  subnet: block(8, 28).optional().describe("Subnet of the lab's network"),
   gateway: z.ipv4(expected("an IPv4 address")).optional().describe("Address of its bridge"),
 };
 
@@ -56,14 +56,14 @@ interface NetworkSettings {
   readonly gateway: string;
 }
 
-/** The settings of a lab's network, whose block is `share` and whose gateway is the first address unless they say otherwise. */
+/** Fills in a network's defaults: `share` as the subnet, and its first address as the gateway. */
 export function withNetwork(own: Partial<NetworkSettings>, share: string): NetworkSettings {
   const subnet = own.subnet ?? share;
   return { subnet, gateway: own.gateway ?? hostAddress(subnet, 1) };
 }
 
 export const networkProblems = ({ subnet, gateway }: NetworkSettings): string[] =>
-  isHostOf(subnet, gateway) ? [] : [`gateway: expected a host of ${subnet}, got ${gateway}`];
+  isHostOf(subnet, gateway) ? [] : [`gateway: expected a host address in ${subnet}, got ${gateway}`];
 
 export const port = z
   .int(expected("a whole number"))
@@ -88,20 +88,22 @@ export const mtu = z
   .min(576, mtuRange)
   .max(65_485, mtuRange)
   .optional()
-  .describe("MTU of the path between the hosts; containers get 50 bytes less. By default that of their interfaces");
+  .describe(
+    "MTU of the path between the hosts; containers get 50 bytes less. Defaults to the MTU of the hosts' interfaces",
+  );
 
-/** A text that is not empty. */
+/** A non-empty string. */
 export const text = (what: string) => z.string(expected(what)).min(1, expected(what));
 
 export const checksums = z.strictObject({ amd64: text("a checksum").optional(), arm64: text("a checksum").optional() });
 
-/** Where the engine for a host of the user's comes from, if the host has none and no package fits. */
+/** The archive to install Docker from, on a host with no engine and no suitable package. */
 export const engineArchive = z.strictObject({
   version: text("a version")
     .optional()
-    .describe("Version of Docker for a host that has none, and no package that fits"),
+    .describe("Docker version to install on a host that has no engine and no suitable package"),
   url: text("a URL").optional().describe("URL of its archive, such as a mirror's; by default Docker's download site"),
-  sha256: checksums.optional().describe("Its checksums, `amd64` and `arm64`; known for 20.10.24 and 28.5.2"),
+  sha256: checksums.optional().describe("Its checksums, `amd64` and `arm64`; built in for 20.10.24 and 28.5.2"),
 });
 
 const user = z
@@ -111,13 +113,13 @@ const keyFile = text("the path of a private key").refine((path) => !/\p{Cc}/u.te
 
 const hostName = expected("a name of 1 to 63 letters, digits and hyphens");
 
-/** What a host key must be: of no other kind can one be pinned. */
+/** Only ed25519 host keys can be pinned. */
 export const expectedHostKey = (whose: string): string =>
   `expected the ${whose}'s ed25519 host key, as ssh-keyscan -t ed25519 shows it`;
 const hostKey = (whose: string) =>
   z.string({ error: expectedHostKey(whose) }).refine(isHostKey, expected("ssh-ed25519 and the key"));
 
-/** A jump host. What is left out comes from the `ProxyJump` of `sshConfig`, where that has one. */
+/** A jump host. Omitted values come from the `ProxyJump` in `sshConfig`, if any. */
 const jump = z.strictObject({
   address: z
     .string(expected("an address or name"))
@@ -131,16 +133,14 @@ const jump = z.strictObject({
 
 const factor = expected("a number from 1 to 20");
 
-/** A host of the user's. What is left out comes from `sshConfig`, a file as in ssh_config(5), where that is given. */
+/** One of the user's hosts. Omitted values come from `sshConfig`, an optional ssh_config(5) file. */
 export const host = z.strictObject({
   name: z
     .string(hostName)
     .regex(/^[A-Za-z0-9][A-Za-z0-9-]{0,62}$/, hostName)
-    .describe("Its name, also in `sshConfig`"),
+    .describe("Host name, also used to look it up in `sshConfig`"),
   address: z
-    .ipv4(
-      expected("an IPv4 address of one of its interfaces (a DNS name to log in at goes into sshConfig, as HostName)"),
-    )
+    .ipv4(expected("an IPv4 address of one of its interfaces (to log in by DNS name, set HostName in sshConfig)"))
     .superRefine(usable(hostAddressProblem))
     .describe("Address at which the other hosts reach it"),
   hostKey: hostKey("host")
@@ -151,7 +151,7 @@ export const host = z.strictObject({
   keyFile: keyFile.optional().describe("Private key. Without it the SSH agent must have the key"),
   sshConfig: text("the path of a file")
     .optional()
-    .describe("A file such as `~/.ssh/config` for what is left out, `ProxyJump` included"),
+    .describe("A file such as `~/.ssh/config` that supplies omitted settings, including `ProxyJump`"),
   jump: jump.optional().describe("Jump host"),
   sudo: z.boolean().default(false).describe("Whether `user` needs `sudo -n` to be root"),
   slowness: z
@@ -159,8 +159,8 @@ export const host = z.strictObject({
     .min(1, factor)
     .max(20, factor)
     .default(1)
-    .describe("Factor for time limits, for an emulated machine"),
-  gone: z.boolean().default(false).describe("The host no longer exists: `up` forgets what was there"),
+    .describe("Multiplier for timeouts, for a slow host such as an emulated machine"),
+  gone: z.boolean().default(false).describe("The host no longer exists: `up` drops its resources from the state"),
 });
 
 export type HostSettings = z.infer<typeof host>;

@@ -2,7 +2,7 @@ import type { EngineSource } from "../../components/lib/engineSource.ts";
 import { describedLab } from "../labs/index.ts";
 import { type Config, objectNames } from "./config.ts";
 
-/** The names that labs need on a host of the user's and its engine, as `KIND/NAME`; none on others. */
+/** The names that labs need on one of the user's hosts, as `KIND/NAME`; empty for any other host. */
 export function hostNames({ identity, labs, settings, hosts }: Config, host: string): string[] {
   const number = hosts.findIndex(({ name }) => name === host);
   if (number < 0) return [];
@@ -17,6 +17,6 @@ export function hostNames({ identity, labs, settings, hosts }: Config, host: str
   });
 }
 
-/** The engine that labs install on hosts of the user's; undefined if they need none there. */
+/** The engine that labs install on the user's hosts; undefined if they need none. */
 export const hostEngine = ({ labs, settings }: Config): EngineSource | undefined =>
   labs.map((lab) => describedLab(lab).hostEngine?.(settings[lab])).find((each) => each !== undefined);

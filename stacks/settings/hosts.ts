@@ -15,23 +15,23 @@ import {
 } from "./sshConfig.ts";
 import { configuredKey, keyFileOf, keyOfAgent, keyOfFile, type UserKey } from "./userKey.ts";
 
-/** A host of the user's, with all that it takes to get in. */
+/** One of the user's hosts, with everything needed to log in. */
 export interface OwnHost {
   readonly name: string;
   /** The address at which the other hosts reach it. */
   readonly address: string;
-  /** How this host gets in; the address may be another one, as with a port that a virtual machine forwards. */
+  /** The SSH login. Its address may differ from the host's, for example with a VM's forwarded port. */
   readonly ssh: {
     readonly address: string;
     readonly user: string;
     readonly port: number;
-    /** Without one the ssh agent has the key. */
+    /** If omitted, the ssh agent is used. */
     readonly keyFile?: string;
   };
   readonly hostKey: string;
-  /** Its first address, if it has another one now. */
+  /** The host's original address, if it has changed. */
   readonly identity?: string;
-  /** Without one the ssh agent has the key. */
+  /** If omitted, the ssh agent is used. */
   readonly privateKey?: string;
   /** The jump host through which it is reached. */
   readonly jump?: OwnJump;
@@ -43,7 +43,7 @@ export interface OwnHost {
 /** A jump host whose values are all known. */
 export type OwnJump = pulumi.Unwrap<JumpHost>;
 
-/** Fills in a host's settings from its ssh_config(5) and reads its key; throws what is wrong in a sentence. */
+/** Fills in a host's settings from its ssh_config(5) and reads its key. Throws a message for the user. */
 export function ownHost(settings: HostSettings): OwnHost {
   const { name, address, sudo, slowness, gone } = settings;
   const config = settings.sshConfig === undefined ? undefined : readSshConfig(inHome(settings.sshConfig), name);
@@ -70,7 +70,7 @@ export function ownHost(settings: HostSettings): OwnHost {
   };
 }
 
-/** How the lab command gets into it. */
+/** How the lab command logs in to the host. */
 export const accessToOwn = ({ ssh, hostKey, jump, sudo, slowness }: OwnHost): HostAccess => ({
   ...ssh,
   hostKey,
@@ -83,7 +83,7 @@ export const accessToOwn = ({ ssh, hostKey, jump, sudo, slowness }: OwnHost): Ho
 const userKey = (file: string | undefined, config: SshConfig | undefined, who: string): UserKey =>
   file !== undefined ? keyOfFile(file) : ((config && configuredKey(config, who)) ?? keyOfAgent(who, config));
 
-/** The jump host of the settings, with what they leave out from the ProxyJump of sshConfig; its key is `fallback` without one. */
+/** The configured jump host, completed from sshConfig's ProxyJump. Uses `fallback` if it has no key of its own. */
 function jumpHost(
   { name: host, jump, sshConfig = "" }: HostSettings,
   config: SshConfig | undefined,

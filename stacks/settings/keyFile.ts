@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { readUserFile } from "./userFile.ts";
 
-/** Why ssh cannot log in with a file without a terminal; undefined if nothing speaks against it. */
+/** Why ssh cannot use a key file non-interactively; undefined if it can. */
 export function keyFileProblem(path: string): { readonly what: string; readonly fix: string } | undefined {
   const another = "set keyFile to a private key";
   let key: string;
@@ -12,7 +12,7 @@ export function keyFileProblem(path: string): { readonly what: string; readonly 
     return { what: code === "ENOENT" ? `${path} does not exist` : message, fix: another };
   }
   if (isPublic(key))
-    return { what: `${path} is a public key`, fix: `name the private one, often ${path.replace(/\.pub$/, "")}` };
+    return { what: `${path} is a public key`, fix: `use the private key, usually ${path.replace(/\.pub$/, "")}` };
   if (isLocked(key)) {
     const fix = `load it into an ssh agent (ssh-add ${path}) and leave keyFile out, or use a key without one`;
     return { what: `${path} is protected by a passphrase`, fix };
@@ -20,13 +20,12 @@ export function keyFileProblem(path: string): { readonly what: string; readonly 
   const { mode, uid } = statSync(path);
   // ssh ignores such a file, and then reports only that the login failed.
   if (uid === process.getuid?.() && (mode & 0o077) !== 0) {
-    const what = `${path} is open to others, with the mode ${(mode & 0o777).toString(8).padStart(4, "0")}`;
+    const what = `${path} is accessible to other users (mode ${(mode & 0o777).toString(8).padStart(4, "0")})`;
     return { what, fix: `chmod 600 ${path}` };
   }
   return undefined;
 }
 
-/** Whether the text of a key is that of a public key. */
 export const isPublic = (key: string): boolean => /^(ssh-|ecdsa-|sk-|-----BEGIN PUBLIC KEY)/.test(key);
 
 /** Whether a private key is encrypted: OpenSSH's format names the cipher first (PROTOCOL.key), PEM has a header. */

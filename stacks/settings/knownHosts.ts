@@ -6,7 +6,7 @@ import { hostId } from "../topology/nodeId.ts";
 import { type Config, nodeAddresses, type PracticeNodes } from "./config.ts";
 import type { OwnHost } from "./hosts.ts";
 
-/** What the stack's outputs say of the hosts of the last `up`. */
+/** The hosts in the outputs of the last `up`. */
 const Last = z.object({
   hosts: z.record(z.string(), HostAccess),
   topology: z.object({
@@ -22,11 +22,11 @@ const Last = z.object({
 });
 export type Last = z.infer<typeof Last>;
 
-/** The settings, with what the last `up` knows of the hosts. Refuses those that would replace practice nodes with their data. */
+/** Adds what the last `up` recorded about the hosts. Rejects settings that would replace practice nodes and lose their data. */
 export async function withKnownHosts(config: Config): Promise<Config> {
   if (!config.labs.some((lab) => describedLab(lab).hosts?.(config.settings[lab]) !== undefined)) return config;
   const [organization, project, stack] = [pulumi.getOrganization(), pulumi.getProject(), pulumi.getStack()];
-  // Backends without organizations have this word for theirs, and some take no other name than the stack's.
+  // Backends without organizations report this placeholder, and some accept only the bare stack name.
   const name = organization === "organization" ? stack : `${organization}/${project}/${stack}`;
   const { outputs } = await pulumi.runtime.invoke("pulumi:pulumi:readStackOutputs", { name });
   const last = Last.safeParse(outputs);
@@ -36,7 +36,7 @@ export async function withKnownHosts(config: Config): Promise<Config> {
   return { ...config, hosts: knownHosts(config, last.data) };
 }
 
-/** Why practice nodes can't become what the settings say: their data would stay with those of the last `up`. */
+/** Returns an error message if the settings would replace a practice node and lose its data. */
 export function nodesProblem(now: PracticeNodes, { topology: { nodes } }: Pick<Last, "topology">): string | undefined {
   for (const [name, address] of Object.entries(nodeAddresses(now))) {
     const host = nodes.find(({ id }) => [hostId(name), `machine:${name}`].includes(id)); // the latter in the first release
@@ -45,8 +45,8 @@ export function nodesProblem(now: PracticeNodes, { topology: { nodes } }: Pick<L
     const [lab = now.lab, kind] = [container?.lab, container ? "container" : "vm"];
     if (lab === now.lab && kind === now.kind && host.facts.address === address) continue;
     return (
-      `${now.lab}: ${name} would be replaced, without its data: it is a ${kind} of the lab ${lab} at ${host.facts.address}, and the settings ` +
-      `ask for a ${now.kind} of the lab ${now.lab} at ${address}. Set that back, or discard the data first: npx pulumi destroy, or npm start ` +
+      `${now.lab}: ${name} would be replaced and lose its data: it is a ${kind} of the lab ${lab} at ${host.facts.address}, and the settings ` +
+      `ask for a ${now.kind} of the lab ${now.lab} at ${address}. Revert the settings, or discard the data first: npx pulumi destroy, or npm start ` +
       `without ${lab} in labs`
     );
   }
@@ -54,8 +54,8 @@ export function nodesProblem(now: PracticeNodes, { topology: { nodes } }: Pick<L
 }
 
 /**
- * Gives hosts that have another address than at first their identity. With its old host key a host is the same machine, and
- * keeps what is on it; with another key and another address it is another machine.
+ * Sets `identity` on hosts whose address has changed. A host with the same host key is the same machine and keeps its
+ * resources. If both the key and the address changed, it is a new machine.
  */
 export const knownHosts = ({ labs, hosts }: Pick<Config, "labs" | "hosts">, last: Last): OwnHost[] =>
   hosts.map((host) => {
@@ -65,7 +65,7 @@ export const knownHosts = ({ labs, hosts }: Pick<Config, "labs" | "hosts">, last
     if (hasMoved && keyOf(known.hostKey) !== keyOf(host.hostKey)) return host;
     if (hasMoved && labs.includes("swarm")) {
       throw new pulumi.RunError(
-        `hosts: the nodes of a swarm know ${host.name} by its old address: give it ${known.address} again`,
+        `hosts: the nodes of a swarm know ${host.name} by its old address: change it back to ${known.address}`,
       );
     }
     const { identity = known.address } = known;

@@ -5,13 +5,12 @@ import { describedLab, LABS_BY_ROW } from "../labs/index.ts";
 type Preset = Readonly<Record<string, unknown>>;
 
 /**
- * The environments that the project brings: `practice` has every lab of the tutorial, with the tutorial's own names, addresses and ports, and two
- * practice nodes in place of its virtual machines; `basics` the single-host labs on the local engine, with names, subnets and
- * ports that are derived, so that it runs beside any other environment; `swarm` the overlay of today's engines, on practice nodes of
- * its own.
+ * The built-in environments. `practice` has every lab of the tutorial, with its names, addresses and ports, and two
+ * practice nodes instead of its VMs. `basics` has the single-host labs on the local engine, with derived names, subnets
+ * and ports, so it can run beside any other environment. `swarm` has the Swarm overlay, on its own practice nodes.
  *
- * Their settings are those that the labs describe, and not in stacks/Pulumi.ENV.yaml, since Pulumi writes into that file (an
- * `encryptionsalt`, which belongs to one checkout's passphrase). What that file sets goes before these.
+ * Their settings live in the labs' descriptions, not in stacks/Pulumi.ENV.yaml, because Pulumi writes a
+ * checkout-specific `encryptionsalt` into that file. Settings in that file take precedence.
  */
 export const PRESETS: Readonly<Record<string, Preset>> = {
   practice: presetOf("practice"),
@@ -26,8 +25,8 @@ function presetOf(environment: PresetName): Preset {
 }
 
 /**
- * A stack's settings with what the project brings for an environment of its name. Where both have a map, each of its keys
- * is taken from the stack's if it is there. Values are as Pulumi hands them over: strings, with lists and maps in JSON.
+ * Merges a stack's settings over the preset of the same name; maps are merged key by key. Values are as Pulumi passes
+ * them: strings, with lists and maps in JSON.
  */
 export function withPreset(stack: string, raw: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   const preset = Object.hasOwn(PRESETS, stack) ? Object.entries(PRESETS[stack] ?? {}) : [];
@@ -43,7 +42,7 @@ function merge(preset: unknown, own: string | undefined): string {
 
 const isMap = (value: unknown): value is object => typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** What is no JSON stays as it is: the check of the settings refuses it. */
+/** Invalid JSON is left for the settings' validation to reject. */
 function parse(text: string): unknown {
   try {
     return JSON.parse(text);

@@ -16,13 +16,13 @@ export function publicAddresses({ labs, settings, reservations, hosts, publishAd
       .filter(({ value }) => isPublic(value))
       .map(
         ({ setting, value }) =>
-          `${setting}: ${value} is public, and hosts of the Internet with these addresses cannot be reached beside it; private are ${PRIVATE.join(", ")}`,
+          `${setting}: ${value} is public, and would hide Internet hosts with the same addresses; the private ranges are ${PRIVATE.join(", ")}`,
       ),
     ...(onAllHosts ? hosts : [])
       .filter(({ address, gone }) => isPublic(address) && !gone)
       .map(
         ({ name, address }) =>
-          `hosts.${name}.address: ${address} is public, and etcd and the overlay neither encrypt nor ask who is there; let only the other hosts through its firewall`,
+          `hosts.${name}.address: ${address} is public, and etcd and the overlay neither encrypt nor authenticate; let only the other hosts through its firewall`,
       ),
     ...(reservations.ports.length > 0 && isPublic(publishAddress)
       ? [`publishAddress: ${publishAddress} is public, and every host that reaches it can use the published ports`]
@@ -49,6 +49,6 @@ function swarmPort({
   if (!labs.includes("swarm") || !services || isSwarmPublished(publishAddress, names.length === 0)) return [];
   return [
     `swarm.port: ${port} of ${names.join(", ")} is not published, because Swarm mode would do that on all addresses and publishAddress ` +
-      `is ${publishAddress}; set publishAddress: ${EVERY_ADDRESS}, and let only trusted clients through the hosts' chain DOCKER-USER`,
+      `is ${publishAddress}; set publishAddress: ${EVERY_ADDRESS}, and let only trusted clients through the hosts' DOCKER-USER chain`,
   ];
 }

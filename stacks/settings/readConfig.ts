@@ -34,7 +34,7 @@ function origin(): string | undefined {
   const known = process.env.DOCKERNET_IMAGES || foundOrigin();
   if (known) return known;
   void pulumi.log.info(
-    "images come from Docker Hub, since DOCKERNET_IMAGES is not set; where no registry answers, " +
+    "images come from Docker Hub, since DOCKERNET_IMAGES is not set; if no registry is reachable, " +
       "npm run setup builds them from Debian packages",
   );
   return undefined;

@@ -32,7 +32,7 @@ export const Settings = z.strictObject({
   probes: z
     .boolean(expected("true or false"))
     .default(true)
-    .describe("Whether a preview and an update ask the hosts for drift"),
+    .describe("Whether a preview and an update probe the hosts for drift"),
   ...LAB_SHAPE,
   hosts: z
     .array(host, expected("a list of hosts"))
@@ -47,7 +47,7 @@ export const Settings = z.strictObject({
     .describe("Your hosts, in place of practice nodes"),
 });
 
-/** Checks settings. A number or boolean in quotes counts as one, because YAML written by tools has such. */
+/** Validates settings. Accepts quoted numbers and booleans, which are common in generated YAML. */
 export function parseSettings(
   given: Readonly<Record<string, unknown>>,
 ): z.ZodSafeParseResult<z.output<typeof Settings>> {

@@ -16,7 +16,7 @@ export interface NamedJump {
 const DEFAULT_PORT = 22;
 /** Time limit of ssh and its tools, in milliseconds; a configuration may include pipes and run commands. */
 export const SSH_MS = 5_000;
-/** Largest known_hosts file. One of a large site has some MiB. */
+/** Size limit for known_hosts; a large site's file has a few MiB. */
 const MOST_KNOWN_KIB = 16 * 1024;
 /** Keywords that the command provider does not support, and why: it dials an address, and takes a private key or asks an ssh agent. */
 const UNSUPPORTED: readonly (readonly [keywords: readonly string[], is: string, why: string])[] = [
@@ -48,7 +48,7 @@ export function readSshConfig(file: string, name: string): SshConfig {
     return config;
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    const late = `ssh -G -F ${file} takes too long; leave out an Include of a pipe, or a slow Match exec`;
+    const late = `ssh -G -F ${file} takes too long; remove any Include of a pipe or slow Match exec`;
     throw new Error(`sshConfig: ${code === "ETIMEDOUT" ? late : message.split("\n").slice(0, 2).join(" ")}`);
   }
 }
@@ -83,7 +83,7 @@ export function readJumpConfig(file: string, jump: NamedJump, host: string): Ssh
 
 const chain = (host: string, value: string) =>
   new Error(
-    `sshConfig: ${host} is reached by ProxyJump ${value}, a chain of jump hosts, and Pulumi can use one; expected a single host`,
+    `sshConfig: ${host} is reached by ProxyJump ${value}, a chain of jump hosts, but Pulumi supports only one; expected a single host`,
   );
 
 /** The known_hosts files of a host without a configuration. */
@@ -106,7 +106,7 @@ export function knownHostKey(config: SshConfig, address: string, port: number, s
   const keys = [...new Set(keysOf(/^[^@#]\S* (ssh-ed25519 \S+)/))].filter((key) => !revoked.includes(key));
   if (keys.length === 1 && keys[0] !== undefined) return keys[0];
   throw new Error(
-    `${setting}: expected one ed25519 host key of ${name} in known_hosts, got ${keys.length}; set ${setting} to what ssh-keyscan -t ed25519 -p ${port} ${address} shows, once you have compared it on that host: cat /etc/ssh/ssh_host_ed25519_key.pub`,
+    `${setting}: expected one ed25519 host key of ${name} in known_hosts, got ${keys.length}; set ${setting} to what ssh-keyscan -t ed25519 -p ${port} ${address} shows, after verifying it on that host: cat /etc/ssh/ssh_host_ed25519_key.pub`,
   );
 }
 

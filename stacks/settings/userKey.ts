@@ -39,12 +39,12 @@ export function keyOfAgent(who: string, config?: SshConfig): UserKey {
   const [socket = "SSH_AUTH_SOCK"] = config?.identityagent ?? [];
   if (socket !== "SSH_AUTH_SOCK") {
     throw new Error(
-      `sshConfig: ${who} has IdentityAgent ${socket}, and only the ssh agent at SSH_AUTH_SOCK is asked; leave IdentityAgent out and set SSH_AUTH_SOCK, or set keyFile`,
+      `sshConfig: ${who} has IdentityAgent ${socket}, but only the ssh agent at SSH_AUTH_SOCK is supported; remove IdentityAgent and set SSH_AUTH_SOCK, or set keyFile`,
     );
   }
   const missing = agentProblem();
   if (missing === undefined) return {};
-  const none = config && `; sshConfig has none without a passphrase for ${who}: ${filesOf(config).join(", ")}`;
+  const none = config && `; sshConfig has no key without a passphrase for ${who}: ${filesOf(config).join(", ")}`;
   throw new Error(
     `keyFile: expected the path of a private key, or one in the ssh agent (ssh-add FILE); ssh-add -l: ${missing}${none ?? ""}`,
   );

@@ -6,7 +6,7 @@ const TYPES: Readonly<Record<string, string>> = {
   tuple: "a list",
   object: "a map of settings",
   record: "a map of settings",
-  string: "a text",
+  string: "a string",
   number: "a number",
   int: "a whole number",
   boolean: "true or false",

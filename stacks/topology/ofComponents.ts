@@ -28,7 +28,7 @@ export function vethPairPart([from, to]: readonly [NamespaceEnd, NamespaceEnd], 
   return { nodes: [a, b], links: [cable(a.id, from, b.id, to)] };
 }
 
-/** The outside host in a topology: the container that keeps it, the namespace, and the cable to it from this host. */
+/** The outside host in a topology: its keeper container, its namespace, and the veth pair from this host. */
 export function outsideHostParts(
   keeper: string,
   image: string,

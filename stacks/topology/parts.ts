@@ -1,7 +1,7 @@
 import { GWBRIDGE } from "../../components/lib/dockerNames.ts";
 import { hostId, nodeId } from "./nodeId.ts";
 
-/** What a topology has nodes of (stacks/topology/topology.ts). */
+/** Described in stacks/topology/topology.ts. */
 export const NODE_KINDS = ["host", "container", "namespace", "network", "port", "member"] as const;
 /** Drivers whose networks have an interface of the host as parent, in place of a bridge. */
 export const PARENT_DRIVERS = ["macvlan", "ipvlan"] as const;
@@ -36,8 +36,8 @@ interface PartLink {
 }
 
 /**
- * A part of a topology, from plain values, so that it is known before anything is
- * made. `shared` are the nodes that other labs may have, too.
+ * A part of a topology. It holds only plain values, so it is known before anything is created. `shared` lists the nodes
+ * that other labs may also have.
  */
 export interface TopologyPart {
   readonly nodes?: readonly PartNode[];
@@ -48,12 +48,12 @@ export interface TopologyPart {
 /** A host by its name; undefined is the one that runs Pulumi. */
 export type On = string | undefined;
 
-/** The networks that an engine has by itself. */
+/** An engine's built-in networks. */
 const ENGINE_NETWORKS = {
   bridge: { driver: "bridge", interface: "docker0" },
   none: { driver: "null" },
   host: { driver: "host" },
-  /** The way out of containers of an overlay network, which the engine makes for the first one. */
+  /** Carries outbound traffic of overlay containers. The engine creates it for the first such container. */
   [GWBRIDGE]: { driver: "bridge", interface: GWBRIDGE },
 };
 type EngineNetwork = keyof typeof ENGINE_NETWORKS;
@@ -68,10 +68,10 @@ export const node = (kind: PartNode["kind"], name: string, on: On, facts: Record
 
 export const HERE: PartNode = { id: hostId(undefined), kind: "host", name: "this host", facts: {} };
 
-/** What a practice node is on the host that runs Pulumi: the name of a container, or of a virtual machine. */
+/** The local container or VM that runs a practice node. */
 type Made = { readonly container: string } | { readonly machine: string };
 
-/** A host of the environment; `made` is what it is, where it is a practice node. */
+/** A host of the environment; `made` is set for a practice node. */
 export const hostPart = (name: string, address: string, made?: Made): TopologyPart => ({
   shared: [
     {
@@ -88,7 +88,7 @@ export const networkPart = (name: string, facts: Record<string, string>, on?: st
   nodes: [node("network", name, on, facts)],
 });
 
-/** A network with a parent on this host, which is this host's end of the cable to `lan`, a namespace of the outside. */
+/** A network whose parent is this host's end of the veth pair to the outside namespace `lan`. */
 export const parentNetworkPart = (
   driver: (typeof PARENT_DRIVERS)[number],
   name: string,
@@ -102,14 +102,14 @@ export const parentNetworkPart = (
 
 export interface ContainerPart {
   readonly name: string;
-  /** The service that it is an image of. */
+  /** The service name of its image. */
   readonly image: string;
   /** The networks it is on: one of the engine's own, or a user-defined one. The first is its eth0. */
   readonly networks: readonly string[];
   /** The address that the settings give it on the first network. */
   readonly address?: string;
   /**
-   * How it is connected to a user-defined network: by a cable to its bridge, or by an interface on its parent.
+   * How it connects to a user-defined network: a veth pair to the bridge, or an interface on the parent.
    * @default "veth"
    */
   readonly by?: (typeof INTERFACE_LINKS)[number];
@@ -143,7 +143,7 @@ export function containerPart({
   };
 }
 
-/** A port of a host, this one by default, that leads to a container's. */
+/** A published port, on this host by default. */
 export function publishPart(
   address: string,
   port: number,
@@ -159,7 +159,7 @@ export function publishPart(
   };
 }
 
-/** One end of a cable: the interface and its address, with prefix length. */
+/** One end of a veth pair: the interface and its address, with prefix length. */
 export interface CableEnd {
   readonly interface: string;
   readonly address: string;
@@ -172,7 +172,7 @@ export const cable = (from: string, a: CableEnd, to: string, b: CableEnd): PartL
   facts: { fromInterface: a.interface, fromAddress: a.address, toInterface: b.interface, toAddress: b.address },
 });
 
-/** A link of each two of the hosts, between what they have of one name. */
+/** A full mesh: links the `end` nodes of every pair of hosts. */
 export const meshPart = <T extends { readonly name: string }>(
   kind: "vxlan" | "peer",
   hosts: readonly T[],

@@ -23,15 +23,15 @@ pulumi_on_path() {
 }
 
 if [ -d "$own" ] && ! { [ -r "$own" ] && [ -x "$own" ]; }; then
-  echo "error: $own belongs to $(stat -c %U "$own"), who ran this checkout before: work as that user," \
-    "or in a clone of your own" >&2
+  echo "error: $own belongs to $(stat -c %U "$own"), who ran this checkout before: run this as that user," \
+    "or use your own clone" >&2
   exit 2
 elif [ -f "$own/machine" ]; then
   # Written by the set-up: DOCKERNET_PULUMI, _PATH, _ORIGIN, _HOME.
   # shellcheck source=/dev/null
   . "$own/machine"
   if [ ! -x "$DOCKERNET_PULUMI" ]; then
-    echo "error: the Pulumi CLI of the set-up, $DOCKERNET_PULUMI, is gone or of another machine; run npm run setup" >&2
+    echo "error: the Pulumi CLI of the set-up, $DOCKERNET_PULUMI, is missing or belongs to another machine; run npm run setup" >&2
     exit 2
   fi
 else
@@ -62,7 +62,7 @@ if [ -z "${PULUMI_PARALLEL:-}" ] && [ "$(nproc 2>/dev/null || echo 1)" -lt 8 ]; 
   PULUMI_PARALLEL=32
   export PULUMI_PARALLEL
 fi
-# Images are built on others that only the engine has, and a builder that the user has selected may not see them.
+# Base images exist only in the engine, and the user's selected builder may not see them.
 BUILDX_BUILDER=default
 export BUILDX_BUILDER GOGC NODE_COMPILE_CACHE PATH DOCKERNET_PULUMI PULUMI_HOME PULUMI_LANGUAGE_NODEJS_RUN_PATH PULUMI_SKIP_UPDATE_CHECK
 if [ -n "${DOCKERNET_IMAGES:-$DOCKERNET_ORIGIN}" ]; then
@@ -73,7 +73,7 @@ fi
 . "$root/toolchain/commands/proxy.sh"
 
 if [ -n "$DOCKERNET_HOME" ]; then
-  # Providers that were built here have a home of their own. They are built only where nothing can be downloaded.
+  # Source-built providers have their own Pulumi home. They are built only if downloads are unavailable.
   PULUMI_CREDENTIALS_PATH=$credentials
   PULUMI_HOME=$DOCKERNET_HOME
   PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION=true

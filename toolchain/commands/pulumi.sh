@@ -5,7 +5,7 @@ here=$(dirname "$(readlink -f "$0")")
 root=$(cd "$here/../.." && pwd)
 # shellcheck source=toolchain/commands/environment.sh
 . "$here/environment.sh"
-# What the settings file, the state or the engine may say against it, for commands that it may matter to.
+# Checks the settings file, the state and the engine before commands that depend on them.
 for word; do
   case $word in
   preview | pre | up | update | destroy | down | dn | refresh | watch | config | import | cancel | state | rm | remove | delete | rename)
@@ -19,7 +19,7 @@ case " $* " in
 *" -f"* | *" --file"* | *" -C"* | *" --cwd"*) ;;
 *" plugin install "*"resource "*) [ ! -e PulumiPlugin.yaml ] || cd / ;;
 esac
-# Two of this project's outputs are data for the lab command. Those of another program are for its user.
+# Hides only this project's outputs, two of which are data for the lab command.
 case " $* " in
 *" -C"* | *" --cwd"*) ;;
 *) [ "$(pwd -P)" != "$root" ] || export PULUMI_OPTION_SUPPRESS_OUTPUTS="${PULUMI_OPTION_SUPPRESS_OUTPUTS:-true}" ;;

@@ -24,7 +24,7 @@ export async function buildPackage(folder: string): Promise<Tarball> {
   const into = dirname(folder);
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
-  // In a copy: two builds do not meet, and the checkout has no compiled files that its tools would read.
+  // Builds in a copy, so concurrent builds do not collide and the checkout's tools never see compiled files.
   const copy = mkdtempSync(join(tmpdir(), "dockernet-build-"));
   try {
     cpSync(PROJECT, copy, { recursive: true, filter: (path) => !NOT_PACKED.includes(path) });

@@ -52,7 +52,7 @@ await main(async () => {
     return 0;
   }
   for (const tier of TIERS) {
-    if ((await stream("npm", tier)) !== 0) throw new SetupError(`npm ${tier.join(" ")} failed, and says above why`);
+    if ((await stream("npm", tier)) !== 0) throw new SetupError(`npm ${tier.join(" ")} failed (see the output above)`);
   }
   console.log(`Dry run:   nothing was published. To publish: npm publish ${place}`);
   return 0;

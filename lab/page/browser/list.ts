@@ -27,7 +27,7 @@ export function makeList(view: View, choose: (id: string) => void) {
   const outside = outermost.filter(({ kind }) => kind !== "host");
   byId("tree").append(
     ...outermost.filter(({ kind }) => kind === "host").map(itemOf),
-    ...(outside.length > 0 ? [group("Outside of all hosts", outside)] : []),
+    ...(outside.length > 0 ? [group("Outside all hosts", outside)] : []),
   );
   let state: State = {};
 

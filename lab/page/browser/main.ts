@@ -68,7 +68,7 @@ function pick(byKeyboard: boolean, on = true): void {
   const button = document.getElementById("pick");
   if (button) button.textContent = on ? "Choose the other end…" : "Path to…";
   if (!on) return;
-  say("Choose the other end of the path, in the list or in the picture. Escape leaves it.");
+  say("Choose the other end of the path, in the list or in the picture. Press Escape to cancel.");
   if (byKeyboard) list.focus();
 }
 

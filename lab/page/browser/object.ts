@@ -20,7 +20,7 @@ export function makeObject(view: View, { go, pick }: Actions, { name, checkList,
         const line = h("p", {}, ...words, trouble ? sign("failed", trouble, true) : undefined);
         return h("li", {}, line, facts.length > 0 ? factList(facts) : undefined);
       });
-    const inside = holder === undefined ? [] : [h("li", {}, h("p", {}, "inside of ", name(holder, state)))];
+    const inside = holder === undefined ? [] : [h("li", {}, h("p", {}, "inside ", name(holder, state)))];
     const all = [...inside, ...items];
     return all.length > 0 ? h("ul", { class: "plain" }, ...all) : none("None.");
   }
@@ -41,11 +41,11 @@ export function makeObject(view: View, { go, pick }: Actions, { name, checkList,
       ),
       command(node),
       h("h3", {}, "Facts"),
-      facts.length > 0 ? factList(facts) : none(live ? "None." : "None that the settings fix."),
+      facts.length > 0 ? factList(facts) : none(live ? "None." : "None in the settings."),
       h("h3", {}, "Connections"),
       connections(state, node),
       h("h3", {}, "Checks"),
-      about.length > 0 ? checkList(about, state) : none(checks.length > 0 ? "None is about it." : "Not made."),
+      about.length > 0 ? checkList(about, state) : none(checks.length > 0 ? "No checks for this object." : "Not run."),
     ];
   };
 }

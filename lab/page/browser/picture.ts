@@ -12,7 +12,7 @@ const TOWARDS: Readonly<Record<string, Towards>> = {
   ArrowUp: [0, -1],
   ArrowDown: [0, 1],
 };
-/** Distance of Shift and an arrow key, as a part of the visible area. */
+/** How far Shift plus an arrow key pans, as a fraction of the visible area. */
 const PAN = 0.2;
 
 /** The picture: selectable objects, highlighted paths, and a viewport that pans and zooms. */

@@ -44,7 +44,7 @@ export class View {
     return `${name} on ${host?.name ?? "no host"}`;
   }
 
-  /** The address or block of a node, if known; for a container, the address of one of its cables. */
+  /** The address or subnet of a node, if known; for a container, the address of one of its veth interfaces. */
   addressOf(node: ModelNode): string | undefined {
     const { address, subnet } = factsOf(node);
     const ends = this.model.links.flatMap((link) => {

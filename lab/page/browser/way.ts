@@ -7,7 +7,7 @@ import type { View } from "./view.ts";
 
 export function makeWay(view: View, { go }: Actions, { name, command }: Parts) {
   function way(state: State, from: ModelNode, { steps, blocked, at, broken }: Route): HTMLElement[] {
-    const end = (id: string) => (blocked !== undefined && id === at ? sign("failed", "no further", true) : undefined);
+    const end = (id: string) => (blocked !== undefined && id === at ? sign("failed", "stops here", true) : undefined);
     const hop = ({ to, by, facts, trouble }: Step) =>
       h(
         "li",
@@ -35,14 +35,14 @@ export function makeWay(view: View, { go }: Actions, { name, command }: Parts) {
       h(
         "p",
         { class: "kicker" },
-        `${from.id} ${to.id}` in view.paths ? "path, by the kernel" : "path, by the settings",
+        `${from.id} ${to.id}` in view.paths ? "path, traced in the kernel" : "path, as configured",
       ),
       h("h2", { tabindex: -1 }, view.label(from), " → ", view.label(to)),
       h("div", { class: "actions" }, swap, close),
       command(from, to),
-      h("h3", {}, "There"),
+      h("h3", {}, "Outbound"),
       ...way(state, from, routeBetween(view, from.id, to.id)),
-      h("h3", {}, "Back"),
+      h("h3", {}, "Return"),
       ...way(state, to, routeBetween(view, to.id, from.id)),
     ];
   };

@@ -9,7 +9,7 @@ import { outsideHostParts } from "../../topology/ofComponents.ts";
 import type { LabSettings } from "../index.ts";
 import { OUTSIDE_INTERFACE } from "./description.ts";
 
-/** An outside host: its address, and the container that keeps it. */
+/** An outside host: its address, and the container that holds its namespace. */
 interface Outside {
   readonly address: string;
   readonly of: string;
@@ -38,7 +38,7 @@ export function buildBridge(lab: Lab, settings: LabSettings["bridge"], shared: S
     checks: [
       driver(
         "1.1-bridge",
-        `${test5.name} is on a network of the class bridge, which is for containers of one host`,
+        `${test5.name} is on a bridge network, which connects containers on one host`,
         test5.name,
         "bridge",
       ),
@@ -85,14 +85,7 @@ const twoKindsOfCheck = (to: Outside): LabCheck[] => [
     OPEN,
     "open",
   ),
-  tcp(
-    "2.2-no-service",
-    `on port ${CLOSED} nothing is available, although ping is answered`,
-    "host",
-    to,
-    CLOSED,
-    "closed",
-  ),
+  tcp("2.2-no-service", `its port ${CLOSED} is closed, although it answers ping`, "host", to, CLOSED, "closed"),
 ];
 
 function portChecks({ base, name }: Named, network: string): LabCheck[] {
@@ -108,14 +101,14 @@ function portChecks({ base, name }: Named, network: string): LabCheck[] {
 /** Only a user-defined bridge resolves names. Neither bridge accepts packets from the other's containers. */
 const nameChecks = (test5: string, test6: string, peer5: string, peer6: string): LabCheck[] => [
   ping("4.2-reach", `${test5} reaches ${test6} by its address`, test5, test6),
-  knowsNot("4.2-no-name", `${test5} does not know the name test6, since docker0 has no name server`, test5, "test6"),
-  knows("4.2-name", `${peer5} knows the name peer6: a user-defined bridge has a name server`, peer5, "peer6", peer6),
+  knowsNot("4.2-no-name", `${test5} cannot resolve the name test6, since docker0 has no name server`, test5, "test6"),
+  knows("4.2-name", `${peer5} resolves the name peer6: a user-defined bridge has a name server`, peer5, "peer6", peer6),
   ping("4.2-peers", `${peer5} reaches ${peer6}`, peer5, peer6),
   silence("4.2-apart", `${test5} does not reach ${peer5} on the other bridge`, test5, peer5),
 ];
 
 function outsideChecks({ base, name }: Named, host: string, to: Outside): LabCheck[] {
-  const title = `to the outside host ${name} comes from the host's address ${host}`;
+  const title = `the outside host sees ${name} as the host's address ${host}`;
   return [
     ping(`4.3-ping-${base}`, `${name} reaches the outside host, ${to.address}`, name, to),
     page(`4.3-nat-${base}`, title, name, to, OPEN, `^${host.replaceAll(".", "\\.")}$`),

@@ -7,14 +7,14 @@ import { BRIDGED, describeLab } from "../describe.ts";
 /** Name in `practice` of the host's end of the veth pair to the outside host. */
 export const OUTSIDE_INTERFACE = "veth-outside";
 
-/** Number of the default /24 block that contains the outside host's block; those of labs have lower numbers. */
+/** Index of the default /24 that contains the outside host's subnet; labs use lower indexes. */
 const OUTSIDE_SHARE = 15;
 
 export const bridge = describeLab({
   row: 4,
   settings: z.strictObject({
     ...network,
-    outside: block(8, 30).optional().describe("Block of the veth pair to the outside host"),
+    outside: block(8, 30).optional().describe("Subnet of the veth pair to the outside host"),
   }),
   resolve: (own, { identity, subnet }) => ({
     ...withNetwork(own, subnet),

@@ -8,7 +8,7 @@ import { reachableAddress } from "../../settings/config.ts";
 import { hitCounterParts } from "../../topology/ofComponents.ts";
 import type { LabSettings } from "../index.ts";
 
-/** Row 8 of the tutorial: a Flask application that counts its visits in redis; the one published, the other not. */
+/** Row 8 of the tutorial: a Flask application that counts visits in redis. Only the application is published. */
 export function buildCounter(
   lab: Lab,
   settings: LabSettings["counter"],
@@ -33,18 +33,18 @@ export function buildCounter(
 }
 
 const backEndChecks = (redis: string): LabCheck[] => [
-  published("8.1-unpublished", `no port of the host leads to ${redis}`, redis),
-  tcp("8.1-tcp", `${redis} takes connections at its container address`, "host", redis, 6379, "open"),
+  published("8.1-unpublished", `no host port forwards to ${redis}`, redis),
+  tcp("8.1-tcp", `${redis} accepts connections at its container address`, "host", redis, 6379, "open"),
 ];
 
 function frontEndChecks({ redis, web }: { redis: string; web: string }, address: string, port: number): LabCheck[] {
-  const told = `${web} is told by REDIS_HOST where redis is`;
+  const told = `${web} gets redis's hostname from REDIS_HOST`;
   const greets = `inside ${web} the application answers on 127.0.0.1:5000`;
-  const leads = `port ${port} of ${address} leads to ${web}, and no other port does`;
+  const leads = `port ${port} of ${address} forwards to ${web}, and no other port does`;
   return [
     page("8.2-greeting", `${web} answers with the tutorial's sentence`, "host", web, 5000, GREETING),
     { id: "8.3-env", title: told, kind: "environment", container: web, variable: "REDIS_HOST", expect: "redis" },
-    knows("8.3-dns", `inside ${web} the name redis gives the address of ${redis}`, web, "redis", redis),
+    knows("8.3-dns", `inside ${web} the name redis resolves to the address of ${redis}`, web, "redis", redis),
     ping("8.3-ping", `${web} reaches ${redis}`, web, redis),
     page("8.3-http", greets, web, { address: "127.0.0.1" }, 5000, GREETING),
     published("8.4-published", leads, web, `${address}:${port}->5000/tcp`),

@@ -7,7 +7,7 @@ export function etcdChecks(members: readonly MemberIdentity[]): LabCheck[] {
   return [
     {
       id: "9.1-version",
-      title: `the same etcd runs on ${names.join(" and ")}, and it has the v2 API`,
+      title: `the same etcd version runs on ${names.join(" and ")}, and it has the v2 API`,
       kind: "versions",
       hosts: names,
     },
@@ -15,7 +15,7 @@ export function etcdChecks(members: readonly MemberIdentity[]): LabCheck[] {
   ];
 }
 
-/** Flags with which etcd takes nothing from clients and peers that have no certificate of its CA. */
+/** Flags that make etcd reject clients and peers without a certificate from its CA. */
 const TLS_FLAGS = ["--client-cert-auth", "--peer-client-cert-auth"];
 
 function memberChecks(own: MemberIdentity, members: readonly MemberIdentity[]): LabCheck[] {
@@ -23,7 +23,7 @@ function memberChecks(own: MemberIdentity, members: readonly MemberIdentity[]): 
   return [
     {
       id: `9.2-member-${name}`,
-      title: `etcd on ${name} was started with the tutorial's flags${tls ? ", and those of TLS" : ""}`,
+      title: `etcd on ${name} was started with the tutorial's flags${tls ? ", plus the TLS flags" : ""}`,
       kind: "process",
       on: name,
       program: "etcd",

@@ -23,19 +23,19 @@ export function buildIsolation(lab: Lab, { port }: LabSettings["isolation"], { p
 }
 
 const noneChecks = (name: string): LabCheck[] => [
-  driver("1.1-none", `${name} is on the network none, whose class is for containers without a network`, name, "null"),
+  driver("1.1-none", `${name} is on the network none, whose null driver provides no networking`, name, "null"),
   attached("7.1-attached", `${name} is on the network none, without an address`, name, "none", false),
-  interfaces("7.1-interfaces", `${name} has nothing but a loopback`, name, ["lo"]),
+  interfaces("7.1-interfaces", `${name} has only a loopback interface`, name, ["lo"]),
   stack("7.1-stack", `${name} has a network namespace of its own`, name, "own"),
   ping("7.1-loopback", `${name} reaches itself`, name, { address: "127.0.0.1" }),
   silence("7.1-silence", `${name} does not reach even the host's docker0`, name, { gateway: "bridge" }),
-  published("7.1-unpublished", `no port of the host leads to ${name}`, name),
+  published("7.1-unpublished", `no host port forwards to ${name}`, name),
 ];
 
 function hostChecks(name: string, address: string, port: number): LabCheck[] {
   const title = `and yet it answers on the host's port ${port}: its sockets are the host's`;
   return [
-    driver("1.1-host", `${name} is on a network of the class host, which is the host's own`, name, "host"),
+    driver("1.1-host", `${name} is on the host's own network, whose driver is host`, name, "host"),
     attached("7.2-attached", `${name} is on the network host, without an address of its own`, name, "host", false),
     stack("7.2-stack", `${name} is in the host's network namespace`, name, "host"),
     interfaces("7.2-interfaces", `${name} sees the host's interfaces`, name, "host"),

@@ -4,7 +4,7 @@ import { BRIDGED, describeLab } from "../describe.ts";
 
 export const isolation = describeLab({
   row: 7,
-  settings: z.strictObject({ port: port.describe("Port of the host on which `test11` listens") }),
+  settings: z.strictObject({ port: port.describe("Host port that `test11` listens on") }),
   resolve: (own, share) => ({ port: own.port ?? share.port }),
   reserves: ({ port }) => ({ ports: { port } }),
   needs: { ...BRIDGED, images: ["box"], spoiledBy: ["bridge", "userns-remap"] },

@@ -51,18 +51,24 @@ function linked(lab: Lab, image: pulumi.Input<string>, hostname: string, to: Mad
 
 const linkChecks = ({ test7, test8 }: Names): LabCheck[] => [
   ping("5.1-ping", `${test8} reaches ${test7} by its address`, test8, test7),
-  knows("5.1-name", `${test8} knows the name test7, by its link`, test8, "test7", test7),
-  knowsNot("5.2-no-name", `${test7} does not know the name test8: a link has a direction`, test7, "test8"),
-  ping("5.2-ping", `${test7} reaches ${test8} all the same, by its address`, test7, test8),
+  knows("5.1-name", `${test8} resolves the name test7 through its link`, test8, "test7", test7),
+  knowsNot("5.2-no-name", `${test7} cannot resolve the name test8: a link is one-way`, test7, "test8"),
+  ping("5.2-ping", `${test7} still reaches ${test8} by its address`, test7, test8),
   tcp("5.3-service", `${test8} reaches the service at test7:${PORT}`, test8, { address: "test7" }, PORT, "open"),
 ];
 
 function networkChecks({ peer7, peer8 }: Names): LabCheck[] {
-  const title = `on the user-defined network ${peer8} knows the name peer7 without a link`;
+  const title = `on the user-defined network ${peer8} resolves the name peer7 without a link`;
   const service = `${peer8} reaches the service at peer7:${PORT}`;
   return [
     knows("5.1-network-name", title, peer8, "peer7", peer7),
-    knows("5.2-network-name", `and ${peer7} knows the name peer8: names go both ways`, peer7, "peer8", peer8),
+    knows(
+      "5.2-network-name",
+      `and ${peer7} resolves the name peer8: DNS works in both directions`,
+      peer7,
+      "peer8",
+      peer8,
+    ),
     tcp("5.3-network-service", service, peer8, { address: "peer7" }, PORT, "open"),
   ];
 }

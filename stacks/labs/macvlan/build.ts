@@ -14,7 +14,7 @@ import { PARENT } from "./description.ts";
 /** Port of the web server of the machine on the LAN, which returns each client's source address. */
 const PORT = 8080;
 
-/** An address, and the container that keeps it. */
+/** An address, and the container that holds its namespace. */
 interface Kept {
   readonly address: string;
   readonly of: string;
@@ -57,17 +57,17 @@ export function buildMacvlan(
     checks: [
       driver(
         "10.1-driver",
-        `${mac1.name} is on a network of the class macvlan, which puts containers on a LAN`,
+        `${mac1.name} is on a macvlan network, which puts containers on a LAN`,
         mac1.name,
         "macvlan",
       ),
       ...[mac1, mac2].flatMap((each) => ownChecks(each, parent, prefix)),
       ...[reachChecks(mac1, mac2), reachChecks(mac2, mac1)].flat(),
       ...[mac1, mac2].flatMap((each) => lanChecks(each, lan)),
-      ping("10.4-host", "the host reaches the machine on the LAN, by the parent", "host", lan),
+      ping("10.4-host", "the host reaches the machine on the LAN through the parent interface", "host", lan),
       ...[mac1, mac2].flatMap((each) => apartChecks(each, host)),
       ...[mac1, mac2].map(({ base, name }) =>
-        published(`10.5-unpublished-${base}`, `no port of the host leads to ${name}, and the LAN needs none`, name),
+        published(`10.5-unpublished-${base}`, `no host port forwards to ${name}, and the LAN needs none`, name),
       ),
     ],
   };
@@ -98,11 +98,11 @@ const ownChecks = ({ base, name, address }: OnLan, parent: string, prefix: numbe
     parent,
     expect: "bridge",
   },
-  up(`10.1-address-${base}`, `${name} has an address of the LAN`, name, "eth0", `${address}/${prefix}`),
+  up(`10.1-address-${base}`, `${name} has an address on the LAN`, name, "eth0", `${address}/${prefix}`),
 ];
 
 function reachChecks({ base, name }: OnLan, to: OnLan): LabCheck[] {
-  const title = `${name} knows the name ${to.base}: a macvlan network has Docker's name server`;
+  const title = `${name} resolves the name ${to.base}: a macvlan network has Docker's name server`;
   return [
     ping(`10.2-ping-${base}`, `${name} reaches ${to.name} by its address`, name, to.name),
     knows(`10.2-name-${base}`, title, name, to.base, to.name),
@@ -110,7 +110,7 @@ function reachChecks({ base, name }: OnLan, to: OnLan): LabCheck[] {
 }
 
 function lanChecks({ base, name, address }: OnLan, to: Kept): LabCheck[] {
-  const title = `to that machine ${name} comes from its own address ${address}: there is no NAT`;
+  const title = `that machine sees ${name} with its own address ${address}: there is no NAT`;
   return [
     ping(`10.3-ping-${base}`, `${name} reaches the machine on the LAN, ${to.address}`, name, to),
     page(`10.3-source-${base}`, title, name, to, PORT, `^${address.replaceAll(".", "\\.")}$`),
@@ -118,7 +118,7 @@ function lanChecks({ base, name, address }: OnLan, to: Kept): LabCheck[] {
 }
 
 function apartChecks({ base, name }: OnLan, host: Kept): LabCheck[] {
-  const title = `the host does not reach ${name}: the parent does not talk with its macvlan interfaces`;
+  const title = `the host does not reach ${name}: a parent cannot talk to its own macvlan interfaces`;
   return [
     silence(`10.4-apart-${base}`, title, "host", name),
     silence(`10.4-back-${base}`, `nor does ${name} reach the host's address on the LAN, ${host.address}`, name, host),

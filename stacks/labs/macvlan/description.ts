@@ -9,7 +9,7 @@ export const PARENT = "veth-lan";
 export const macvlan = describeLab({
   row: 10,
   settings: z.strictObject({
-    subnet: block(8, 28).optional().describe("Block of the LAN; containers are in its upper half"),
+    subnet: block(8, 28).optional().describe("Subnet of the LAN; containers are in its upper half"),
   }),
   resolve: (own, share) => {
     const subnet = own.subnet ?? share.subnet;

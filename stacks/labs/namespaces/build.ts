@@ -50,6 +50,8 @@ function endChecks(names: Pair, addresses: Pair, end: 0 | 1, on: string | undefi
     up(`3.2-loopback-${end + 1}`, `the loopback of namespace ${namespace} is up`, at, "lo", "127.0.0.1/8"),
     up(`3.3-end-${end + 1}`, `${name} is in namespace ${namespace}, up, with address ${address}`, at, name, address),
     absent(`3.4-moved-${end + 1}`, `${name} is not among the host's own interfaces`, on ? { host: on } : "host", name),
-    ping(`3.5-ping-${end + 1}`, `namespace ${namespace} reaches ${other} through the cable`, at, { address: other }),
+    ping(`3.5-ping-${end + 1}`, `namespace ${namespace} reaches ${other} through the veth pair`, at, {
+      address: other,
+    }),
   ];
 }

@@ -9,7 +9,7 @@ const CABLE: readonly [string, string] = ["192.168.1.1/24", "192.168.1.2/24"];
 export const namespaces = describeLab({
   row: 3,
   settings: z.strictObject({
-    addresses: cable.default(CABLE).describe("Addresses of the two ends of the veth pair, in one block"),
+    addresses: cable.default(CABLE).describe("Addresses of the two ends of the veth pair, in the same subnet"),
     host: text("local or the name of a host")
       .default(LOCAL)
       .describe("`local`, or the name of a host or practice node"),

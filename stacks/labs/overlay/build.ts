@@ -52,12 +52,13 @@ export function buildOverlay(lab: Lab, settings: LabSettings["overlay"], shared:
   const containers = places.flatMap((place, index) => {
     if (!place) return [];
     const name = overlayContainer(index);
-    // Fixed, because engines keep sending an address's packets to a lost host. From the end, because they hand out the first free one.
+    // Static, because engines keep sending an address's packets to a lost host. Taken from the top of the subnet,
+    // because Docker allocates from the bottom.
     const address = lastHostAddress(subnet, index + 1);
     lab.container(name, { ...TINY, hostname: name, network, address }, place);
     return { container: name, on: place.on };
   });
-  // One that is not on the network, and must not reach them.
+  // A container outside the network, which must not reach them.
   const first = places.find((place) => place !== undefined);
   if (first) lab.container(OUTSIDER, { ...TINY, network: ENGINE.bridge }, first);
 

@@ -16,21 +16,23 @@ const settings = z.strictObject({
   practiceNodes: z
     .enum(["container", "vm"], expected("container or vm"))
     .default("container")
-    .describe("What practice nodes are"),
-  network: block(8, 28).default("10.10.0.0/24").describe("Block of the overlay network"),
+    .describe("Kind of practice node"),
+  network: block(8, 28).default("10.10.0.0/24").describe("Subnet of the overlay network"),
   mtu,
   engine: engineArchive.optional(),
   listen: z
     .array(text("a socket"))
     .default([])
-    .describe("More sockets of the engines, such as the tutorial's `tcp://0.0.0.0:2375`, which gives root to everyone"),
+    .describe(
+      "Extra sockets for the engines to listen on, such as the tutorial's `tcp://0.0.0.0:2375`, which gives root to everyone",
+    ),
   ...CLUSTER_SETTINGS,
 });
 
 export const overlay = describeLab({
   row: 9,
   settings,
-  /** `subnet` is the LAN of the practice nodes, `network` the block of the overlay network. */
+  /** `subnet` is the practice nodes' LAN; `network` is the overlay's subnet. */
   resolve: (own, share) => ({ ...own, subnet: own.subnet ?? share.subnet }),
   uses: ({ network }) => ({ network: [network] }),
   problems: ({ engine: archive }) =>

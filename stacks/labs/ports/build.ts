@@ -31,11 +31,11 @@ export function buildPorts(lab: Lab, settings: LabSettings["ports"], { publishAd
 const unpublishedChecks = (name: string): LabCheck[] => [
   ping("6.1-ping", `the host reaches ${name} by its container address`, "host", name),
   page("6.1-http", `${name} serves its welcome page at its container address`, "host", name, 80, WELCOME),
-  published("6.1-unpublished", `no port of the host leads to ${name}`, name),
+  published("6.1-unpublished", `no host port forwards to ${name}`, name),
 ];
 
 function publishedChecks(name: string, address: string, port: number): LabCheck[] {
-  const title = `port ${port} of ${address} leads to ${name}, and no other port does`;
+  const title = `port ${port} of ${address} forwards to ${name}, and no other port does`;
   const host = { address: reachableAddress(address) };
   return [
     published("6.2-published", title, name, `${address}:${port}->80/tcp`),

@@ -106,7 +106,7 @@ function networkIn(
   return { name: DEMO, networkName, beside: GWBRIDGE };
 }
 
-/** What the services of the hit counter stand on; `engine` is that of the host of redis, unless that is gone. */
+/** What the hit counter's services depend on. `engine` is on redis's host, and undefined if that host is gone. */
 interface Place {
   readonly hosts: readonly SuppliedHost[];
   readonly first: SuppliedHost;

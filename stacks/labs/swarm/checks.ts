@@ -6,9 +6,9 @@ import type { LabCheck } from "../../checks/schema.ts";
 import type { LabHost } from "../../environment/labHosts.ts";
 import type { LabSettings } from "../index.ts";
 
-/** The services of the lab. Redis' own name is the one by which the front end finds it. */
+/** The lab's services. The front end finds redis by its service name. */
 export const SERVICES = { redis: REDIS.host, web: "web" } as const;
-/** Label of the node that has the task of redis. */
+/** Label of the node that runs redis. */
 export const STORE_LABEL = "store";
 
 /** What must be true of the lab `swarm`, on hosts with a container each and an outsider on the first one. */
@@ -34,7 +34,7 @@ export function swarmChecks(
     },
     {
       id: "11.2-kept",
-      title: `the managers keep ${DEMO}, which containers may join`,
+      title: `the managers store ${DEMO}, and containers can attach to it`,
       kind: "swarmNetwork",
       on,
       network: DEMO,
@@ -48,7 +48,7 @@ export function swarmChecks(
 
 const namesakeCheck = (first: Placed, second: Placed): LabCheck => ({
   id: "11.3-namesake",
-  title: `a second ${first.container}, on ${second.on}, is let in: an engine knows only its own names, and the network gives both addresses`,
+  title: `a second ${first.container}, on ${second.on}, is accepted: names are unique only per engine, so DNS returns both addresses`,
   kind: "namesake",
   on: second.on,
   network: DEMO,
@@ -64,7 +64,7 @@ function counterChecks(hosts: readonly LabHost[], on: string): LabCheck[] {
   return [
     {
       id: "11.4-redis",
-      title: `the one task of ${redis} runs on ${on}, which has its label`,
+      title: `the only task of ${redis} runs on ${on}, which has its label`,
       kind: "swarmService",
       on,
       service: redis,
@@ -80,7 +80,7 @@ function counterChecks(hosts: readonly LabHost[], on: string): LabCheck[] {
     },
     ...names.flatMap((each) => {
       const task = { container: web, on: each };
-      const finds = `inside ${web} on ${each} the name ${redis} gives the address of the task on ${on}`;
+      const finds = `inside ${web} on ${each} the name ${redis} resolves to the address of the task on ${on}`;
       const answers = `and the application there answers on 127.0.0.1:${WEB.port}`;
       return [
         knows(`11.5-dns-${each}`, finds, task, redis, { container: redis, on }),
@@ -90,17 +90,17 @@ function counterChecks(hosts: readonly LabHost[], on: string): LabCheck[] {
   ];
 }
 
-/** Each host answers for its own task of the front end. */
+/** Each host publishes its own front-end task. */
 function publishedChecks(port: number, hosts: readonly LabHost[]): LabCheck[] {
   const names = hosts.map(({ name }) => name);
   const visited = hosts.filter(({ ssh }) => ssh.resource !== undefined);
   return [
     ...hosts.map(({ name, address }, index) => {
       const other = { host: names[(index + 1) % names.length] ?? name };
-      const title = `port ${port} of ${name} leads to its own task of ${SERVICES.web}`;
+      const title = `port ${port} of ${name} forwards to its own task of ${SERVICES.web}`;
       return page(`11.6-published-${name}`, title, other, { address }, port, GREETING);
     }),
-    // The host that runs Pulumi may reach the user's own hosts by SSH alone.
+    // The user's own hosts may be reachable only over SSH.
     ...visited.slice(0, 1).map(({ name, address }) => counts("11.6-counts", `port ${port} of ${name}`, address, port)),
   ];
 }

@@ -16,16 +16,16 @@ const settings = z.strictObject({
   debian: z
     .literal([12, 13], expected("12 or 13"))
     .default(13)
-    .describe("Debian of the practice nodes. 13 has engine 26.1, 12 has 20.10"),
-  network: block(8, 28).default("10.10.0.0/24").describe("Block of the overlay network"),
+    .describe("Debian release of the practice nodes. 13 has engine 26.1, 12 has 20.10"),
+  network: block(8, 28).default("10.10.0.0/24").describe("Subnet of the overlay network"),
   mtu,
   engine: engineArchive.optional(),
-  pool: block(8, 24).default("10.20.0.0/16").describe("Blocks for networks that set none"),
+  pool: block(8, 24).default("10.20.0.0/16").describe("Address pool for networks that set no subnet"),
   services: z.boolean().default(true).describe("Whether the hit counter runs"),
   environment: z
-    .record(z.string(), z.string(expected("a text")))
+    .record(z.string(), z.string(expected("a string")))
     .default({})
-    .describe("Variables of its front end"),
+    .describe("Environment variables for the hit counter's front end"),
   port: port.describe("Port of its front end on each host; by default 5000"),
 });
 
@@ -34,16 +34,16 @@ export const HITS = "hits";
 /** Prefix length of networks from the pool. */
 export const POOL_PREFIX = 24;
 
-/** The overlay of today's engines: what the lab `overlay` shows, in Swarm mode. */
+/** The lab `overlay` for current engines, in Swarm mode. */
 export const swarm = describeLab({
   row: 11,
   settings,
-  /** `subnet` is the LAN of the practice nodes, `network` the block of the overlay network, `port` of each host. */
+  /** `subnet` is the practice nodes' LAN, `network` is the overlay's subnet, and `port` is published on each host. */
   resolve: (own, share) => ({ ...own, subnet: own.subnet ?? share.subnet, port: own.port ?? 5000 }),
   uses: ({ network, pool }) => ({ network: [network], pool: [pool] }),
   problems: ({ managers, pool, engine: archive }, hosts) => [
     ...[engineSourceProblem({ archive })].flatMap((each) => (each ? `engine: ${each}` : [])),
-    ...(managers > hosts ? [`managers: expected at most as many as there are hosts, ${hosts}, got ${managers}`] : []),
+    ...(managers > hosts ? [`managers: expected at most ${hosts} (the number of hosts), got ${managers}`] : []),
     ...[poolsProblem([pool], POOL_PREFIX)].flatMap((problem) => (problem === undefined ? [] : [`pool: ${problem}`])),
   ],
   hosts: () => "all",
@@ -55,7 +55,7 @@ export const swarm = describeLab({
   needs: {
     without: {
       ip_vs:
-        "services have no virtual address and there is no routing mesh, so names give the tasks' addresses in turn, and each host publishes its own tasks",
+        "services have no virtual address and there is no routing mesh, so names resolve to the tasks' addresses (DNS round robin), and each host publishes its own tasks",
       esp4: "an encrypted network would carry no packets, so the lab has none",
     },
     ...BRIDGED,
