@@ -1,5 +1,5 @@
-# This file has not been run: no GitHub runner can be reached where this project is developed. It is for forks; .ci/run runs the whole
-# suite, and `npm run matrix` the labs on more engines.
+# This file has not been run: no GitHub runner can be reached where this project is developed. It is for forks; .ci/run runs the
+# gate, and `npm run matrix` the labs on more engines.
 name: test
 on: [push, pull_request]
 permissions:
@@ -9,7 +9,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-22.04, ubuntu-24.04, ubuntu-24.04-arm]
+        os: [ubuntu-24.04, ubuntu-24.04-arm]
     runs-on: ${{ matrix.os }}
     steps:
       - uses: actions/checkout@v4
@@ -27,19 +27,21 @@ jobs:
       fail-fast: false
       matrix:
         engine: ["20.10", "26.1", "28.5", "29"]
-    runs-on: ubuntu-22.04 # the newest with a package of 20.10
+    runs-on: ubuntu-24.04
     env:
       ENGINE: ${{ matrix.engine }}
+      # Docker has no 20.10 packages for Ubuntu 24.04 (noble), so that engine comes from 22.04 (jammy).
+      SUITE: ${{ matrix.engine == '20.10' && 'jammy' || 'noble' }}
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
           node-version: 24
           cache: npm
-      - name: Install the engine in place of the runner's, from Docker's packages
+      - name: Replace the runner's engine with one from Docker's packages
         run: |
           sudo curl -fsSL https://download.docker.com/linux/ubuntu/gpg -o /etc/apt/keyrings/docker.asc
-          echo "deb [signed-by=/etc/apt/keyrings/docker.asc] https://download.docker.com/linux/ubuntu jammy stable" |
+          echo "deb [signed-by=/etc/apt/keyrings/docker.asc] https://download.docker.com/linux/ubuntu $SUITE stable" |
             sudo tee /etc/apt/sources.list.d/docker.list
           sudo apt-get update
           version=$(apt-cache madison docker-ce | awk -v engine=":$ENGINE." 'index($3, engine) { print $3; exit }')
@@ -69,7 +71,7 @@ jobs:
           node-version: ${{ matrix.node }}
           cache: npm
       - run: npm run build
-      # The package is for versions of Node.js that load ES modules with require, which that rule does not know.
+      # The ignored rule assumes that require cannot load ES modules. The supported Node.js versions can.
       - run: npx --yes @arethetypeswrong/cli@0.18.5 .dockernet/package/dockernet-*.tgz --ignore-rules cjs-resolves-to-esm
       - name: Install the tarball in an empty folder, import it and require it
         run: |
