@@ -41,7 +41,7 @@ describe("arguments of a component", () => {
     const network = () => new BridgeNetwork("net", { networkName: "net", subnet: "10.0.0.1/24" });
     assert.throws(
       network,
-      (error) => error instanceof pulumi.ResourceError && /own address 10\.0\.0\.0/.test(`${error}`),
+      (error) => error instanceof pulumi.ResourceError && /network address 10\.0\.0\.0/.test(`${error}`),
     );
     assert.ok(seen.every(({ type }) => type !== NETWORK));
   });

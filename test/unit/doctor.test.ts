@@ -172,7 +172,7 @@ describe("lab doctor judges a host with", () => {
   for (const [setting, changed, labs, fix] of SETTINGS) {
     it(`an engine that runs with ${setting}: ${Object.keys(changed).join()}`, () => {
       const judged = judgeHere(CONFIG, host(changed)).find(({ id }) => id === "engine-settings");
-      assert.match(judged?.what ?? "", new RegExp(`runs with ${setting}, with which the labs? ${labs} cannot`));
+      assert.match(judged?.what ?? "", new RegExp(`runs with ${setting}, so the labs? ${labs} cannot`));
       assert.match(judged?.fix ?? "", fix);
       const others = judgeHere(configOf({ labs: ["ports", "counter"] }), host(changed));
       assert.ok(!bad(others).includes("problem engine-settings"));

@@ -92,7 +92,7 @@ describe("the file of a backup", () => {
   it("is refused if it is empty, something else, or ends too early at any point", () => {
     refused(Buffer.alloc(0), /the\.tar .* empty/);
     refused(Buffer.from("x".repeat(2000)), /tar archive/);
-    for (const part of [1, 511, 512, 1000, good.length - 1024]) refused(good.subarray(0, part), /no usable backup/);
+    for (const part of [1, 511, 512, 1000, good.length - 1024]) refused(good.subarray(0, part), /not a usable backup/);
   });
   it("is refused if any byte of a file is another one", () => {
     for (let at = 0; at < good.length - 1024; at += 97) {
@@ -201,7 +201,7 @@ describe("the keys of a cluster", () => {
     assert.equal(copyProblem(changed, KEYS, changed), undefined);
     assert.match(copyProblem(KEYS.slice(1), KEYS, KEYS) ?? "", /it lacks the key \/docker\/network/);
     assert.match(copyProblem([...KEYS, key("/x", 1)], KEYS, KEYS) ?? "", /has the key \/x\b/);
-    assert.match(copyProblem([key("/docker/network/v1.0/network/a", 3)], KEYS, KEYS) ?? "", /another value of it/);
+    assert.match(copyProblem([key("/docker/network/v1.0/network/a", 3)], KEYS, KEYS) ?? "", /a different value for it/);
     assert.match(copyProblem(KEYS.slice(0, 1), KEYS, KEYS) ?? "", /it lacks the key "a"/);
   });
 });

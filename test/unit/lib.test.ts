@@ -25,14 +25,14 @@ describe("cidr", () => {
   it("refuses values that are not IPv4 blocks", () => {
     const wrong = ["", "10.0.0.0", "10.0.0.0/33", "10.0.0.0/-1", "10.0.0/24", "10.0.0.256/32", "010.0.0.0/8", "::/0"];
     for (const each of [...wrong, "10.0.0.0/24/24", " 10.0.0.0/24", "10.0.0.0/8x"]) {
-      assert.throws(() => parseCidr(each), /expected an IPv4 block such as 172\.20\.8\.0\/24, got/, each);
+      assert.throws(() => parseCidr(each), /expected an IPv4 subnet such as 172\.20\.8\.0\/24, got/, each);
     }
   });
 
   it("refuses host bits and suggests the block", () => {
     assert.throws(
       () => parseCidr("172.20.8.9/24"),
-      /expected the block's own address 172\.20\.8\.0\/24, got 172\.20\.8\.9/,
+      /expected the network address 172\.20\.8\.0\/24, got 172\.20\.8\.9/,
     );
   });
 
@@ -67,7 +67,7 @@ describe("cidr", () => {
 
   it("accepts two hosts of one block for a veth pair, and nothing else", () => {
     assert.equal(cableProblem(["10.0.0.1/30", "10.0.0.2/30"]), undefined);
-    assert.match(cableProblem(["10.0.0.1/31", "10.0.0.0/31"]) ?? "", /expected a host of 10\.0\.0\.0\/31/);
+    assert.match(cableProblem(["10.0.0.1/31", "10.0.0.0/31"]) ?? "", /expected a host address in 10\.0\.0\.0\/31/);
   });
 
   it("detects an overlap from either side", () => {
@@ -84,7 +84,7 @@ describe("cidr", () => {
         assert.equal(overlap(x, y), a === b);
       }),
     );
-    assert.throws(() => subBlock("10.7.0.0/16", 24, 256), /has no \/24 block 256/);
+    assert.throws(() => subBlock("10.7.0.0/16", 24, 256), /has no \/24 subnet 256/);
   });
 });
 

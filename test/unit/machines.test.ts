@@ -59,9 +59,9 @@ describe("virtual machines of this host", () => {
 
   it("are faults unless they run, and only those that cannot be reached keep from looking", () => {
     assert.deepEqual(machineFaults(machine("running"), "x"), []);
-    const [stopped] = machineFaults(machine("stopped", "no process of it runs"), "x");
+    const [stopped] = machineFaults(machine("stopped", "none of its processes is running"), "x");
     assert.deepEqual([stopped?.id, stopped?.level, stopped?.fix], ["machine", "skipped", "npx lab recover x"]);
-    assert.match(stopped?.what ?? "", / dockernet-x-docker-node1\b.*: no process of it runs$/);
+    assert.match(stopped?.what ?? "", / dockernet-x-docker-node1\b.*: none of its processes is running$/);
     assert.equal(machineFaults(machine("unsupervised"), "x")[0]?.level, "problem");
   });
 

@@ -41,7 +41,7 @@ describe("a check of the kind macvlan", () => {
 
   const wrong: readonly (readonly [what: string, inside: readonly object[], actual: RegExp])[] = [
     ["no eth0", [{ ...eth0, ifname: "eth1" }], /^mac1 has no eth0$/],
-    ["an end of a cable", [{ ...eth0, linkinfo: { info_kind: "veth" } }], /^eth0 is no macvlan interface, but veth$/],
+    ["an end of a cable", [{ ...eth0, linkinfo: { info_kind: "veth" } }], /^eth0 is not a macvlan interface: its type is veth$/],
     ["another mode", [{ ...eth0, linkinfo: info("private") }], /mode private/],
     ["the parent's MAC address", [{ ...eth0, address: parent.address }], /^eth0 has 4a:f6:00:00:00:01/],
     ["another parent", [{ ...eth0, link_index: 5 }], /parent .*number 5\b/],
@@ -105,7 +105,7 @@ describe("the paths of the lab macvlan", () => {
     ["container:mac1", "container:mac2", /^macvlan interface on veth-lan; LAN of veth-lan$/],
     ["container:mac1", "namespace:lan", /^macvlan interface on veth-lan; LAN of veth-lan$/],
     ["namespace:lan", "container:mac1", /^macvlan interface on veth-lan; LAN of veth-lan$/],
-    ["host:", "namespace:lan", /^veth cable to lan$/],
+    ["host:", "namespace:lan", /^veth pair to lan$/],
     ["host:", "container:mac1", apart],
     ["container:mac1", "host:", apart],
     ["container:test5", "container:mac1", apart],

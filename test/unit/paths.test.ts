@@ -83,7 +83,7 @@ describe("the path between two nodes", () => {
     ["host:", "container:on-b@b", "host: | astray", "route", "this host", "other of b"],
     ["host:", "container:on-a@a", "host: | astray", "this host", "own network net"],
     ["host:b", "container:here", "host:b | astray", "route", " net ", "this host"],
-    ["host:", "namespace:loose", "host: | dropped", "cable", "loose"],
+    ["host:", "namespace:loose", "host: | dropped", "veth pair", "loose"],
     ["host:a", "port:0.0.0.0:80", "host:a > host: > port:0.0.0.0:80 > container:here"],
     ["host:", "port:127.0.0.1:81", "host: > port:127.0.0.1:81 > container:here"],
     ["host:a", "port:127.0.0.1:81", "host:a > host: | dropped", "127.0.0.1:81", "loopback"],

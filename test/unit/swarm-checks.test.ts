@@ -82,10 +82,10 @@ describe("the checks of Swarm mode", () => {
     ],
     ["one that was promoted", [BOTH[0] ?? {}, inspected("b", "manager", { labels: SSD })], "FAILED b|manager"],
     ["one whose label was removed", [BOTH[0] ?? {}, inspected("b", "worker")], "FAILED b|disk=ssd"],
-    ["one that has left", [BOTH[0] ?? {}], "FAILED b|no node"],
+    ["one that has left", [BOTH[0] ?? {}], "FAILED b|not a node"],
     ["one that joined a second time", [...BOTH, inspected("b", "worker", { state: "down" })], "FAILED b|ready|down"],
     ["a stranger", [...BOTH, inspected("c", "worker")], "FAILED c|node|"],
-    ["no swarm", "Error: This node is not a swarm manager.", "FAILED |no manager|"],
+    ["no swarm", "Error: This node is not a swarm manager.", "FAILED |the engine is not a swarm manager|"],
     ["no quorum", "The swarm does not have a leader.", "FAILED |quorum|1 of 1|(a)|"],
   ] as const) {
     it(`of the nodes: ${what}`, async () => {
@@ -153,12 +153,12 @@ describe("the checks of Swarm mode", () => {
     ...{ on: "a", network: "demo", expect: { subnet: "10.10.0.0/24", attachable: true } },
   };
   for (const [what, found, expected] of [
-    ["the network of the lab", {}, "passed scope swarm, attachable, block 10.10.0.0/24"],
-    ["one of a single host", { Scope: "local" }, "FAILED scope local, attachable, block 10.10.0.0/24"],
-    ["one for tasks only", { Attachable: false }, "FAILED scope swarm, for tasks only, block 10.10.0.0/24"],
-    ["another block", { IPAM: { Config: null } }, "FAILED scope swarm, attachable, block none"],
+    ["the network of the lab", {}, "passed scope swarm, attachable, subnet 10.10.0.0/24"],
+    ["one of a single host", { Scope: "local" }, "FAILED scope local, attachable, subnet 10.10.0.0/24"],
+    ["one for tasks only", { Attachable: false }, "FAILED scope swarm, for tasks only, subnet 10.10.0.0/24"],
+    ["another block", { IPAM: { Config: null } }, "FAILED scope swarm, attachable, subnet none"],
     ["none", undefined, "FAILED |no network demo"],
-    ["none, of an engine that is cut off from its swarm", null, "FAILED |no manager|"],
+    ["none, of an engine that is cut off from its swarm", null, "FAILED |the engine is not a swarm manager|"],
   ] as const) {
     it(`of a network: ${what}`, async () => {
       const network = { Scope: "swarm", Attachable: true, IPAM: { Config: [{ Subnet: "10.10.0.0/24" }] }, ...found };

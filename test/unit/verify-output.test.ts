@@ -98,7 +98,7 @@ describe("the end of a table of results", () => {
     assert.equal(conclusion("practice", RESULTS.slice(0, 1)), "1 passed, 0 failed");
     assert.equal(
       conclusion("practice", RESULTS),
-      "hint: npx lab explain practice 8.3-b\n\n2 passed, 1 failed; back to green: npx lab recover practice",
+      "hint: npx lab explain practice 8.3-b\n\n2 passed, 1 failed; to repair: npx lab recover practice",
     );
   });
 });
@@ -171,7 +171,7 @@ describe("the matrix", () => {
         "",
         "+  reaches it, as expected",
         "-  does not reach it, as expected",
-        ".  no way, and not tried: it has no address, or the packet would leave the environment",
+        ".  no path, and not probed: it has no address, or the packet would leave the environment",
         "?  not probed: no shell on that host",
         "X  should reach it, and does not",
         "!  should not reach it, and does",

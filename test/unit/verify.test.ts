@@ -119,7 +119,7 @@ describe("probes", () => {
     const absent = (name: string) => ({ ...lo, interface: name, expect: { state: "absent" } }) as const;
     const cases: readonly (readonly [check: LabCheck, passed: boolean, actual: string])[] = [
       [{ ...ids, ...http }, true, `Welcome to 127.0.0.1:${port}!`],
-      [{ ...ids, ...http, expect: "It works" }, false, "another page"],
+      [{ ...ids, ...http, expect: "It works" }, false, "unexpected page"],
       [{ ...ids, ...http, port: 1 }, false, "no page at http://127.0.0.1:1/"],
       [{ ...ids, ...tcp }, true, "open"],
       [{ ...ids, ...tcp, expect: "closed" }, false, "open"],

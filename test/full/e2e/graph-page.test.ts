@@ -154,7 +154,7 @@ describe("the page of an environment", function () {
     await inPicture("namespace:outside").click();
     assert.equal(await fragment(), "#select=container:test5&to=namespace:outside");
     const text = await panel();
-    assert.match(text, /There test5.*docker0.*NAT: MASQUERADE.*Back.*No path: /);
+    assert.match(text, /Outbound test5.*docker0.*NAT: MASQUERADE.*Return.*No path: /);
     assert.match(await said(), /^Path from test5 to outside.* \d hops$/);
     const lit = await page.locator("svg .edge.on-path").evaluateAll((all) => all.map((each) => each.id));
     assert.deepEqual(lit.sort(), ["veth:container:test5->network:bridge", "veth:host:->namespace:outside"]);
@@ -165,7 +165,7 @@ describe("the page of an environment", function () {
   it("explains why there is no path, and where packets end", async () => {
     await open("#select=container:test5&to=container:peer5");
     assert.match(await panel(), /✕ No path: .*DOCKER-ISOLATION/);
-    assert.match(await panel(), /this host ✕ no further/);
+    assert.match(await panel(), /this host ✕ stops here/);
     assert.equal(await page.locator(".ring.blocked").count(), 1);
   });
 

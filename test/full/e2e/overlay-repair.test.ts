@@ -227,7 +227,7 @@ describe("an environment with the overlay lab that breaks", function () {
 
   it("refuses another LAN, on which the nodes would be empty", async () => {
     lab.settle({ labs: ["overlay"], overlay: { subnet: defaultSubnet({ project: "dockernet", stack: lab.name }, 9) } });
-    await assert.rejects(lab.stack.up(), /docker-node1 would be replaced, without its data/);
+    await assert.rejects(lab.stack.up(), /docker-node1 would be replaced and lose its data/);
     lab.settle({ labs: ["overlay"] });
     await unchanged(lab, { refresh: true });
   });

@@ -58,11 +58,11 @@ describe("two environments with all single-host labs, and a third that conflicts
     const outputs = await one.outputs();
     const tell = async (object: string, port?: number) => (await explain(one.name, outputs, object, port)).text;
     const web = await tell("web-unpublished");
-    assert.match(web, /cable.* br-\w+\n/);
+    assert.match(web, /veth pair.* br-\w+\n/);
     assert.match(web, /^TCP 80: +open .*\nPing: +reply /m);
     assert.match(await tell("web-unpublished", 81), /^TCP 81: +refused .*\nPing: +reply /m);
     assert.match(await tell("web"), /^Published: +127\.0\.0\.1:\d+->80\/tcp$/m);
-    assert.match(await tell("test10"), /loopback .*no way/);
+    assert.match(await tell("test10"), /loopback .*no traffic/);
     assert.match(await tell("test11"), /has the network of this host itself/);
     assert.match(await tell("test1"), /^Interface: +veth-test1 up 192\.168\.1\.1\/24\b.* veth-test2 .*-test2$/m);
     const address =

@@ -90,7 +90,7 @@ describe("lab verify on a running environment", function () {
     const until = (pattern: RegExp) => eventually(() => assert.match(lines.join("\n"), new RegExp(pattern, "m")));
     await until(/^\d\d:\d\d:\d\d {2}2 checks: 2 passed, 0 failed$/);
     await run("docker", ["stop", "--time", "1", named("test11")]);
-    await until(/^\d\d:\d\d:\d\d {2}FAILED {2}7\.2-(socket|stack): .*(refused|does not run)$/);
+    await until(/^\d\d:\d\d:\d\d {2}FAILED {2}7\.2-(socket|stack): .*(refused|is not running)$/);
     await run("docker", ["start", named("test11")]);
     for (const id of ["stack", "socket"]) await until(new RegExp(`^[\\d:]{8}  passed  7.2-${id}: `));
     child.kill("SIGINT");

@@ -73,7 +73,7 @@ describe("an environment with the overlay lab, on two virtual machines", functio
       await run("kill", ["-KILL", pid]);
     }
     const inspected = await labCommand(lab, "inspect");
-    assert.match(inspected.stdout, /docker-node2 .* stopped +no process of it runs/, inspected.stderr);
+    assert.match(inspected.stdout, /docker-node2 .* stopped +none of its processes is running/, inspected.stderr);
     const recovered = await labCommand(lab, "recover", "--yes");
     assert.match(recovered.stdout, / recovered: 19 passed, 0 failed/, recovered.stdout + recovered.stderr);
     assert.equal(await onNode("docker-node2", "ETCDCTL_API=3 etcdctl get kept --print-value-only"), "yes");
