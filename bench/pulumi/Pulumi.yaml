@@ -17,4 +17,4 @@ config:
     description: Id of their image
   subnet:
     type: string
-    description: IPv4 block of their network
+    description: IPv4 subnet of their network

@@ -16,6 +16,9 @@ export interface ProbeResult {
 /** How long one probe waits for an answer before it calls that silence. */
 export const PATIENCE_SEC = 3;
 
+/** Exit codes of a shell if a command is not executable or not found. */
+export const NOT_RUN = ["126", "127"];
+
 export async function running(session: HostSession, name: string): Promise<Container> {
   const container = (await session.containers()).get(name);
   if (!container) throw new ProbeError(`there is no container ${name}`);

@@ -88,7 +88,7 @@ function publishFaults({ name, published }: Container, expected: Expected): Find
   return [
     ...extra.map((each) => problem("port-extra", `${each} is published for ${name}, but the lab publishes ${lab}`)),
     ...missing.map((each) =>
-      problem("port-missing", `${each} is not published for ${name}, so no port of the host leads to it`),
+      problem("port-missing", `${each} is not published for ${name}, so no host port forwards to it`),
     ),
   ];
 }

@@ -122,7 +122,7 @@ export function bridgeFaults({ name, bridge, gateway, subnets }: Network, outsid
 const WITHOUT: Readonly<Record<Service, string>> = {
   "address translation":
     "the MASQUERADE rule for the network NAME is missing, so its containers' packets reach the outside with a private address, and no answer comes back",
-  "the way out": "no rule lets the packets of the network NAME through to the outside",
+  "outbound traffic": "no rule lets the packets of the network NAME through to the outside",
   isolation: "no rule keeps the network NAME apart from the other bridges",
 };
 

@@ -22,7 +22,7 @@ export function publicAddresses({ labs, settings, reservations, hosts, publishAd
       .filter(({ address, gone }) => isPublic(address) && !gone)
       .map(
         ({ name, address }) =>
-          `hosts.${name}.address: ${address} is public, and etcd and the overlay neither encrypt nor authenticate; let only the other hosts through its firewall`,
+          `hosts.${name}.address: ${address} is public, and overlay networks and etcd without TLS neither encrypt nor authenticate; let only the other hosts through its firewall`,
       ),
     ...(reservations.ports.length > 0 && isPublic(publishAddress)
       ? [`publishAddress: ${publishAddress} is public, and every host that reaches it can use the published ports`]

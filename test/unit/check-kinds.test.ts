@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { globSync } from "node:fs";
 import { basename, join } from "node:path";
+import tcp from "../../lab/checks/kinds/tcp.ts";
 import { KINDS } from "../../lab/checks/kinds.ts";
+import { ProbeError } from "../../lab/observe/probeError.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 
 describe("the kinds of checks", () => {
@@ -9,6 +11,18 @@ describe("the kinds of checks", () => {
     const files = globSync("*.ts", { cwd: join(PROJECT, "lab", "checks", "kinds") });
     assert.deepEqual(Object.keys(KINDS).sort(), files.map((file) => basename(file, ".ts")).sort());
     for (const [name, { schema }] of Object.entries(KINDS)) assert.equal(schema.shape.kind?.value, name);
+  });
+
+  it("take a port for closed if it refuses, but not if the probe could not run", async () => {
+    const check = { from: { host: "node" }, to: { address: "192.0.2.1" }, port: 80, expect: "closed" };
+    const exitingWith = (text: string) =>
+      tcp.probe(
+        check as never,
+        (() => ({ say: async () => ({ ok: true, text }) })) as never,
+        new AbortController().signal,
+      );
+    assert.equal((await exitingWith("1")).passed, true);
+    for (const code of ["126", "127"]) await assert.rejects(exitingWith(code), ProbeError);
   });
 
   it("say how they prove a check, and what a failure may come from", () => {

@@ -54,19 +54,19 @@ describe("the firewall of an engine", () => {
       });
       it("lacks everything for an unknown bridge", () => {
         const lost = lostBy(found, [...NETWORKS, bridgeNetwork("n3", "br-3", "10.3.0.0/24")]);
-        assert.match(lostInWords(lost), /n3 \(address translation, the way out, isolation\)$/);
+        assert.match(lostInWords(lost), /n3 \(address translation, outbound traffic, isolation\)$/);
       });
     });
   }
 
   it("whose rules were flushed has lost them; its chains remain", () => {
     const [all, kept] = [recorded("20.10"), recorded("20.10").filter((line) => !line.startsWith("rules.nft -A "))];
-    const every = "address translation, the way out, isolation";
+    const every = "address translation, outbound traffic, isolation";
     assert.equal(lostInWords(lostBy(firewallIn(...kept), NETWORKS)), `bridge (${every}), n1 (${every}), n2 (${every})`);
     const without = (part: string) =>
       lostInWords(lostBy(firewallIn(...all.filter((line) => !line.includes(part))), NETWORKS));
     assert.equal(without("-s 10.1.0.0/24"), "n1 (address translation)");
-    assert.equal(without("-i br-1 ! -o br-1 -j ACCEPT"), "n1 (the way out)");
+    assert.equal(without("-i br-1 ! -o br-1 -j ACCEPT"), "n1 (outbound traffic)");
     assert.equal(without("-A DOCKER-ISOLATION-STAGE-2 -o br-2"), "n2 (isolation)");
     // The rules exist, but no packet reaches them.
     assert.equal(without("-A FORWARD -j DOCKER-ISOLATION"), "bridge (isolation), n1 (isolation), n2 (isolation)");
@@ -84,7 +84,7 @@ describe("the firewall of an engine", () => {
       });
     assert.deepEqual(lostBy(bare, [network("name", "br-n", true)]), []);
     assert.deepEqual(lostBy(bare, [network("gateway_mode_ipv4", "routed")]), []);
-    assert.equal(lostInWords(lostBy(bare, [network("enable_ip_masquerade", "false")])), "n (the way out)");
+    assert.equal(lostInWords(lostBy(bare, [network("enable_ip_masquerade", "false")])), "n (outbound traffic)");
   });
   it("is unknown if its rules may be in nftables and no command lists them", () => {
     assert.deepEqual(lostBy(firewall("*filter", ":FORWARD ACCEPT [0:0]"), NETWORKS), []);

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { ProbeError } from "../../observe/probeError.ts";
 import { InContainer } from "../fields.ts";
-import { addressOf, PATIENCE_SEC, runFrom } from "../from.ts";
+import { addressOf, NOT_RUN, PATIENCE_SEC, runFrom } from "../from.ts";
 import { checkKind } from "../kind.ts";
 import { endOf } from "../participants.ts";
 
@@ -12,12 +12,9 @@ const fields = {
   expect: z.union([InContainer, z.literal("unknown")]),
 };
 
-/** Exit codes of a shell if a command is not executable or not found. */
-const NOT_RUN = ["126", "127"];
-
 export default checkKind("dns", fields, {
   how: "the name is looked up in the container: /etc/hosts first, then its name server (nsswitch.conf(5))",
-  mayBe: "another network than the lesson's, a name that was not given, or an entry in /etc/hosts",
+  mayBe: "the wrong network, a missing name or alias, or an entry in /etc/hosts",
   participants: ({ from, expect }) => [...endOf(from), ...(expect === "unknown" ? [] : endOf(expect))],
   async probe({ from, name, expect }, sessions) {
     // By default the resolver waits five seconds before it asks again.
@@ -25,6 +22,7 @@ export default checkKind("dns", fields, {
     const said = await runFrom(sessions, from, ["sh", "-c", script, name]);
     const [, code] = /exit code (\d+)$/.exec(said ?? "") ?? [];
     if (code === undefined || NOT_RUN.includes(code)) throw new ProbeError("the program getent does not run there");
+    // Silence counts as unknown: Docker forwards an unknown name upstream, and an offline host never gets an answer.
     const answer = code === "0" ? said?.split(/\s/)[0] : undefined;
     const wanted = expect === "unknown" ? undefined : await addressOf(sessions, expect);
     return { passed: answer === wanted, actual: answer ? `${name} is ${answer}` : `${name} is unknown` };

@@ -3,7 +3,7 @@ import { ProbeError } from "../../observe/probeError.ts";
 import { probeTcp, type TcpAnswer } from "../../observe/probeTcp.ts";
 import type { HostSessions } from "../../observe/session.ts";
 import { Source, Target } from "../fields.ts";
-import { addressOf, PATIENCE_SEC, runFrom } from "../from.ts";
+import { addressOf, NOT_RUN, PATIENCE_SEC, runFrom } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
 const fields = { from: Source, to: Target, port: z.int(), expect: z.enum(["open", "closed"]) };
@@ -25,6 +25,6 @@ export default checkKind("tcp", fields, {
 async function probeTcpFrom(sessions: HostSessions, from: Source, host: string, port: number): Promise<TcpAnswer> {
   const script = `timeout ${PATIENCE_SEC} bash --norc -c '</dev/tcp/$0/$1' "$0" "$1" 2>/dev/null; echo $?`;
   const code = await runFrom(sessions, from, ["sh", "-c", script, host, String(port)]);
-  if (code === undefined) throw new ProbeError("cannot run a shell there");
+  if (code === undefined || NOT_RUN.includes(code)) throw new ProbeError("cannot run bash there");
   return code === "0" ? "open" : code === "124" ? "silent" : "refused";
 }

@@ -15,7 +15,7 @@ export interface HostCertificate {
 }
 
 const RENEW =
-  "set another word for rotation in dockernet:overlay: {certificates: {rotation: WORD}}, then npx pulumi up";
+  "set {certificates: {rotation: WORD}} to a new word in dockernet:etcd or dockernet:overlay, then npx pulumi up";
 
 /** Reads the certificates of a host; their facts are `certificate`. */
 export const CERTIFICATE_FACTS: FactScript = { script: new URL("ask.sh", import.meta.url), call: "certificates" };

@@ -55,7 +55,7 @@ export const publishing = ({ rules }: Firewall, port: string): Rule[] =>
   );
 
 /** What the engine's rules do for a network. */
-export type Service = "address translation" | "the way out" | "isolation";
+export type Service = "address translation" | "outbound traffic" | "isolation";
 
 /** The services that a network lacks: the engine's rules for them are missing, or no packet reaches them. */
 export interface Lost {
@@ -63,7 +63,7 @@ export interface Lost {
   readonly services: readonly Service[];
 }
 
-/** Formats what networks lack: `bridge (isolation), counter-net (address translation, the way out)`. */
+/** Formats what networks lack: `bridge (isolation), counter-net (address translation, outbound traffic)`. */
 export const lostInWords = (lost: readonly Lost[]): string =>
   lost.map(({ network, services }) => `${network.name} (${services.join(", ")})`).join(", ");
 
@@ -98,7 +98,7 @@ export function lostBy(firewall: Firewall, networks: readonly Network[]): Lost[]
     const apart = bridges.every((other) => other === network || dropsBetween(all, other.bridge, bridge));
     const services: readonly (readonly [Service, boolean])[] = [
       ["address translation", !hidden || masquerade(firewall, subnet) !== undefined],
-      ["the way out", leaves],
+      ["outbound traffic", leaves],
       ["isolation", apart],
     ];
     const missing = services.flatMap(([service, there]) => (there ? [] : [service]));
