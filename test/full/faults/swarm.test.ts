@@ -164,6 +164,7 @@ survives(
     },
     {
       title: "the first manager is cut off from the others",
+      cutsGossip: true,
       cause: async (lab) => {
         const { hosts } = await lab.outputs();
         const others = [2, 3].map((node) => hosts[`docker-node${node}`]?.address);
@@ -241,6 +242,7 @@ survives(
     },
     {
       title: "the port of the engines' gossip is closed for the worker",
+      cutsGossip: true,
       cause: closed(
         [
           ["tcp", 7946],

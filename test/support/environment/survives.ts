@@ -12,6 +12,8 @@ export interface Fault {
   readonly finds?: readonly [object: string, id: string];
   /** The command that repairs it. @default - none: it recovers by itself */
   readonly repair?: keyof typeof REPAIRS;
+  /** A node that was cut off gossips that the others have failed, so checks that have passed can fail once more. */
+  readonly cutsGossip?: true;
   /** Rejects unless something that no check sees is true as soon as it is repaired. */
   readonly holds?: (lab: Environment) => Promise<unknown>;
 }
@@ -60,7 +62,7 @@ export function survives(title: string, { settings, fill, kept }: World, faults:
     });
     after(remove);
 
-    for (const { title: what, cause, finds, repair, holds } of faults) {
+    for (const { title: what, cause, finds, repair, cutsGossip, holds } of faults) {
       it(what, async () => {
         const lab = await whole();
         const has = async () => [await lab.objects(), await kept?.(lab)];
@@ -80,8 +82,7 @@ export function survives(title: string, { settings, fill, kept }: World, faults:
           const { code, stdout, stderr } = await labCommand(lab, "recover");
           assert.equal(code, 0, stdout + stderr);
         };
-        // A node that was cut off gossips that the others have failed, so checks that have passed can fail once more.
-        await eventually(needsNoRepair, repair ? 0 : RECOVERY_MS, 1_000);
+        await eventually(needsNoRepair, cutsGossip ? RECOVERY_MS : 0, 1_000);
         await unchanged(lab);
         assert.deepEqual(await has(), before);
       });
