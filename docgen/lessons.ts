@@ -1,39 +1,50 @@
-import { execFile } from "node:child_process";
-import { promisify } from "node:util";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { PROJECT } from "../toolchain/environment.ts";
+import type { Terminal } from "./terminal.ts";
 
-/** The lessons; each is a page in docs/. */
-export const LESSONS = ["bridge", "namespaces", "links", "ports", "isolation", "counter", "macvlan", "quorum"] as const;
+/** The lessons, in the order of the course. Each has a page in docs/ and a program in examples/. */
+export const LESSONS = [
+  "namespaces",
+  "bridge",
+  "links",
+  "ports",
+  "isolation",
+  "counter",
+  "overlay",
+  "quorum",
+  "swarm",
+  "macvlan",
+] as const;
 
-const CONSOLE = /(?<=^```console\n)[\s\S]*?(?=^```$)/gm;
+const BLOCK = /(?<=^```(console|sh)\n)[\s\S]*?(?=^```$)/gm;
+const EXAMPLE = /(?<=^```ts\n\/\/ (examples\/\S+)\n)[\s\S]*?(?=^```$)/gm;
 const PROMPT = "$ ";
 
 /**
- * Returns a lesson's page with new output for each of its commands. `say` runs a command and returns its output; commands
- * run in the order of the page. In a console block a line that starts with `$ ` is a command, and the lines after it are
- * its output.
+ * Runs the commands of a page in order, and returns the page with their new output. In a `console` block, a line that starts
+ * with `$ ` is a command, which may fail; its output follows. An `sh` block shows no output, so all of it must succeed.
  */
-export async function retell(page: string, say: (command: string) => Promise<string>): Promise<string> {
+export async function retell(page: string, terminal: Terminal): Promise<string> {
   const blocks: string[] = [];
-  for (const [block] of page.matchAll(CONSOLE)) {
-    const commands = block.split("\n").filter((line) => line.startsWith(PROMPT));
-    const lines: string[] = [];
-    for (const command of commands) {
-      const output = await say(command.slice(PROMPT.length));
-      lines.push(command, ...(output === "" ? [] : output.split("\n")));
-    }
-    blocks.push(lines.map((line) => `${line}\n`).join(""));
+  for (const [block, language] of page.matchAll(BLOCK)) {
+    if (language === "sh") await terminal(`set -e\n${block}set +e`);
+    blocks.push(language === "sh" ? block : await transcript(block, terminal));
   }
-  return page.replace(CONSOLE, () => blocks.shift() ?? "");
+  return page.replace(BLOCK, () => blocks.shift() ?? "");
 }
 
-/** The output of a command, standard output and standard error, even if it fails; without trailing blanks. */
-export async function output(command: string, env: NodeJS.ProcessEnv = {}): Promise<string> {
-  const script = `(${command}\n) 2>&1; true`;
-  const { stdout } = await promisify(execFile)("sh", ["-c", script], { cwd: PROJECT, env: { ...process.env, ...env } });
-  // iptables warns at every call if another program has created rules with iptables-legacy.
-  return stdout
-    .replace(/^# Warning: iptables-legacy tables present.*\n/gm, "")
-    .replace(/[ \t]+$/gm, "")
-    .trimEnd();
+async function transcript(block: string, terminal: Terminal): Promise<string> {
+  let text = "";
+  for (const command of block.split("\n").filter((line) => line.startsWith(PROMPT))) {
+    const output = await terminal(command.slice(PROMPT.length));
+    text += output === "" ? `${command}\n` : `${command}\n${output}\n`;
+  }
+  return text;
 }
+
+/** Fills each `ts` block that starts with `// examples/FILE` from that file, without its imports. */
+export const withExamples = (page: string): string =>
+  page.replace(EXAMPLE, (_, file: string) =>
+    readFileSync(join(PROJECT, file), "utf8").replace(/^import [^;]*;\n+/gm, ""),
+  );

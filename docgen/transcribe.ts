@@ -1,21 +1,25 @@
 import { readFileSync, writeFileSync } from "node:fs";
+import { resolve } from "node:path";
 import { PROJECT } from "../toolchain/environment.ts";
 import { main } from "../toolchain/main.ts";
-import { LESSONS, output, retell } from "./lessons.ts";
+import { retell, withExamples } from "./lessons.ts";
+import { withTerminal } from "./terminal.ts";
 
-/**
- * Runs the commands of the lessons and inserts their output: `npm run transcripts`, or for some pages
- * `npm run transcripts -- docs/bridge.md`. Needs root, and running environments `practice`, `basics`
- * and `mine` (docs/macvlan.md).
- */
+/** Runs the commands of lessons and inserts their output. Needs root, and the environment that each page starts with. */
 await main(async () => {
-  const asked = process.argv.slice(2);
-  for (const page of asked.length > 0 ? asked : LESSONS.map((lesson) => `docs/${lesson}.md`)) {
-    const file = `${PROJECT}/${page}`;
-    const told = await retell(readFileSync(file, "utf8"), (command) => {
-      console.log(`${page}: running ${command}`);
-      return output(command);
-    });
+  const pages = process.argv.slice(2);
+  if (pages.length === 0) {
+    console.error("usage: npm run transcripts -- docs/LESSON.md...");
+    return 2;
+  }
+  for (const page of pages) {
+    const file = resolve(PROJECT, page);
+    const told = await withTerminal({}, (terminal) =>
+      retell(withExamples(readFileSync(file, "utf8")), (code) => {
+        console.log(`${page}: running ${code}`);
+        return terminal(code);
+      }),
+    );
     writeFileSync(file, told);
   }
   return 0;

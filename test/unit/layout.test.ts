@@ -41,7 +41,7 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
   "lab/commands/capture/command.ts": "takes the names that explain takes",
 };
 
-const FOLDERS = ["components", "stacks", "lab", "toolchain", "offline", "test", "docgen", "bench"];
+const FOLDERS = ["components", "stacks", "lab", "toolchain", "offline", "test", "docgen", "bench", "examples"];
 const files = [
   "index.ts",
   ...FOLDERS.flatMap((folder) =>

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { LESSONS } from "../../docgen/lessons.ts";
+import { LESSONS, retell, withExamples } from "../../docgen/lessons.ts";
+import { withTerminal } from "../../docgen/terminal.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { difference } from "../support/lessons/translate.ts";
 
@@ -9,18 +10,44 @@ const read = (name: string) => readFileSync(join(PROJECT, "docs", `${name}.md`),
 
 describe("the pages of the lessons", () => {
   for (const lesson of LESSONS) {
+    it(`docs/${lesson}.md has the four parts, and shows its example as it is`, () => {
+      const page = read(lesson);
+      assert.deepEqual(page.match(/(?<=^## ).+/gm), ["By hand", "In Pulumi", "See it", "Break it"]);
+      assert.deepEqual(page.match(/(?<=^```ts\n).+/gm), [`// examples/${lesson}.ts`]);
+      assert.equal(page, withExamples(page));
+    });
+
     it(`docs/${lesson}.md ends its exercises with a repaired lab`, () => {
-      const [, breaking = ""] = read(lesson).split(/^## Break it$/m);
-      assert.match(
-        breaking.split(/^\$ /m).at(-1) ?? "",
-        /^npx lab (verify .* \| grep -c FAILED\n0\n|drill \w+ --stop\n)/,
-      );
+      const end = read(lesson).split("```").at(-2) ?? "";
+      assert.match(end, /grep -c FAILED\n0\n$|until npx lab verify .*\n$|drill \w+ --check\nSolved/);
     });
   }
 
-  it("are on the page of the tutorial's rows", () => {
-    for (const lesson of LESSONS) assert.ok(read("tutorial").includes(`](${lesson}.md)`), lesson);
+  it("are linked from the course and from the tutorial's rows", () => {
+    for (const page of ["course", "tutorial"]) {
+      for (const lesson of LESSONS) assert.ok(read(page).includes(`](${lesson}.md)`), `${page}: ${lesson}`);
+    }
   });
+});
+
+describe("running a page", () => {
+  const block = (language: string, ...lines: string[]) => [`\`\`\`${language}`, ...lines, "```\n"].join("\n");
+  const run = (page: string) => withTerminal({}, (terminal) => retell(page, terminal));
+
+  it("keeps variables between blocks, and replaces the output of commands, also of those that fail", async () => {
+    const setUp = block("sh", "for n in 1 2; do", "  ALL=$ALL$n; echo hidden", "done");
+    const [failing, reading] = ["$ printf $ALL >&2; false", "$ cat"];
+    assert.equal(
+      await run(setUp + block("console", failing, "old", reading)),
+      setUp + block("console", failing, "12", reading),
+    );
+  });
+
+  it("fails if any command of a block without output fails", async () => {
+    await assert.rejects(run(block("sh", "expr 40 + 2", "false", "true")), /42/);
+  });
+
+  it("fails on a syntax error", () => assert.rejects(run(block("console", "$ echo )"))));
 });
 
 describe("the project's pages", () => {

@@ -41,7 +41,11 @@ describe("a check of the kind macvlan", () => {
 
   const wrong: readonly (readonly [what: string, inside: readonly object[], actual: RegExp])[] = [
     ["no eth0", [{ ...eth0, ifname: "eth1" }], /^mac1 has no eth0$/],
-    ["an end of a cable", [{ ...eth0, linkinfo: { info_kind: "veth" } }], /^eth0 is not a macvlan interface: its type is veth$/],
+    [
+      "an end of a cable",
+      [{ ...eth0, linkinfo: { info_kind: "veth" } }],
+      /^eth0 is not a macvlan interface: its type is veth$/,
+    ],
     ["another mode", [{ ...eth0, linkinfo: info("private") }], /mode private/],
     ["the parent's MAC address", [{ ...eth0, address: parent.address }], /^eth0 has 4a:f6:00:00:00:01/],
     ["another parent", [{ ...eth0, link_index: 5 }], /parent .*number 5\b/],

@@ -6,7 +6,7 @@ import { type Environment, makeEnvironment, unchanged } from "../../support/envi
 import { shownAsPrinted } from "../../support/lessons/shown.ts";
 
 describe("the lesson on the quorum of etcd, with every command in order", function () {
-  this.timeout(600_000);
+  this.timeout(1_200_000);
   let lab: Environment;
   before(async () => {
     lab = await makeEnvironment();

@@ -1,32 +1,37 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { defaultPort, type Identity, objectName } from "../../../components/lib/identity.ts";
-import { type LESSONS, output, retell } from "../../../docgen/lessons.ts";
+import { defaultPort, defaultSubnet, type Identity, objectName } from "../../../components/lib/identity.ts";
+import { quote } from "../../../components/lib/quote.ts";
+import { type LESSONS, retell } from "../../../docgen/lessons.ts";
+import { withTerminal } from "../../../docgen/terminal.ts";
 import { here } from "../../../lab/observe/sessions.ts";
+import { LAB_NAMES } from "../../../stacks/labs/index.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import type { Environment } from "../environment/environment.ts";
-import { difference, inbound, type Journey, type LessonEnvironment, outbound } from "./translate.ts";
+import { copyOfExamples } from "./examples.ts";
+import { difference, inbound, type Journey, type LessonEnvironment, outbound, prefixOf } from "./translate.ts";
 
 /** Prefix of the addresses on docker0 in the pages. */
 const DOCKER0 = "172.17.0.";
+/** Prefix of the addresses of the nodes of `practice`, which are not derived from its name. */
+const PRACTICE_LAN = "192.168.174.";
+
+type Page = (typeof LESSONS)[number] | "course";
 
 /** Environments of lessons that do not use `practice`. */
-const STACKS: Partial<Record<(typeof LESSONS)[number], string>> = {
+const STACKS: Partial<Record<Page, string>> = {
   namespaces: "basics",
   macvlan: "mine",
   quorum: "mine",
+  swarm: "swarm",
 };
 
 /**
  * Asserts that each command of a lesson prints in this environment what its page shows. `later` are the tutorial's names of
  * objects that the lesson creates.
  */
-export async function shownAsPrinted(
-  lesson: (typeof LESSONS)[number],
-  lab: Environment,
-  later: readonly string[] = [],
-): Promise<void> {
+export async function shownAsPrinted(lesson: Page, lab: Environment, later: readonly string[] = []): Promise<void> {
   const page = readFileSync(join(PROJECT, "docs", `${lesson}.md`), "utf8");
   const gateway = (await here().networks()).get("bridge")?.gateway;
   assert.ok(gateway, "docker0 has an address");
@@ -37,15 +42,18 @@ export async function shownAsPrinted(
   };
   const present = (await lab.objects()).map((name) => name.slice(objectName(identity, "").length));
   const bases = [...present, ...later];
-  const now = await retell(page, async (command) =>
-    inbound(await output(outbound(command, journey, bases), lab.stack.workspace.envVars), journey),
+  const examples = `-C ${quote(copyOfExamples())}`;
+  const translated = (line: string) => outbound(line, journey, bases).replace("-C examples", examples);
+  const now = await withTerminal(lab.stack.workspace.envVars, (terminal) =>
+    retell(page, async (code) => inbound(await terminal(code.replace(/.+/g, translated)), journey)),
   );
   const found = difference(page, now);
-  if (found !== undefined) assert.fail(`npm run transcripts -- docs/${lesson}.md writes it anew:\n${found}`);
+  if (found !== undefined) assert.fail(`npm run transcripts -- docs/${lesson}.md updates the page:\n${found}`);
 }
 
 const placeOf = (identity: Identity): LessonEnvironment => ({
   identity,
   published: identity.stack === "practice" ? [80, 5000] : [defaultPort(identity, 0), defaultPort(identity, 1)],
   docker0: DOCKER0,
+  lan: identity.stack === "practice" ? PRACTICE_LAN : prefixOf(defaultSubnet(identity, LAB_NAMES.indexOf("overlay"))),
 });

@@ -8,6 +8,8 @@ export interface LessonEnvironment {
   readonly published: readonly [web: number, counter: number];
   /** Prefix of the addresses on docker0, for example `172.17.0.` */
   readonly docker0: string;
+  /** Prefix of the addresses of the overlay's nodes. */
+  readonly lan: string;
 }
 
 /** The environment of a page, and the one in which its commands run now. */
@@ -16,7 +18,7 @@ export interface Journey {
   readonly to: LessonEnvironment;
 }
 
-/** Numbers of labs; an environment has a block and a port for each. */
+/** Numbers of labs; an environment has a subnet and a port for each. */
 const SHARES = Array.from({ length: 16 }, (_, lab) => lab);
 /** The command inside a `docker exec`: names and ports there are the container's own. */
 const INSIDE = /(?<=docker exec \S+ )[^|)$]+/g;
@@ -36,29 +38,34 @@ export function outbound(command: string, { from, to }: Journey, bases: readonly
       return index < 0 ? port : String(to.published[index]);
     });
   });
-  return translate(outside.map((part, index) => part + (insides[index] ?? "")).join(""), from, to);
+  const joined = outside.map((part, index) => part + (insides[index] ?? "")).join("");
+  // `swarm` is also a command of docker and the name of an example.
+  const environment = new RegExp(`(?<=npx lab \\w+ |npm start -- |dockernet-)${from.identity.stack}\\b`, "g");
+  return translate(joined, from, to).replace(environment, to.identity.stack);
 }
 
 /** Output of a command, translated back to the page's environment. */
 export function inbound(output: string, { from, to }: Journey): string {
   const named = output.replaceAll(objectName(to.identity, ""), objectName(from.identity, ""));
   const ported = to.published.reduce((sum, port, index) => replace(sum, `${port}`, `${from.published[index]}`), named);
-  return translate(ported, to, from);
+  return replace(translate(ported, to, from), to.identity.stack, from.identity.stack);
 }
 
-/** Replaces values that always differ between the two: blocks, ports, an interface, the environment's name. */
+/** Replaces values that always differ between the two: subnets, ports, an interface, the settings file. */
 function translate(text: string, from: LessonEnvironment, to: LessonEnvironment): string {
   const others = wordsOf(to);
   return wordsOf(from).reduce((sum, word, index) => replace(sum, word, others[index] ?? ""), text);
 }
 
-const wordsOf = ({ identity, docker0 }: LessonEnvironment): string[] => [
-  ...SHARES.map((lab) => defaultSubnet(identity, lab).replace(/\d+\/\d+$/, "")),
+export const prefixOf = (subnet: string): string => subnet.replace(/\d+\/\d+$/, "");
+
+const wordsOf = ({ identity, docker0, lan }: LessonEnvironment): string[] => [
+  lan,
+  ...SHARES.map((lab) => prefixOf(defaultSubnet(identity, lab))),
   ...SHARES.map((lab) => String(defaultPort(identity, lab))),
   docker0,
   ...hostInterfaces(identity),
   `Pulumi.${identity.stack}.yaml`,
-  identity.stack,
 ];
 
 /** Matches only whole words; a prefix of an address ends with its dot. */
@@ -87,7 +94,7 @@ const PASSING: readonly (readonly [pattern: RegExp, stand: string | true])[] = [
   [/\b\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ/g, "TIME"],
   [/(?<=time=)[\d.]+ ms|(?<=, time )\d+ms|(?<=rtt .* = )[\d./]+ ms|(?<=after )\d+ ms/g, "TIME"],
   [/(?<=\s)\S+(?:, \S+)+ and \d+ more$/g, "INTERFACES"],
-  // Addresses of containers, which the engine chooses; not those of blocks and bridges.
+  // Addresses of containers, which the engine chooses; not those of subnets and bridges.
   [/(?<=\b(?:10\.\d+\.\d+|172\.17\.0)\.)(?![01]\b)\d+/g, "N"],
   [/[ \t]+/g, " "],
   // A link repeats a container's name if its name on the engine differs.

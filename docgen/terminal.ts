@@ -1,0 +1,35 @@
+import { spawn } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import { createInterface } from "node:readline";
+import { PROJECT } from "../toolchain/environment.ts";
+
+/** Runs shell code and returns its standard output and standard error. Rejects if the shell exits. */
+export type Terminal = (code: string) => Promise<string>;
+
+/** Ends a lesson whose wait loop never finishes. */
+const LIMIT_MS = 20 * 60_000;
+/** Printed at every call if another program has created rules with iptables-legacy. */
+const IPTABLES_WARNING = "# Warning: iptables-legacy tables present";
+
+/** Opens one shell in the checkout for all commands, so that variables last as they do for a learner. */
+export async function withTerminal<T>(env: NodeJS.ProcessEnv, use: (terminal: Terminal) => Promise<T>): Promise<T> {
+  const shell = spawn("sh", { cwd: PROJECT, env: { ...process.env, ...env }, timeout: LIMIT_MS });
+  const lines = createInterface({ input: shell.stdout })[Symbol.asyncIterator]();
+  const prompt = randomUUID();
+  shell.stdin.write("exec 2>&1\n");
+
+  const terminal: Terminal = async (code) => {
+    shell.stdin.write(`{ ${code}\n} </dev/null\nprintf '\\n%s\\n' ${prompt}\n`);
+    const printed: string[] = [];
+    for (let line = await lines.next(); !line.done; line = await lines.next()) {
+      if (line.value === prompt) return printed.join("\n").trimEnd();
+      if (!line.value.startsWith(IPTABLES_WARNING)) printed.push(line.value.trimEnd());
+    }
+    throw new Error(`These commands failed:\n${code}\nOutput:\n${printed.join("\n")}`);
+  };
+  try {
+    return await use(terminal);
+  } finally {
+    shell.stdin.destroy();
+  }
+}

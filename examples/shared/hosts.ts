@@ -1,0 +1,25 @@
+import { getStack } from "@pulumi/pulumi";
+import { BridgeNetwork, PracticeNode, type SshHost, SshKey } from "../../components/index.ts";
+import { hostAddress } from "../../components/lib/cidr.ts";
+import { labImage } from "./images.ts";
+
+interface ExampleHost {
+  readonly name: string;
+  readonly address: string;
+  readonly host: SshHost;
+}
+
+/** Two practice nodes on one LAN. The image `node` has Docker 20.10, and `node13` has Docker 26.1. */
+export function twoHosts(subnet: string, system: "node" | "node13" = "node"): readonly [ExampleHost, ExampleHost] {
+  const prefix = `example-${getStack()}`;
+  const { networkName: network } = new BridgeNetwork("lan", { networkName: prefix, subnet });
+  const userKey = new SshKey("key", { file: `.keys/${getStack()}` });
+  const image = labImage(system);
+  const node = (number: number): ExampleHost => {
+    const name = `node${number}`;
+    const address = hostAddress(subnet, 10 + number);
+    const { host } = new PracticeNode(name, { containerName: `${prefix}${number}`, image, network, address, userKey });
+    return { name, address, host };
+  };
+  return [node(1), node(2)];
+}
