@@ -84,9 +84,5 @@ async function wiringFaults({ context }: Atlas, places: readonly Netns[]): Promi
     if (kind === "network") return networkFaults(context, host, name);
     return kind === "namespace" && enter.includes(name) ? namespaceFaults(context, host, name) : [];
   });
-  const faults = (await Promise.all(found))
-    .flat()
-    .filter(({ level, id }) => level === "problem" && id !== "interface-extra");
-  // Both ends of a veth pair report that one of them is down.
-  return [...new Map(faults.map((each) => [`${each.id} ${each.fix ?? each.what}`, each])).values()];
+  return (await Promise.all(found)).flat().filter(({ level, id }) => level === "problem" && id !== "interface-extra");
 }

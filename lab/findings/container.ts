@@ -120,7 +120,9 @@ function environmentFaults(context: Context, { name, details }: Container): Find
   });
 }
 
-function healthFaults({ name, health, details }: Container): Finding[] {
+function healthFaults({ name, health, paused, details }: Container): Finding[] {
+  // The engine calls every paused container unhealthy, which is not a second fault.
+  if (paused) return [];
   if (health !== "unhealthy" && health !== "starting") return [];
   const said = details.health === "" ? "has printed nothing" : `last printed: ${details.health.split("\n").at(-1)}`;
   const what = `the container ${name} is ${health}: its health check ${said}`;

@@ -24,7 +24,7 @@ async function faultsOf(context: Context, host: EnvironmentHost, name: string): 
   const strange = inside.filter((each) => each.name !== "lo" && !ends.some((end) => end.interface === each.name));
   return onHost(host.on, [
     ...addressFaults(name, inside, LOOPBACK),
-    ...ends.flatMap((end) => [...carrierFaults(name, inside, end), ...addressFaults(name, inside, end)]),
+    ...ends.flatMap((end) => [...carrierFaults(inside, end), ...addressFaults(name, inside, end)]),
     ...strange.map((each) => {
       const what = `the namespace ${name} has an unexpected interface: ${each.name}`;
       return problem("interface-extra", what, `ip -n ${name} link delete ${each.name}`);
@@ -33,19 +33,23 @@ async function faultsOf(context: Context, host: EnvironmentHost, name: string): 
   ]);
 }
 
-const carrierFaults = (name: string, inside: readonly Interface[], { interface: own, other }: ExpectedEnd): Finding[] =>
-  inside
-    .filter((each) => each.name === own && each.state === "unplugged")
-    .map(() => {
-      const what = `${own} in the namespace ${name} is up without a carrier: the other end of its veth pair is down, ${other.interface} in the namespace ${other.namespace}`;
-      return problem("interface-down", what, `ip -n ${other.namespace} link set ${other.interface} up`);
-    });
+/** Both ends of a veth pair give the same finding, so that it is shown once. */
+function downFault(namespace: string, name: string, peer: string | undefined): Finding {
+  const effect = peer === undefined ? "it passes no traffic" : `its other end, ${peer}, has no carrier`;
+  const what = `${name} in the namespace ${namespace} is down, so ${effect}`;
+  return problem("interface-down", what, `ip -n ${namespace} link set ${name} up`);
+}
+
+const carrierFaults = (inside: readonly Interface[], { interface: own, other }: ExpectedEnd): Finding[] =>
+  inside.some((each) => each.name === own && each.state === "unplugged")
+    ? [downFault(other.namespace, other.interface, own)]
+    : [];
 
 /** Returns the faults of an interface that must exist, be up, and have exactly one address. */
 function addressFaults(
   namespace: string,
   inside: readonly Interface[],
-  wanted: { readonly interface: string; readonly address: string },
+  wanted: Omit<ExpectedEnd, "other"> & Partial<ExpectedEnd>,
 ): Finding[] {
   const found = inside.find((each) => each.name === wanted.interface);
   const is = `${wanted.interface} in the namespace ${namespace}`;
@@ -60,9 +64,7 @@ function addressFaults(
       : `${is} has the wrong address`;
   const ip = `ip -n ${namespace}`;
   return [
-    ...(state === "down"
-      ? [problem("interface-down", `${is} is down, so it passes no traffic`, `${ip} link set ${wanted.interface} up`)]
-      : []),
+    ...(state === "down" ? [downFault(namespace, wanted.interface, wanted.other?.interface)] : []),
     ...(addresses.includes(wanted.address)
       ? []
       : [

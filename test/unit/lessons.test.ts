@@ -19,7 +19,7 @@ describe("the pages of the lessons", () => {
 
     it(`docs/${lesson}.md ends its exercises with a repaired lab`, () => {
       const end = read(lesson).split("```").at(-2) ?? "";
-      assert.match(end, /grep -c FAILED\n0\n$|until npx lab verify .*\n$|drill \w+ --check\nSolved/);
+      assert.match(end, /grep -c FAILED\n0\n$|until npx lab verify .*\n$|drill \w+ --check\nResult: +solved/);
     });
   }
 

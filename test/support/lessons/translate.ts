@@ -84,6 +84,7 @@ const PASSING: readonly (readonly [pattern: RegExp, stand: string | true])[] = [
   [/(?<=\bnet:\[)\d+(?=\])/g, true],
   [/\bveth[0-9a-f]{7}\b/g, true],
   [/^\d+(?=: )|(?<=@if)\d+/g, true],
+  [/(?<=--target )\d+/g, "PID"],
   // The ports of clients.
   [/(?<=\d:)\d{5}(?= > )/g, "PORT"],
   // The id depends on the namespaces that the host has seen before.
