@@ -28,7 +28,8 @@ await main(async () => {
   for (const group of [...quick.map((stage) => [stage]), slow]) {
     if (run.signal.aborted || sum(results).failures.length > 0) break;
     if (group.includes("lint")) await bring([[tools(["shellcheck", "shfmt"])]]);
-    if (!group.every((stage) => STATIC.includes(stage))) isSetUp ??= setUp(["curl", "nft", "python3", "tcpdump"]);
+    if (!group.every((stage) => STATIC.includes(stage)))
+      isSetUp ??= setUp(["curl", "nft", "python3", "shfmt", "tcpdump"]);
     await isSetUp;
     results.push(...(await runStages(group, lanes, run)));
   }
