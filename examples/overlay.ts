@@ -23,5 +23,6 @@ const tiny = labImage("tiny");
 for (const { name, host } of hosts) {
   const { imageId: image } = new ImageCopy(name, { image: tiny, host });
   const { options } = new RemoteEngine(name, { host });
-  new Container(`on-${name}`, { containerName: `on-${name}`, image, network: net.networkName }, options);
+  const capabilities = ["NET_RAW"]; // for BusyBox's ping
+  new Container(`on-${name}`, { containerName: `on-${name}`, image, network: net.networkName, capabilities }, options);
 }
