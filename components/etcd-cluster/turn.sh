@@ -38,6 +38,11 @@ await_others() {
   done
 }
 
+grant_lease() {
+  lease=$(ctl "$CLUSTER" 3 lease grant "$TURN_SEC" | sed -n 's/^lease \([0-9a-f]*\) granted.*/\1/p')
+  [ -n "$lease" ]
+}
+
 claim() {
   ctl_txn=$(printf 'create("%s") = "0"\n\nput %s %s --lease=%s\n\n\n' "$TURN" "$TURN" "$NAME" "$lease" |
     ask 5 "$(etcdctl_path)" 3 "$CLUSTER" --command-timeout 3s txn 2>/dev/null)
@@ -55,8 +60,12 @@ take_turn() {
     await_others
     return
   fi
-  lease=$(ctl "$CLUSTER" 3 lease grant "$TURN_SEC" | sed -n 's/^lease \([0-9a-f]*\) granted.*/\1/p')
-  [ -n "$lease" ] || refuse "its cluster has stopped answering"
+  # A cluster of two has no quorum while the member that has the turn restarts.
+  end=$(($(date +%s) + TURN_SEC))
+  until grant_lease; do
+    [ "$(date +%s)" -lt "$end" ] || refuse "its cluster has stopped answering"
+    sleep 0.5
+  done
   end=$(($(date +%s) + WAIT_SEC))
   until claim; do
     [ "$(date +%s)" -lt "$end" ] || refuse "the change of ${holder:-another member} has not ended for $WAIT_SEC s"

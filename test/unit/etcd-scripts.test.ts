@@ -63,3 +63,17 @@ describe("the installation of etcd's package", () => {
     assert.equal(member(MEMBER, { "apt-get": "", systemctl: "exit 127" }).run("install_package"), 0);
   });
 });
+
+describe("an etcd member that asks for its turn", () => {
+  const FREE_TURN = "since=1 alarm= CLUSTER=any; claim() { :; }; revision() { :; }";
+
+  it("waits for a cluster that has no quorum while another member restarts", () => {
+    const { state, run } = member(MEMBER, {});
+    const failsOnce = `ctl() { if mkdir ${state}/asked; then return 1; fi; echo "lease 7a granted with TTL(60s)"; }`;
+    assert.equal(run(`${FREE_TURN}; ${failsOnce}; take_turn; [ "$lease" = 7a ]`), 0);
+  });
+
+  it("gives up if the quorum does not return", () => {
+    assert.equal(member(MEMBER, {}).run(`${FREE_TURN}; TURN_SEC=1; ctl() { return 1; }; take_turn`), 1);
+  });
+});
