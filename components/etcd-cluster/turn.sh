@@ -10,11 +10,16 @@ TURN_SEC=60
 WAIT_SEC=240
 
 # revision FIELD: of the whole store (Revision), or of the last failed change (ModRevision).
-revision() { ctl "$CLUSTER" 3 get -w fields "$FAILED" | sed -n "s/^\"$1\" : //p"; }
+# Fails if the cluster does not answer.
+revision() {
+  fields=$(ctl "$CLUSTER" 3 get -w fields "$FAILED") || return
+  printf '%s\n' "$fields" | sed -n "s/^\"$1\" : //p"
+}
 
 # begin_change: notes what a turn is compared with later.
 begin_change() {
-  since=$(revision Revision)
+  # If this is unknown, every failure on record counts as recent, and the member is left unchanged.
+  since=$(revision Revision) || since=
   alarm=$(alarms "$CLUSTER")
   [ -z "$alarm" ] || starts=$(starts_before)
 }
@@ -54,25 +59,32 @@ claim() {
 
 renew() { [ -z "${lease-}" ] || ctl "$CLUSTER" 3 lease keep-alive --once "$lease" >/dev/null || :; }
 
+read_failure() { failed=$(revision ModRevision); }
+
+# with_quorum COMMAND: repeats it until it succeeds. A cluster of two has no quorum while the member that has the turn restarts.
+with_quorum() {
+  end=$(($(date +%s) + TURN_SEC))
+  until "$1"; do
+    [ "$(date +%s)" -lt "$end" ] || refuse "its cluster has stopped answering"
+    sleep 0.5
+    renew
+  done
+}
+
 take_turn() {
   [ -n "${since-}" ] || begin_change
   if [ -n "$alarm" ]; then
     await_others
     return
   fi
-  # A cluster of two has no quorum while the member that has the turn restarts.
-  end=$(($(date +%s) + TURN_SEC))
-  until grant_lease; do
-    [ "$(date +%s)" -lt "$end" ] || refuse "its cluster has stopped answering"
-    sleep 0.5
-  done
+  with_quorum grant_lease
   end=$(($(date +%s) + WAIT_SEC))
   until claim; do
     [ "$(date +%s)" -lt "$end" ] || refuse "the change of ${holder:-another member} has not ended for $WAIT_SEC s"
     sleep 0.5
     renew
   done
-  failed=$(revision ModRevision)
+  with_quorum read_failure
   if [ "${failed:-0}" -gt "${since:-0}" ]; then
     end_turn
     refuse "unchanged, since the change of $(ctl "$CLUSTER" 3 get --print-value-only "$FAILED") failed; correct that, then run the same command again"

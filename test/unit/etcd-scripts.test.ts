@@ -73,6 +73,12 @@ describe("an etcd member that asks for its turn", () => {
     assert.equal(run(`${FREE_TURN}; ${failsOnce}; take_turn; [ "$lease" = 7a ]`), 0);
   });
 
+  it("goes on only if it could read whether another member's change failed", () => {
+    const hasTurn = "since=1 alarm= CLUSTER=any TURN_SEC=1; grant_lease() { :; }; claim() { :; }";
+    const exitCodes = [0, 1].map((code) => member(MEMBER, {}).run(`${hasTurn}; ctl() { return ${code}; }; take_turn`));
+    assert.deepEqual(exitCodes, [0, 1]);
+  });
+
   it("gives up if the quorum does not return", () => {
     assert.equal(member(MEMBER, {}).run(`${FREE_TURN}; TURN_SEC=1; ctl() { return 1; }; take_turn`), 1);
   });
