@@ -1,6 +1,6 @@
 import { fileURLToPath } from "node:url";
 import { baseImage, type ImageOrigin } from "../stacks/environment/images.ts";
-import { foundOrigin } from "./environment.ts";
+import { chosenOrigin } from "./environment.ts";
 import { statusOf } from "./network.ts";
 import { attempt, errorTail, run } from "./run.ts";
 import { SetupError, type Step } from "./step.ts";
@@ -13,7 +13,7 @@ const SCRIPT = fileURLToPath(new URL("../images/base/base.sh", import.meta.url))
  * The choice is sticky: changing it replaces every container, and a machine that is offline today still has its images.
  */
 export async function imageOrigin(): Promise<ImageOrigin> {
-  const said = process.env.DOCKERNET_IMAGES || foundOrigin();
+  const said = chosenOrigin();
   if (said === "official" || said === "debian") return said;
   if (said) throw new SetupError(`environment variable DOCKERNET_IMAGES: expected official or debian, got ${said}`);
   // An engine asks its mirrors first.

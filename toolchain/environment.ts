@@ -65,8 +65,9 @@ export function settle({ cli, plugins, images }: Machine): void {
   if (!existsSync(file) || readFileSync(file, "utf8") !== text) writeFileSync(file, text);
 }
 
-/** The image source that the set-up chose; undefined if this checkout was not set up, or not by this user. */
-export function foundOrigin(): string | undefined {
+/** The image source: DOCKERNET_IMAGES if set, else what the set-up chose; undefined if this user has not set up this checkout. */
+export function chosenOrigin(): string | undefined {
+  if (process.env.DOCKERNET_IMAGES) return process.env.DOCKERNET_IMAGES;
   try {
     return /^DOCKERNET_ORIGIN='?(\w+)'?$/m.exec(readFileSync(join(OWN, "machine"), "utf8"))?.[1];
   } catch {

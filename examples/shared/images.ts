@@ -2,10 +2,11 @@ import { fileURLToPath } from "node:url";
 import type { Output } from "@pulumi/pulumi";
 import { ServiceImage } from "../../components/index.ts";
 import { imageSource, type ServiceName } from "../../stacks/environment/images.ts";
+import { chosenOrigin } from "../../toolchain/environment.ts";
 
 /** The id of an image that the labs use, so that an example needs no further download. */
 export function labImage(name: ServiceName): Output<string> {
-  const own = imageSource(name, process.env.DOCKERNET_IMAGES === "debian" ? "debian" : "official");
+  const own = imageSource(name, chosenOrigin() === "debian" ? "debian" : "official");
   const source = "context" in own ? { ...own, context: fromCheckout(own.context) } : own;
   return new ServiceImage(name, { source }).imageId;
 }

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { DEFAULT_ENGINE } from "../../components/lib/dockerNames.ts";
 import { ownIdentity } from "../../components/lib/ownLabels.ts";
-import { foundOrigin } from "../../toolchain/environment.ts";
+import { chosenOrigin } from "../../toolchain/environment.ts";
 import { type Config, parseConfig } from "./config.ts";
 import { engineSettingProblem } from "./engineSetting.ts";
 import { withPreset } from "./presets.ts";
@@ -29,9 +29,8 @@ export function readConfig(): Config {
 /** Whether the CLI leaves out the stack's outputs, of which `checks` and `topology` have about 2000 lines. */
 export const hidesOutputs = (): boolean => /^(true|1)$/i.test(process.env.PULUMI_OPTION_SUPPRESS_OUTPUTS ?? "");
 
-/** Source of images: DOCKERNET_IMAGES if set, else what the set-up of this checkout found. */
 function origin(): string | undefined {
-  const known = process.env.DOCKERNET_IMAGES || foundOrigin();
+  const known = chosenOrigin();
   if (known) return known;
   void pulumi.log.info(
     "images come from Docker Hub, since DOCKERNET_IMAGES is not set; if no registry is reachable, " +
