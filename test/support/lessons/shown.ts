@@ -9,6 +9,7 @@ import { here } from "../../../lab/observe/sessions.ts";
 import { LAB_NAMES } from "../../../stacks/labs/index.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import type { Environment } from "../environment/environment.ts";
+import { scratchFolder } from "../workshop.ts";
 import { copyOfExamples } from "./examples.ts";
 import { difference, inbound, type Journey, type LessonEnvironment, outbound, prefixOf } from "./translate.ts";
 
@@ -43,7 +44,10 @@ export async function shownAsPrinted(lesson: Page, lab: Environment, later: read
   const present = (await lab.objects()).map((name) => name.slice(objectName(identity, "").length));
   const bases = [...present, ...later];
   const examples = `-C ${quote(copyOfExamples())}`;
-  const translated = (line: string) => outbound(line, journey, bases).replace("-C examples", examples);
+  // A learner may have files of these names in the checkout.
+  const saved = join(scratchFolder(), "ping.");
+  const translated = (line: string) =>
+    outbound(line, journey, bases).replace("-C examples", examples).replaceAll(".dockernet/ping.", quote(saved));
   const now = await withTerminal(lab.stack.workspace.envVars, (terminal) =>
     retell(page, async (code) => inbound(await terminal(code.replace(/.+/g, translated)), journey)),
   );
