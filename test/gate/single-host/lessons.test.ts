@@ -1,16 +1,9 @@
-import { LESSONS } from "../../../docgen/lessons.ts";
-import type { Environment } from "../../support/environment/environment.ts";
-import { LABS, sharedEnvironment } from "../../support/environment/singleHost.ts";
+import { sharedEnvironment } from "../../support/environment/singleHost.ts";
 import { shownAsPrinted } from "../../support/lessons/shown.ts";
 
-describe("the lessons, with every command in order", function () {
-  this.timeout(300_000);
-  let lab: Environment;
-  before(async () => {
-    lab = await sharedEnvironment();
-  });
+// Each lesson takes about a minute, so the others run in the full suite.
+describe("a lesson, with every command in order", function () {
+  this.timeout(600_000);
 
-  for (const lesson of LESSONS.filter((each) => LABS.includes(each))) {
-    it(`docs/${lesson}.md shows what its commands print`, () => shownAsPrinted(lesson, lab));
-  }
+  it("docs/bridge.md shows what its commands print", async () => shownAsPrinted("bridge", await sharedEnvironment()));
 });

@@ -1,0 +1,16 @@
+import { LESSONS } from "../../../docgen/lessons.ts";
+import type { Environment } from "../../support/environment/environment.ts";
+import { LABS, sharedEnvironment } from "../../support/environment/singleHost.ts";
+import { shownAsPrinted } from "../../support/lessons/shown.ts";
+
+describe("the single-host lessons that the gate leaves out, with every command in order", function () {
+  this.timeout(300_000);
+  let lab: Environment;
+  before(async () => {
+    lab = await sharedEnvironment();
+  });
+
+  for (const lesson of LESSONS.filter((each) => LABS.includes(each) && each !== "bridge")) {
+    it(`docs/${lesson}.md shows what its commands print`, () => shownAsPrinted(lesson, lab));
+  }
+});
