@@ -1,9 +1,9 @@
 import { engineInfo, otherEngine } from "../observe/engineInfo.ts";
-import { type EngineSettings, readEngineSettings, restartOf, settingOf } from "../observe/engineSettings.ts";
+import { type EngineSettings, readEngineSettings, restartOf } from "../observe/engineSettings.ts";
 import type { Facts } from "../observe/facts.ts";
 import { distinct, type Finding, ok, problem, skipped, warning } from "../observe/finding.ts";
 import { dropping, isEngines, rulesThat } from "../observe/firewall/foreignRules.ts";
-import { lostBy, lostInWords } from "../observe/firewall/needed.ts";
+import { lostByEngine, lostInWords } from "../observe/firewall/needed.ts";
 import { readFirewall } from "../observe/firewall/read.ts";
 import type { Backend, Firewall } from "../observe/firewall/rules.ts";
 import { type Packets, waysIn } from "../observe/firewall/ways.ts";
@@ -33,9 +33,7 @@ export function judgeFirewall(facts: Facts): Finding[] {
 
 /** Rules that the engine wrote for its networks and that are missing. */
 function judgeLost(firewall: Firewall, settings: EngineSettings): Finding[] {
-  // An engine that writes no rules has lost none.
-  if (settingOf(settings, "iptables") === "false") return [];
-  const lost = lostBy(firewall, settings.networks ?? []);
+  const lost = lostByEngine(firewall, settings);
   if (lost.length === 0) return [];
   const what = `firewall rules that the engine wrote for its networks are gone: ${lostInWords(lost)}`;
   const why = "it writes them only when it starts and when a network is created";

@@ -2,7 +2,7 @@ import { hostId } from "../../stacks/topology/nodeId.ts";
 import type { TopologyNode } from "../../stacks/topology/topology.ts";
 import { engineSettingsOf, enginesOf, hindrances, isLive, restartOf } from "../observe/engineSettings.ts";
 import type { Finding } from "../observe/finding.ts";
-import { lostBy, lostInWords } from "../observe/firewall/needed.ts";
+import { lostByEngine, lostInWords } from "../observe/firewall/needed.ts";
 import { firewallOf } from "../observe/firewall/read.ts";
 import { hostSessions } from "../observe/sessions.ts";
 import { environmentOf } from "../state/ours.ts";
@@ -26,7 +26,7 @@ export async function restartSteps(environment: string, { hosts, topology }: Out
     const settings = on === undefined ? await engineSettingsOf(session) : engines.get(on);
     const firewall = await firewallOf(session);
     if (!settings) return [];
-    const lost = firewall && settings.networks ? lostBy(firewall, settings.networks) : [];
+    const lost = firewall ? lostByEngine(firewall, settings) : [];
     const [hindrance] = (on !== undefined && hindered.get(on)) || [];
     if (lost.length === 0 && hindrance === undefined) return [];
     const running = [...(await session.containers()).values()].filter((each) => each.running);

@@ -1,9 +1,12 @@
 import assert from "node:assert/strict";
+import { readEngineSettings } from "../../lab/observe/engineSettings.ts";
+import { readFacts } from "../../lab/observe/facts.ts";
 import { dropping, foreignRules } from "../../lab/observe/firewall/foreignRules.ts";
 import {
   isolation,
   isolationOf,
   lostBy,
+  lostByEngine,
   lostInWords,
   masquerade,
   publishing,
@@ -74,6 +77,12 @@ describe("the firewall of an engine", () => {
   it("whose nftables table was removed has lost everything", () => {
     const empty = firewallIn("iptables iptables v1.8.9 (nf_tables)", 'rules.nftables {"nftables":[]}');
     assert.equal(lostBy(empty, NETWORKS).length, 3);
+  });
+  it("has lost nothing if the engine is set to write no rules", () => {
+    const bare = firewall(...HEAD, ":DOCKER - [0:0]");
+    const lost = (command: string) =>
+      lostByEngine(bare, { ...readEngineSettings(readFacts(`dockerd 7 ${command}`)), networks: NETWORKS }).length;
+    assert.deepEqual(["dockerd", "dockerd --iptables=false"].map(lost), [3, 0]);
   });
   it("needs only what a network's options require", () => {
     const bare = firewall(...HEAD, ":DOCKER - [0:0]");

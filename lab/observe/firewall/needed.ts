@@ -1,3 +1,4 @@
+import { type EngineSettings, settingOf } from "../engineSettings.ts";
 import type { Network } from "../networks.ts";
 import { isEngines } from "./foreignRules.ts";
 import type { Firewall, Rule } from "./rules.ts";
@@ -105,3 +106,7 @@ export function lostBy(firewall: Firewall, networks: readonly Network[]): Lost[]
     return missing.length > 0 ? [{ network, services: missing }] : [];
   });
 }
+
+/** Returns what a restart of the engine would bring back. An engine that writes no rules has lost none. */
+export const lostByEngine = (firewall: Firewall, settings: EngineSettings): Lost[] =>
+  settingOf(settings, "iptables") === "false" ? [] : lostBy(firewall, settings.networks ?? []);
