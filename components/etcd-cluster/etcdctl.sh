@@ -73,8 +73,8 @@ refusal_in_words() {
   *"certificate is valid for "*", not "*)
     echo "its certificate is $(printf '%s\n' "$refusal" | sed -n 's/.*certificate is \(valid for [0-9A-Za-z., :-]*, not [0-9A-Za-z.:-]*\).*/\1/p' | head -n 1)"
     ;;
-  *"signed by unknown authority"*) echo "its certificate is of another CA" ;;
-  *"bad certificate"* | *"unknown certificate authority"*) echo "it refuses the certificate of this host, which is of another CA or has expired" ;;
+  *"signed by unknown authority"*) echo "its certificate is signed by another CA" ;;
+  *"bad certificate"* | *"unknown certificate authority"*) echo "it refuses the certificate of this host, which is signed by another CA or has expired" ;;
   *": EOF"*) echo "it does not talk $(scheme)" ;;
   esac
 }

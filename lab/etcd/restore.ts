@@ -1,3 +1,4 @@
+import { counted } from "../../components/lib/lists.ts";
 import { LabError } from "../cli/errors.ts";
 import { type Context, environmentHost } from "../findings/context.ts";
 import { membersOf } from "../findings/host.ts";
@@ -79,7 +80,7 @@ export async function restore(
     const [missing] = [...differences(keys, found), ...differences(found, keys)];
     if (missing)
       throw new LabError(`${first.name} started, but the key ${readableKey(missing)} differs from the backup`);
-    report(`${first.name} runs from the backup, with each of its ${keys.length} keys`);
+    report(`${first.name} runs from the backup, with its ${counted(keys.length, "key")}`);
     for (const target of others) {
       const INITIAL = (await on(first, "add", { JOINER: target.name, PEER: target.peer })).get("initial") ?? "";
       await on(target, "join", { STAMP, INITIAL });

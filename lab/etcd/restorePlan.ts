@@ -1,4 +1,5 @@
 import { unframed } from "../../components/lib/frame.ts";
+import { counted } from "../../components/lib/lists.ts";
 import { changes, digestOf, type EtcdKey, inKeys, readableKey } from "../observe/etcd/keys.ts";
 import { megabytes } from "../observe/etcd/room.ts";
 import type { Resource } from "../state/stackExport.ts";
@@ -83,7 +84,7 @@ export function cautions(backup: Backup, members: readonly MemberLook[]): string
     const [one] = changed;
     if (one) {
       return [
-        `${member.name} holds ${changed.length} keys that the backup lacks or has with another value, such as ${readableKey(one)}`,
+        `${member.name} holds ${counted(changed.length, "key")} that the backup lacks or has with another value, such as ${readableKey(one)}`,
       ];
     }
     return !member.running && member.complaint === "" && member.written && member.written > new Date(manifest.time)

@@ -263,7 +263,7 @@ describe("a restore", () => {
     const newer = [...KEYS, key("/new", 9)];
     assert.match(
       risks(...both({ running: true, keys: newer })),
-      /docker-node1 holds 1 keys that the backup lacks .* \/new/,
+      /docker-node1 holds 1 key that the backup lacks .* \/new/,
     );
     const late = { written: new Date("2026-11-24T17:00:00Z") };
     assert.match(risks(...both(late)), /docker-node1 .*written after/);
@@ -272,7 +272,7 @@ describe("a restore", () => {
   });
   it("says what is there, and what it does", () => {
     assert.equal(stateOf(member("docker-node1")), "docker-node1: not running, no data");
-    assert.match(stateOf(member("docker-node2", { running: true, keys: KEYS })), /without a quorum.* 1 keys .*v2/);
+    assert.match(stateOf(member("docker-node2", { running: true, keys: KEYS })), /without a quorum.* 1 key .*v2/);
     assert.equal(stepsOf(both()).length, 4);
   });
 });

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import * as z from "zod";
+import { counted } from "../../../components/lib/lists.ts";
 import { parsed } from "../readJson.ts";
 
 /** An index, a revision or a lease of etcd: 64 bits. Those that JavaScript's numbers cannot hold are strings of digits. */
@@ -103,7 +104,7 @@ export const digestOf = (keys: readonly EtcdKey[]): Digest => ({
   sha256: sha256(keys.map(lineOf).sort().join("\n")),
 });
 
-export const inKeys = ({ v2, v3 }: Digest): string => `${v2} keys of the v2 API and ${v3} of the v3 API`;
+export const inKeys = ({ v2, v3 }: Digest): string => `${counted(v2, "key")} of the v2 API and ${v3} of the v3 API`;
 
 /** Formats a key for display: those of the v3 API as text. */
 export const readableKey = ({ api, key }: EtcdKey): string =>
