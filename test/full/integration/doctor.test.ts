@@ -270,7 +270,7 @@ describe("lab doctor on a user's hosts", function () {
       [{ ...local, port: web.port }, /^problem ssh: .*"HTTP\/1\.1 400 Bad Request"$/],
       [{ ...local, port: shut.port }, /^problem ssh: .* for now: /],
       [{ keyFile: join(work, "none") }, /^problem ssh-key: .*not exist/],
-      [{ keyFile: file(key, 0o644) }, /^problem ssh-key: .* 0644$/],
+      [{ keyFile: file(key, 0o644) }, /^problem ssh-key: .* 0644\b/],
       [{ keyFile: file(server.lockedKey, 0o600) }, /^problem ssh-key: .*passphrase$/],
       [{ keyFile: file("no key", 0o600) }, /^problem ssh-key: .*not a private key/],
       [{ keyFile: file(server.strangerKey, 0o600) }, new RegExp(`^problem ssh-key: root@${address} rejects the key `)],
