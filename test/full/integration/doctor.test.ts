@@ -262,6 +262,8 @@ describe("lab doctor on a user's hosts", function () {
     const mute = await listener();
     const web = await listener("HTTP/1.1 400 Bad Request\r\n");
     const shut = await listener("Not allowed at this time\r\n");
+    // Otherwise a failed assertion keeps the process alive.
+    for (const { server: each } of [mute, web, shut]) each.unref();
     const local = { address: "127.0.0.1" };
     const key = server.connection.privateKey;
     const cases: readonly [Partial<HostAccess>, RegExp][] = [
