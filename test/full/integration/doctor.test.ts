@@ -24,6 +24,8 @@ const bad = (findings: readonly Finding[]) =>
 const listener = async (greeting = ""): Promise<{ port: number; server: Server }> => {
   const server = createServer((socket) => socket.on("error", () => {}).write(greeting)).listen(0, "127.0.0.1");
   await new Promise((resolve) => server.once("listening", resolve));
+  // Otherwise a failed assertion keeps the process alive.
+  server.unref();
   return { port: (server.address() as { port: number }).port, server };
 };
 
@@ -262,8 +264,6 @@ describe("lab doctor on a user's hosts", function () {
     const mute = await listener();
     const web = await listener("HTTP/1.1 400 Bad Request\r\n");
     const shut = await listener("Not allowed at this time\r\n");
-    // Otherwise a failed assertion keeps the process alive.
-    for (const { server: each } of [mute, web, shut]) each.unref();
     const local = { address: "127.0.0.1" };
     const key = server.connection.privateKey;
     const cases: readonly [Partial<HostAccess>, RegExp][] = [
