@@ -40,7 +40,10 @@ if [ "$(cat "$stamp" 2>/dev/null || true)" != "$(installed)" ]; then
   echo "set-up: npm packages installed in $(($(date +%s) - began)) s"
 fi
 
-PATH=$PWD/node_modules/.bin:$PATH
+root=$PWD
+PATH=$root/node_modules/.bin:$PATH
+# shellcheck source=toolchain/commands/node.sh
+. toolchain/commands/node.sh
 export PATH
 if ! node -e 'const [a, b] = process.versions.node.split("."); process.exit(a > 22 || (a == 22 && b >= 18) ? 0 : 1)'; then
   echo "error: dockernet needs Node.js 22.18 or newer; this machine has $(node --version), and npm has no newer one" \

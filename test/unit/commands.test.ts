@@ -80,6 +80,16 @@ describe("the commands of a checkout", () => {
     assert.equal(parallel(2, { PULUMI_PARALLEL: "4" }), "4");
   });
 
+  it("run on the installed Node.js that fits the machine, without npm's link and with another node beside the CLI", () => {
+    setUp();
+    for (const [platform, script] of Object.entries({ arm64: "exit 126", x64: "echo packaged" })) {
+      const bin = join(checkout, "node_modules", `node-linux-${platform}`, "bin");
+      mkdirSync(bin, { recursive: true });
+      writeFileSync(join(bin, "node"), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    }
+    assert.equal(execute("lab.sh").stdout, "packaged\n");
+  });
+
   it("report a set-up of another machine", () => {
     setUp();
     rmSync(join(path, "pulumi"));

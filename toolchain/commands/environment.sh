@@ -49,6 +49,9 @@ fi
 . "$root/toolchain/commands/engine.sh"
 
 PATH=$DOCKERNET_PATH:$root/node_modules/.bin:$PATH
+# After the CLI's folder is added, because that may have an older node, as /usr/local/bin does.
+# shellcheck source=toolchain/commands/node.sh
+. "$root/toolchain/commands/node.sh"
 PULUMI_HOME=$home
 PULUMI_SKIP_UPDATE_CHECK=true
 # The CLI's start allocates much and keeps little: with fewer collections it takes a third less CPU time.

@@ -13,6 +13,7 @@ import { attempt, run, which } from "../../../toolchain/run.ts";
 import { VERSIONS } from "../../../toolchain/versions.ts";
 import { eventually } from "../../support/assertions.ts";
 import { PACK } from "../../support/clone.ts";
+import { isPackageFolder } from "../../support/stock.ts";
 import { uniqueName } from "../../support/workshop.ts";
 
 /** Path of the project on the machine, for its users to clone. */
@@ -69,8 +70,7 @@ const OPTIONS = [
 
 /** Node.js and npm of the machine that runs the tests, without the project's own Node.js. */
 function programs(): [string, string][] {
-  const own = (folder: string) => folder.endsWith(join("node_modules", ".bin"));
-  const [node, npm] = [which("node", own), which("npm", own)];
+  const [node, npm] = [which("node", isPackageFolder), which("npm", isPackageFolder)];
   if (!node || !npm) throw new Error("node or npm is missing on PATH, apart from the project's own");
   return [
     [realpathSync(node), "/usr/local/bin/node"],

@@ -5,7 +5,7 @@ import { COMPILER } from "../../../offline/build.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { pulumiHome } from "../../../toolchain/plugins.ts";
 import { errorTail, run } from "../../../toolchain/run.ts";
-import { PACK } from "../clone.ts";
+import { copyCheckout } from "../clone.ts";
 
 const MINUTE = 60_000;
 
@@ -25,7 +25,7 @@ export interface Checkout {
 export async function checkOut(commit: string): Promise<Checkout> {
   const scratch = mkdtempSync(join(tmpdir(), `dockernet-${commit}-`));
   const folder = join(scratch, "dockernet");
-  // Neither the commands nor the state of this checkout.
+  // Neither the commands nor the state of this checkout. Its Node.js stays: with npm 9 and 10 a release does not find its own.
   const foreign = Object.keys(process.env).filter((name) => /^(PULUMI|DOCKERNET|npm)_/.test(name));
   const path = (process.env.PATH ?? "").split(":").filter((each) => !each.endsWith("node_modules/.bin"));
   const env: NodeJS.ProcessEnv = {
@@ -54,7 +54,7 @@ export async function checkOut(commit: string): Promise<Checkout> {
       const providers = pulumiHome();
       if (providers?.built === false) env.PULUMI_HOME = providers.home;
       await run("git", ["-C", folder, "rm", "-r", "--quiet", "."]);
-      await run("sh", ["-euc", `${PACK} | tar -x -C "$2"`, "sh", PROJECT, folder]);
+      await copyCheckout(folder);
     },
     remove: () => rmSync(scratch, { recursive: true }),
   };
