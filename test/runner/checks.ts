@@ -21,7 +21,7 @@ export const CHECKS: Readonly<Record<string, (run: Run) => Promise<Count>>> = {
 
 /** Every shell script of the project. */
 function scripts(): string[] {
-  const foreign = new Set([".git", ".dockernet", "node_modules"]);
+  const foreign = new Set([".git", ".dockernet", "dist", "node_modules"]);
   const folders = readdirSync(PROJECT, { withFileTypes: true }).filter((entry) => entry.isDirectory());
   return folders
     .filter(({ name }) => !foreign.has(name))

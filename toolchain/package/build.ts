@@ -19,6 +19,8 @@ export interface Tarball {
   readonly files: readonly { readonly path: string; readonly size: number }[];
 }
 
+type Packed = Omit<Tarball, "path"> & { readonly filename: string };
+
 /** Packs the npm package as npm does when it installs it from git, and unpacks it in a folder, replacing its content. */
 export async function buildPackage(folder: string): Promise<Tarball> {
   const into = dirname(folder);
@@ -33,7 +35,9 @@ export async function buildPackage(folder: string): Promise<Tarball> {
     const printed = await run("npm", pack, { cwd: copy }).catch((error) => {
       throw new SetupError(`could not build the npm package:\n${errorTail(error)}`);
     });
-    const [packed] = JSON.parse(printed);
+    // A list up to npm 11, and an object by package name from npm 12 on.
+    const [packed] = Object.values<Packed>(JSON.parse(printed));
+    if (!packed) throw new SetupError(`npm pack reported no package: ${printed}`);
     const path = join(into, packed.filename);
     await run("tar", ["-xzf", path, "-C", folder, "--strip-components=1"]);
     return { ...packed, path };

@@ -9,11 +9,11 @@ import { PACK } from "../clone.ts";
 /** The versions that this project runs with, whose providers this machine has. */
 const PEERS = Object.entries(VERSIONS).map(([name, version]) => `@pulumi/${name}@${version}`);
 
-/** Without the setting of this checkout, which `npm test` passes on: npm would not compile the package. */
+/** Overrides a user's `ignore-scripts`, with which npm would not compile the package. */
 const install = (cwd: string, address: string) =>
   run("npm", ["install", "--allow-git=all", address, ...PEERS], {
     cwd,
-    env: { npm_config_ignore_scripts: undefined },
+    env: { npm_config_ignore_scripts: "false" },
   });
 
 /** Makes a folder an ES module that has the package from a git address. */

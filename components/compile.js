@@ -1,9 +1,17 @@
-import { chmodSync, copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { chmodSync, copyFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { join } from "node:path";
 
-// Completes what the compiler writes to dist/, after `prepare` has run it. In plain JavaScript, for every Node.js that the
+// Compiles the package into dist/, as the script `prepare`. In plain JavaScript, for every Node.js that the
 // package supports: npm runs it on the user's machine when it installs the package from git.
 const [sources, compiled] = ["components", "dist"];
+
+// npm would also pack what an earlier build has left.
+rmSync(compiled, { recursive: true, force: true });
+const tsc = createRequire(import.meta.url).resolve("typescript/bin/tsc");
+const { status } = spawnSync(process.execPath, [tsc, "--project", sources], { stdio: "inherit" });
+if (status !== 0) process.exit(status ?? 1);
 
 // Scripts and the schema, which the modules beside them read.
 for (const file of readdirSync(sources, { recursive: true, encoding: "utf8" })) {
