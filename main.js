@@ -1,8 +1,6 @@
-import { RunError } from "@pulumi/pulumi/errors.js";
-import { nodeProblem } from "./toolchain/node.js";
+import { loadProgram } from "./toolchain/loadProgram.js";
 
 // What Pulumi loads.
-if (nodeProblem) throw new RunError(nodeProblem);
-const { default: program } = await import("./index.ts");
+const { default: program } = await loadProgram(() => import("./index.ts"));
 
 export default program;

@@ -1,8 +1,4 @@
-import { nodeProblem } from "../toolchain/node.js";
+import { launch } from "../toolchain/launch.js";
 
 // What the command lab runs.
-if (nodeProblem) {
-  console.error(`error: ${nodeProblem}`);
-  process.exit(2);
-}
-await import("./lab.ts");
+await launch(() => import("./lab.ts"));

@@ -1,4 +1,5 @@
 import { format } from "node:util";
+import { packagesProblem } from "./packages.js";
 import { printable } from "./printable.ts";
 import { systemProblem } from "./systemProblem.ts";
 import { UserError } from "./userError.ts";
@@ -18,7 +19,7 @@ export async function main(body: () => Promise<number>, failure = 1): Promise<vo
     process.exitCode = await body();
   } catch (error) {
     process.exitCode = failure;
-    const problem = error instanceof UserError ? error.message : systemProblem(error);
+    const problem = error instanceof UserError ? error.message : (systemProblem(error) ?? packagesProblem(error));
     console.error(problem === undefined ? error : `error: ${problem}`);
   }
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { accountHome } from "../../toolchain/home.ts";
@@ -161,17 +161,14 @@ describe("a system error", () => {
 });
 
 describe("an outdated Node.js", () => {
-  it("is reported by the first files that Pulumi and lab load", () => {
+  it("is reported by the first files that the commands load", () => {
     // The same file, with an older version number.
     const old = 'Object.defineProperty(process.versions, "node", { value: "22.17.1" });';
-    const load = (file: string) => {
+    for (const file of ["lab/main.js", "lab/guard.js"]) {
       const args = ["--input-type=module", "-e", `${old} await import(${JSON.stringify(join(PROJECT, file))})`];
-      return spawnSync(process.execPath, args, { encoding: "utf8" });
-    };
-    const lab = load("lab/main.js");
-    assert.equal(lab.status, 2);
-    assert.match(lab.stderr, /^error: dockernet needs Node\.js 22\.18 or newer/);
-    const { main } = JSON.parse(readFileSync(join(PROJECT, "package.json"), "utf8"));
-    assert.match(load(main).stderr, /RunError: dockernet needs Node\.js 22\.18 or newer/);
+      const { status, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
+      assert.equal(status, 2);
+      assert.match(stderr, /^error: dockernet needs Node\.js 22\.18 or newer/);
+    }
   });
 });

@@ -214,10 +214,13 @@ describe("the provider for other languages", () => {
   });
 });
 
+const RUN_PLUGIN = fileURLToPath(import.meta.resolve("@pulumi/pulumi/cmd/run-plugin/index.js"));
+
 /** What Pulumi's language host runs for a folder with PulumiPlugin.yaml: by itself, and with the project's commands. */
 const STARTS = {
-  "Pulumi's SDK": fileURLToPath(import.meta.resolve("@pulumi/pulumi/cmd/run-plugin/index.js")),
-  "the project's commands": join(PROJECT, "toolchain", "runProgram.cjs"),
+  "Pulumi's SDK": [RUN_PLUGIN],
+  "a Node.js without TypeScript": ["--no-experimental-strip-types", RUN_PLUGIN],
+  "the project's commands": [join(PROJECT, "toolchain", "runProgram.cjs")],
 };
 
 describe("the project's folder as a package for pulumi package add", () => {
@@ -226,7 +229,10 @@ describe("the project's folder as a package for pulumi package add", () => {
       const cwd = scratchFolder();
       writeFileSync(join(cwd, "tsconfig.json"), '{ "compilerOptions": { "module": "commonjs" }, "files": [] }');
       // The engine's address is for creations only.
-      const plugin = spawn(process.execPath, [start, PROJECT, "none"], { cwd, stdio: ["ignore", "pipe", "inherit"] });
+      const plugin = spawn(process.execPath, [...start, PROJECT, "none"], {
+        cwd,
+        stdio: ["ignore", "pipe", "inherit"],
+      });
       try {
         const [port] = await once(createInterface(plugin.stdout), "line");
         const client = new service.ResourceProviderClient(`127.0.0.1:${port}`, grpc.credentials.createInsecure());

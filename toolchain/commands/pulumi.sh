@@ -9,7 +9,7 @@ root=$(cd "$here/../.." && pwd)
 for word; do
   case $word in
   preview | pre | up | update | destroy | down | dn | refresh | watch | config | import | cancel | state | rm | remove | delete | rename)
-    node "$root/lab/beforePulumi.ts" "$@" || exit
+    node "$root/lab/guard.js" "$@" || exit
     break
     ;;
   esac

@@ -5,13 +5,14 @@ import { delimiter, dirname, join } from "node:path";
 import { presentCli } from "../../../toolchain/cli.ts";
 import { run } from "../../../toolchain/run.ts";
 import { makeClone } from "../../support/clone.ts";
+import { installStock, NODE_20 } from "../../support/stock.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
 const STACK = "plain";
 const SETTINGS = { config: { "dockernet:labs": ["bridge", "counter"] } };
 const SYSTEM = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 
-describe("a clean checkout with the user's own CLI, plugins, backend and engine, and without a set-up", function () {
+describe("a clean checkout with the user's own Node.js 20, CLI, plugins, backend and engine, and without a set-up", function () {
   this.timeout(180_000);
   let folder: string;
   let removeClone: () => void;
@@ -32,7 +33,7 @@ describe("a clean checkout with the user's own CLI, plugins, backend and engine,
     const { DOCKER_HOST = "", DOCKERNET_IMAGES = "", PULUMI_HOME = "" } = process.env;
     environment = Object.entries({
       HOME: homedir(),
-      PATH: [dirname(cli), dirname(process.execPath), ...SYSTEM].join(delimiter),
+      PATH: [await installStock(NODE_20), dirname(cli), ...SYSTEM].join(delimiter),
       PULUMI_HOME,
       PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: "true",
       PULUMI_BACKEND_URL: `file://${state}`,

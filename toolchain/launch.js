@@ -1,0 +1,26 @@
+// @ts-check
+import { nodeProblem } from "./node.js";
+import { packagesProblem } from "./packages.js";
+
+/**
+ * Starts a command that is written in TypeScript, or says why this Node.js or the installed packages cannot.
+ * @param {() => Promise<unknown>} load
+ * @returns {Promise<void>}
+ */
+export async function launch(load) {
+  if (nodeProblem) refuse(nodeProblem);
+  await load().catch((error) => {
+    const problem = packagesProblem(error);
+    if (problem) refuse(problem);
+    throw error;
+  });
+}
+
+/**
+ * @param {string} problem
+ * @returns {never}
+ */
+function refuse(problem) {
+  console.error(`error: ${problem}`);
+  process.exit(2);
+}
