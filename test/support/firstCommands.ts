@@ -1,0 +1,47 @@
+import assert from "node:assert/strict";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import manifest from "../../package.json" with { type: "json" };
+import { run } from "../../toolchain/run.ts";
+import { copyCheckout } from "./clone.ts";
+import { installStock, pathWith, type Stock } from "./stock.ts";
+import { scratchFolder } from "./workshop.ts";
+
+const TARBALL = `${manifest.name}-${manifest.version}.tgz`;
+
+/** Tests what a user types first in a fresh clone, on a machine with these versions. */
+export function describeFirstCommands(stock: Stock): void {
+  describe(`a fresh clone with Node.js ${stock.node} and npm ${stock.npm}`, function () {
+    this.timeout(600_000);
+    const clone = scratchFolder();
+    let PATH: string;
+    const shell = (commands: string) => run("sh", ["-euc", commands], { cwd: clone, env: { PATH } });
+    const filesOf = async (tarball: string) => (await shell(`tar -tzf ${tarball}`)).split("\n").sort();
+
+    before(async () => {
+      await copyCheckout(clone);
+      PATH = pathWith(await installStock(stock));
+      assert.equal(await shell("node --version; npm --version"), `v${stock.node}\n${stock.npm}`);
+    });
+
+    it("sets itself up, and then has the commands lab and pulumi", async () => {
+      await shell("npm run setup");
+      assert.match(await shell("npx --no -- lab --help"), /\bverify\b/);
+      assert.match(await shell("npx --no -- pulumi preview --help"), /--expect-no-changes/);
+    });
+
+    it("has a program that this Node.js loads, as it must for the user's own CLI", async () => {
+      const load = "console.log(typeof (await import(process.argv[1])).default)";
+      assert.equal(await shell(`node --input-type=module --eval '${load}' ./main.js`), "function");
+    });
+
+    it("packs the compiled components with npm run build, and the same files with npm pack", async () => {
+      mkdirSync(join(clone, "dist"), { recursive: true });
+      writeFileSync(join(clone, "dist", "outdated.js"), "");
+      await shell("npm run build; npm pack");
+      const built = await filesOf(`.dockernet/package/${TARBALL}`);
+      assert.ok(built.includes("package/dist/index.js"));
+      assert.deepEqual(await filesOf(TARBALL), built);
+    });
+  });
+}
