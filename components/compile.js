@@ -5,7 +5,8 @@ import { join } from "node:path";
 
 // Compiles the package into dist/, as the script `prepare`. In plain JavaScript, for every Node.js that the
 // package supports: npm runs it on the user's machine when it installs the package from git.
-const [sources, compiled] = ["components", "dist"];
+const sources = import.meta.dirname;
+const compiled = join(sources, "..", "dist");
 
 // npm would also pack what an earlier build has left.
 rmSync(compiled, { recursive: true, force: true });

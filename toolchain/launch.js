@@ -21,6 +21,7 @@ export async function launch(load) {
  * @returns {never}
  */
 function refuse(problem) {
-  console.error(`error: ${problem}`);
+  // printable.ts cannot be used here: this Node.js may be unable to load TypeScript.
+  console.error(`error: ${problem.replace(/(?!\n)\p{Cc}/gu, " ")}`);
   process.exit(2);
 }
