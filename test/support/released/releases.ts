@@ -32,6 +32,14 @@ export const RELEASES: readonly Release[] = [
     hasEtcdOnVolume: true,
     builds: "npm run build",
   },
+  {
+    commit: "42bc41b",
+    keeps: "web|flask|redis|docker-node",
+    backs: true,
+    swarms: true,
+    hasEtcdOnVolume: true,
+    builds: "npm run build",
+  },
 ];
 
 /** The labs of the environments that are made with each release. */
