@@ -17,6 +17,7 @@ import { requireSettings } from "../state/environments.ts";
 import { readSettingsFile } from "../state/settingsFile.ts";
 import { lookAtAddresses } from "./addresses.ts";
 import { judgeSize, lookBetween } from "./between.ts";
+import { judgeDirectRouting } from "./directRouting.ts";
 import { judgeEngine, judgeSelinux } from "./engine.ts";
 import { judgeBuilds, judgeSettings } from "./engineSettings.ts";
 import { fixedBy, found, HERE } from "./finding.ts";
@@ -46,7 +47,8 @@ export async function runDoctor(
   const state = await readDeployment(environment, env);
   if (!state.settings) requireSettings(environment);
   // Pulumi prints nothing of a setting with a secret in it.
-  const checked = checkSettings(environment, { ...file?.values, ...state.settings });
+  const values = { ...file?.values, ...state.settings };
+  const checked = checkSettings(environment, values);
   const pulumi = found("pulumi", state.findings);
   if ("wrong" in checked) return [...found("settings", [checked.wrong]), ...pulumi];
   if (state.findings.some(isMisplaced)) return pulumi;
@@ -100,7 +102,11 @@ async function lookHere(config: Config, vms: readonly string[]): Promise<Finding
     const what = `kernel, firewall and disk not checked: the engine is on another host (${process.env.DOCKER_HOST})`;
     return [...judgeEngine(facts, labs), ...judgeProxies(facts), skipped("system", what)];
   }
-  return [...judgeHere(config, facts, vms), ...(needEngine(labs) ? await judgeRegistry() : [])];
+  return [
+    ...judgeHere(config, facts, vms),
+    ...judgeDirectRouting(facts, config),
+    ...(needEngine(labs) ? await judgeRegistry() : []),
+  ];
 }
 
 /** Whether this host has all that the labs of an environment need of it. */

@@ -69,7 +69,7 @@ function noAnswer(facts: Facts): Finding {
 }
 
 /** The major version; undefined if the version is not a number, as in a build without version. */
-function majorOf(version: string): number | undefined {
+export function majorOf(version: string): number | undefined {
   const major = Number(/^v?(\d+)\./.exec(version)?.[1] ?? 0);
   return major === 0 ? undefined : major;
 }

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { judgeAddresses } from "../../lab/doctor/addresses.ts";
 import { alike, clocks, judgePeer, judgeSize } from "../../lab/doctor/between.ts";
+import { judgeDirectRouting } from "../../lab/doctor/directRouting.ts";
 import { judgeHere } from "../../lab/doctor/doctor.ts";
 import { judgeEngine } from "../../lab/doctor/engine.ts";
 import { judgeFirewall } from "../../lab/doctor/firewall.ts";
@@ -164,6 +165,31 @@ const SETTINGS: readonly (readonly [setting: string, Facets, labs: string, fix: 
     /"userns-remap"/,
   ],
 ];
+
+describe("lab doctor on neighbours that route to a container", () => {
+  const levels = (rules: (typeof ENGINES)[number], facets: Facets, config = CONFIG) =>
+    judgeDirectRouting(readFacts([...recorded(rules), ...linesOf(facets)].join("\n")), config).map(
+      ({ level }) => level,
+    );
+
+  it("warns about engines before 28", () => {
+    for (const version of ["20.10.24+dfsg1", "27.5.1"]) assert.deepEqual(levels("20.10", engine(version)), ["warning"]);
+    assert.deepEqual(levels("29", engine("28.0.0")), ["ok"]);
+    assert.deepEqual(levels("29-nftables", NFTABLES), ["ok"]);
+    assert.deepEqual(levels("29", engine("library-import")), ["skipped"]);
+  });
+
+  it("warns about a newer engine whose filter is off or missing", () => {
+    assert.deepEqual(levels("29", { ...engine("29.1.3"), daemon: { "allow-direct-routing": true } }), ["warning"]);
+    assert.deepEqual(levels("20.10", engine("28.3.2")), ["warning"]);
+  });
+
+  it("is silent if no port is published, or all are meant to be reached", () => {
+    for (const config of [configOf({ labs: ["isolation", "links"] }), { ...CONFIG, publishAddress: "0.0.0.0" }]) {
+      assert.deepEqual(levels("20.10", engine("20.10.24"), config), []);
+    }
+  });
+});
 
 describe("lab doctor judges a host with", () => {
   for (const [what, changed, ...expected] of HOSTS) {

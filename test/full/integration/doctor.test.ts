@@ -17,9 +17,11 @@ import { type Environment, makeEnvironment } from "../../support/environment/env
 import { type SshServer, startSshServer } from "../../support/hosts/sshServer.ts";
 import { scratchFolder, uniqueName } from "../../support/workshop.ts";
 
-/** Findings other than `ok`, as lines `level id: what`. */
+/** Findings other than `ok`, as lines `level id: what`. Direct routing depends on this machine's engine, and has its own test. */
 const bad = (findings: readonly Finding[]) =>
-  findings.filter(({ level }) => level !== "ok").map(({ level, id, what }) => `${level} ${id}: ${what}`);
+  findings
+    .filter(({ level, id }) => level !== "ok" && id !== "direct-routing")
+    .map(({ level, id, what }) => `${level} ${id}: ${what}`);
 
 const listener = async (greeting = ""): Promise<{ port: number; server: Server }> => {
   const server = createServer((socket) => socket.on("error", () => {}).write(greeting)).listen(0, "127.0.0.1");
@@ -57,6 +59,30 @@ describe("lab doctor on this host", function () {
     lab.settle({ labs: ["ports"] });
     await lab.stack.up();
     assert.deepEqual(await look(), []);
+  });
+
+  it("warns about direct routing exactly if a neighbour reaches the port that is published on 127.0.0.1", async () => {
+    lab.settle({ labs: ["ports"] });
+    await lab.stack.up();
+    const format = "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}";
+    const web = await run("docker", ["inspect", "--format", format, `dockernet-${lab.name}-web`]);
+    const name = uniqueName("near");
+    const [host, neighbour] = [1, 2].map((number) => subnet.replace("0/24", String(number)));
+    const connect = `ip netns add ${name}
+      ip link add ${name} up type veth peer name eth0 netns ${name}
+      ip address add ${host}/30 dev ${name}
+      ip -n ${name} address add ${neighbour}/30 dev eth0
+      ip -n ${name} link set eth0 up
+      ip -n ${name} route add ${web} via ${host}
+      ip netns exec ${name} ping -c 1 -w 10 ${host}`;
+    try {
+      await run("sh", ["-ec", connect]);
+      const page = await attempt("ip", ["netns", "exec", name, "curl", "-fsS", "--noproxy", "*", "-m", "5", web]);
+      const finding = (await runDoctor(lab.name, lab.env)).find(({ id }) => id === "direct-routing");
+      assert.equal(finding?.level, page === undefined ? "ok" : "warning");
+    } finally {
+      await run("sh", ["-c", `ip link delete ${name}; ip netns delete ${name}`]);
+    }
   });
 
   it("calls nothing that changes the host, and leaves no file", async () => {

@@ -31,7 +31,10 @@ describe("an environment with the overlay lab, on practice nodes", function () {
 
   it("has no problem for lab doctor, except that two members tolerate no failure", async () => {
     const findings = await runDoctor(lab.name, lab.env);
-    const [warning, ...others] = findings.filter(({ level }) => level !== "ok").map(({ on, what }) => `${on}: ${what}`);
+    // Direct routing depends on this machine's engine.
+    const [warning, ...others] = findings
+      .filter(({ level, id }) => level !== "ok" && id !== "direct-routing")
+      .map(({ on, what }) => `${on}: ${what}`);
     assert.match(warning ?? "", /^settings: 2 members tolerate 0 failures/);
     assert.deepEqual(others, []);
     for (const name of NODES) assert.ok(findings.some(({ on }) => on === name));
