@@ -1,4 +1,5 @@
 import { buildLabs } from "./stacks/environment/buildLabs.ts";
+import { refuseDisplacement } from "./stacks/environment/refuseDisplacement.ts";
 import { showUrls } from "./stacks/environment/showUrls.ts";
 import { withKnownHosts } from "./stacks/settings/knownHosts.ts";
 import { hidesOutputs, readConfig } from "./stacks/settings/readConfig.ts";
@@ -9,7 +10,9 @@ if (Error.stackTraceLimit === 10) Error.stackTraceLimit = 0;
 
 /** Builds the configured labs and returns the stack's outputs. */
 export default async () => {
-  const outputs = buildLabs(await withKnownHosts(readConfig()));
+  const config = readConfig();
+  await refuseDisplacement(config);
+  const outputs = buildLabs(await withKnownHosts(config));
   if (hidesOutputs()) showUrls(outputs.urls);
   return outputs;
 };

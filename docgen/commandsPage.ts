@@ -13,7 +13,7 @@ An environment is a Pulumi stack with [settings](../settings.md).
 
 | command | what it does |
 |---|---|
-| \`npm start -- ENV\` | set-up, doctor, \`pulumi up --refresh\` and all checks; the default is \`practice\` |
+| \`npm start -- ENV\` | set-up, doctor, \`pulumi up --refresh\` and all checks; the default is \`practice\`. \`--verbose\` lists every check; \`--yes\` [deletes data without asking](../settings.md#protection-against-data-loss) |
 | \`npx pulumi preview -s ENV\` | show what \`up\` would change, and what has [drifted](../design.md#drift) |
 | \`npx pulumi up -s ENV\` | create, update or repair it; with \`--refresh\` also stopped or removed containers and networks |
 | \`npx pulumi destroy -s ENV\` | remove everything, data too; images stay as a cache |

@@ -3,6 +3,7 @@ import { setUp } from "../toolchain/machine.ts";
 import { main } from "../toolchain/main.ts";
 import { VM_TOOLS } from "../toolchain/tools.ts";
 import type { Result } from "./checks/verify.ts";
+import { agreed, isAtTerminal } from "./cli/confirm.ts";
 import { LabError } from "./cli/errors.ts";
 import { verifyInSight } from "./cli/progress.ts";
 import { conclusion, labSummary, resultTable } from "./cli/results.ts";
@@ -12,6 +13,7 @@ import { onVms } from "./doctor/needs.ts";
 import { hasProblem, report } from "./doctor/report.ts";
 import { checkSettings } from "./doctor/settings.ts";
 import { containerTable, inspect } from "./inspect/inspect.ts";
+import { dataLossWarning } from "./state/dataLoss.ts";
 import { requireEngine } from "./state/engineIdentity.ts";
 import { environments } from "./state/environments.ts";
 import { endDrill, readJournal } from "./state/journal.ts";
@@ -24,13 +26,15 @@ import { up } from "./state/up.ts";
 const DEFAULT_ENVIRONMENT = "practice";
 /** Prints every container and check. */
 const VERBOSE = "--verbose";
+/** Deletes data without asking. */
+const YES = "--yes";
 
 /** Sets this host up, brings an environment up, and runs its checks. */
 await main(async () => {
   const words = process.argv.slice(2);
-  const [environment = DEFAULT_ENVIRONMENT, ...rest] = words.filter((word) => word !== VERBOSE);
+  const [environment = DEFAULT_ENVIRONMENT, ...rest] = words.filter((word) => word !== VERBOSE && word !== YES);
   if (rest.length > 0 || !environments().includes(environment)) {
-    throw new LabError(`usage: npm start -- [ENVIRONMENT] [${VERBOSE}], one of ${environments().join(", ")}`);
+    throw new LabError(`usage: npm start -- [ENVIRONMENT] [${VERBOSE}] [${YES}], one of ${environments().join(", ")}`);
   }
   refuseBrokenSettings(environment);
   await setUp(needsVms(environment) ? VM_TOOLS : []);
@@ -42,6 +46,7 @@ await main(async () => {
   console.log(`\n${report(findings)}\n`);
   if (hasProblem(findings)) return 1;
   if (!(await hasStack(environment))) await makeStack(environment);
+  if (isAtTerminal() && !words.includes(YES)) await confirmDataLoss(environment);
   const code = await up(environment);
   if (code !== 0) {
     const causes = await runDoctor(environment);
@@ -52,6 +57,13 @@ await main(async () => {
   const outputs = await readOutputs(environment);
   return show(environment, outputs, await verifyInSight(outputs), words.includes(VERBOSE));
 });
+
+async function confirmDataLoss(environment: string): Promise<void> {
+  const warning = await dataLossWarning(environment);
+  if (warning === undefined) return;
+  console.log(warning);
+  if (!(await agreed())) throw new LabError(`cancelled; environment ${environment} was not updated`);
+}
 
 /**
  * Whether the settings ask for virtual machines. Errors in the settings are reported later, with the doctor's findings.

@@ -1,7 +1,7 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { listed } from "../lib/lists.ts";
-import { nameIn } from "../lib/recorded.ts";
+import { nameIn } from "../lib/urn.ts";
 import { valueIfKnown } from "../lib/valueIfKnown.ts";
 import { covers } from "./covers.ts";
 import { type Engine, engineOf, type Inspected } from "./engine.ts";

@@ -2,6 +2,7 @@ import { ownerOf } from "../../components/lib/identity.ts";
 import type { HostAccess } from "../../stacks/checks/schema.ts";
 import { vmName } from "../../stacks/environment/unlabelled.ts";
 import { type Config, nodeNames } from "../../stacks/settings/config.ts";
+import { displacementProblem } from "../../stacks/settings/displaced.ts";
 import { accessToOwn } from "../../stacks/settings/hosts.ts";
 import { publicAddresses } from "../../stacks/settings/publicAddresses.ts";
 import { imageOrigin } from "../../toolchain/baseImage.ts";
@@ -53,6 +54,8 @@ export async function runDoctor(
   if ("wrong" in checked) return [...found("settings", [checked.wrong]), ...pulumi];
   if (state.findings.some(isMisplaced)) return pulumi;
   const { config } = checked;
+  const displacement = displacementProblem({ ...config, given: Object.keys(values) }, state.resources);
+  if (displacement !== undefined) return [...found("settings", [problem("settings-lost", displacement)]), ...pulumi];
   const own = config.hosts.length > 0;
   const skipsNodes = quick && !onVms(config) && !clusterSettings(config)?.tls;
   const hosts = own ? ownHosts(config) : practiceNodes(config, skipsNodes ? {} : state.hosts);

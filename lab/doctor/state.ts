@@ -15,7 +15,7 @@ import { settingsOf } from "../state/environments.ts";
 import { holder, type Lock, readLocks } from "../state/locks.ts";
 import { readSettingsFile } from "../state/settingsFile.ts";
 import { configOf, parseStackConfig, valuesIn } from "../state/stackConfig.ts";
-import { exportOf, hostsIn, NO_STACK, parseExport } from "../state/stackExport.ts";
+import { exportOf, hostsIn, NO_STACK, parseExport, type Resource } from "../state/stackExport.ts";
 import { judgePassphrase } from "./passphrase.ts";
 import { judgeWritable } from "./writable.ts";
 
@@ -27,6 +27,7 @@ export interface State {
   readonly settings: Readonly<Record<string, string>> | undefined;
   /** Hosts of the last `up`, by name; empty if the environment is not up. */
   readonly hosts: Readonly<Record<string, HostAccess>>;
+  readonly resources: readonly Resource[];
 }
 
 /** Reads it through Pulumi, so from any backend. Decrypts nothing. */
@@ -53,7 +54,8 @@ export async function readDeployment(environment: string, env: NodeJS.ProcessEnv
     dirname(settingsOf(environment)),
     ...(home ? [home] : []),
   ];
-  const compared = isKnown && (await engineProblem(environment, deployment?.resources ?? [], "check", env));
+  const resources = deployment?.resources ?? [];
+  const compared = isKnown && (await engineProblem(environment, resources, "check", env));
   const findings = [
     readable(environment, "failed" in exported ? exported.failed : undefined, backend, deployment !== undefined),
     ...passphrase(backend, deployment?.secretsProvider, { ...process.env, ...env }),
@@ -64,13 +66,13 @@ export async function readDeployment(environment: string, env: NodeJS.ProcessEnv
     // An engine that does not answer is a finding of the host.
     ...(compared && isMisplaced(compared) ? [compared] : []),
   ];
-  const hosts = hostsIn(deployment?.resources ?? []);
-  if (!("text" in config)) return { findings, settings: undefined, hosts };
+  const hosts = hostsIn(resources);
+  if (!("text" in config)) return { findings, settings: undefined, hosts, resources };
   const printed: unknown = JSON.parse(config.text);
   const engine = { ...process.env, ...env }.DOCKER_HOST || DEFAULT_ENGINE;
   const unset = engineSettingProblem(valuesIn(printed), engine);
   const wrong = unset === undefined ? [] : [problem("engine-setting", unset)];
-  return { findings: [...findings, ...wrong], settings: parseStackConfig(printed), hosts };
+  return { findings: [...findings, ...wrong], settings: parseStackConfig(printed), hosts, resources };
 }
 
 function readable(

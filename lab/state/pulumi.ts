@@ -4,6 +4,7 @@ import { LabError } from "../cli/errors.ts";
 import { prepareFor } from "./engineIdentity.ts";
 import { goneHosts } from "./logins.ts";
 import { adoptLogins } from "./recordedLogins.ts";
+import { refuseBrokenSettings } from "./settingsFile.ts";
 import { isOnEngineOf, NO_STACK, readExport, recordedResources, urnsOf } from "./stackExport.ts";
 
 /**
@@ -15,6 +16,7 @@ export async function pulumi(
   args: readonly string[],
   env: NodeJS.ProcessEnv = {},
 ): Promise<number> {
+  refuseBrokenSettings(environment);
   await prepareFor(args[0] ?? "", { stack: environment });
   await forgetGoneEngines(environment, { isConfirmed: true });
   if (args[0] === "refresh" || args.includes("--refresh")) await adoptLogins(environment, "refresh");

@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { lstatSync, readlinkSync, statSync } from "node:fs";
 import { isMap, isPair, isScalar, isSeq, LineCounter, type Pair, parseDocument, visit, type YAMLMap } from "yaml";
 import { readUserFile } from "../../stacks/settings/userFile.ts";
 import { PROJECT_NAME } from "../../toolchain/environment.ts";
@@ -28,9 +28,14 @@ export interface SettingsFile {
 /** Reads the settings file of an environment; undefined if there is none. */
 export function readSettingsFile(environment: string): SettingsFile | undefined {
   const path = settingsOf(environment);
-  if (!existsSync(path)) return undefined;
   const name = `stacks/Pulumi.${environment}.yaml`;
   try {
+    if (!lstatSync(path, { throwIfNoEntry: false })) return undefined;
+    if (!statSync(path, { throwIfNoEntry: false })) {
+      return refused(
+        `${name} is a link to ${readlinkSync(path)}, which does not exist; restore that file, or remove the link`,
+      );
+    }
     return parseSettingsFile(name, readUserFile(path, MOST_KIB));
   } catch (error) {
     return refused(`${name} cannot be read: ${(error as Error).message}`);

@@ -2,12 +2,13 @@ import * as pulumi from "@pulumi/pulumi";
 import { DEFAULT_ENGINE } from "../../components/lib/dockerNames.ts";
 import { ownIdentity } from "../../components/lib/ownLabels.ts";
 import { chosenOrigin } from "../../toolchain/environment.ts";
-import { type Config, parseConfig } from "./config.ts";
+import { parseConfig } from "./config.ts";
+import type { StackConfig } from "./displaced.ts";
 import { engineSettingProblem } from "./engineSetting.ts";
 import { withPreset } from "./presets.ts";
 
 /** Reads the stack's settings. The only place in the program that reads Pulumi configuration or the environment. */
-export function readConfig(): Config {
+export function readConfig(): StackConfig {
   const identity = ownIdentity();
   const own = `${identity.project}:`;
   const all = pulumi.runtime.allConfig();
@@ -23,6 +24,7 @@ export function readConfig(): Config {
     ...parseConfig(identity, settings, origin(), engine),
     secret,
     continueFrom: process.env.DOCKERNET_CONTINUE_FROM,
+    given: raw.map(([key]) => key),
   };
 }
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { defaultPort, defaultSubnet } from "../../../components/lib/identity.ts";
-import { nameIn } from "../../../components/lib/recorded.ts";
+import { nameIn } from "../../../components/lib/urn.ts";
 import { type Checkout, checkOut } from "../../support/released/checkout.ts";
 import { jsonKeys } from "../../support/released/jsonKeys.ts";
 import { writeProgram } from "../../support/released/program.ts";

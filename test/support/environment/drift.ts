@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { EngineEvent, PreviewOptions } from "@pulumi/pulumi/automation/index.js";
-import { nameIn } from "../../../components/lib/recorded.ts";
+import { nameIn } from "../../../components/lib/urn.ts";
 import { run } from "../../../toolchain/run.ts";
 import { eventually } from "../assertions.ts";
 import type { TestStack } from "../stacks/stack.ts";

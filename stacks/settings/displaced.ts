@@ -1,0 +1,73 @@
+import * as z from "zod";
+import { nameIn } from "../../components/lib/urn.ts";
+import { LAB_TYPE } from "../labs/index.ts";
+import { type Config, nodeNames } from "./config.ts";
+
+/** A stack's settings, and which of them are its own. */
+export interface StackConfig extends Config {
+  /** The top-level settings that come from neither a preset nor a default. */
+  readonly given: readonly string[];
+}
+
+/** A resource in the state of an environment. */
+export interface Existing {
+  readonly urn: string;
+  readonly type: string;
+  readonly outputs?: Readonly<Record<string, unknown>> | undefined;
+}
+
+/**
+ * Whether the settings may have been lost. Pulumi passes no settings for a file that is missing, empty or a dangling link, and a
+ * program cannot tell that from a wish for the defaults.
+ */
+export const reliesOnDefaults = ({ given }: StackConfig): boolean => !given.includes("labs");
+
+/** Says what the defaults would delete from a running environment; undefined if nothing. */
+export function displacementProblem(config: StackConfig, state: readonly Existing[]): string | undefined {
+  if (!reliesOnDefaults(config)) return undefined;
+  const lost = [...displacedLabs(config, state), ...displacedHosts(config, state), ...displacedSwarm(config, state)];
+  if (lost.length === 0) return undefined;
+  return (
+    `stacks/Pulumi.${config.identity.stack}.yaml is missing or does not set dockernet:labs, and the defaults would delete ` +
+    `${lost.join(", ")}. Restore the file, or set dockernet:labs if you want this change`
+  );
+}
+
+const namesOf = (state: readonly Existing[], ...types: readonly string[]): string[] =>
+  state.filter(({ type }) => types.includes(type)).map(({ urn }) => nameIn(urn));
+
+function displacedLabs({ labs }: StackConfig, state: readonly Existing[]): string[] {
+  const components = namesOf(state, LAB_TYPE);
+  const running = components.length > 0 ? components : checkedLabs(state);
+  return running.filter((name) => !labs.some((lab) => lab === name)).map((name) => `the lab ${name}`);
+}
+
+const Checks = z.array(z.object({ lab: z.string() })).default([]);
+
+/** A state of the first release has no component per lab. */
+function checkedLabs(state: readonly Existing[]): string[] {
+  const checks = Checks.parse(state.find(({ type }) => type === "pulumi:pulumi:Stack")?.outputs?.checks);
+  return [...new Set(checks.map(({ lab }) => lab))];
+}
+
+function displacedHosts({ given, nodes }: StackConfig, state: readonly Existing[]): string[] {
+  if (given.includes("hosts")) return [];
+  const practiceNodes = namesOf(state, "dockernet:index:PracticeNode", "dockernet:index:PracticeVm");
+  if (practiceNodes.length === 0) {
+    const ownHosts = namesOf(state, "command:remote:Command").flatMap((name) => name.split("@")[1] ?? []);
+    return [...new Set(ownHosts)].map((name) => `what is on the host ${name}`);
+  }
+  if (given.includes(nodes.lab)) return [];
+  const kept = nodeNames(nodes.count);
+  return practiceNodes.filter((name) => !kept.includes(name)).map((name) => `the practice node ${name}`);
+}
+
+/** Another address pool means another swarm. */
+function displacedSwarm({ given, labs, settings }: StackConfig, state: readonly Existing[]): string[] {
+  if (!labs.includes("swarm") || given.includes("swarm")) return [];
+  const other = state
+    .filter(({ urn }) => urn.includes(":SwarmCluster$"))
+    .flatMap(({ outputs }) => /^POOLS='([\d./]+)'$/m.exec(String(outputs?.stdin))?.[1] ?? [])
+    .find((pool) => pool !== settings.swarm.pool);
+  return other === undefined ? [] : [`the swarm with the pool ${other}`];
+}
