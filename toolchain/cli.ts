@@ -5,7 +5,7 @@ import { basename, dirname, join } from "node:path";
 import { satisfies } from "semver";
 import { build, goProgramNamed, isBuilt } from "../offline/build.ts";
 import { cacheFolder } from "./cache.ts";
-import { cliArchive, findArchive, withArchive } from "./downloads.ts";
+import { cliArchive, type Download, downloadOrigin, findArchive, withArchive } from "./downloads.ts";
 import { attempt, errorTail, run, which } from "./run.ts";
 import { SetupError, type Step, say } from "./step.ts";
 import { VERSIONS } from "./versions.ts";
@@ -66,19 +66,19 @@ export const cli: Step = {
   async look() {
     const present = await presentCli();
     if (present) return { there: `${VERSION} or newer (${present.origin}, ${present.pulumi})` };
-    const url = await findArchive(cliArchive(VERSION));
-    return url
-      ? { missing: `the Pulumi CLI ${VERSION} (official download)`, install: () => download(url) }
+    const archive = await findArchive(cliArchive(VERSION));
+    return archive
+      ? { missing: `the Pulumi CLI ${VERSION} (${downloadOrigin()})`, install: () => download(archive) }
       : { missing: `the Pulumi CLI ${VERSION} (built from source: no download site answers)`, install: make };
   },
 };
 
 /** Unpacks beside the final folder and then renames, so an interrupted set-up leaves no partial CLI. */
-async function download(url: string): Promise<string> {
+async function download(archive: Download): Promise<string> {
   mkdirSync(OFFICIAL, { recursive: true });
   const unpacked = mkdtempSync(join(OFFICIAL, "unpacking-"));
   try {
-    await withArchive(url, async (file) => {
+    await withArchive(archive, async (file) => {
       await run("tar", ["-xzf", file, "--no-same-owner", "-C", unpacked]).catch((error) => {
         throw new SetupError(`the download of the Pulumi CLI is damaged: ${errorTail(error, 1)}`);
       });

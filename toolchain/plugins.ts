@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { build, goProgramNamed, isBuilt } from "../offline/build.ts";
 import { cacheFolder } from "./cache.ts";
 import { presentCli } from "./cli.ts";
-import { findArchive, providerArchive, withArchive } from "./downloads.ts";
+import { type Download, downloadOrigin, findArchive, providerArchive, withArchive } from "./downloads.ts";
 import { accountHome } from "./home.ts";
 import { attempt, errorTail, run } from "./run.ts";
 import { SetupError, type Step, say } from "./step.ts";
@@ -52,27 +52,30 @@ export const plugins: Step = {
   async look() {
     const names = PLUGINS.map(({ name, version }) => `${name} ${version}`).join(", ");
     const present = pulumiHome();
-    if (present) return { there: `${names} (${present.built ? "source" : "official"}, in ${present.home})` };
+    if (present) return { there: `${names} (${present.built ? "source, " : ""}in ${present.home})` };
     const lacking = PLUGINS.filter((plugin) => !holds(userHome(), plugin));
     const found = await Promise.all(
-      lacking.map(async (plugin) => ({ plugin, url: await findArchive(providerArchive(plugin.name, plugin.version)) })),
+      lacking.map(async (plugin) => ({
+        plugin,
+        archive: await findArchive(providerArchive(plugin.name, plugin.version)),
+      })),
     );
-    return found.every((each): each is Download => each.url !== undefined)
+    return found.every((each): each is Found => each.archive !== undefined)
       ? {
-          missing: `the Pulumi providers ${names} (official download)`,
+          missing: `the Pulumi providers ${names} (${downloadOrigin()})`,
           install: () => download(found).then(() => names),
         }
       : { missing: `the Pulumi providers ${names} (built from source)`, install: () => make(names) };
   },
 };
 
-interface Download {
+interface Found {
   readonly plugin: Plugin;
-  readonly url: string;
+  readonly archive: Download;
 }
 
-async function download(downloads: readonly Download[]): Promise<void> {
-  for (const { plugin, url } of downloads) await withArchive(url, (file) => install(plugin, file, userHome()));
+async function download(downloads: readonly Found[]): Promise<void> {
+  for (const { plugin, archive } of downloads) await withArchive(archive, (file) => install(plugin, file, userHome()));
 }
 
 async function make(names: string): Promise<string> {

@@ -1,14 +1,15 @@
 import { createWriteStream } from "node:fs";
+import querystring from "node:querystring";
+import { text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 
-// Child process of network.ts. `request.ts URL` prints the response's status; `request.ts URL FILE` saves its body.
-const [address = "", file] = process.argv.slice(2);
+// Child process of network.ts: `request.ts [FILE]` gets the URL on its standard input, prints the response's status, and saves its body.
+const [file] = process.argv.slice(2);
 
 try {
-  const response = await get(new URL(address));
-  if (file === undefined) console.log(response.status);
-  else if (response.ok && response.body) await pipeline(response.body, createWriteStream(file));
-  else throw new Error(`HTTP status ${response.status}`);
+  const { status, body } = await get(new URL(await text(process.stdin)));
+  if (file !== undefined && status === 200 && body) await pipeline(body, createWriteStream(file));
+  console.log(status);
   // An unread body would keep the process alive.
   process.exit(0);
 } catch (error) {
@@ -19,7 +20,8 @@ try {
 
 /** `fetch` refuses a URL with a login, which a mirror may need. */
 function get(url: URL): Promise<Response> {
-  const login = url.username && `${decodeURIComponent(url.username)}:${decodeURIComponent(url.password)}`;
+  // Unlike decodeURIComponent, this accepts a lone %.
+  const login = (url.username || url.password) && querystring.unescape(`${url.username}:${url.password}`);
   [url.username, url.password] = ["", ""];
   return fetch(url, { headers: login ? { authorization: `Basic ${Buffer.from(login).toString("base64")}` } : {} });
 }

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import { delimiter, dirname, join } from "node:path";
+import { basename, delimiter, dirname, join } from "node:path";
 import { presentCli } from "../../toolchain/cli.ts";
-import { cliArchive, providerArchive } from "../../toolchain/downloads.ts";
+import { type Archive, cliArchive, providerArchive } from "../../toolchain/downloads.ts";
 import { pulumiHome } from "../../toolchain/plugins.ts";
 import { run, which } from "../../toolchain/run.ts";
 import { VERSIONS } from "../../toolchain/versions.ts";
@@ -29,16 +29,18 @@ describe("npm start from an empty home, behind a proxy, with a download site and
 
   /** Puts this machine's CLI and providers on the site, packed as their makers do. */
   async function packToolchain(): Promise<void> {
-    const pack = (path: string, folder: string, ...files: string[]) => {
-      mkdirSync(dirname(join(served, "site", path)), { recursive: true });
+    const pack = async ({ path, checksums }: Archive, folder: string, ...files: string[]) => {
+      const cwd = dirname(join(served, "site", path));
+      mkdirSync(cwd, { recursive: true });
       const options = ["--dereference", "--use-compress-program=gzip -1", `--transform=s,.*/,${folder},`];
-      return run("tar", ["-cf", join(served, "site", path), ...options, ...files]);
+      await run("tar", ["-cf", join(served, "site", path), ...options, ...files]);
+      writeFileSync(join(cwd, checksums), await run("sha256sum", [basename(path)], { cwd }));
     };
     const { pulumi, languageHost } = (await presentCli()) ?? assert.fail("there is no CLI");
-    await pack(cliArchive(VERSIONS.pulumi).path, "pulumi/", pulumi, languageHost);
+    await pack(cliArchive(VERSIONS.pulumi), "pulumi/", pulumi, languageHost);
     for (const { name, version } of PROVIDERS) {
       const folder = join(pulumiHome()?.home ?? "", "plugins", `resource-${name}-v${version}`);
-      await pack(providerArchive(name, version).path, "", join(folder, `pulumi-resource-${name}`));
+      await pack(providerArchive(name, version), "", join(folder, `pulumi-resource-${name}`));
     }
   }
 
@@ -100,13 +102,16 @@ describe("npm start from an empty home, behind a proxy, with a download site and
     clone?.remove();
   });
 
-  it("downloads the CLI and the providers, pulls the images by digest, and passes all checks", async () => {
+  it("downloads and verifies the CLI and the providers, pulls the images by digest, and passes all checks", async () => {
     await startsGreen();
     const archives = [
       cliArchive(VERSIONS.pulumi),
       ...PROVIDERS.map(({ name, version }) => providerArchive(name, version)),
     ];
-    for (const end of [...archives.map(({ path }) => path), ...digests.map((digest) => `manifests/${digest}`)]) {
+    for (const end of [
+      ...archives.flatMap(({ path, checksums }) => [path, checksums]),
+      ...digests.map((digest) => `manifests/${digest}`),
+    ]) {
       assert.ok(
         requests().some((path) => path.includes(end)),
         end,
