@@ -42,7 +42,7 @@ export function loginProblem(login: {
   return isHostKey(hostKey) ? undefined : `host key: expected ssh-ed25519 and the key, ${got(hostKey)}`;
 }
 
-export const isHostKey = (text: string): boolean => /^ssh-ed25519 [^\s%'"\\]+/.test(text);
+export const isHostKey = (text: string): boolean => /^ssh-ed25519[ \t]+[^\s%'"\\]+/.test(text);
 
 /** A jump host without the fields that only the provider uses. */
 export function withoutKey<T extends { readonly privateKey?: unknown }>(jump: T): Omit<T, "privateKey"> {

@@ -3,16 +3,8 @@ import type { JumpHost } from "../../components/host-script/HostScript.ts";
 import { withoutKey } from "../../components/lib/sshOptions.ts";
 import type { HostAccess } from "../checks/schema.ts";
 import { expectedHostKey, type HostSettings } from "./fields.ts";
-import {
-  inHome,
-  knownHostKey,
-  namedJump,
-  readJumpConfig,
-  readSshConfig,
-  refuseUnsupported,
-  type SshConfig,
-  USUAL_FILES,
-} from "./sshConfig.ts";
+import { knownHostKey, USUAL_FILES } from "./hostKeys.ts";
+import { inHome, namedJump, readJumpConfig, readSshConfig, refuseUnsupported, type SshConfig } from "./sshConfig.ts";
 import { configuredKey, keyFileOf, keyOfAgent, keyOfFile, type UserKey } from "./userKey.ts";
 
 /** One of the user's hosts, with everything needed to log in. */
@@ -53,7 +45,8 @@ export function ownHost(settings: HostSettings): OwnHost {
     user: settings.user ?? config?.user?.[0] ?? "root",
     port: settings.port ?? Number(config?.port?.[0] ?? 22),
   };
-  const hostKey = settings.hostKey ?? knownHostKey(config ?? USUAL_FILES, ssh.address, ssh.port, "hostKey");
+  const hostKey =
+    settings.hostKey?.replace(/[ \t]+/, " ") ?? knownHostKey(config ?? USUAL_FILES, ssh.address, ssh.port, "hostKey");
   const own = { name, address, hostKey, sudo, slowness, gone };
   if (gone) {
     const keyFile = keyFileOf(settings.keyFile, config);

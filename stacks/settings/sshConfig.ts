@@ -1,7 +1,7 @@
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { homedir } from "node:os";
 import { resolve } from "node:path";
-import { fileProblem, isRegular, readUserFile } from "./userFile.ts";
+import { readUserFile } from "./userFile.ts";
 
 /** Values of each keyword of ssh_config(5), in lower case. */
 export type SshConfig = Readonly<Partial<Record<string, readonly string[]>>>;
@@ -13,11 +13,8 @@ export interface NamedJump {
   readonly port?: number | undefined;
 }
 
-const DEFAULT_PORT = 22;
 /** Time limit of ssh and its tools, in milliseconds; a configuration may include pipes and run commands. */
 export const SSH_MS = 5_000;
-/** Size limit for known_hosts; a large site's file has a few MiB. */
-const MOST_KNOWN_KIB = 16 * 1024;
 /** Keywords that the command provider does not support, and why: it dials an address, and takes a private key or asks an ssh agent. */
 const UNSUPPORTED: readonly (readonly [keywords: readonly string[], is: string, why: string])[] = [
   [
@@ -85,46 +82,6 @@ const chain = (host: string, value: string) =>
   new Error(
     `sshConfig: ${host} is reached by ProxyJump ${value}, a chain of jump hosts, but Pulumi supports only one; expected a single host`,
   );
-
-/** The known_hosts files of a host without a configuration. */
-export const USUAL_FILES: SshConfig = {
-  userknownhostsfile: ["~/.ssh/known_hosts"],
-  globalknownhostsfile: ["/etc/ssh/ssh_known_hosts"],
-};
-
-/**
- * The ed25519 key of a host from the known_hosts files in its configuration. Like ssh, looks up HostKeyAlias, else the
- * address with its port, and ignores revoked keys. Throws unless there is exactly one; `setting` is for that message.
- */
-export function knownHostKey(config: SshConfig, address: string, port: number, setting: string): string {
-  const name = config.hostkeyalias?.[0] ?? (port === DEFAULT_PORT ? address : `[${address}]:${port}`);
-  const lines = [config.userknownhostsfile, config.globalknownhostsfile]
-    .flatMap((lists = []) => lists.flatMap((list) => filesIn(config, list)))
-    .flatMap((file) => linesOf(name, file));
-  const keysOf = (line: RegExp) => lines.flatMap((each) => line.exec(each)?.[1] ?? []);
-  const revoked = keysOf(/^@revoked \S+ (ssh-ed25519 \S+)/);
-  const keys = [...new Set(keysOf(/^[^@#]\S* (ssh-ed25519 \S+)/))].filter((key) => !revoked.includes(key));
-  if (keys.length === 1 && keys[0] !== undefined) return keys[0];
-  throw new Error(
-    `${setting}: expected one ed25519 host key of ${name} in known_hosts, got ${keys.length}; set ${setting} to what ssh-keyscan -t ed25519 -p ${port} ${address} shows, after verifying it on that host: cat /etc/ssh/ssh_host_ed25519_key.pub`,
-  );
-}
-
-function linesOf(name: string, file: string): string[] {
-  const problem = fileProblem(file, MOST_KNOWN_KIB);
-  if (problem !== undefined) throw new Error(`sshConfig: ${problem}`);
-  return spawnSync("ssh-keygen", ["-F", name, "-f", file], { encoding: "utf8", timeout: SSH_MS }).stdout.split("\n");
-}
-
-/**
- * Existing files of a list that `ssh -G` prints with spaces between them. Paths may contain spaces, so every run of
- * words is tried.
- */
-function filesIn(config: SshConfig, list: string): string[] {
-  const words = list.split(" ");
-  const runs = words.flatMap((_, from) => words.slice(from).map((_, more) => words.slice(from, from + more + 1)));
-  return runs.map((run) => pathOf(config, run.join(" "))).filter(isRegular);
-}
 
 function settingOf(config: SshConfig, keyword: string): string | undefined {
   const [value = "none"] = config[keyword.toLowerCase()] ?? [];

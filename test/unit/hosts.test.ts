@@ -4,7 +4,9 @@ import { once } from "node:events";
 import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { isHostKey } from "../../components/lib/sshOptions.ts";
 import type { HostSettings } from "../../stacks/settings/fields.ts";
+import { knownHostKey } from "../../stacks/settings/hostKeys.ts";
 import { accessToOwn, type OwnHost, ownHost } from "../../stacks/settings/hosts.ts";
 import { knownHosts, type Last, nodesProblem } from "../../stacks/settings/knownHosts.ts";
 import { naming } from "../support/assertions.ts";
@@ -255,6 +257,31 @@ describe("ownHost", () => {
       knows(`[fd00::9]:2222 ${hostKey}`);
       const { jump } = behind("ann@[fd00::9]:2222");
       assert.deepEqual([jump?.address, jump?.user, jump?.port, jump?.hostKey], ["fd00::9", "ann", 2222, hostKey]);
+    });
+
+    it("reads known_hosts with any spacing, and skips damaged keys", () => {
+      for (const space of ["\t", "  "]) {
+        const spaced = (line: string) => line.replaceAll(" ", space);
+        for (const lines of [
+          [spaced(`bastion ${hostKey} a comment`)],
+          [spaced(` bastion ${hostKey}\r`)],
+          [`bastion ${other}`, spaced(`@revoked bastion ${other}`), spaced(`bastion ${hostKey}`)],
+          [spaced(` @cert-authority bastion ${other}`), spaced(`bastion ${hostKey}`)],
+          [spaced(`bastion ${other}`), `bastion ${hostKey}`],
+          [`bastion ${other.slice(0, -1)}`, `bastion ${hostKey}`],
+        ]) {
+          knows(...lines);
+          assert.equal(behind("bastion").jump?.hostKey, hostKey, lines.join("\n"));
+        }
+        assert.ok(isHostKey(spaced(hostKey)));
+        assert.equal(ownHost({ ...SETTINGS, keyFile: key, hostKey: spaced(hostKey) }).hostKey, hostKey);
+      }
+    });
+
+    it("finds the hashed entry of a name with capitals", () => {
+      knows(`bastion ${hostKey}`);
+      execFileSync("ssh-keygen", ["-q", "-H", "-f", known], { stdio: "ignore" });
+      assert.equal(knownHostKey({ userknownhostsfile: [known] }, "Bastion", 22, "hostKey"), hostKey);
     });
 
     it("is refused without its host key, in a sentence that says how to get it", () => {
