@@ -135,7 +135,8 @@ export interface ContainerArgs extends Limits {
   readonly environment?: Readonly<Record<string, pulumi.Input<string>>>;
   /**
    * Files with further variables, as `NAME=VALUE` lines, relative to the folder of Pulumi.yaml. Later files win, and `environment`
-   * wins over all. Quotes and comments work as in Compose; `$NAME` is not expanded. The values are encrypted in Pulumi's state.
+   * wins over all. The syntax is Compose's, but `$NAME` is not expanded; a line that Compose reads differently gets a warning
+   * (docs/compose.md). The values are encrypted in Pulumi's state.
    * @default - none
    */
   readonly envFiles?: readonly string[];

@@ -1,27 +1,82 @@
 import { readFileSync } from "node:fs";
+import { firstStatement, type Statement, type Variable } from "./envSyntax.ts";
 
-// Not Node's parseEnv: it ends a value at any #, which would silently truncate a password.
+// Messages have only line numbers: any part of a line may be a secret.
+const WARNINGS = {
+  dollar: "Compose expands a $ that is kept as written here. Put the intended value in single quotes",
+  differs: "Compose reads this differently. Write it as NAME='VALUE'",
+  carriageReturn: "a carriage return alone does not end a line. Save the file with LF or CRLF line ends",
+};
+const MOST_WARNINGS = 20;
 
-const ASSIGNMENT = /^(?:export\s+)?([^\s=]+)\s*(?:=\s*(.*))?$/;
+export interface EnvFile {
+  readonly variables: Record<string, string>;
+  readonly warnings: readonly string[];
+}
+
+/** A comment or a statement. */
+interface Entry {
+  readonly length: number;
+  readonly variable?: Variable;
+  readonly warning?: string | undefined;
+}
+
+/**
+ * Reads a file in the format of Compose's `env_file`, without expanding variables. A line that earlier releases accepted keeps its
+ * value, because another value would replace the container. Each difference from Compose gets a warning.
+ */
+export function readEnvFile(file: string): EnvFile {
+  const text = readFileSync(file, "utf8");
+  const lineAt = (offset: number) => `${file}, line ${text.slice(0, offset).split("\n").length}`;
+  const variables = new Map<string, string>();
+  const warnings: string[] = [];
+
+  const carriageReturn = text.search(/\r[^\r\n]/);
+  if (carriageReturn >= 0) warnings.push(`${lineAt(carriageReturn)}: ${WARNINGS.carriageReturn}`);
+
+  for (let rest = text.trimStart(); rest !== ""; ) {
+    const offset = text.length - rest.length;
+    const entry = firstEntry(rest);
+    if (!entry) throw new Error(`${lineAt(offset)}: expected NAME=VALUE, with a closing quote if the value is quoted`);
+    if (entry.warning && warnings.length < MOST_WARNINGS) warnings.push(`${lineAt(offset)}: ${entry.warning}`);
+    if (entry.variable) {
+      const { name, value = process.env[name] } = entry.variable;
+      if (value !== undefined) variables.set(name, value);
+    }
+    rest = rest.slice(entry.length).trimStart();
+  }
+  return { variables: Object.fromEntries(variables), warnings };
+}
+
+function firstEntry(text: string): Entry | undefined {
+  const [line = ""] = text.split("\n", 1);
+  if (line.startsWith("#")) return { length: line.length };
+  const released = releasedReading(line.trimEnd());
+  if (released) return { length: line.length, variable: released, warning: difference(released, firstStatement(line)) };
+  const statement = firstStatement(text);
+  if (!statement) return undefined;
+  const warning = statement.hasReference ? WARNINGS.dollar : undefined;
+  return { length: statement.length, variable: statement, warning };
+}
+
+function difference({ name, value }: Variable, compose: Statement | undefined): string | undefined {
+  if (compose?.name !== name) return WARNINGS.differs;
+  if (compose.hasReference) return WARNINGS.dollar;
+  if (compose.value === value) return undefined;
+  return value?.includes("$$") ? WARNINGS.dollar : WARNINGS.differs;
+}
+
+const ASSIGNMENT = /^(?:export\s+)?([^\s=]+)\s*(?:=\s*(\S.*|))?$/;
 const QUOTED = /^(?:'([^']*)'|"((?:[^"\\]|\\.)*)")\s*(?:#.*)?$/;
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", '"': '"', "\\": "\\", $: "$" };
 
-/** The variables of a file in the format of Compose's `env_file`, with one line for each and without interpolation. */
-export function readEnvFile(file: string): Record<string, string> {
-  const lines = readFileSync(file, "utf8").split("\n");
-  const entries = lines.flatMap((text, index): [string, string][] => {
-    const line = text.trim();
-    if (line === "" || line.startsWith("#")) return [];
-    // The line itself may be a secret.
-    const problem = (expected: string) => new Error(`${file}, line ${index + 1}: expected ${expected}`);
-    const [, name, given] = ASSIGNMENT.exec(line) ?? [];
-    if (name === undefined) throw problem("NAME=VALUE");
-    if (given === undefined) return process.env[name] === undefined ? [] : [[name, process.env[name]]];
-    if (!/^["']/.test(given)) return [[name, given.replace(/\s+#.*/, "")]];
-    const [, single, double] = QUOTED.exec(given) ?? [];
-    const value = single ?? double?.replace(/\\(.)/g, (all, character) => ESCAPES[character] ?? all);
-    if (value === undefined) throw problem("the line to end with the closing quote");
-    return [[name, value]];
-  });
-  return Object.fromEntries(entries);
+/** Undefined if earlier releases refused the line. */
+function releasedReading(line: string): Variable | undefined {
+  const [, name, given] = ASSIGNMENT.exec(line) ?? [];
+  if (name === undefined) return undefined;
+  if (given === undefined) return { name, value: undefined };
+  if (!/^["']/.test(given)) return { name, value: given.replace(/\s#.*/, "").trimEnd() };
+  const [, single, double] = QUOTED.exec(given) ?? [];
+  const value = single ?? double?.replace(/\\(.)/g, (all, character) => ESCAPES[character] ?? all);
+  return value === undefined ? undefined : { name, value };
 }

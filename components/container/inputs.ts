@@ -208,7 +208,9 @@ function environmentList(component: pulumi.Resource, { environment, envFiles }: 
   if (!environment && !envFiles) return undefined;
   const read = (file: string) => {
     try {
-      return Object.entries(readEnvFile(file)).map(([key, value]) => [key, pulumi.secret(value)] as const);
+      const { variables, warnings } = readEnvFile(file);
+      for (const warning of warnings) pulumi.log.warn(`envFiles: ${warning}`, component);
+      return Object.entries(variables).map(([key, value]) => [key, pulumi.secret(value)] as const);
     } catch (error) {
       throw new pulumi.ResourceError(`envFiles: ${(error as Error).message}`, component, true);
     }

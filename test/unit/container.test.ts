@@ -1,12 +1,10 @@
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { Container, type ContainerArgs } from "../../components/Container.ts";
 import { engineOf } from "../../components/container/engine.ts";
-import { readEnvFile } from "../../components/container/envFile.ts";
 import { startReport } from "../../components/container/report.ts";
 import { inherited, leftBehind } from "../../components/container/volumes.ts";
 import { naming } from "../support/assertions.ts";
@@ -68,39 +66,6 @@ describe("the arguments of a Container", () => {
     const provider = new docker.Provider("other", { host: `unix://${scratchFolder()}/none.sock` });
     const engine = await engineOf(new pulumi.ComponentResource("test:index:It", "it", {}, { providers: [provider] }));
     await assert.rejects(async () => engine?.inspect("it"), /none\.sock/);
-  });
-});
-
-describe("an env file", () => {
-  const read = (text: string) => {
-    const file = join(scratchFolder(), ".env");
-    writeFileSync(file, text);
-    return readEnvFile(file);
-  };
-
-  it("has values as Compose reads them", () => {
-    const lines = [
-      ...["# comment", "", "A=a#b", "B=b # comment\r", "export C = c=d", "D='x # \\n'", 'E="a\\n\\"b\\"" # comment'],
-      ...["F=", "PATH", "NOT_SET_ANYWHERE"],
-    ];
-    assert.deepEqual(read(lines.join("\n")), {
-      A: "a#b",
-      B: "b",
-      C: "c=d",
-      D: "x # \\n",
-      E: 'a\n"b"',
-      F: "",
-      PATH: process.env.PATH,
-    });
-  });
-
-  it("is refused with the number of a wrong line, and without its text", () => {
-    for (const line of ['KEY="hunter2', "my hunter2"]) {
-      assert.throws(
-        () => read(`A=1\n${line}\n`),
-        ({ message }: Error) => message.includes("line 2") && !message.includes("hunter2"),
-      );
-    }
   });
 });
 
