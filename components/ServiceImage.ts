@@ -1,4 +1,5 @@
 import * as docker from "@pulumi/docker";
+import { getVersion } from "@pulumi/docker/utilities.js";
 import * as pulumi from "@pulumi/pulumi";
 import { type BuiltImage, tagOf } from "./lib/builtImage.ts";
 import { childOptions, componentOptions } from "./lib/childOptions.ts";
@@ -35,14 +36,14 @@ export class ServiceImage extends pulumi.ComponentResource {
 
     // The tag covers the relevant parts of `build`. The rest differs between providers and folders.
     const own = { parent: this, ignoreChanges: ["build"] };
-    const image = new docker.RemoteImage(name, imageArgs(args.source), childOptions(opts, own));
+    const image = new docker.RemoteImage(name, imageArgs(this, args.source), childOptions(opts, own));
 
     this.imageId = image.imageId;
     this.registerOutputs({ imageId: this.imageId });
   }
 }
 
-function imageArgs(source: RegistryImage | BuiltImage): docker.RemoteImageArgs {
+function imageArgs(component: pulumi.Resource, source: RegistryImage | BuiltImage): docker.RemoteImageArgs {
   if ("reference" in source) return { name: source.reference, keepLocally: true };
   const { repository, context, dockerfile, target, buildArgs, base, release } = source;
   const tag = tagOf(source);
@@ -57,11 +58,24 @@ function imageArgs(source: RegistryImage | BuiltImage): docker.RemoteImageArgs {
         ...(base !== undefined && { BASE: base }),
         ...(release !== undefined && { RELEASE: release }),
       },
-      // An attestation has the time of the build. With containerd's image store each build would get a new id, and take the tag
-      // from other stacks, whose containers would then be replaced.
-      provenance: "false",
+      ...withoutAttestation(component),
     },
     triggers: { context: tag },
     keepLocally: true,
   };
+}
+
+/**
+ * An attestation has the time of the build. With containerd's image store each build would get a new id, and take the tag from other
+ * stacks, whose containers would then be replaced.
+ */
+function withoutAttestation(component: pulumi.Resource): { provenance?: string } {
+  const version = getVersion();
+  if (!version.startsWith("5.0.")) return { provenance: "false" };
+  pulumi.log.warn(
+    `@pulumi/docker ${version} cannot turn off build attestations, so with containerd's image store a build may replace the ` +
+      "containers of other stacks that use this image. Upgrade @pulumi/docker to 5.1.0 or newer",
+    component,
+  );
+  return {};
 }

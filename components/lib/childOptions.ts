@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { portableTrigger } from "./portableTrigger.ts";
 
 /**
  * Options that the SDK does not pass to a component's children. It passes providers and `protect` itself (resource.js).
@@ -16,7 +17,10 @@ export const componentOptions = (
 ): pulumi.ComponentResourceOptions => {
   const own = Object.entries(given).filter(([key]) => !FOR_CHILDREN.some((each) => each === key));
   const aliases = formerTypes.map((type) => ({ type }));
-  return pulumi.mergeOptions(Object.fromEntries(own), aliases.length === 0 ? {} : { aliases });
+  return pulumi.mergeOptions(Object.fromEntries(own), {
+    transformations: [portableTrigger],
+    ...(aliases.length > 0 && { aliases }),
+  });
 };
 
 /**

@@ -134,7 +134,7 @@ describe("options of a component", () => {
 
   it("transforms are on the component only, once: the engine runs them for its children (mocks have no such engine)", () => {
     const transforms: pulumi.ResourceTransform[] = [async ({ props, opts }) => ({ props, opts })];
-    assert.deepEqual(componentOptions({ transforms }), { transforms });
+    assert.deepEqual(componentOptions({ transforms }).transforms, transforms);
     assert.equal(childOptions<pulumi.ResourceOptions>({ transforms }, {}).transforms, undefined);
   });
 
