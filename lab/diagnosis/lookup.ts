@@ -1,5 +1,6 @@
 import { type Finding, problem } from "../observe/finding.ts";
 import { EMBEDDED_DNS, type Resolver, resolverOf } from "../observe/resolver.ts";
+import { sh } from "../observe/shell.ts";
 import type { Atlas } from "../trace/atlas.ts";
 import type { End } from "../trace/ends.ts";
 import {
@@ -79,7 +80,7 @@ async function serverFailure(
   // Only a server that the container was given is known; the engine picks others from several files.
   const server = forwards ? container.details.dns[0] : first;
   const fix = container
-    ? `create ${container.name} again with --dns ADDRESS, or set dns in /etc/docker/daemon.json`
+    ? sh`create ${container.name} again with --dns ADDRESS, or set dns in /etc/docker/daemon.json`
     : undefined;
   const failing: Finding = problem(
     "name-upstream",

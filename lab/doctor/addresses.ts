@@ -5,6 +5,7 @@ import type { Config, Reservation } from "../../stacks/settings/config.ts";
 import { attempt } from "../../toolchain/run.ts";
 import { type FactScript, type Facts, readFacts, shellScript } from "../observe/facts.ts";
 import { type Finding, ok, problem, skipped } from "../observe/finding.ts";
+import { operands, type Shell, sh } from "../observe/shell.ts";
 
 const TIMEOUT_MS = 10_000;
 /** Timeout of one engine query in read-only scripts (look.sh). */
@@ -67,17 +68,17 @@ export function judgeAddresses(config: Config, obstacles: Facts): Finding[] {
 }
 
 /** What frees the name of an object. */
-const FREED: Readonly<Record<string, (name: string) => string>> = {
-  container: (name) => `docker rename ${name} ${name}-old, or docker rm --force ${name}`,
-  network: (name) => `docker network rm ${name}`,
-  volume: (name) => `docker volume rm ${name} deletes it with its data; the environment basics has other names`,
-  interface: (name) => `ip link delete ${name}`,
-  namespace: (name) => `ip netns delete ${name}`,
+const FREED: Readonly<Record<string, (name: string) => Shell>> = {
+  container: (name) => sh`docker rename ${name} ${name}-old, or docker rm --force ${name}`,
+  network: (name) => sh`docker network rm ${operands(name)}`,
+  volume: (name) => sh`docker volume rm ${name} deletes it with its data; the environment basics has other names`,
+  interface: (name) => sh`ip link delete ${name}`,
+  namespace: (name) => sh`ip netns delete ${name}`,
 };
 
 function takenName(object: string, what: string): Finding {
   const [kind = "", name = ""] = object.split("/");
-  return problem("name", what, { why: "the environment needs this name", fix: FREED[kind]?.(name) ?? "" });
+  return problem("name", what, { why: "the environment needs this name", fix: String(FREED[kind]?.(name) ?? "") });
 }
 
 const notHere = (what: string, { stack }: Identity): Finding =>

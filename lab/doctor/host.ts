@@ -12,6 +12,7 @@ import { type FactScript, type Facts, HOST_FACTS, readFacts, SYSTEM_FACTS, shell
 import { type Finding, ok, problem, skipped } from "../observe/finding.ts";
 import { FIREWALL_FACTS } from "../observe/firewall/read.ts";
 import { type ClusterLab, isClusterLab } from "../observe/hostPorts.ts";
+import { sh } from "../observe/shell.ts";
 import { enter } from "./access.ts";
 import { LOOK_SEC, obstaclesOf, reservationFacts } from "./addresses.ts";
 import { judgeEngine } from "./engine.ts";
@@ -141,7 +142,7 @@ export function judgeHost(facts: Facts, labs: readonly LabName[]): Finding[] {
   const unwritable = facts.all("unwritable").map((folder) =>
     problem("read-only", `${folder} is on a file system that is mounted read-only`, {
       why: "etcd, its data and the engine's settings are written there",
-      fix: `mount -o remount,rw ${folder}; dmesg shows the cause`,
+      fix: String(sh`mount -o remount,rw ${folder}; dmesg shows the cause`),
     }),
   );
   const isBare = facts.get("engine.absent") !== undefined;

@@ -1,7 +1,7 @@
 import { withoutPrefix } from "../../components/lib/cidr.ts";
-import { quote } from "../../components/lib/quote.ts";
 import { LabError } from "../cli/errors.ts";
 import type { Context } from "../findings/context.ts";
+import { sh as shell, type Words } from "../observe/shell.ts";
 import { markOf } from "../state/ours.ts";
 import { type Owned, owned } from "./objects.ts";
 
@@ -18,14 +18,10 @@ export interface Change {
 /** Plans a change; changes nothing. */
 export type Break = (context: Context) => Promise<Change>;
 
-/** Shell code with every value quoted; a list is several words. */
-function sh(
-  code: TemplateStringsArray,
-  ...values: readonly (string | number | readonly string[] | undefined)[]
-): string {
-  if (values.includes(undefined))
-    throw new LabError("the lab is not in the state that this drill expects; run npx lab recover");
-  return String.raw({ raw: code }, ...values.map((value) => [value].flat().map(String).map(quote).join(" ")));
+/** Shell code with every value quoted; refuses a value that is missing. */
+function sh(code: TemplateStringsArray, ...values: readonly (Words | undefined)[]): string {
+  if (values.every((value) => value !== undefined)) return String(shell(code, ...values));
+  throw new LabError("the lab is not in the state that this drill expects; run npx lab recover");
 }
 
 /** A change that disappears with its object. */

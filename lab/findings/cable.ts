@@ -1,5 +1,4 @@
 import { isInside } from "../../components/lib/cidr.ts";
-import { word } from "../../components/lib/quote.ts";
 import { driverOf } from "../networks/drivers.ts";
 import { endFaults } from "../networks/veth.ts";
 import type { Container } from "../observe/containers.ts";
@@ -8,6 +7,7 @@ import type { Interface } from "../observe/interfaces.ts";
 import { netnsExecOfProcess } from "../observe/netnsExec.ts";
 import type { Network } from "../observe/networks.ts";
 import { type Cable, hasAddress, observe } from "../observe/observe.ts";
+import { inTurn, sh } from "../observe/shell.ts";
 import type { EnvironmentHost } from "./context.ts";
 import type { Expected } from "./expected.ts";
 import { neighbourFaults, routeFaults } from "./routes.ts";
@@ -26,7 +26,7 @@ export async function cableFaults(
     seen.interfaces(),
     seen.networks(),
   ]);
-  const enter = netnsExecOfProcess(pid).join(" ");
+  const enter = netnsExecOfProcess(pid);
   // An interface on a network that the state does not list is reported with that network instead.
   const owned = (each: Interface) => Object.values(addresses).some((address) => hasAddress(each, address));
   const { interfaces, isPracticeNode = false } = expected ?? {};
@@ -41,11 +41,11 @@ export async function cableFaults(
   return [
     ...strange.map((each) => {
       const what = `the container ${name} has an unexpected interface: ${each.name}, ${each.kind ?? "unknown type"}, ${each.state}`;
-      return problem("interface-extra", what, `${enter} ip link delete ${each.name}`);
+      return problem("interface-extra", what, sh`${enter} ip link delete ${each.name}`);
     }),
     ...inside
       .filter((each) => each.name === "lo" && each.state === "down")
-      .map(() => problem("interface-down", `the loopback of ${name} is down`, `${enter} ip link set dev lo up`)),
+      .map(() => problem("interface-down", `the loopback of ${name} is down`, sh`${enter} ip link set dev lo up`)),
     ...distinct(wiring),
     ...unaddressed.flatMap((cable) => endFaults(host, container, cable)),
     ...misaddressed,
@@ -61,21 +61,21 @@ function addressFaults(
   cables: readonly Cable[],
   networks: readonly Network[],
 ): Finding[] {
-  const ip = `${netnsExecOfProcess(pid).join(" ")} ip`;
+  const ip = sh`${netnsExecOfProcess(pid)} ip`;
   return cables.flatMap(({ own, peer, network = networks.find(({ bridge }) => bridge === peer?.master) }) => {
     const address = addresses[network?.name ?? ""] ?? "";
     const subnet = network?.subnets.find((each) => isInside(each, address));
     const wanted = `${address}/${subnet?.split("/")[1]}`;
     if (!network || subnet === undefined || own.addresses.includes(wanted)) return [];
-    const dev = `dev ${word(own.name)}`;
+    const dev = sh`dev ${own.name}`;
     const wrong = own.addresses.find((each) => each.startsWith(`${address}/`));
     const isOnlyExit = cables.length === 1 && network.driver === "bridge" && !network.internal;
     const fix = [
-      wrong && `${ip} address del ${wrong} ${dev}`,
-      `${ip} address add ${wanted} ${dev}`,
-      isOnlyExit && `${ip} route replace default via ${network.gateway}`,
+      ...(wrong ? [sh`${ip} address del ${wrong} ${dev}`] : []),
+      sh`${ip} address add ${wanted} ${dev}`,
+      ...(isOnlyExit && network.gateway ? [sh`${ip} route replace default via ${network.gateway}`] : []),
     ];
     const what = `${own.name} in ${name} has ${wrong ?? (own.addresses.join(", ") || "no address")}, and the network ${network.name} gives it ${wanted}`;
-    return problem(wrong ? "address-prefix" : "address-missing", what, fix.filter(Boolean).join(" && "));
+    return problem(wrong ? "address-prefix" : "address-missing", what, inTurn(fix));
   });
 }

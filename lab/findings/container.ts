@@ -2,6 +2,7 @@ import { GWBRIDGE } from "../../components/lib/dockerNames.ts";
 import type { Container } from "../observe/containers.ts";
 import { type Finding, onHost, problem, warning } from "../observe/finding.ts";
 import { observe } from "../observe/observe.ts";
+import { operands, sh } from "../observe/shell.ts";
 import { cableFaults } from "./cable.ts";
 import { type Context, type EnvironmentHost, upAgain } from "./context.ts";
 import { type Expected, expectedOf } from "./expected.ts";
@@ -40,16 +41,16 @@ async function faultsOf(context: Context, host: EnvironmentHost, name: string): 
 
 export function stoppedFault({ name, details }: Container): Finding {
   const why = details.error === "" ? `ended with exit code ${details.exitCode}` : `could not start: ${details.error}`;
-  return problem("container-stopped", `the container ${name} is not running: it ${why}`, `docker start ${name}`);
+  return problem("container-stopped", `the container ${name} is not running: it ${why}`, sh`docker start ${name}`);
 }
 
 export const pausedFaults = ({ name, paused }: Container): Finding[] =>
-  paused ? [problem("container-paused", `the container ${name} is paused`, `docker unpause ${name}`)] : [];
+  paused ? [problem("container-paused", `the container ${name} is paused`, sh`docker unpause ${name}`)] : [];
 
 const ownerFaults = (context: Context, container: Container): Finding[] =>
   foreignObject(context.environment, "container", container).map((each) => ({
     ...each,
-    fix: `${each.fix} && ${upAgain(context)}`,
+    fix: [each.fix, upAgain(context)].join(" && "),
   }));
 
 /** The engine does not list the gateway bridge among an overlay container's networks. */
@@ -77,7 +78,7 @@ function networkFaults(context: Context, container: Container, expected: Expecte
   }
   return extra.map((network) => {
     const what = `the container ${name} is also on the network ${network}, but the state says only ${wanted.join(", ")}: it has an extra interface, and the name server of a user-defined network`;
-    return problem("container-network", what, `docker network disconnect ${network} ${name}`);
+    return problem("container-network", what, sh`docker network disconnect ${operands(network, name)}`);
   });
 }
 
@@ -104,8 +105,8 @@ function nameFaults({ outputs }: Context, { name, addresses, details }: Containe
   const [network = ""] = Object.keys(addresses);
   return [...new Set(asked)].map((wanted) => {
     const what = `no name server knows the container ${name} by the name ${wanted}: on the network ${network} its names are ${known.join(", ")}`;
-    const again = `docker network connect --alias ${wanted} ${network} ${name}`;
-    return problem("container-name", what, `docker network disconnect ${network} ${name} && ${again}`);
+    const again = sh`docker network connect --alias ${wanted} ${operands(network, name)}`;
+    return problem("container-name", what, sh`docker network disconnect ${operands(network, name)} && ${again}`);
   });
 }
 
@@ -126,5 +127,5 @@ function healthFaults({ name, health, paused, details }: Container): Finding[] {
   if (health !== "unhealthy" && health !== "starting") return [];
   const said = details.health === "" ? "has printed nothing" : `last printed: ${details.health.split("\n").at(-1)}`;
   const what = `the container ${name} is ${health}: its health check ${said}`;
-  return [warning("container-health", what, `docker logs ${name}`)];
+  return [warning("container-health", what, sh`docker logs ${name}`)];
 }

@@ -9,6 +9,7 @@ import { between } from "../observe/firewall/ways.ts";
 import { type Interface, interfacesOf } from "../observe/interfaces.ts";
 import type { Network } from "../observe/networks.ts";
 import { here } from "../observe/sessions.ts";
+import { operands, sh } from "../observe/shell.ts";
 import { environmentOf } from "../state/ours.ts";
 import type { Outputs } from "../state/outputs.ts";
 
@@ -62,13 +63,13 @@ export function inTheWay(
   ];
 }
 
-const REMOVES = { container: "docker rm --force", network: "docker network rm" };
+const REMOVES = { container: sh`docker rm --force`, network: sh`docker network rm` };
 
 /** Reports an object that has one of the environment's names but a different owner. */
 export function foreignObject(environment: string, kind: keyof typeof REMOVES, object: Named | undefined): Finding[] {
   if (!object || environmentOf(object) === environment) return [];
   const what = `the ${kind} ${object.name} was not created by this environment: it lacks the labels`;
-  return [problem(`${kind}-foreign`, what, `${REMOVES[kind]} ${object.name}`)];
+  return [problem(`${kind}-foreign`, what, sh`${REMOVES[kind]} ${operands(object.name)}`)];
 }
 
 /** Host interfaces named like those that belong in a namespace. A veth pair with both ends on the host is reported once. */
@@ -80,6 +81,6 @@ export function foreignInterfaces(host: string, names: readonly string[], interf
     const what = other
       ? `${host} has a veth pair with the ends ${name} and ${other.name}, but the lab's are in namespaces`
       : `${host} has an interface ${name}, but the lab's is in a namespace`;
-    return [problem("interface-extra", what, `ip link delete ${name}`)];
+    return [problem("interface-extra", what, sh`ip link delete ${name}`)];
   });
 }

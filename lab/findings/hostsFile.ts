@@ -2,6 +2,7 @@ import type { Container } from "../observe/containers.ts";
 import { type Finding, problem } from "../observe/finding.ts";
 import { type Host, observe } from "../observe/observe.ts";
 import { readHosts } from "../observe/resolver.ts";
+import { sh } from "../observe/shell.ts";
 
 /** Returns the faults of a container's /etc/hosts (hosts(5)), which Docker writes when the container starts. */
 export async function hostsFileFaults(
@@ -26,7 +27,7 @@ export async function hostsFileFaults(
   ]);
   // When a container leaves a network, the engine keeps the entry of the container's own name.
   const isOwn = (names: readonly string[]) => names.every((each) => each === details.hostname);
-  const fix = `docker restart ${name}`;
+  const fix = sh`docker restart ${name}`;
   return [
     ...entries
       .filter(([address, ...names]) => !written.has(address) && !isOwn(names))

@@ -2,6 +2,7 @@ import { type Finding, onHost, problem } from "../observe/finding.ts";
 import type { Interface } from "../observe/interfaces.ts";
 import { netnsExec } from "../observe/netnsExec.ts";
 import { observe } from "../observe/observe.ts";
+import { sh } from "../observe/shell.ts";
 import { type Context, type EnvironmentHost, upAgain } from "./context.ts";
 import { type ExpectedEnd, endsOf } from "./expected.ts";
 import { neighbourFaults } from "./routes.ts";
@@ -27,7 +28,7 @@ async function faultsOf(context: Context, host: EnvironmentHost, name: string): 
     ...ends.flatMap((end) => [...carrierFaults(inside, end), ...addressFaults(name, inside, end)]),
     ...strange.map((each) => {
       const what = `the namespace ${name} has an unexpected interface: ${each.name}`;
-      return problem("interface-extra", what, `ip -n ${name} link delete ${each.name}`);
+      return problem("interface-extra", what, sh`ip -n ${name} link delete ${each.name}`);
     }),
     ...(await neighbourFaults(host, name, netnsExec(name))),
   ]);
@@ -37,7 +38,7 @@ async function faultsOf(context: Context, host: EnvironmentHost, name: string): 
 function downFault(namespace: string, name: string, peer: string | undefined): Finding {
   const effect = peer === undefined ? "it passes no traffic" : `its other end, ${peer}, has no carrier`;
   const what = `${name} in the namespace ${namespace} is down, so ${effect}`;
-  return problem("interface-down", what, `ip -n ${namespace} link set ${name} up`);
+  return problem("interface-down", what, sh`ip -n ${namespace} link set ${name} up`);
 }
 
 const carrierFaults = (inside: readonly Interface[], { interface: own, other }: ExpectedEnd): Finding[] =>
@@ -62,7 +63,7 @@ function addressFaults(
     addresses.length > 1
       ? `there are ${addresses.length} addresses on ${is}, but the lab gives it one`
       : `${is} has the wrong address`;
-  const ip = `ip -n ${namespace}`;
+  const ip = sh`ip -n ${namespace}`;
   return [
     ...(state === "down" ? [downFault(namespace, wanted.interface, wanted.other?.interface)] : []),
     ...(addresses.includes(wanted.address)
@@ -71,7 +72,7 @@ function addressFaults(
           problem(
             "address-missing",
             `${is} lacks the address ${wanted.address}`,
-            `${ip} address add ${wanted.address} dev ${wanted.interface}`,
+            sh`${ip} address add ${wanted.address} dev ${wanted.interface}`,
           ),
         ]),
     ...addresses
@@ -80,7 +81,7 @@ function addressFaults(
         problem(
           "address-extra",
           `${counted}: ${each} is not the lab's`,
-          `${ip} address del ${each} dev ${wanted.interface}`,
+          sh`${ip} address del ${each} dev ${wanted.interface}`,
         ),
       ),
   ];

@@ -5,6 +5,7 @@ import { HOST_PORTS, isClusterLab } from "../observe/hostPorts.ts";
 import { listeners } from "../observe/listeners.ts";
 import { netnsExecOfProcess } from "../observe/netnsExec.ts";
 import { type Host, hasAddress, observe } from "../observe/observe.ts";
+import { sh } from "../observe/shell.ts";
 import type { Context } from "./context.ts";
 import { judged } from "./unseen.ts";
 
@@ -15,7 +16,7 @@ export async function listenerFaults({ session }: Host, name: string, port: numb
   const found = await Promise.all(pids.map((pid) => listeners(session, port, netnsExecOfProcess(Number(pid)))));
   return [...new Set(found.flat())].map((program) => {
     const what = `${program} listens on port ${port}, where the lab expects no listener`;
-    return problem("port-listener", what, `docker restart ${name}`);
+    return problem("port-listener", what, sh`docker restart ${name}`);
   });
 }
 

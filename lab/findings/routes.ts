@@ -1,13 +1,16 @@
 import { type Finding, problem } from "../observe/finding.ts";
 import type { Cable, Host } from "../observe/observe.ts";
+import { sh } from "../observe/shell.ts";
 
 /** Permanent ARP entries in the namespace that `enter` enters. No lab creates any. */
 export async function neighbourFaults({ session }: Host, name: string, enter: readonly string[]): Promise<Finding[]> {
   const printed = await session.read([...enter, "ip", "-4", "neigh", "show", "nud", "permanent"]);
-  return [...(printed ?? "").matchAll(/^([\d.]+) dev ([\w.-]+) lladdr (\S+)/gm)].map(([, address, device, mac]) => {
-    const what = `${name} has a permanent ARP entry: it sends to ${mac}, whoever has ${address}`;
-    return problem("neighbour-fixed", what, `${enter.join(" ")} ip neigh del ${address} dev ${device}`);
-  });
+  return [...(printed ?? "").matchAll(/^([\d.]+) dev (\S+) lladdr (\S+)/gm)].map(
+    ([, address = "", device = "", mac]) => {
+      const what = `${name} has a permanent ARP entry: it sends to ${mac}, whoever has ${address}`;
+      return problem("neighbour-fixed", what, sh`${enter} ip neigh del ${address} dev ${device}`);
+    },
+  );
 }
 
 /** A container on a non-internal bridge must have a default route. */
@@ -20,5 +23,5 @@ export async function routeFaults(
   const gateway = cables.find(({ network }) => network?.driver === "bridge" && !network.internal)?.network?.gateway;
   if (gateway === undefined || (await session.read([...enter, "ip", "route", "show", "default"])) !== "") return [];
   const what = `the container ${name} has no default route, so it reaches only its own subnet`;
-  return [problem("route-missing", what, `${enter.join(" ")} ip route add default via ${gateway}`)];
+  return [problem("route-missing", what, sh`${enter} ip route add default via ${gateway}`)];
 }

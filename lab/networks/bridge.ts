@@ -1,5 +1,4 @@
 import { hostAddress } from "../../components/lib/cidr.ts";
-import { word } from "../../components/lib/quote.ts";
 import { engineSettingsOf, restartOf } from "../observe/engineSettings.ts";
 import { unfitOn } from "../observe/engineVerdicts.ts";
 import { type Finding, problem } from "../observe/finding.ts";
@@ -8,6 +7,7 @@ import { type Interface, stateInWords } from "../observe/interfaces.ts";
 import type { Network } from "../observe/networks.ts";
 import { type Cable, type Host, hasAddress, observe } from "../observe/observe.ts";
 import { defaultRoute } from "../observe/routes.ts";
+import { sh } from "../observe/shell.ts";
 import { addressRows, type Driver, type Wired } from "./driver.ts";
 import { endFaults, missingCable, otherEnd } from "./veth.ts";
 
@@ -89,7 +89,7 @@ function plugFaults(host: Pick<Host, "name">, { container, network, outside }: W
   if (!peer || ends.length > 0) return ends;
   if (peer.master === network.bridge) return bridgeFaults(network, outside);
   const end = `${peer.name}, ${otherEnd(container, cable)},`;
-  const fix = `ip link set dev ${peer.name} master ${network.bridge}`;
+  const fix = sh`ip link set dev ${peer.name} master ${network.bridge}`;
   if (peer.master === undefined) {
     return [
       problem("cable-unplugged", `${end} is not a port of any bridge, so nothing leaves the container through it`, fix),
@@ -103,14 +103,15 @@ export function bridgeFaults({ name, bridge, gateway, subnets }: Network, outsid
   const found = outside.find((each) => each.name === bridge);
   const whose = `${bridge}, the bridge of the network ${name},`;
   if (!found) return [problem("bridge-missing", `${whose} is missing`)];
-  const down = problem("interface-down", `${whose} is down`, `ip link set dev ${bridge} up`);
+  const down = problem("interface-down", `${whose} is down`, sh`ip link set dev ${bridge} up`);
   const [subnet] = subnets;
   // An engine may report no gateway for docker0: then it is the subnet's first address, unless its settings set another.
   const expected = gateway ?? (name === "bridge" && subnet !== undefined ? hostAddress(subnet, 1) : undefined);
+  const withPrefix = `${expected}/${subnet?.split("/")[1]}`;
   const lost = problem(
     "address-missing",
     `${whose} does not have the address ${expected}, which is its containers' gateway`,
-    `ip address add ${expected}/${subnet?.split("/")[1]} broadcast + dev ${bridge}`,
+    sh`ip address add ${withPrefix} broadcast + dev ${bridge}`,
   );
   return [
     ...(found.state === "down" ? [down] : []),
@@ -139,8 +140,10 @@ async function ruleFaults({ session }: Host, network: Network): Promise<Finding[
   const isOnlyNat =
     services.join() === "address translation" &&
     rules?.chains.some(({ table, name }) => table === "nat" && name === "DOCKER");
-  const fix = isOnlyNat
-    ? `iptables -t nat -A POSTROUTING -s ${network.subnets[0]} ! -o ${word(network.bridge)} -j MASQUERADE`
-    : restartOf(await engineSettingsOf(session));
+  const [subnet] = network.subnets;
+  const fix =
+    isOnlyNat && subnet
+      ? sh`iptables -t nat -A POSTROUTING -s ${subnet} ! -o ${network.bridge} -j MASQUERADE`
+      : restartOf(await engineSettingsOf(session));
   return services.map((service) => problem("engine-rules", WITHOUT[service].replace("NAME", network.name), fix));
 }

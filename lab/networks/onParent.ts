@@ -4,6 +4,7 @@ import { type Interface, inWords } from "../observe/interfaces.ts";
 import { netnsExecOfProcess } from "../observe/netnsExec.ts";
 import type { Network } from "../observe/networks.ts";
 import { type Host, observe } from "../observe/observe.ts";
+import { sh } from "../observe/shell.ts";
 import { addressRows, containerRows, type Driver, type Wired } from "./driver.ts";
 import { interfaceDown } from "./veth.ts";
 
@@ -51,13 +52,13 @@ function interfaceFaults({ container, network, inside }: Wired): Finding[] {
   const own = inside.find(({ kind, addresses }) => kind === driver && addresses.includes(withPrefix));
   if (!own) {
     const what = `the container ${name} has no ${driver} interface with its address ${address} on the network ${on}`;
-    return [problem("interface-missing", what, `docker restart ${name}`)];
+    return [problem("interface-missing", what, sh`docker restart ${name}`)];
   }
   if (own.state === "down") return [interfaceDown(container, own.name)];
   const [is, mode] = [own.link.mode, modeOf(network)];
   if (is === undefined || mode === undefined || is === mode) return [];
   const what = `${own.name} in the container ${name} is in ${driver} mode ${is}, but the network ${on} has mode ${mode}`;
-  const fix = `${netnsExecOfProcess(pid).join(" ")} ip link set dev ${own.name} type ${driver} mode ${mode}`;
+  const fix = sh`${netnsExecOfProcess(pid)} ip link set dev ${own.name} type ${driver} mode ${mode}`;
   return [problem(`${driver}-mode`, what, fix)];
 }
 
@@ -67,14 +68,14 @@ function parentFaults({ name: host }: Pick<Host, "name">, network: Network, outs
   const found = outside.find((each) => each.name === parent);
   const whose = `${parent}, the parent of the ${driver} network ${name},`;
   if (!found) return [problem("parent-missing", `${whose} is not on ${host}`)];
-  const up = `ip link set dev ${parent} up`;
+  const up = sh`ip link set dev ${parent} up`;
   return [
     ...(found.state === "up" ? [] : [problem("interface-down", `${whose} is ${found.state}`, up)]),
     ...outside
       .filter((each) => each.parent === found.index)
       .map((each) => {
         const what = `${host} has ${aDriver(driver)} interface ${each.name} of its own on ${parent}, so it may reach containers of the network ${name}: created by hand`;
-        return problem("interface-extra", what, `ip link delete ${each.name}`);
+        return problem("interface-extra", what, sh`ip link delete ${each.name}`);
       }),
   ];
 }

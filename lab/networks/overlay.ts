@@ -5,6 +5,7 @@ import { portsInWords } from "../observe/hostPorts.ts";
 import { interfacesOf } from "../observe/interfaces.ts";
 import { observe } from "../observe/observe.ts";
 import { inOverlay, netnsExecOfOverlay } from "../observe/overlayFacts.ts";
+import { sh } from "../observe/shell.ts";
 import { addressRows, containerRows, type Driver } from "./driver.ts";
 import { missingCable } from "./veth.ts";
 
@@ -34,7 +35,7 @@ export const overlay: Driver = {
     const loose = (await interfacesOf(session, enter)).filter(({ kind, master }) => kind === "vxlan" && !master);
     return loose.map((tunnel) => {
       const what = `${tunnel.name}, the tunnel of ${name} on ${on}, is not a port of the network's bridge`;
-      return problem("tunnel-unplugged", what, `${enter.join(" ")} ip link set dev ${tunnel.name} master br0`);
+      return problem("tunnel-unplugged", what, sh`${enter} ip link set dev ${tunnel.name} master br0`);
     });
   },
 

@@ -2,6 +2,7 @@ import type { Container } from "../observe/containers.ts";
 import { type Finding, problem } from "../observe/finding.ts";
 import { netnsExecOfProcess } from "../observe/netnsExec.ts";
 import type { Cable, Host } from "../observe/observe.ts";
+import { sh } from "../observe/shell.ts";
 import type { Wired } from "./driver.ts";
 
 export const missingCable = ({ container, cables }: Wired): Finding[] =>
@@ -24,7 +25,7 @@ export function endFaults(host: Pick<Host, "name">, container: Container, cable:
     problem(
       "interface-down",
       `${peer.name}, ${end}, is down: the link has no carrier`,
-      `ip link set dev ${peer.name} up`,
+      sh`ip link set dev ${peer.name} up`,
     ),
   ];
 }
@@ -33,5 +34,5 @@ export const interfaceDown = ({ name, pid }: Container, own: string): Finding =>
   problem(
     "interface-down",
     `${own} in the container ${name} is down, so it passes no traffic`,
-    `${netnsExecOfProcess(pid).join(" ")} ip link set dev ${own} up`,
+    sh`${netnsExecOfProcess(pid)} ip link set dev ${own} up`,
   );

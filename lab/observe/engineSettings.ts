@@ -3,6 +3,7 @@ import { type FactScript, type Facts, factsOn } from "./facts.ts";
 import { type Network, readNetworks } from "./networks.ts";
 import { parsed } from "./readJson.ts";
 import type { HostSession } from "./session.ts";
+import { type Shell, sh } from "./shell.ts";
 
 /** Script that inspects how an engine was started; {@link readEngineSettings} reads its output. */
 export const SETTINGS_FACTS: FactScript = { script: new URL("engineSettings.sh", import.meta.url), call: "settings" };
@@ -119,13 +120,13 @@ export function hindrances(engines: ReadonlyMap<string, EngineSettings>): Readon
 }
 
 /** Describes how to restart an engine, and what happens to its containers. */
-export function restartOf(settings: EngineSettings | undefined): string {
+export function restartOf(settings: EngineSettings | undefined): Shell {
   const { isUnit = false, pid, command } = settings ?? {};
   const again =
     isUnit || pid === undefined || command === undefined
-      ? "systemctl restart docker"
-      : `kill ${pid}, wait until it has ended, then start it as it was: ${command.join(" ")}`;
+      ? sh`systemctl restart docker`
+      : sh`kill ${pid}, wait until it has ended, then start it as it was: ${command}`;
   return settings && isLive(settings)
-    ? `${again} (containers keep running: live-restore is on)`
-    : `${again} (it stops all containers, including other people's; those with a restart policy start again)`;
+    ? sh`${again} (containers keep running: live-restore is on)`
+    : sh`${again} (it stops all containers, including other people's; those with a restart policy start again)`;
 }

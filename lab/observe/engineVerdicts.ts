@@ -6,6 +6,7 @@ import { type EngineSettings, readEngineSettings, restartOf, SETTINGS_FACTS, set
 import { ENGINE_FACTS, type Facts, factsOn } from "./facts.ts";
 import { type Finding, problem } from "./finding.ts";
 import type { HostSession } from "./session.ts";
+import { sh } from "./shell.ts";
 
 const DEFAULT = "bridge";
 const BRIDGE_OPTION = "com.docker.network.bridge";
@@ -66,7 +67,8 @@ function unfitOf(info: EngineInfo | undefined, settings: EngineSettings): Map<En
 }
 
 function fixOf(settings: EngineSettings, name: string, value: string): string {
-  const { command = [], daemon, file } = settings;
+  const { command = [], daemon } = settings;
+  const file = sh`${settings.file}`;
   // docker0 outlives its engine, and the next engine keeps the bridge's address.
   if (name === "bip") {
     const set = settingOf(settings, name) === undefined ? "" : `take "bip" out of ${file} or off the command line, `;

@@ -13,8 +13,11 @@ export interface Facts {
 export function readFacts(text: string): Facts {
   const values = new Map<string, string[]>();
   for (const line of text.split("\n")) {
-    const [, key, value] = /^(\S+) ?(.*)$/.exec(line) ?? [];
-    if (key !== undefined && value !== undefined) values.set(key, [...(values.get(key) ?? []), value]);
+    const [, key, value] = /^(\S+) ?(.*)$/s.exec(line) ?? [];
+    if (key === undefined || value === undefined) continue;
+    const known = values.get(key) ?? [];
+    known.push(value);
+    values.set(key, known);
   }
   return { get: (key) => values.get(key)?.[0], all: (key) => values.get(key) ?? [] };
 }

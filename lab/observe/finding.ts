@@ -1,3 +1,5 @@
+import { isShell, outsideQuotes, type Shell, sh } from "./shell.ts";
+
 /**
  * - `problem`: an `up` fails, or something does not work
  * - `warning`: it works, but not as it should; or another finding, possibly elsewhere, causes it
@@ -24,7 +26,7 @@ export interface Finding {
    */
   readonly why?: string;
   /**
-   * How to fix it; a command if there is one.
+   * How to fix it; a command if there is one. People paste it as root, so values get into it through the tag in shell.ts.
    * @default - nothing to fix, or no short way
    */
   readonly fix?: string;
@@ -38,11 +40,11 @@ export interface Finding {
 /** The third argument is the fix, alone or with more. */
 const finding =
   (level: Level) =>
-  (id: string, what: string, more?: string | Pick<Finding, "why" | "fix">): Finding => ({
+  (id: string, what: string, more?: string | Shell | Pick<Finding, "why" | "fix">): Finding => ({
     id,
     level,
     what,
-    ...(typeof more === "string" ? { fix: more } : more),
+    ...(typeof more === "string" || isShell(more) ? { fix: String(more) } : more),
   });
 
 export const problem = finding("problem");
@@ -57,5 +59,7 @@ export const distinct = (findings: readonly Finding[]): Finding[] => [
 /** The findings of a host, with fixes that say where to run them. Those with npx are for this checkout. */
 export const onHost = (on: string | undefined, findings: readonly Finding[]): Finding[] =>
   findings.map((each) =>
-    on === undefined || !each.fix || /^on |\bnpx /.test(each.fix) ? each : { ...each, fix: `on ${on}: ${each.fix}` },
+    on === undefined || !each.fix || /^on |\bnpx (lab|pulumi) /.test(outsideQuotes(each.fix))
+      ? each
+      : { ...each, fix: [sh`on ${on}:`, each.fix].join(" ") },
   );

@@ -1,5 +1,4 @@
 import { basename } from "node:path";
-import { word } from "../../components/lib/quote.ts";
 import { type Container, nameInTopology } from "./containers.ts";
 import { factsOn } from "./facts.ts";
 import { type Interface, interfacesOf, parseInterfaces } from "./interfaces.ts";
@@ -7,6 +6,7 @@ import { needsRoot, netnsExec, netnsExecOfContainer, netnsExecOfProcess } from "
 import type { Network } from "./networks.ts";
 import type { Host } from "./observe.ts";
 import { ifSeen, ProbeError } from "./probeError.ts";
+import { outsideQuotes, runOn, type Shell, sh } from "./shell.ts";
 
 const SCRIPT = new URL("netns.sh", import.meta.url);
 
@@ -101,8 +101,9 @@ export const sysctlIn = (netns: Netns, path: string): Promise<string | undefined
   readIn(netns, "cat", `/proc/sys/net/ipv4/${path}`);
 
 /** Shell code for root to paste, which runs a command in the namespace. `docker exec` would lack the capabilities. */
-export function commandIn({ host, kind, enter, containers: [owner] }: Netns, command: string): string {
+export function commandIn({ host, kind, enter, containers: [owner] }: Netns, command: Shell): Shell {
   const prefix = kind === "container" && owner ? netnsExecOfProcess(owner.pid) : enter;
-  const script = prefix.length > 0 && command.includes(" && ") ? `sh -c ${word(command)}` : command;
-  return [...(host.on === undefined ? [] : [`on ${host.on}:`]), ...prefix.map(word), script].join(" ");
+  const isList = outsideQuotes(command).includes(" && ");
+  const script = prefix.length > 0 && isList ? sh`sh -c ${String(command)}` : command;
+  return runOn(host.on, sh`${prefix} ${script}`);
 }

@@ -34,7 +34,7 @@ export async function restartSteps(environment: string, { hosts, topology }: Out
       on === undefined
         ? running.every((each) => environmentOf(each) === environment)
         : isPracticeNode(topology.nodes, on);
-    const restart = restartOf(settings);
+    const restart = String(restartOf(settings));
     const id = lost.length > 0 ? "engine-rules" : "engine-gossip";
     const what =
       lost.length > 0

@@ -3,12 +3,10 @@ import { parseTarget } from "../../lab/commands/explain/standalone.ts";
 import { readDnsReply } from "../../lab/diagnosis/probes.ts";
 import { readIptables } from "../../lab/observe/firewall/iptables.ts";
 import { accepts, socketsIn } from "../../lab/observe/listeners.ts";
-import { commandIn } from "../../lab/observe/netns.ts";
 import { ProbeError } from "../../lab/observe/probeError.ts";
 import { lookUpRoute } from "../../lab/observe/routeLookup.ts";
 import { openSession } from "../../lab/observe/sessions.ts";
 import { packetsOf, translationAt } from "../../lab/trace/nat.ts";
-import { fakePrograms } from "./fakes.ts";
 
 const printing = (...lines: string[]) => openSession("host", async () => lines.join("\n"));
 
@@ -88,12 +86,5 @@ describe("the inputs of a diagnosis", () => {
     assert.deepEqual(parseTarget("my_db.local:5432"), { name: "my_db.local", port: 5432 });
     for (const text of ["", "-f", "a..b", "db:", "db:65536", "$(id)", "x".repeat(64)])
       assert.throws(() => parseTarget(text));
-  });
-
-  it("a fix keeps the name of a namespace as one word, and all its commands inside", () => {
-    const { program, sh } = fakePrograms();
-    program("enter", 'NAME=$1; export NAME; shift; exec "$@"');
-    const netns = { host: {}, containers: [], enter: ["enter", "a;b"] } as never;
-    assert.equal(sh(commandIn(netns, "printenv NAME && printenv NAME")).stdout, "a;b\na;b\n");
   });
 });

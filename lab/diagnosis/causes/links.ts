@@ -1,21 +1,21 @@
-import { word } from "../../../components/lib/quote.ts";
 import { type Finding, problem } from "../../observe/finding.ts";
 import { commandIn, readIn, sysctlIn } from "../../observe/netns.ts";
 import { VXLAN_BYTES } from "../../observe/overlayFacts.ts";
 import { ifSeen } from "../../observe/probeError.ts";
+import { type Shell, sh } from "../../observe/shell.ts";
 import { bridgePortsIn, fdbIn, neighboursIn } from "../../observe/tables.ts";
 import type { Atlas } from "../../trace/atlas.ts";
 import { type Hop, nameOf, type Path } from "../../trace/path.ts";
 
 // What keeps frames from passing an interface.
 
-const set = ({ netns, device }: Hop, setting: string): string =>
-  commandIn(netns, `ip link set dev ${word(device.name)} ${setting}`);
+const set = ({ netns, device }: Hop, setting: Shell): Shell =>
+  commandIn(netns, sh`ip link set dev ${device.name} ${setting}`);
 
 export const downLinks = (hops: readonly Hop[]): Finding[] =>
   hops
     .filter(({ device }) => device.state === "down")
-    .map((hop) => problem("interface-down", `${nameOf(hop)} is down`, set(hop, "up")));
+    .map((hop) => problem("interface-down", `${nameOf(hop)} is down`, set(hop, sh`up`)));
 
 const mtuOf = (hop: Hop): number =>
   (hop.device.link.mtu ?? Number.POSITIVE_INFINITY) - (hop.isTunnelled ? VXLAN_BYTES : 0);
@@ -41,10 +41,10 @@ export async function narrowLinks(atlas: Atlas, hops: readonly Hop[], sender: Ho
   const what = `${nameOf(hop)} has the MTU ${hop.device.link.mtu}, too small for packets of ${needed} bytes`;
   const peer = await atlas.peerOf(hop);
   if (hop.device.kind === "bridge" || (peer?.device.link.mtu ?? 0) >= needed)
-    return [problem("mtu", what, set(hop, `mtu ${needed}`))];
+    return [problem("mtu", what, set(hop, sh`mtu ${needed}`))];
   // The link itself carries no more, so the sender must send less.
-  const lasting = `# to keep it, create its network with --opt com.docker.network.driver.mtu=${mtuOf(hop)}`;
-  return [problem("mtu", what, `${set(sender, `mtu ${mtuOf(hop)}`)} ${lasting}`)];
+  const lasting = sh`# to keep it, create its network with --opt com.docker.network.driver.mtu=${mtuOf(hop)}`;
+  return [problem("mtu", what, sh`${set(sender, sh`mtu ${mtuOf(hop)}`)} ${lasting}`)];
 }
 
 /** ARP and FDB entries that send frames elsewhere than to the owner of the address. */
@@ -59,7 +59,7 @@ export async function wrongEntries(hops: readonly Hop[]): Promise<Finding[]> {
       return (await Promise.all(link.map((hop) => wrongPort(hop, mac)))).flat();
     const what = `${netns.name} has an ARP entry that sends to ${entry.lladdr}, but ${nextHop} is ${mac}`;
     const id = entry.state.includes("PERMANENT") ? "neighbour-fixed" : "neighbour-wrong";
-    return [problem(id, what, commandIn(netns, `ip neigh del ${nextHop} dev ${word(device.name)}`))];
+    return [problem(id, what, commandIn(netns, sh`ip neigh del ${entry.dst} dev ${device.name}`))];
   });
   return (await Promise.all(found)).flat();
 }
@@ -69,30 +69,31 @@ async function wrongPort({ netns, device, direction, isTunnelled }: Hop, wanted:
   const entry = (await ifSeen(fdbIn(netns)))?.find(({ mac, master }) => mac === wanted && master === device.master);
   if (entry?.ifname === undefined || entry.ifname === device.name) return [];
   const what = `${device.master} sends frames for ${wanted} to its port ${entry.ifname}, but that address is behind ${device.name}`;
-  return [problem("bridge-entry", what, commandIn(netns, `bridge fdb del ${wanted} dev ${word(entry.ifname)} master`))];
+  return [problem("bridge-entry", what, commandIn(netns, sh`bridge fdb del ${wanted} dev ${entry.ifname} master`))];
 }
 
 /** Settings of an interface that drop frames. */
 export async function blockingSettings(hop: Hop): Promise<Finding[]> {
   const { netns, device } = hop;
-  const dev = `dev ${word(device.name)}`;
+  const dev = sh`dev ${device.name}`;
   const port =
     device.master === undefined
       ? undefined
       : (await ifSeen(bridgePortsIn(netns)))?.find(({ ifname }) => ifname === device.name);
   const queues = (await readIn(netns, "tc", "-s", "qdisc", "show", "dev", device.name)) ?? "";
   const [, queue] = /^qdisc (\S+) (?!0:).*\n.*\(dropped [1-9]/m.exec(queues) ?? [];
-  const fault = (id: string, what: string, fix: string) => [
+  const fault = (id: string, what: string, fix: Shell) => [
     problem(id, `${nameOf(hop)} ${what}`, commandIn(netns, fix)),
   ];
   if (port?.state !== undefined && port.state !== "forwarding")
-    return fault("bridge-port", `is a bridge port in the state ${port.state}`, `bridge link set ${dev} state 3`);
-  if (port?.isolated) return fault("bridge-port", "is an isolated bridge port", `bridge link set ${dev} isolated off`);
+    return fault("bridge-port", `is a bridge port in the state ${port.state}`, sh`bridge link set ${dev} state 3`);
+  if (port?.isolated)
+    return fault("bridge-port", "is an isolated bridge port", sh`bridge link set ${dev} isolated off`);
   if (queue === undefined) return [];
   return fault(
     "queue-drops",
     `has a ${queue} queue that drops packets`,
-    `tc qdisc del ${dev} ${["ingress", "clsact"].includes(queue) ? queue : "root"}`,
+    sh`tc qdisc del ${dev} ${["ingress", "clsact"].includes(queue) ? queue : "root"}`,
   );
 }
 
@@ -103,7 +104,7 @@ export async function ignoredPings({ at, ending, flow }: Path): Promise<Finding[
     problem(
       "ping-ignored",
       `${at.name} is set to ignore pings`,
-      commandIn(at, "sysctl -w net.ipv4.icmp_echo_ignore_all=0"),
+      commandIn(at, sh`sysctl -w net.ipv4.icmp_echo_ignore_all=0`),
     ),
   ];
 }

@@ -1,9 +1,9 @@
 import { distance } from "fastest-levenshtein";
-import { word } from "../../../components/lib/quote.ts";
 import { stoppedFault } from "../../findings/container.ts";
 import { COMPOSE_SERVICE, type Container, nameInTopology } from "../../observe/containers.ts";
 import { type Finding, onHost, problem } from "../../observe/finding.ts";
 import { EMBEDDED_DNS } from "../../observe/resolver.ts";
+import { operands, sh } from "../../observe/shell.ts";
 import type { Atlas } from "../../trace/atlas.ts";
 import { type End, nearestAddress, sharedNetworks } from "../../trace/ends.ts";
 import { joining, keptApart } from "./networks.ts";
@@ -39,13 +39,15 @@ export const hasEmbeddedDns = ({ netns }: End): boolean =>
 export function wrongServer(from: End, servers: readonly string[]): Finding[] {
   if (!from.container || !hasEmbeddedDns(from) || servers[0] === EMBEDDED_DNS) return [];
   const what = `/etc/resolv.conf in ${from.name} names ${servers.join(", ") || "no server"}, and only Docker's ${EMBEDDED_DNS} knows containers`;
-  const fix = `echo nameserver ${EMBEDDED_DNS} >${word(from.container.details.resolverFile)}`;
+  const fix = sh`echo nameserver ${EMBEDDED_DNS} >${from.container.details.resolverFile}`;
   return onHost(from.netns.host.on, [problem("name-server", what, fix)]);
 }
 
 export async function hostNameMissing(atlas: Atlas, { name, netns }: End, { details }: Container): Promise<Finding[]> {
   const gateway = await nearestAddress(atlas, netns, (await atlas.census(netns.host)).root);
-  const fix = `echo ${gateway} ${HOST_NAME} >>${word(details.hostsFile)} # to keep it: --add-host ${HOST_NAME}:host-gateway`;
+  const fix =
+    gateway &&
+    sh`echo ${gateway} ${HOST_NAME} >>${details.hostsFile} # to keep it: --add-host ${HOST_NAME}:host-gateway`;
   return [
     problem("name-host", `${name} does not know ${HOST_NAME}: on Linux, Docker adds that name only on request`, fix),
   ];
@@ -58,7 +60,8 @@ export async function unknownContainer(atlas: Atlas, from: End, name: string, me
   const to = await atlas.ofContainer(host, meant);
   if (from.netns.kind === "host" || to.kind === "host") {
     const what = `${from.netns.kind === "host" ? from.name : meant.name} is on the network host, which has no container names`;
-    return [problem("name-unknown", what, `connect to ${await nearestAddress(atlas, from.netns, to)}`)];
+    const address = await nearestAddress(atlas, from.netns, to);
+    return [problem("name-unknown", what, address && sh`connect to ${address}`)];
   }
   const shared = await sharedNetworks(atlas, from.netns, to);
   if (shared.length === 0) return keptApart(atlas, from.netns, to);
@@ -70,10 +73,10 @@ export async function unknownContainer(atlas: Atlas, from: End, name: string, me
   const aliases = (meant.details.aliases[network] ?? []).filter((each) => !meant.id.startsWith(each) || each === name);
   if ([nameInTopology(meant), meant.name, ...aliases].includes(name)) return [];
   const what = `on the network ${network}, ${meant.name} does not have the name ${name}`;
-  const options = [...aliases, name].map((each) => `--alias ${word(each)}`).join(" ");
-  const both = `${word(network)} ${meant.name}`;
+  const options = [...aliases, name].map((each) => sh`--alias ${each}`);
+  const both = operands(network, meant.name);
   return onHost(host.on, [
-    problem("container-name", what, `docker network disconnect ${both} && docker network connect ${options} ${both}`),
+    problem("container-name", what, sh`docker network disconnect ${both} && docker network connect ${options} ${both}`),
   ]);
 }
 
@@ -89,5 +92,5 @@ export async function unknownName({ name: sender, netns, container }: End, name:
   const [near] = known
     .filter((each) => each !== name && distance(each, name) <= Math.ceil(name.length / 3))
     .sort((a, b) => distance(a, name) - distance(b, name));
-  return problem("name-unknown", `${sender} does not know the name ${name}`, near && `connect to ${near}`);
+  return problem("name-unknown", `${sender} does not know the name ${name}`, near && sh`connect to ${near}`);
 }

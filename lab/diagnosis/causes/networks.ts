@@ -1,9 +1,9 @@
-import { word } from "../../../components/lib/quote.ts";
 import { bridge } from "../../networks/bridge.ts";
 import { type Finding, onHost, problem } from "../../observe/finding.ts";
 import { isOnParent } from "../../observe/interfaces.ts";
 import type { Netns } from "../../observe/netns.ts";
 import type { Network } from "../../observe/networks.ts";
+import { inTurn, operands, runOn, type Shell, sh } from "../../observe/shell.ts";
 import type { Atlas } from "../../trace/atlas.ts";
 import { sharedNetworks } from "../../trace/ends.ts";
 import type { Path } from "../../trace/path.ts";
@@ -16,26 +16,32 @@ async function networksOf(atlas: Atlas, { host, kind, containers: [owner] }: Net
   );
 }
 
+/** The name that the engine knows; a namespace is named after a label, if its container is a swarm task. */
+const ownerOf = ({ name, containers: [owner] }: Netns): string => owner?.name ?? name;
+
 const talks = ({ name, subnets, options }: Network): boolean =>
   name !== "bridge" && subnets.length > 0 && options["com.docker.network.bridge.enable_icc"] !== "false";
 
 /** The commands that give two containers a user-defined network in common. */
-export async function joining(atlas: Atlas, from: Netns, to: Netns): Promise<string> {
+export async function joining(atlas: Atlas, from: Netns, to: Netns): Promise<Shell> {
   const [own, theirs] = [await networksOf(atlas, from), await networksOf(atlas, to)];
-  const connect = (network: string, { containers: [owner] }: Netns, present: readonly Network[]) => [
-    ...(present.some(({ driver }) => driver === "null") ? [`docker network disconnect none ${owner?.name}`] : []),
-    `docker network connect ${word(network)} ${owner?.name}`,
+  const connect = (network: string, netns: Netns, present: readonly Network[]) => [
+    ...(present.some(({ driver }) => driver === "null") ? [sh`docker network disconnect none ${ownerOf(netns)}`] : []),
+    sh`docker network connect ${operands(network, ownerOf(netns))}`,
   ];
-  const on = ({ host }: Netns, commands: readonly string[]) =>
-    `${host.on === undefined ? "" : `on ${host.on}: `}${commands.join(" && ")}`;
+  const on = ({ host }: Netns, commands: readonly Shell[]) => runOn(host.on, inTurn(commands));
   const known = await Promise.all([from, to].map(async ({ host }) => (await atlas.census(host)).networks));
   const usable = (network: Network) => talks(network) && known.every((all) => all.some(({ id }) => id === network.id));
   const [there, here] = [theirs.find(usable), own.find(usable)];
   if (there) return on(from, connect(there.name, from, own));
   if (here) return on(to, connect(here.name, to, theirs));
-  if (from.host !== to.host) return "connect both to an overlay network, or publish a port";
+  if (from.host !== to.host) return sh`connect both to an overlay network, or publish a port`;
   const name = `${from.name}-${to.name}`;
-  return on(from, [`docker network create ${word(name)}`, ...connect(name, from, own), ...connect(name, to, theirs)]);
+  return on(from, [
+    sh`docker network create ${operands(name)}`,
+    ...connect(name, from, own),
+    ...connect(name, to, theirs),
+  ]);
 }
 
 /** Why Docker keeps a sender from a target; nothing if it does not. */
@@ -71,14 +77,14 @@ export async function keptApart(atlas: Atlas, from: Netns, to: Netns | undefined
   const [first] = networks;
   if (inner?.kind !== "container") return [];
   const isWithHost = from.host === to?.host && [from.kind, to.kind].includes("host");
-  const connect = `docker network connect bridge ${inner.containers[0]?.name}`;
+  const connect = sh`docker network connect bridge ${ownerOf(inner)}`;
   const fault = (id: string, what: string, fix = connect) => onHost(inner.host.on, [problem(id, what, fix)]);
   if (!first) return fault("network-none", `${inner.name} is on no network`);
   if (first.driver === "null")
     return fault(
       "network-none",
       `${inner.name} is on the network none`,
-      `docker network disconnect none ${inner.name} && ${connect}`,
+      sh`docker network disconnect none ${ownerOf(inner)} && ${connect}`,
     );
   if (isWithHost && networks.every(({ driver }) => isOnParent(driver)))
     return fault(

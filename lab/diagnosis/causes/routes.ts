@@ -1,8 +1,8 @@
 import { isInside, networkOf } from "../../../components/lib/cidr.ts";
-import { word } from "../../../components/lib/quote.ts";
 import { type Finding, problem } from "../../observe/finding.ts";
 import { commandIn, type Netns, sysctlIn } from "../../observe/netns.ts";
 import type { Route } from "../../observe/routeLookup.ts";
+import { operands, type Shell, sh } from "../../observe/shell.ts";
 import { routesCovering } from "../../observe/tables.ts";
 import type { Atlas } from "../../trace/atlas.ts";
 import { nearestAddress } from "../../trace/ends.ts";
@@ -10,16 +10,10 @@ import { endingOf, type Path } from "../../trace/path.ts";
 
 const DISCARDING = ["blackhole", "unreachable", "prohibit"];
 
-const written = ({ type, dst, gateway, dev, table }: Route): string =>
-  [
-    type !== "unicast" && type,
-    dst,
-    gateway && `via ${gateway}`,
-    dev && `dev ${word(dev)}`,
-    table && `table ${word(table)}`,
-  ]
-    .filter(Boolean)
-    .join(" ");
+function written({ type, dst, gateway, dev, table }: Route): Shell {
+  const options = Object.entries({ via: gateway, dev, table }).flatMap(([key, value]) => (value ? [key, value] : []));
+  return sh`${type === "unicast" ? [] : type} ${dst} ${options}`;
+}
 
 const attachedTo = ({ interfaces }: Netns, address: string) =>
   interfaces.filter(({ addresses }) => addresses.some((own) => isInside(networkOf(own), address)));
@@ -33,7 +27,7 @@ export async function forwardingOff({ ending, at, hops }: Path): Promise<Finding
     problem(
       "ip-forward",
       `${at.name} does not forward packets: ${setting} is 0`,
-      commandIn(at, `sysctl -w ${word(setting)}=1`),
+      commandIn(at, sh`sysctl -w ${setting}=1`),
     ),
   ];
 }
@@ -56,7 +50,7 @@ export async function wrongRoutes(atlas: Atlas, path: Path): Promise<Finding[]> 
     const taken = others.find(({ dev, gateway }) => dev === device.name && gateway === route.gateway);
     const what = `${destination} is on ${link.name} of ${netns.name}, but the route ${written(taken ?? route)} takes its packets`;
     const direct = written({ type: "unicast", dst: destination, dev: link.name, table: route.table });
-    return [problem("route-wrong", what, commandIn(netns, `ip route replace ${direct}`))];
+    return [problem("route-wrong", what, commandIn(netns, sh`ip route replace ${direct}`))];
   }
   const { at, flow, ending } = path;
   if (ending === "no-route") {
@@ -67,7 +61,7 @@ export async function wrongRoutes(atlas: Atlas, path: Path): Promise<Finding[]> 
       problem(
         "route-wrong",
         `${at.name} discards the packet by its route ${route}`,
-        commandIn(at, `ip route del ${route}`),
+        commandIn(at, sh`ip route del ${route}`),
       ),
     );
   }
@@ -89,12 +83,14 @@ async function overlap(root: Netns, network: string, hidden: Route): Promise<Fin
     network === "bridge" ||
     [...(await root.host.session.containers()).values()].some(({ addresses }) => network in addresses);
   const advice =
-    network === "bridge" ? "set bip in /etc/docker/daemon.json to a subnet" : `create ${network} again with a --subnet`;
+    network === "bridge"
+      ? sh`set bip in /etc/docker/daemon.json to a subnet`
+      : sh`create ${network} again with a --subnet`;
   const what = `the subnet of the Docker network ${network} overlaps the route ${written(hidden)} of ${root.name}`;
   return problem(
     "subnet-overlap",
     what,
-    isUsed ? `${advice} outside ${hidden.dst}` : commandIn(root, `docker network rm ${word(network)}`),
+    isUsed ? sh`${advice} outside ${hidden.dst}` : commandIn(root, sh`docker network rm ${operands(network)}`),
   );
 }
 
@@ -117,7 +113,7 @@ export async function deadEnd(atlas: Atlas, path: Path, router?: Netns): Promise
       problem(
         "interface-down",
         `${link.name} of ${at.name} is down`,
-        commandIn(at, `ip link set dev ${word(link.name)} up`),
+        commandIn(at, sh`ip link set dev ${link.name} up`),
       ),
     ];
   // With a route there, the kernel objects to something else, such as the source address.
@@ -130,8 +126,10 @@ export async function deadEnd(atlas: Atlas, path: Path, router?: Netns): Promise
     ];
   const neighbour = router ?? (await onlyNeighbour(atlas, at));
   const gateway = neighbour && (await nearestAddress(atlas, at, neighbour));
-  const next = link ? `dev ${word(link.name)}` : gateway && attachedTo(at, gateway).length > 0 && `via ${gateway}`;
-  return [problem("route-missing", what, next ? commandIn(at, `ip route add ${flow.destination} ${next}`) : undefined)];
+  const next = link ? sh`dev ${link.name}` : gateway && attachedTo(at, gateway).length > 0 && sh`via ${gateway}`;
+  return [
+    problem("route-missing", what, next ? commandIn(at, sh`ip route add ${flow.destination} ${next}`) : undefined),
+  ];
 }
 
 /** The namespace at the other end of the only veth pair, if it has further links. */

@@ -39,7 +39,9 @@ export function dropsIn({ request, reply, loss, firewalls }: Experiment): Drop[]
       const { rules, isOpenEnded } = reachIn(after, base, packetsAt(base, passage));
       const stopping = [...rules].filter(stops);
       const drops = stopping.flatMap((rule) => {
-        const earlier = before.rules.find(({ removal }) => removal === rule.removal);
+        const earlier = before.rules.find(
+          ({ text, removal }) => text === rule.text && String(removal) === String(rule.removal),
+        );
         return ifCounted(earlier, rule, byRule(passage, after, base, rule), rule.isExact);
       });
       const earlier = before.chains.find(
@@ -84,14 +86,16 @@ function byPolicy({ netns, flow }: Passage, firewall: Firewall, base: Chain): Dr
   };
 }
 
-const inNetns = (netns: Netns, findings: readonly Finding[]): Finding[] =>
-  findings.map((each) => ({ ...each, fix: commandIn(netns, each.fix ?? "") }));
+const inNetns = (netns: Netns, firewall: Firewall): Firewall => ({
+  ...firewall,
+  rules: firewall.rules.map((rule) => ({ ...rule, removal: commandIn(netns, rule.removal) })),
+});
 
 /** Non-Docker rules that rewrite a packet's addresses on a host, or stop Docker's rules from doing so. */
 export async function rewritingRules(path: Path): Promise<Finding[]> {
   const found = passagesOf(path).map(async ({ netns, packets, hooks }) => {
     const firewall = netns.kind === "host" ? await firewallIn(netns) : undefined;
-    return firewall ? inNetns(netns, rulesThat(firewall, packets, ["changes"], hooks)) : [];
+    return firewall ? rulesThat(inNetns(netns, firewall), packets, ["changes"], hooks) : [];
   });
   return (await Promise.all(found)).flat();
 }
@@ -101,7 +105,7 @@ export async function bypassingRules(atlas: Atlas, path: Path): Promise<Finding[
   const found = passagesOf(path).map(async ({ netns, packets, hops }) => {
     const networks = new Set((await Promise.all(hops.map((hop) => atlas.networkOf(hop)))).filter(Boolean));
     const firewall = networks.size > 1 ? await firewallIn(netns) : undefined;
-    return firewall ? inNetns(netns, foreignRules(firewall, packets, "arrived")) : [];
+    return firewall ? foreignRules(inNetns(netns, firewall), packets, "arrived") : [];
   });
   return (await Promise.all(found)).flat();
 }

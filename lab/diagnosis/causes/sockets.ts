@@ -4,6 +4,7 @@ import { type Finding, problem } from "../../observe/finding.ts";
 import { accepts, socketsIn } from "../../observe/listeners.ts";
 import type { Netns } from "../../observe/netns.ts";
 import { ifSeen } from "../../observe/probeError.ts";
+import { sh } from "../../observe/shell.ts";
 import type { Atlas } from "../../trace/atlas.ts";
 import { nearestAddress, sharedNetworks } from "../../trace/ends.ts";
 import type { Path } from "../../trace/path.ts";
@@ -25,7 +26,7 @@ export async function socketCauses(
   if (socket) {
     const what = `${socket.owner} in ${at.name} listens on ${socket.address}:${port} only, and the packet is for ${destination}`;
     // On a host, 0.0.0.0 would include its public address.
-    return [problem("listener-address", what, `make it listen on ${at.kind === "host" ? destination : "0.0.0.0"}`)];
+    return [problem("listener-address", what, sh`make it listen on ${at.kind === "host" ? destination : "0.0.0.0"}`)];
   }
   const isOwnLoopback = at === from && at.kind === "container" && destination.startsWith("127.");
   const meant = isOwnLoopback
@@ -45,21 +46,26 @@ export async function socketCauses(
 
 function nobodyListens({ name, kind, containers: [container] }: Netns, port: number, open: readonly number[]): Finding {
   const what = `nothing listens on port ${port} of ${name}`;
-  if (kind !== "container" || !container) return problem("listener-missing", what, `start the service on port ${port}`);
+  if (kind !== "container" || !container)
+    return problem("listener-missing", what, sh`start the service on port ${port}`);
   const mapped = publishedPorts(container).find((each) => each.port === port && open.includes(each.inside));
   if (mapped)
-    return problem("listener-missing", `${what}; that is its port on the host`, `connect to ${name}:${mapped.inside}`);
-  if (open.length > 0)
+    return problem(
+      "listener-missing",
+      `${what}; that is its port on the host`,
+      sh`connect to ${name}:${mapped.inside}`,
+    );
+  if (open[0] !== undefined)
     return problem(
       "listener-missing",
       `${what}; it listens on ${[...new Set(open)].join(", ")}`,
-      `connect to ${name}:${open[0]}`,
+      sh`connect to ${name}:${open[0]}`,
     );
   const state = container.health === "starting" ? " yet: it is still starting" : ", or on any other";
   return problem(
     "listener-missing",
     `${what}${state}`,
-    `start the service on port ${port}, or wait for it: docker logs --follow ${container.name}`,
+    sh`start the service on port ${port}, or wait for it: docker logs --follow ${container.name}`,
   );
 }
 
@@ -77,11 +83,8 @@ async function localhost(atlas: Atlas, from: Netns, port: number): Promise<Findi
   if (!meant) return undefined;
   const hasName = (await sharedNetworks(atlas, from, meant)).some((network) => network !== "bridge");
   const what = `localhost in ${from.name} is that container itself, and port ${port} is open in ${meant.name}`;
-  return problem(
-    "localhost",
-    what,
-    `connect to ${hasName ? meant.name : await nearestAddress(atlas, from, meant)}:${port}`,
-  );
+  const target = hasName ? meant.name : await nearestAddress(atlas, from, meant);
+  return problem("localhost", what, target && sh`connect to ${target}:${port}`);
 }
 
 async function publishedElsewhere({ host }: Netns, destination: string, port: number): Promise<Finding | undefined> {
@@ -94,7 +97,7 @@ async function publishedElsewhere({ host }: Netns, destination: string, port: nu
     return problem(
       "port-address",
       what,
-      `create ${container.name} again with --publish ${destination}:${port}:${found.inside}`,
+      sh`create ${container.name} again with --publish ${destination}:${port}:${found.inside}`,
     );
   }
   return undefined;
@@ -118,7 +121,7 @@ async function unpublished(
     "port-unpublished",
     what,
     other
-      ? `connect to ${destination}:${other.port}`
-      : `create ${container.name} again with --publish ${destination}:${port}:${port}`,
+      ? sh`connect to ${destination}:${other.port}`
+      : sh`create ${container.name} again with --publish ${destination}:${port}:${port}`,
   );
 }

@@ -1,4 +1,6 @@
 import { distinct, type Finding, problem } from "../finding.ts";
+import { sh } from "../shell.ts";
+import { nftAcceptByPolicy } from "./nftCommands.ts";
 import { reachIn } from "./reach.ts";
 import type { Firewall, Rule } from "./rules.ts";
 import { mayHold, onBridges, type Packets, type Way, waysIn } from "./ways.ts";
@@ -119,8 +121,7 @@ export function rulesThat(
   return distinct(rules);
 }
 
-function foreignRule({ backend, table, text, removal }: Rule, { words }: Effect): Finding {
-  const program = backend === "nftables" ? "nftables" : removal.split(" ", 1)[0];
+function foreignRule({ program, table, text, removal }: Rule, { words }: Effect): Finding {
   const where = table === "filter" ? "" : ` of the table ${table}`;
   const what = `${program} has a rule${where} that is not Docker's: ${text} (${words})`;
   return problem("firewall-rule", what, removal);
@@ -142,8 +143,7 @@ export function dropping(firewall: Firewall, packets: Packets): Finding[] {
     })
     .map(({ backend, table, name }) => {
       const program = backend === "nftables" ? "nftables" : `iptables-${backend}`;
-      const fix =
-        backend === "nftables" ? `nft chain ${table} ${name} '{ policy accept; }'` : `${program} -P ${name} ACCEPT`;
+      const fix = backend === "nftables" ? nftAcceptByPolicy(table, name) : sh`${program} -P ${name} ACCEPT`;
       return problem("firewall-rule", `${program} drops forwarded packets by the policy of ${table} ${name}`, fix);
     });
 }

@@ -1,4 +1,5 @@
-import { word } from "../../../components/lib/quote.ts";
+import { inTurn, type Shell, sh } from "../shell.ts";
+import { type NftMatch, nftAccept } from "./nftCommands.ts";
 import type { Chain, Firewall, Rule } from "./rules.ts";
 
 /** A program that writes a host's rules at each boot, and so undoes what iptables or nft change in them. */
@@ -15,16 +16,16 @@ export const managerOfRule = ({ table, chain }: Rule): Manager | undefined => ma
 export const managerOf = ({ rules }: Firewall): Manager | undefined => rules.map(managerOfRule).find(Boolean);
 
 /** The command that opens a port, such as `tcp/2379`, for these addresses and no others. */
-export function opening(manager: Manager | undefined, port: string, peers: readonly string[]): string {
-  const [protocol, number] = port.split("/");
+export function opening(manager: Manager | undefined, port: string, peers: readonly string[]): Shell {
+  const [protocol = "", number = ""] = port.split("/");
   const commands = peers.flatMap((peer) => {
-    if (manager === "ufw") return `ufw prepend allow from ${peer} to any port ${number} proto ${protocol}`;
-    if (manager === undefined) return `iptables -I INPUT -s ${peer} -p ${protocol} --dport ${number} -j ACCEPT`;
+    if (manager === "ufw") return sh`ufw prepend allow from ${peer} to any port ${number} proto ${protocol}`;
+    if (manager === undefined) return sh`iptables -I INPUT -s ${peer} -p ${protocol} --dport ${number} -j ACCEPT`;
     // Twice, because a reload would drop the engine's rules.
-    const rule = `--add-rich-rule='rule family=ipv4 source address=${peer} port port=${number} protocol=${protocol} accept'`;
-    return [`firewall-cmd ${rule}`, `firewall-cmd --permanent ${rule}`];
+    const rule = `rule family=ipv4 source address=${peer} port port=${number} protocol=${protocol} accept`;
+    return [sh`firewall-cmd --add-rich-rule=${rule}`, sh`firewall-cmd --permanent --add-rich-rule=${rule}`];
   });
-  return commands.join(" && ");
+  return inTurn(commands);
 }
 
 interface Traffic {
@@ -39,17 +40,17 @@ export function admitting(
   manager: Manager | undefined,
   chain: Chain,
   { protocol, source = "", destination, port }: Traffic,
-): string {
+): Shell {
   const { backend, table, name, hook } = chain;
   if (manager && hook === "input" && port !== undefined) return opening(manager, `${protocol}/${port}`, [source]);
-  const isNative = backend === "nftables";
-  const rule = (from: string, to: string, match: string) =>
-    isNative
-      ? `nft insert rule ${[...table.split(" "), name].map(word).join(" ")} ip saddr ${from} ip daddr ${to} ${match} accept`
-      : `iptables-${backend} -t ${table} -I ${name} -s ${from} -d ${to} ${match} -j ACCEPT`;
-  const [kind, ported, replies] = isNative
-    ? [`ip protocol ${protocol}`, `${protocol} dport ${port}`, "ct state established"]
-    : [`-p ${protocol}`, `-p ${protocol} --dport ${port}`, "-m conntrack --ctstate ESTABLISHED"];
-  const there = rule(source, destination, port === undefined ? kind : ported);
-  return hook === "forward" ? `${there} && ${rule(destination, source, replies)}` : there;
+  const rule = (from: string, to: string, native: NftMatch, options: Shell) =>
+    backend === "nftables"
+      ? nftAccept(table, name, [["ip", "saddr", from], ["ip", "daddr", to], native])
+      : sh`iptables-${backend} -t ${table} -I ${name} -s ${from} -d ${to} ${options} -j ACCEPT`;
+  const there =
+    port === undefined
+      ? rule(source, destination, ["ip", "protocol", protocol], sh`-p ${protocol}`)
+      : rule(source, destination, [protocol, "dport", port], sh`-p ${protocol} --dport ${port}`);
+  const back = rule(destination, source, ["ct", "state", "established"], sh`-m conntrack --ctstate ESTABLISHED`);
+  return hook === "forward" ? inTurn([there, back]) : there;
 }

@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { nftDeleteRule } from "./nftCommands.ts";
 import type { Chain, Condition, Firewall, Rule } from "./rules.ts";
 
 const Named = z.object({ family: z.string(), table: z.string(), name: z.string() });
@@ -43,7 +44,7 @@ export function readNftables(json: string, known: readonly string[]): Pick<Firew
     if (!rule || !wanted(rule)) return [];
     const table = tableOf(rule);
     const text = [rule.chain, ...rule.expr.map(written)].join(" ");
-    const removal = `nft delete rule ${table} ${rule.chain} handle ${rule.handle}`;
+    const removal = nftDeleteRule(table, rule.chain, rule.handle);
     if (IPV6_ONLY.test(text)) return [];
     const isExact = rule.expr.every((each) =>
       "match" in each
@@ -52,7 +53,7 @@ export function readNftables(json: string, known: readonly string[]): Pick<Firew
     );
     const counter = Counter.safeParse(rule.expr.find((each) => "counter" in each)?.counter).data;
     return branches(rule.expr, table, sets).map((branch) => ({
-      ...{ backend, table, chain: rule.chain, text, removal, isExact },
+      ...{ backend, table, chain: rule.chain, text, program: backend, removal, isExact },
       ...counter,
       ...branch,
     }));

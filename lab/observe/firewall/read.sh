@@ -8,10 +8,10 @@ firewall() {
   [ "$(id -u)" -eq 0 ] || return 0
   echo "iptables $(iptables --version 2>/dev/null || echo none)"
   if command -v iptables-nft-save >/dev/null; then
-    iptables-nft-save --counters 2>/dev/null | sed -n 's/^[*[]/rules.nft &/p; s/^:/rules.nft &/p'
+    iptables-nft-save --counters 2>/dev/null | sed 's/^/rules.nft /'
   fi
   if command -v iptables-legacy-save >/dev/null && grep -qs . /proc/net/ip_tables_names; then
-    iptables-legacy-save --counters 2>/dev/null | sed -n 's/^[*[]/rules.legacy &/p; s/^:/rules.legacy &/p'
+    iptables-legacy-save --counters 2>/dev/null | sed 's/^/rules.legacy /'
   fi
   if command -v nft >/dev/null; then
     # An nft that is older than the rules may fail to list them.

@@ -2,7 +2,7 @@ import { type FactScript, type Facts, factsOn, readFacts, shellScript } from "..
 import type { Netns } from "../netns.ts";
 import { ProbeError } from "../probeError.ts";
 import type { HostSession } from "../session.ts";
-import { readIptables } from "./iptables.ts";
+import { readIptables, tablesIn } from "./iptables.ts";
 import { readNftables } from "./nftables.ts";
 import type { Firewall } from "./rules.ts";
 
@@ -18,7 +18,7 @@ export function readFirewall(facts: Facts): Firewall | undefined {
     readIptables(facts.all(`rules.${backend}`), backend, backend === used ? "iptables" : `iptables-${backend}`),
   );
   // nftables also lists the rules of iptables-nft.
-  const listed = facts.all("rules.nft").flatMap((line) => (line.startsWith("*") ? [`ip ${line.slice(1)}`] : []));
+  const listed = tablesIn(facts.all("rules.nft")).map((table) => `ip ${table}`);
   const native = readNftables(facts.get("rules.nftables") || "{}", listed);
   return {
     chains: [...both, native].flatMap(({ chains }) => chains),

@@ -1,3 +1,5 @@
+import type { Shell } from "../shell.ts";
+
 /** Where a rule is stored: a backend of iptables(8), or nftables itself. */
 export type Backend = "nft" | "legacy" | "nftables";
 
@@ -30,7 +32,9 @@ export interface Rule {
   readonly isExact: boolean;
   /** Verdict in capitals, or the chain to go to; empty if the packet continues with the next rule. */
   readonly target: string;
-  readonly removal: string;
+  /** What people call it by: `iptables`, `iptables-legacy`, `nftables`. */
+  readonly program: string;
+  readonly removal: Shell;
   /** How many packets it has matched. In nftables a counter is optional. */
   readonly packets?: number;
 }

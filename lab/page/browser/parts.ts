@@ -1,4 +1,4 @@
-import { quote } from "../../../components/lib/quote.ts";
+import { word } from "../../../components/lib/quote.ts";
 import type { ModelCheck, ModelNode } from "../../picture/model.ts";
 import { h, sign } from "./dom.ts";
 import type { State } from "./state.ts";
@@ -40,7 +40,7 @@ export function makeParts(view: View, { go, say }: Actions) {
 
   /** A `lab explain` command for these objects, with a copy button. */
   function command(...objects: readonly ModelNode[]): HTMLElement {
-    const text = ["npx lab explain", view.model.environment, ...objects.map((each) => shellWord(each.name))].join(" ");
+    const text = ["npx lab explain", view.model.environment, ...objects.map((each) => word(each.name))].join(" ");
     const code = h("code", {}, text);
     const label = `Copy the command ${text}`;
     const copy = h("button", { type: "button", "aria-label": label, click: () => void copied() }, "Copy");
@@ -75,6 +75,3 @@ export function stateSign({ state }: ModelNode): HTMLElement | undefined {
 /** The colour of a kind of object in the picture. */
 export const mark = (kind: ModelNode["kind"]): HTMLElement =>
   h("span", { class: `mark ${kind}`, "aria-hidden": "true" });
-
-/** Quotes a name for a shell: it may contain any character. */
-const shellWord = (name: string): string => (/^[\w.:@/-]+$/.test(name) ? name : quote(name));

@@ -1,0 +1,47 @@
+import { word } from "../../components/lib/quote.ts";
+
+/** Text that is safe to paste into a shell. Only this file makes one, so a string cannot pass for it. */
+class Shell {
+  readonly #code: string;
+
+  constructor(code: string) {
+    this.#code = code;
+  }
+
+  toString(): string {
+    return this.#code;
+  }
+}
+
+export type { Shell };
+
+export const isShell = (value: unknown): value is Shell => value instanceof Shell;
+
+/** A string or a number is one word, and a list is several. */
+export type Words = string | number | Shell | readonly Words[];
+
+function codeOf(words: Words): string {
+  if (isShell(words)) return String(words);
+  return typeof words === "object" ? words.map(codeOf).join(" ") : word(String(words));
+}
+
+/**
+ * A command, or advice that somebody might paste as one: sh`ip link set dev ${name} up`. Every value is quoted, so put none inside
+ * quotes, and join foreign parts of one word before you pass them.
+ */
+export const sh = (code: TemplateStringsArray, ...values: readonly Words[]): Shell =>
+  new Shell(String.raw({ raw: code }, ...values.map(codeOf)).trim());
+
+/** Runs each command if the one before it has succeeded. */
+export const inTurn = (commands: readonly Shell[]): Shell => new Shell(commands.join(" && "));
+
+/** The last arguments of a program that would take a leading dash for an option. A Docker network may have any name. */
+export const operands = (...names: readonly string[]): readonly string[] =>
+  names.some((name) => name.startsWith("-")) ? ["--", ...names] : names;
+
+/** Says where to run a command, unless that is this host. */
+export const runOn = (on: string | undefined, command: Shell): Shell =>
+  on === undefined ? command : sh`on ${on}: ${command}`;
+
+/** For a search that quoted values must not mislead. */
+export const outsideQuotes = (code: Shell | string): string => String(code).replace(/\\'|'[^']*'/g, "");
