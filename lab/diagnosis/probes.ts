@@ -64,8 +64,11 @@ export const tcpProbe = (destination: string, port: number): Probe => ({
   },
 });
 
-const ASK_DNS =
-  'set -eo pipefail; exec 3<>/dev/udp/$0/53; base64 -d <<<"$1" >&3; dd bs=4096 count=1 status=none <&3 | base64';
+/** Each write is a datagram. base64 and printf may write at every byte 0x0a; dd gathers its input into one block of `obs`. */
+const ASK_DNS = `set -eo pipefail
+exec 3<>/dev/udp/$0/53
+base64 -d <<<"$1" | dd ibs=1024 obs=4096 iflag=fullblock status=none >&3
+dd bs=4096 count=1 status=none <&3 | base64`;
 const [NO_ERROR, NO_SUCH_NAME] = [0, 3];
 
 /** Succeeds if the server answers; `addresses` is then undefined if it has failed to look the name up. */
