@@ -109,6 +109,12 @@ export const CAUSES: readonly Cause[] = [
     tidies: "iptables -F INPUT",
   },
   {
+    what: "a rule in a container has shell code and a second line in its comment",
+    breaks: `inside db iptables -A INPUT -p tcp -m comment --comment '$(echo x) costs $5!\n-A INPUT -j "ACCEPT"' -j REJECT`,
+    ask: "app db:5432",
+    finds: "firewall-rule",
+  },
+  {
     what: "a rule without a counter in another nftables table",
     breaks: nft("forward", "tcp dport 99 drop; ip daddr 172.30.1.11 drop"),
     ask: "app db",
