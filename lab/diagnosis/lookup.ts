@@ -1,5 +1,6 @@
+import { changeMount } from "../observe/etc/read.ts";
 import { type Finding, problem } from "../observe/finding.ts";
-import { EMBEDDED_DNS, type Resolver, resolverOf } from "../observe/resolver.ts";
+import { addressInHosts, EMBEDDED_DNS, type Resolver, resolverOf } from "../observe/resolver.ts";
 import { sh } from "../observe/shell.ts";
 import type { Atlas } from "../trace/atlas.ts";
 import type { End } from "../trace/ends.ts";
@@ -14,6 +15,7 @@ import {
 import { patienceOf } from "./experiment.ts";
 import { type Answer, dnsProbe } from "./probes.ts";
 import { type Diagnosis, investigate, merged } from "./reach.ts";
+import { searchFor } from "./search.ts";
 import { firstOf } from "./verdict.ts";
 
 /** Resolves a name as the sender's programs do, by its hosts file and then its name servers, and finds out why that fails. */
@@ -27,15 +29,10 @@ export async function lookUp(
     ...merged({ rows: [["name", `${from.name} knows ${name} as ${address}`]] }),
     address,
   });
-  const [listed] =
-    resolver.hosts.find((entry) => entry.slice(1).some((each) => each.toLowerCase() === name.toLowerCase())) ?? [];
+  const listed = addressInHosts(resolver.hosts.text, name);
   if (listed !== undefined) return known(listed);
-  const ask = async (patienceSec: number) => {
-    const names = name.endsWith(".") ? [name] : [name, ...resolver.search.map((domain) => `${name}.${domain}`)];
-    return firstAnswer(
-      resolver.servers.map((server) => names.map((each) => dnsProbe(server, each).send(from.netns, patienceSec))),
-    );
-  };
+  const ask = (patienceSec: number) =>
+    searchFor(name, resolver, (server, each) => dnsProbe(server, each).send(from.netns, patienceSec));
   const answer = await ask(patienceOf(atlas));
   if (answer.addresses?.[0] !== undefined) return known(answer.addresses[0]);
 
@@ -44,9 +41,9 @@ export async function lookUp(
   const unknown = await unknownName(from, name);
   const rows = [["name", `${name} does not resolve in ${from.name}`]];
   const faults = await firstOf(
-    () => (container && name === HOST_NAME ? hostNameMissing(atlas, from, container) : []),
+    () => (container && name === HOST_NAME ? hostNameMissing(atlas, from, container, resolver.hosts) : []),
     () => (meant ? unknownContainer(atlas, from, name, meant) : []),
-    () => wrongServer(from, resolver.servers),
+    () => wrongServer(from, resolver),
     () => (answer.addresses || (unknown.fix && !meant) ? [unknown] : []),
   );
   if (faults.length > 0) return merged({ rows, faults });
@@ -59,18 +56,11 @@ export async function lookUp(
   return merged({ rows }, late.addresses ? { faults: [unknown] } : failure);
 }
 
-/** The first server that answers decides; it is asked for each name of the search list. */
-async function firstAnswer(asked: readonly (readonly Promise<Answer>[])[]): Promise<Answer> {
-  const all = await Promise.all(asked.map((answers) => Promise.all(answers)));
-  const [answers = all[0] ?? []] = all.filter((each) => each.some(({ addresses }) => addresses));
-  return answers.find(({ addresses }) => addresses?.length) ?? answers[0] ?? { ok: false, result: "no server" };
-}
-
 /** Follows a query to the server that fails: Docker's own, or the one that it forwards to. */
 async function serverFailure(
   atlas: Atlas,
   from: End,
-  { servers: [first] }: Resolver,
+  { servers: [first], settings }: Resolver,
   name: string,
   answer: Answer,
 ): Promise<Partial<Diagnosis>> {
@@ -79,9 +69,12 @@ async function serverFailure(
     first === EMBEDDED_DNS && container && (await dnsProbe(first, container.name).send(netns, patienceOf(atlas))).ok;
   // Only a server that the container was given is known; the engine picks others from several files.
   const server = forwards ? container.details.dns[0] : first;
-  const fix = container
-    ? sh`create ${container.name} again with --dns ADDRESS, or set dns in /etc/docker/daemon.json`
-    : undefined;
+  // --dns does not change a mounted file.
+  const fix =
+    container &&
+    (settings.copy === undefined && first !== EMBEDDED_DNS
+      ? changeMount(settings, container, sh`it needs a nameserver that answers`)
+      : sh`create ${container.name} again with --dns ADDRESS, or set dns in /etc/docker/daemon.json`);
   const failing: Finding = problem(
     "name-upstream",
     `the name server ${server ?? "of the host"} does not resolve ${name} for ${from.name} (${answer.result})`,

@@ -32,6 +32,13 @@ has_rule() {
 # edit_hosts CONTAINER EXPRESSION: edits its /etc/hosts in place, since the file is mounted
 edit_hosts() {
   file=$(docker inspect --format '{{.HostsPath}}' "$1")
+  case $file in
+  */containers/"$(docker inspect --format '{{.Id}}' "$1")"/hosts) ;;
+  *)
+    echo "/etc/hosts of $1 is a mounted file, so no drill changes it" >&2
+    exit 1
+    ;;
+  esac
   edited=$(sed "$2" "$file")
   printf '%s\n' "$edited" >"$file"
 }

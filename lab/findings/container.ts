@@ -32,7 +32,7 @@ async function faultsOf(context: Context, host: EnvironmentHost, name: string): 
     ...pausedFaults(container),
     ...(expected ? [...networkFaults(context, container, expected), ...publishFaults(container, expected)] : []),
     ...(await judged(host, cableFaults(host, container, expected))),
-    ...(await hostsFileFaults(host, container, expected?.links ?? [])),
+    ...(await judged(host, hostsFileFaults(host, container, expected?.links ?? []))),
     ...nameFaults(context, container),
     ...environmentFaults(context, container),
     ...healthFaults(container),

@@ -1,20 +1,24 @@
 import type { Container } from "../observe/containers.ts";
+import { changeMount, etcFile } from "../observe/etc/read.ts";
 import { type Finding, problem } from "../observe/finding.ts";
 import { type Host, observe } from "../observe/observe.ts";
 import { readHosts } from "../observe/resolver.ts";
 import { sh } from "../observe/shell.ts";
 
+/** Further foreign entries are only counted, and further names of an entry are left out. */
+const MAX_SHOWN = 10;
+
 /** Returns the faults of a container's /etc/hosts (hosts(5)), which Docker writes when the container starts. */
 export async function hostsFileFaults(
   { session }: Host,
-  { name, addresses, details }: Container,
+  container: Container,
   expected: readonly string[],
 ): Promise<Finding[]> {
+  const { name, addresses, details } = container;
   // With the host's network, it is a copy of the host's file.
   if (details.networkMode === "host") return [];
-  const text = await session.read(["docker", "exec", name, "cat", "/etc/hosts"]);
-  if (text === undefined) return [];
-  const entries = readHosts(text).filter(([address = ""]) => !address.startsWith("127."));
+  const file = await etcFile(session, "hosts", container);
+  if (!file) return [];
   const containers = await observe(session).containers();
   const links = [...details.links].map(([alias, target]) => ({
     alias,
@@ -27,27 +31,32 @@ export async function hostsFileFaults(
   ]);
   // When a container leaves a network, the engine keeps the entry of the container's own name.
   const isOwn = (names: readonly string[]) => names.every((each) => each === details.hostname);
-  const fix = sh`docker restart ${name}`;
+  const shown: string[] = [];
+  let foreign = 0;
+  let lacking = links;
+  for (const [address = "", ...names] of readHosts(file.text)) {
+    if (address.startsWith("127.")) continue;
+    lacking = lacking.filter((link) => link.address !== address || !names.includes(link.alias));
+    if (written.has(address) || isOwn(names)) continue;
+    foreign++;
+    if (foreign <= MAX_SHOWN) shown.push([address, ...names.slice(0, MAX_SHOWN)].join(" "));
+  }
+  const fix = file.copy === undefined ? changeMount(file, container, sh`remove it`) : sh`docker restart ${name}`;
+  const has = (what: string) => problem("hosts-file", `/etc/hosts in the container ${name} has ${what}`, fix);
   return [
-    ...entries
-      .filter(([address, ...names]) => !written.has(address) && !isOwn(names))
-      .map((entry) => {
-        const what = `/etc/hosts in the container ${name} has an entry that Docker did not write: ${entry.join(" ")}`;
-        return problem("hosts-file", what, fix);
-      }),
+    ...shown.map((entry) => has(`an entry that Docker did not write: ${entry}`)),
+    ...(foreign > MAX_SHOWN ? [has(`${foreign} such entries in all`)] : []),
     ...expected
       .filter((alias) => !details.links.has(alias))
       .map((alias) =>
         problem("link-missing", `the container ${name} has no link named ${alias}, but the state has one`),
       ),
-    ...links
-      .filter(({ alias, address }) => !entries.some(([at, ...names]) => at === address && names.includes(alias)))
-      .map(({ alias, address = "the other container has no address" }) =>
-        problem(
-          "hosts-file",
-          `/etc/hosts in the container ${name} lacks the entry of its link ${alias}: ${address}`,
-          fix,
-        ),
+    ...lacking.map(({ alias, address = "the other container has no address" }) =>
+      problem(
+        "hosts-file",
+        `/etc/hosts in the container ${name} lacks the entry of its link ${alias}: ${address}`,
+        fix,
       ),
+    ),
   ];
 }

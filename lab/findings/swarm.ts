@@ -1,6 +1,6 @@
-import { type Shell, sh } from "../observe/shell.ts";
 import { type Finding, problem, warning } from "../observe/finding.ts";
 import { ProbeError } from "../observe/probeError.ts";
+import { type Shell, sh } from "../observe/shell.ts";
 import {
   managersOf,
   missingLabels,

@@ -1,3 +1,4 @@
+import { posix } from "node:path";
 import * as z from "zod";
 import { labelled } from "./labels.ts";
 import { readJson } from "./readJson.ts";
@@ -37,9 +38,11 @@ export interface Details {
   readonly extraHosts: readonly string[];
   /** The name servers that it was made with (--dns). */
   readonly dns: readonly string[];
-  /** The files on the engine's host that are its /etc/hosts and /etc/resolv.conf. */
+  /** Where its /etc/hosts and /etc/resolv.conf came from. The container may control these paths: use `etcFile`. */
   readonly hostsFile: string;
   readonly resolverFile: string;
+  /** The paths in it at which the user has mounted something. */
+  readonly mounts: readonly string[];
   readonly env: readonly string[];
   /** Its extra DNS names, by network. */
   readonly aliases: Readonly<Record<string, readonly string[]>>;
@@ -51,6 +54,7 @@ const Inspected = z.object({
   Name: z.string(),
   HostsPath: z.string().default(""),
   ResolvConfPath: z.string().default(""),
+  Mounts: z.array(z.object({ Destination: z.string() })).nullish(),
   State: z.object({
     Running: z.boolean(),
     Paused: z.boolean(),
@@ -113,6 +117,7 @@ function detailsOf(inspected: Inspected): Details {
     dns: HostConfig.Dns ?? [],
     hostsFile: inspected.HostsPath,
     resolverFile: inspected.ResolvConfPath,
+    mounts: (inspected.Mounts ?? []).map(({ Destination }) => posix.resolve("/", Destination)),
     env: Config.Env ?? [],
     aliases: byNetwork(inspected, ({ Aliases }) => Aliases ?? []),
   };

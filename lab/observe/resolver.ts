@@ -1,39 +1,59 @@
-import { isAddress } from "../../components/lib/cidr.ts";
+import { isIPv4 } from "node:net";
 import type { Container } from "./containers.ts";
-import { needsRoot } from "./netnsExec.ts";
+import { type EtcFile, type EtcName, etcFile } from "./etc/read.ts";
 import { ProbeError } from "./probeError.ts";
 import type { HostSession } from "./session.ts";
 
 /** Docker's name server, in every container of a user-defined network. */
 export const EMBEDDED_DNS = "127.0.0.11";
+/** Programs ignore further ones (MAXNS in resolv.conf(5)). */
+const MAX_SERVERS = 3;
 
 /** What hosts(5) and resolv.conf(5) say about IPv4. */
 export interface Resolver {
-  readonly hosts: readonly (readonly string[])[];
+  readonly hosts: EtcFile;
+  readonly settings: EtcFile;
   readonly servers: readonly string[];
   readonly search: readonly string[];
 }
 
-const linesOf = (text: string): string[][] =>
-  text.split("\n").map((line) => line.replace(/#.*/, "").trim().split(/\s+/));
+/** The words of each line that has any. One at a time, since a list of blocked names has a million. */
+function* linesOf(text: string): Generator<string[]> {
+  for (const [, content] of text.matchAll(/#[^\n]*|([^\s#][^\n#]*)/g)) {
+    if (content !== undefined) yield content.trimEnd().split(/\s+/);
+  }
+}
 
 /** The entries of a hosts file, each an address and its names. */
-export const readHosts = (text: string): string[][] => linesOf(text).filter(([address = ""]) => isAddress(address));
+export function* readHosts(text: string): Generator<string[]> {
+  for (const words of linesOf(text)) if (isIPv4(words[0] ?? "")) yield words;
+}
 
-/** That of a container, or else of the host. Root reads the engine's copies, which needs no program in the image. */
+export function addressInHosts(text: string, name: string): string | undefined {
+  const wanted = name.toLowerCase();
+  for (const entry of readHosts(text.toLowerCase())) if (entry.includes(wanted, 1)) return entry[0];
+  return undefined;
+}
+
+export function readResolvConf(text: string): Pick<Resolver, "servers" | "search"> {
+  const servers: string[] = [];
+  let search: readonly string[] = [];
+  for (const words of linesOf(text)) {
+    const [key, value = ""] = words;
+    if (key === "nameserver" && servers.length < MAX_SERVERS && isIPv4(value)) servers.push(value);
+    // The last of these lines replaces the others.
+    if (key === "search" || key === "domain") search = words.slice(1);
+  }
+  return { servers, search: search.filter((domain) => domain !== ".") };
+}
+
+/** That of a container, or else of the host. */
 export async function resolverOf(session: HostSession, container?: Container): Promise<Resolver> {
-  const read = async (file: string, copy = file) => {
-    const direct = container && needsRoot(session) ? undefined : await session.read(["cat", copy]);
-    const text = direct ?? (container && (await session.read(["docker", "exec", container.name, "cat", file])));
-    if (text === undefined) throw new ProbeError(`${file} of ${container?.name ?? "the host"} could not be read`);
-    return text;
+  const read = async (name: EtcName) => {
+    const file = await etcFile(session, name, container);
+    if (!file) throw new ProbeError(`/etc/${name} of ${container?.name ?? "the host"} could not be read`);
+    return file;
   };
-  const { hostsFile, resolverFile } = container?.details ?? {};
-  const [hosts, settings] = await Promise.all([read("/etc/hosts", hostsFile), read("/etc/resolv.conf", resolverFile)]);
-  const valuesOf = (wanted: string) => linesOf(settings).flatMap(([key, ...values]) => (key === wanted ? values : []));
-  return {
-    hosts: readHosts(hosts),
-    servers: valuesOf("nameserver").filter(isAddress).slice(0, 3),
-    search: valuesOf("search").filter((domain) => domain !== "."),
-  };
+  const [hosts, settings] = await Promise.all([read("hosts"), read("resolv.conf")]);
+  return { hosts, settings, ...readResolvConf(settings.text) };
 }

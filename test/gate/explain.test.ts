@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CAUSES } from "../support/explain/causes.ts";
 import { type Scene, sceneIn } from "../support/explain/scene.ts";
@@ -7,6 +7,9 @@ import { SURPRISES } from "../support/explain/surprises.ts";
 import { bringImages } from "../support/images/bring.ts";
 import { scratchFolder } from "../support/workshop.ts";
 import { makeWorld, type World } from "../support/world.ts";
+
+/** A fix that is about a mount, and redirects nothing. */
+const ADVICE = /^[^>]*mount[^>]*$/;
 
 describe("lab explain FROM TO[:PORT], without an environment", function () {
   this.timeout(300_000);
@@ -58,6 +61,29 @@ describe("lab explain FROM TO[:PORT], without an environment", function () {
       }
     });
   }
+
+  it("reads the mounted files that a container sees, not what their source links to, and does not write to them", async () => {
+    const folder = scratchFolder();
+    writeFileSync(join(folder, "resolv.conf"), "nameserver 192.0.2.2\n");
+    writeFileSync(join(folder, "hosts"), "");
+    writeFileSync(join(folder, "private"), "172.30.1.11 db host.docker.internal\n");
+    await scene.sh(`start one front - -v ${folder}/resolv.conf:/etc/resolv.conf:ro -v ${folder}/hosts:/etc/hosts`);
+    rmSync(join(folder, "hosts"));
+    symlinkSync(join(folder, "private"), join(folder, "hosts"));
+    assert.match(await scene.names("one db", "name-server"), ADVICE);
+    assert.match(await scene.names("one host.docker.internal", "name-host"), ADVICE);
+  });
+
+  it("resolves a link in a mounted /etc among the container's files", async () => {
+    const folder = scratchFolder();
+    mkdirSync(join(folder, "etc"));
+    symlinkSync("/first", join(folder, "etc/resolv.conf"));
+    writeFileSync(join(folder, "second"), "nameserver 127.0.0.11\n");
+    await scene.sh(`start one front - -v ${folder}/etc:/etc`);
+    const relink = `mkdir -p ${folder}; echo nameserver 192.0.2.2 >${folder}/second; ln -sf ${folder}/second /etc/resolv.conf`;
+    await scene.sh(`docker exec one sh -ec '${relink}'`);
+    assert.match(await scene.names("one db", "name-server"), ADVICE);
+  });
 
   for (const { what, breaks, undo, ask, last } of SURPRISES) {
     it(`${what}: names the last hop`, async () => {

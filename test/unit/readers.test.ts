@@ -48,6 +48,7 @@ describe("a reader of a host's output", () => {
       dns: [],
       hostsFile: "",
       resolverFile: "",
+      mounts: [],
       env: ["PATH=/bin"],
       aliases: { "links-net": ["c0ffee"], other: [] },
     });

@@ -1,8 +1,9 @@
 import { distance } from "fastest-levenshtein";
 import { stoppedFault } from "../../findings/container.ts";
 import { COMPOSE_SERVICE, type Container, nameInTopology } from "../../observe/containers.ts";
+import { changeMount, type EtcFile } from "../../observe/etc/read.ts";
 import { type Finding, onHost, problem } from "../../observe/finding.ts";
-import { EMBEDDED_DNS } from "../../observe/resolver.ts";
+import { EMBEDDED_DNS, type Resolver } from "../../observe/resolver.ts";
 import { operands, sh } from "../../observe/shell.ts";
 import type { Atlas } from "../../trace/atlas.ts";
 import { type End, nearestAddress, sharedNetworks } from "../../trace/ends.ts";
@@ -36,21 +37,32 @@ export const hasEmbeddedDns = ({ netns }: End): boolean =>
   netns.kind === "container" &&
   Object.keys(netns.containers[0]?.addresses ?? {}).some((network) => !["bridge", "none"].includes(network));
 
-export function wrongServer(from: End, servers: readonly string[]): Finding[] {
+export function wrongServer(from: End, { servers, settings }: Resolver): Finding[] {
   if (!from.container || !hasEmbeddedDns(from) || servers[0] === EMBEDDED_DNS) return [];
   const what = `/etc/resolv.conf in ${from.name} names ${servers.join(", ") || "no server"}, and only Docker's ${EMBEDDED_DNS} knows containers`;
-  const fix = sh`echo nameserver ${EMBEDDED_DNS} >${from.container.details.resolverFile}`;
+  const line = sh`nameserver ${EMBEDDED_DNS}`;
+  const fix =
+    settings.copy === undefined
+      ? changeMount(settings, from.container, sh`remove it, or use a file that has ${line}`)
+      : sh`echo ${line} >${settings.copy}`;
   return onHost(from.netns.host.on, [problem("name-server", what, fix)]);
 }
 
-export async function hostNameMissing(atlas: Atlas, { name, netns }: End, { details }: Container): Promise<Finding[]> {
+export async function hostNameMissing(
+  atlas: Atlas,
+  { name, netns }: End,
+  container: Container,
+  hosts: EtcFile,
+): Promise<Finding[]> {
   const gateway = await nearestAddress(atlas, netns, (await atlas.census(netns.host)).root);
+  const what = `${name} does not know ${HOST_NAME}: on Linux, Docker adds that name only on request`;
+  if (gateway === undefined) return [problem("name-host", what)];
+  const line = sh`${gateway} ${HOST_NAME}`;
   const fix =
-    gateway &&
-    sh`echo ${gateway} ${HOST_NAME} >>${details.hostsFile} # to keep it: --add-host ${HOST_NAME}:host-gateway`;
-  return [
-    problem("name-host", `${name} does not know ${HOST_NAME}: on Linux, Docker adds that name only on request`, fix),
-  ];
+    hosts.copy === undefined
+      ? changeMount(hosts, container, sh`use a file that has ${line}`)
+      : sh`echo ${line} >>${hosts.copy} # to keep it: --add-host ${HOST_NAME}:host-gateway`;
+  return onHost(netns.host.on, [problem("name-host", what, fix)]);
 }
 
 /** Why Docker does not resolve a name for this container; nothing if it should. */

@@ -7,8 +7,10 @@ import type { Context, EnvironmentHost } from "../../../findings/context.ts";
 import { driverOf } from "../../../networks/drivers.ts";
 import { addressClass } from "../../../observe/addresses.ts";
 import { type Container, nameInTopology, SERVICE_LABEL } from "../../../observe/containers.ts";
+import { etcFile } from "../../../observe/etc/read.ts";
 import { type Cable, observe } from "../../../observe/observe.ts";
 import { ifSeen } from "../../../observe/probeError.ts";
+import { EMBEDDED_DNS, readResolvConf } from "../../../observe/resolver.ts";
 import { onHosts } from "../finder.ts";
 import { type Explanation, explanation, faultRows, picture } from "../format.ts";
 import { fromHere, servedPort } from "../probe.ts";
@@ -62,14 +64,16 @@ async function explainContainer(
   return explanation(faults, head, ...paths.map(picture), labelled([...facts, ...seen.rows, ...faultRows(faults)]));
 }
 
-async function nameServer({ session }: EnvironmentHost, { name, addresses, details, labels }: Container) {
+async function nameServer({ session }: EnvironmentHost, container: Container) {
+  const { name, addresses, details, labels } = container;
   const { aliases, links } = details;
   const own = [...Object.values(aliases).flat(), labels[SERVICE_LABEL] ?? name];
-  const resolv = await session.read(["docker", "exec", name, "cat", "/etc/resolv.conf"]);
+  const resolv = await ifSeen(etcFile(session, "resolv.conf", container));
+  if (!resolv) return "its /etc/resolv.conf could not be read";
   const linked = [...links].map(([alias, target]) => `${alias} (${target}, by its link in /etc/hosts)`);
   const [network = "none"] = Object.keys(addresses);
   return [
-    resolv?.includes("nameserver 127.0.0.11")
+    readResolvConf(resolv.text).servers.includes(EMBEDDED_DNS)
       ? `asks Docker's name server at 127.0.0.11, which knows it as ${[...new Set([name, ...own])].join(", ")}`
       : `does not use Docker's name server: the network ${network} has none`,
     ...(linked.length > 0 ? [`knows ${linked.join(", ")}`] : []),
