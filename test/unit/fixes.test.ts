@@ -12,6 +12,7 @@ import { foreignInterfaces, foreignObject } from "../../lab/findings/foreign.ts"
 import { bridgeFaults } from "../../lab/networks/bridge.ts";
 import { interfaceDown } from "../../lab/networks/veth.ts";
 import { type Finding, onHost, problem } from "../../lab/observe/finding.ts";
+import { dropping } from "../../lab/observe/firewall/foreignRules.ts";
 import { admitting } from "../../lab/observe/firewall/managers.ts";
 import { readNftables } from "../../lab/observe/firewall/nftables.ts";
 import type { Rule } from "../../lab/observe/firewall/rules.ts";
@@ -62,6 +63,14 @@ const PRODUCERS: Readonly<Record<string, (text: string) => Case | Promise<Case>>
     const rule = { family: "inet", table: `;${text}`, chain: text, handle: 4 };
     const [read] = readNftables(JSON.stringify({ nftables: [{ rule: { ...rule, expr: [] } }] }), []).rules;
     return [read?.removal ?? "", ["nft", "-j", JSON.stringify({ nftables: [{ delete: { rule } }] })]];
+  },
+  "an nftables chain whose policy drops": (text) => {
+    const chain = { family: "inet", table: "t", name: `;${text}`, type: "filter", hook: "forward", prio: -5 };
+    const read = readNftables(JSON.stringify({ nftables: [{ chain: { ...chain, policy: "drop" } }] }), []);
+    return [
+      fixOf(dropping({ ...read, hasNftables: true }, {})),
+      ["nft", "-j", JSON.stringify({ nftables: [{ add: { chain: { ...chain, policy: "accept" } } }] })],
+    ];
   },
   "a chain in two commands, which a second shell runs": (text) => {
     const name = `${text}.`;

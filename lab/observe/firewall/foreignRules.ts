@@ -141,9 +141,10 @@ export function dropping(firewall: Firewall, packets: Packets): Finding[] {
         ({ rule, conditions }) => isEngines(rule) || (rule.target === "ACCEPT" && mayHold(conditions, packets)),
       );
     })
-    .map(({ backend, table, name }) => {
+    .map((chain) => {
+      const { backend, table, name } = chain;
       const program = backend === "nftables" ? "nftables" : `iptables-${backend}`;
-      const fix = backend === "nftables" ? nftAcceptByPolicy(table, name) : sh`${program} -P ${name} ACCEPT`;
+      const fix = backend === "nftables" ? nftAcceptByPolicy(chain) : sh`${program} -P ${name} ACCEPT`;
       return problem("firewall-rule", `${program} drops forwarded packets by the policy of ${table} ${name}`, fix);
     });
 }

@@ -1,4 +1,5 @@
 import { type Shell, sh } from "../shell.ts";
+import type { Chain } from "./rules.ts";
 
 // nft joins its arguments and parses them again, so the shell's quotes do not protect a name such as `a; flush ruleset`. Its own
 // syntax cannot quote a table or a chain; its JSON can (libnftables-json(5)).
@@ -27,9 +28,10 @@ export function nftDeleteRule(table: string, chain: string, handle: number): She
   return command(place, sh`delete rule`, sh`handle ${handle}`, { delete: { rule: { ...place, handle } } });
 }
 
-export function nftAcceptByPolicy(table: string, name: string): Shell {
+export function nftAcceptByPolicy({ table, name, type, hook, prio }: Chain): Shell {
   const place = placeOf(table, name);
-  const chain = { family: place.family, table: place.table, name, policy: "accept" };
+  // In JSON, nft ignores a policy that comes without the type, the hook and the priority.
+  const chain = { family: place.family, table: place.table, name, type, hook, prio, policy: "accept" };
   return command(place, sh`chain`, sh`'{ policy accept; }'`, { add: { chain } });
 }
 

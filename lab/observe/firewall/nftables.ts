@@ -5,7 +5,12 @@ import type { Chain, Condition, Firewall, Rule } from "./rules.ts";
 const Named = z.object({ family: z.string(), table: z.string(), name: z.string() });
 const Expression = z.record(z.string(), z.unknown());
 const Listed = z.object({
-  chain: Named.extend({ hook: z.string().optional(), policy: z.string().optional() }).optional(),
+  chain: Named.extend({
+    hook: z.string().optional(),
+    policy: z.string().optional(),
+    type: z.string().optional(),
+    prio: z.number().optional(),
+  }).optional(),
   set: Named.extend({ elem: z.array(z.unknown()).optional() }).optional(),
   map: Named.extend({ elem: z.array(z.unknown()).optional() }).optional(),
   rule: z
@@ -35,11 +40,11 @@ export function readNftables(json: string, known: readonly string[]): Pick<Firew
   );
   const wanted = (each: { readonly family: string; readonly table: string }) =>
     !OTHERS.includes(each.family) && !known.includes(tableOf(each));
-  const chains = listed.flatMap(({ chain }): Chain[] =>
-    chain && wanted(chain)
-      ? [{ backend, table: tableOf(chain), name: chain.name, hook: chain.hook, policy: chain.policy?.toUpperCase() }]
-      : [],
-  );
+  const chains = listed.flatMap(({ chain }): Chain[] => {
+    if (!chain || !wanted(chain)) return [];
+    const { name, hook, type, prio, policy } = chain;
+    return [{ backend, table: tableOf(chain), name, hook, type, prio, policy: policy?.toUpperCase() }];
+  });
   const rules = listed.flatMap(({ rule }): Rule[] => {
     if (!rule || !wanted(rule)) return [];
     const table = tableOf(rule);

@@ -47,6 +47,9 @@ export interface Chain {
   readonly hook: string | undefined;
   /** Verdict for packets that no rule decides on: `ACCEPT` or `DROP`. */
   readonly policy: string | undefined;
+  /** The type and the priority of an nftables chain that has a hook. */
+  readonly type?: string | undefined;
+  readonly prio?: number | undefined;
   /** How many packets its policy has decided on; only iptables counts them. */
   readonly packets?: number;
 }
