@@ -64,10 +64,13 @@ export const tcpProbe = (destination: string, port: number): Probe => ({
   },
 });
 
-/** Each write is a datagram. base64 and printf may write at every byte 0x0a; dd gathers its input into one block of `obs`. */
+/**
+ * Each write is a datagram. The printf of bash, and base64 and some versions of dd in uutils, write at the byte 0x0a. sed holds
+ * its output back until its input ends.
+ */
 const ASK_DNS = `set -eo pipefail
 exec 3<>/dev/udp/$0/53
-base64 -d <<<"$1" | dd ibs=1024 obs=4096 iflag=fullblock status=none >&3
+base64 -d <<<"$1" | LC_ALL=C sed '' >&3
 dd bs=4096 count=1 status=none <&3 | base64`;
 const [NO_ERROR, NO_SUCH_NAME] = [0, 3];
 

@@ -93,10 +93,12 @@ describe("a search for a name", () => {
 
 describe("a DNS probe", () => {
   const { program } = fakeProgramsHere();
-  const base64 = which("base64");
+  const [base64, dd] = [which("base64"), which("dd")];
 
-  it("is one datagram, also if base64 writes in parts as that of uutils does", async () => {
-    program("base64", `${base64} "$@" | { dd bs=1 count=13 status=none; sleep 0.1; cat; }`);
+  it("is one datagram, also if coreutils write in parts as uutils do", async () => {
+    const inParts = `{ ${dd} bs=1 count=13 status=none; sleep 0.1; cat; }`;
+    program("base64", `${base64} "$@" | ${inParts}`);
+    program("dd", `${dd} "$@" | ${inParts}`);
     // A whole query can be read as a reply without addresses.
     const echo = createSocket("udp4", (bytes, { port, address }) => echo.send(bytes, port, address));
     await once(echo.bind(0, "127.0.0.1"), "listening");
