@@ -2,7 +2,7 @@
 # Verbs that print at most BYTES bytes of a file: on_host, in_root and by_exec. Each prints `<`, the text, and `>` with an exit code,
 # so that blank lines at its ends count. Changes nothing. Variables: BYTES; SLOWNESS, the factor of time limits, by default 1.
 
-framed() {
+limited() {
   printf '<'
   # A reader that head has cut off fails, but then the length already tells the caller.
   code=$({ {
@@ -13,7 +13,7 @@ framed() {
 } 3>&1
 
 # on_host PATH
-on_host() { framed cat "$1"; }
+on_host() { limited cat "$1"; }
 
 # in_root ID PID NAME [COPY]: /etc/NAME of a container, which must be the engine's COPY if that is given. Fails at any link, because the
 # kernel would resolve it among the host's files.
@@ -25,8 +25,8 @@ in_root() {
   entered=$(stat -c %d:%i .) && [ "$entered" = "$(stat -c %d:%i "/proc/$2/root/etc")" ] || return
   [ ! -L "$3" ] && [ -f "$3" ] || return
   [ -z "${4-}" ] || [ "$(stat -c %d:%i "$3")" = "$(stat -c %d:%i "$4")" ] || return
-  framed dd if="${4:-$3}" iflag=nofollow,nonblock bs=65536 status=none
+  limited dd if="${4:-$3}" iflag=nofollow,nonblock bs=65536 status=none
 }
 
 # by_exec ID NAME: the container resolves its own links, with its own rights.
-by_exec() { framed timeout "$((8 * ${SLOWNESS:-1}))" docker exec "$1" head -c "${BYTES:?}" "/etc/$2"; }
+by_exec() { limited timeout "$((8 * ${SLOWNESS:-1}))" docker exec "$1" head -c "${BYTES:?}" "/etc/$2"; }
