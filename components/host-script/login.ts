@@ -1,9 +1,8 @@
-import { rmSync } from "node:fs";
-import { mkdtemp, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { loginProblem, type SshJump, sshOptions } from "../lib/sshOptions.ts";
 import type { Login } from "./lastRun.ts";
+import { privateFolder } from "./privateFolder.ts";
 
 /**
  * Calls `use` with the ssh command for a connection of the command provider, and the environment that it needs. The provider runs
@@ -14,11 +13,7 @@ export async function withLogin<T>(
   slowness: number,
   use: (ssh: readonly string[], env: NodeJS.ProcessEnv, loggedIn: () => void) => Promise<T>,
 ): Promise<T> {
-  const folder = await mkdtemp(join(tmpdir(), "dockernet-login-"));
-  const remove = () => removeFolder(folder);
-  // A program whose update fails exits at once.
-  if (folders.size === 0) process.once("exit", removeFolders);
-  folders.add(folder);
+  const { path: folder, remove } = await privateFolder("dockernet-login-");
   const write = async (name: string, text: string, mode: number) => {
     await writeFile(join(folder, name), `${text.trimEnd()}\n`, { mode });
     return join(folder, name);
@@ -49,16 +44,4 @@ export async function withLogin<T>(
   } finally {
     remove();
   }
-}
-
-const folders = new Set<string>();
-
-function removeFolder(folder: string): void {
-  rmSync(folder, { recursive: true, force: true });
-  folders.delete(folder);
-  if (folders.size === 0) process.off("exit", removeFolders);
-}
-
-function removeFolders(): void {
-  for (const folder of folders) removeFolder(folder);
 }
