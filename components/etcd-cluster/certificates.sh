@@ -25,6 +25,7 @@ EARLIER_SEC=3600
 check() { require_program openssl openssl; }
 
 in_base64() { openssl base64 -A -in "$1"; }
+from_base64() { echo "$1" | fold -w 64 | openssl base64 -d; }
 time_of() { date -u -d "@$1" +%Y%m%d%H%M%SZ 2>/dev/null || date -u -r "$1" +%Y%m%d%H%M%SZ; }
 random_hex() { od -An -N"$1" -tx1 /dev/urandom | tr -d ' \n'; }
 
@@ -33,9 +34,9 @@ config() {
 [ca]
 default_ca = own
 [own]
-database = $made/index
-serial = $made/serial
-new_certs_dir = $made
+database = index
+serial = serial
+new_certs_dir = .
 default_md = sha256
 policy = any
 unique_subject = no
@@ -68,73 +69,80 @@ END
 
 # issue KIND COMMON_NAME DAYS SIGNER_ARGUMENTS [ADDRESS]: makes a key and a certificate, in the files new.key and new.pem
 issue() {
-  config "$2" "${5-}" >"$made/config"
-  : >"$made/index"
-  echo "4$(random_hex 8 | cut -c 2-)" >"$made/serial"
+  config "$2" "${5-}" >new.cnf
+  : >index
+  echo "4$(random_hex 8 | cut -c 2-)" >serial
   now=$(date +%s)
   # shellcheck disable=SC2086 # one word an argument
   said=$({
-    openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out "$made/new.key" &&
-      openssl req -new -config "$made/config" -key "$made/new.key" -out "$made/new.csr" &&
-      openssl ca -batch -notext -config "$made/config" -extensions "$1" -in "$made/new.csr" -out "$made/new.pem" \
+    openssl ecparam -name prime256v1 -param_enc named_curve -genkey -noout | openssl pkcs8 -topk8 -nocrypt -out new.key &&
+      openssl req -new -config new.cnf -key new.key -out new.csr &&
+      openssl ca -batch -notext -config new.cnf -extensions "$1" -in new.csr -out new.pem \
         -startdate "$(time_of $((now - EARLIER_SEC)))" -enddate "$(time_of $((now + $3 * 86400)))" $4
   } 2>&1) || refuse "openssl failed: $(printf '%s\n' "$said" | grep -i error | tail -n 1)"
 }
 
-pair() { echo "$(in_base64 "$made/new.pem") $(in_base64 "$made/new.key")"; }
+pair() { echo "$(in_base64 new.pem) $(in_base64 new.key)"; }
 
 authority() {
-  issue authority "etcd CA $(random_hex 4)" "$CA_DAYS" "-selfsign -keyfile $made/new.key"
+  issue authority "etcd CA $(random_hex 4)" "$CA_DAYS" "-selfsign -keyfile new.key"
   pair
 }
 
 # leaf KIND COMMON_NAME [ADDRESS]: a certificate of the CA
 leaf() {
-  issue "$1" "$2" "${DAYS:?}" "-cert $made/ca.pem -keyfile $made/ca.key" "${3-}"
+  issue "$1" "$2" "${DAYS:?}" "-cert ca.pem -keyfile ca.key" "${3-}"
   pair
 }
 
-# kept WORDS: the end of the line of the last output that begins with these words
-kept() { printf '%s\n' "$last" | sed -n "s|^$1 ||p" | head -n 1; }
+# Prints the last output without the certificates whose curve is spelled out, which etcd rejects. The genpkey of LibreSSL
+# writes such keys, and earlier releases used it.
+usable() {
+  printf '%s\n' "${PULUMI_COMMAND_STDOUT:-}" | while read -r line; do
+    certificate=$(echo "$line" | awk '{ print ($1 == "member" ? $4 : $2) }')
+    { from_base64 "$certificate" | openssl x509 -noout -text; } 2>/dev/null | grep -q 'Field Type:' || echo "$line"
+  done
+}
+
+# recorded WORDS: the end of the line of the last output that begins with these words
+recorded() { printf '%s\n' "$last" | sed -n "s|^$1 ||p" | head -n 1; }
 
 authorities() {
-  former=$(kept former) ca=$(kept ca) next=$(kept next)
-  if [ -n "$ca" ] && [ -n "$next" ]; then
-    case $(kept settings) in "-$ROTATION "*) return ;; esac
+  former=$(recorded former) ca=$(recorded ca) next=$(recorded next)
+  [ -n "$next" ] || next=$(authority)
+  if [ -n "$ca" ]; then
+    case $(recorded settings) in "-$ROTATION "*) return ;; esac
     former=${ca%% *} ca=$next next=$(authority)
   else
-    former='' ca=$(authority) next=$(authority)
+    last='' ca=$(authority)
   fi
 }
 
 up() {
   umask 077
-  made=$(mktemp -d)
-  code=0
-  (certificates >"$made/printed") || code=$?
   # Printed last: the error of a failed command repeats everything that it printed.
-  printed=$(cat "$made/printed")
-  rm -rf "$made"
-  [ "$code" -eq 0 ] || return "$code"
+  printed=$(certificates)
   printf '%s\n' "$printed"
 }
 
 certificates() {
   set -e
-  last=${PULUMI_COMMAND_STDOUT:-}
+  # The private folder of this run, which verbs.sh removes, also after a failure or at the time limit.
+  cd "${kept:?}"
+  last=$(usable)
   authorities
   # With other settings all certificates are new, also if the CA is not.
-  [ "$(kept settings)" = "-${ROTATION?} $DAYS" ] || last=
+  [ "$(recorded settings)" = "-${ROTATION?} $DAYS" ] || last=
   echo "settings -$ROTATION $DAYS"
   [ -z "$former" ] || echo "former $former"
   printf '%s\n' "ca $ca" "next $next"
-  echo "${ca%% *}" | openssl base64 -d -A >"$made/ca.pem"
-  echo "${ca#* }" | openssl base64 -d -A >"$made/ca.key"
-  client=$(kept client)
+  from_base64 "${ca%% *}" >ca.pem
+  from_base64 "${ca#* }" >ca.key
+  client=$(recorded client)
   [ -n "$client" ] || client=$(leaf client etcd-client)
   echo "client $client"
   printf '%s\n' "${MEMBERS:?}" | while read -r name address; do
-    member=$(kept "member $name $address")
+    member=$(recorded "member $name $address")
     [ -n "$member" ] || member=$(leaf member "$MEMBER_CN" "$address")
     echo "member $name $address $member"
   done

@@ -38,8 +38,10 @@ up() {
   # Earlier releases recorded nothing, and removed the folder with the key.
   if [ "${VERB-}" = update ] && [ -z "$(recorded)" ]; then made=$folder; fi
   mkdir -p "$folder"
-  printf '%s' "$KEY" >"$NEW"
-  mv -f "$NEW" "$FILE"
+  if ! { printf '%s' "$KEY" >"$NEW" && mv -f "$NEW" "$FILE"; }; then
+    rm -f "$NEW"
+    refuse "it cannot be written"
+  fi
   key_sum
   folders
 }

@@ -10,14 +10,10 @@ check() { require_program ssh-keygen openssh-client; }
 
 up() {
   if printf '%s\n' "${PULUMI_COMMAND_STDOUT:-}" | sed -n '/^-----BEGIN/,/^-----END/p; /^ssh-ed25519 /p' | grep .; then return; fi
-  made=$(mktemp -d)
-  ssh-keygen -q -t ed25519 -N '' -C '' -f "$made/key" </dev/null || {
-    rm -r "$made"
-    return 1
-  }
+  # The private folder of this run, which verbs.sh removes, also after a failure or at the time limit.
+  ssh-keygen -q -t ed25519 -N '' -C '' -f "${kept:?}/key" </dev/null
   # Printed last, because the error of a failed command contains all of its output.
-  pair=$(cat "$made/key" "$made/key.pub")
-  rm -r "$made"
+  pair=$(cat "$kept/key" "$kept/key.pub")
   printf '%s\n' "$pair"
 }
 

@@ -6,6 +6,7 @@ import { certificatesIn, credentialsProblem, readCertificates } from "../../comp
 import { unframed } from "../../components/lib/frame.ts";
 import { certificatesOf, type HostCertificate, judgeCertificates } from "../../lab/observe/etcd/certificates.ts";
 import { readFacts } from "../../lab/observe/facts.ts";
+import { fakePrograms } from "./fakes.ts";
 
 const SCRIPT = new URL("../../components/etcd-cluster/certificates.sh", import.meta.url);
 const DAY_MS = 86_400_000;
@@ -66,6 +67,34 @@ describe("the certificates of an etcd cluster", () => {
     const longer = readCertificates(printed({ DAYS: "30" }, first));
     assert.deepEqual(subjects(longer.ca), subjects(made.ca));
     assert.notEqual(longer.client.certificate, made.client.certificate);
+  });
+
+  describe("with an openssl that spells out the curve", () => {
+    const { program, PATH } = fakePrograms();
+    const real = spawnSync("sh", ["-c", "command -v openssl"], { encoding: "utf8" }).stdout.trim();
+    const madeWith = (verb: string, option: string, variables = {}, last = "") => {
+      program("openssl", `[ "$1" != ${verb} ] || set -- "$@" ${option}; exec ${real} "$@"`);
+      return printed({ ...variables, PATH }, last);
+    };
+    /** The object identifier of P-256 in DER (RFC 5480). */
+    const P256 = Buffer.from("06082a8648ce3d030107", "hex");
+    const named = (text: string) => [
+      ...new Set(
+        text.match(/\S{200,}/g)?.map((pem) => Buffer.from(atob(pem).replaceAll(/-.*-/g, ""), "base64").includes(P256)),
+      ),
+    ];
+
+    it("name their curve, as etcd demands", () => {
+      assert.deepEqual(named(madeWith("genpkey", "-pkeyopt ec_param_enc:explicit")), [true]);
+    });
+
+    it("are replaced if they do not, and the others are kept", () => {
+      const rejected = madeWith("ecparam", "-param_enc explicit");
+      assert.deepEqual([named(rejected), named(printed({}, rejected))], [[false], [true]]);
+      const three = { MEMBERS: `${BOTH}\nnode3 10.0.0.3` };
+      const mended = printed(three, madeWith("ecparam", "-param_enc explicit", three, first));
+      assert.deepEqual([named(mended), mended.startsWith(`${first}\nmember node3 `)], [[true], true]);
+    });
   });
 
   it("have names that openssl takes, whatever the token", () => {
