@@ -11,8 +11,9 @@ import { valueIfKnown } from "../lib/valueIfKnown.ts";
 import { assess, hasProbe, isDrift, reportAssessment } from "./drift.ts";
 import type { Host, JumpHost, PinnedConnection, SshHost } from "./host.ts";
 import { isGone } from "./host.ts";
-import { foreseenOutput, keptTriggers, lastRunOf } from "./lastRun.ts";
-import { assignments, readScript, withVerbs } from "./scriptText.ts";
+import { foreseenOutput, keptTriggers, type LastRun, lastRunOf } from "./lastRun.ts";
+import { secretsOf } from "./masking.ts";
+import { assignments, LOCAL_PREAMBLE, readScript, withVerbs } from "./scriptText.ts";
 
 export type { Host, JumpHost, PinnedConnection, SshHost };
 
@@ -28,7 +29,8 @@ export interface HostScriptArgs {
    */
   readonly script: URL;
   /**
-   * Variables of the script. They are part of its text, so a secret variable makes the whole text secret in the state.
+   * Variables of the script. They are part of its text, so a secret variable makes the whole text secret in the state. Its
+   * value is masked in the reason of a drift.
    * @default - none
    */
   readonly variables?: Readonly<Record<string, pulumi.Input<string>>>;
@@ -50,8 +52,8 @@ export interface HostScriptArgs {
    */
   readonly timeoutSec?: number;
   /**
-   * Whether the script's output is secret: it is encrypted in the state and not shown while the script runs. The error
-   * of a failed script still shows it.
+   * Whether the script's output is secret: it is encrypted in the state, not shown while the script runs, and masked in the reason
+   * of a drift. The error of a failed script still shows it.
    * @default false
    */
   readonly secretOutput?: boolean;
@@ -96,6 +98,8 @@ export interface HostScriptArgs {
 const LOCAL: Host = { kind: "local" };
 /** Time limit for undoing an `up` that timed out, in seconds. */
 const UNDO_SEC = 30;
+/** The same on every machine, because several may share a state. The provider appends the command. */
+const LOCAL_INTERPRETER = ["/bin/sh", "-c", `${LOCAL_PREAMBLE}eval "$1"`, "sh"];
 /** Inputs of a command on another host. */
 const INPUTS = [
   "addPreviousOutputInEnv",
@@ -155,20 +159,24 @@ export class HostScript {
       host.kind === "ssh" && host.resource ? { MACHINE: host.resource.id } : {};
     const STEP = stepId(pulumi.getProject(), pulumi.getStack(), script.pathname.replace(/.*\//, ""), name);
     const own = { ...hostId, STEP, ...(args.expected !== undefined && { EXPECTED: args.expected }) };
+    const assigned = { ...variables, ...own };
+    const preamble = host.kind === "local" ? LOCAL_PREAMBLE : "";
     // The variables are in the script, not in the command, which every error message repeats.
-    const stdin = pulumi.interpolate`${pulumi.all({ ...variables, ...own }).apply(assignments)}\n${withVerbs(text)}`;
+    const stdin = pulumi.interpolate`${pulumi.all(assigned).apply(assignments)}\n${preamble}${withVerbs(text)}`;
 
     const lastRun = lastRunOf(resourceName, host, opts?.parent);
     const isProbed = !isIdle && hasProbe(text);
     const subject = args.reaches ?? (host.kind === "ssh" ? host : undefined);
     const hasExisted = valueIfKnown(args.hasExisted).then(Boolean);
-    const assessed = lastRun.then((last) => assess({ host, subject, last, stdin, isProbed, hasExisted }));
+    const secretsIn = (last: LastRun) => secretsOf(last, assigned, args.secretOutput === true);
+    const assessed = lastRun.then((last) => assess({ host, subject, last, stdin, isProbed, hasExisted, secretsIn }));
     this.repairs = assessed.then(({ repairs }) => (isGone(host) ? 0 : repairs));
 
     // sudo comes first: timeout could not kill root's processes as another user.
     const root = host.kind === "ssh" && host.sudo ? "sudo -n " : "";
     const run = (verb: string) => `${root}timeout -k ${UNDO_SEC} ${timeoutSec} sh -s -- ${verb}`;
     const inputs = {
+      ...(host.kind === "local" && { interpreter: LOCAL_INTERPRETER }),
       stdin,
       create: hasExisted.then((isRepair) => run(isRepair ? "up 1" : "up")),
       update: this.repairs.then((count) => run(count === 0 ? "update" : `update ${count}`)),

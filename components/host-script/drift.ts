@@ -3,6 +3,7 @@ import { probesOn, progress, reportDrift, reportUnknown } from "../lib/probing.t
 import { valueIfKnown } from "../lib/valueIfKnown.ts";
 import type { Host, SshHost } from "./host.ts";
 import type { LastRun } from "./lastRun.ts";
+import { masked } from "./masking.ts";
 import { type Answer, ask, type Place, PROBE_MARK } from "./probe.ts";
 import { assignments } from "./scriptText.ts";
 
@@ -30,12 +31,15 @@ interface Script {
   readonly isProbed: boolean;
   /** Whether a run for another reason than drift counts as a repair, too. */
   readonly hasExisted: Promise<boolean>;
+  /** What the reason of an answer must not show. */
+  readonly secretsIn: (last: LastRun) => Promise<readonly string[]>;
 }
 
 export const isDrift = (answer: Answer | undefined): boolean => answer?.kind === "drifted" || answer?.kind === "lost";
 
 /** Decides whether a script must run again although nothing in the program has changed. */
-export async function assess({ host, subject, last, stdin, isProbed, hasExisted }: Script): Promise<Assessment> {
+export async function assess(script: Script): Promise<Assessment> {
+  const { host, subject, last, stdin, isProbed, hasExisted, secretsIn } = script;
   if (!last) return { isChanged: true, repairs: Number(await hasExisted) };
   const asks = isProbed && probesOn() && last.stdin?.includes(PROBE_MARK);
   const probe = asks ? beginProbe(await placeOf(host, subject, last), last) : undefined;
@@ -43,7 +47,8 @@ export async function assess({ host, subject, last, stdin, isProbed, hasExisted 
     // The address of a host that Pulumi manages is known once the host is ready.
     const [text] = await Promise.all([valueIfKnown(stdin), host.kind === "ssh" && valueIfKnown(host.connection.host)]);
     const isChanged = text !== last.stdin;
-    const answer = isChanged && !pulumi.runtime.isDryRun() ? undefined : await probe?.latest();
+    const said = isChanged && !pulumi.runtime.isDryRun() ? undefined : await probe?.latest();
+    const answer = said && "reason" in said ? { ...said, reason: masked(said.reason, await secretsIn(last)) } : said;
     const earlier = Number(/ update (\d+)$/.exec(last.update ?? "")?.[1] ?? 0);
     return { isChanged, answer, repairs: isChanged ? Number(await hasExisted) : earlier + (isDrift(answer) ? 1 : 0) };
   } finally {

@@ -20,7 +20,7 @@ interface Outputs {
 /** A script's last successful run. */
 export type LastRun = Recorded<Outputs>;
 
-type Variables = Readonly<Record<string, pulumi.Input<string>>>;
+export type Variables = Readonly<Record<string, pulumi.Input<string>>>;
 
 export const lastRunOf = (name: string, host: Host, parent?: pulumi.Resource): Promise<LastRun | undefined> =>
   recordedAs<Outputs>(`command:${host.kind === "local" ? "local" : "remote"}:Command`, name, parent);

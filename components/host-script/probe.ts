@@ -7,7 +7,7 @@ import { ANSWER_MS, progress } from "../lib/probing.ts";
 import { quote } from "../lib/quote.ts";
 import type { Login } from "./lastRun.ts";
 import { withLogin } from "./login.ts";
-import { readScript } from "./scriptText.ts";
+import { LOCAL_PREAMBLE, readScript } from "./scriptText.ts";
 
 /** Begins the lines of an answer (verbs.sh, probes.sh). */
 export const PROBE_MARK = "<dockernet:probe>";
@@ -89,7 +89,7 @@ interface Shell {
 /** Settles each question as soon as its answer comes. Returns why the others have none. */
 async function converse(
   { command: [program = "", ...args], env, onAnswer }: Shell,
-  { slowness }: Place,
+  { slowness, login }: Place,
   questions: readonly Question[],
 ): Promise<{ readonly problem: string; readonly isSilent: boolean }> {
   const firstMs = ANSWER_MS * slowness;
@@ -109,7 +109,8 @@ async function converse(
   // If the command ends before it has read its input, its own error says why.
   child.stdin.on("error", () => undefined);
   const asked = questions.map(({ script }, index) => `printf '%s' ${quote(script)} | answer ${index} &`);
-  child.stdin.end([`LIMIT_SEC=${Math.ceil(allMs / 1000) + 1}`, PROBES, ...asked, "wait\n"].join("\n"));
+  const preamble = login ? PROBES : LOCAL_PREAMBLE + PROBES;
+  child.stdin.end([`LIMIT_SEC=${Math.ceil(allMs / 1000) + 1}`, preamble, ...asked, "wait\n"].join("\n"));
 
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<string>((resolve) => {
@@ -138,4 +139,4 @@ function readAnswer(kind: string | undefined, reason: string): Answer {
 }
 
 /** Without control characters, and without the beginning of Pulumi's own color codes. */
-const printable = (text: string): string => text.replaceAll(/\p{Cc}|<\{%/gu, "").trim();
+export const printable = (text: string): string => text.replaceAll(/\p{Cc}|<\{%/gu, "").trim();

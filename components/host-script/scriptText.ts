@@ -23,14 +23,19 @@ export const readScript = (script: URL): string => ECHO + included(script);
 /** An empty line or a comment; or a whole here-document, whose lines are not comments. */
 const COMMENT = /<<'?(\w+)'?.*\n[\s\S]*?^\1$|^[ \t]*(#.*)?\n/gm;
 
+const withoutComments = (script: string): string =>
+  script.replaceAll(COMMENT, (text) => (text.startsWith("<<") ? text : ""));
+
+/** Precedes everything that runs on the host that runs Pulumi, which may not have GNU's programs. */
+export const LOCAL_PREAMBLE: string = withoutComments(included(new URL("timeout.sh", import.meta.url)));
+
 const VERBS = included(new URL("verbs.sh", import.meta.url));
 
 /**
  * A script that defines `check`, `up` and `down`, plus the code that runs one of them (verbs.sh), without comments and
  * empty lines: each command stores the text twice in the state, which is written at every step of an `up`.
  */
-export const withVerbs = (script: string): string =>
-  `${script}\n${VERBS}`.replaceAll(COMMENT, (text) => (text.startsWith("<<") ? text : ""));
+export const withVerbs = (script: string): string => withoutComments(`${script}\n${VERBS}`);
 
 /** Variables as sh assignments, sorted by name. */
 export const assignments = (variables: Readonly<Record<string, string>>): string =>
@@ -38,3 +43,12 @@ export const assignments = (variables: Readonly<Record<string, string>>): string
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, value]) => `${name}=${quote(value)}`)
     .join("\n");
+
+/** The variables of the {@link assignments} at the beginning of a script. */
+export const assignedIn = (script: string): Record<string, string> =>
+  Object.fromEntries(
+    [...script.matchAll(/(\w+)='([^']*(?:'\\''[^']*)*)'\n/gy)].map(([, name, value = ""]) => [
+      name,
+      value.replaceAll("'\\''", "'"),
+    ]),
+  );

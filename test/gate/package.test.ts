@@ -8,6 +8,7 @@ import { unchanged } from "../support/environment/environment.ts";
 import { type ExampleProgram, sourceHere, writeExamples } from "../support/package/examples.ts";
 import { moduleFromGit, templateFromTarball, writeProject } from "../support/package/installed.ts";
 import { type TestStack, testStack } from "../support/stacks/stack.ts";
+import { pathWithoutGnu } from "../support/withoutGnu.ts";
 import { leftOf, scratchFolder, uniqueName } from "../support/workshop.ts";
 
 /** A program with a published nginx; what differs between machines is in its environment. */
@@ -56,8 +57,8 @@ describe("a program of one's own that uses the npm package", function () {
     const namespaces = (await run("ip", ["netns", "list"])).split("\n").filter((each) => each.includes(name));
     return [...(await leftOf(name)), ...namespaces];
   };
-  const stackIn = async (workDir: string, stackName: string): Promise<TestStack> =>
-    testStack(await LocalWorkspace.createStack({ stackName, workDir }, { envVars: env }));
+  const stackIn = async (workDir: string, stackName: string, more: Record<string, string> = {}): Promise<TestStack> =>
+    testStack(await LocalWorkspace.createStack({ stackName, workDir }, { envVars: { ...env, ...more } }));
   const fetched = (at: number) => run("curl", ["-fsS", "--noproxy", "*", `http://127.0.0.1:${at}/`]);
 
   it("gets the same package from git and from the tarball", async () => {
@@ -93,7 +94,7 @@ describe("a program of one's own that uses the npm package", function () {
     });
   });
 
-  describe("made of the template, a CommonJS program in TypeScript", () => {
+  describe("made of the template, a CommonJS program in TypeScript, without GNU's programs", () => {
     let stack: TestStack;
 
     before(async () => {
@@ -103,7 +104,7 @@ describe("a program of one's own that uses the npm package", function () {
         .replace('{ reference: "redis:7.2-alpine" }', JSON.stringify(redis))
         .replace('packagedImage("web")', `packagedImage("web", "${"base" in web ? web.base : assert.fail()}")`);
       writeFileSync(program, text);
-      stack = await stackIn(project, "dev");
+      stack = await stackIn(project, "dev", { PATH: pathWithoutGnu() });
       await stack.setAllConfig({ port: { value: String(port) }, subnet: { value: defaultSubnet(identity, 0) } });
     });
     after(async () => {

@@ -239,7 +239,7 @@ describe("components", () => {
     const variables = { B: "it's", A: pulumi.output("$(1)") };
     const made = new HostScript("thing", { host: LOCAL, script, variables, identity: ["A"], timeoutSec: 9 });
     await resolved(made.stdout);
-    const { stdin, ...rest } = inputsOf(seen, COMMAND, "thing");
+    const { stdin, interpreter: _, ...rest } = inputsOf(seen, COMMAND, "thing");
     assert.match(String(stdin), /^A='\$\(1\)'\nB='it'\\''s'\nSTEP='\w{16}'\n\S.*^up\(\) \{.*^case "\$\{1:-\}" in$/ms);
     assert.deepEqual(rest, {
       create: "timeout -k 30 9 sh -s -- up",
