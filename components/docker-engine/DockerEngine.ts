@@ -4,6 +4,7 @@ import { childOptions, componentOptions } from "../lib/childOptions.ts";
 import { type DockerArchive, engineSourceProblem, engineVariables } from "../lib/engineSource.ts";
 import { ownerOf } from "../lib/identity.ts";
 import { ownIdentity } from "../lib/ownLabels.ts";
+import { urlVariable } from "../lib/urlVariable.ts";
 
 export interface DockerEngineArgs {
   /** The host. To install an engine it needs systemd, and the script needs root. With `sudo`, its user joins the group `docker`. */
@@ -52,7 +53,9 @@ export class DockerEngine extends pulumi.ComponentResource {
 
   constructor(name: string, args: DockerEngineArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:DockerEngine", name, {}, componentOptions(opts));
-    const problem = engineSourceProblem(args);
+    const { url, ...archive } = args.archive ?? {};
+    const source = { clusterStore: args.clusterStore, archive };
+    const problem = engineSourceProblem(source);
     if (problem) throw new pulumi.ResourceError(problem, this, true);
 
     const script = new HostScript(
@@ -62,7 +65,8 @@ export class DockerEngine extends pulumi.ComponentResource {
         script: new URL("engine.sh", import.meta.url),
         variables: {
           OWNER: pulumi.output(args.owner).apply((owner) => owner || ownerOf(ownIdentity())),
-          ...engineVariables(args),
+          ...engineVariables(source),
+          ...urlVariable(this, "Docker", url),
         },
         determinedBy: [],
         timeoutSec: INSTALL_SEC,
@@ -73,7 +77,8 @@ export class DockerEngine extends pulumi.ComponentResource {
       childOptions(opts, { parent: this }),
     );
 
-    this.version = script.stdout;
+    // A secret URL makes the whole script secret, but its output is not.
+    this.version = pulumi.unsecret(script.stdout);
     this.registerOutputs({ version: this.version });
   }
 }

@@ -15,6 +15,7 @@ import {
   peerUrl,
   sizeProblem,
   sourceProblem,
+  sourceVariables,
   timingFlags,
 } from "../lib/etcd.ts";
 import { quorumText, readRoster, rosterLine } from "../lib/etcdMembership.ts";
@@ -22,6 +23,7 @@ import { type After, formerToken, withAfter } from "../lib/firstRelease.ts";
 import { foreseen } from "../lib/gated.ts";
 import { PORTS } from "../lib/ports.ts";
 import { recordedAs, recordedOfType } from "../lib/recorded.ts";
+import { urlVariable } from "../lib/urlVariable.ts";
 import { certificatesProblem, issueCertificates } from "./certificates.ts";
 import { EtcdMember, type EtcdMemberPlace, type EtcdSettings } from "./EtcdMember.ts";
 
@@ -125,12 +127,12 @@ export class EtcdCluster extends pulumi.ComponentResource {
     super("dockernet:index:EtcdCluster", name, {}, componentOptions(opts));
     opts = withAfter(opts, args.after);
     const { members, quorumTimeoutSec = 60, tokenPrefix = "etcd-cluster", tls = true, ...others } = args;
-    const { rotation = "", certificateDays: days = 365, continueFrom = "", ...settings } = others;
+    const { rotation = "", certificateDays: days = 365, continueFrom = "", source, enableV2, ...settings } = others;
+    // Only the URL may be an output.
+    const [release, url] = source?.kind === "archive" ? [{ ...source, url: undefined }, source.url] : [source];
     const [first] = members;
     const problem =
-      sizeProblem(members.length) ??
-      sourceProblem(settings.source, settings.enableV2) ??
-      survivorProblem(continueFrom, members);
+      sizeProblem(members.length) ?? sourceProblem(release, enableV2) ?? survivorProblem(continueFrom, members);
     if (problem || !first) throw new pulumi.ResourceError(problem ?? "expected at least one member", this, true);
     const known = checked(
       this,
@@ -140,6 +142,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
     const validity = checked(this, { rotation, days }, certificatesProblem);
     const ownFlags = checked(this, args.flags ?? {}, flagsProblem);
     const prefix = checked(this, tokenPrefix, prefixProblem);
+    const installation = { ...sourceVariables(release, enableV2), ...urlVariable(this, "etcd", url) };
 
     const token = this.drawToken(name, prefix, opts);
     const own = childOptions(opts, { parent: this });
@@ -173,6 +176,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
           {
             ...settings,
             host,
+            installation,
             member: known.apply((all) => all[index] as Required<MemberIdentity>),
             issued: certificates?.memberOf(memberName),
             flags,
@@ -285,7 +289,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
         script: new URL("roster.sh", import.meta.url),
         variables: { MEMBERS: lines.apply((all) => all.join("\n")), TOKEN: token, CONTINUE_FROM: continueFrom },
         previousOutput: true,
-        expected: "exists (yes|no|lost)|(token|asked) \\S+|alone \\S+ \\S+|(member|former)( \\S+){5}",
+        expected: "exists (yes|no|lost)|(token|asked) [^ ]+|alone [^ ]+ [^ ]+|(member|former)( [^ ]+){5}",
       },
       childOptions(opts, { parent: this }),
     );

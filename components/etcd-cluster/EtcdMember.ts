@@ -1,14 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { childOptions, componentOptions } from "../lib/childOptions.ts";
-import {
-  type EtcdArchive,
-  type EtcdPackage,
-  flagList,
-  type MemberIdentity,
-  memberLine,
-  sourceVariables,
-} from "../lib/etcd.ts";
+import { type EtcdArchive, type EtcdPackage, flagList, type MemberIdentity, memberLine } from "../lib/etcd.ts";
 import type { Roster } from "../lib/etcdMembership.ts";
 import type { Issued } from "./certificates.ts";
 
@@ -65,8 +58,10 @@ export interface EtcdMemberPlace {
 }
 
 /** A member with valid settings: {@link EtcdCluster} checks them for all. */
-export interface EtcdMemberArgs extends EtcdSettings {
+export interface EtcdMemberArgs extends Omit<EtcdSettings, "source" | "enableV2"> {
   readonly host: Host;
+  /** The variables of install.sh. */
+  readonly installation: Readonly<Record<string, pulumi.Input<string>>>;
   readonly member: pulumi.Output<Required<MemberIdentity>>;
   /** The cluster's token, `--initial-cluster-token` of etcd. A change replaces the member. */
   readonly token: pulumi.Output<string>;
@@ -107,7 +102,7 @@ export class EtcdMember extends pulumi.ComponentResource {
 
   constructor(name: string, args: EtcdMemberArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:EtcdMember", name, {}, componentOptions(opts));
-    const { member, issued, source, enableV2 } = args;
+    const { member, issued } = args;
 
     const script = new HostScript(
       name,
@@ -130,7 +125,7 @@ export class EtcdMember extends pulumi.ComponentResource {
           CA: issued?.caCertificate ?? "",
           CERTIFICATE: issued?.certificate ?? "",
           KEY: issued?.key ?? "",
-          ...sourceVariables(source, enableV2),
+          ...args.installation,
         },
         identity: ["NAME", "TOKEN"],
         hasExisted: args.hasExisted,
@@ -140,7 +135,7 @@ export class EtcdMember extends pulumi.ComponentResource {
       childOptions(opts, { parent: this }),
     );
 
-    // The key makes the whole script secret, but its output is not.
+    // The key or a secret URL makes the whole script secret, but its output is not.
     this.started = pulumi.unsecret(script.stdout);
     this.repairs = script.repairs;
     this.registerOutputs({ started: this.started });

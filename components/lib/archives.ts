@@ -21,9 +21,17 @@ export function archiveProblem({ program, url, sha256 }: Archive): string | unde
   const bad = sums.find(([, sum]) => !/^[0-9a-f]{64}$/.test(sum ?? ""));
   if (bad) return `expected a SHA-256 of 64 hexadecimal digits for ${bad[0]}, got ${JSON.stringify(bad[1])}`;
   if (sums.length === 0) return `expected the SHA-256 of the ${program} archive for amd64, arm64 or both, got none`;
-  return /^(https?|file):\/\/[^\s'"]+$/.test(url)
-    ? undefined
-    : `expected the URL of the ${program} archive, https, http or file, got ${JSON.stringify(url)}`;
+  return urlProblem(program, url);
+}
+
+/** Whether a URL may have a password or a token: before its host, or in its query. */
+export const mayHaveLogin = (url: string): boolean => /[@?]/.test(url);
+
+/** An error message if the URL of an archive is invalid; undefined otherwise. */
+export function urlProblem(program: string, url: string, mayBeSecret = false): string | undefined {
+  if (/^(https?|file):\/\/[^\s'"]+$/.test(url)) return undefined;
+  const got = mayBeSecret || mayHaveLogin(url) ? "[secret]" : JSON.stringify(url);
+  return `expected the URL of the ${program} archive, https, http or file, without spaces or quotes, got ${got}`;
 }
 
 /** The variables of archives.sh. */

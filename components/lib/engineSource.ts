@@ -1,3 +1,4 @@
+import type * as pulumi from "@pulumi/pulumi";
 import { type Archive, archiveProblem, archiveVariables, type Checksums } from "./archives.ts";
 
 /** A static archive of Docker, unpacked to `/usr/local/lib/dockernet-engine`. */
@@ -14,15 +15,16 @@ export interface DockerArchive {
   readonly sha256?: Checksums;
   /**
    * URL of the archive: https, http or file. `{arch}` is replaced with the host's architecture, `x86_64` or `aarch64`.
+   * It may be a secret; one with a login or a query is always treated as a secret.
    * @default - Docker's download site
    */
-  readonly url?: string;
+  readonly url?: pulumi.Input<string>;
 }
 
 /** What an engine is for, and where it comes from if no package fits. */
 export interface EngineSource {
   readonly clusterStore?: boolean | undefined;
-  readonly archive?: DockerArchive | undefined;
+  readonly archive?: pulumi.Unwrap<DockerArchive> | undefined;
 }
 
 /** Major versions that fit. Cluster stores were removed after 20.10, and versions before 25 get no security fixes. */

@@ -1,3 +1,4 @@
+import type * as pulumi from "@pulumi/pulumi";
 import { type Archive, archiveProblem, archiveVariables, type Checksums } from "./archives.ts";
 import { isAddress } from "./cidr.ts";
 import { counted, repeated } from "./lists.ts";
@@ -135,13 +136,16 @@ export interface EtcdArchive {
   readonly sha256?: Checksums;
   /**
    * URL of the archive: https, http or file. `{arch}` is replaced with the host's architecture.
+   * It may be a secret; one with a login or a query is always treated as a secret.
    * @default - etcd's releases on GitHub
    */
-  readonly url?: string;
+  readonly url?: pulumi.Input<string>;
 }
 
+type KnownArchive = pulumi.Unwrap<EtcdArchive>;
+
 /** An archive with its defaults filled in. */
-export const etcdArchive = ({ version, url, sha256 }: Omit<EtcdArchive, "kind">): Archive => ({
+export const etcdArchive = ({ version, url, sha256 }: Omit<KnownArchive, "kind">): Archive => ({
   program: "etcd",
   version,
   url: url ?? `https://github.com/etcd-io/etcd/releases/download/v${version}/etcd-v${version}-linux-{arch}.tar.gz`,
@@ -150,7 +154,7 @@ export const etcdArchive = ({ version, url, sha256 }: Omit<EtcdArchive, "kind">)
 
 /** The source of the program, and whether it serves the v2 API, as variables of install.sh. */
 export function sourceVariables(
-  source: EtcdPackage | EtcdArchive | undefined,
+  source: EtcdPackage | KnownArchive | undefined,
   enableV2 = true,
 ): Record<string, string> {
   const own = { SOURCE: source?.kind ?? "either", V2: enableV2 ? "yes" : "no" };
@@ -159,7 +163,7 @@ export function sourceVariables(
 }
 
 /** An error message if etcd cannot be installed from this source; undefined otherwise. */
-export const sourceProblem = (source?: EtcdPackage | EtcdArchive, enableV2 = true): string | undefined =>
+export const sourceProblem = (source?: EtcdPackage | KnownArchive, enableV2 = true): string | undefined =>
   source?.kind === "archive"
     ? (versionProblem(source.version, enableV2) ?? archiveProblem(etcdArchive(source)))
     : undefined;

@@ -3,6 +3,7 @@ import { type Config, parseConfig } from "../../stacks/settings/config.ts";
 import { withPreset } from "../../stacks/settings/presets.ts";
 import { type Finding, problem } from "../observe/finding.ts";
 import { identityOf } from "../state/environments.ts";
+import { SECRET } from "../state/settingsFile.ts";
 
 /** Returns the settings with their defaults, or the error that a preview would print. */
 export function checkSettings(
@@ -12,12 +13,22 @@ export function checkSettings(
   try {
     // A program's stack name leaves out the organization and project that a backend puts before it.
     const stack = environment.split("/").at(-1) ?? environment;
-    return { config: parseConfig(identityOf(stack), withPreset(stack, raw), process.env.DOCKERNET_IMAGES) };
+    const settings = withPreset(stack, withoutSecretUrls(raw));
+    return { config: parseConfig(identityOf(stack), settings, process.env.DOCKERNET_IMAGES) };
   } catch (error) {
     if (!RunError.isInstance(error)) throw error;
     return { wrong: wrong(error.message) };
   }
 }
+
+/** Puts a valid URL in the place of each secret one. Only the program can decrypt and validate those, and only it downloads. */
+const withoutSecretUrls = (raw: Readonly<Record<string, string>>): Record<string, string> =>
+  Object.fromEntries(
+    Object.entries(raw).map(([name, json]) => [
+      name,
+      json.replaceAll(`"url":"${SECRET}"`, `"url":"https://${SECRET}"`),
+    ]),
+  );
 
 /** A problem of the settings, in one or more sentences. */
 export const wrong = (what: string): Finding =>

@@ -132,7 +132,7 @@ export const settingName = (key: string): string | undefined =>
   key.includes(":") ? new RegExp(`^${PROJECT_NAME}:(?:config:)?(.*)$`).exec(key)?.[1] : key;
 
 /** Stands for a secret, which only Pulumi can decrypt. */
-const SECRET = "[secret]";
+export const SECRET = "[secret]";
 
 function valuesOf(config: Readonly<Record<string, unknown>>): Record<string, string> {
   const text = (value: unknown) =>
@@ -151,9 +151,11 @@ const isSecret = (value: unknown): boolean =>
 /** Whether Pulumi may have encrypted what is at these keys: settings that reach outputs cannot be secret. */
 const mayBeSecret = ([, key = "", ...rest]: readonly string[]): boolean => {
   const name = settingName(key);
-  return name === undefined || (name === "swarm" && rest[0] === "environment" && rest.length === 2);
+  const isVariable = name === "swarm" && rest[0] === "environment" && rest.length === 2;
+  return name === undefined || isVariable || ["archive.url", "engine.url"].includes(rest.join("."));
 };
-const NO_SECRET = "cannot be a secret, only a variable in swarm.environment can; set it without --secret";
+const NO_SECRET =
+  "cannot be a secret, only the url of an archive or a variable in swarm.environment can; set it without --secret";
 
 const isNameless = ({ key }: Pair): boolean => !isScalar(key) || isEmpty(key);
 const nameOf = (key: unknown): string => String(isScalar(key) ? key.value : key);

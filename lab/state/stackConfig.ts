@@ -12,7 +12,7 @@ export const valuesIn = (printed: unknown): Record<string, string> =>
     Object.entries(Values.parse(printed)).flatMap(([key, { value }]) => (value === undefined ? [] : [[key, value]])),
   );
 
-/** Reads this project's settings from that JSON, by the name without the project's; no setting is a secret. */
+/** Reads this project's settings from that JSON, by the name without the project's; those with a secret are left out. */
 export const parseStackConfig = (printed: unknown): Record<string, string> =>
   Object.fromEntries(
     Object.entries(valuesIn(printed)).flatMap(([key, value]) => {

@@ -16,6 +16,7 @@ import type { LabName } from "../labs/index.ts";
 import { type Config, nodeAddresses, nodeVolume } from "../settings/config.ts";
 import { hostEngine, hostNames } from "../settings/hostNeeds.ts";
 import type { OwnHost } from "../settings/hosts.ts";
+import { archiveInput } from "../settings/secrets.ts";
 import { practiceNodeParts } from "../topology/ofComponents.ts";
 import { hostPart, type TopologyPart } from "../topology/parts.ts";
 import { type ContainerHost, type Ground, Lab, type Network } from "./lab.ts";
@@ -118,8 +119,9 @@ const ownLabHost = ({
 export const preparedHosts = (config: Config, after: readonly pulumi.Resource[]): pulumi.Resource[] =>
   config.hosts.flatMap((own) => {
     const [{ identity }, { name, ssh: host }, source] = [config, ownLabHost(own), hostEngine(config)];
+    const wanted = { ...source, archive: source?.archive && archiveInput(config, source.archive) };
     const engine = source
-      ? [new DockerEngine(`engine-${name}`, { host, ...source, owner: ownerOf(identity) }, { dependsOn: [...after] })]
+      ? [new DockerEngine(`engine-${name}`, { host, ...wanted, owner: ownerOf(identity) }, { dependsOn: [...after] })]
       : [];
     const names = hostNames(config, name);
     if (names.length === 0) return engine;

@@ -19,7 +19,10 @@ export interface Config {
   /** Includes the labs that are not built. */
   readonly settings: LabSettings;
   readonly publishAddress: string;
-  /** Whether variables of the swarm's front end are secrets; no other setting can be one. */
+  /**
+   * Whether a setting is a secret. Pulumi does not say which value of a map it is, so all that can be one are then treated as secrets:
+   * the variables of the swarm's front end, and the URLs of archives.
+   */
   readonly secret?: boolean;
   /** The member from which the etcd cluster continues in this update: `lab recover --from`. */
   readonly continueFrom?: string;

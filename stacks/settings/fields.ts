@@ -102,7 +102,9 @@ export const engineArchive = z.strictObject({
   version: text("a version")
     .optional()
     .describe("Docker version to install on a host that has no engine and no suitable package"),
-  url: text("a URL").optional().describe("URL of its archive, such as a mirror's; by default Docker's download site"),
+  url: text("a URL")
+    .optional()
+    .describe("URL of its archive, such as a mirror's, which may be a secret; by default Docker's download site"),
   sha256: checksums.optional().describe("Its checksums, `amd64` and `arm64`; built in for 20.10.24 and 28.5.2"),
 });
 

@@ -19,7 +19,7 @@ export function readConfig(): StackConfig {
     .filter(([key]) => key.startsWith(own))
     .map(([key, value]) => [key.slice(own.length), value] as const);
   const settings = withPreset(identity.stack, Object.fromEntries(raw));
-  const secret = process.env.PULUMI_CONFIG_SECRET_KEYS?.includes(`"${own}swarm"`) === true;
+  const secret = process.env.PULUMI_CONFIG_SECRET_KEYS?.includes(`"${own}`) === true;
   return {
     ...parseConfig(identity, settings, origin(), engine),
     secret,

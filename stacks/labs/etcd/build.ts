@@ -4,6 +4,7 @@ import type { LabOutputs } from "../../checks/schema.ts";
 import type { Lab } from "../../environment/lab.ts";
 import { accessToAll, isAlive } from "../../environment/labHosts.ts";
 import type { Shared } from "../../environment/shared.ts";
+import { archiveInput } from "../../settings/secrets.ts";
 import { etcdClusterParts } from "../../topology/ofComponents.ts";
 import type { LabSettings } from "../index.ts";
 import { etcdChecks } from "./checks.ts";
@@ -33,7 +34,7 @@ export function clusterOf(lab: Lab, settings: LabSettings["etcd"], shared: Share
       members,
       tls,
       supervisor,
-      source: archive && { kind: "archive", ...archive },
+      source: archive && { kind: "archive", ...archiveInput(shared, archive) },
       rotation: certificates.rotation,
       certificateDays: certificates.days,
       continueFrom: shared.continueFrom,

@@ -6,7 +6,9 @@ import { describeLab } from "../describe.ts";
 /** An etcd release archive, as an alternative to the distribution's package. */
 const archive = z.strictObject({
   version: text("a version").describe("etcd version to install from an archive, instead of Debian's package"),
-  url: text("a URL").optional().describe("URL of the archive; by default etcd's releases on GitHub"),
+  url: text("a URL")
+    .optional()
+    .describe("URL of the archive, which may be a secret; by default etcd's releases on GitHub"),
   sha256: checksums.optional().describe("Its checksums, `amd64` and `arm64`; built in for 3.5.21"),
 });
 

@@ -1,5 +1,4 @@
 import * as docker from "@pulumi/docker";
-import * as pulumi from "@pulumi/pulumi";
 import { ImageCopy } from "../../../components/image-copy/ImageCopy.ts";
 import { GWBRIDGE } from "../../../components/lib/dockerNames.ts";
 import { REDIS, WEB } from "../../../components/lib/hitCounter.ts";
@@ -15,6 +14,7 @@ import { accessToAll, containerHost, isAlive, type LabHost } from "../../environ
 import type { Shared } from "../../environment/shared.ts";
 import { EVERY_ADDRESS } from "../../settings/fields.ts";
 import { isSwarmPublished } from "../../settings/publicAddresses.ts";
+import { settingInput } from "../../settings/secrets.ts";
 import { overlayNetworkParts } from "../../topology/ofComponents.ts";
 import { containerPart, publishPart } from "../../topology/parts.ts";
 import type { LabSettings } from "../index.ts";
@@ -124,7 +124,7 @@ function hitCounter(lab: Lab, { port, environment }: Settings, shared: Shared, p
   const [web] = webs;
   if (!web) throw new Error("expected at least one member");
   const variables = Object.fromEntries(
-    Object.entries(environment).map(([name, value]) => [name, shared.secret ? pulumi.secret(value) : value]),
+    Object.entries(environment).map(([name, value]) => [name, settingInput(shared, value)]),
   );
   const common = { manager: first.ssh, clusterId, networks: [network.networkName], labels: lab.labels };
   const hits =
