@@ -4,6 +4,7 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
+import { secret } from "@pulumi/pulumi";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { type Host, HostScript } from "../../../components/host-script/HostScript.ts";
 import { runOverSsh, scriptOf } from "../../../lab/observe/overSsh.ts";
@@ -49,7 +50,7 @@ describe("HostScript, on this host and over SSH", function () {
         there: { kind: "ssh", connection: server.connection },
       };
       for (const [name, host] of Object.entries(hosts)) {
-        const variables = { FILE, TEXT, JOURNAL: journal };
+        const variables = { FILE: secret(FILE), TEXT, JOURNAL: journal };
         new HostScript(name, { host, script: SCRIPT, variables, identity: ["FILE"], timeoutSec });
       }
     };
@@ -90,7 +91,8 @@ describe("HostScript, on this host and over SSH", function () {
       const unseen = await previewed(stack, { program });
       assert.deepEqual([unseen.operations, unseen.unknown.length > 0], [["same"], true]);
       await both("rm", `${one}.unreadable`);
-      const { updated, drifted } = await previewed(stack, { program });
+      const { updated, drifted, stdout } = await previewed(stack, { program });
+      assert.deepEqual([stdout.includes(one), stdout.includes("[secret] is missing")], [false, true]);
       assert.deepEqual([updated.sort(), drifted.sort()], Array(2).fill(["here", "there"]));
       assert.equal(await both("ls", one), undefined);
       await stack.up({ program });
