@@ -41,7 +41,7 @@ up() {
     : >"$STATE/complete"
   fi
   # Of the program, because an engine that waits for its cluster store does not answer.
-  env PATH="$PATH:/usr/sbin:/snap/bin" dockerd --version 2>/dev/null | sed -n 's/^Docker version \([^, ]*\).*/\1/p' | grep . || echo unknown
+  dockerd --version 2>/dev/null | sed -n 's/^Docker version \([^, ]*\).*/\1/p' | grep . || echo unknown
 }
 
 install_engine() {

@@ -49,7 +49,7 @@ engine_programs() {
 
 # Whether nothing but install_package has installed an engine. It may not have finished.
 is_from_package() {
-  daemon=$(path_of dockerd) || return 0
+  daemon=$(command -v dockerd) || return 0
   case $daemon in /usr/local/* | /snap/*) return 1 ;; esac
   status=$(status_of docker.io) || exit
   [ "${status:-config-files}" != config-files ] && grep -Fqsx docker.io "${LEDGER:?}/installed"
@@ -57,7 +57,7 @@ is_from_package() {
 
 # The same for install_archive.
 is_from_archive() {
-  for link in $LINKS $(path_of dockerd); do
+  for link in $LINKS $(command -v dockerd); do
     [ ! -e "$link" ] || is_archive_link "$link" || return 1
   done
   [ ! -s "$UNIT_FILE" ] || is_archive_unit

@@ -1,5 +1,7 @@
 # shellcheck shell=sh
 # Functions shared by several scripts. A script includes this file and sets SUBJECT, the object named in messages.
+# shellcheck source=components/host-script/path.sh
+. ./path.sh
 
 # refuse MESSAGE [CODE]: ends the script with an error. CODE 3 means that the answer is unknown (look.sh); default 1.
 refuse() {
@@ -20,12 +22,10 @@ must_own() {
     refuse "${3:+$3 }exists already and does not belong to $OWNER; it was left unchanged: use another name, or remove it${2:+ ($2)}"
 }
 
-# path_of PROGRAM: also where the login's PATH leaves out the programs for root.
-path_of() { PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/sbin:/snap/bin command -v "$1"; }
-has_program() { path_of "$1" >/dev/null; }
+has_program() { command -v "$1" >/dev/null; }
 
 # require_program PROGRAM PACKAGE
-require_program() { command -v "$1" >/dev/null || refuse "the program $1 is missing (package $2)"; }
+require_program() { has_program "$1" || refuse "the program $1 is missing (package $2)"; }
 
 # has_address ADDRESS: whether an interface of this host has this IPv4 address.
 has_address() {

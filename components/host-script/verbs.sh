@@ -12,6 +12,8 @@
 # host; EXPECTED, may be empty, an extended regular expression that every line of up's output must match.
 # shellcheck source=components/host-script/frame.sh
 . ./frame.sh
+# shellcheck source=components/host-script/path.sh
+. ./path.sh
 set -eu
 umask 022 # files for other users are readable whatever the login's umask; scripts with secrets set their own
 LC_ALL=C

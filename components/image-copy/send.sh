@@ -23,7 +23,7 @@ EOT
 }
 
 # there COMMAND: the same for a command that uses its engine.
-there() { login "${SUDO-} sh -c '$ENGINE_IN_USE; $1'"; }
+there() { login "${SUDO-} sh -c 'PATH=\$PATH:$SYSTEM_PATH; $ENGINE_IN_USE; $1'"; }
 
 # id_there IMAGE
 id_there() { there "docker image inspect --format {{.Id}} $1" </dev/null; }

@@ -1,8 +1,10 @@
 # shellcheck shell=sh
+# shellcheck source=components/host-script/path.sh
+. ../../components/host-script/path.sh
+
 # capture COMMAND...: runs a command as long as lines arrive on standard input, one in SILENCE_SEC at least. So it also ends
 # when the caller is killed, or a connection is lost without notice.
 capture() {
-  PATH=$PATH:/usr/sbin:/sbin
   command -v tcpdump >/dev/null || {
     echo "tcpdump is not installed; install it there" >&2
     exit 1

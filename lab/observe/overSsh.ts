@@ -7,7 +7,7 @@ import type { HostAccess } from "../../stacks/checks/schema.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { attempt, errorTail, type RunOptions, runForBytes } from "../../toolchain/run.ts";
 
-const FRAME = readScript(new URL("../../components/host-script/frame.sh", import.meta.url));
+const PREAMBLE = readScript(new URL("preamble.sh", import.meta.url));
 /** Exit code of ssh if ssh itself failed (ssh(1)). */
 const SSH_FAILED = 255;
 
@@ -51,7 +51,7 @@ async function printedOverSsh(
   first: readonly string[] = [],
 ): Promise<Buffer> {
   // Scripts multiply their own time limits by SLOWNESS.
-  const input = `export LC_ALL=C SLOWNESS=${Math.ceil(access.slowness ?? 1)}\n${FRAME}\nbody() {\n${script}\n}\nrun_framed body\n`;
+  const input = `export LC_ALL=C SLOWNESS=${Math.ceil(access.slowness ?? 1)}\n${PREAMBLE}\nbody() {\n${script}\n}\nrun_framed body\n`;
   if (access.jump && first.length === 0 && !options.signal?.aborted) await opened(loginTo(access), options.signal);
   return runForBytes("ssh", [...first, ...sshShell(access)], { ...options, input }).catch((error) => {
     throw onItsOwn(access, error);
