@@ -81,8 +81,8 @@ install_archive() {
   # shellcheck disable=SC2046 # one word a program
   need_programs engine $(archive_programs)
   unpack_archive docker "$ARCHIVE_HOME"
-  found=$("$ARCHIVE_HOME/dockerd" --version 2>&1) || refuse "the engine of $(archive_url) does not run here: $found"
-  case $found in "Docker version ${VERSION:?}"[!0-9]*) ;; *) refuse "$(archive_url) has $found, expected $VERSION" ;; esac
+  found=$("$ARCHIVE_HOME/dockerd" --version 2>&1) || refuse "the engine of $(shown_url) does not run here: $found"
+  case $found in "Docker version ${VERSION:?}"[!0-9]*) ;; *) refuse "$(shown_url) has $found, expected $VERSION" ;; esac
   for link in $LINKS; do ln -sfn "$ARCHIVE_HOME/${link##*/}" "$link"; done
   unit >"$UNIT_FILE"
 }

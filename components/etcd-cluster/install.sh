@@ -100,7 +100,7 @@ install_archive() {
     found=$(version_of "$home.new/etcd")
     if [ "$found" != "$VERSION" ]; then
       rm -rf "$home.new"
-      refuse "$(archive_url) has etcd $found, expected $VERSION"
+      refuse "$(shown_url) has etcd $found, expected $VERSION"
     fi
     checksum >"$home.new/.dockernet"
     rm -rf "$home"
