@@ -6,9 +6,13 @@
 . ../host-script/architecture.sh
 # shellcheck source=components/host-script/archives.sh
 . ../host-script/archives.sh
+# shellcheck source=components/host-script/kernelModule.sh
+. ../host-script/kernelModule.sh
 
-# A folder of its own: the archive's containerd and runc must not hide those of the host.
-ARCHIVE_HOME=/usr/local/lib/dockernet-engine
+# A folder of its own: the archive's containerd and runc must not hide those of the host. SELinux labels its files usr_t, which
+# systemd runs as an unconfined service. Below lib they would be lib_t, for which the policy has no such transition.
+CURRENT_HOME=/usr/local/dockernet-engine
+FORMER_HOME=/usr/local/lib/dockernet-engine
 # The PATH of sudo may lack /usr/local/bin.
 LINKS="/usr/bin/docker /usr/bin/dockerd"
 UNIT_FILE=/etc/systemd/system/docker.service
@@ -25,6 +29,8 @@ check_install() {
   # shellcheck disable=SC2046 # one word a program
   can_have $(engine_programs) $(archive_programs)
   has_apt || check_checksum
+  [ "$(module_state xt_addrtype)" != missing ] ||
+    refuse "it cannot start without the kernel module xt_addrtype; install it (Enterprise Linux: dnf install kernel-modules-extra-$(uname -r))"
 }
 
 # Prints `package` or `archive`.
@@ -70,6 +76,10 @@ is_archive_used() {
   for link in $LINKS; do if is_archive_link "$link"; then return; fi; done
   is_archive_unit
 }
+
+# An engine that an earlier release has installed stays where it is.
+ARCHIVE_HOME=$FORMER_HOME
+[ -d "$ARCHIVE_HOME" ] || is_archive_used || ARCHIVE_HOME=$CURRENT_HOME
 
 install_package() {
   # The command is a package of its own from Debian 13 on.

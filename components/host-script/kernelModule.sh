@@ -9,7 +9,12 @@ module_state() {
   elif [ -d "$modules" ] && command -v modprobe >/dev/null; then
     if modprobe --dry-run --quiet "$1"; then state=there; else state=missing; fi
   else
-    case $1 in br_netfilter) option=BRIDGE_NETFILTER ;; esp4) option=INET_ESP ;; *) option=$(echo "$1" | tr '[:lower:]' '[:upper:]') ;; esac
+    case $1 in
+    br_netfilter) option=BRIDGE_NETFILTER ;;
+    esp4) option=INET_ESP ;;
+    xt_addrtype) option=NETFILTER_XT_MATCH_ADDRTYPE ;;
+    *) option=$(echo "$1" | tr '[:lower:]' '[:upper:]') ;;
+    esac
     case $(zcat /proc/config.gz 2>/dev/null | cat - "/boot/config-$(uname -r)" 2>/dev/null | grep -Em 1 "^(# )?CONFIG_${option}[= ]") in
     *=y) state=there ;;
     *" is not set") state=missing ;;

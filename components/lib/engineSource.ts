@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { type Archive, archiveProblem, archiveVariables, type Checksums } from "./archives.ts";
 
-/** A static archive of Docker, unpacked to `/usr/local/lib/dockernet-engine`. */
+/** A static archive of Docker, unpacked to `/usr/local/dockernet-engine`. */
 export interface DockerArchive {
   /**
    * Version of Docker in the archive.

@@ -56,6 +56,24 @@ describe("a missing Docker engine", () => {
     assert.deepEqual(aptCalls(), ["cloud-init status --wait", "-qq update"]);
   });
 
+  it("is refused on a kernel without xt_addrtype, unless that cannot be seen", () => {
+    const text = ENGINE.replaceAll(/\/var\/lib\/docker\b|\/sys\/module/g, scratchFolder()).replace(
+      "/run/systemd/system",
+      "/",
+    );
+    const check = (config: string) => {
+      const { program, sh } = fakePrograms();
+      program("apt-get", "");
+      program("uname", "echo 6.12.0-el10");
+      program("zcat", `echo '${config}'`);
+      return sh(`set -eu\n${assignments(engineVariables({}))}\n${text}\nhas_engine() { false; }; check_install`);
+    };
+    const option = "CONFIG_NETFILTER_XT_MATCH_ADDRTYPE";
+    const refused = check(`# ${option} is not set`);
+    assert.deepEqual([refused.status, check(`${option}=y`).status, check("").status], [1, 0, 0]);
+    assert.match(refused.stderr, /xt_addrtype.*kernel-modules-extra-6\.12\.0-el10/);
+  });
+
   it("needs a checksum of an unknown version, and 20.10 for a cluster store", () => {
     for (const clusterStore of [true, false]) assert.equal(engineSourceProblem({ clusterStore }), undefined);
     assert.match(engineSourceProblem({ archive: { version: "27.0.1" } }) ?? "", /SHA-256/);
@@ -87,6 +105,22 @@ describe("a Docker engine that this stack has not installed", () => {
 });
 
 describe("a Docker engine that this stack has installed", () => {
+  it("is outside lib, unless an earlier release has left its folder, link or unit", () => {
+    const home = (left: string) => {
+      const { sh, folder } = fakePrograms();
+      const text = ENGINE.replaceAll(/(?<=[=" ])(?=\/usr\/local\/|\/usr\/bin\/docker|\/etc\/systemd)/g, folder);
+      const prepare = `cd ${folder}; mkdir -p usr/bin etc/systemd/system; old=$PWD/usr/local/lib/dockernet-engine`;
+      return sh(`set -eu; ${prepare}; ${left}\n${text}\necho "$ARCHIVE_HOME"`).stdout.trim().replace(folder, "");
+    };
+    assert.equal(home(":"), "/usr/local/dockernet-engine");
+    for (const left of [
+      "mkdir -p $old",
+      "ln -s $old/dockerd usr/bin",
+      "echo ExecStart=$old/dockerd >etc/systemd/system/docker.service",
+    ])
+      assert.equal(home(left), "/usr/local/lib/dockernet-engine", left);
+  });
+
   it("stays, with its mark, if dpkg cannot be asked", () => {
     const { run, state, begin } = host({ dockerd: "", "dpkg-query": "exit 2" });
     begin("package");
