@@ -24,11 +24,23 @@ late() {
   exit 143
 }
 
+# Prints the path of this step's lock. It is predictable, so it is in a folder of this user. Hosts may share a home folder.
+dockernet_lock() {
+  for prefix in /run/ ${XDG_RUNTIME_DIR:+"$XDG_RUNTIME_DIR/"} ${HOME:+"$HOME/.$(uname -n)-"}; do
+    # shellcheck disable=SC3067 # dash, bash and BusyBox have -O
+    if [ -O "${prefix%/*}" ] && [ -w "${prefix%/*}" ]; then
+      echo "${prefix}dockernet-$STEP-$(id -u).lock"
+      return
+    fi
+  done
+  return 1
+}
+
 # Waits for an earlier run of this step whose connection was lost: it is still running and may undo the work of this
-# one. The lock is released however its process ends (flock(2)). Without the program flock it does not wait.
+# one. The lock is released however its process ends (flock(2)). Without flock or a folder for the lock it does not wait.
 alone() {
   if [ -z "${STEP:-}" ] || ! command -v flock >/dev/null; then return; fi
-  lock="$folder/dockernet-$STEP-$(id -u).lock" # another user could not open the file of a killed run
+  lock=$(dockernet_lock) || return 0
   until [ -n "${held:-}" ]; do
     exec 8>>"$lock"
     flock -n 8 || {
@@ -94,9 +106,14 @@ run() {
   # Background processes of a verb do not inherit the descriptors of the lock and the files, which they would keep open.
   set +e
   (
-    set -e
-    verb "$1"
-  ) >"$kept/out" 2>"$kept/err" 8>&-
+    # This shell has the lock as long as the verb runs: the timeout of uutils kills only the outermost one.
+    trap : TERM
+    (
+      set -e
+      verb "$1"
+    ) 8>&-
+    exit "$?"
+  ) >"$kept/out" 2>"$kept/err"
   code=$?
   set -e
   if [ "$code" -ne 0 ] && [ ! -s "$kept/err" ]; then

@@ -7,7 +7,9 @@ import type { HostAccess } from "../../stacks/checks/schema.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { attempt, errorTail, type RunOptions, runForBytes } from "../../toolchain/run.ts";
 
-const PREAMBLE = readScript(new URL("preamble.sh", import.meta.url));
+const PREAMBLE = ["path.sh", "frame.sh"]
+  .map((name) => readScript(new URL(`../../components/host-script/${name}`, import.meta.url)))
+  .join("");
 /** Exit code of ssh if ssh itself failed (ssh(1)). */
 const SSH_FAILED = 255;
 
