@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { word } from "../../components/lib/quote.ts";
 import { jumpCommand } from "../../components/lib/sshOptions.ts";
 import type { HostAccess, JumpAccess } from "../../stacks/checks/schema.ts";
 import { keyFileProblem } from "../../stacks/settings/keyFile.ts";
@@ -151,7 +152,7 @@ function noServer(host: Pick<HostAccess, "address" | "port" | "slowness">, label
     });
   }
   const [what, fix] = {
-    unreachable: [`${at}: no route to host`, `ip route get ${host.address}`],
+    unreachable: [`${at}: no route to host`, `ip route get ${word(host.address)}`],
     silent: [`${at}: connection timed out after ${sec} s`, "start the host, or open the port in its firewall"],
     refused: [`${at}: connection refused`, "start its SSH server: systemctl start ssh; or set the port it listens on"],
     mute: [`${at}: connected, but no SSH banner within ${sec} s`, "restart its SSH server: systemctl restart ssh"],
@@ -164,20 +165,26 @@ function noServer(host: Pick<HostAccess, "address" | "port" | "slowness">, label
   return problem("ssh", what, { why: "all scripts run over SSH", fix });
 }
 
+/** The words of sudo and of sudo-rs. */
+const ASKS_FOR_PASSWORD = /sudo(-rs)?: .*(password|askpass|terminal|interactive authentication)/i;
+
 /** Why ssh or sudo did not run a script, from their error output. */
 async function refusal(access: HostAccess, said: string, label = ""): Promise<Finding> {
   const { address, user, keyFile, port, jump } = access;
-  const through = jump ? `-o ProxyJump=${jump.user}@${jump.address}:${jump.port} ` : "";
+  const through = jump ? ["-o", `ProxyJump=${jump.user}@${jump.address}:${jump.port}`] : [];
+  const login = [...through, "-p", String(port), `${user}@${address}`].map(word).join(" ");
   const wrong = (id: string, what: string, why: string, fix: string) => problem(id, `${label}${what}`, { why, fix });
   if (/Host key verification failed|no matching host key type/i.test(said)) return wrongHostKey(access, label);
   if (REJECTED.test(said)) {
     const [key, option] =
-      keyFile === undefined ? ["every key of the ssh agent", ""] : [`the key ${keyFile}`, `-i ${keyFile} `];
-    const fix = `ssh-copy-id ${option}${through}-p ${port} ${user}@${address}`;
+      keyFile === undefined ? ["every key of the ssh agent", ""] : [`the key ${keyFile}`, `-i ${word(keyFile)} `];
+    const fix = `ssh-copy-id ${option}${login}`;
     return wrong("ssh-key", `${user}@${address} rejects ${key}`, "required for SSH login", fix);
   }
-  if (/sudo: .*(password|askpass|terminal)/i.test(said)) {
-    const fix = `echo '${user} ALL=(ALL) NOPASSWD: ALL' | sudo tee /etc/sudoers.d/${user}`;
+  if (ASKS_FOR_PASSWORD.test(said)) {
+    // sudo skips a file whose name has a dot.
+    const file = `/etc/sudoers.d/${user.replaceAll(".", "_")}`;
+    const fix = `echo ${word(`${user} ALL=(ALL) NOPASSWD: ALL`)} | sudo tee -a ${word(file)}`;
     return wrong("sudo", `sudo asks ${user} for a password`, "scripts run without a terminal", fix);
   }
   if (/sudo.*not found/i.test(said)) {
@@ -188,7 +195,7 @@ async function refusal(access: HostAccess, said: string, label = ""): Promise<Fi
     return wrong("sudo", `sudo refuses ${user}: ${said}`, "the labs need root", "see sudoers(5)");
   }
   const what = `SSH login as ${user}@${address} failed: ${said}`;
-  return wrong("ssh", what, "all scripts run over SSH", `ssh -v ${through}-p ${port} ${user}@${address}`);
+  return wrong("ssh", what, "all scripts run over SSH", `ssh -v ${login}`);
 }
 
 /** The fingerprint of a public key, as `ssh-keygen -l` shows it. */

@@ -66,7 +66,7 @@ take() {
   copy || copy || copy || refuse "etcd kept writing its own snapshots during the copy; try again"
   compress <"$WORK/snapshot" >"$WORK/snapshot.gz"
   # The last 32 bytes are the SHA-256 of the others.
-  truncate --size -32 "$WORK/snapshot"
+  truncate --size=-32 "$WORK/snapshot"
   mv "$WORK/snapshot" "$WORK/raw/member/snap/db"
   replay
   pack

@@ -224,7 +224,8 @@ check_unknown() { echo "no lists" >&2; exit 3; }
       ["3 1 1", 1],
       ["", 0],
     ]) {
-      const host = `readlink() { for each in ${threads}; do echo "net:[$each]"; done; }; stat() { echo 'net:[2]'; }`;
+      const ofThreads = `for each in ${threads}; do echo "net:[$each]"; done`;
+      const host = `stat() { case $4 in /proc/*) ${ofThreads} ;; *) echo 'net:[2]' ;; esac; }`;
       assert.equal(run(urlOf("components/cluster-store-engine/strays.sh"), `${host}; strays 1`).stdout, `${count}\n`);
     }
   });
