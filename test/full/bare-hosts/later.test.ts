@@ -15,7 +15,8 @@ describe("the overlay lab on two hosts of Debian 13 with an MTU of 1460, over th
   this.timeout(1_200_000);
   const pair = freshPair("trixie", 1460);
   const { hosts, lab } = pair;
-  const settle = (overlay?: object) => pair.settle(["overlay"], overlay);
+  // The programs of etcd's archive are linked in /usr/local/bin, which sudo's PATH lacks on these hosts.
+  const settle = (overlay?: object) => pair.settle(["overlay"], { archive: pair.etcd(), ...overlay });
   const inProject = (program: string, ...args: string[]) => run(program, args, { cwd: PROJECT, env: lab().env });
   const start = () => inProject(process.execPath, "lab/start.ts", lab().name);
   const npxPulumi = (...args: string[]) =>

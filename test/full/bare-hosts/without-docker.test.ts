@@ -1,11 +1,9 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
-import { join } from "node:path";
 import { backupsFolder } from "../../../lab/etcd/backupFile.ts";
 import { recovers } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
 import { etcdctl, freshPair } from "../../support/hosts/freshPair.ts";
-import { scratchFolder } from "../../support/workshop.ts";
 
 describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
   this.timeout(1_200_000);
@@ -21,15 +19,7 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
     for (const command of ["inspect", "doctor"]) assert.equal((await labCommand(lab(), command)).code, 0, command);
   });
 
-  it("restores a backup", async () => {
-    const file = join(scratchFolder(), "etcd.tar");
-    await hosts().on("h1", etcdctl("h1", "put kept yes"));
-    assert.equal((await labCommand(lab(), "backup", file)).code, 0);
-    await hosts().on("h1", etcdctl("h1", "del kept"));
-    const { code, stdout, stderr } = await labCommand(lab(), "restore", file, "--yes");
-    assert.equal(code, 0, stdout + stderr);
-    assert.equal(await hosts().on("h2", etcdctl("h2", "get --print-value-only kept")), "yes");
-  });
+  it("restores a backup", () => pair.restoresBackup());
 
   it("starts no new cluster with a member that is replaced while the other one is off", async () => {
     await hosts().on("h1", "systemctl mask --runtime --now dockernet-etcd-h1; systemctl stop dockernet-etcd-h1");

@@ -10,7 +10,7 @@ import { eventually } from "../assertions.ts";
 import { imagesFrom } from "../images/origin.ts";
 import { scratchFolder, workshop } from "../workshop.ts";
 
-/** Debian 12, 13 and testing. */
+/** Debian 12; 13, with the shell and sudo's PATH of Rocky Linux; testing, with uutils and sudo-rs (imitate.sh of the image). */
 export type Release = "bookworm" | "trixie" | "testing";
 
 /** Packages, units, users and files of a host, without logs and the records of apt, dpkg, sudo and systemd. */

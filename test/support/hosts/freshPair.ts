@@ -1,8 +1,11 @@
 import assert from "node:assert/strict";
+import { join } from "node:path";
 import { runDoctor } from "../../../lab/doctor/doctor.ts";
 import { type Environment, failures, makeEnvironment, recovers, unchanged } from "../environment/environment.ts";
+import { labCommand } from "../environment/labCommand.ts";
+import { scratchFolder } from "../workshop.ts";
+import { serveDebianArchives } from "./archives.ts";
 import { type BareHosts, isAsItWas, makeBareHosts, type Release } from "./bareHosts.ts";
-import { serveDockerArchive } from "./dockerArchive.ts";
 
 /** A script that runs etcdctl on the host of a member. */
 export const etcdctl = (host: string, words: string) =>
@@ -12,12 +15,12 @@ export const etcdctl = (host: string, words: string) =>
 export function freshPair(release: Release, mtu?: number) {
   let hosts: BareHosts;
   let lab: Environment;
-  let archive: Awaited<ReturnType<typeof serveDockerArchive>>;
+  let archive: Awaited<ReturnType<typeof serveDebianArchives>>;
   let bare: string[];
 
   before(async () => {
     hosts = await makeBareHosts(release, mtu);
-    archive = await serveDockerArchive(hosts.gateway);
+    archive = await serveDebianArchives(hosts.gateway);
     lab = await makeEnvironment();
     bare = await hosts.contents("h1");
   });
@@ -30,8 +33,9 @@ export function freshPair(release: Release, mtu?: number) {
   const pair = {
     hosts: () => hosts,
     lab: () => lab,
-    /** The setting for the archive that this host serves. */
+    /** The settings for the archives that this host serves. */
     engine: () => archive.engine,
+    etcd: () => archive.etcd,
     /** Writes the settings, with the present logins of the hosts. */
     settle: (labs: readonly string[], overlay: object = {}) =>
       lab.settle({ labs, hosts: hosts.settings, overlay: { engine: archive.engine, ...overlay } }),
@@ -48,13 +52,32 @@ export function freshPair(release: Release, mtu?: number) {
       await Promise.all(["h1", "h2"].map((name) => hosts.stop(name).then(() => hosts.start(name))));
       await recovers(lab, 180_000);
     },
+    async restoresBackup() {
+      const file = join(scratchFolder(), "etcd.tar");
+      const succeeds = async (...words: string[]) => {
+        const { code, stdout, stderr } = await labCommand(lab, ...words);
+        assert.equal(code, 0, stdout + stderr);
+      };
+      await hosts.on("h1", etcdctl("h1", "put kept yes"));
+      await succeeds("backup", file);
+      await hosts.on("h1", etcdctl("h1", "del kept"));
+      await succeeds("restore", file, "--yes");
+      assert.equal(await hosts.on("h2", etcdctl("h2", "get --print-value-only kept")), "yes");
+    },
     isBare: (name: string) => isAsItWas(hosts, name, bare),
   };
   return pair;
 }
 
-/** The tests of a lab's life on two bare hosts. */
-export function itLivesOnBareHosts(release: Release, labs: readonly string[], checks: number) {
+export type FreshPair = ReturnType<typeof freshPair>;
+
+/** The tests of a lab's life on two bare hosts. `whileUp` adds tests of the running lab. */
+export function itLivesOnBareHosts(
+  release: Release,
+  labs: readonly string[],
+  checks: number,
+  whileUp?: (pair: FreshPair) => void,
+) {
   const pair = freshPair(release);
 
   it("passes the doctor, and all checks after one up", async () => {
@@ -62,6 +85,8 @@ export function itLivesOnBareHosts(release: Release, labs: readonly string[], ch
     assert.deepEqual(await pair.problems(), []);
     await pair.comesUp(checks);
   });
+
+  whileUp?.(pair);
 
   it("passes all checks after both hosts have rebooted", () => pair.survivesReboot());
 

@@ -21,6 +21,8 @@ RUN apt-get update \
     dev-hugepages.mount dev-mqueue.mount apt-daily.timer apt-daily-upgrade.timer \
   && useradd --create-home --shell /bin/bash admin \
   && echo 'admin ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/admin
+COPY imitate.sh /usr/src/
+RUN sh /usr/src/imitate.sh "$RELEASE"
 COPY sshd.conf entrypoint.sh boot.sh /usr/src/
 RUN install -m 0644 /usr/src/sshd.conf /etc/ssh/sshd_config.d/node.conf \
   && install -m 0644 /usr/src/entrypoint.sh /usr/src/boot.sh /usr/local/sbin/
