@@ -54,8 +54,8 @@ export function freshPair(release: Release, mtu?: number) {
     },
     async restoresBackup() {
       const file = join(scratchFolder(), "etcd.tar");
-      const succeeds = async (...words: string[]) => {
-        const { code, stdout, stderr } = await labCommand(lab, ...words);
+      const succeeds = async (verb: string, ...words: string[]) => {
+        const { code, stdout, stderr } = await labCommand(lab, verb, ...words);
         assert.equal(code, 0, stdout + stderr);
       };
       await hosts.on("h1", etcdctl("h1", "put kept yes"));
