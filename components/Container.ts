@@ -13,6 +13,7 @@ import { ignoredInputs, replacementTrigger, warnIfOutdated } from "./container/t
 import { componentOptions } from "./lib/childOptions.ts";
 import type { Publish } from "./lib/containerParts.ts";
 import { gated } from "./lib/gated.ts";
+import { quote } from "./lib/quote.ts";
 import { valueIfKnown } from "./lib/valueIfKnown.ts";
 
 export type { ContainerArgs, Publish };
@@ -103,7 +104,7 @@ const succeeded = ({ id, urn, exitCode, containerLogs }: docker.Container): pulu
       if (code === 0) return known;
       throw new pulumi.RunError(
         `the job ended with exit code ${code}; its last output:\n${lastLines(logs)}\n` +
-          `Fix the cause, then run it again: pulumi up --replace '${urn}'`,
+          `Fix the cause, then run it again: pulumi up --replace ${quote(urn)}`,
       );
     }),
   );

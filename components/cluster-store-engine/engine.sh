@@ -94,6 +94,7 @@ check_etcd() {
   require_program etcdctl etcd-client
   (
     trap 'rm -rf "$kept_for_check"' EXIT
+    trap 'exit 143' TERM # dash skips the EXIT trap if a signal ends it
     kept_for_check=$(umask 077 && mktemp -d)
     [ -z "$CERTIFICATE" ] || keep_certificates "$kept_for_check" "$CA" "$CERTIFICATE" "$KEY"
     ask_etcd

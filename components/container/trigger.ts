@@ -78,7 +78,7 @@ export function warnIfOutdated(container: docker.Container, args: ContainerArgs,
   pulumi.all([container.urn, ...both, args.healthcheck]).apply(([urn, found, wanted, healthcheck]) => {
     const lacking = difference(found, wanted) ?? (hasCheck(found, healthcheck) ? undefined : "its health check");
     if (lacking)
-      pulumi.log.warn(`the container lacks ${lacking}; recreate it: pulumi up --replace '${urn}'`, container);
+      pulumi.log.warn(`the container lacks ${lacking}; recreate it: pulumi up --replace ${quote(urn)}`, container);
   });
 }
 

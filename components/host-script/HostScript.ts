@@ -6,6 +6,7 @@ import { type After, formerParent, withAfter } from "../lib/firstRelease.ts";
 import { unframed } from "../lib/frame.ts";
 import { foreseen } from "../lib/gated.ts";
 import { noteChange } from "../lib/probing.ts";
+import { quote } from "../lib/quote.ts";
 import { loginProblem } from "../lib/sshOptions.ts";
 import { valueIfKnown } from "../lib/valueIfKnown.ts";
 import { assess, hasProbe, isDrift, reportAssessment } from "./drift.ts";
@@ -237,7 +238,7 @@ function unrunProblem(host: string | undefined, printed: string, urn: string): s
   return (
     `${name}: the command on ${where} succeeded without running its script; it printed ${said}. ` +
     "A login shell that exits (~/.bashrc) or a forced command causes this: remove it, " +
-    `then run the script again: npx pulumi up --replace '${urn}'`
+    `then run the script again: npx pulumi up --replace ${quote(urn)}`
   );
 }
 

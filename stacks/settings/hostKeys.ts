@@ -1,4 +1,5 @@
 import { spawnSync } from "node:child_process";
+import { word } from "../../components/lib/quote.ts";
 import { pathOf, SSH_MS, type SshConfig } from "./sshConfig.ts";
 import { fileProblem, isRegular } from "./userFile.ts";
 
@@ -35,7 +36,7 @@ export function knownHostKey(config: SshConfig, address: string, port: number, s
   if (keys.length === 1 && keys[0] !== undefined) return keys[0];
   const complaints = searches.map(({ complaint }) => (complaint ? ` (${JSON.stringify(complaint)})` : "")).join("");
   throw new Error(
-    `${setting}: expected one ed25519 host key of ${name} in known_hosts, got ${keys.length}${complaints}; set ${setting} to what ssh-keyscan -t ed25519 -p ${port} ${address} shows, after verifying it on that host: cat /etc/ssh/ssh_host_ed25519_key.pub`,
+    `${setting}: expected one ed25519 host key of ${name} in known_hosts, got ${keys.length}${complaints}; set ${setting} to what ssh-keyscan -t ed25519 -p ${port} ${word(address)} shows, after verifying it on that host: cat /etc/ssh/ssh_host_ed25519_key.pub`,
   );
 }
 

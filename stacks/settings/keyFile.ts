@@ -1,4 +1,5 @@
 import { statSync } from "node:fs";
+import { word } from "../../components/lib/quote.ts";
 import { readUserFile } from "./userFile.ts";
 
 /** Why ssh cannot use a key file non-interactively; undefined if it can. */
@@ -14,14 +15,14 @@ export function keyFileProblem(path: string): { readonly what: string; readonly 
   if (isPublic(key))
     return { what: `${path} is a public key`, fix: `use the private key, usually ${path.replace(/\.pub$/, "")}` };
   if (isLocked(key)) {
-    const fix = `load it into an ssh agent (ssh-add ${path}) and leave keyFile out, or use a key without one`;
+    const fix = `load it into an ssh agent (ssh-add ${word(path)}) and leave keyFile out, or use a key without one`;
     return { what: `${path} is protected by a passphrase`, fix };
   }
   const { mode, uid } = statSync(path);
   // ssh ignores such a file, and then reports only that the login failed.
   if (uid === process.getuid?.() && (mode & 0o077) !== 0) {
     const what = `${path} is accessible to other users (mode ${(mode & 0o777).toString(8).padStart(4, "0")})`;
-    return { what, fix: `chmod 600 ${path}` };
+    return { what, fix: `chmod 600 ${word(path)}` };
   }
   return undefined;
 }

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { parseArgs } from "node:util";
+import { word } from "../../components/lib/quote.ts";
 import { PROJECT } from "../environment.ts";
 import { main } from "../main.ts";
 import { run, stream } from "../run.ts";
@@ -54,6 +55,6 @@ await main(async () => {
   for (const tier of TIERS) {
     if ((await stream("npm", tier)) !== 0) throw new SetupError(`npm ${tier.join(" ")} failed (see the output above)`);
   }
-  console.log(`Dry run:   nothing was published. To publish: npm publish ${place}`);
+  console.log(`Dry run:   nothing was published. To publish: npm publish ${word(place)}`);
   return 0;
 });
