@@ -22,7 +22,8 @@ RUN apt-get update \
   && useradd --create-home --shell /bin/bash admin \
   && echo 'admin ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/admin
 COPY imitate.sh /usr/src/
-RUN sh /usr/src/imitate.sh "$RELEASE"
+RUN chmod 0644 /usr/src/imitate.sh \
+  && sh /usr/src/imitate.sh "$RELEASE"
 COPY sshd.conf entrypoint.sh boot.sh /usr/src/
 RUN install -m 0644 /usr/src/sshd.conf /etc/ssh/sshd_config.d/node.conf \
   && install -m 0644 /usr/src/entrypoint.sh /usr/src/boot.sh /usr/local/sbin/
