@@ -63,7 +63,7 @@ export async function clusterStore(session: HostSession): Promise<ClusterStore |
   return printed === undefined ? undefined : { url, advertise };
 }
 
-const NO_ENGINE = "PATH=$PATH:/usr/sbin:/snap/bin; command -v docker || command -v dockerd || echo none";
+const NO_ENGINE = "command -v docker || command -v dockerd || echo none";
 
 /** Whether another host says that Docker is not installed, so that it has no containers. False if it does not answer. */
 export const lacksEngine = async (session: HostSession): Promise<boolean> =>
