@@ -18,7 +18,6 @@ export async function hostsFileFaults(
   // With the host's network, it is a copy of the host's file.
   if (details.networkMode === "host") return [];
   const file = await etcFile(session, "hosts", container);
-  if (!file) return [];
   const containers = await observe(session).containers();
   const links = [...details.links].map(([alias, target]) => ({
     alias,

@@ -1,7 +1,6 @@
 import { isIPv4 } from "node:net";
 import type { Container } from "./containers.ts";
-import { type EtcFile, type EtcName, etcFile } from "./etc/read.ts";
-import { ProbeError } from "./probeError.ts";
+import { type EtcFile, etcFile } from "./etc/read.ts";
 import type { HostSession } from "./session.ts";
 
 /** Docker's name server, in every container of a user-defined network. */
@@ -49,11 +48,9 @@ export function readResolvConf(text: string): Pick<Resolver, "servers" | "search
 
 /** That of a container, or else of the host. */
 export async function resolverOf(session: HostSession, container?: Container): Promise<Resolver> {
-  const read = async (name: EtcName) => {
-    const file = await etcFile(session, name, container);
-    if (!file) throw new ProbeError(`/etc/${name} of ${container?.name ?? "the host"} could not be read`);
-    return file;
-  };
-  const [hosts, settings] = await Promise.all([read("hosts"), read("resolv.conf")]);
+  const [hosts, settings] = await Promise.all([
+    etcFile(session, "hosts", container),
+    etcFile(session, "resolv.conf", container),
+  ]);
   return { hosts, settings, ...readResolvConf(settings.text) };
 }

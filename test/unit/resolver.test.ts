@@ -27,7 +27,7 @@ describe("a container's hosts file", () => {
 
   it("is read to its last line at the limit, and refused above it", async () => {
     has("10.0.0.1 DB # db2".padStart(MAX_BYTES, "\n"));
-    const { text } = (await etcFile(here(), "hosts", container())) ?? assert.fail();
+    const { text } = await etcFile(here(), "hosts", container());
     assert.deepEqual([addressInHosts(text, "db"), addressInHosts(text, "db2")], ["10.0.0.1", undefined]);
     program("docker", "yes ''");
     await assert.rejects(etcFile(here(), "hosts", container()), ProbeError);
@@ -37,6 +37,7 @@ describe("a container's hosts file", () => {
     writeFileSync(source, "10.0.0.1 db\n");
     program("docker", "printf '>0'; exit 1");
     await assert.rejects(resolverOf(here(), container()), ProbeError);
+    await assert.rejects(hostsFileFaults({ session: here([]) } as never, container(), []), ProbeError);
   });
 
   it("may be written only if it is the engine's copy", async () => {
@@ -45,7 +46,7 @@ describe("a container's hosts file", () => {
     const containers = [container(copy, []), container(copy), container(copy, ["/etc"]), container(source, [])];
     const files = await Promise.all(containers.map((each) => etcFile(here(), "hosts", each)));
     assert.deepEqual(
-      files.map((file) => file?.copy),
+      files.map((file) => file.copy),
       [copy, undefined, undefined, undefined],
     );
   });

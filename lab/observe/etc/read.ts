@@ -28,12 +28,14 @@ function enginesCopy({ details }: Container, name: EtcName): string | undefined 
   return isCopy && !details.mounts.includes(`/etc/${name}`) ? path : undefined;
 }
 
-/** The file that a container sees, or else the host's. Undefined if it cannot be read; throws a ProbeError if it is too large. */
-export async function etcFile(
-  session: HostSession,
-  name: EtcName,
-  container?: Container,
-): Promise<EtcFile | undefined> {
+/** The file that a container sees, or else the host's. Throws a ProbeError if it cannot be read or is too large. */
+export async function etcFile(session: HostSession, name: EtcName, container?: Container): Promise<EtcFile> {
+  const file = await firstReadable(session, name, container);
+  if (!file) throw new ProbeError(`/etc/${name} of ${container?.name ?? "the host"} could not be read`);
+  return file;
+}
+
+async function firstReadable(session: HostSession, name: EtcName, container?: Container): Promise<EtcFile | undefined> {
   const read = async (call: Shell, copy?: string): Promise<EtcFile | undefined> => {
     const script = shellScript([{ script: SCRIPT, variables: { BYTES: String(MAX_BYTES + 1) }, call: String(call) }]);
     const printed = (await session.read(["sh", "-c", script])) ?? "";
