@@ -3,34 +3,46 @@ import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import { SetupError } from "../../toolchain/step.ts";
 import { CHECKS } from "./checks.ts";
-import { FILES_OF, FULL, GATE, USUAL } from "./tiers.ts";
+import type { Mode } from "./results.ts";
+import { FILES_OF, TIERS } from "./tiers.ts";
 
-const USAGE = "usage: npm test -- [STAGE | FILE]... [--grep PATTERN] [--gate | --all] [--lanes N | --serial]";
+const USAGE = `usage: npm test -- [--gate | --all | --release | STAGE... | FILE...] [--resume | --failed | --grep PATTERN]
+                   [--lanes N | --serial] [--save-durations]`;
 const STAGES = [...Object.keys(CHECKS), ...Object.keys(FILES_OF)];
 /** One more than cores, because a lane waits now and then; with more than that, an engine may not get its time for etcd. */
 const DEFAULT_LANES = availableParallelism() + 1;
 
+const OPTIONS = {
+  gate: { type: "boolean" },
+  all: { type: "boolean" },
+  release: { type: "boolean" },
+  resume: { type: "boolean" },
+  failed: { type: "boolean" },
+  grep: { type: "string" },
+  lanes: { type: "string" },
+  serial: { type: "boolean" },
+  "save-durations": { type: "boolean" },
+} as const;
+
 export interface Arguments {
-  /** Stages, test files, and patterns of them. */
-  readonly stages: readonly string[];
+  /** Stages, test files, and patterns of them. Undefined for those of the run that is to be resumed. */
+  readonly stages: readonly string[] | undefined;
+  readonly mode: Mode;
   /** Mocha's options that select tests by their titles. */
   readonly filter: readonly string[];
   /** Number of suites that may run in parallel. */
   readonly lanes: number;
+  readonly savesDurations: boolean;
 }
 
-export function readArguments(): Arguments {
+export function readArguments(args: readonly string[] = process.argv.slice(2)): Arguments {
   try {
-    const { values, positionals } = parseArgs({
-      options: {
-        grep: { type: "string" },
-        lanes: { type: "string" },
-        serial: { type: "boolean", default: false },
-        gate: { type: "boolean", default: false },
-        all: { type: "boolean", default: false },
-      },
-      allowPositionals: true,
-    });
+    const { values, positionals } = parseArgs({ args: [...args], options: OPTIONS, allowPositionals: true });
+    const oneOf = <Name extends keyof typeof OPTIONS>(...names: Name[]): Name | undefined => {
+      const given = names.filter((name) => name in values);
+      if (given.length > 1) throw new Error(`choose one of --${given.join(" and --")}`);
+      return given[0];
+    };
     const isKnown = (each: string) => STAGES.includes(each) || (each.endsWith(".test.ts") && globSync(each).length > 0);
     const unknown = positionals.filter((each) => !isKnown(each));
     if (unknown.length > 0)
@@ -38,13 +50,16 @@ export function readArguments(): Arguments {
     const lanes = values.serial ? 1 : Number(values.lanes ?? DEFAULT_LANES);
     if (!(Number.isInteger(lanes) && lanes > 0))
       throw new Error(`--lanes: expected a number of 1 or more, got ${values.lanes}`);
-    const { grep, gate, all } = values;
-    if (gate && all) throw new Error("--all includes --gate: omit one of them");
-    const tier = gate ? GATE : all || grep !== undefined ? FULL : USUAL;
+
+    const mode = oneOf("resume", "failed", "grep") ?? "whole";
+    oneOf("grep", "save-durations");
+    const tier = oneOf("gate", "all", "release");
+    const named = [...(tier ? TIERS[tier] : []), ...positionals];
+    const unnamed = { whole: TIERS.usual, grep: TIERS.all, failed: TIERS.release, resume: undefined }[mode];
     // A pattern selects single tests, which checks do not have.
-    const searched = tier.filter((stage) => grep === undefined || !(stage in CHECKS));
-    const stages = positionals.length > 0 ? positionals : searched;
-    return { stages, filter: grep === undefined ? [] : ["--grep", grep], lanes };
+    const stages = (named.length > 0 ? named : unnamed)?.filter((stage) => mode !== "grep" || !(stage in CHECKS));
+    const filter = values.grep === undefined ? [] : ["--grep", values.grep];
+    return { stages, mode, filter, lanes, savesDurations: values["save-durations"] ?? false };
   } catch (error) {
     throw new SetupError(`${(error as Error).message}\n${USAGE}`);
   }

@@ -4,7 +4,7 @@ import pMap from "p-map";
 import { go, goProgramNamed } from "../../offline/build.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { errorTail, stream, which } from "../../toolchain/run.ts";
-import { type Count, sum } from "./count.ts";
+import { type Count, showTimed, sum, timed } from "./count.ts";
 import { type Run, runSuite } from "./mocha.ts";
 
 /** The stages that run other tools than mocha. */
@@ -18,6 +18,17 @@ export const CHECKS: Readonly<Record<string, (run: Run) => Promise<Count>>> = {
   types: () => commands([["tsc", "--noEmit"]]),
   providers: testProviders,
 };
+
+/** Runs checks one after the other, on this terminal. */
+export async function runChecks(names: readonly string[], run: Run): Promise<void> {
+  for (const [name, check] of Object.entries(CHECKS).filter(([each]) => names.includes(each))) {
+    console.log(`\n${name}`);
+    const result = await timed(name, check(run));
+    if (run.signal.aborted) return;
+    console.log(showTimed(result));
+    run.onResult?.(result);
+  }
+}
 
 /** Every shell script of the project. */
 function scripts(): string[] {
@@ -47,7 +58,10 @@ async function testProviders(run: Run): Promise<Count> {
   return sum([
     await commands(["offline", "test/support/etcd/linearizable"].map((folder) => ["sh", "offline/gofmt.sh", folder])),
     ...(await pMap(["docker", "command", "linearizable"], tested, { concurrency: 1 })),
-    await runSuite({ name: "offline/test", files: globSync("offline/test/*.test.ts").sort() }, run),
+    await runSuite(
+      { name: "offline/test", files: globSync("offline/test/*.test.ts").sort() },
+      { ...run, onResult: undefined },
+    ),
   ]);
 }
 

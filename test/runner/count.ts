@@ -1,20 +1,16 @@
+import * as z from "zod";
+
 /** A failed test or check, and its message. */
-export interface Failure {
-  readonly title: string;
-  readonly reason: string;
-}
+const Failure = z.object({ title: z.string(), reason: z.string() });
+export type Failure = z.infer<typeof Failure>;
 
 /** Number of passed tests, and the failed ones. */
-export interface Count {
-  readonly passed: number;
-  readonly failures: readonly Failure[];
-}
+const Count = z.object({ passed: z.int(), failures: z.array(Failure) });
+export type Count = z.infer<typeof Count>;
 
 /** Result of a check or a test file. */
-export interface Result extends Count {
-  readonly name: string;
-  readonly seconds: number;
-}
+export const Result = Count.extend({ name: z.string(), seconds: z.number() });
+export type Result = z.infer<typeof Result>;
 
 export const sum = (counts: readonly Count[]): Count => ({
   passed: counts.reduce((total, { passed }) => total + passed, 0),
@@ -30,17 +26,5 @@ export async function timed(name: string, work: Promise<Count>): Promise<Result>
   return { name, seconds: (performance.now() - began) / 1000, ...count };
 }
 
-/** Lines of each end of a reason: an assertion says it first, Pulumi last. The full reason is printed above. */
-const LINES = 25;
-const ends = (lines: readonly string[]): readonly string[] =>
-  lines.length > 2 * LINES ? [...lines.slice(0, LINES), "…", ...lines.slice(-LINES)] : lines;
-
-/** Summary of a run: times, slowest first, failures with reasons, and the count. */
-export function summary(results: readonly Result[]): string {
-  const times = results
-    .toSorted((a, b) => b.seconds - a.seconds)
-    .map(({ name, seconds }) => `${seconds.toFixed(1).padStart(7)} s  ${name}`);
-  const count = sum(results);
-  const failed = count.failures.map(({ title, reason }) => [`✘ ${title}`, ...ends(reason.split("\n"))].join("\n    "));
-  return ["", ...times, "", ...failed, show(count)].join("\n");
-}
+export const showTimed = (result: Result): string =>
+  `${result.name}: ${show(result)} in ${result.seconds.toFixed(1)} s`;

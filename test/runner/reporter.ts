@@ -1,58 +1,94 @@
-import { writeFileSync } from "node:fs";
+import { appendFileSync, writeFileSync } from "node:fs";
 import { relative } from "node:path";
 import Mocha from "mocha";
-import type { Failure } from "./count.ts";
+import { suiteState } from "../support/suiteState.ts";
+import type { Result } from "./count.ts";
 import { keepLogs } from "./evidence.ts";
 
 const PRINTED_LINES = 40;
 
+/** A line of the file in REPORT_FILE. `complete` is the last one, unless mocha ends early. */
+export type Report = Result | "complete";
+
 /**
- * Mocha's spec output with each error immediately, then the time of each file; writes the counts to the file in
- * COUNT_FILE.
+ * Mocha's spec output with each error immediately. Reports each file when the next one begins. The last one waits for the end of
+ * the process, and so also answers for the removal of a shared environment, and for handles that were left open.
  */
 export default class CountingReporter extends Mocha.reporters.Spec {
   constructor(runner: Mocha.Runner, options: Mocha.MochaOptions) {
     super(runner, options);
-    const spent = new Map<string, number>();
-    let [began, file] = [0, ""];
-    // Hooks take as long as tests, so a suite is timed as a whole.
-    runner.on("suite", (suite) => {
-      if (suite.parent?.root) [began, file] = [performance.now(), suite.file ?? ""];
-    });
-    runner.on("suite end", (suite) => {
-      if (suite.parent?.root) spent.set(file, (spent.get(file) ?? 0) + performance.now() - began);
-    });
-    yieldToEngines();
-    const interrupted = onInterruption(() => runner.abort());
-    const failures: Failure[] = [];
-    // A stage continues for half an hour after a failure, and mocha would print the reason only then.
-    runner.on("fail", (test, error: Error) => {
-      const hasEngine = !test.file?.includes("/test/unit/") && !interrupted.aborted;
-      const reason = [reasonOf(error), ...(hasEngine ? [`Logs: ${keepLogs()}`] : [])].join("\n");
+    const begin = (file = "") => ({ name: relative("", file), seconds: 0, passed: 0, failures: [] });
+    let current: Result = begin();
+    let began = 0;
+    const report = () => {
+      const isKnown = current.name !== "" && (!suiteState.isInterrupted || current.failures.length > 0);
+      if (isKnown) write({ ...current, seconds: (performance.now() - began) / 1000 });
+      began = performance.now();
+    };
+    const enter = ({ file }: Mocha.Suite | Mocha.Runnable) => {
+      if (!file || relative("", file) === current.name) return;
+      report();
+      current = begin(file);
+    };
+    const fail = (title: string, reason: string) => {
+      // Mocha would print the reason only at the end of the suite.
       console.log(reason.replace(/^/gm, "       "));
-      failures.push({ title: `${relative("", test.file ?? "")}: ${test.fullTitle()}`, reason });
+      suiteState.failures += 1;
+      if (!suiteState.isInterrupted) current.failures.push({ title: `${current.name}: ${title}`, reason });
+    };
+
+    yieldToEngines();
+    onInterruption(() => runner.abort());
+    runner.on("suite", (suite) => suite.parent?.root && enter(suite));
+    runner.on("pass", () => {
+      current.passed += 1;
+    });
+    runner.on("fail", (test, error: Error) => {
+      if (current.name === "") enter(test);
+      const hasEngine = !test.file?.includes("/test/unit/") && !suiteState.isInterrupted;
+      fail(test.fullTitle(), [reasonOf(error), ...(hasEngine ? [`Logs: ${keepLogs()}`] : [])].join("\n"));
     });
     runner.once("end", () => {
-      if (spent.size > 1) console.log(table(spent));
-      writeFileSync(process.env.COUNT_FILE ?? "/dev/null", JSON.stringify({ passed: this.stats.passes, failures }));
+      onLeak((handles) => fail("its process did not exit", `this file, or one before it, left open: ${handles}`));
+      process.on("exit", (code) => {
+        if (code !== 0 && suiteState.failures === 0) fail("after its tests", `exit code ${code}; its output tells why`);
+        report();
+        write("complete");
+      });
     });
   }
+}
+
+function write(report: Report): void {
+  try {
+    appendFileSync(process.env.REPORT_FILE ?? "/dev/null", `${JSON.stringify(report)}\n`);
+  } catch (error) {
+    // A runner that was interrupted twice is gone with its file, and the hooks still have to clean up.
+    if (!suiteState.isInterrupted) throw error;
+  }
+}
+
+/** Ends this process and its children if it is still alive after EXIT_MS. */
+function onLeak(tell: (handles: string) => void): void {
+  setTimeout(() => {
+    tell([...new Set(process.getActiveResourcesInfo())].join(", "));
+    process.kill(0, "SIGINT");
+    process.exit(1);
+  }, Number(process.env.EXIT_MS)).unref();
 }
 
 /**
  * When the runner closes this process's input, calls `stop` and interrupts the commands of the current test. Mocha then runs the hooks
  * that remove its environment; a signal would end it without them.
  */
-function onInterruption(stop: () => void): AbortSignal {
-  const controller = new AbortController();
+function onInterruption(stop: () => void): void {
   process.on("SIGINT", () => {});
   process.stdin.resume().unref();
   process.stdin.on("end", () => {
-    controller.abort();
+    suiteState.isInterrupted = true;
     stop();
     process.kill(0, "SIGINT");
   });
-  return controller.signal;
 }
 
 /**
@@ -73,10 +109,3 @@ function reasonOf(error: Error & { readonly stdout?: string }): string {
   const cause = error.cause instanceof Error ? [reasonOf(error.cause)] : [];
   return [error.message, ...printed, ...cause].join("\n");
 }
-
-/** The files, slowest first. */
-const table = (spent: ReadonlyMap<string, number>): string =>
-  [...spent]
-    .sort(([, a], [, b]) => b - a)
-    .map(([file, time]) => `${(time / 1000).toFixed(1).padStart(7)} s  ${relative("", file)}`)
-    .join("\n");

@@ -1,75 +1,93 @@
-import { PROJECT } from "../../toolchain/environment.ts";
+import { join } from "node:path";
+import * as z from "zod";
+import { OWN, PROJECT } from "../../toolchain/environment.ts";
 import { INTERRUPTED, interruption } from "../../toolchain/interruption.ts";
 import { setUp } from "../../toolchain/machine.ts";
 import { main } from "../../toolchain/main.ts";
-import { bring } from "../../toolchain/step.ts";
+import { bring, SetupError } from "../../toolchain/step.ts";
 import { type Tool, tools, VM_TOOLS } from "../../toolchain/tools.ts";
 import { canMakeWorld } from "../support/world.ts";
-import { readArguments } from "./arguments.ts";
-import { CHECKS } from "./checks.ts";
-import { type Count, type Result, show, sum, summary, timed } from "./count.ts";
-import { inLanes } from "./lanes.ts";
-import { type Run, runSuite } from "./mocha.ts";
-import { type Suite, suitesOf } from "./suites.ts";
-import { QUICK } from "./tiers.ts";
+import { type Arguments, readArguments } from "./arguments.ts";
+import { runChecks } from "./checks.ts";
+import { sourceOf, toolchainHere } from "./conditions.ts";
+import { sum } from "./count.ts";
+import { type Durations, durationsBy, saveDurations } from "./durations.ts";
+import { inLanes, onEngines } from "./lanes.ts";
+import type { Run } from "./mocha.ts";
+import { type Phase, phasesOf } from "./phases.ts";
+import { resultsIn, type Shown } from "./results.ts";
+import { readStored, store } from "./stored.ts";
+import { namesOf, sharesOf, suitesOf } from "./suites.ts";
+import { summary } from "./summary.ts";
 
-/** The stages that need neither an engine nor Pulumi, and so do not wait for the set-up. */
-const STATIC = ["lint", "types"];
+const RESULTS = join(OWN, "test-results");
+const LAST_RUN = join(RESULTS, "last-run.json");
 
-/** Runs the quick stages one by one, and the others only if those pass. */
+/** Tools that only some checks and files need. */
+const TOOLS: readonly (readonly [RegExp, readonly Tool[]])[] = [
+  [/^lint$/, ["shellcheck", "shfmt"]],
+  [/e2e\/graph-page/, ["chromium"]],
+  [/e2e\/practice-vm|\/vms\//, VM_TOOLS],
+];
+
 await main(async () => {
   process.chdir(PROJECT);
-  const { stages, filter, lanes } = readArguments();
-  const run = { filter, signal: interruption() };
-  const quick = QUICK.filter((stage) => stages.includes(stage));
-  const slow = stages.filter((stage) => !QUICK.includes(stage));
-  const results: Result[] = [];
-  let isSetUp: Promise<void> | undefined;
-  for (const group of [...quick.map((stage) => [stage]), slow]) {
-    if (run.signal.aborted || sum(results).failures.length > 0) break;
-    if (group.includes("lint")) await bring([[tools(["shellcheck", "shfmt"])]]);
-    if (!group.every((stage) => STATIC.includes(stage)))
-      isSetUp ??= setUp(["curl", "nft", "python3", "shfmt", "tcpdump"]);
-    await isSetUp;
-    results.push(...(await runStages(group, lanes, run)));
+  const args = readArguments();
+  const { mode, filter, lanes } = args;
+  const source = await sourceOf(PROJECT);
+  if (mode === "resume" && source === undefined) throw new SetupError("--resume needs a git clone, to notice changes");
+  const selected = namesOf(stagesOf(args));
+  const signal = interruption();
+  const shown: Shown[] = [];
+  let toolchain: string | undefined;
+
+  for (const phase of phasesOf(selected)) {
+    if (!phase.isStatic) toolchain ??= await setUp(["curl", "nft", "python3", "shfmt", "tcpdump"]).then(toolchainHere);
+    const results = resultsIn(RESULTS, { source, toolchain: toolchain ?? "static" }, mode);
+    const due = phase.names.filter(results.isDue);
+    shown.push(...phase.names.filter((name) => !due.includes(name)).flatMap((name) => results.kept(name) ?? []));
+    const run: Run = { filter, signal, onResult: (result) => shown.push(results.record(result)) };
+    await runPhase(phase, due, durationsBy(results), lanes, run);
+    if (signal.aborted || (phase.isQuick && sum(shown).failures.length > 0)) break;
   }
-  if (run.signal.aborted) return INTERRUPTED;
-  console.log(summary(results));
-  const { passed, failures } = sum(results);
+
+  if (args.savesDurations) saveDurations(shown);
+  console.log(summary(shown, selected.length, process.uptime()));
+  if (signal.aborted) {
+    console.log(
+      mode === "grep" ? "interrupted" : `interrupted; to go on: npm test -- --${mode === "failed" ? mode : "resume"}`,
+    );
+    return INTERRUPTED;
+  }
+  const { passed, failures } = sum(shown);
   return failures.length > 0 || passed === 0 ? 1 : 0;
 });
 
-/** A name, and what counts its tests. */
-type Part = readonly [name: string, count: (run: Run) => Promise<Count>];
-
-async function runStages(stages: readonly string[], lanes: number, run: Run): Promise<Result[]> {
-  const checks = Object.entries(CHECKS).filter(([name]) => stages.includes(name));
-  const suites = suitesOf(stages.filter((stage) => !(stage in CHECKS)));
-  await bringLargeTools(suites);
-  const isParallel = lanes > 1 && suites.length > 1 && !stages.includes("vms") && canMakeWorld();
-  if (isParallel) return inLanes(suites, lanes, run, () => inTurn(checks, run));
-  return inTurn([...checks, ...suites.map((suite): Part => [suite.name, () => runSuite(suite, run)])], run);
-}
-
-/** Runs parts one after the other, on this terminal. */
-async function inTurn(parts: readonly Part[], run: Run): Promise<Result[]> {
-  const results: Result[] = [];
-  for (const [name, count] of parts) {
-    if (run.signal.aborted) break;
-    console.log(`\n${name}`);
-    const result = await timed(name, count(run));
-    console.log(`${name}: ${show(result)} in ${result.seconds.toFixed(1)} s`);
-    results.push(result);
+/** Remembers the stages of a run, so that `--resume` alone continues it. */
+function stagesOf({ stages, mode }: Arguments): readonly string[] {
+  if (stages) {
+    if (mode === "whole" || mode === "resume") store(LAST_RUN, stages);
+    return stages;
   }
-  return results;
+  const last = readStored(LAST_RUN, z.array(z.string()));
+  if (!last) throw new SetupError("there is no run to resume; name a tier, as in npm test -- --all --resume");
+  console.log(`resuming ${last.join(" ")}`);
+  return last;
 }
 
-/** The browser and QEMU, which only some tests need. */
-async function bringLargeTools(suites: readonly Suite[]): Promise<void> {
-  const has = (pattern: RegExp) => suites.some(({ name }) => pattern.test(name));
-  const wanted: Tool[] = [
-    ...(has(/graph-page/) ? (["chromium"] as const) : []),
-    ...(has(/practice-vm|\/vms\//) ? VM_TOOLS : []),
-  ];
+async function runPhase(
+  { runs }: Phase,
+  names: readonly string[],
+  durations: Durations,
+  lanes: number,
+  run: Run,
+): Promise<void> {
+  const wanted = TOOLS.flatMap(([pattern, own]) => (names.some((name) => pattern.test(name)) ? own : []));
   if (wanted.length > 0) await bring([[tools(wanted)]]);
+  if (runs === "checks") return runChecks(names, run);
+  if (runs === "unit") {
+    const shares = sharesOf(names, lanes, durations);
+    return inLanes(shares, Array(shares.length).fill({}), run);
+  }
+  return onEngines(suitesOf(names, durations), runs === "lanes" && canMakeWorld() ? lanes : 1, run);
 }

@@ -1,9 +1,11 @@
 import { spawnSync } from "node:child_process";
 import { globSync } from "node:fs";
-import { basename, dirname } from "node:path";
+import { basename, dirname, relative } from "node:path";
 import { which } from "../../toolchain/run.ts";
 import { RELEASES } from "../support/released/releases.ts";
 import { canMakeWorld } from "../support/world.ts";
+import { CHECKS } from "./checks.ts";
+import type { Durations } from "./durations.ts";
 import { FILES_OF, SHARING } from "./tiers.ts";
 
 /** Test files that run in one process, in this order. */
@@ -13,34 +15,54 @@ export interface Suite {
 }
 
 const needsWorld = () => (canMakeWorld() ? undefined : "it starts an engine of its own, as root");
+const needsHistory = () =>
+  spawnSync("git", ["merge-base", ...RELEASES.map(({ commit }) => commit)]).status === 0
+    ? undefined
+    : "this clone lacks the history (git fetch --unshallow)";
 
 /** What some files need, which not every machine or clone has. */
 const NEEDS: Readonly<Record<string, () => string | undefined>> = {
-  "test/full/integration/python.test.ts": () =>
+  "test/release/integration/python.test.ts": () =>
     which("go") ? undefined : "no Go, with which the toolchain for Python is built",
   "test/gate/online.test.ts": needsWorld,
   "test/gate/explain.test.ts": needsWorld,
   "test/full/integration/explain-labs.test.ts": needsWorld,
-  "test/full/released/released.test.ts": () =>
-    spawnSync("git", ["merge-base", ...RELEASES.map(({ commit }) => commit)]).status === 0
-      ? undefined
-      : "this clone lacks the history (git fetch --unshallow)",
+  "test/full/released/newest.test.ts": needsHistory,
+  "test/release/released/older.test.ts": needsHistory,
 };
 
-/** The suites of stages, files and patterns of files. */
-export function suitesOf(selected: readonly string[]): Suite[] {
-  const found = globSync(selected.flatMap((each) => FILES_OF[each] ?? each));
-  const files = found.filter(canRun).sort((a, b) => basename(a).localeCompare(basename(b), "en"));
-  return [...new Set(files.map(suiteOf))].map((name) => ({
-    name,
-    files: files.filter((file) => suiteOf(file) === name),
-  }));
+/** The checks and test files of stages, files and patterns of files. */
+export function namesOf(selected: readonly string[]): string[] {
+  const patterns = selected.filter((each) => !(each in CHECKS)).flatMap((each) => FILES_OF[each] ?? each);
+  const files = globSync(patterns).map((file) => relative("", file));
+  return [...new Set([...selected.filter((each) => each in CHECKS), ...files])].filter(canRun);
 }
 
-/** A file runs alone, except unit tests and those that share an environment. */
+/** The suites of these files, the longest first, so that the lanes end at the same time. One that was never measured may be long. */
+export function suitesOf(selected: readonly string[], durations: Durations): Suite[] {
+  const files = selected.toSorted((a, b) => basename(a).localeCompare(basename(b), "en"));
+  const seconds = (suite: Suite) => suite.files.reduce((total, file) => total + (durations(file) ?? Infinity), 0);
+  return [...new Set(files.map(suiteOf))]
+    .map((name) => ({ name, files: files.filter((file) => suiteOf(file) === name) }))
+    .sort((a, b) => seconds(b) - seconds(a));
+}
+
+/** A file runs alone, unless it shares an environment. */
 function suiteOf(file: string): string {
   const folder = basename(dirname(file));
-  return folder === "unit" || SHARING.includes(folder) ? folder : file;
+  return SHARING.includes(folder) ? folder : file;
+}
+
+/** Divides unit tests into suites of equal duration. Most take less time than the start of a process. */
+export function sharesOf(files: readonly string[], count: number, durations: Durations): Suite[] {
+  const shares = Array.from({ length: Math.min(count, files.length) }, () => ({ seconds: 0, files: [] as string[] }));
+  const measured = files.map((file) => ({ file, seconds: durations(file) || 1 }));
+  for (const { file, seconds } of measured.sort((a, b) => b.seconds - a.seconds)) {
+    const shortest = shares.reduce((a, b) => (b.seconds < a.seconds ? b : a));
+    shortest.seconds += seconds;
+    shortest.files.push(file);
+  }
+  return shares.map((share, index) => ({ name: `unit ${index + 1}/${shares.length}`, files: share.files.sort() }));
 }
 
 function canRun(file: string): boolean {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { globSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { PROJECT } from "../../toolchain/environment.ts";
-import { FILES_OF, FULL } from "../runner/tiers.ts";
+import { FILES_OF, TIERS } from "../runner/tiers.ts";
 
 const IMPORTED = /\b(?:from|import)\s*\(?\s*"(\.[^"]+)"/g;
 
@@ -121,12 +121,10 @@ describe("the layout of the sources", () => {
     assert.deepEqual(circles, []);
   });
 
-  it("has every test file in a stage, and every stage but vms in the full tier", () => {
-    const staged = globSync(Object.values(FILES_OF).flat(), { cwd: PROJECT });
-    assert.deepEqual(staged.sort(), globSync("test/**/*.test.ts", { cwd: PROJECT }).sort());
-    assert.deepEqual(
-      Object.keys(FILES_OF).filter((stage) => !FULL.includes(stage)),
-      ["vms"],
-    );
+  it("has every test file in a stage, and in the tier of a release", () => {
+    const found = (patterns: readonly string[]) => globSync(patterns, { cwd: PROJECT }).sort();
+    const all = found(["test/**/*.test.ts"]);
+    assert.deepEqual(found(Object.values(FILES_OF).flat()), all);
+    assert.deepEqual(found(TIERS.release.flatMap((stage) => FILES_OF[stage] ?? stage)), all);
   });
 });

@@ -9,11 +9,8 @@ import { SetupError } from "../step.ts";
 import { buildPackage, PACKAGE } from "./build.ts";
 import { openSteps } from "./readiness.ts";
 
-/** What a release must pass, as arguments of npm. */
-const TIERS = [
-  ["test", "--", "--all"],
-  ["run", "vms"],
-];
+/** What a release must pass, as arguments of npm. Results that this commit already has are kept, failures too. */
+const TESTS = ["test", "--", "--release", "--resume"];
 
 /**
  * Builds and packs the npm package, prints what would be published, and runs all tests: `npm run release -- --dry-run`. It never
@@ -52,9 +49,7 @@ await main(async () => {
     console.log("Dry run:   nothing was published. After these steps run it again: it then runs all tests");
     return 0;
   }
-  for (const tier of TIERS) {
-    if ((await stream("npm", tier)) !== 0) throw new SetupError(`npm ${tier.join(" ")} failed (see the output above)`);
-  }
+  if ((await stream("npm", TESTS)) !== 0) throw new SetupError(`npm ${TESTS.join(" ")} failed (see the output above)`);
   console.log(`Dry run:   nothing was published. To publish: npm publish ${word(place)}`);
   return 0;
 });

@@ -14,7 +14,7 @@ import { type Fault, survives } from "../../support/environment/survives.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
 const CONTAINER = /docker:index\/container:Container::/;
-const SMALL_DISK = new URL("small-disk.sh", import.meta.url).pathname;
+const SMALL_DISK = new URL("../../support/hosts/small-disk.sh", import.meta.url).pathname;
 
 const backendOf = (lab: Environment) => fileURLToPath(lab.env.PULUMI_BACKEND_URL ?? "");
 

@@ -45,7 +45,7 @@ export const RELEASES: readonly Release[] = [
 /** The labs of the environments that are made with each release. */
 export const LABS = ["ports", "counter", "overlay"];
 
-/** The commits to continue from: the releases, or the one in CANDIDATE, which is to become the next. */
-export function commitsToTry(candidate = process.env.CANDIDATE): readonly Release[] {
-  return candidate ? RELEASES.slice(-1).map((newest) => ({ ...newest, commit: candidate })) : RELEASES;
-}
+const last = RELEASES.at(-1) as Release;
+
+/** The newest release, or the commit in CANDIDATE, which is to become the next. */
+export const NEWEST: Release = { ...last, commit: process.env.CANDIDATE || last.commit };

@@ -6,7 +6,7 @@ import { on } from "../../support/environment/onNode.ts";
 import { PUT_ENDPOINT_BACK, TAKE_ENDPOINT } from "../../support/environment/storedEndpoint.ts";
 import { survives } from "../../support/environment/survives.ts";
 
-const SMALL_DISK = readFileSync(new URL("small-disk.sh", import.meta.url), "utf8");
+const SMALL_DISK = readFileSync(new URL("../../support/hosts/small-disk.sh", import.meta.url), "utf8");
 const SETTINGS = { labs: ["overlay"], overlay: { nodes: 3 } };
 
 const unit = (number: number) => `dockernet-etcd-docker-node${number}`;

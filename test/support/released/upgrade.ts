@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { defaultPort, defaultSubnet } from "../../../components/lib/identity.ts";
 import { nameIn } from "../../../components/lib/urn.ts";
-import { type Checkout, checkOut } from "../../support/released/checkout.ts";
-import { jsonKeys } from "../../support/released/jsonKeys.ts";
-import { writeProgram } from "../../support/released/program.ts";
-import { commitsToTry, LABS } from "../../support/released/releases.ts";
+import { type Checkout, checkOut } from "./checkout.ts";
+import { jsonKeys } from "./jsonKeys.ts";
+import { writeProgram } from "./program.ts";
+import { LABS, NEWEST, type Release } from "./releases.ts";
 
 interface Step {
   readonly op: string;
@@ -13,10 +13,10 @@ interface Step {
   readonly replaceReasons?: readonly string[];
 }
 
-const TRIED = commitsToTry();
 const SETTINGS = { labs: LABS };
 
-for (const { commit, keeps, backs, swarms, hasEtcdOnVolume, builds } of TRIED) {
+/** Tests a live upgrade: environments and a program that are made with a release go on with this checkout. */
+export function describeUpgrade({ commit, keeps, backs, swarms, hasEtcdOnVolume, builds }: Release): void {
   describe(`what was made at ${commit}, continued with this checkout`, function () {
     this.timeout(20 * 60_000);
     const name = `old-${randomBytes(3).toString("hex")}`;
@@ -171,7 +171,7 @@ for (const { commit, keeps, backs, swarms, hasEtcdOnVolume, builds } of TRIED) {
     });
 
     // Each release's backup was restored above; the number of members does not depend on who wrote it.
-    if (commit === TRIED.findLast((each) => each.backs)?.commit) {
+    if (commit === NEWEST.commit) {
       it("restores that backup into a new environment with more members", async () => {
         await clone.shell(`npx pulumi destroy --yes -s ${name}`);
         clone.settle(name, { ...SETTINGS, overlay: { nodes: 3 } });

@@ -6,7 +6,7 @@ import type { Environment } from "../../support/environment/environment.ts";
 import { containerOf, firewall, on } from "../../support/environment/onNode.ts";
 import { type Fault, survives } from "../../support/environment/survives.ts";
 
-const SMALL_DISK = readFileSync(new URL("small-disk.sh", import.meta.url), "utf8");
+const SMALL_DISK = readFileSync(new URL("../../support/hosts/small-disk.sh", import.meta.url), "utf8");
 /** Where an engine keeps what makes it a node of a swarm, and what it writes for each container. */
 const [DATA, CONTAINERS] = ["/var/lib/docker/swarm", "/var/lib/docker/containers"];
 const taskOf = (service: string) => `$(docker ps --quiet --filter label=com.docker.swarm.service.name=${service})`;

@@ -1,0 +1,25 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import * as z from "zod";
+import type { Result } from "./count.ts";
+import type { Results } from "./results.ts";
+import { readStored, store } from "./stored.ts";
+
+/** Seconds per test file, for clones that have measured none themselves. `--save-durations` writes it. */
+const FILE = join(import.meta.dirname, "durations.json");
+const saved = () => readStored(FILE, z.record(z.string(), z.number())) ?? {};
+
+/** The seconds that a test file will take; undefined if it was never measured. */
+export type Durations = (file: string) => number | undefined;
+
+export function durationsBy({ seconds }: Results): Durations {
+  const elsewhere = saved();
+  return (file) => seconds(file) ?? elsewhere[file];
+}
+
+export function saveDurations(results: readonly Result[]): void {
+  const passed = results.filter(({ failures }) => failures.length === 0);
+  const all = { ...saved(), ...Object.fromEntries(passed.map(({ name, seconds }) => [name, Math.ceil(seconds)])) };
+  const files = Object.keys(all).filter((name) => name.startsWith("test/") && existsSync(name));
+  store(FILE, Object.fromEntries(files.sort().map((file) => [file, all[file]])));
+}
