@@ -5,6 +5,7 @@ import { containerOptions } from "../container/options.ts";
 import { dataVolume } from "../data-volume/dataVolume.ts";
 import { HostScript, type SshHost } from "../host-script/HostScript.ts";
 import { readScript } from "../host-script/scriptText.ts";
+import { checked } from "../lib/checked.ts";
 import { childOptions, componentOptions } from "../lib/childOptions.ts";
 import { type After, withAfter } from "../lib/firstRelease.ts";
 import { labelList } from "../lib/labels.ts";
@@ -36,9 +37,14 @@ export interface PracticeNodeArgs {
   readonly userKey: SshKey;
   /**
    * Time limit for the node to become ready, in seconds.
-   * @default 60
+   * @default - 60 times `slowness`
    */
   readonly readyTimeoutSec?: number;
+  /**
+   * Factor for the time limits of programs that probe the node, 1 to 20. Raise it if the nodes share few processors with other work.
+   * @default 1
+   */
+  readonly slowness?: number;
   /**
    * Labels of the container and its volume.
    * @default - none
@@ -86,7 +92,10 @@ export class PracticeNode extends pulumi.ComponentResource {
   constructor(name: string, args: PracticeNodeArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:PracticeNode", name, {}, componentOptions(opts));
     opts = withAfter(opts, args.after);
-    const { userKey, hostname = name, readyTimeoutSec = 60 } = args;
+    const { userKey, hostname = name, slowness = 1, readyTimeoutSec = Math.ceil(60 * slowness) } = args;
+    checked(this, slowness, (factor) =>
+      factor >= 1 && factor <= 20 ? undefined : `slowness: expected 1 to 20, got ${factor}`,
+    );
     const labels = pulumi.output(args.labels ?? {});
 
     const hostKey = new SshKey(`${name}-host-key`, {}, { parent: this });
@@ -158,7 +167,7 @@ export class PracticeNode extends pulumi.ComponentResource {
     const disk = pulumi.all([lines, container.id]).apply(([[, own], id]) => own || id);
     const { host, userHost } = nodeHosts(
       { hostname, address: args.address, userKey, hostKey, ready: ready.done },
-      { resource: container, storage: volume, disk },
+      { resource: container, storage: volume, disk, ...(slowness !== 1 && { slowness }) },
     );
     this.host = host;
     this.userHost = userHost;

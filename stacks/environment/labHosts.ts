@@ -135,12 +135,15 @@ const ownLabHosts = (hosts: readonly OwnHost[]): LabHosts => ({
 });
 
 /** Practice nodes get their own LAN, because several labs may share them. */
-function practiceNodes({ identity, nodes: { lab, subnet, count, kind, image } }: Config, ground: Ground): LabHosts {
+function practiceNodes(
+  { identity, nodes: { lab, subnet, count, kind, image, slowness } }: Config,
+  ground: Ground,
+): LabHosts {
   const nodes = new Lab("practice-nodes", lab, ground, "dockernet:index:PracticeNodes");
   const lan = nodes.network(lab, `${lab}-lan`, { subnet, gateway: hostAddress(subnet, 1) });
   const userKey = new SshKey("user-key", { file: userKeyFile(identity) }, { parent: nodes });
   const addresses = nodeAddresses({ subnet, count });
-  const common = { identity, ground, nodes, lab, lan, userKey, addresses, image };
+  const common = { identity, ground, nodes, lab, lan, userKey, addresses, image, slowness };
   const make = (kind === "vm" ? machines : containers)(common);
 
   const hosts = Object.entries(addresses).map(([name, address], index): LabHost => {
@@ -163,6 +166,8 @@ interface Common {
   readonly addresses: Readonly<Record<string, string>>;
   /** The image for container nodes. */
   readonly image: "node" | "node13";
+  /** Factor for the time limits of container nodes. */
+  readonly slowness: number;
 }
 
 /** One practice node. */
@@ -176,7 +181,7 @@ interface Place {
 type Maker = (common: Common) => (place: Place) => SshHost;
 
 const containers: Maker =
-  ({ ground, nodes, lab, lan, userKey, image }) =>
+  ({ ground, nodes, lab, lan, userKey, image, slowness }) =>
   ({ name, address }) => {
     const container = nodes.named(name);
     const node = new PracticeNode(
@@ -189,6 +194,7 @@ const containers: Maker =
         address,
         volumeName: nodes.named(nodeVolume(name)),
         userKey,
+        slowness,
         // A node keeps its image until it is replaced; changing this label forces that.
         labels: { ...nodes.labels, ...(lab === "swarm" && image === "node" && { "dockernet.debian": "12" }) },
       },

@@ -51,6 +51,8 @@ export interface PracticeNodes {
   readonly kind: "container" | "vm";
   /** The image for container nodes. */
   readonly image: "node" | "node13";
+  /** Factor for the time limits of container nodes. */
+  readonly slowness: number;
 }
 
 /** The names of practice nodes, which are the tutorial's. */
@@ -151,8 +153,16 @@ const practiceNodes = (labs: readonly LabName[], { overlay, swarm }: LabSettings
         count: swarm.nodes,
         kind: "container",
         image: swarm.debian === 13 ? "node13" : "node",
+        slowness: swarm.slowness,
       }
-    : { lab: "overlay", subnet: overlay.subnet, count: overlay.nodes, kind: overlay.practiceNodes, image: "node" };
+    : {
+        lab: "overlay",
+        subnet: overlay.subnet,
+        count: overlay.nodes,
+        kind: overlay.practiceNodes,
+        image: "node",
+        slowness: overlay.slowness,
+      };
 
 /** The objects that practice nodes create on this host and its engine. */
 const practiceObjects = ({ lab, kind }: PracticeNodes, names: readonly string[]): HostObjects => ({

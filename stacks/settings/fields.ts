@@ -134,6 +134,11 @@ const jump = z.strictObject({
 });
 
 const factor = expected("a number from 1 to 20");
+const slowness = z.number(factor).min(1, factor).max(20, factor).default(1);
+
+export const nodeSlowness = slowness.describe(
+  "Multiplier for timeouts of practice nodes that are containers, for a busy machine",
+);
 
 /** One of the user's hosts. Omitted values come from `sshConfig`, an optional ssh_config(5) file. */
 export const host = z.strictObject({
@@ -156,12 +161,7 @@ export const host = z.strictObject({
     .describe("A file such as `~/.ssh/config` that supplies omitted settings, including `ProxyJump`"),
   jump: jump.optional().describe("Jump host"),
   sudo: z.boolean().default(false).describe("Whether `user` needs `sudo -n` to be root"),
-  slowness: z
-    .number(factor)
-    .min(1, factor)
-    .max(20, factor)
-    .default(1)
-    .describe("Multiplier for timeouts, for a slow host such as an emulated machine"),
+  slowness: slowness.describe("Multiplier for timeouts, for a slow host such as an emulated machine"),
   gone: z.boolean().default(false).describe("The host no longer exists: `up` drops its resources from the state"),
 });
 

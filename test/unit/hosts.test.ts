@@ -385,7 +385,14 @@ describe("knownHosts", () => {
 });
 
 describe("nodesProblem", () => {
-  const now = { lab: "overlay", subnet: "10.0.0.0/24", count: 2, kind: "container", image: "node" } as const;
+  const now = {
+    lab: "overlay",
+    subnet: "10.0.0.0/24",
+    count: 2,
+    kind: "container",
+    image: "node",
+    slowness: 1,
+  } as const;
   const last = (kind: "container" | "vm", address: string, lab = "overlay") => {
     const facts = { address, ...(kind === "vm" && { machine: "vm1" }) };
     const host = { id: "host:docker-node1", kind: "host", name: "docker-node1", facts } as const;

@@ -269,6 +269,17 @@ describe("the program", () => {
     );
   });
 
+  it("gives practice nodes the slowness of their lab, and the time to start for it", async () => {
+    for (const lab of ["overlay", "swarm"]) {
+      const { seen, hosts } = await built("basics", { labs: `["${lab}"]`, [lab]: '{"slowness":2.5}' });
+      assert.deepEqual(
+        Object.values(await resolved(output(hosts))).map(({ slowness }) => slowness),
+        [2.5, 2.5],
+      );
+      assert.match(JSON.stringify(seen.filter(({ name }) => name === "docker-node1")), /WITHIN='?150\b/);
+    }
+  });
+
   it("has each container of a network depend on the previous one", async () => {
     const { requests } = await built("practice", ALL_LABS);
     const pairs = requests

@@ -57,6 +57,17 @@ const REFUSALS: Record<string, readonly [object, ...Row[]]> = {
     [{ parent: LONG }, LONG],
     [{ mode: "passthru" }, "passthru"],
   ],
+  PracticeNode: [
+    {
+      containerName: "node1",
+      image: "sha256:0",
+      network: "lan",
+      address: "10.0.0.1",
+      userKey: { file: "/keys/id", publicKey: "ssh-ed25519 AAAA", privateKey: "k" },
+    },
+    [{ slowness: 0.5 }, "0.5"],
+    [{ slowness: Number.NaN }, "slowness"],
+  ],
   OutsideHost: [
     { containerName: "outside", image: "sha256:0", subnet: "10.9.0.0/30", interface: "veth" },
     RESERVED,

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { engineSourceProblem } from "../../../components/lib/engineSource.ts";
-import { block, engineArchive, MOST_HOSTS, mtu, text } from "../../settings/fields.ts";
+import { block, engineArchive, MOST_HOSTS, mtu, nodeSlowness, text } from "../../settings/fields.ts";
 import { expected } from "../../settings/words.ts";
 import { BRIDGED, describeLab } from "../describe.ts";
 import { CLUSTER_SETTINGS } from "../etcd/description.ts";
@@ -17,6 +17,7 @@ const settings = z.strictObject({
     .enum(["container", "vm"], expected("container or vm"))
     .default("container")
     .describe("Kind of practice node"),
+  slowness: nodeSlowness,
   network: block(8, 28).default("10.10.0.0/24").describe("Subnet of the overlay network"),
   mtu,
   engine: engineArchive.optional(),

@@ -2,7 +2,7 @@ import * as z from "zod";
 import { engineSourceProblem } from "../../../components/lib/engineSource.ts";
 import { poolsProblem } from "../../../components/lib/swarm.ts";
 import { overlayObjects } from "../../checks/overlayNames.ts";
-import { block, engineArchive, MOST_HOSTS, mtu, port } from "../../settings/fields.ts";
+import { block, engineArchive, MOST_HOSTS, mtu, nodeSlowness, port } from "../../settings/fields.ts";
 import { expected } from "../../settings/words.ts";
 import { BRIDGED, describeLab } from "../describe.ts";
 
@@ -17,6 +17,7 @@ const settings = z.strictObject({
     .literal([12, 13], expected("12 or 13"))
     .default(13)
     .describe("Debian release of the practice nodes. 13 has engine 26.1, 12 has 20.10"),
+  slowness: nodeSlowness,
   network: block(8, 28).default("10.10.0.0/24").describe("Subnet of the overlay network"),
   mtu,
   engine: engineArchive.optional(),
