@@ -5,10 +5,10 @@ import { Container, type ContainerArgs } from "../../components/Container.ts";
 import { ServiceImage } from "../../components/ServiceImage.ts";
 import { attempt, run } from "../../toolchain/run.ts";
 import { messageOf, naming } from "../support/assertions.ts";
-import { unchanged } from "../support/environment/environment.ts";
 import { sourceHere } from "../support/package/examples.ts";
 import { asReleased } from "../support/stacks/asReleased.ts";
 import { inlineStack } from "../support/stacks/inlineStack.ts";
+import { unchanged } from "../support/stacks/previews.ts";
 import type { TestStack } from "../support/stacks/stack.ts";
 import { leftOf, scratchFolder, uniqueName } from "../support/workshop.ts";
 

@@ -4,7 +4,8 @@ import { PROJECT } from "../../toolchain/environment.ts";
 import { run } from "../../toolchain/run.ts";
 import { refused } from "../support/badSettings.ts";
 import { NPX_PULUMI } from "../support/environment/begin.ts";
-import { type Environment, failures, makeEnvironment, unchanged } from "../support/environment/environment.ts";
+import { type Environment, failures, makeEnvironment } from "../support/environment/environment.ts";
+import { unchanged } from "../support/stacks/previews.ts";
 
 interface Resource {
   readonly urn: string;

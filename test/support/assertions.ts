@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { setTimeout } from "node:timers/promises";
+import { suiteState } from "./suiteState.ts";
 
 /** Asserts that something fails, and returns its message. */
 export const messageOf = (failing: Promise<unknown>): Promise<string> =>
@@ -20,14 +21,16 @@ export const naming =
     return true;
   };
 
-/** Repeats assertions until they hold. Any other error ends it at once. */
+/** Repeats assertions until they hold. A command in them may fail meanwhile; a mistake of the test ends it at once. */
 export async function eventually(assertions: () => unknown, withinMs = 60_000, pauseMs = 200): Promise<void> {
   for (const end = Date.now() + withinMs; ; await setTimeout(pauseMs)) {
     try {
       await assertions();
       return;
     } catch (error) {
-      if (!(error instanceof assert.AssertionError) || Date.now() >= end) throw error;
+      // A TypeError with a cause is how fetch says that nobody answers.
+      const isMistake = (error instanceof TypeError && !error.cause) || error instanceof ReferenceError;
+      if (isMistake || suiteState.isInterrupted || Date.now() >= end) throw error;
     }
   }
 }

@@ -18,6 +18,7 @@ import {
   written,
 } from "../../support/etcd/client.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
 import { workshop } from "../../support/workshop.ts";
 
@@ -102,7 +103,7 @@ describe("the members of a living etcd cluster", function () {
     assert.ok(stdout.includes(`"${one}" => "${three}"`), stdout);
     assert.doesNotMatch(stdout, /replace/);
     await up({ members: NODES });
-    await stack.preview({ program: program({ members: NODES }), expectNoChanges: true });
+    await unchanged({ stack }, { program: program({ members: NODES }) });
   });
 
   it("the first member's host is replaced with its disk, and joins again without its data", async () => {
@@ -130,7 +131,7 @@ describe("the members of a living etcd cluster", function () {
   it("all certificates are renewed, and clients with an old one are served", async () => {
     const flags = { "snapshot-count": "5000" };
     await up({ members: NODES, flags, rotation: "2" });
-    await stack.preview({ program: program({ members: NODES, flags, rotation: "2" }), expectNoChanges: true });
+    await unchanged({ stack }, { program: program({ members: NODES, flags, rotation: "2" }) });
   });
 
   it("three become one, without the first, and no acknowledged write is lost", async () => {

@@ -19,6 +19,7 @@ import { imageSource } from "../../../stacks/environment/images.ts";
 import { run } from "../../../toolchain/run.ts";
 import { messageOf } from "../../support/assertions.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
 import { workshop } from "../../support/workshop.ts";
 
@@ -103,8 +104,8 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
       return { token, clientUrls, networkId, image: tiny.stdout, ...credentials };
     };
   const containers = [`${name}-1`, `${name}-2`] as const;
-  const on = (index: number, ...command: string[]) => run("docker", ["exec", containers[index] ?? "", ...command]);
-  const both = (...command: string[]) => Promise.all([on(0, ...command), on(1, ...command)]);
+  const on = (node: number, ...command: string[]) => run("docker", ["exec", `${name}-${node}`, ...command]);
+  const both = (...command: string[]) => Promise.all([on(1, ...command), on(2, ...command)]);
   const up = async (options: Options) => {
     const { stdout } = await stack.up({ program: program(options) });
     const outputs = await stack.outputs();
@@ -113,13 +114,13 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
   const failure = (options: Options) => messageOf(stack.up({ program: program(options) }));
   /** A key that exists in the cluster since the first test. */
   const kept = () => both("env", "ETCDCTL_API=2", "etcdctl", "get", "/kept");
-  const memberProcess = (index: number) => on(index, "pgrep", "-a", "etcd");
+  const memberProcess = (node: number) => on(node, "pgrep", "-a", "etcd");
 
   before(async () => {
     stack = await inlineStack("etcd", "test", work);
     await up({ until: "nodes" });
     // One engine with custom settings, one without.
-    await on(0, "sh", "-c", `echo '{ "log-level": "info" }' >/etc/docker/daemon.json`);
+    await on(1, "sh", "-c", `echo '{ "log-level": "info" }' >/etc/docker/daemon.json`);
     clean = await both("sh", "-c", TRACES);
   });
   after(() => stack.destroy());
@@ -139,19 +140,19 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     assert.deepEqual(await both("docker", "network", "inspect", "--format", "{{.Id}}", "demo"), [networkId, networkId]);
     for (const [index, address] of addresses.entries()) {
       const key = `http://${address}:2379/v2/keys/docker/network/v1.0/network/${networkId}`;
-      assert.equal(JSON.parse(JSON.parse(await on(index, "curl", "--silent", key)).node.value).name, "demo");
+      assert.equal(JSON.parse(JSON.parse(await on(index + 1, "curl", "--silent", key)).node.value).name, "demo");
     }
-    await on(0, "env", "ETCDCTL_API=2", "etcdctl", "set", "/kept", "yes");
+    await on(1, "env", "ETCDCTL_API=2", "etcdctl", "set", "/kept", "yes");
   });
 
   it("shows no change in a second preview", async () => {
-    await stack.preview({ program: program({ until: "network" }), expectNoChanges: true });
+    await unchanged({ stack }, { program: program({ until: "network" }) });
   });
 
   it("runs the members with the tutorial's flags, as a new user", async () => {
     const [a, b] = addresses;
     assert.equal(
-      (await memberProcess(0)).replace(/^\d+ /, ""),
+      (await memberProcess(1)).replace(/^\d+ /, ""),
       `/usr/bin/etcd --name docker-node1 --initial-advertise-peer-urls http://${a}:2380 --listen-peer-urls http://${a}:2380 ` +
         `--listen-client-urls http://${a}:2379,http://127.0.0.1:2379 --advertise-client-urls http://${a}:2379 ` +
         `--initial-cluster-token ${token} --initial-cluster docker-node1=http://${a}:2380,docker-node2=http://${b}:2380 ` +
@@ -161,24 +162,24 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
   });
 
   it("restarts an engine for another socket, and its containers keep running, on the bridge and on the overlay", async () => {
-    await on(0, "docker", "run", "--detach", "--name", "on-bridge", "tiny");
-    await on(0, "docker", "run", "--detach", "--name", "on-overlay", "--network", "demo", "tiny");
-    const processes = () => on(0, "docker", "inspect", "--format", "{{.State.Pid}}", "on-bridge", "on-overlay");
+    await on(1, "docker", "run", "--detach", "--name", "on-bridge", "tiny");
+    await on(1, "docker", "run", "--detach", "--name", "on-overlay", "--network", "demo", "tiny");
+    const processes = () => on(1, "docker", "inspect", "--format", "{{.State.Pid}}", "on-bridge", "on-overlay");
     const before = await processes();
     const { stdout } = await up({ until: "network", listen: ["tcp://127.0.0.1:2375"] });
     assert.match(stdout, /every client of tcp:\/\/127\.0\.0\.1:2375 has root access/);
-    assert.match(await on(0, "curl", "--silent", "http://127.0.0.1:2375/info"), /"ClusterStore":"etcd:/);
+    assert.match(await on(1, "curl", "--silent", "http://127.0.0.1:2375/info"), /"ClusterStore":"etcd:/);
     assert.equal(await processes(), before);
     const said = await failure({ until: "network", listen: ["tcp://192.0.2.1:2375"] });
     assert.match(said, /last lines:.*restored/s);
     await up({ until: "network" });
     assert.equal(await processes(), before);
-    await on(0, "docker", "rm", "--force", "on-overlay");
+    await on(1, "docker", "rm", "--force", "on-overlay");
   });
 
   it("applies another flag and keeps the data; a flag that etcd does not know changes nothing", async () => {
     await up({ until: "network", flags: { "snapshot-count": "5000" } });
-    assert.match(await memberProcess(1), / --snapshot-count=5000$/);
+    assert.match(await memberProcess(2), / --snapshot-count=5000$/);
     assert.deepEqual(await kept(), ["yes", "yes"]);
     const said = await failure({ until: "network", flags: { "snapshot-counts": "5000" } });
     assert.match(said, /member docker-node\d: .*not defined: -snapshot-counts/s);
@@ -190,8 +191,8 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     const { values } = await up({ until: "network", supervisor: "nohup" });
     assert.deepEqual([values.token, values.networkId], [token, networkId]);
     assert.deepEqual(await kept(), ["yes", "yes"]);
-    assert.equal(await on(0, "sh", "-c", "ls /etc/systemd/system | grep -c etcd || true"), "0");
-    assert.equal(await on(0, "sh", "-c", "ps -o uid= -p $(pidof etcd) | tr -d ' '"), "0");
+    assert.equal(await on(1, "sh", "-c", "ls /etc/systemd/system | grep -c etcd || true"), "0");
+    assert.equal(await on(1, "sh", "-c", "ps -o uid= -p $(pidof etcd) | tr -d ' '"), "0");
   });
 
   it("accepts an archive only with the right checksum, and resumes an interrupted download", async () => {
@@ -202,11 +203,11 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
         ({ kind: "archive", url, version: archive.version, sha256: { [archive.arch]: sha256 } }) as const;
       const said = await failure({ until: "network", source: source("0".repeat(64)) });
       assert.match(said, new RegExp(`has the SHA-256 ${archive.sha256}, expected 0{64}`));
-      assert.match(await memberProcess(0), /^\d+ \/usr\/bin\/etcd /);
+      assert.match(await memberProcess(1), /^\d+ \/usr\/bin\/etcd /);
       requests.length = 0;
       await up({ until: "network", source: source(archive.sha256) });
-      assert.match(await memberProcess(0), /^\d+ \/usr\/local\/etcd-v[\d.]+-linux-\w+\/etcd /);
-      assert.match(await on(1, "readlink", "/usr/local/bin/etcdctl"), /^\/usr\/local\/etcd-v.*\/etcdctl$/);
+      assert.match(await memberProcess(1), /^\d+ \/usr\/local\/etcd-v[\d.]+-linux-\w+\/etcd /);
+      assert.match(await on(2, "readlink", "/usr/local/bin/etcdctl"), /^\/usr\/local\/etcd-v.*\/etcdctl$/);
       assert.deepEqual(await kept(), ["yes", "yes"]);
       assert.ok(
         requests.some((range) => /^bytes=[1-9]\d*-$/.test(range)),
@@ -234,7 +235,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
   });
 
   it("restores the nodes to their previous state", async () => {
-    await on(0, "docker", "rm", "--force", "on-bridge");
+    await on(1, "docker", "rm", "--force", "on-bridge");
     await up({ until: "nodes" });
     assert.deepEqual(await both("sh", "-c", TRACES), clean);
   });
@@ -242,31 +243,31 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
   it("is created again on the same nodes, with a new token, and refuses an unsuitable engine", async () => {
     const { values } = await up({ until: "cluster" });
     assert.notEqual(values.token, token);
-    await on(0, "docker", "swarm", "init", "--advertise-addr", addresses[0]);
+    await on(1, "docker", "swarm", "init", "--advertise-addr", addresses[0]);
     assert.match(await failure({ until: "engines" }), /Swarm mode.*cluster store/);
-    await on(0, "docker", "swarm", "leave", "--force");
-    await on(0, "sh", "-c", "printf '#!/bin/sh\necho 28.0.4\n' >/usr/local/bin/docker; chmod +x /usr/local/bin/docker");
+    await on(1, "docker", "swarm", "leave", "--force");
+    await on(1, "sh", "-c", "printf '#!/bin/sh\necho 28.0.4\n' >/usr/local/bin/docker; chmod +x /usr/local/bin/docker");
     assert.match(await failure({ until: "engines" }), / 28\.0\.4\b.* 23\.0/);
-    await on(0, "rm", "/usr/local/bin/docker");
-    await assert.rejects(on(0, "ls", DROP_IN));
+    await on(1, "rm", "/usr/local/bin/docker");
+    await assert.rejects(on(1, "ls", DROP_IN));
     await up({ until: "nodes" });
   });
 
   it("installs the distribution's package if missing, and removes it again", async () => {
-    await on(1, "apt-get", "purge", "--yes", "--quiet", "etcd-server", "etcd-client");
+    await on(2, "apt-get", "purge", "--yes", "--quiet", "etcd-server", "etcd-client");
     await up({ until: "cluster" });
-    assert.match(await memberProcess(1), /^\d+ \/usr\/bin\/etcd --name docker-node2 /);
-    assert.equal(await on(1, "systemctl", "is-enabled", "etcd").catch(() => "disabled"), "disabled");
+    assert.match(await memberProcess(2), /^\d+ \/usr\/bin\/etcd --name docker-node2 /);
+    assert.equal(await on(2, "systemctl", "is-enabled", "etcd").catch(() => "disabled"), "disabled");
     await up({ until: "nodes" });
-    await assert.rejects(on(1, "ls", "/usr/bin/etcd"));
-    await assert.rejects(on(1, "id", "etcd"));
+    await assert.rejects(on(2, "ls", "/usr/bin/etcd"));
+    await assert.rejects(on(2, "id", "etcd"));
   });
 
   it("removes the package without the data and the unit of another etcd", async () => {
     const unit = "/etc/systemd/system/etcd.service";
     const text = "[Service]\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target";
     await on(
-      1,
+      2,
       "sh",
       "-ec",
       `mkdir /var/lib/etcd; echo theirs >/var/lib/etcd/db; echo "$0" >${unit}; systemctl enable etcd`,
@@ -274,23 +275,23 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     );
     await up({ until: "cluster" });
     await up({ until: "nodes" });
-    await assert.rejects(on(1, "ls", "/usr/bin/etcd"));
-    assert.equal(await on(1, "sh", "-c", "cat /var/lib/etcd/db; systemctl is-enabled etcd"), "theirs\nenabled");
-    await on(1, "sh", "-ec", `systemctl disable etcd; rm ${unit}; apt-get purge --yes etcd-server`);
+    await assert.rejects(on(2, "ls", "/usr/bin/etcd"));
+    assert.equal(await on(2, "sh", "-c", "cat /var/lib/etcd/db; systemctl is-enabled etcd"), "theirs\nenabled");
+    await on(2, "sh", "-ec", `systemctl disable etcd; rm ${unit}; apt-get purge --yes etcd-server`);
   });
 
   it("names the members that do not answer if there is no quorum, and a second up succeeds after the fix", async () => {
-    await on(1, "iptables", "--insert", "INPUT", ...PEERS);
+    await on(2, "iptables", "--insert", "INPUT", ...PEERS);
     const said = await failure({ until: "cluster", quorumTimeoutSec: 5 });
     assert.match(said, /quorum .*5 s .*docker-node1 \(http:.*docker-node2 \(http:.*last lines:/);
-    await on(1, "iptables", "--delete", "INPUT", ...PEERS);
+    await on(2, "iptables", "--delete", "INPUT", ...PEERS);
     await up({ until: "cluster" });
   });
 
   describe("with TLS", () => {
     const certificates = "/etc/dockernet-etcd-docker-node1/now";
     const curl = (...options: string[]) =>
-      on(0, "curl", "--silent", "--show-error", ...options, `https://${addresses[1]}:2379/v2/keys/kept`).then(
+      on(1, "curl", "--silent", "--show-error", ...options, `https://${addresses[1]}:2379/v2/keys/kept`).then(
         (answer) => JSON.parse(answer).node.value as string,
         (error: Error) => error.message,
       );
@@ -316,15 +317,15 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
         Array(2).fill(values.networkId),
       );
       const options = [...ca, ...own];
-      await on(0, "curl", "--silent", ...options, `https://${addresses[0]}:2379/v2/keys/kept`, "-XPUT", "-dvalue=yes");
+      await on(1, "curl", "--silent", ...options, `https://${addresses[0]}:2379/v2/keys/kept`, "-XPUT", "-dvalue=yes");
       assert.equal(await curl(...options), "yes");
       assert.match(await curl(...ca), /^Command failed/);
       assert.match(await curl(...own), /unable to get local issuer certificate|self[- ]signed certificate/);
       for (const port of [2379, 2380]) {
-        const plain = await on(1, "curl", "--silent", `http://${addresses[0]}:${port}/version`).catch(() => "refused");
+        const plain = await on(2, "curl", "--silent", `http://${addresses[0]}:${port}/version`).catch(() => "refused");
         assert.doesNotMatch(plain, /etcdserver/);
       }
-      await stack.preview({ program: program({ until: "network", tls: true }), expectNoChanges: true });
+      await unchanged({ stack }, { program: program({ until: "network", tls: true }) });
     });
 
     it("keys are files of root's and etcd's alone, and in no process, log or state", async () => {
@@ -350,7 +351,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
       const url = `https://${addresses[1]}:2380/version`;
       const ask = (folder: string) =>
         on(
-          0,
+          1,
           "curl",
           "--silent",
           "--http1.1",
@@ -379,7 +380,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
       assert.notEqual(values.clientCertificate, issued.clientCertificate);
       assert.equal(await curl(...ca, ...own), "yes");
       assert.deepEqual(await both("sh", "-c", "ls /etc/dockernet-etcd-*/ | grep -c '^[0-9a-f]\\{12\\}$'"), ["1", "1"]);
-      await stack.preview({ program: program({ until: "network", tls: true, rotation: "2" }), expectNoChanges: true });
+      await unchanged({ stack }, { program: program({ until: "network", tls: true, rotation: "2" }) });
     });
 
     it("goes on with the data of the other member if a node was lost with its disk, and starts an empty cluster only if told to", async () => {
@@ -391,7 +392,7 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
       const after = await up({ ...settings, rotation: "2" });
       assert.equal(after.values.token, before.values.token);
       assert.equal(after.values.networkId, before.values.networkId);
-      assert.match(await on(0, "ls", "/var/lib/dockernet-etcd-docker-node1"), /^data\.before-lost-[0-9a-f-]{12}$/m);
+      assert.match(await on(1, "ls", "/var/lib/dockernet-etcd-docker-node1"), /^data\.before-lost-[0-9a-f-]{12}$/m);
       const { values } = await up({ ...settings, tokenPrefix: "another" });
       assert.notEqual(values.token, before.values.token);
       assert.deepEqual(

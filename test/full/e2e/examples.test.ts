@@ -7,6 +7,7 @@ import { run } from "../../../toolchain/run.ts";
 import { imagesFrom } from "../../support/images/origin.ts";
 import { sourceHere } from "../../support/package/examples.ts";
 import { moduleFromGit, templateFromTarball } from "../../support/package/installed.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 import { type TestStack, testStack } from "../../support/stacks/stack.ts";
 import { leftOf, workshop } from "../../support/workshop.ts";
 
@@ -45,7 +46,7 @@ describe("the example of OverlayNetwork, as an ES module from git: practice node
   let stack: TestStack;
   let text = "";
   let image = "";
-  const on = (index: 0 | 1, ...command: string[]) => run("docker", ["exec", nodes[index], "docker", ...command]);
+  const atIndex = (index: 0 | 1, ...command: string[]) => run("docker", ["exec", nodes[index], "docker", ...command]);
 
   before(async () => {
     const [node, tiny] = await Promise.all([sourceHere("node"), sourceHere("tiny")]);
@@ -65,7 +66,7 @@ describe("the example of OverlayNetwork, as an ES module from git: practice node
 
   it("is up at once, and then unchanged", async () => {
     await stack.up();
-    await stack.preview({ expectNoChanges: true });
+    await unchanged({ stack });
   });
 
   it("previews another flag of etcd as a change of the members only", async () => {
@@ -86,9 +87,9 @@ describe("the example of OverlayNetwork, as an ES module from git: practice node
     await stack.up();
     for (const index of [0, 1] as const) {
       const label = '{{index .Config.Labels "other"}}';
-      assert.equal(await on(index, "inspect", "--format", label, `on-${nodes[index]}`), "yes");
+      assert.equal(await atIndex(index, "inspect", "--format", label, `on-${nodes[index]}`), "yes");
     }
-    await stack.preview({ expectNoChanges: true });
+    await unchanged({ stack });
   });
 
   it("leaves nothing when it is destroyed", async () => {
@@ -128,7 +129,7 @@ describe("the example of SwarmService, as CommonJS from the tarball, on a practi
   it("answers after the first up, and is then unchanged", async () => {
     await stack.up();
     assert.match(await run("curl", ["-fsS", "--noproxy", "*", `http://${block}11:8080/`]), /Welcome to nginx!/);
-    await stack.preview({ expectNoChanges: true });
+    await unchanged({ stack });
   });
 
   it("leaves nothing when it is destroyed", async () => {

@@ -1,7 +1,7 @@
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
-import { DRIFTS, itLeavesSilentHost, itRepairs, type Scene } from "../../support/environment/drift.ts";
+import { DRIFTS, itRepairs, type Scene } from "../../support/environment/drift.ts";
 import { installPackage } from "../../support/package/built.ts";
 import { sourceHere } from "../../support/package/examples.ts";
 import { writeProject } from "../../support/package/installed.ts";
@@ -32,6 +32,6 @@ describe("drift in a program that has only the package", function () {
   });
   after(() => scene?.stack.destroy());
 
-  itRepairs(() => scene, DRIFTS, 2);
-  itLeavesSilentHost(() => scene);
+  // The first has scripts here and over SSH, and containers. Twice, because a repair must not hide the same drift later.
+  itRepairs(() => scene, DRIFTS.slice(0, 1), 2);
 });

@@ -17,6 +17,7 @@ import { imageSource } from "../../../stacks/environment/images.ts";
 import { attempt, run } from "../../../toolchain/run.ts";
 import { eventually, messageOf } from "../../support/assertions.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
 import { workshop } from "../../support/workshop.ts";
 
@@ -115,7 +116,7 @@ describe("a practice node", function () {
   });
 
   it("shows no change in a second preview", async () => {
-    await stack.preview({ program, expectNoChanges: true });
+    await unchanged({ stack }, { program });
   });
 
   it("is unchanged after its container is restarted", async () => {
@@ -123,7 +124,7 @@ describe("a practice node", function () {
     await eventually(async () => assert.notEqual(await attempt("docker", ["exec", name, "docker", "ps"]), undefined));
     assert.equal(await onNode("docker", "ps", "--format", "{{.Names}}"), "on-node");
     assert.equal(await onNode("cat", "/root/made"), "by lab");
-    await stack.preview({ program, expectNoChanges: true });
+    await unchanged({ stack }, { program });
   });
 
   it("keeps its SSH connection for a while, then closes it and removes its socket", async () => {
@@ -147,7 +148,7 @@ describe("a practice node", function () {
     const file = ["**:Command::user-key-file"];
     await stack.up({ program, replace: file, target: file });
     assert.equal(readFileSync(keyFile, "utf8"), readFileSync(lost, "utf8"));
-    await stack.preview({ program, expectNoChanges: true, refresh: true });
+    await unchanged({ stack }, { program, refresh: true });
   });
 
   it("has an engine on which a Container keeps its anonymous volume, and says why it does not start", async () => {
@@ -191,7 +192,7 @@ describe("a practice node", function () {
     await stack.up({ program, replace: ["**:Container::node"] });
     assert.equal(await onNode("cat", "/root/made"), "by lab");
     assert.equal(await onNode("docker", "ps", "--format", "{{.Names}}"), "on-node");
-    await stack.preview({ program, expectNoChanges: true });
+    await unchanged({ stack }, { program });
   });
 
   it("leaves nothing behind, even if it was lost: no container, no volume, no key", async () => {

@@ -2,8 +2,9 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { type Environment, makeEnvironment, unchanged } from "../../support/environment/environment.ts";
+import { type Environment, makeEnvironment } from "../../support/environment/environment.ts";
 import { shownAsPrinted } from "../../support/lessons/shown.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 
 describe("the lesson on the quorum of etcd, with every command in order", function () {
   this.timeout(1_200_000);

@@ -8,9 +8,9 @@ import {
   failures,
   makeEnvironment,
   recovers,
-  unchanged,
 } from "../../support/environment/environment.ts";
 import { planned, recovered } from "../../support/environment/labCommand.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 
 const NODES = [1, 2, 3] as const;
 type Node = (typeof NODES)[number];

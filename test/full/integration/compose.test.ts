@@ -8,9 +8,9 @@ import { Container, type ContainerArgs } from "../../../components/Container.ts"
 import { defaultPort, defaultSubnet } from "../../../components/lib/identity.ts";
 import { ServiceImage } from "../../../components/ServiceImage.ts";
 import { attempt, run } from "../../../toolchain/run.ts";
-import { unchanged } from "../../support/environment/environment.ts";
 import { sourceHere } from "../../support/package/examples.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
 import { leftOf, scratchFolder, uniqueName } from "../../support/workshop.ts";
 

@@ -235,7 +235,12 @@ describe("lab doctor on a user's hosts", function () {
     }
     writeFileSync(keyFile, hosts[0]?.server.connection.privateKey ?? "", { mode: 0o600 });
     // The same key for both.
-    await on(1, "sh", "-c", `echo '${await run("ssh-keygen", ["-y", "-f", keyFile])}' >>/root/.ssh/authorized_keys`);
+    await atIndex(
+      1,
+      "sh",
+      "-c",
+      `echo '${await run("ssh-keygen", ["-y", "-f", keyFile])}' >>/root/.ssh/authorized_keys`,
+    );
     for (const index of [0, 1]) await engine(index, "20.10.24");
   });
   after(async () => {
@@ -243,14 +248,14 @@ describe("lab doctor on a user's hosts", function () {
   });
 
   const host = (index: number) => hosts[index] ?? assert.fail();
-  const on = (index: number, ...command: string[]) => host(index).server.exec(...command);
+  const atIndex = (index: number, ...command: string[]) => host(index).server.exec(...command);
   /** Changes the network of one host only. */
   const net = (index: number, ...command: string[]) => run("nsenter", ["-t", host(index).pid, "-n", ...command]);
   /** Gives a host a docker command that reports an engine of that version. */
   const engine = async (index: number, version: string) => {
     const info = `{"ServerVersion":"${version}","OSType":"linux","DockerRootDir":"/"}`;
     const script = `#!/bin/sh\ncase "$*" in *json*) echo 'engine ${info}';; version*) echo ${version};; *Swarm*) echo inactive;; esac\n`;
-    await on(index, "sh", "-c", `printf '%s' "$0" >/usr/local/bin/docker; chmod +x /usr/local/bin/docker`, script);
+    await atIndex(index, "sh", "-c", `printf '%s' "$0" >/usr/local/bin/docker; chmod +x /usr/local/bin/docker`, script);
   };
   const config = parseConfig({ project: "dockernet", stack: "doctor" }, { labs: '["overlay"]' });
   const look = (index: number, change: Partial<HostAccess> = {}, labs: readonly LabName[] = ["overlay"]) => {
@@ -279,7 +284,8 @@ describe("lab doctor on a user's hosts", function () {
     const files =
       "find / -xdev -path /run/motd.dynamic -prune -o -type f -newer /keys/user -printf '%p %T@ %m\\n' | sort; ls /root/.ssh";
     const network = "ip address; ip route; iptables-nft-save | grep -v '^[#:]'; cat /proc/net/ip_tables_names";
-    const state = async () => `${await on(0, "sh", "-c", files)}\n${await net(0, "sh", "-c", network)}`.split("\n");
+    const state = async () =>
+      `${await atIndex(0, "sh", "-c", files)}\n${await net(0, "sh", "-c", network)}`.split("\n");
     const before = await state();
     await lookBetween([await look(0), await look(1)], config);
     assert.deepEqual(await state(), before);
@@ -319,7 +325,7 @@ describe("lab doctor on a user's hosts", function () {
       const own = join(work, uniqueName("key"));
       await run("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", own]);
       const line = `command="${command}" ${readFileSync(`${own}.pub`, "utf8")}`;
-      await on(0, "sh", "-c", 'echo "$0" >>/root/.ssh/authorized_keys', line);
+      await atIndex(0, "sh", "-c", 'echo "$0" >>/root/.ssh/authorized_keys', line);
       return refused({ keyFile: own, sudo: true });
     };
     assert.match(await forced("exit 3"), /^problem login-shell: .* 3 /);
@@ -333,7 +339,7 @@ describe("lab doctor on a user's hosts", function () {
     const said = await refused({ hostKey: server.otherKey.trim() });
     assert.ok(said.startsWith(`problem host-key: ${address} `), said);
     assert.deepEqual(said.match(/SHA256:[\w+/]+/g), [theirs, ours]);
-    assert.ok((await on(0, "ssh-keygen", "-lf", "/etc/ssh/ssh_host_ed25519_key.pub")).includes(theirs ?? "?"));
+    assert.ok((await atIndex(0, "ssh-keygen", "-lf", "/etc/ssh/ssh_host_ed25519_key.pub")).includes(theirs ?? "?"));
   });
 
   it("distinguishes a silent host from a blocked port", async () => {
@@ -354,21 +360,26 @@ describe("lab doctor on a user's hosts", function () {
 
   it("distinguishes a sudo that asks for a password, one that refuses, and a missing one", async () => {
     const home = "useradd -m -s /bin/sh ann && cp -r /root/.ssh /home/ann/ && chown -R ann /home/ann";
-    await on(0, "sh", "-c", `${home} && echo 'ann ALL=(ALL) ALL' >/etc/sudoers.d/ann`);
+    await atIndex(0, "sh", "-c", `${home} && echo 'ann ALL=(ALL) ALL' >/etc/sudoers.d/ann`);
     assert.match(await refused({ user: "ann", sudo: true }), /^problem sudo: .* ann .*password$/);
-    await on(0, "sh", "-c", "echo 'ann ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ann");
+    await atIndex(0, "sh", "-c", "echo 'ann ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ann");
     assert.doesNotMatch(await refused({ user: "ann", sudo: true }), /sudo|root/);
     assert.match(await refused({ user: "ann" }), /^problem root: .* ann\b/m);
-    await on(0, "mv", "/usr/bin/sudo", "/usr/bin/sudo.gone");
+    await atIndex(0, "mv", "/usr/bin/sudo", "/usr/bin/sudo.gone");
     assert.match(await refused({ user: "ann", sudo: true }), /^problem sudo: sudo is not installed$/);
-    await on(0, "mv", "/usr/bin/sudo.gone", "/usr/bin/sudo");
+    await atIndex(0, "mv", "/usr/bin/sudo.gone", "/usr/bin/sudo");
   });
 
   it("reports on a host what an up would refuse there, in the components' words", async () => {
     await engine(0, "28.2.2");
-    await on(0, "sh", "-c", "mkdir -p /var/lib/dockernet-etcd-node1; echo other >/var/lib/dockernet-etcd-node1/token");
+    await atIndex(
+      0,
+      "sh",
+      "-c",
+      "mkdir -p /var/lib/dockernet-etcd-node1; echo other >/var/lib/dockernet-etcd-node1/token",
+    );
     const said = bad((await look(0)).findings).join("\n");
-    await on(0, "rm", "-r", "/var/lib/dockernet-etcd-node1");
+    await atIndex(0, "rm", "-r", "/var/lib/dockernet-etcd-node1");
     await engine(0, "20.10.24");
     for (const expected of [
       /^problem overlay-supervisor: .* node1: .*systemd$/m,
@@ -389,9 +400,9 @@ describe("lab doctor on a user's hosts", function () {
     await net(1, "iptables", "-I", "INPUT", "-p", "udp", "--dport", "4789", "-j", "DROP");
     await net(1, "ip", "link", "set", "dev", "eth0", "mtu", "1400");
     const date = "#!/bin/sh\\nexec /usr/bin/date -d '60 seconds ago' \"$@\"\\n";
-    const hostname = `#!/bin/sh\\necho ${await on(0, "hostname")}\\n`;
+    const hostname = `#!/bin/sh\\necho ${await atIndex(0, "hostname")}\\n`;
     for (const [program, script] of Object.entries({ date, hostname })) {
-      await on(1, "sh", "-c", `printf "%b" "$1" >"$0"; chmod +x "$0"`, `/usr/local/bin/${program}`, script);
+      await atIndex(1, "sh", "-c", `printf "%b" "$1" >"$0"; chmod +x "$0"`, `/usr/local/bin/${program}`, script);
     }
     const broken = bad(await lookBetween(await both(), config));
     for (const expected of [

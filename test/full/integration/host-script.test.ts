@@ -13,6 +13,7 @@ import { messageOf } from "../../support/assertions.ts";
 import { previewed } from "../../support/environment/drift.ts";
 import { type SshServer, startSshServer } from "../../support/hosts/sshServer.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
 import { uniqueName } from "../../support/workshop.ts";
 
@@ -75,7 +76,7 @@ describe("HostScript, on this host and over SSH", function () {
     assert.equal(await both("cat", one), text);
     assert.equal(await both("ls", `${work}/no`), undefined);
     assert.deepEqual(await journalled(), ["up one"]);
-    await stack.preview({ program: file(one, text), expectNoChanges: true });
+    await unchanged({ stack }, { program: file(one, text) });
   });
 
   it("a changed variable runs up again, without down", async () => {
@@ -97,7 +98,7 @@ describe("HostScript, on this host and over SSH", function () {
       assert.equal(await both("ls", one), undefined);
       await stack.up({ program });
       assert.deepEqual(await journalled(), ["up one"]);
-      await stack.preview({ program, expectNoChanges: true });
+      await unchanged({ stack }, { program });
     }
   });
 

@@ -14,6 +14,7 @@ import { eventually, messageOf } from "../../support/assertions.ts";
 import { previewed } from "../../support/environment/drift.ts";
 import { type SshServer, startSshServer } from "../../support/hosts/sshServer.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
 import { scratchFolder, uniqueName } from "../../support/workshop.ts";
 
@@ -119,7 +120,7 @@ describe("hosts of HostScript", function () {
     const gone = onHost({ port: 1 }, { gone: true });
     await stack.up({ program: gone });
     assert.deepEqual((await stack.info())?.resourceChanges, { same: 2 });
-    await stack.preview({ program: gone, expectNoChanges: true });
+    await unchanged({ stack }, { program: gone });
     await stack.destroy();
     await stack.up({ program: gone });
     await stack.destroy();
@@ -129,7 +130,7 @@ describe("hosts of HostScript", function () {
   it("one that is no longer marked as gone is unchanged", async () => {
     await stack.up({ program: onHost({}) });
     await stack.up({ program: onHost({}, { gone: true }) });
-    await stack.preview({ program: onHost({}), expectNoChanges: true });
+    await unchanged({ stack }, { program: onHost({}) });
     await stack.up({ program: onHost({}) });
     await stack.destroy();
     assert.deepEqual(await journal(), ["up /tmp/file", "down /tmp/file"]);
@@ -144,7 +145,7 @@ describe("hosts of HostScript", function () {
       const moved = onHost({ host: "localhost" }, host);
       await stack.up({ program: moved });
       assert.deepEqual((await stack.info())?.resourceChanges, { same: 1, [change]: 1 });
-      await stack.preview({ program: moved, expectNoChanges: true });
+      await unchanged({ stack }, { program: moved });
       await stack.destroy();
       assert.deepEqual(
         await journal(),

@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { run } from "../../../toolchain/run.ts";
-import { type Environment, failures, makeEnvironment, unchanged } from "../../support/environment/environment.ts";
+import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
 describe("a link", function () {

@@ -6,14 +6,9 @@ import { attempt, run } from "../../../toolchain/run.ts";
 import { eventually } from "../../support/assertions.ts";
 import { accusations } from "../../support/environment/accusations.ts";
 import { noticesEachCutOff } from "../../support/environment/cutOff.ts";
-import {
-  type Environment,
-  failures,
-  makeEnvironment,
-  recovers,
-  unchanged,
-} from "../../support/environment/environment.ts";
+import { type Environment, failures, makeEnvironment, recovers } from "../../support/environment/environment.ts";
 import { shownAsPrinted } from "../../support/lessons/shown.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 
 describe("an environment with the macvlan lab", function () {
   this.timeout(180_000);

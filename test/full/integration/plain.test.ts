@@ -5,6 +5,7 @@ import { delimiter, dirname, join } from "node:path";
 import { presentCli } from "../../../toolchain/cli.ts";
 import { run } from "../../../toolchain/run.ts";
 import { makeClone } from "../../support/clone.ts";
+import { conclusive } from "../../support/stacks/previews.ts";
 import { installStock, NODE_20 } from "../../support/stock.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
@@ -53,7 +54,7 @@ describe("a clean checkout with the user's own Node.js 20, CLI, plugins, backend
   it("comes up with pulumi up, passes its checks with lab verify, and a second preview shows no change", async () => {
     await pulumi("up", "--yes", "--skip-preview");
     assert.match(await lab("verify", STACK), /^\d+ passed, 0 failed$/m);
-    await pulumi("preview", "--expect-no-changes");
+    await conclusive(() => pulumi("preview", "--expect-no-changes"));
   });
 
   it("leaves a stack of the same name in another project to Pulumi", async () => {

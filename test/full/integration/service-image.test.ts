@@ -6,9 +6,9 @@ import type { BuiltImage } from "../../../components/lib/builtImage.ts";
 import { ServiceImage } from "../../../components/ServiceImage.ts";
 import { debianImage } from "../../../stacks/environment/images.ts";
 import { attempt, run } from "../../../toolchain/run.ts";
-import { unchanged } from "../../support/environment/environment.ts";
 import { imagesFrom } from "../../support/images/origin.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
 import { scratchFolder, uniqueName } from "../../support/workshop.ts";
 

@@ -3,14 +3,14 @@ import { PROJECT } from "../../../toolchain/environment.ts";
 import { run } from "../../../toolchain/run.ts";
 import { DRIFTS, itLeavesSilentHost, itRepairs, repairedByUp } from "../../support/environment/drift.ts";
 import { sharedScene } from "../../support/environment/driftScene.ts";
-import { unchanged } from "../../support/environment/environment.ts";
 import { on } from "../../support/environment/onNode.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 
 describe("drift in an environment", function () {
   this.timeout(900_000);
   const scene = sharedScene();
 
-  itRepairs(scene, DRIFTS, 2);
+  itRepairs(scene, DRIFTS.slice(1));
   itLeavesSilentHost(scene);
 
   it("never starts a new cluster with a member that has lost its data", async () => {

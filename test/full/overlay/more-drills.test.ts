@@ -8,7 +8,15 @@ import { changeOf, start } from "../../../lab/drills/drill.ts";
 import { contextOf } from "../../../lab/findings/context.ts";
 import { readJournal } from "../../../lab/state/journal.ts";
 import { run } from "../../../toolchain/run.ts";
-import { describeDrills, isInGate, says, snapshot, stopDrill, undoesDrill } from "../../support/environment/drills.ts";
+import {
+  describeDrills,
+  inProcess,
+  isInGate,
+  says,
+  snapshot,
+  stopDrill,
+  undoesDrill,
+} from "../../support/environment/drills.ts";
 import { contextIn, type Environment } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
 import { sharedEnvironment } from "../../support/environment/overlay.ts";
@@ -16,6 +24,7 @@ import { sharedEnvironment } from "../../support/environment/overlay.ts";
 describeDrills(
   "lab drill, all others",
   DRILLS.filter((drill) => !isInGate(drill)),
+  inProcess,
 );
 
 describe("a running drill", function () {
@@ -23,7 +32,7 @@ describe("a running drill", function () {
   let lab: Environment;
   const named = (name: string) => DRILLS.find((each) => each.name === name) ?? assert.fail(name);
 
-  before(async () => {
+  beforeEach(async () => {
     lab = await sharedEnvironment();
   });
   afterEach(() => stopDrill(lab));

@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { noticesEachCutOff } from "../../support/environment/cutOff.ts";
 import { says } from "../../support/environment/drills.ts";
 import type { Environment } from "../../support/environment/environment.ts";
-import { on } from "../../support/environment/nodes.ts";
+import { runOn } from "../../support/environment/onNode.ts";
 import { sharedEnvironment } from "../../support/environment/overlay.ts";
 
 describe("the packets of the labs", function () {
   this.timeout(900_000);
   let lab: Environment;
-  before(async () => {
+  beforeEach(async () => {
     lab = await sharedEnvironment();
   });
 
@@ -17,7 +17,7 @@ describe("the packets of the labs", function () {
   it("show an MTU of 1300 on a node, by object, pair and check", async () => {
     const questions = [["test12"], ["test12", "test13"], ["9.8-full-test12"]];
     const fix = "ip link set dev eth0 mtu 1500";
-    await on(lab, 1, "ip", "link", "set", "eth0", "mtu", "1300");
+    await runOn(lab, 2, "ip", "link", "set", "eth0", "mtu", "1300");
     try {
       for (const question of questions) {
         const { faults, text } = await says(lab, 1, "explain", ...question);
@@ -29,7 +29,7 @@ describe("the packets of the labs", function () {
         );
       }
     } finally {
-      await on(lab, 1, "sh", "-c", fix);
+      await runOn(lab, 2, "sh", "-c", fix);
     }
     for (const question of questions) await says(lab, 0, "explain", ...question);
   });

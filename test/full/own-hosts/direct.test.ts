@@ -2,9 +2,10 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../../../toolchain/run.ts";
-import { type Environment, failures, makeEnvironment, unchanged } from "../../support/environment/environment.ts";
+import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
 import { IMAGES, NAMES, sharedHosts, shop, TRACES } from "../../support/hosts/ownHosts.ts";
 import { containerOf, type PracticeNodes } from "../../support/hosts/practiceNodes.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 
 describe("an environment with the overlay lab, on existing hosts", function () {
   this.timeout(900_000);
@@ -55,7 +56,7 @@ describe("an environment with the overlay lab, on existing hosts", function () {
   });
 
   it("restores the hosts to their previous state, and keeps an image that has a name there", async () => {
-    const onFirst = (script: string) => run("docker", ["exec", containerOf(shop.name, 0), "sh", "-euc", script]);
+    const onFirst = (script: string) => run("docker", ["exec", containerOf(shop.name, 1), "sh", "-euc", script]);
     await onFirst("docker tag $(docker inspect --format {{.Image}} test12) mine");
     await lab.stack.destroy();
     await onFirst("docker image rm mine");

@@ -17,11 +17,12 @@ import type { HostAccess } from "../../../stacks/checks/schema.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { attempt, run } from "../../../toolchain/run.ts";
-import { type Environment, failures, makeEnvironment, unchanged } from "../../support/environment/environment.ts";
+import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
 import { IMAGES, NAMES, sharedHosts, shop, TRACES } from "../../support/hosts/ownHosts.ts";
 import { containerOf, type PracticeNodes } from "../../support/hosts/practiceNodes.ts";
 import { type SshServer, startSshServer } from "../../support/hosts/sshServer.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 
 // Files run in the order of their names. This one cuts the hosts off from this one, and must stay the last.
 describe("an environment on hosts behind a jump host, one key of which is in an SSH agent", function () {
@@ -42,7 +43,7 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
   let clean: string[];
 
   const onNode = (number: number, script: string) =>
-    run("docker", ["exec", containerOf(name, number - 1), "sh", "-c", script]);
+    run("docker", ["exec", containerOf(name, number), "sh", "-c", script]);
   const traces = () => nodes.onEach(`${TRACES}; ${IMAGES}`);
   const settle = () => lab.settle({ labs: ["overlay"], hosts });
 

@@ -15,7 +15,7 @@ describe("lab graph", function () {
   const find = (model: Model, id: string) => [...model.nodes, ...model.links].find((part) => part.id === id);
   const cable = (base: string, network: string) => `veth:container:${name(base)}->network:${network}`;
 
-  before(async () => {
+  beforeEach(async () => {
     environment = await sharedEnvironment();
   });
 

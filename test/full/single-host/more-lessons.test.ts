@@ -6,7 +6,7 @@ import { shownAsPrinted } from "../../support/lessons/shown.ts";
 describe("the single-host lessons that the gate leaves out, with every command in order", function () {
   this.timeout(300_000);
   let lab: Environment;
-  before(async () => {
+  beforeEach(async () => {
     lab = await sharedEnvironment();
   });
 

@@ -61,11 +61,12 @@ describe("lab recover: an environment that was broken by hand", function () {
   const wasGreen = (outcome: Outcome) =>
     assert.match(outcome.stdout, / recovered: \d+ passed, 0 failed/, outcome.stdout + outcome.stderr);
 
-  before(async () => {
+  beforeEach(async () => {
     lab = await sharedEnvironment();
   });
-  after(async function () {
-    if (!this.test?.parent?.tests.some(({ state }) => state === "failed")) return;
+  // What is not the environment's own would outlast it.
+  afterEach(async function () {
+    if (this.currentTest?.state !== "failed") return;
     for (const { what, undo } of mutations)
       if (RULES.includes(what))
         await Promise.resolve()
@@ -74,7 +75,6 @@ describe("lab recover: an environment that was broken by hand", function () {
     await run("docker", ["rm", "--force", ...["test10", "test11"].map(named)]).catch(() => {});
     await removeScratch().catch(() => {});
     await run("docker", ["network", "rm", named("public")]).catch(() => {});
-    await lab.stack.up({ refresh: true });
   });
 
   it("does nothing if there is no fault", async () => {

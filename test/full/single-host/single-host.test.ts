@@ -13,8 +13,9 @@ import { PROJECT } from "../../../toolchain/environment.ts";
 import { run } from "../../../toolchain/run.ts";
 import { naming } from "../../support/assertions.ts";
 import { makeClone } from "../../support/clone.ts";
-import { type Environment, failures, makeEnvironment, unchanged } from "../../support/environment/environment.ts";
+import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
 import { LABS, sharedEnvironment } from "../../support/environment/singleHost.ts";
+import { conclusive, unchanged } from "../../support/stacks/previews.ts";
 
 const ALL = { labs: LABS };
 const twiceUnchanged = async (lab: Environment) => {
@@ -48,7 +49,7 @@ describe("two environments with all single-host labs, and a third that conflicts
       const settings = join("stacks", `Pulumi.${one.name}.yaml`);
       copyFileSync(join(PROJECT, settings), join(folder, settings));
       const preview = ["preview", "--expect-no-changes", "--non-interactive", "--stack", one.name];
-      await run("pulumi", preview, { cwd: folder, env: one.env });
+      await conclusive(() => run("pulumi", preview, { cwd: folder, env: one.env }));
     } finally {
       remove();
     }

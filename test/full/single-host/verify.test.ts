@@ -26,7 +26,7 @@ describe("lab verify on a running environment", function () {
     return { code: code as number, out: (await out) ?? "", error: (await error) ?? "" };
   };
 
-  before(async () => {
+  beforeEach(async () => {
     lab = await sharedEnvironment();
   });
 

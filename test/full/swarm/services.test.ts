@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { run } from "../../../toolchain/run.ts";
 import type { Environment } from "../../support/environment/environment.ts";
-import { NODES, on as onNode } from "../../support/environment/nodes.ts";
+import { NODES, runOn } from "../../support/environment/onNode.ts";
 import { sharedEnvironment } from "../../support/environment/swarm.ts";
 import { makeServiceStack } from "../../support/stacks/serviceStack.ts";
 import { counterOf, killEngine } from "../../support/swarm/disturbances.ts";
@@ -13,38 +13,40 @@ const SECRET = "hush-5f1c";
 describe("services on the swarm lab", function () {
   this.timeout(400_000);
   let lab: Environment;
-  const on = (index: number, ...command: string[]) => onNode(lab, index, ...command);
   const pulumi = (...args: string[]) => run("pulumi", [...args, "--stack", lab.name], { cwd: PROJECT, env: lab.env });
   /** Asserts that the hit counter loses no hit of 200 clients while something happens to it. */
   const countsAll = async (disturb: () => Promise<unknown>) =>
     assertCounted(await underLoad(await counterOf(lab), disturb));
 
-  before(async () => {
+  beforeEach(async () => {
     lab = await sharedEnvironment();
   });
 
   /** A service in a program of a user's own, with the image of a container. */
   const serviceStack = async (serviceName: string) => {
     const { hosts } = await lab.outputs();
-    const clusterId = await on(0, "docker", "info", "--format", "{{.Swarm.Cluster.ID}}");
-    const image = await on(0, "docker", "inspect", "--format", "{{.Image}}", "outsider");
+    const clusterId = await runOn(lab, 1, "docker", "info", "--format", "{{.Swarm.Cluster.ID}}");
+    const image = await runOn(lab, 1, "docker", "inspect", "--format", "{{.Image}}", "outsider");
     return makeServiceStack(hosts[NODES[0]] ?? assert.fail(), { serviceName, clusterId, image });
   };
 
   it("fails an up of a service whose tasks end soon, with their output, and takes an update back to it", async () => {
     const own = await serviceStack("short");
     const ends = { command: ["sh", "-c", "sleep 2; echo no database >&2; exit 1"], healthTimeoutSec: 30 };
-    const services = () => on(0, "docker", "service", "ls", "--quiet", "--filter", "name=short");
+    const services = () => runOn(lab, 1, "docker", "service", "ls", "--quiet", "--filter", "name=short");
     try {
       await assert.rejects(own.up(ends), /^no database$/m);
       assert.equal(await services(), "");
       await own.up({});
       await assert.rejects(own.up(ends), /^no database$/m);
       const command = "{{.Spec.TaskTemplate.ContainerSpec.Args}}";
-      assert.equal(await on(0, "docker", "service", "inspect", "--format", command, "short"), "[sleep 2147483647]");
+      assert.equal(
+        await runOn(lab, 1, "docker", "service", "inspect", "--format", command, "short"),
+        "[sleep 2147483647]",
+      );
       await assert.rejects(own.up({ job: true, command: ["sh", "-c", "echo no table; exit 1"] }), /^no table$/m);
       await own.up({ job: true, command: ["sleep", "1"] });
-      const done = await on(0, "docker", "service", "ps", "--format", "{{.CurrentState}}", "short");
+      const done = await runOn(lab, 1, "docker", "service", "ps", "--format", "{{.CurrentState}}", "short");
       assert.match(done, /^Complete /);
     } finally {
       await own.remove();
@@ -53,9 +55,15 @@ describe("services on the swarm lab", function () {
 
   it("gives a task a secret and a config, replaces both by a change, and removes them with their service", async () => {
     const files = await serviceStack("files");
-    const kept = (kind: string) => on(0, "docker", kind, "ls", "--format", "{{.Name}}");
+    const kept = (kind: string) => runOn(lab, 1, "docker", kind, "ls", "--format", "{{.Name}}");
     const inTask = (command: string) =>
-      on(0, "sh", "-c", `docker exec $(docker ps -q --filter label=com.docker.swarm.service.name=files) ${command}`);
+      runOn(
+        lab,
+        1,
+        "sh",
+        "-c",
+        `docker exec $(docker ps -q --filter label=com.docker.swarm.service.name=files) ${command}`,
+      );
     const read = () =>
       inTask("sh -c 'cat /run/secrets/password /etc/site.conf; stat -c %a:%u:%g /run/secrets/password'");
     const up = (password: string) =>
@@ -93,9 +101,9 @@ describe("services on the swarm lab", function () {
     }));
 
   it("gives tasks a secret variable, which like the swarm's token is in no file of the backend and in no preview", async () => {
-    const token = await on(0, "docker", "swarm", "join-token", "--quiet", "worker");
+    const token = await runOn(lab, 1, "docker", "swarm", "join-token", "--quiet", "worker");
     const variables = "docker exec $(docker ps -q --filter label=com.docker.swarm.service.name=web) env";
-    assert.match(await on(0, "sh", "-c", variables), new RegExp(`^TOKEN=${SECRET}$`, "m"));
+    assert.match(await runOn(lab, 1, "sh", "-c", variables), new RegExp(`^TOKEN=${SECRET}$`, "m"));
     const folder = (lab.env.PULUMI_BACKEND_URL ?? "").replace("file://", "");
     const files = await run("sh", ["-c", 'find "$0" -type f -exec cat {} +', folder]);
     const release = (to: string) => pulumi("config", "set", "--path", "dockernet:swarm.environment.RELEASE", to);

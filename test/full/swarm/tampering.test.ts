@@ -5,25 +5,26 @@ import { noticesEachCutOff } from "../../support/environment/cutOff.ts";
 import { repairedByUp } from "../../support/environment/drift.ts";
 import { type Environment, explains, failures } from "../../support/environment/environment.ts";
 import { recovered } from "../../support/environment/labCommand.ts";
-import { keepsLatecomer, NODES, on as onNode } from "../../support/environment/nodes.ts";
+import { keepsLatecomer } from "../../support/environment/latecomer.ts";
+import { NODES, runOn } from "../../support/environment/onNode.ts";
 import { sharedEnvironment } from "../../support/environment/swarm.ts";
 
 describe("the swarm lab, changed by hand", function () {
   this.timeout(400_000);
   let lab: Environment;
-  const on = (index: number, ...command: string[]) => onNode(lab, index, ...command);
-  const hits = async () => Number(/seen (\d+) times/.exec(await on(0, "curl", "-s", "http://127.0.0.1:5000/"))?.[1]);
+  const hits = async () =>
+    Number(/seen (\d+) times/.exec(await runOn(lab, 1, "curl", "-s", "http://127.0.0.1:5000/"))?.[1]);
 
-  before(async () => {
+  beforeEach(async () => {
     lab = await sharedEnvironment();
   });
 
   it("detects an outsider on the network, and a second test12, which it does not remove", async () => {
-    await on(0, "docker", "network", "connect", "demo", "outsider");
-    await on(1, "sh", "-c", "docker run --detach --name test12 $(docker inspect --format '{{.Image}}' test13)");
+    await runOn(lab, 1, "docker", "network", "connect", "demo", "outsider");
+    await runOn(lab, 2, "sh", "-c", "docker run --detach --name test12 $(docker inspect --format '{{.Image}}' test13)");
     const failed = failures(await lab.verify());
-    await on(0, "docker", "network", "disconnect", "demo", "outsider");
-    await on(1, "docker", "rm", "--force", "test12");
+    await runOn(lab, 1, "docker", "network", "disconnect", "demo", "outsider");
+    await runOn(lab, 2, "docker", "rm", "--force", "test12");
     assert.deepEqual(failed, ["9.8-outsider", "11.3-namesake"]);
   });
 
@@ -32,8 +33,8 @@ describe("the swarm lab, changed by hand", function () {
   it("keeps a container that gets the name which a check is about to try", () => keepsLatecomer(lab, "namesake"));
 
   it("explains a service that was scaled and a node that was drained by hand, and one up repairs both", async () => {
-    await on(0, "docker", "service", "scale", "--detach", "web=1");
-    await on(0, "docker", "node", "update", "--availability", "drain", NODES[1]);
+    await runOn(lab, 1, "docker", "service", "scale", "--detach", "web=1");
+    await runOn(lab, 1, "docker", "node", "update", "--availability", "drain", NODES[1]);
     const { checks, hosts } = await lab.outputs();
     const own = checks.filter(({ kind }) => kind === "swarmNodes" || kind === "swarmService");
     assert.deepEqual(failures(await verify({ checks: own, hosts })), ["11.1-nodes", "11.4-web"]);
@@ -44,18 +45,18 @@ describe("the swarm lab, changed by hand", function () {
 
   it("one up repairs the network and the services, all removed by hand, and keeps the hits", async () => {
     const before = await hits();
-    await on(1, "docker", "rm", "--force", "test13");
-    await on(0, "sh", "-c", "docker rm --force test12; docker service rm web redis");
+    await runOn(lab, 2, "docker", "rm", "--force", "test13");
+    await runOn(lab, 1, "sh", "-c", "docker rm --force test12; docker service rm web redis");
     // An engine has it for a while after the managers have not.
     const gone = "docker network rm demo; ! docker network inspect demo";
-    await on(0, "sh", "-c", `for i in $(seq 80); do if ${gone}; then exit; fi; sleep 0.5; done 2>&1; exit 1`);
+    await runOn(lab, 1, "sh", "-c", `for i in $(seq 80); do if ${gone}; then exit; fi; sleep 0.5; done 2>&1; exit 1`);
     await explains(lab, "11.4-web", "service-missing web");
     await repairedByUp(lab, ["demo", "redis", "web"], { refresh: true });
     assert.ok((await hits()) > before);
   });
 
   it("recovers a worker whose container was removed: it is the same node, with its tasks", async () => {
-    const id = () => on(0, "docker", "node", "inspect", "--format", "{{.ID}}", NODES[1]);
+    const id = () => runOn(lab, 1, "docker", "node", "inspect", "--format", "{{.ID}}", NODES[1]);
     const before = await id();
     await run("docker", ["rm", "--force", `dockernet-${lab.name}-${NODES[1]}`]);
     await recovered(lab);

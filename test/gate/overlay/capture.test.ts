@@ -9,7 +9,7 @@ import { run } from "../../../toolchain/run.ts";
 import { eventually } from "../../support/assertions.ts";
 import type { Environment } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
-import { on } from "../../support/environment/nodes.ts";
+import { runOn } from "../../support/environment/onNode.ts";
 import { sharedEnvironment } from "../../support/environment/overlay.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
@@ -19,7 +19,7 @@ describe("lab capture, here and on practice nodes", function () {
   const file = join(folder, "ping.pcapng");
   let lab: Environment;
 
-  before(async () => {
+  beforeEach(async () => {
     lab = await sharedEnvironment();
   });
 
@@ -74,7 +74,7 @@ describe("lab capture, here and on practice nodes", function () {
 
   it("refuses a wrong filter, an existing file and a host without tcpdump, each in one line", async () => {
     const kept = readFileSync(file);
-    await on(lab, 1, "mv", "/usr/bin/tcpdump", "/tmp/");
+    await runOn(lab, 2, "mv", "/usr/bin/tcpdump", "/tmp/");
     try {
       for (const args of [
         ["test5", "--filter", "'; x"],
@@ -85,7 +85,7 @@ describe("lab capture, here and on practice nodes", function () {
         assert.deepEqual([code, stderr.trim().split("\n").length], [2, 1], stderr);
       }
     } finally {
-      await on(lab, 1, "mv", "/tmp/tcpdump", "/usr/bin/");
+      await runOn(lab, 2, "mv", "/tmp/tcpdump", "/usr/bin/");
     }
     assert.deepEqual(readFileSync(file), kept);
   });

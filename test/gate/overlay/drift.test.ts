@@ -3,5 +3,5 @@ import { sharedScene } from "../../support/environment/driftScene.ts";
 
 describe("drift in an environment, a few kinds", function () {
   this.timeout(600_000);
-  itRepairs(sharedScene(), DRIFTS.slice(0, 1), 1);
+  itRepairs(sharedScene(), DRIFTS.slice(0, 1));
 });

@@ -6,17 +6,19 @@ import { runDoctor } from "../../../lab/doctor/doctor.ts";
 import { inspect, inspectTables } from "../../../lab/inspect/inspect.ts";
 import { run } from "../../../toolchain/run.ts";
 import { accusations } from "../../support/environment/accusations.ts";
-import { type Environment, failures, unchanged } from "../../support/environment/environment.ts";
+import { type Environment, failures } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
-import { keepsLatecomer, NODES, node, on } from "../../support/environment/nodes.ts";
+import { keepsLatecomer } from "../../support/environment/latecomer.ts";
+import { containerOf, NODES, runOn } from "../../support/environment/onNode.ts";
 import { sharedEnvironment } from "../../support/environment/overlay.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
 describe("an environment with the overlay lab, on practice nodes", function () {
   this.timeout(400_000);
   let lab: Environment;
 
-  before(async () => {
+  beforeEach(async () => {
     lab = await sharedEnvironment();
   });
 
@@ -44,7 +46,7 @@ describe("an environment with the overlay lab, on practice nodes", function () {
     const found = await inspect(lab.name, await lab.outputs());
     const label = `label=dockernet.stack=${lab.name}`;
     const here = (await run("docker", ["ps", "--format", "{{.Names}}", "--filter", label])).split("\n").sort();
-    assert.ok(here.includes(node(lab, 0)) && here.includes(node(lab, 1)));
+    assert.ok(here.includes(containerOf(lab, 1)) && here.includes(containerOf(lab, 2)));
     assert.deepEqual(
       found.map(({ host, containers }) => [host, containers.map(({ name }) => name)]),
       [
@@ -110,7 +112,7 @@ describe("an environment with the overlay lab, on practice nodes", function () {
   });
 
   it("leaves nothing of a refused duplicate behind", async () => {
-    assert.equal(await on(lab, 1, "docker", "ps", "--all", "--format", "{{.Names}}"), "test13");
+    assert.equal(await runOn(lab, 2, "docker", "ps", "--all", "--format", "{{.Names}}"), "test13");
   });
 
   it("keeps private keys out of its outputs, and encrypted in its state", async () => {

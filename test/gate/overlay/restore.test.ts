@@ -1,16 +1,17 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { type Environment, unchanged } from "../../support/environment/environment.ts";
+import type { Environment } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
-import { NODES, on } from "../../support/environment/nodes.ts";
+import { runOn } from "../../support/environment/onNode.ts";
 import { sharedEnvironment } from "../../support/environment/overlay.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
 describe("the overlay lab's etcd", function () {
   this.timeout(400_000);
   let lab: Environment;
-  const networkId = () => on(lab, 0, "docker", "network", "inspect", "--format", "{{.Id}}", "demo");
-  before(async () => {
+  const networkId = () => runOn(lab, 1, "docker", "network", "inspect", "--format", "{{.Id}}", "demo");
+  beforeEach(async () => {
     lab = await sharedEnvironment();
   });
 
@@ -20,23 +21,23 @@ describe("the overlay lab's etcd", function () {
     const file = join(folder, "etcd.tar");
     // Members do not run as root, and scratch members do: they must call nobody.
     const calls = "OUTPUT -p tcp --dport 2380 --syn -m owner --uid-owner 0".split(" ");
-    for (const index of [0, 1]) await on(lab, index, "iptables", "-I", ...calls);
+    for (const node of [1, 2]) await runOn(lab, node, "iptables", "-I", ...calls);
     const backup = await labCommand(lab, "backup", file);
     assert.equal(backup.code, 0, backup.stderr);
-    for (const index of [0, 1]) {
-      const counted = await on(lab, index, "iptables", "-vS", "OUTPUT");
-      await on(lab, index, "iptables", "-D", ...calls);
+    for (const node of [1, 2]) {
+      const counted = await runOn(lab, node, "iptables", "-vS", "OUTPUT");
+      await runOn(lab, node, "iptables", "-D", ...calls);
       assert.match(counted, /--uid-owner 0 -c 0 0$/m);
     }
     const refused = await labCommand(lab, "restore", file, "--yes");
     assert.match(refused.stdout, /--overwrite/);
     assert.notEqual(refused.code, 0);
-    const lose = (index: number) => {
-      const unit = `dockernet-etcd-${NODES[index]}`;
+    const lose = (node: number) => {
+      const unit = `dockernet-etcd-docker-node${node}`;
       const script = `systemctl stop ${unit}; rm -r /var/lib/private/${unit}/data; systemctl start --no-block ${unit}`;
-      return on(lab, index, "sh", "-c", script);
+      return runOn(lab, node, "sh", "-c", script);
     };
-    await Promise.all([lose(0), lose(1)]);
+    await Promise.all([lose(1), lose(2)]);
     const { code, stdout, stderr } = await labCommand(lab, "restore", file, "--yes");
     assert.equal(code, 0, stdout + stderr);
     assert.match(stdout, new RegExp(` restored: ${(await lab.outputs()).checks.length} passed, 0 failed`));

@@ -10,7 +10,7 @@ import { sharedEnvironment } from "../../support/environment/overlay.ts";
 describe("an environment with a running drill", function () {
   this.timeout(600_000);
   let lab: Environment;
-  before(async () => {
+  beforeEach(async () => {
     lab = await sharedEnvironment();
   });
 

@@ -30,12 +30,13 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
     return faultIn(told, cause) ?? assert.fail(told.text);
   };
 
-  before(async () => {
+  const ready = async () => {
     lab = await sharedEnvironment();
     outputs = await lab.outputs();
     // A lesson has paused containers, which the engine calls unhealthy until their next probe.
     await settled();
-  });
+  };
+  before(ready);
 
   it("all checks pass before", async () => assert.deepEqual(failures(await lab.verify()), []));
 
@@ -61,7 +62,7 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
 
   for (const { what, apply, undo, fails, causes } of mutations) {
     describe(what, () => {
-      before(apply);
+      before(() => ready().then(apply));
       after(async () => {
         await undo();
         await settled();

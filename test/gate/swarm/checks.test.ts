@@ -3,16 +3,17 @@ import { runDoctor } from "../../../lab/doctor/doctor.ts";
 import { inspect, inspectTables } from "../../../lab/inspect/inspect.ts";
 import { liveModel } from "../../../lab/picture/liveModel.ts";
 import { accusations } from "../../support/environment/accusations.ts";
-import { type Environment, failures, unchanged } from "../../support/environment/environment.ts";
+import { type Environment, failures } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
-import { NODES } from "../../support/environment/nodes.ts";
+import { NODES } from "../../support/environment/onNode.ts";
 import { sharedEnvironment } from "../../support/environment/swarm.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 
 describe("an environment with the swarm lab, on practice nodes of Debian 13", function () {
   this.timeout(400_000);
   let lab: Environment;
 
-  before(async () => {
+  beforeEach(async () => {
     lab = await sharedEnvironment();
   });
 

@@ -18,13 +18,13 @@ describe("a running environment keeps its data", function () {
   const problems = async () =>
     (await runDoctor(lab.name, lab.env)).filter(({ level }) => level === "problem").map(({ id }) => id);
 
-  before(async () => {
+  beforeEach(async () => {
     lab = await sharedEnvironment();
     file = settingsOf(lab.name);
     settings = readFileSync(file);
     objects = await lab.objects();
+    rmSync(file);
   });
-  beforeEach(() => rmSync(file));
   afterEach(async () => {
     rmSync(file, { force: true, recursive: true });
     writeFileSync(file, settings);

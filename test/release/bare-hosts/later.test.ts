@@ -6,9 +6,10 @@ import { readableKey } from "../../../lab/observe/etcd/keys.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { run } from "../../../toolchain/run.ts";
 import { messageOf } from "../../support/assertions.ts";
-import { failures, recovers, unchanged } from "../../support/environment/environment.ts";
+import { failures, recovers } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
 import { etcdctl, freshPair } from "../../support/hosts/freshPair.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
 describe("the overlay lab on two hosts of Debian 13 with an MTU of 1460, over the weeks", function () {

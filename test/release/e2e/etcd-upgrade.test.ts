@@ -19,6 +19,7 @@ import {
 } from "../../support/etcd/client.ts";
 import { makePracticeNodes, type PracticeNodes } from "../../support/hosts/practiceNodes.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
 import { workshop } from "../../support/workshop.ts";
 
@@ -74,7 +75,7 @@ describe("upgrades of a running etcd cluster", function () {
       return { ca, cert, key };
     };
   const up = async (options: Options) => (await stack.up({ program: program(options) })).stdout;
-  const unchanged = (options: Options) => stack.preview({ program: program(options), expectNoChanges: true });
+  const isUnchanged = (options: Options) => unchanged({ stack }, { program: program(options) });
   const failure = (options: Options) => messageOf(up(options));
   const versions = (which: "plain" | "store") => Promise.all(urls[which].map((url) => versionsOf(clients[which], url)));
   const processes = () => nodes.onEach("pgrep -a etcd | sort -n");
@@ -146,7 +147,7 @@ describe("upgrades of a running etcd cluster", function () {
       assert.equal(lines.filter((line) => / --enable-v2( |$)/.test(line)).length, 1, each);
       assert.equal(lines.filter((line) => line.includes(`/usr/local/etcd-v${v35.version}-`)).length, 2, each);
     }
-    await unchanged(options);
+    await isUnchanged(options);
   });
 
   it("a downgrade is refused, and 3.6 for a cluster that has served the v2 API, and neither changes a member", async () => {
@@ -166,7 +167,7 @@ describe("upgrades of a running etcd cluster", function () {
     const options = { plain: { source: v36 }, store: { source: v35 } };
     await up(options);
     assert.deepEqual(new Set(await versions("plain")), new Set([`${v36.version} 3.6.0`]));
-    await unchanged(options);
+    await isUnchanged(options);
     for (const which of ["plain", "store"] as const) {
       const { acknowledged } = await writers[which].stop();
       const there = await written(clients[which], urls[which][0] ?? "");

@@ -13,6 +13,7 @@ import { imageSource } from "../../../stacks/environment/images.ts";
 import { attempt, run } from "../../../toolchain/run.ts";
 import { eventually } from "../../support/assertions.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
 import { workshop } from "../../support/workshop.ts";
 
@@ -79,7 +80,7 @@ describe("a virtual machine as a practice node", function () {
   });
 
   it("shows no change in a second preview", async () => {
-    await stack.preview({ program, expectNoChanges: true });
+    await unchanged({ stack }, { program });
   });
 
   it("starts again with its disk after a power cut", async () => {
@@ -91,7 +92,7 @@ describe("a virtual machine as a practice node", function () {
     // Waits for the machine, whose resources are unchanged.
     await stack.up({ program, replace: ["**:Command::vm-ready"] });
     assert.equal(await onVm("cat", "/root/made"), "by lab");
-    await stack.preview({ program, expectNoChanges: true });
+    await unchanged({ stack }, { program });
   });
 
   it("is started by an up if nothing else starts it", async () => {

@@ -7,7 +7,7 @@ import { PUT_ENDPOINT_BACK, TAKE_ENDPOINT } from "../../support/environment/stor
 import { survives } from "../../support/environment/survives.ts";
 
 const SMALL_DISK = readFileSync(new URL("../../support/hosts/small-disk.sh", import.meta.url), "utf8");
-const SETTINGS = { labs: ["overlay"], overlay: { nodes: 3 } };
+const SETTINGS = { labs: ["overlay"], overlay: { nodes: 3, slowness: 2 } };
 
 const unit = (number: number) => `dockernet-etcd-docker-node${number}`;
 const data = (number: number) => `/var/lib/private/${unit(number)}/data`;

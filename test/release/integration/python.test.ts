@@ -10,6 +10,7 @@ import { run } from "../../../toolchain/run.ts";
 import { installPackage } from "../../support/package/built.ts";
 import { sourceHere } from "../../support/package/examples.ts";
 import { installPythonSdk, pythonToolchain } from "../../support/package/python/toolchain.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 import { type TestStack, testStack } from "../../support/stacks/stack.ts";
 import { leftOf, scratchFolder, uniqueName } from "../../support/workshop.ts";
 
@@ -110,8 +111,7 @@ describe("a Python program that uses the provider of the npm package", function 
     }
     assert.match(key?.value, /^-----BEGIN OPENSSH PRIVATE KEY-----/);
     assert.equal(key?.secret, true);
-    const { stdout, changeSummary } = await stack.preview();
-    assert.deepEqual(Object.keys(changeSummary), ["same"], stdout);
+    await unchanged({ stack });
   });
 
   it("passes a secret label to the engine, and its state has it only encrypted, as that of the private key", async () => {

@@ -3,8 +3,9 @@ import { EMULATED_SLOWNESS } from "../../../components/practice-vm/defaults.ts";
 import { runDoctor } from "../../../lab/doctor/doctor.ts";
 import { runOverSsh } from "../../../lab/observe/overSsh.ts";
 import type { HostAccess } from "../../../stacks/checks/schema.ts";
-import { type Environment, failures, makeEnvironment, unchanged } from "../../support/environment/environment.ts";
+import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
 import { makePracticeVms, type PracticeVmHost, type PracticeVms } from "../../support/hosts/practiceVms.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 import { workshop } from "../../support/workshop.ts";
 
 /** What a container shares with its host and a machine has of its own: kernel modules that this host's kernel may lack. */

@@ -5,8 +5,9 @@ import { runOverSsh } from "../../../lab/observe/overSsh.ts";
 import { identityOf } from "../../../lab/state/environments.ts";
 import { vmInterface, vmName } from "../../../stacks/environment/unlabelled.ts";
 import { attempt, run } from "../../../toolchain/run.ts";
-import { type Environment, failures, makeEnvironment, unchanged } from "../../support/environment/environment.ts";
+import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 
 /** Time that a machine may take to boot and its services to start. */
 const REBOOT_MS = 600_000;

@@ -14,6 +14,7 @@ import { imageSource } from "../../../stacks/environment/images.ts";
 import { run } from "../../../toolchain/run.ts";
 import { makePracticeVms, type PracticeVmHost, type PracticeVms } from "../../support/hosts/practiceVms.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
 import { workshop } from "../../support/workshop.ts";
 
@@ -34,14 +35,14 @@ describe("Swarm mode on kernels with ip_vs and ESP, on two virtual machines of D
   let image: string;
 
   const machine = (index: 0 | 1): PracticeVmHost => machines.hosts[index] ?? assert.fail("no machine");
-  const on = (index: 0 | 1, script: string): Promise<string> => {
+  const atIndex = (index: 0 | 1, script: string): Promise<string> => {
     const { address, hostKey } = machine(index);
     const access = { address, hostKey, port: 22, user: "lab", keyFile, sudo: true };
     return runOverSsh(access, script, { timeoutMs: 120_000 });
   };
   /** Runs a command in a container on the encrypted network. */
   const inside = (index: 0 | 1, script: string): Promise<string> =>
-    on(index, `docker run --rm --network sealed ${image} sh -c '${script}'`);
+    atIndex(index, `docker run --rm --network sealed ${image} sh -c '${script}'`);
   const hostOf = ({ name: host, address, hostKey }: PracticeVmHost): SshHost => {
     const connection = { host: address, user: "lab", hostKey, privateKey: readFileSync(keyFile, "utf8") };
     return { kind: "ssh", name: host, connection, keyFile, sudo: true, slowness: EMULATED_SLOWNESS };
@@ -120,17 +121,17 @@ describe("Swarm mode on kernels with ip_vs and ESP, on two virtual machines of D
 
   it("packets of an encrypted network are ESP between the hosts", async () => {
     const sent = async () => {
-      const states = await on(0, `ip -s xfrm state list dst ${machine(1).address}`);
+      const states = await atIndex(0, `ip -s xfrm state list dst ${machine(1).address}`);
       return [...states.matchAll(/(\d+)\(bytes\)/g)].reduce((sum, [, bytes]) => sum + Number(bytes), 0);
     };
-    await on(1, `docker run -d --name target --network sealed ${image}`);
+    await atIndex(1, `docker run -d --name target --network sealed ${image}`);
     const before = await sent();
     await inside(0, "ping -c 5 -w 60 target");
     assert.ok((await sent()) > before, "no packet went through ESP");
-    await on(1, "docker rm --force target");
+    await atIndex(1, "docker rm --force target");
   });
 
   it("a second preview shows no change", async () => {
-    await stack.preview({ program, expectNoChanges: true });
+    await unchanged({ stack }, { program });
   });
 });

@@ -8,6 +8,7 @@ import { main } from "../../../toolchain/main.ts";
 import { errorTail, run } from "../../../toolchain/run.ts";
 import { accusations } from "../../support/environment/accusations.ts";
 import { type Environment, makeEnvironment } from "../../support/environment/environment.ts";
+import { conclusive } from "../../support/stacks/previews.ts";
 
 /** Facts that the engine reports about itself. */
 export const Self = z.object({ version: z.string(), store: z.string() });
@@ -48,7 +49,7 @@ async function whole(): Promise<z.infer<typeof Whole>> {
     const results = await environment.verify();
     passed = results.filter((each) => each.passed).length;
     wrong.push(...results.filter((each) => !each.passed).map(({ check, actual }) => `${check.id}: ${actual}`));
-    const { changeSummary } = await environment.stack.preview({ refresh: true });
+    const { changeSummary } = await conclusive(() => environment.stack.preview({ refresh: true }));
     const changes = Object.keys(changeSummary).filter((each) => each !== "same");
     if (changes.length > 0) wrong.push(`a second preview: ${changes.join()}`);
     wrong.push(

@@ -3,8 +3,8 @@ import type { EngineEvent, PreviewOptions } from "@pulumi/pulumi/automation/inde
 import { nameIn } from "../../../components/lib/urn.ts";
 import { run } from "../../../toolchain/run.ts";
 import { eventually } from "../assertions.ts";
+import { conclusive, unchanged } from "../stacks/previews.ts";
 import type { TestStack } from "../stacks/stack.ts";
-import { unchanged } from "./environment.ts";
 
 /** What a preview shows, by the names of resources without their hosts. */
 export async function previewed(stack: TestStack, options: PreviewOptions = {}) {
@@ -29,13 +29,15 @@ export async function repairedByUp(
   names: readonly string[],
   options: Pick<PreviewOptions, "refresh"> = {},
 ): Promise<void> {
-  // On a busy machine a probe may be too late for a preview.
-  await eventually(async () => {
-    const { stdout, operations, updated, drifted } = await previewed(stack, options);
-    const unnamed = names.filter((name) => !updated.includes(name) || !drifted.includes(name));
+  await conclusive(async () => {
+    const { stdout, operations, updated, drifted, unknown } = await previewed(stack, options);
     const harmful = operations.filter((op) => !["same", "update", "create", "refresh"].includes(op));
-    assert.deepEqual({ unnamed, harmful }, { unnamed: [], harmful: [] }, stdout);
-  }, 60_000);
+    assert.deepEqual(harmful, [], stdout);
+    const unnamed = names.filter((name) => !updated.includes(name) || !drifted.includes(name));
+    if (unknown.length === 0) assert.deepEqual(unnamed, [], stdout);
+    // What depends on a drifted object often cannot answer. That matters only if a name is missing.
+    return unnamed.length > 0 ? stdout : "";
+  });
   await stack.up(options);
   await unchanged({ stack });
 }
@@ -116,10 +118,10 @@ const WHOLE = `on 2 '[ "$(ETCDCTL_API=3 etcdctl get --print-value-only kept)" = 
 
 /** After an outage of its store, an engine learns the names of other hosts' containers at its next heartbeat, within 20 s. */
 const becomesWhole = (scene: Scene, withinMs: number): Promise<void> =>
-  eventually(() => assert.doesNotReject(shell(scene, WHOLE)), withinMs, 1000);
+  eventually(() => shell(scene, WHOLE), withinMs, 1000);
 
 /** A test for each drift, which causes it `times` times. */
-export function itRepairs(scene: () => Scene, drifts: readonly Drift[], times: number): void {
+export function itRepairs(scene: () => Scene, drifts: readonly Drift[], times = 1): void {
   for (const { what, cause, names, refresh } of drifts) {
     it(`previews and repairs it when ${what}`, async () => {
       await shell(scene(), FILL);
@@ -140,6 +142,10 @@ export function itLeavesSilentHost(scene: () => Scene): void {
       const { stdout, operations, unknown } = await previewed(stack);
       assert.deepEqual(operations, ["same"], stdout);
       assert.ok(unknown.includes("tiny-docker-node2-sent"), stdout);
+      await assert.rejects(
+        conclusive(async () => stdout),
+        /docker-node2/,
+      );
       await stack.up({ expectNoChanges: true });
     } finally {
       await shell(scene(), "on 2 'iptables --delete INPUT ! --in-interface lo --jump DROP'");

@@ -7,7 +7,7 @@ import { sharedEnvironment } from "./overlay.ts";
 /** The shared overlay environment for the drift tests of a `describe`. All its checks must pass after each. */
 export function sharedScene(): () => Scene & Environment {
   let lab: Environment;
-  before(async () => {
+  beforeEach(async () => {
     lab = await sharedEnvironment();
   });
   afterEach(() => recovers(lab, 90_000));

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
+import { explain } from "../../../lab/commands/explain/explain.ts";
+import type { Explanation } from "../../../lab/commands/explain/format.ts";
 import type { Drill } from "../../../lab/drills/catalogue.ts";
-import { changeOf } from "../../../lab/drills/drill.ts";
+import { changeOf, failing, start } from "../../../lab/drills/drill.ts";
 import { type Context, environmentHost } from "../../../lab/findings/context.ts";
 import { readJournal, runLocked } from "../../../lab/state/journal.ts";
 import { run } from "../../../toolchain/run.ts";
@@ -32,12 +34,30 @@ export async function says(lab: Environment, expected: number, verb: string, ...
 /** Ends the drill that a failed test has left running. */
 export const stopDrill = (lab: Environment) => readJournal(lab.name) && says(lab, 0, "drill", "--stop");
 
+/** Starts a drill, and explains the first check of its lab that fails. */
+type Diagnosis = (lab: Environment, drill: Drill) => Promise<Explanation>;
+
+export const byCommands: Diagnosis = async (lab, drill) => {
+  await says(lab, 0, "drill", "--start", drill.name);
+  const results: { id: string; passed: boolean }[] = await says(lab, 1, "verify", "--only", drill.lab);
+  const { id } = results.find(({ passed }) => !passed) ?? assert.fail("no check fails");
+  return JSON.parse((await labCommand(lab, "explain", id, "--json")).stdout);
+};
+
+/** With the functions behind those commands, which treat all drills alike. */
+export const inProcess: Diagnosis = async (lab, drill) => {
+  const context = await contextIn(lab);
+  await start(context, drill, false);
+  const { check } = (await failing(context, drill.lab))[0] ?? assert.fail("no check fails");
+  return explain(lab.name, context.outputs, check.id);
+};
+
 /** A test for each drill. */
-export function describeDrills(title: string, drills: readonly Drill[]): void {
+export function describeDrills(title: string, drills: readonly Drill[], diagnose: Diagnosis): void {
   describe(title, function () {
     this.timeout(600_000);
     let lab: Environment;
-    before(async () => {
+    beforeEach(async () => {
       lab = await sharedEnvironment();
     });
     afterEach(() => stopDrill(lab));
@@ -51,13 +71,10 @@ export function describeDrills(title: string, drills: readonly Drill[]): void {
         await runLocked(environmentHost(now, on).session, script);
         assert.equal(await snapshot(now, on), whole);
 
-        await says(lab, 0, "drill", "--start", drill.name);
-        const results: { id: string; passed: boolean }[] = await says(lab, 1, "verify", "--only", drill.lab);
-        const told = await labCommand(lab, "explain", results.find(({ passed }) => !passed)?.id ?? "", "--json");
-        const faults: { id: string; fix?: string }[] = JSON.parse(told.stdout).faults;
+        const { faults, text } = await diagnose(lab, drill);
         assert.ok(
           faults.some(({ id }) => id === drill.shows.finding),
-          told.stdout,
+          text,
         );
         for (const fix of new Set(faults.flatMap((each) => each.fix ?? []))) {
           const [, host, command = ""] = /^(?:on (\S+): )?(.*)$/.exec(fix) ?? [];

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { LocalWorkspace, type PreviewOptions } from "@pulumi/pulumi/automation/index.js";
+import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
 import { type Result, verify } from "../../../lab/checks/verify.ts";
 import { explain } from "../../../lab/commands/explain/explain.ts";
 import type { Explanation } from "../../../lab/commands/explain/format.ts";
@@ -13,6 +13,7 @@ import { type Outputs, readOutputs } from "../../../lab/state/outputs.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { run } from "../../../toolchain/run.ts";
 import { eventually } from "../assertions.ts";
+import { shared } from "../shared.ts";
 import { type TestStack, testStack } from "../stacks/stack.ts";
 import { uniqueName } from "../workshop.ts";
 
@@ -81,24 +82,21 @@ export async function makeEnvironment(
   };
 }
 
-/**
- * An environment for the test files of a suite (test/runner/tiers.ts). The first one that asks brings it up, and each leaves it as it was. It is removed
- * after the last.
- */
-export function shareEnvironment(settings: Readonly<Record<string, unknown>>): () => Promise<Environment> {
-  let made: Environment | undefined;
-  let up: Promise<Environment> | undefined;
-  after(async function () {
-    this.timeout(400_000);
-    await made?.remove();
-  });
-  return () => {
-    up ??= makeEnvironment(settings).then(async (environment) => {
-      made = environment;
-      await environment.stack.up();
-      return environment;
-    });
-    return up;
+/** A running environment that tests share. `fill` puts data into a new one. */
+export function shareEnvironment(
+  settings: Readonly<Record<string, unknown>>,
+  fill?: (lab: Environment) => Promise<unknown>,
+): () => Promise<Environment> {
+  const make = async () => {
+    const environment = await makeEnvironment(settings);
+    // Not awaited here, so that one which fails to come up is still removed, after its logs are saved.
+    return { environment, up: environment.stack.up().then(() => fill?.(environment)) };
+  };
+  const current = shared(make, ({ environment }) => environment.remove());
+  return async () => {
+    const { environment, up } = await current();
+    await up;
+    return environment;
   };
 }
 
@@ -112,12 +110,6 @@ async function listObjects(name: string): Promise<string[]> {
 
 /** The environment as `lab` sees it now. */
 export const contextIn = async ({ name, outputs }: Environment): Promise<Context> => contextOf(name, await outputs());
-
-/** Asserts that a preview shows no change. */
-export async function unchanged({ stack }: Pick<Environment, "stack">, options: PreviewOptions = {}): Promise<void> {
-  const { changeSummary, stdout } = await stack.preview({ diff: true, ...options });
-  assert.deepEqual(Object.keys(changeSummary), ["same"], stdout);
-}
 
 /** Waits until all checks pass, for at most this time. */
 export async function recovers(environment: Environment, withinMs: number): Promise<void> {

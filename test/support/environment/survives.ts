@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { eventually } from "../assertions.ts";
-import { type Environment, explains, makeEnvironment, recovers, unchanged } from "./environment.ts";
+import { unchanged } from "../stacks/previews.ts";
+import { type Environment, explains, recovers, shareEnvironment } from "./environment.ts";
 import { labCommand } from "./labCommand.ts";
 
 /** Something that goes wrong in an environment, which must be whole again afterwards, with its data. */
@@ -44,23 +45,7 @@ const RECOVERY_MS = 180_000;
 export function survives(title: string, { settings, fill, kept }: World, faults: readonly Fault[]): void {
   describe(title, function () {
     this.timeout(900_000);
-    let made: Environment | undefined;
-    const remove = async () => {
-      const old = made;
-      made = undefined;
-      await old?.remove();
-    };
-    const whole = async () => {
-      if (made) return made;
-      made = await makeEnvironment(settings);
-      await made.stack.up();
-      await fill?.(made);
-      return made;
-    };
-    afterEach(async function () {
-      if (this.currentTest?.state === "failed") await remove();
-    });
-    after(remove);
+    const whole = shareEnvironment(settings, fill);
 
     for (const { title: what, cause, finds, repair, cutsGossip, holds } of faults) {
       it(what, async () => {
@@ -83,6 +68,7 @@ export function survives(title: string, { settings, fill, kept }: World, faults:
           assert.equal(code, 0, stdout + stderr);
         };
         await eventually(needsNoRepair, cutsGossip ? RECOVERY_MS : 0, 1_000);
+        // Both after each fault: the next one's repair would hide what this one has left.
         await unchanged(lab);
         assert.deepEqual(await has(), before);
       });

@@ -58,8 +58,7 @@ export async function makeBareHosts(release: Release, mtu = 1500) {
   const settingsOf = (name: string) => settings.find((each) => each.name === name) ?? assert.fail(name);
   const container = (name: string) => `${lan}-${name}`;
   const on = (name: string, script: string) => run("docker", ["exec", container(name), "sh", "-euc", script]);
-  const booted = (name: string) =>
-    eventually(() => assert.doesNotReject(on(name, "systemctl is-active ssh")), 120_000, 500);
+  const booted = (name: string) => eventually(() => on(name, "systemctl is-active ssh"), 120_000, 500);
 
   /** Gives a host a new host key, and the user's present key. */
   const installKeys = async (name: string) => {

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { runDoctor } from "../../../lab/doctor/doctor.ts";
-import { type Environment, failures, makeEnvironment, recovers, unchanged } from "../environment/environment.ts";
+import { type Environment, failures, makeEnvironment, recovers } from "../environment/environment.ts";
 import { labCommand } from "../environment/labCommand.ts";
+import { unchanged } from "../stacks/previews.ts";
 import { scratchFolder } from "../workshop.ts";
 import { serveDebianArchives } from "./archives.ts";
 import { type BareHosts, isAsItWas, makeBareHosts, type Release } from "./bareHosts.ts";
@@ -71,25 +72,19 @@ export function freshPair(release: Release, mtu?: number) {
 
 export type FreshPair = ReturnType<typeof freshPair>;
 
-/** The tests of a lab's life on two bare hosts. `whileUp` adds tests of the running lab. */
-export function itLivesOnBareHosts(
-  release: Release,
-  labs: readonly string[],
-  checks: number,
-  whileUp?: (pair: FreshPair) => void,
-) {
-  const pair = freshPair(release);
-
+/** The first tests of labs on two bare hosts. */
+export function itComesUp(pair: FreshPair, labs: readonly string[], checks: number): void {
   it("passes the doctor, and all checks after one up", async () => {
     pair.settle(labs);
     assert.deepEqual(await pair.problems(), []);
     await pair.comesUp(checks);
   });
 
-  whileUp?.(pair);
-
   it("passes all checks after both hosts have rebooted", () => pair.survivesReboot());
+}
 
+/** The last test of labs on two bare hosts. */
+export function itLeavesBare(pair: FreshPair): void {
   it("leaves packages, units, users and files as they were", async () => {
     await pair.lab().stack.destroy();
     for (const name of ["h1", "h2"]) await pair.isBare(name);

@@ -1,5 +1,6 @@
+import { shared } from "../shared.ts";
 import { workshop } from "../workshop.ts";
-import { makePracticeNodes, type PracticeNodes } from "./practiceNodes.ts";
+import { makePracticeNodes } from "./practiceNodes.ts";
 
 export const NAMES = ["docker-node1", "docker-node2", "spare"] as const;
 export const shop = workshop("dockernet-own");
@@ -11,18 +12,8 @@ export const TRACES = `ls -d /etc/systemd/system/*etcd* /etc/systemd/system/dock
   docker network ls --format '{{.Name}}'; docker info --format '{{.ClusterStore}} {{.LiveRestoreEnabled}}' 2>/dev/null`;
 export const IMAGES = "docker images --quiet";
 
-let made: Promise<PracticeNodes> | undefined;
-
-/** The hosts that the test files of `own-hosts` share, as a user's own. They are removed after the last one. */
-export function sharedHosts(): Promise<PracticeNodes> {
-  made ??= makePracticeNodes(shop, { names: NAMES, readyTimeoutSec: 180 });
-  return made;
-}
-
-after(async function () {
-  this.timeout(300_000);
-  await made?.then(
-    (nodes) => nodes.remove(),
-    () => undefined, // reported by the hook that asked for them
-  );
-});
+/** The hosts that the test files of `own-hosts` share, as a user's own. */
+export const sharedHosts = shared(
+  () => makePracticeNodes(shop, { names: NAMES, readyTimeoutSec: 180 }),
+  (nodes) => nodes.remove(),
+);

@@ -50,10 +50,10 @@ export async function makePracticeNodes(
           network: lan.networkName,
           userKey,
           labels,
-          containerName: containerOf(name, index),
+          containerName: containerOf(name, index + 1),
           hostname,
           address: addresses[index] ?? "",
-          volumeName: containerOf(name, index),
+          volumeName: containerOf(name, index + 1),
           ...(readyTimeoutSec !== undefined && { readyTimeoutSec }),
         },
         { dependsOn: nodes.at(-1) },
@@ -72,9 +72,9 @@ export async function makePracticeNodes(
     addresses,
     hostKeys: names.map((each) => outputs[each]?.value),
     onEach: (script) =>
-      Promise.all(names.map((_, index) => run("docker", ["exec", containerOf(name, index), "sh", "-c", script]))),
+      Promise.all(names.map((_, index) => run("docker", ["exec", containerOf(name, index + 1), "sh", "-c", script]))),
     remove: async () => void (await stack.destroy()),
   };
 }
 
-export const containerOf = (name: string, index: number): string => `${name}-${index + 1}`;
+export const containerOf = (name: string, node: number): string => `${name}-${node}`;

@@ -1,6 +1,7 @@
 import { cpSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { PROJECT } from "../../../toolchain/environment.ts";
+import { run } from "../../../toolchain/run.ts";
 import { scratchFolder } from "../workshop.ts";
 
 const LEARNERS_OWN = /\/(Pulumi\.[^/]+\.yaml|\.keys)$/;
@@ -14,4 +15,11 @@ export function copyOfExamples(): string {
   const copy = join(checkout, "examples");
   cpSync(join(PROJECT, "examples"), copy, { recursive: true, filter: (path) => !LEARNERS_OWN.test(path) });
   return copy;
+}
+
+/** Destroys the stacks of the examples in a test's backend. */
+export async function destroyExamples(copy: string, env: NodeJS.ProcessEnv): Promise<void> {
+  const pulumi = (...args: string[]) => run("pulumi", args, { cwd: copy, env });
+  const stacks: { name: string }[] = JSON.parse(await pulumi("stack", "ls", "--json"));
+  for (const { name } of stacks) await pulumi("destroy", "--yes", "--skip-preview", "--remove", "--stack", name);
 }

@@ -10,7 +10,8 @@ import { LAB_NAMES } from "../../../stacks/labs/index.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import type { Environment } from "../environment/environment.ts";
 import { scratchFolder } from "../workshop.ts";
-import { copyOfExamples } from "./examples.ts";
+import { copyOfExamples, destroyExamples } from "./examples.ts";
+import { watchHandMade } from "./handMade.ts";
 import { difference, inbound, type Journey, type LessonEnvironment, outbound, prefixOf } from "./translate.ts";
 
 /** Prefix of the addresses on docker0 in the pages. */
@@ -43,14 +44,20 @@ export async function shownAsPrinted(lesson: Page, lab: Environment, later: read
   };
   const present = (await lab.objects()).map((name) => name.slice(objectName(identity, "").length));
   const bases = [...present, ...later];
-  const examples = `-C ${quote(copyOfExamples())}`;
+  const copy = copyOfExamples();
+  const examples = `-C ${quote(copy)}`;
   // A learner may have files of these names in the checkout.
   const saved = join(scratchFolder(), "ping.");
   const translated = (line: string) =>
     outbound(line, journey, bases).replace("-C examples", examples).replaceAll(".dockernet/ping.", quote(saved));
+  const removeHandMade = await watchHandMade();
   const now = await withTerminal(lab.stack.workspace.envVars, (terminal) =>
     retell(page, async (code) => inbound(await terminal(code.replace(/.+/g, translated)), journey)),
-  );
+  ).catch(async (error: Error) => {
+    // The page has not come to its own clean-up.
+    const removals = await Promise.allSettled([removeHandMade(), destroyExamples(copy, lab.env)]);
+    throw Object.assign(error, { cause: removals.find((each) => each.status === "rejected")?.reason });
+  });
   const found = difference(page, now);
   if (found !== undefined) assert.fail(`npm run transcripts -- docs/${lesson}.md updates the page:\n${found}`);
 }

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { defaultPort, defaultSubnet } from "../../../components/lib/identity.ts";
 import { nameIn } from "../../../components/lib/urn.ts";
+import { conclusive } from "../stacks/previews.ts";
 import { type Checkout, checkOut } from "./checkout.ts";
 import { jsonKeys } from "./jsonKeys.ts";
 import { writeProgram } from "./program.ts";
@@ -116,7 +117,8 @@ export function describeUpgrade({ commit, keeps, backs, swarms, hasEtcdOnVolume,
         await startsAsPreviewed(swarm);
         assert.equal(await clone.shell(held), swarmHeld);
         assert.match(await clone.shell(visit), /seen 7001 times/);
-        await clone.shell(`npx pulumi preview --expect-no-changes -s ${swarm}; npx pulumi destroy --yes -s ${swarm}`);
+        await conclusive(() => clone.shell(`npx pulumi preview --expect-no-changes -s ${swarm}`));
+        await clone.shell(`npx pulumi destroy --yes -s ${swarm}`);
         assert.equal(await clone.shell(`docker volume ls --quiet --filter name=${swarm}`), "");
       });
     }
@@ -149,8 +151,11 @@ export function describeUpgrade({ commit, keeps, backs, swarms, hasEtcdOnVolume,
 
     it("is unchanged in a second up, and has nothing to recover", async () => {
       const now = await clone.shell(`${labelled("ps")} | sort`);
-      const changes = JSON.parse(await clone.shell(`npx pulumi preview --refresh --json -s ${name}`)).changeSummary;
-      assert.deepEqual(Object.keys(changes), ["same"]);
+      await conclusive(async () => {
+        const printed = await clone.shell(`npx pulumi preview --refresh --json -s ${name}`);
+        assert.deepEqual(Object.keys(JSON.parse(printed).changeSummary), ["same"]);
+        return printed;
+      });
       await clone.shell(`npx lab recover ${name} --yes`);
       assert.equal(await clone.shell(`${labelled("ps")} | sort`), now);
       await keepsAll();
@@ -166,7 +171,7 @@ export function describeUpgrade({ commit, keeps, backs, swarms, hasEtcdOnVolume,
       await clone.shell(builds);
       await clone.shell(program("up --yes --skip-preview"));
       assert.match(await clone.shell(welcome), /Welcome to nginx!/);
-      await clone.shell(program("preview --expect-no-changes"));
+      await conclusive(() => clone.shell(program("preview --expect-no-changes")));
       await clone.shell(program("destroy --yes --skip-preview"));
     });
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { verify } from "../../../lab/checks/verify.ts";
 import { eventually } from "../assertions.ts";
 import { type Environment, failures } from "../environment/environment.ts";
-import { NODES, on } from "../environment/nodes.ts";
+import { NODES, runOn } from "../environment/onNode.ts";
 import type { CounterService } from "./load.ts";
 
 /** The hit counter of the lab `swarm`. */
@@ -11,22 +11,22 @@ export async function counterOf(lab: Environment): Promise<CounterService> {
   const redis = "docker exec $(docker ps -q --filter label=com.docker.swarm.service.name=redis) redis-cli get hits";
   return {
     urls: NODES.map((name) => `http://${hosts[name]?.address}:5000/`),
-    hits: async () => Number(await on(lab, 0, "sh", "-c", redis)),
+    hits: async () => Number(await runOn(lab, 1, "sh", "-c", redis)),
   };
 }
 
 /** Kills the worker's engine, and waits until its task is replaced and answers. */
 export async function killEngine(lab: Environment): Promise<void> {
-  const running = () => on(lab, 0, "docker", "service", "ps", "--quiet", "--filter", "desired-state=running", "web");
+  const running = () => runOn(lab, 1, "docker", "service", "ps", "--quiet", "--filter", "desired-state=running", "web");
   const { checks, hosts } = await lab.outputs();
   const own = checks.filter(({ kind, id }) => kind.startsWith("swarm") || id.startsWith("11.6-published"));
   const before = await running();
-  await on(lab, 1, "sh", "-c", "kill -9 $(pidof dockerd)");
+  await runOn(lab, 2, "sh", "-c", "kill -9 $(pidof dockerd)");
   const answerAgain = async () => {
     assert.notEqual(await running(), before);
     assert.deepEqual(failures(await verify({ checks: own, hosts })), []);
   };
   await eventually(answerAgain, 120_000, 500);
   // The engine stopped it when it came back, and takes that for the will of a user (unless-stopped).
-  await on(lab, 1, "docker", "start", "test13");
+  await runOn(lab, 2, "docker", "start", "test13");
 }

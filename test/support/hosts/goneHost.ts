@@ -1,0 +1,39 @@
+import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
+import { backupsFolder } from "../../../lab/etcd/backupFile.ts";
+import { begin, NPX_PULUMI } from "../environment/begin.ts";
+import { labCommand } from "../environment/labCommand.ts";
+import { unchanged } from "../stacks/previews.ts";
+import { etcdctl, type FreshPair } from "./freshPair.ts";
+
+/** The last tests of a running overlay lab, one of whose hosts is gone for good. */
+export function itOutlives(pair: FreshPair, lost: "h1" | "h2"): void {
+  const { hosts, lab } = pair;
+  const kept = lost === "h1" ? "h2" : "h1";
+  after(() => rmSync(backupsFolder(lab().name), { recursive: true, force: true }));
+
+  it(`continues with all keys when ${lost} is gone for good`, async () => {
+    await hosts().on(kept, etcdctl(kept, "put kept yes"));
+    await hosts().cutPower(lost);
+    lab().settle({
+      labs: ["overlay"],
+      hosts: hosts().settings.map((host) => ({ ...host, gone: host.name === lost })),
+    });
+
+    const recorded = async () => (await lab().stack.exportStack()).deployment.resources.length;
+    const before = await recorded();
+    assert.notEqual(await begin(lab(), NPX_PULUMI, "up", "--stack", lab().name).ended, 0);
+    assert.equal(await recorded(), before, "an update that nobody confirmed has changed the state");
+
+    assert.match((await labCommand(lab(), "recover", "--yes")).stdout, new RegExp(`--from ${kept}`));
+    const { code, stdout, stderr } = await labCommand(lab(), "recover", "--from", kept, "--yes");
+    assert.equal(code, 0, stdout + stderr);
+    assert.equal(await hosts().on(kept, etcdctl(kept, "get --print-value-only kept")), "yes");
+    await unchanged(lab());
+  });
+
+  it("is destroyed without it", async () => {
+    await lab().stack.destroy();
+    await pair.isBare(kept);
+  });
+}
