@@ -35,7 +35,7 @@ const NEEDS: Readonly<Record<string, () => string | undefined>> = {
 export function namesOf(selected: readonly string[]): string[] {
   const patterns = selected.filter((each) => !(each in CHECKS)).flatMap((each) => FILES_OF[each] ?? each);
   const files = globSync(patterns).map((file) => relative("", file));
-  return [...new Set([...selected.filter((each) => each in CHECKS), ...files])].filter(canRun);
+  return [...new Set([...selected.filter((each) => each in CHECKS), ...files])];
 }
 
 /** The suites of these files, the longest first, so that the lanes end at the same time. One that was never measured may be long. */
@@ -65,7 +65,8 @@ export function sharesOf(files: readonly string[], count: number, durations: Dur
   return shares.map((share, index) => ({ name: `unit ${index + 1}/${shares.length}`, files: share.files.sort() }));
 }
 
-function canRun(file: string): boolean {
+/** Known only after the set-up, which chooses the engine and may install Go. */
+export function canRun(file: string): boolean {
   const missing = NEEDS[file]?.();
   if (missing !== undefined) console.log(`${file} skipped: ${missing}`);
   return missing === undefined;

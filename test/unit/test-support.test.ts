@@ -34,9 +34,15 @@ describe("unchanged", () => {
     await assert.rejects(judged(late, late, late, same), naming("h1"));
   });
 
+  it("does not take the text of a script for a warning", () =>
+    judged({ ...same, stdout: 'refuse "it is left unchanged: $1"' }));
+
   it("does not ask again after a change, or after a probe that was refused", async () => {
     const changeSummary = { same: 1, update: 1 };
     await assert.rejects(judged({ ...late, changeSummary }, same), { actual: ["same", "update"] });
-    await assert.rejects(judged({ ...same, stdout: "left unchanged: h2: Permission denied" }, same), naming("h2"));
+    await assert.rejects(
+      judged({ ...same, stdout: "warning: left unchanged: h2: Permission denied" }, same),
+      naming("h2"),
+    );
   });
 });

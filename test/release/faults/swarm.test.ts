@@ -64,7 +64,7 @@ const NODES = "11.1-nodes";
 survives(
   "an environment with the swarm lab on three managers and a worker",
   {
-    settings: { labs: ["swarm"], swarm: { nodes: 4, managers: 3 } },
+    settings: { labs: ["swarm"], swarm: { nodes: 4, managers: 3, slowness: 2 } },
     fill: (lab) =>
       on(
         lab,

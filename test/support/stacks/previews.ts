@@ -3,7 +3,7 @@ import type { PreviewOptions } from "@pulumi/pulumi/automation/index.js";
 import type { TestStack } from "./stack.ts";
 
 /** The warning for a resource whose probe has no answer. Pulumi counts it as unchanged, whatever its state. */
-const UNCHECKED = /left unchanged: .*/g;
+const UNCHECKED = /warning: left unchanged: .*/g;
 const LATE = /no answer|timed out/;
 const ATTEMPTS = 3;
 
