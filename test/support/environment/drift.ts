@@ -29,15 +29,15 @@ export async function repairedByUp(
   names: readonly string[],
   options: Pick<PreviewOptions, "refresh"> = {},
 ): Promise<void> {
-  await conclusive(async () => {
-    const { stdout, operations, updated, drifted, unknown } = await previewed(stack, options);
+  const last = await conclusive(async () => {
+    const { stdout, operations, updated, drifted } = await previewed(stack, options);
     const harmful = operations.filter((op) => !["same", "update", "create", "refresh"].includes(op));
     assert.deepEqual(harmful, [], stdout);
     const unnamed = names.filter((name) => !updated.includes(name) || !drifted.includes(name));
-    if (unknown.length === 0) assert.deepEqual(unnamed, [], stdout);
     // What depends on a drifted object often cannot answer. That matters only if a name is missing.
-    return unnamed.length > 0 ? stdout : "";
+    return { unnamed, stdout: unnamed.length > 0 ? stdout : "" };
   });
+  assert.deepEqual(last.unnamed, [], last.stdout);
   await stack.up(options);
   await unchanged({ stack });
 }
