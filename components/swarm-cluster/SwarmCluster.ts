@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
+import { readScript } from "../host-script/scriptText.ts";
 import { checked } from "../lib/checked.ts";
 import { childOptions, componentOptions } from "../lib/childOptions.ts";
 import { foreseen, gated } from "../lib/gated.ts";
@@ -56,6 +57,8 @@ export interface SwarmClusterArgs {
 
 /** Pattern of an id in a swarm. */
 const SWARM_ID = "[a-z0-9]{25}";
+/** What a host runs after each start of its engine. */
+const REATTACH = readScript(new URL("reattach.sh", import.meta.url));
 
 /**
  * Docker engines in Swarm mode: managers, which keep services and networks in a store of their own (Raft), and workers. The
@@ -116,6 +119,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
             ADDRESS: member.address,
             DATA_ADDRESS: member.dataAddress ?? member.address,
             OWNER: args.owner ?? "",
+            REATTACH,
             ...shape,
             ...variables,
           },

@@ -6,10 +6,11 @@
 #                  `copy FOLDER`, where the managers' old data is; takes ADDRESS and DATA_ADDRESS
 #   rejoin         lets this host, which creates the swarm but is in none, join that of JOIN with TOKEN, that of a manager; takes
 #                  ADDRESS, DATA_ADDRESS and OWNER
+#   leave          makes the engine leave its swarm; takes no variables
 # Variables: ADDRESS, which the node advertises to the others; DATA_ADDRESS, to which the others send VXLAN packets; OWNER
 # (project/stack), may be empty. Of the first manager, which creates the swarm: DATA_PORT, UDP port of VXLAN; POOLS, subnets for
 # networks without a subnet, may be empty, and POOL_PREFIX; OTHERS, the addresses of the other managers. Of all others: JOIN, the
-# address of the first; CLUSTER, the id of its swarm; TOKEN, which lets a node in.
+# address of the first; CLUSTER, the id of its swarm; TOKEN, which lets a node in. Of all: REATTACH (reattachUnit.sh).
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/look.sh
@@ -22,6 +23,8 @@
 . ../cluster-store-engine/gwbridge.sh
 # shellcheck source=components/swarm-cluster/manager.sh
 . ./manager.sh
+# shellcheck source=components/swarm-cluster/reattachUnit.sh
+. ./reattachUnit.sh
 
 SUBJECT="Swarm mode of this host's Docker engine"
 MANAGER_PORT=2377
@@ -186,9 +189,21 @@ rejoin() {
 
 is_out() { state=$(node_state || :) && [ "$state" = inactive ]; }
 
+# finish_leaving NODE: an engine waits 15 s for tasks that are starting or stopping. Then it stops its node, but keeps the swarm's data
+# and stays active. A second request has no node to wait for, nor the id by which it would remove the tasks' containers.
+finish_leaving() {
+  said=$(engine swarm leave --force 2>&1) || return 0
+  [ -n "$1" ] || return 0
+  engine_says ps --all --quiet --filter "label=com.docker.swarm.node.id=$1"
+  # The engine may be removing one itself.
+  for task in $found; do engine rm --force "$task" >/dev/null 2>&1 || :; done
+}
+
 leave() {
-  engine swarm leave --force >/dev/null 2>&1 || :
-  await 30 is_out || refuse "it did not leave its swarm (docker swarm leave --force)"
+  node=$(info '{{.Swarm.NodeID}}') || node=
+  said=$(engine swarm leave --force 2>&1) || :
+  case $said in *"context deadline exceeded"*) finish_leaving "$node" ;; esac
+  await 30 is_out || refuse "it did not leave its swarm (docker swarm leave --force): $(echo "$said" | tail -n 1)"
   # An engine keeps those that it has used until it restarts.
   engine_says network ls --quiet --filter scope=swarm
   for network in $found; do engine network rm "$network" >/dev/null 2>&1 || :; done
@@ -240,6 +255,7 @@ up() {
     leave
   fi
   if [ "$state" != inactive ]; then :; elif [ -n "${JOIN-}" ]; then join; else create; fi
+  add_reattach_unit
   if [ -n "${JOIN-}" ]; then
     echo "$CLUSTER" >"$STATE/cluster"
   else
@@ -282,6 +298,7 @@ down() {
   if [ -z "$ENGINE_DATA" ] || ! state=$(node_state); then refuse "it does not answer, so it cannot leave its swarm; start it first"; fi
   if [ ! -d "$STATE" ] || ! is_own; then return; fi
   if [ "$state" != inactive ]; then leave; fi
+  remove_reattach_unit
   remove_gwbridge
   rm -rf "$STATE"
 }

@@ -17,7 +17,7 @@ import type { FoundSwarm, NodeState } from "./swarmNodes.ts";
 const NODE = new URL("../../components/swarm-cluster/node.sh", import.meta.url);
 /** Time limit of a verb of that script on a host of usual speed. */
 const NODE_MS = 240_000;
-/** Time for a node to leave, or to become a manager. */
+/** Time for a node to become a manager. */
 const ROLE_MS = 60_000;
 
 /** The steps after which Pulumi can give each node of a swarm its place again, and {@link isHeld} if it must not be recreated. */
@@ -97,8 +97,8 @@ async function goOnAlone(environment: string, survivor: string, others: readonly
 }
 
 async function leave(environment: string, names: readonly string[]): Promise<void> {
-  const sessions = hostSessions((await readOutputs(environment)).hosts);
-  for (const name of names) await sessions(name).run(["docker", "swarm", "leave", "--force"], ROLE_MS);
+  const outputs = await readOutputs(environment);
+  for (const name of names) await onNode(outputs, name, "leave");
 }
 
 async function recreate(environment: string, name: string): Promise<void> {
@@ -145,7 +145,7 @@ const lanAddress = ({ topology }: Outputs, name: string): string =>
 async function onNode(
   outputs: Outputs,
   name: string,
-  verb: "go_alone" | "rejoin",
+  verb: "go_alone" | "rejoin" | "leave",
   variables: Readonly<Record<string, string>> = {},
 ): Promise<Facts> {
   const access = hostNamed(outputs.hosts, name);

@@ -18,6 +18,7 @@ describe("a script that asks an engine", () => {
   before(() => {
     program("id", "echo 0");
     program("sleep", "");
+    program("systemctl", "exit 1");
     program("ip", "echo '1: eth0 inet 10.0.0.11/24 brd 10.0.0.255'");
   });
 
@@ -111,6 +112,42 @@ describe("a script that asks an engine", () => {
       }
       assert.deepEqual(changes("active"), { ok: true, changed: [] });
       assert.deepEqual(changes("inactive"), { ok: true, changed: ["swarm init"] });
+    });
+
+    it("finishes a leave that has timed out, and repeats no other", () => {
+      const leaves = (error: string) => {
+        rmSync(data, { recursive: true, force: true });
+        mkdirSync(join(data, "dockernet-swarm"), { recursive: true });
+        const docker = `case "$*" in
+          *DockerRootDir*) echo ${data} ;; *NodeID*) echo n1 ;; ps*node.id=n1) echo task1 ;;
+          *LocalNodeState*) if [ -e ${data}/asked ]; then echo inactive; else echo active; fi ;;
+          *"swarm leave"*) [ -e ${data}/asked ] || { touch ${data}/asked; echo '${error}' >&2; exit 1; } ;; esac`;
+        const { status, stderr, changed } = run("swarm-cluster/node.sh", "down", node, { docker });
+        assert.equal(status, 0, stderr);
+        return changed.filter((line) => !line.startsWith("network"));
+      };
+      const leave = "swarm leave --force";
+      assert.deepEqual(leaves("context deadline exceeded"), [leave, leave, "rm --force task1"]);
+      assert.deepEqual(leaves("This node is not part of a swarm"), [leave]);
+    });
+
+    it("starts only containers with a restart policy that the engine could not attach", () => {
+      const script = readScript(pathToFileURL(join(PROJECT, "components/swarm-cluster/reattach.sh")));
+      const commands = (state: string, code = 0) => {
+        writeFileSync(log, "");
+        program(
+          "docker",
+          `case $1 in ps) echo c ;; container) echo '${state}' ;; *) echo $1 >>${log}; exit ${code} ;; esac`,
+        );
+        sh(script);
+        return readFileSync(log, "utf8").split("\n").filter(Boolean);
+      };
+      assert.deepEqual(commands("exited unless-stopped attaching to network failed"), ["start", "restart"]);
+      assert.deepEqual(commands("exited always Could not attach to network demo"), ["start"]);
+      assert.equal(commands("exited always Could not attach to network demo", 1).length, 20);
+      for (const state of ["no attaching to network failed", "unless-stopped ", "always port is already allocated"]) {
+        assert.deepEqual(commands(`exited ${state}`), [], state);
+      }
     });
 
     it("stays in a swarm that the state does not know yet, if the first up fails", () => {

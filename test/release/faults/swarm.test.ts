@@ -59,6 +59,31 @@ const closed =
     return open;
   };
 
+/** Waits until a container on a manager has an address that the managers gave it, and not one that its engine picked. */
+const hasManagedAddress = (lab: Environment, node: number, container: string) =>
+  prints(
+    lab,
+    node,
+    `curl -gsS --unix-socket /var/run/docker.sock 'http://engine/tasks?filters={"runtime":["attachment"]}' |
+      sed 's/"ContainerID"/\\n/g' | grep "$(docker inspect --format '{{.Id}}.*"{{.NetworkSettings.Networks.demo.IPAddress}}/' ${container})"`,
+    "NetworksAttachments",
+  );
+
+/** Gives a node a task that is stopping, and will be for long. Returns a function that ends it. */
+async function stoppingTask(lab: Environment, node: number) {
+  await on(
+    lab,
+    1,
+    `docker service create --detach --name slow --constraint node.hostname==docker-node${node} --stop-grace-period 1h \
+      --no-resolve-image "$(docker inspect --format '{{.Image}}' test12)" \
+      sh -c 'trap "echo stopping" TERM; echo started; while :; do sleep 1; done'`,
+  );
+  await prints(lab, node, `docker logs ${taskOf("slow")}`, "^started$");
+  await on(lab, 1, "docker service rm slow");
+  await prints(lab, node, `docker logs ${taskOf("slow")}`, "^stopping$");
+  return () => on(lab, node, `docker kill ${taskOf("slow")}`);
+}
+
 const NODES = "11.1-nodes";
 
 survives(
@@ -85,12 +110,24 @@ survives(
     {
       title: "a manager is powered off: the application answers, and services can be changed",
       cause: async (lab) => {
-        const end = await off(lab, 3);
+        const powerOn = await off(lab, 3);
         await says(lab, 1, 3, "down");
         await on(lab, 1, `${PAGE}; docker service update --detach --env-add X=1 mine`);
-        return end;
+        return async () => {
+          // A busy engine can miss a peer's answer as it joins the network, and then waits longer than its container does.
+          const { hosts } = await lab.outputs();
+          const answers = `OUTPUT -d ${hosts["docker-node3"]?.address} --protocol tcp --dport 7946`;
+          const open = await firewall(lab, 1, `${answers} --jump DROP`);
+          await powerOn();
+          await prints(lab, 3, "systemctl is-active docker", "^active$");
+          await open();
+        };
       },
       finds: [NODES, "ssh"],
+      holds: async (lab) => {
+        await prints(lab, 3, "systemctl is-active dockernet-swarm-reattach", "^inactive$");
+        await hasManagedAddress(lab, 3, "test14");
+      },
     },
     {
       title: "two managers are powered off: without a quorum the application answers",
@@ -159,7 +196,7 @@ survives(
         };
       },
       finds: ["11.4-web", "engine"],
-      // An engine tries only once to start a container that is no task, and the managers may not be ready by then.
+      // An engine tries only once to start a container that is no task, and its host retries only a failed attachment.
       repair: "lab recover",
     },
     {
@@ -194,7 +231,11 @@ survives(
     {
       title: "a manager leaves while a container of it is on the network",
       cause: async (lab) => {
+        const endTask = await stoppingTask(lab, 2);
+        // An engine waits 15 s for a busy task, and then only stops its node. A second request has nothing to wait for.
+        await assert.rejects(on(lab, 2, "docker swarm leave --force"), /context deadline exceeded/);
         await on(lab, 2, "docker swarm leave --force");
+        await endTask();
         await says(lab, 1, 2, "down");
       },
       finds: [NODES, "swarm-left"],

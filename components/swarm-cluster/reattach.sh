@@ -1,0 +1,40 @@
+# shellcheck shell=sh
+# Runs after each start of an engine in a swarm (reattachUnit.sh). The engine tries only once, for 20 s, to attach a container with a
+# restart policy to the swarm's networks. This starts those for which that has failed (docs/design.md).
+# shellcheck source=components/host-script/path.sh
+. ../host-script/path.sh
+
+# The engine's errors if the managers did not take its request, and if the network was not ready in time after they did.
+NOT_TAKEN="Could not attach to network"
+NOT_READY="attaching to network failed"
+ATTEMPTS=20
+PAUSE_SEC=5
+
+# failure_of CONTAINER: prints why it did not start, if it is stopped and has a restart policy.
+failure_of() {
+  docker container inspect --format '{{.State.Status}} {{.HostConfig.RestartPolicy.Name}} {{.State.Error}}' "$1" |
+    sed -En 's/^exited (always|unless-stopped|on-failure) //p'
+}
+
+reattach() {
+  stale=
+  for _ in $(seq "$ATTEMPTS"); do
+    case $(failure_of "$1") in
+    "") return ;;
+    *"$NOT_READY"*) stale=yes ;;
+    esac
+    # The engine keeps a request that has timed out until the container has run and stopped. Until then it does not ask the managers
+    # again, and picks an address that another host may use.
+    if docker start "$1" && { [ -z "$stale" ] || docker restart "$1"; }; then return; fi
+    sleep "$PAUSE_SEC"
+  done
+  echo "container $1 did not start in $ATTEMPTS attempts" >&2
+}
+
+stopped=$(docker ps --all --quiet --filter status=exited) || exit
+for container in $stopped; do
+  case $(failure_of "$container") in
+  *"$NOT_TAKEN"* | *"$NOT_READY"*) reattach "$container" & ;;
+  esac
+done
+wait
