@@ -19,9 +19,11 @@ export interface Diagnosis {
   readonly paths: readonly Path[];
   /** Labels and values. */
   readonly rows: readonly (readonly string[])[];
-  /** Empty only if every probe has succeeded. */
+  /** Empty only if every probe that was sent has succeeded. */
   readonly faults: readonly Finding[];
   readonly loss?: Loss | undefined;
+  /** Why some probes could not be sent. */
+  readonly unsent?: string | undefined;
 }
 
 export const merged = (...parts: readonly Partial<Diagnosis>[]): Diagnosis => ({
@@ -29,11 +31,12 @@ export const merged = (...parts: readonly Partial<Diagnosis>[]): Diagnosis => ({
   rows: parts.flatMap(({ rows = [] }) => rows),
   faults: distinct(parts.flatMap(({ faults = [] }) => faults)),
   loss: parts.find(({ loss }) => loss)?.loss,
+  unsent: parts.find(({ unsent }) => unsent)?.unsent,
 });
 
 /** For probes that add to other findings: says why they could not be sent. */
 export function notProbed(error: unknown): Diagnosis {
-  if (error instanceof ProbeError) return merged({ rows: [["not probed", error.message]] });
+  if (error instanceof ProbeError) return merged({ rows: [["not probed", error.message]], unsent: error.message });
   throw error;
 }
 

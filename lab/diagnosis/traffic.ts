@@ -4,7 +4,7 @@ import { hostId, hostOf, nodeId } from "../../stacks/topology/nodeId.ts";
 import type { Source, Target } from "../checks/fields.ts";
 import type { Check } from "../checks/kinds.ts";
 import { type Context, namesOf } from "../findings/context.ts";
-import { distinct, type Finding } from "../observe/finding.ts";
+import { distinct, type Finding, skipped } from "../observe/finding.ts";
 import { type Atlas, atlasOf } from "../trace/atlas.ts";
 import { endAt, traceBetween } from "../trace/ends.ts";
 import { bypassingRules } from "./causes/rules.ts";
@@ -109,7 +109,10 @@ export async function withTrafficFaults(context: Context, id: string, own: reado
     return ids.includes(id) || ids.some((each) => hostOf(each) !== undefined && hostId(hostOf(each)) === id);
   });
   const found = await pMap(checks, (check) => diagnoseCheck(context, check), { concurrency: AT_ONCE });
-  return withObserved(own, merged(...found).faults);
+  const { faults, unsent } = merged(...found);
+  const all = withObserved(own, faults);
+  // Without a finding, the object would count as healthy.
+  return all.length === 0 && unsent ? [skipped("not-probed", `its traffic could not be probed: ${unsent}`)] : all;
 }
 
 /** Findings of probes that a difference from the state already explains, by the id of that difference. */

@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
+import { setTimeout as sleep } from "node:timers/promises";
+import { KEPT_SEC } from "../../../components/lib/sshOptions.ts";
 import { noticesEachCutOff } from "../../support/environment/cutOff.ts";
 import { says } from "../../support/environment/drills.ts";
 import type { Environment } from "../../support/environment/environment.ts";
+import { labCommand } from "../../support/environment/labCommand.ts";
 import { runOn } from "../../support/environment/onNode.ts";
 import { sharedEnvironment } from "../../support/environment/overlay.ts";
 
@@ -17,8 +20,14 @@ describe("the packets of the labs", function () {
   it("show an MTU of 1300 on a node, by object, pair and check", async () => {
     const questions = [["test12"], ["test12", "test13"], ["9.8-full-test12"]];
     const fix = "ip link set dev eth0 mtu 1500";
+    await says(lab, 0, "explain", "test12");
     await runOn(lab, 2, "ip", "link", "set", "eth0", "mtu", "1300");
     try {
+      // The SSH connection of the last command is still open, and hangs at its first large segment.
+      const early = await labCommand(lab, "explain", "test12", "--json");
+      assert.notEqual(early.code, 0, early.stdout);
+      await sleep((KEPT_SEC + 2) * 1_000);
+
       for (const question of questions) {
         const { faults, text } = await says(lab, 1, "explain", ...question);
         assert.ok(
