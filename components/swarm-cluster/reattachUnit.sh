@@ -7,7 +7,7 @@ REATTACH_SCRIPT=/var/lib/dockernet-swarm-reattach.sh
 add_reattach_unit() {
   # An engine need not be run by systemd.
   systemctl --quiet is-active docker.service 2>/dev/null || return 0
-  echo "${REATTACH:?}" >"$REATTACH_SCRIPT"
+  printf '%s\n' "${REATTACH:?}" >"$REATTACH_SCRIPT"
   # Without PartOf, its requests to docker.socket would start an engine that someone has stopped.
   cat >"/etc/systemd/system/$REATTACH_UNIT" <<EOT
 [Unit]
