@@ -17,7 +17,7 @@ import type { Run } from "./mocha.ts";
 import { type Phase, phasesOf } from "./phases.ts";
 import { resultsIn, type Shown } from "./results.ts";
 import { readStored, store } from "./stored.ts";
-import { canRun, namesOf, sharesOf, suitesOf } from "./suites.ts";
+import { namesOf, refusalOf, sharesOf, suitesOf } from "./suites.ts";
 import { summary } from "./summary.ts";
 
 const RESULTS = join(OWN, "test-results");
@@ -44,10 +44,14 @@ await main(async () => {
   for (const phase of phasesOf(selected)) {
     if (!phase.isStatic) toolchain ??= await setUp(["curl", "nft", "python3", "shfmt", "tcpdump"]).then(toolchainHere);
     const results = resultsIn(RESULTS, { source, toolchain: toolchain ?? "static" }, mode);
-    const due = phase.names.filter(results.isDue).filter(canRun);
+    const due = phase.names.filter(results.isDue);
     shown.push(...phase.names.filter((name) => !due.includes(name)).flatMap((name) => results.kept(name) ?? []));
     const run: Run = { filter, signal, onResult: (result) => shown.push(results.record(result)) };
-    await runPhase(phase, due, durationsBy(results), lanes, run);
+    const refused = due.flatMap((name) => refusalOf(name) ?? []);
+    // A pattern may match none of their tests.
+    if (mode !== "grep") shown.push(...refused.map(results.record));
+    const possible = due.filter((name) => !refused.some((each) => each.name === name));
+    await runPhase(phase, possible, durationsBy(results), lanes, run);
     if (signal.aborted || (phase.isQuick && sum(shown).failures.length > 0)) break;
   }
 

@@ -5,6 +5,7 @@ import { which } from "../../toolchain/run.ts";
 import { RELEASES } from "../support/released/releases.ts";
 import { canMakeWorld } from "../support/world.ts";
 import { CHECKS } from "./checks.ts";
+import type { Result } from "./count.ts";
 import type { Durations } from "./durations.ts";
 import { FILES_OF, SHARING } from "./tiers.ts";
 
@@ -65,9 +66,9 @@ export function sharesOf(files: readonly string[], count: number, durations: Dur
   return shares.map((share, index) => ({ name: `unit ${index + 1}/${shares.length}`, files: share.files.sort() }));
 }
 
-/** Known only after the set-up, which chooses the engine and may install Go. */
-export function canRun(file: string): boolean {
-  const missing = NEEDS[file]?.();
-  if (missing !== undefined) console.log(`${file} skipped: ${missing}`);
-  return missing === undefined;
+/** The failure of a file that cannot run here. Known only after the set-up, which chooses the engine and may install Go. */
+export function refusalOf(name: string): Result | undefined {
+  const reason = NEEDS[name]?.();
+  if (reason === undefined) return undefined;
+  return { name, seconds: 0, passed: 0, failures: [{ title: `${name} cannot run here`, reason }] };
 }
