@@ -143,7 +143,7 @@ export function itLeavesSilentHost(scene: () => Scene): void {
       assert.deepEqual(operations, ["same"], stdout);
       assert.ok(unknown.includes("tiny-docker-node2-sent"), stdout);
       await assert.rejects(
-        conclusive(async () => stdout),
+        conclusive(async () => stdout, 1),
         /docker-node2/,
       );
       await stack.up({ expectNoChanges: true });

@@ -5,7 +5,6 @@ import type { TestStack } from "./stack.ts";
 /** The warning for a resource whose probe has no answer. Pulumi counts it as unchanged, whatever its state. */
 const UNCHECKED = /warning: left unchanged: .*/g;
 const LATE = /no answer|timed out/;
-const ATTEMPTS = 3;
 
 /**
  * Runs a preview, and asserts that it has checked every resource. On a busy machine a probe may be too late, which proves nothing
@@ -13,13 +12,14 @@ const ATTEMPTS = 3;
  */
 export async function conclusive<T extends string | { readonly stdout: string }>(
   preview: () => Promise<T>,
+  attempts = 3,
 ): Promise<T> {
   for (let attempt = 1; ; attempt += 1) {
     const result = await preview();
     const printed = typeof result === "string" ? result : result.stdout;
     const unchecked = printed.match(UNCHECKED);
     if (!unchecked) return result;
-    const mayRepeat = attempt < ATTEMPTS && unchecked.every((warning) => LATE.test(warning));
+    const mayRepeat = attempt < attempts && unchecked.every((warning) => LATE.test(warning));
     assert.ok(mayRepeat, `the preview has not checked everything:\n${unchecked.join("\n")}`);
     console.log(`      preview repeated, after: ${unchecked[0]}`);
   }

@@ -1,0 +1,35 @@
+import { copyFileSync } from "node:fs";
+import { join } from "node:path";
+import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
+import type { Scene } from "../environment/drift.ts";
+import { testStack } from "../stacks/stack.ts";
+import { workshop } from "../workshop.ts";
+import { installPackage } from "./built.ts";
+import { sourceHere } from "./examples.ts";
+import { writeProject } from "./installed.ts";
+
+/** A program that has only the package, for the drift tests of a `describe`. */
+export function packageScene(): () => Scene {
+  const { name, subnet, work, keyFile } = workshop();
+  let scene: Scene;
+
+  before(async () => {
+    const { program: workDir } = await installPackage(work);
+    writeProject(workDir, "index.mjs");
+    copyFileSync(new URL("./drifting.mjs", import.meta.url), join(workDir, "index.mjs"));
+    const envVars = {
+      PULUMI_BACKEND_URL: `file://${work}`,
+      PULUMI_CONFIG_PASSPHRASE: "test",
+      PREFIX: `${name}-`,
+      SUBNET: subnet,
+      LINKS_SUBNET: workshop().subnet,
+      KEY_FILE: keyFile,
+      SOURCES: JSON.stringify({ node: await sourceHere("node"), tiny: await sourceHere("tiny") }),
+    };
+    const stack = testStack(await LocalWorkspace.createStack({ stackName: name, workDir }, { envVars }));
+    scene = { stack, prefix: envVars.PREFIX, keyFile };
+    await stack.up();
+  });
+  after(() => scene?.stack.destroy());
+  return () => scene;
+}
