@@ -22,7 +22,10 @@ import { traces } from "./traces.ts";
 const BENCHMARKS: Readonly<Record<string, (run: Run) => Promise<string>>> = {
   goals,
   start: async (run) => report("The environment practice", await start(run)),
-  containers: async (run) => report("N containers on one network", await containers(run, [10, 40])),
+  containers: async (run) => {
+    const timings = await containers(run, [10, 40, 160]);
+    return `${report("N containers on one network", timings)}\n\n${report("Their peak memory", timings, "MiB")}`;
+  },
   overlay: async (run) => report("The overlay lab", await overlay(run)),
   traces: async (run) => report("Stack traces in the program", await traces(run)),
   probes: async (run) => report("Probes for drift", await probes(run)),

@@ -1,4 +1,5 @@
 import { errorTail } from "../toolchain/run.ts";
+import { watchMemory } from "./memory.ts";
 import { SetupError } from "../toolchain/step.ts";
 
 /** One run of a benchmark: a folder that is removed afterwards, and a signal that aborts when it is interrupted. */
@@ -24,6 +25,8 @@ export interface Timing {
   readonly size: number;
   readonly task: string;
   readonly seconds: number;
+  /** Peak memory of the tool, without the engine. */
+  readonly MiB: number;
 }
 
 /** Measures subjects in turn, in each round another one first. */
@@ -50,13 +53,14 @@ async function measure({ name, tasks, before, check, after }: Subject, size: num
   await before?.();
   try {
     for (const [task, work] of Object.entries(tasks)) {
+      const peak = watchMemory();
       const began = performance.now();
       await work().catch((error) => {
         throw new SetupError(`${name} ${task} failed: ${errorTail(error)}`);
       });
       const seconds = (performance.now() - began) / 1000;
       console.log(`${name}, N = ${size}, ${task}: ${seconds.toFixed(2)} s`);
-      timings.push({ subject: name, size, task, seconds });
+      timings.push({ subject: name, size, task, seconds, MiB: peak() });
       await check?.(task);
     }
   } finally {
@@ -65,12 +69,12 @@ async function measure({ name, tasks, before, check, after }: Subject, size: num
   return timings;
 }
 
-/** A Markdown table of median times, and of the ratios between the first subject and each other. */
-export function report(title: string, timings: readonly Timing[]): string {
+/** A Markdown table of medians, and of the ratios between the first subject and each other. */
+export function report(title: string, timings: readonly Timing[], unit: "seconds" | "MiB" = "seconds"): string {
   const each = <T>(of: (timing: Timing) => T) => [...new Set(timings.map(of))];
   const [own = "", ...others] = each(({ subject }) => subject);
   const time = (subject: string, size: number, task: string) =>
-    median(timings.filter((t) => t.subject === subject && t.size === size && t.task === task).map((t) => t.seconds));
+    median(timings.filter((t) => t.subject === subject && t.size === size && t.task === task).map((t) => t[unit]));
   const rows = each(({ size }) => size).flatMap((size) =>
     each(({ task }) => task).map((task) => {
       const [first, ...rest] = [own, ...others].map((subject) => time(subject, size, task));
@@ -79,7 +83,7 @@ export function report(title: string, timings: readonly Timing[]): string {
     }),
   );
   const head = ["N", "task", own, ...others, ...others.map((other) => `${own} / ${other}`)];
-  return `${title}; seconds, medians\n\n${markdown(head, rows)}`;
+  return `${title}; ${unit}, medians\n\n${markdown(head, rows)}`;
 }
 
 export const markdown = (head: readonly string[], rows: readonly (readonly unknown[])[]): string =>

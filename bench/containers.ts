@@ -12,7 +12,7 @@ import { BENCH_LABEL, COMMAND } from "./sleeper.ts";
 /** Each workload takes the next /24: a network that could not be removed keeps its block. */
 const SUBNETS = "10.64.0.0/12";
 
-/** N sleeping containers on a network of their own, by Pulumi, by Docker Compose and by the docker command. */
+/** N sleeping containers on a network of their own, by `Container`, by the Docker provider alone, and by Docker Compose. */
 export async function containers(benchmark: Run, sizes: readonly number[]): Promise<Timing[]> {
   const [image, compose] = [await sleeperImage(), await composeCommand()];
   let made = process.pid % 2048;
@@ -23,9 +23,9 @@ export async function containers(benchmark: Run, sizes: readonly number[]): Prom
   return compare(
     benchmark,
     sizes,
-    (size) => byPulumi(workload(size), benchmark),
+    (size) => byPulumi("Container", workload(size), benchmark),
+    (size) => byPulumi("provider", workload(size), benchmark),
     (size) => byCompose(workload(size), benchmark, compose),
-    (size) => byHand(workload(size)),
   );
 }
 
@@ -37,13 +37,13 @@ interface Workload {
   readonly subnet: string;
 }
 
-/** This project: a Pulumi program with a state of its own. */
-function byPulumi(workload: Workload, { work, signal }: Run): Subject {
+/** A Pulumi program with a state of its own. */
+function byPulumi(kind: "Container" | "provider", workload: Workload, { work, signal }: Run): Subject {
   const { id, size, image, subnet } = workload;
   const { begin, call, end } = project(new URL("pulumi", import.meta.url), join(work, id), signal);
   return {
-    name: "Pulumi",
-    before: () => begin({ id, size: String(size), image, subnet }),
+    name: kind,
+    before: () => begin({ kind, id, size: String(size), image, subnet }),
     tasks: {
       up: () => call("up"),
       "preview, nothing to do": () => call("preview"),
@@ -60,8 +60,7 @@ function byCompose(workload: Workload, { work }: Run, command: readonly string[]
   const labels = { [BENCH_LABEL]: id };
   const services = Array.from({ length: size }, (_, i) => [
     `sleeper-${i + 1}`,
-    // Without a handler for SIGTERM, stopping would wait for its timeout.
-    { image, command: COMMAND, labels, stop_signal: "SIGKILL" },
+    { image, command: COMMAND, labels, init: true },
   ]);
   const networks = { default: { ipam: { config: [{ subnet }] }, labels } };
   const file = join(work, `compose-${id}.json`);
@@ -71,32 +70,6 @@ function byCompose(workload: Workload, { work }: Run, command: readonly string[]
   return {
     name: "Compose",
     tasks: { up: () => call("up", "--detach", "--pull", "never"), down: () => call("down").catch(unlessStuck) },
-    check: checkOf(workload),
-    after: () => sweep(workload),
-  };
-}
-
-/** The docker command, in an order that is safe on every engine. */
-function byHand(workload: Workload): Subject {
-  const { id, size, image, subnet } = workload;
-  const names = Array.from({ length: size }, (_, i) => `bench-${id}-${i + 1}`);
-  const label = ["--label", `${BENCH_LABEL}=${id}`];
-  const network = `bench-${id}`;
-  return {
-    name: "docker",
-    tasks: {
-      async up() {
-        await run("docker", ["network", "create", "--subnet", subnet, ...label, network]);
-        for (const name of names) {
-          await run("docker", ["run", "--detach", "--name", name, "--network", network, ...label, image, ...COMMAND]);
-        }
-      },
-      async down() {
-        for (const name of names) await run("docker", ["network", "disconnect", network, name]);
-        await run("docker", ["rm", "--force", ...names]);
-        await run("docker", ["network", "rm", network]);
-      },
-    },
     check: checkOf(workload),
     after: () => sweep(workload),
   };

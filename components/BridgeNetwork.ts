@@ -1,5 +1,5 @@
-import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { declareNetwork } from "./declareNetwork.ts";
 import { checked } from "./lib/checked.ts";
 import { childOptions, componentOptions } from "./lib/childOptions.ts";
 import { type After, withAfter } from "./lib/firstRelease.ts";
@@ -86,19 +86,20 @@ export class BridgeNetwork extends pulumi.ComponentResource {
     const { subnet, gateway, ipRange, ipv6, options } = args;
     const pools = checked(this, { subnet, gateway, ipRange, ipv6 }, poolProblem).apply(poolsOf);
 
-    const network = new docker.Network(
+    const network = declareNetwork(
+      this,
       name,
       {
         name: args.networkName,
         driver: "bridge",
-        internal: args.internal,
+        // The provider does not notice its removal.
+        internal: pulumi.output(args.internal).apply(Boolean),
         ...(ipv6 !== undefined && { ipv6: true }),
         ipamConfigs: pools,
         options: pulumi.output(options).apply((given) => ({ ...(ipv6 === undefined && IPV4_ONLY), ...given })),
         labels: labelInputs(withFingerprint(args.labels, [options])),
       },
-      // Two networks cannot have the same subnet or name, so the old one is deleted first.
-      childOptions(opts, { parent: this, deleteBeforeReplace: true, ignoreChanges: ["options"] }),
+      childOptions(opts, { ignoreChanges: ["options"] }),
     );
 
     const outputs = networkOutputs(network, args.networkName, subnet === undefined ? network.ipamConfigs : pools);

@@ -1,20 +1,20 @@
-import * as docker from "@pulumi/docker";
+import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { addressOf } from "./container/address.ts";
+import { FORMER_TYPES, removeHolder } from "./container/adoption.ts";
 import type { ContainerArgs } from "./container/args.ts";
-import { beginHandover, type Handover } from "./container/handover.ts";
-import { hostPortsOf } from "./container/hostPorts.ts";
 import { containerInputs } from "./container/inputs.ts";
-import { keepNetworks } from "./container/networks.ts";
-import { containerOptions } from "./container/options.ts";
+import { reconnect } from "./container/networks.ts";
+import { addressOf, hostPortsOf } from "./container/outputs.ts";
+import { becomeReady } from "./container/ready.ts";
 import { lastLines } from "./container/report.ts";
-import { watchStart } from "./container/start.ts";
-import { ignoredInputs, replacementTrigger, warnIfOutdated } from "./container/trigger.ts";
+import { declareContainer } from "./container/resource.ts";
+import { sceneOf, warnIfRenamed } from "./container/scene.ts";
+import { keepVolumes, pullImage } from "./container/volumes.ts";
 import { componentOptions } from "./lib/childOptions.ts";
 import type { Publish } from "./lib/containerParts.ts";
 import { gated } from "./lib/gated.ts";
 import { quote } from "./lib/quote.ts";
-import { valueIfKnown } from "./lib/valueIfKnown.ts";
+import { declaredLater } from "./lib/sdk.ts";
 
 export type { ContainerArgs, Publish };
 
@@ -22,14 +22,10 @@ export type { ContainerArgs, Publish };
  * A container with safe defaults: no new privileges, only the listed capabilities, time to stop, and volumes that survive a
  * replacement. For the keys of a Compose file see docs/compose.md.
  *
- * Let each container of a user-defined network depend on the previous one (`dependsOn`), or engines up to 28.0 may refuse to remove
- * the network (docs/design.md).
- *
- * If a container has lost a network, the preview shows an update and `up` reconnects it.
+ * Every change is a step that the preview lists (docs/containers.md). If a container has lost a network, `up` reconnects it.
  *
  * All outputs are known once the container is ready: its health check passes, or without one it has stayed up for 3 seconds. A
- * container that never becomes ready fails the `up`, which shows its last output. One that exits, or is restarted three times, fails
- * at once and is removed.
+ * container that never becomes ready fails the `up`, which shows its last output. It stays, and the next `up` restarts it.
  *
  * @example
  * ```ts
@@ -61,41 +57,31 @@ export class Container extends pulumi.ComponentResource {
     super("dockernet:index:Container", name, {}, componentOptions(opts, FORMER_TYPES));
 
     const inputs = containerInputs(this, args);
-    const handover: Promise<Handover> = args.builtIn
-      ? Promise.resolve({})
-      : beginHandover({ component: this, name, inputs, aliases: opts?.aliases });
-    const container = new docker.Container(
-      name,
-      {
-        ...inputs,
-        ...(!args.job && keepNetworks({ component: this, name, inputs, restarts: args.builtIn === true })),
-        mounts: handover.then(({ mounts }) => mounts),
-      },
-      pulumi.mergeOptions(containerOptions(this, opts), {
-        ignoreChanges: ignoredInputs(args),
-        replacementTrigger: replacementTrigger(args, inputs, opts?.replacementTrigger),
-        // After an update that failed because of a missing alias, the state has this component, and Pulumi no longer passes its aliases on.
-        ...(opts?.aliases && { aliases: [handover.then(({ urn }) => urn ?? { name })] }),
-        ...(args.job && { additionalSecretOutputs: ["containerLogs"] }),
-      }),
-    );
-    watchStart(this, args, inputs, container.id);
-    warnIfOutdated(container, args, inputs);
-    const handedOver = Promise.all([handover, valueIfKnown(container.id)]).then(([{ finish }, id]) => finish?.(id));
+    const children = sceneOf(this, name, opts).then(async (scene) => {
+      await warnIfRenamed(scene, args.containerName);
+      await pullImage(scene, inputs);
+      const volumes = await keepVolumes(scene, inputs);
+      const wasCutOff = await reconnect(scene, inputs, args.restartOnReconnect);
+      const declared = await declareContainer(scene, inputs, volumes);
+      await removeHolder(scene, volumes.record);
+      const ready = await becomeReady(scene, args, inputs, declared, wasCutOff);
 
-    const done = gated(args.job ? succeeded(container) : container.id, handedOver);
-    const ready = <T>(value: pulumi.Input<T>) => gated(value, done);
-    this.containerId = done;
-    this.containerName = ready(container.name);
-    this.address = ready(addressOf(container, args.network));
-    this.hostname = ready(container.hostname);
-    this.hostPorts = ready(hostPortsOf(container, inputs));
+      const { container } = declared;
+      return { scene, container, id: gated(args.job ? succeeded(container) : container.id, ready.urn) };
+    });
+    declaredLater(this, children);
+
+    const onceReady = <T>(value: (made: Awaited<typeof children>) => pulumi.Output<T>) =>
+      pulumi.output(children.then((made) => gated(value(made), made.id))) as pulumi.Output<T>;
+    this.containerId = onceReady(({ id }) => id);
+    this.containerName = onceReady(({ container }) => container.name);
+    this.address = onceReady(({ scene, container }) => addressOf(scene, container, args.network));
+    this.hostname = onceReady(({ container }) => container.hostname);
+    this.hostPorts = onceReady(({ scene, container }) => hostPortsOf(scene, container, inputs));
     const { containerId, containerName, address, hostname, hostPorts } = this;
     this.registerOutputs({ containerId, containerName, address, hostname, hostPorts });
   }
 }
-
-const FORMER_TYPES = ["dockernet:index:LabContainer", "dockernet:index:PublishedService"];
 
 /** The id of a job, once it has exited with code 0. */
 const succeeded = ({ id, urn, exitCode, containerLogs }: docker.Container): pulumi.Output<string> =>

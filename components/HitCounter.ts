@@ -4,6 +4,7 @@ import { dataVolume } from "./data-volume/dataVolume.ts";
 import { childOptions, componentOptions } from "./lib/childOptions.ts";
 import { type After, withAfter } from "./lib/firstRelease.ts";
 import { REDIS, WEB } from "./lib/hitCounter.ts";
+import { IN_A_LAB } from "./lib/labContainers.ts";
 
 export interface HitCounterArgs {
   /** Name of the user-defined network for both containers. */
@@ -85,7 +86,7 @@ export class HitCounter extends pulumi.ComponentResource {
         capabilities: [...REDIS.capabilities],
         volume: { name: hits.name, path: REDIS.data },
         labels,
-        builtIn: true,
+        ...IN_A_LAB,
       },
       childOptions(opts, { parent: this }),
     );
@@ -100,7 +101,7 @@ export class HitCounter extends pulumi.ComponentResource {
         healthcheck: WEB.healthcheck,
         environment: WEB.environment,
         labels,
-        builtIn: true,
+        ...IN_A_LAB,
       },
       childOptions(opts, { parent: this, dependsOn: this.redis }),
     );

@@ -1,5 +1,5 @@
-import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { declareNetwork } from "./declareNetwork.ts";
 import { checked } from "./lib/checked.ts";
 import { childOptions, componentOptions } from "./lib/childOptions.ts";
 import { interfaceNameProblem } from "./lib/kernelNames.ts";
@@ -75,7 +75,8 @@ export class MacvlanNetwork extends pulumi.ComponentResource {
     const parent = checked(this, args.parent, interfaceNameProblem);
     const pools = checked(this, { subnet: args.subnet, gateway: args.gateway, ipRange }, poolProblem).apply(poolsOf);
 
-    const network = new docker.Network(
+    const network = declareNetwork(
+      this,
       name,
       {
         name: networkName,
@@ -84,8 +85,7 @@ export class MacvlanNetwork extends pulumi.ComponentResource {
         ipamConfigs: pools,
         labels: labelInputs(args.labels),
       },
-      // Two networks cannot have the same subnet or name, so the old one is deleted first.
-      childOptions(opts, { parent: this, deleteBeforeReplace: true }),
+      childOptions(opts, {}),
     );
 
     const outputs = networkOutputs(network, args.networkName, pools);

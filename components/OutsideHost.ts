@@ -6,6 +6,7 @@ import { hostAddress, hostProblem, parseCidr } from "./lib/cidr.ts";
 import { type After, withAfter } from "./lib/firstRelease.ts";
 import { gated } from "./lib/gated.ts";
 import { interfaceNameProblem } from "./lib/kernelNames.ts";
+import { IN_A_LAB } from "./lib/labContainers.ts";
 import { reservedProblem } from "./lib/ranges.ts";
 
 export interface OutsideHostArgs {
@@ -88,7 +89,7 @@ export class OutsideHost extends pulumi.ComponentResource {
         capabilities: ["NET_ADMIN", "SYS_ADMIN"],
         healthcheck: pulumi.interpolate`curl -fsS -o /dev/null http://${address}:${port}/`,
         labels: args.labels,
-        builtIn: true,
+        ...IN_A_LAB,
       },
       childOptions(opts, { parent: this }),
     );

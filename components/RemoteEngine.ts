@@ -1,9 +1,9 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { goneProviders } from "./container/engine.ts";
 import type { SshHost } from "./host-script/HostScript.ts";
 import { sshOptionsOf } from "./host-script/sshOptionsOf.ts";
 import { childOptions, componentOptions } from "./lib/childOptions.ts";
+import { goneProviders } from "./lib/engineShell.ts";
 import { engineOf, previousAt } from "./lib/turns.ts";
 
 export interface RemoteEngineArgs {

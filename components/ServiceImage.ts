@@ -3,6 +3,7 @@ import { getVersion } from "@pulumi/docker/utilities.js";
 import * as pulumi from "@pulumi/pulumi";
 import { type BuiltImage, tagOf } from "./lib/builtImage.ts";
 import { childOptions, componentOptions } from "./lib/childOptions.ts";
+import { asImageId } from "./lib/imageIds.ts";
 
 /** An image from a registry. */
 export interface RegistryImage {
@@ -38,7 +39,7 @@ export class ServiceImage extends pulumi.ComponentResource {
     const own = { parent: this, ignoreChanges: ["build"] };
     const image = new docker.RemoteImage(name, imageArgs(this, args.source), childOptions(opts, own));
 
-    this.imageId = image.imageId;
+    this.imageId = asImageId(image.imageId);
     this.registerOutputs({ imageId: this.imageId });
   }
 }

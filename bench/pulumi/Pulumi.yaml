@@ -6,6 +6,9 @@ runtime:
   options:
     typescript: false
 config:
+  kind:
+    type: string
+    description: Container for the component, provider for docker.Container
   id:
     type: string
     description: Value of the label of all objects

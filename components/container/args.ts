@@ -48,6 +48,11 @@ export interface ContainerArgs extends Limits {
    */
   readonly networks?: readonly NetworkPlace[];
   /**
+   * Whether a container that has lost a network is stopped while `up` reconnects it, so that its interface gets its former name.
+   * @default false
+   */
+  readonly restartOnReconnect?: boolean;
+  /**
    * Port to publish.
    * @default - none: it is reachable only at its own address
    */
@@ -58,11 +63,16 @@ export interface ContainerArgs extends Limits {
    */
   readonly ports?: readonly Publish[];
   /**
-   * Health check: a command that exits 0 when the container is ready. Runs with `sh -c` inside the container, for at most 30 seconds,
-   * every second until it passes, then twice a minute. For other timings, or an image without a shell, pass a {@link Healthcheck}.
+   * Health check: a command that exits 0 when the container is ready. Runs with `sh -c` inside the container, every second until it
+   * passes, then twice a minute. For other timings, or an image without a shell, pass a {@link Healthcheck}.
    * @default - ready when it has stayed up for 3 seconds
    */
   readonly healthcheck?: pulumi.Input<string> | Healthcheck;
+  /**
+   * Time limit for one run of a `healthcheck` that is a command, in seconds.
+   * @default 30
+   */
+  readonly probeTimeoutSec?: number;
   /**
    * Whether the container is ready when the health check of its image (`HEALTHCHECK`) passes. Without this argument or a
    * `healthcheck`, the image's check is overridden.
@@ -75,8 +85,7 @@ export interface ContainerArgs extends Limits {
    */
   readonly healthTimeoutSec?: pulumi.Input<number>;
   /**
-   * Seconds that a new container without a health check must stay up to be ready; 0 for a command that cannot fail. Without
-   * `init`, this needs `sh` in the image.
+   * Seconds that a new container without a health check must stay up to be ready; 0 for a command that cannot fail.
    * @default 3
    */
   readonly stayUpSec?: number;
@@ -109,7 +118,7 @@ export interface ContainerArgs extends Limits {
    */
   readonly init?: boolean;
   /**
-   * Command and arguments.
+   * Command and arguments. Only `entrypoint` may have an empty word.
    * @default - the image's command
    */
   readonly command?: pulumi.Input<pulumi.Input<string>[]>;
@@ -215,10 +224,4 @@ export interface ContainerArgs extends Limits {
    * @default - none
    */
   readonly labels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
-  /**
-   * Marks a container of one of this package's components or labs. These keep their data in named volumes, so there is nothing to
-   * hand over. They list all capabilities that they need, and their probes are quick.
-   * @internal
-   */
-  readonly builtIn?: boolean;
 }

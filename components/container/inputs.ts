@@ -14,16 +14,16 @@ import {
   stopGraceProblem,
 } from "../lib/containerParts.ts";
 import { isEngineNetwork } from "../lib/dockerNames.ts";
-import { aliveProbe, healthcheckProblem, healthProbe, retryTimeSec } from "../lib/healthProbes.ts";
+import { engineShellOf } from "../lib/engineShell.ts";
+import { healthcheckProblem, healthProbe } from "../lib/healthProbes.ts";
 import { labelInputs } from "../lib/labels.ts";
 import { listed } from "../lib/lists.ts";
 import type { ContainerArgs } from "./args.ts";
-import { engineOf } from "./engine.ts";
 import { readEnvFile } from "./envFile.ts";
 
 /** Time to stop, in seconds, as with `docker stop`. The provider's own default is none. */
 const STOP_GRACE_SEC = 10;
-const READY_SEC = 60;
+const PROBE_SEC = 30;
 
 /** The arguments of a component's container in the form of the Docker provider. */
 export function containerInputs(component: pulumi.Resource, args: ContainerArgs): docker.ContainerArgs {
@@ -38,24 +38,26 @@ export function containerInputs(component: pulumi.Resource, args: ContainerArgs)
     hostname: args.hostname,
     image: args.image,
     entrypoints: args.entrypoint,
-    command: args.command,
+    command: args.command && checked(component, args.command, commandProblem),
     user: args.user,
-    workingDir: args.workingDir,
+    workingDir: args.workingDir && checked(component, args.workingDir, workingDirProblem),
     envs: environmentList(component, args),
     ...networking(args),
     ports: published.apply(portList),
     dns: args.dns,
     hosts: args.extraHosts && pulumi.output(args.extraHosts).apply(hostList),
     volumes: mounted.apply((all) => onThisHost(component, all)).apply(volumeList),
-    removeVolumes: args.removeVolumes ?? args.builtIn ?? false,
+    removeVolumes: args.removeVolumes ?? false,
     tmpfs: mounted.apply(memoryMounts),
     readOnly: args.readOnly,
     uploads: args.secrets?.map(({ name, content }) => ({
       file: `/run/secrets/${name}`,
-      content: pulumi.secret(content),
+      content: pulumi.secret(
+        checked(component, content, (text) => (text === "" ? `secret ${name} is empty` : undefined)),
+      ),
     })),
     capabilities: pulumi.all([args.capabilities, args.dropCapabilities]).apply(([added, dropped]) => {
-      const { adds, drops } = capabilitySet(added, dropped, init && !args.builtIn);
+      const { adds, drops } = capabilitySet(added, dropped, init);
       return adds.length + drops.length === 0 ? undefined : { adds, drops };
     }),
     securityOpts: args.securityOpts ?? ["no-new-privileges"],
@@ -70,10 +72,21 @@ export function containerInputs(component: pulumi.Resource, args: ContainerArgs)
     stopTimeout: args.stopGraceSec,
     destroyGraceSeconds: stopGraceSec,
     restart: args.restart ?? "unless-stopped",
-    ...readiness(component, args),
+    ...(args.job
+      ? { attach: true, logs: true, mustRun: false, restart: "no" }
+      : { healthcheck: healthcheckOf(component, args) }),
     labels: labelInputs(args.labels),
   };
 }
+
+// The provider refuses these only after it has removed the old container.
+const commandProblem = (words: readonly string[] = []): string | undefined =>
+  words.includes("")
+    ? 'command: the Docker provider refuses an empty word. Put the whole command line in entrypoint, which may have ""'
+    : undefined;
+
+const workingDirProblem = (path: string): string | undefined =>
+  !path || path.startsWith("/") ? undefined : `workingDir: expected an absolute path, got ${JSON.stringify(path)}`;
 
 function combinationProblem({
   job,
@@ -81,9 +94,12 @@ function combinationProblem({
   readOnly,
   secrets,
   stayUpSec = 0,
+  probeTimeoutSec = PROBE_SEC,
   ...args
 }: ContainerArgs): string | undefined {
   if (!Number.isInteger(stayUpSec) || stayUpSec < 0) return `stayUpSec: expected whole seconds, got ${stayUpSec}`;
+  if (!Number.isInteger(probeTimeoutSec) || probeTimeoutSec < 1)
+    return `probeTimeoutSec: expected 1 or more, got ${probeTimeoutSec}`;
   if (job && restart !== undefined) return "a job runs to completion: omit restart";
   if (job && (args.healthcheck !== undefined || args.imageHealthcheck))
     return "a job runs to completion: omit its health check";
@@ -155,7 +171,7 @@ const withAbsoluteSource = (mount: pulumi.Unwrap<Mount>): pulumi.Unwrap<Mount> =
 /** Resolves relative paths. An engine on another host would create an empty folder there. */
 async function onThisHost(component: pulumi.Resource, mounts: readonly pulumi.Unwrap<Mount>[]) {
   const relative = mounts.find(isRelative);
-  if (relative && (await engineOf(component))?.remote) {
+  if (relative && (await engineShellOf(component))?.isRemote) {
     throw new pulumi.RunError(
       `mount ${JSON.stringify(relative.target)}: the engine is on another host; give an absolute path on that host`,
     );
@@ -184,24 +200,12 @@ const memoryMounts = (mounts: readonly pulumi.Unwrap<Mount>[]) => {
 
 const hostList = (hosts: Readonly<Record<string, string>>) => Object.entries(hosts).map(([host, ip]) => ({ host, ip }));
 
-/** How the provider decides that the container is ready. */
-function readiness(component: pulumi.Resource, args: ContainerArgs): Partial<docker.ContainerArgs> {
-  const { job, imageHealthcheck, stayUpSec = 3, healthTimeoutSec, init = true } = args;
-  if (job) return { attach: true, logs: true, mustRun: false, restart: "no" };
-  const waiting = { wait: true, waitTimeout: healthTimeoutSec ?? READY_SEC };
-  if (imageHealthcheck) return waiting;
-  if (args.healthcheck === undefined)
-    return stayUpSec === 0 ? {} : { ...waiting, healthcheck: aliveProbe(stayUpSec, init) };
-  const check = checked(component, args.healthcheck, healthcheckProblem);
-  return {
-    wait: true,
-    waitTimeout:
-      healthTimeoutSec ?? check.apply((known) => READY_SEC + (typeof known === "string" ? 0 : retryTimeSec(known))),
-    // A probe of a lab may hang until its network exists, so it is given up sooner.
-    healthcheck: check.apply((known) =>
-      typeof known === "string" ? healthProbe(known, args.builtIn ? 5 : 30) : known,
-    ),
-  };
+function healthcheckOf(component: pulumi.Resource, args: ContainerArgs): docker.ContainerArgs["healthcheck"] {
+  const { healthcheck, imageHealthcheck, stayUpSec, probeTimeoutSec = PROBE_SEC } = args;
+  if (healthcheck === undefined) return imageHealthcheck || stayUpSec === 0 ? undefined : { tests: ["NONE"] };
+  return checked(component, healthcheck, healthcheckProblem).apply((known) =>
+    typeof known === "string" ? healthProbe(known, probeTimeoutSec) : known,
+  );
 }
 
 function environmentList(component: pulumi.Resource, { environment, envFiles }: ContainerArgs) {

@@ -1,5 +1,5 @@
+import type { Inspected } from "../lib/inspected.ts";
 import type { ContainerArgs } from "./args.ts";
-import type { Inspected } from "./engine.ts";
 
 /** Number of lines of a container's output in a message. */
 export const LINES = 10;
@@ -28,7 +28,7 @@ export function startReport(start: FailedStart): string {
   const hint = likelyCause(start);
   const code = found.State.Status === "running" ? "repeatedly" : `with code ${found.State.ExitCode}`;
   return [
-    exited ? `the container exited ${code} before it was ready, so it is removed` : "the container is not ready",
+    exited ? `the container exited ${code} before it was ready` : "the container is not ready",
     `Output:${output === undefined ? " not available" : shown(output)}`,
     ...(probe && probe.ExitCode !== 0 ? [`Health check (exit code ${probe.ExitCode}):${shown(probe.Output)}`] : []),
     ...(hint ? [`Likely cause: ${hint}`] : []),
@@ -54,10 +54,10 @@ function likelyCause({ found: { State }, output = "", args, exited }: FailedStar
     return ended ? "its command exits. Set `job: true`, or `stayUpSec: 0` if it need not stay up." : undefined;
   }
   if (/executable file not found|sh: no such file/.test(probe?.Output ?? "") && !args.imageHealthcheck) {
-    return ownCheck
-      ? 'the image lacks the probe\'s program. Without a shell, use `healthcheck: { tests: ["CMD", …] }`.'
-      : "the image has no shell, which the default probe needs without init. Set `stayUpSec: 0` or a `healthcheck`.";
+    return 'the image lacks the probe\'s program. Without a shell, use `healthcheck: { tests: ["CMD", …] }`.';
   }
   if (probe) return undefined;
-  return `no probe has ended yet. Raise \`healthTimeoutSec\`${ownCheck ? "" : ", or lower `stayUpSec`"}.`;
+  return ownCheck
+    ? "no probe has ended yet. Raise `healthTimeoutSec`."
+    : "`healthTimeoutSec` is shorter than `stayUpSec`.";
 }

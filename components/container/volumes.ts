@@ -1,44 +1,103 @@
-import type * as docker from "@pulumi/docker";
-import type * as pulumi from "@pulumi/pulumi";
-import type { Inspected } from "./engine.ts";
+import { randomBytes } from "node:crypto";
+import { local } from "@pulumi/command";
+import * as docker from "@pulumi/docker";
+import * as pulumi from "@pulumi/pulumi";
+import { isImageId } from "../lib/imageIds.ts";
+import { listed } from "../lib/lists.ts";
+import { unknown, valueIfKnown } from "../lib/sdk.ts";
+import { adopted } from "./adoption.ts";
+import { declared, isCovered, type Mounts, mounted, normal, type Volume } from "./mounts.ts";
+import type { Scene } from "./scene.ts";
+import { recordedStep, step } from "./steps.ts";
 
-/** A volume of a container, in the form of the provider's `mounts`. */
-export interface MountedVolume {
-  readonly type: string;
-  readonly source?: string;
-  readonly target: string;
+// The engine would give each new container new anonymous volumes. So they get their names here, and are in the state before a container
+// mounts them. That record outlives every container.
+
+export interface KeptVolumes {
+  /** Unknown in a preview that cannot tell their names. */
+  readonly all: pulumi.Input<readonly Volume[]>;
+  /** Those that the existing container has. */
+  readonly found?: readonly Volume[];
+  readonly record?: pulumi.Resource;
+  /** Why a new container would lack its data. */
+  readonly problem?: string;
 }
 
-type Mounts = Partial<pulumi.Unwrap<Pick<docker.ContainerArgs, "volumes" | "tmpfs">>>;
-
-/** Whether the engine has named a volume itself: for a `VOLUME` of the image, or for a mount without a source. */
-export const isAnonymous = ({ type, source = "" }: MountedVolume): boolean =>
-  type === "volume" && /^[0-9a-f]{64}$/.test(source);
-
-export const anonymousVolumes = ({ Mounts }: Inspected): MountedVolume[] =>
-  Mounts.map(({ Type, Name, Destination }) => ({ type: Type, source: Name, target: Destination })).filter(isAnonymous);
-
-/** The old container's anonymous volumes that the new one gets: all whose mount the program has neither changed nor removed. */
-export function inherited(anonymous: readonly MountedVolume[], old: Mounts, wanted: Mounts): MountedVolume[] {
-  return anonymous.filter(({ target }) => {
-    const [before, now] = [old, wanted].map(({ volumes }) =>
-      volumes?.find(({ containerPath = "" }) => samePath(containerPath, target)),
-    );
-    if (Object.keys(wanted.tmpfs ?? {}).some((path) => samePath(path, target))) return false;
-    return now ? !now.volumeName && !now.hostPath : !before;
-  });
+/** The step `image`: the provider would pull the image only while it creates the container, too late to see its volumes. */
+export async function pullImage(scene: Scene, { image, removeVolumes }: docker.ContainerArgs): Promise<void> {
+  if (removeVolumes || isImageId(image)) return;
+  const options = { dependsOn: scene.opts?.dependsOn, replaceWith: scene.opts?.replaceWith, protect: false };
+  await valueIfKnown(step(scene, "image", docker.RemoteImage, { name: image, keepLocally: true }, options).urn);
 }
 
-/** The old container's volumes that the new one does not mount. */
-export function leftBehind(anonymous: readonly MountedVolume[], old: Mounts, wanted: Mounts): MountedVolume[] {
-  const kept = [...named(wanted), ...inherited(anonymous, old, wanted)].map(({ source }) => source);
-  const all = new Map([...named(old), ...anonymous].map((volume) => [volume.source, volume]));
-  return [...all.values()].filter(({ source }) => !kept.includes(source));
-}
-
-const named = ({ volumes }: Mounts): MountedVolume[] =>
-  (volumes ?? []).flatMap(({ volumeName, containerPath = "" }) =>
-    volumeName ? [{ type: "volume", source: volumeName, target: containerPath }] : [],
+/** The step `volumes`, which only writes the record. The engine creates a volume when it is first mounted. */
+export async function keepVolumes(scene: Scene, inputs: docker.ContainerArgs): Promise<KeptVolumes> {
+  if (inputs.removeVolumes) return { all: [] };
+  const last = (await recordedStep(scene, "volumes"))?.environment?.VOLUMES;
+  const [image, wanted] = await Promise.all([
+    valueIfKnown(inputs.image),
+    valueIfKnown({ volumes: inputs.volumes, tmpfs: inputs.tmpfs }),
+  ]);
+  const found = await adopted(scene, last !== undefined, wanted);
+  const known: Volume[] = [...JSON.parse(last ?? "[]"), ...found];
+  const byPath = new Map(known.map((each) => [each.target, each]));
+  const { paths, problem } = await imageVolumes(scene, image);
+  const added = [...(paths ?? []), ...declared(wanted ?? {})].filter(
+    (path) => !byPath.has(path) && !isCovered(wanted ?? {}, path),
   );
+  for (const target of added) byPath.set(target, { source: randomBytes(32).toString("hex"), target, ofImage: false });
 
-const samePath = (a: string, b: string): boolean => a.replace(/\/+$/, "") === b.replace(/\/+$/, "");
+  const ofImages = [...(paths ?? []), ...known.filter(({ ofImage }) => ofImage).map(({ target }) => target)];
+  const all = [...byPath.values()].map(({ source, target }) => ({
+    source,
+    target,
+    ofImage: ofImages.includes(target),
+  }));
+  const isSettled = wanted && added.length === 0 && (paths || (last !== undefined && image === scene.old?.image));
+  const foreseen = pulumi.output(isSettled || !pulumi.runtime.isDryRun() ? all : (unknown as Volume[]));
+  if (wanted) await warnOfUnmounted(scene, all, wanted);
+  const record = step(scene, "volumes", local.Command, { environment: { VOLUMES: pulumi.jsonStringify(foreseen) } });
+  return { all: foreseen, found, problem, record };
+}
+
+/** A preview may come before the image, or before its host is started. */
+async function imageVolumes(
+  { engine, name }: Scene,
+  image: string | undefined,
+): Promise<{ paths?: string[]; problem?: string }> {
+  if (!engine || image === undefined) return {};
+  try {
+    const found = await engine.image(image);
+    if (!found) throw new Error("the engine does not have it. Run pulumi up --refresh, without --target");
+    return { paths: Object.keys(found.Volumes ?? {}).map(normal) };
+  } catch (error) {
+    return pulumi.runtime.isDryRun()
+      ? {}
+      : { problem: `cannot read the volumes of the image of ${name}: ${(error as Error).message}` };
+  }
+}
+
+async function warnOfUnmounted({ old, component }: Scene, all: readonly Volume[], wanted: Mounts): Promise<void> {
+  const sources = ({ volumes, tmpfs }: Mounts) => [
+    ...(volumes ?? []).flatMap(({ volumeName }) => volumeName || []),
+    ...mounted(all, { volumes, tmpfs }).map(({ source }) => source),
+  ];
+  for (const source of old ? sources(old).filter((each) => !sources(wanted).includes(each)) : []) {
+    const advice = `It stays on the engine: mount it again, or remove it with docker volume rm ${source}`;
+    await pulumi.log.warn(`the new container does not mount the volume ${source}. ${advice}`, component);
+  }
+}
+
+/** The input `mounts`, with the kept volumes that nothing else covers. The volumes of another container may cover any new one. */
+export const withVolumes = (
+  { volumes, tmpfs, mounts }: docker.ContainerArgs,
+  { all, found = [] }: KeptVolumes,
+): docker.ContainerArgs["mounts"] =>
+  pulumi.output({ volumes, tmpfs, mounts, all }).apply(({ all, ...wanted }) => {
+    const borrows = wanted.volumes?.some(({ fromContainer }) => fromContainer);
+    const kept = mounted(borrows ? found : all, wanted);
+    return listed([
+      ...(wanted.mounts ?? []),
+      ...kept.map(({ source, target }) => ({ type: "volume", source, target })),
+    ]);
+  });

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { unframed } from "../lib/frame.ts";
 import { type Recorded, recordedAs } from "../lib/recorded.ts";
-import { valueIfKnown } from "../lib/valueIfKnown.ts";
+import { valueIfKnown } from "../lib/sdk.ts";
 import type { Host, PinnedConnection } from "./host.ts";
 import { assignments } from "./scriptText.ts";
 

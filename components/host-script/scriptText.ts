@@ -26,8 +26,11 @@ const COMMENT = /<<'?(\w+)'?.*\n[\s\S]*?^\1$|^[ \t]*(#.*)?\n/gm;
 const withoutComments = (script: string): string =>
   script.replaceAll(COMMENT, (text) => (text.startsWith("<<") ? text : ""));
 
+/** The text of a .sh file that is stored in the state many times. */
+export const bareScript = (script: URL): string => withoutComments(included(script));
+
 /** Precedes everything that runs on the host that runs Pulumi, which may not have GNU's programs. */
-export const LOCAL_PREAMBLE: string = withoutComments(included(new URL("timeout.sh", import.meta.url)));
+export const LOCAL_PREAMBLE: string = bareScript(new URL("timeout.sh", import.meta.url));
 
 const VERBS = included(new URL("verbs.sh", import.meta.url));
 

@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { HostScript, type SshHost } from "../host-script/HostScript.ts";
 import { sshOptionsOf } from "../host-script/sshOptionsOf.ts";
 import { childOptions, componentOptions } from "../lib/childOptions.ts";
+import { asImageId } from "../lib/imageIds.ts";
 
 export interface ImageCopyArgs {
   /** Id of the image on the engine that this host's `docker` command talks to. */
@@ -68,7 +69,7 @@ export class ImageCopy extends pulumi.ComponentResource {
       childOptions(opts, { parent: this }),
     );
 
-    this.imageId = kept.stdout;
+    this.imageId = asImageId(kept.stdout);
     this.registerOutputs({ imageId: this.imageId });
   }
 }

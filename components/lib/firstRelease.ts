@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { recordedOfType } from "./recorded.ts";
-import { valueIfKnown } from "./valueIfKnown.ts";
+import { valueIfKnown } from "./sdk.ts";
 
 /** What programs of the first release pass as the argument `after`, which is the option `dependsOn` now. */
 export type After = pulumi.ResourceOptions["dependsOn"];

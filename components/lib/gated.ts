@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { valueIfKnown } from "./valueIfKnown.ts";
+import { valueIfKnown } from "./sdk.ts";
 
 /** A value that becomes known only once `gate` is known, such as the id of the resource that it belongs to. */
 export const gated = <T>(value: pulumi.Input<T>, gate: pulumi.Input<unknown>): pulumi.Output<T> =>

@@ -23,22 +23,9 @@ export const healthProbe = (command: string, limitSec: number) => ({
   retries: 10,
 });
 
-const DAY_SEC = 86_400;
-
-/**
- * The health check of a container without one: it passes once the container has stayed up for a while, because the first
- * probe of each start comes after the interval. The next one lasts a day, since there is nothing left to find out. If the container
- * has the engine's init, that runs the probe and takes a missing `sh` (127) as passed: an image may have no shell.
- */
-export const aliveProbe = (seconds: number, init: boolean) => ({
-  tests: [
-    ...["CMD", ...(init ? ["/sbin/docker-init", "-s", "-e", "127", "--"] : [])],
-    ...["sh", "-c", `[ ! -e ${PASSED} ] || exec sleep ${DAY_SEC}; : >${PASSED}`],
-  ],
-  interval: `${seconds}s`,
-  timeout: "24h1m0s",
-  retries: 10,
-});
+/** The command in the tests of a {@link healthProbe}; undefined for any other health check. */
+export const probedCommand = ([, line = ""]: readonly string[]): string | undefined =>
+  new RegExp(`; timeout \\d+ sh -c '(.*)' && : >${PASSED}$`, "s").exec(line)?.[1]?.replaceAll("'\\''", "'");
 
 const UNITS: Readonly<Record<string, number>> = { ms: 0.001, s: 1, m: 60, h: 3600 };
 const PART = /(\d+(?:\.\d+)?)(ms|s|m|h)/g;

@@ -13,7 +13,7 @@ export interface NetworkOutputs {
 
 /** `pools` are the network's subnets: those of the program, or the engine's choice. */
 export function networkOutputs(
-  { id }: docker.Network,
+  { id }: Pick<docker.Network, "id">,
   name: pulumi.Input<string>,
   pools: pulumi.Input<pulumi.Input<Pool>[] | undefined>,
 ): NetworkOutputs {

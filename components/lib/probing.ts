@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { perRun } from "./connection.ts";
+import { perRun } from "./sdk.ts";
 
 // What the probes of scripts and of containers share.
 

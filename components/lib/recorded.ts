@@ -1,43 +1,46 @@
+import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import { connection, perRun } from "./connection.ts";
-import { nameIn } from "./urn.ts";
-import { valueIfKnown } from "./valueIfKnown.ts";
+import { connection, perRun, readState, type StoredResource, valueIfKnown } from "./sdk.ts";
+import { childUrn, nameIn } from "./urn.ts";
 
 /** A resource as the state had it when this run began. Its secrets are plain: do not pass them on to a resource. */
 export type Recorded<Outputs> = Partial<Outputs> & { readonly urn: string };
 
-interface Resource {
-  readonly urn: string;
-  readonly type: string;
-  readonly outputs: Readonly<Record<string, unknown>>;
-}
+const READ_ATTEMPTS = 20;
 
-/** The stack's state as this run began; rejects if it cannot be read. */
-export const recordedState = perRun(async (): Promise<readonly Resource[]> => {
+/** The stack's state as this run began. If it cannot be read the run ends, because a resource that seems new would lose its data. */
+export const recordedState = perRun(async (): Promise<readonly StoredResource[]> => {
   if (!connection()) return [];
-  const [organization, stack] = [pulumi.getOrganization(), pulumi.getStack()];
-  // Self-managed backends have this one organization, and older ones refuse a qualified name.
-  const stackName = organization === "organization" ? stack : `${organization}/${pulumi.getProject()}/${stack}`;
-  // A function of Pulumi's built-in provider. The SDK has no wrapper for it, and no other way to the old state.
-  const answer = await pulumi.runtime.invoke("pulumi:pulumi:readStackResourceOutputs", { stackName });
-  const byUrn: Record<string, Omit<Resource, "urn">> = JSON.parse(JSON.stringify(answer.outputs ?? {}), (_, value) =>
-    pulumi.runtime.unwrapRpcSecret(value),
-  );
-  return Object.entries(byUrn).map(([urn, resource]) => ({ ...resource, urn }));
+  for (let attempt = 1; ; attempt += 1) {
+    const state = await readState().catch((error: Error) => error);
+    if (!(state instanceof Error)) return state;
+    // A file backend fails a read that meets one of this run's own writes.
+    if (attempt === READ_ATTEMPTS || !state.message.includes("failed to load checkpoint")) {
+      throw new pulumi.RunError(`cannot read the stack's state: ${state.message}`);
+    }
+    await setTimeout(10 * attempt);
+  }
 });
 
-const resources = perRun(() =>
-  recordedState().catch(async (error: Error): Promise<readonly Resource[]> => {
-    await pulumi.log.warn(
-      `cannot read the state, so drift is not detected, and a new container starts with empty anonymous volumes: ${error.message}`,
-    );
-    return [];
-  }),
+const byUrn = perRun(
+  async () => new Map((await recordedState()).map(({ urn, outputs }) => [urn, { ...outputs, urn }])),
 );
+
+/** What the state has for a child whose name is its parent's and a suffix. `parents` are the URNs that the parent may have there. */
+export async function recordedChild<Outputs>(
+  parents: readonly string[],
+  type: string,
+  suffix = "",
+): Promise<Recorded<Outputs> | undefined> {
+  const all = await byUrn();
+  return parents.map((parent) => all.get(childUrn(parent, type, nameIn(parent) + suffix))).find(Boolean) as
+    | Recorded<Outputs>
+    | undefined;
+}
 
 /** The resources of a type in the stack's state, which is read once in a run. */
 export const recordedOfType = async <Outputs>(type: string): Promise<readonly Recorded<Outputs>[]> =>
-  (await resources())
+  (await recordedState())
     .filter((resource) => resource.type === type)
     .map(({ urn, outputs }) => ({ ...outputs, urn }) as Recorded<Outputs>);
 

@@ -1,13 +1,15 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { keepNetworks } from "../container/networks.ts";
-import { containerOptions } from "../container/options.ts";
+import { reconnect } from "../container/networks.ts";
+import { sceneOf } from "../container/scene.ts";
 import { dataVolume } from "../data-volume/dataVolume.ts";
 import { HostScript, type SshHost } from "../host-script/HostScript.ts";
 import { readScript } from "../host-script/scriptText.ts";
 import { checked } from "../lib/checked.ts";
 import { childOptions, componentOptions } from "../lib/childOptions.ts";
+import { containerOptions } from "../lib/containerOptions.ts";
 import { type After, withAfter } from "../lib/firstRelease.ts";
+import { gated } from "../lib/gated.ts";
 import { labelList } from "../lib/labels.ts";
 import { previousAt, takeTurn } from "../lib/turns.ts";
 import { SshKey } from "../ssh-key/SshKey.ts";
@@ -63,6 +65,8 @@ export const CAPABILITIES = ["CAP_NET_ADMIN", "CAP_SYS_ADMIN", "CAP_SYS_PTRACE"]
 const MARGIN_SEC = 15;
 /** Time to shut down, in seconds: more than the 10 that the node's engine gives its own containers. */
 const STOP_GRACE_SEC = 30;
+/** Inputs that the engine fills in from its own settings. A refresh reads them back, and Pulumi would replace the node to remove them. */
+const ENGINE_DEFAULTS = ["logOpts", "memorySwap", "ulimits"];
 const TO_VOLUME = readScript(new URL("toVolume.sh", import.meta.url));
 
 /**
@@ -123,11 +127,12 @@ export class PracticeNode extends pulumi.ComponentResource {
     };
     const { containerName, volumeName = containerName } = args;
     const volume = dataVolume(this, name, { volumeName, containerName, labels }, opts);
+    const reconnected = sceneOf(this, name, opts).then((scene) => reconnect(scene, inputs));
     const container = new docker.Container(
       name,
       {
         ...inputs,
-        ...keepNetworks({ component: this, name, inputs, restarts: false }),
+        name: gated(containerName, reconnected),
         volumes: [{ volumeName: volume.name, containerPath: "/var/lib/docker" }],
       },
       pulumi.mergeOptions(containerOptions(this, opts), {
@@ -135,7 +140,7 @@ export class PracticeNode extends pulumi.ComponentResource {
         dependsOn: previousAt(args.network),
         // What was installed and stored outside of the volume would be gone with the old container. Nodes of the first release
         // have the network mode `default`, which is the same as `bridge`.
-        ignoreChanges: ["image", "networkMode"],
+        ignoreChanges: ["image", "networkMode", ...ENGINE_DEFAULTS],
         additionalSecretOutputs: ["uploads"],
       }),
     );

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { isUnknown, unknown } from "@pulumi/pulumi/output.js";
+import { isUnknown, unknown, valueWithUnknowns } from "../lib/sdk.ts";
 import { argumentProblem } from "./argumentProblem.ts";
 import { type Built, REFINED } from "./refine.ts";
 import { isComponent, type NamedType, nameOf, type Property, typeOf } from "./schema.ts";
@@ -95,14 +95,8 @@ function simple(given: Given, property: Property, path: string): unknown {
 /** Returns a part of a value. The part may itself be an output. */
 async function partOf(whole: Given, part: unknown): Promise<Given> {
   if (!pulumi.Output.isInstance(part)) return { ...whole, value: part };
-  // Not in the SDK's types. Inputs of a provider are already resolved, so this does not wait.
-  const { promise, isKnown } = part as unknown as {
-    readonly promise: (withUnknowns: boolean) => Promise<unknown>;
-    readonly isKnown: Promise<boolean>;
-  };
-  const value = await promise(true);
-  const secret = whole.secret || (await pulumi.isSecret(part));
-  return { value: value === undefined && !(await isKnown) ? unknown : value, secret, output: part };
+  // Inputs of a provider are already resolved, so this does not wait.
+  return { value: await valueWithUnknowns(part), secret: whole.secret || (await pulumi.isSecret(part)), output: part };
 }
 
 function objectOf(given: Given, path: string): object {

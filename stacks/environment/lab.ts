@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { BridgeNetwork, type BridgeNetworkArgs } from "../../components/BridgeNetwork.ts";
 import { Container, type ContainerArgs } from "../../components/Container.ts";
-import { isEngineNetwork } from "../../components/lib/dockerNames.ts";
 import { type Identity, objectName, ownerLabels } from "../../components/lib/identity.ts";
+import { IN_A_LAB } from "../../components/lib/labContainers.ts";
 import type { RemoteEngine } from "../../components/RemoteEngine.ts";
 import { LAB_TYPE, type LabName } from "../labs/index.ts";
 import { type ContainerPart, containerPart, networkPart, publishPart, type TopologyPart } from "../topology/parts.ts";
@@ -95,8 +95,6 @@ export class Lab extends pulumi.ComponentResource {
   /** Labels for everything it creates. */
   readonly labels: Record<string, string>;
   protected readonly ground: Ground;
-  /** The last container that joined a network: the next one depends on it (docs/design.md). */
-  private readonly joined = new Map<string, pulumi.Resource>();
 
   /** `lab` goes into the labels of its objects; `type` is the Pulumi type token. */
   constructor(name: string, lab: LabName, ground: Ground, type = LAB_TYPE) {
@@ -151,11 +149,10 @@ export class Lab extends pulumi.ComponentResource {
         ...(address !== undefined && { address }),
         publish: publish && { ...publish, containerPort: listens ?? publish.port },
         labels: this.labels,
-        builtIn: true,
+        ...IN_A_LAB,
       },
-      { parent: this, ...(remote?.options ?? { dependsOn: this.joined.get(network.name) ?? this.ground.reservation }) },
+      { parent: this, ...(remote?.options ?? { dependsOn: this.ground.reservation }) },
     );
-    if (!isEngineNetwork(network.name)) this.joined.set(network.name, container);
     const networks = [network.name, ...(network.beside === undefined ? [] : [network.beside])];
     const connected = { networks, by: network.by, ...(address !== undefined && { address }) };
     this.record(containerPart({ name, image, ...connected, listens, on: remote?.on }));

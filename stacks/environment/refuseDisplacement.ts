@@ -5,11 +5,6 @@ import { displacementProblem, reliesOnDefaults, type StackConfig } from "../sett
 /** Stops the program before default settings delete anything. It is in the program so that it works with any Pulumi CLI. */
 export async function refuseDisplacement(config: StackConfig): Promise<void> {
   if (!reliesOnDefaults(config)) return;
-  const state = await recordedState().catch((error: Error) => {
-    throw new pulumi.RunError(
-      `cannot read the state to check that the default labs delete nothing; set dockernet:labs\nCause: ${error.message}`,
-    );
-  });
-  const problem = displacementProblem(config, state);
+  const problem = displacementProblem(config, await recordedState());
   if (problem !== undefined) throw new pulumi.RunError(problem);
 }

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as z from "zod";
+import { recordedOfType } from "../../components/lib/recorded.ts";
 import { HostAccess } from "../checks/schema.ts";
 import { describedLab } from "../labs/index.ts";
 import { hostId } from "../topology/nodeId.ts";
@@ -25,11 +26,8 @@ export type Last = z.infer<typeof Last>;
 /** Adds what the last `up` recorded about the hosts. Rejects settings that would replace practice nodes and lose their data. */
 export async function withKnownHosts(config: Config): Promise<Config> {
   if (!config.labs.some((lab) => describedLab(lab).hosts?.(config.settings[lab]) !== undefined)) return config;
-  const [organization, project, stack] = [pulumi.getOrganization(), pulumi.getProject(), pulumi.getStack()];
-  // Backends without organizations report this placeholder, and some accept only the bare stack name.
-  const name = organization === "organization" ? stack : `${organization}/${project}/${stack}`;
-  const { outputs } = await pulumi.runtime.invoke("pulumi:pulumi:readStackOutputs", { name });
-  const last = Last.safeParse(outputs);
+  const [stack] = await recordedOfType("pulumi:pulumi:Stack");
+  const last = Last.safeParse(stack);
   if (!last.success) return config;
   const problem = config.hosts.length === 0 ? nodesProblem(config.nodes, last.data) : undefined;
   if (problem !== undefined) throw new pulumi.RunError(problem);

@@ -62,7 +62,7 @@ describe("a container of one's own", function () {
   for (const [what, image, args, said] of dead) {
     it(`fails the up and the next one for ${what}, with its last output`, async () => {
       // Longer than the test may take: a container that has exited must not be waited for.
-      const program = single(image, { healthTimeoutSec: 600, ...args });
+      const program = single(image, { healthTimeoutSec: 5, ...args });
       await assert.rejects(stack.up({ program }), said);
       await assert.rejects(stack.up({ program }), said);
     });

@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { childOptions } from "../lib/childOptions.ts";
+import { childOptions } from "./childOptions.ts";
 
 /**
  * Properties that no engine changes in place. The official docker provider reports an update of them at every `up` and
@@ -9,15 +9,10 @@ const NEVER_IN_PLACE = ["healthcheck", "init", "tmpfs"];
 /** A new memory limit needs a new swap limit, which the engine chooses only for a new container. */
 const LIMITS = ["memory"];
 /**
- * A container that failed its health check. The official provider keeps it, and Pulumi would take it as healthy at the next
+ * A container that failed to start. The official provider keeps it, and Pulumi would take it as running at the next
  * `up`. This is the engine's key for errors of a creation.
  */
 const FAILED = "#initerror";
-/**
- * Properties that the engine fills in, also from its own settings (daemon.json). A refresh reads them back, and Pulumi would
- * replace the container to remove them.
- */
-const ENGINE_DEFAULTS = ["logOpts", "memorySwap", "ulimits"];
 
 /** Options for the container of a component that was created with the options `given`. */
 export const containerOptions = (
@@ -29,5 +24,4 @@ export const containerOptions = (
     // Name and port are free only after the old container is deleted, even one that failed to start.
     deleteBeforeReplace: true,
     replaceOnChanges: [...NEVER_IN_PLACE, ...LIMITS, FAILED],
-    ignoreChanges: ENGINE_DEFAULTS,
   });

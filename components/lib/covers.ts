@@ -15,3 +15,7 @@ export function covers(found: unknown, wanted: unknown): boolean {
   // The provider leaves out empty values.
   return found === wanted || (!found && !wanted);
 }
+
+/** Whether the provider takes an input for not set. */
+export const isEmpty = (value: unknown): boolean =>
+  !value || (typeof value === "object" && Object.keys(value).length === 0);

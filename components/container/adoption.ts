@@ -1,0 +1,120 @@
+import { createHash } from "node:crypto";
+import type * as docker from "@pulumi/docker";
+import * as pulumi from "@pulumi/pulumi";
+import { engineOf } from "../lib/engine.ts";
+import type { Inspected } from "../lib/inspected.ts";
+import { quote } from "../lib/quote.ts";
+import { recordedChild, recordedOfType } from "../lib/recorded.ts";
+import { perRun, possibleUrns } from "../lib/sdk.ts";
+import { childUrn, nameIn, parentUrn, typeIn } from "../lib/urn.ts";
+import { veto } from "../lib/veto.ts";
+import { declared, isCovered, type Mounts, normal, type Volume } from "./mounts.ts";
+import { CONTAINER_TYPE, type RecordedContainer, recordedContainers, type Scene, survey } from "./scene.ts";
+import { recordedStep, repair } from "./steps.ts";
+
+// Containers whose anonymous volumes are not in the state yet: those of earlier releases, and those that have had `removeVolumes`.
+
+export const TYPE = "dockernet:index:Container";
+export const FORMER_TYPES = ["dockernet:index:LabContainer", "dockernet:index:PublishedService"];
+
+type Mounted = readonly { readonly source?: string; readonly target: string }[];
+
+const mountsOf = (found: Inspected | undefined): Mounted =>
+  (found?.Mounts ?? []).map(({ Name, Destination }) => ({ source: Name, target: Destination }));
+
+const anonymous = (mounts: Mounted, { volumes }: Mounts = {}): Volume[] =>
+  mounts
+    .map(({ source = "", target }) => ({
+      source,
+      target: normal(target),
+      ofImage: !declared({ volumes }).includes(normal(target)),
+    }))
+    .filter(({ source, target }) => /^[0-9a-f]{64}$/.test(source) && !isCovered({ volumes }, target));
+
+/** The volumes that the component's container has, or had. Without a record, it stops the run unless it can name them all. */
+export async function adopted(scene: Scene, hasRecord: boolean, wanted: Mounts | undefined): Promise<Volume[]> {
+  const { engine, old, component, name } = scene;
+  const recorded = anonymous(old?.mounts ?? [], old);
+  const isComplete = hasRecord && !old?.removeVolumes;
+  try {
+    const found = old && engine && (await survey(engine, old.id));
+    if (found) return anonymous(mountsOf(found), old);
+    if (isComplete || !engine) return recorded;
+    const held = (await holderOf(scene))?.Config.Labels?.["dockernet.volumes"];
+    if (held !== undefined) return anonymous(JSON.parse(held), old);
+    if (!old || !wanted) return recorded;
+    const paths = [...Object.keys((await engine.image(`${old.image}`))?.Volumes ?? {}).map(normal), ...declared(old)];
+    const lost = paths.find((path) => !isCovered(old, path) && !isCovered(wanted, path));
+    if (lost === undefined) return recorded;
+    throw new Error(
+      `its container is gone. Find its volume of ${JSON.stringify(lost)} (docker volume ls --filter dangling=true) and mount it by name, ` +
+        "or run pulumi refresh to start with an empty one",
+    );
+  } catch (error) {
+    if (isComplete) return recorded;
+    throw new pulumi.ResourceError(
+      `cannot tell which volumes have the data of ${name}: ${(error as Error).message}`,
+      component,
+      true,
+    );
+  }
+}
+
+const recordedComponents = perRun(async () => new Set((await recordedOfType(TYPE)).map(({ urn }) => urn)));
+
+/** The stopped container in which a failed update of release 42bc41b has left the volumes. */
+async function holderOf({ engine, urns, old }: Scene): Promise<Inspected | undefined> {
+  const components = await recordedComponents();
+  const home = urns.find((urn) => components.has(urn));
+  const urn = old?.urn ?? (home && childUrn(home, CONTAINER_TYPE, nameIn(home)));
+  return urn
+    ? engine?.inspect(`dockernet-volumes-${createHash("sha256").update(urn).digest("hex").slice(0, 12)}`)
+    : undefined;
+}
+
+/** The step `holder`, which removes that container once its volumes are recorded. `--volumes` deletes only those that its image has added. */
+export async function removeHolder(scene: Scene, record: pulumi.Resource | undefined): Promise<void> {
+  const holder = record && !(await recordedStep(scene, "ready")) && (await holderOf(scene));
+  await repair(scene, "holder", holder ? [`docker rm --volumes ${quote(holder.Id)}`] : [], record);
+}
+
+const inTwoUpdates = ({ name }: RecordedContainer): string =>
+  `replacing the container ${name} now would lose data, because the state does not protect it yet. ` +
+  "Run pulumi up once without the change that replaces it, then make that change (docs/upgrading.md)";
+
+/** The provider removes a container as the state says, which for earlier releases is: kill it, and delete its anonymous volumes. */
+export async function replacementProblem(
+  { engine, old }: Scene,
+  inputs: docker.ContainerArgs,
+): Promise<string | undefined> {
+  if (!old || !engine || old.removeVolumes === false || inputs.removeVolumes) return undefined;
+  const found = await survey(engine, old.id);
+  const isKilled = !old.destroyGraceSeconds && found?.State.Status === "running" && found.Mounts.some(({ RW }) => RW);
+  return isKilled || anonymous(mountsOf(found), old).length > 0 ? inTwoUpdates(old) : undefined;
+}
+
+/** Options for the network of a component. Its replacement would remove its containers before any step of theirs. */
+export async function networkVeto(component: pulumi.Resource): Promise<pulumi.CustomResourceOptions> {
+  const network = await recordedChild<{ name: string }>(await possibleUrns(component), "docker:index/network:Network");
+  if (!network) return {};
+  for (const old of await recordedContainers()) {
+    const parent = parentUrn(old.urn);
+    if (
+      ![TYPE, ...FORMER_TYPES].includes(typeIn(parent)) ||
+      !old.networksAdvanced?.some(({ name }) => name === network.name)
+    )
+      continue;
+    // Only releases that record a time to stop have `removeVolumes` as an argument.
+    const isSafe =
+      old.removeVolumes === false
+        ? await recordedStep({ urns: [parent] }, "volumes")
+        : typeof old.destroyGraceSeconds === "number";
+    const engine = isSafe ? undefined : await engineOf(component);
+    const problem = await (engine && survey(engine, old.id))?.then(
+      (found) => (anonymous(mountsOf(found), old).length > 0 ? inTwoUpdates(old) : undefined),
+      (error: Error) => `cannot tell which volumes have the data of ${old.name}: ${error.message}`,
+    );
+    if (problem) return veto(network.urn, problem);
+  }
+  return {};
+}

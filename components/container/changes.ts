@@ -1,0 +1,108 @@
+import { createHash } from "node:crypto";
+import type * as docker from "@pulumi/docker";
+import * as pulumi from "@pulumi/pulumi";
+import { covers, isEmpty } from "../lib/covers.ts";
+import { unknown, valueIfKnown } from "../lib/sdk.ts";
+import { outdatedInputs } from "./outdated.ts";
+import type { Scene } from "./scene.ts";
+import { recordedStep } from "./steps.ts";
+
+// The provider's comparison of some inputs would replace an up-to-date container, or miss a change. So a container has a label with
+// their digests. Not a `replacementTrigger`: `refresh --run-program` stores a new one, and replaces nothing.
+
+export const LABEL = "dockernet.digests";
+
+/**
+ * Inputs that the provider reads back changed: the ports of a stopped container as none, `cpus` rounded, IPv6 `hosts` cut off, others
+ * with the defaults of the engine, the image or an earlier release. They are ignored while their digests are the same.
+ */
+export const MISREAD = [
+  "capabilities",
+  "cpus",
+  "healthcheck",
+  "hosts",
+  "labels",
+  "logOpts",
+  "networkMode",
+  "ports",
+  "ulimits",
+] as const;
+/** Inputs whose removal the provider does not notice. Only their presence is recorded. */
+const STICKY = [
+  "command",
+  "entrypoints",
+  "envs",
+  "hostname",
+  "logDriver",
+  "securityOpts",
+  "stopSignal",
+  "user",
+  "workingDir",
+] as const;
+const TRACKED = [...MISREAD, ...STICKY];
+
+export type Values = Partial<pulumi.Unwrap<Pick<docker.ContainerArgs, (typeof TRACKED)[number]>>>;
+
+const withSortedKeys = (_: string, value: unknown): unknown =>
+  value?.constructor === Object
+    ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
+    : value;
+
+/** Stored with containers: a digest that changes in a later release replaces them. */
+export function digestsOf(values: Values): URLSearchParams {
+  const digest = (value: unknown) =>
+    createHash("sha256").update(JSON.stringify(value, withSortedKeys)).digest("hex").slice(0, 10);
+  const present = (key: keyof Values) => !isEmpty(values[key]);
+  return new URLSearchParams([
+    ...MISREAD.filter(present).map((key): [string, string] => [key, digest(values[key])]),
+    ...STICKY.filter(present).map((key): [string, string] => [key, "set"]),
+  ]);
+}
+
+export interface Changes {
+  /** The value of the label, for a new container. */
+  readonly digests: pulumi.Output<string>;
+  readonly ignoreChanges: readonly string[];
+  /** The digests of an existing container without the label. The step `ready` keeps them. */
+  readonly unlabelled?: pulumi.Output<string>;
+}
+
+/** Compares the inputs with those of the existing container. `ignored` are those whose changes the program ignores. */
+export async function findChanges(
+  scene: Scene,
+  inputs: docker.ContainerArgs,
+  ignored: readonly string[],
+): Promise<Changes> {
+  const { old } = scene;
+  const entries = await Promise.all(TRACKED.map((key) => valueIfKnown([key, inputs[key]] as const)));
+  const values: Values = Object.fromEntries(entries.filter((entry) => entry !== undefined));
+  const wanted = digestsOf(values);
+  const labelled = old?.labels?.find(({ label }) => label === LABEL)?.value;
+  const unlabelled = labelled === undefined ? await formerDigests(scene, values) : undefined;
+  const had = new URLSearchParams(labelled ?? unlabelled ?? wanted);
+
+  const isIgnored = (key: string) => ignored.some((path) => path === "*" || path.split(/[.[]/)[0] === key);
+  const changed = TRACKED.filter((key) => !(key in values) || had.get(key) !== wanted.get(key));
+  // What the provider sees is left to it, and so to every way of ignoring it. For the rest, the label replaces the container.
+  const isForced = changed.some(
+    (key) => key in values && !isIgnored(key) && (isEmpty(values[key]) || covers(old?.[key], values[key])),
+  );
+  const ignoreChanges = [...ignored, ...MISREAD.filter((key) => !changed.includes(key))];
+
+  const isSecret = await pulumi.isSecret(pulumi.all(MISREAD.map((key) => inputs[key])));
+  const stored = (text: string) => (isSecret ? pulumi.secret(text) : pulumi.output(text));
+  return {
+    digests: stored(entries.includes(undefined) ? (unknown as string) : `${wanted}`),
+    ignoreChanges: ignoreChanges.filter((key) => key !== "labels" || !isForced),
+    unlabelled: unlabelled === undefined ? undefined : stored(unlabelled),
+  };
+}
+
+async function formerDigests(scene: Scene, values: Values): Promise<string | undefined> {
+  const kept = (await recordedStep(scene, "ready"))?.environment?.DIGESTS;
+  const outdated = kept === undefined && (await outdatedInputs(scene, values));
+  if (!outdated) return kept;
+  const digests = digestsOf(values);
+  for (const key of outdated) digests.set(key, "other");
+  return `${digests}`;
+}

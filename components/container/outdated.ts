@@ -1,0 +1,81 @@
+import { isDeepStrictEqual } from "node:util";
+import { covers, isEmpty } from "../lib/covers.ts";
+import { probedCommand, secondsOf } from "../lib/healthProbes.ts";
+import { reportUnknown } from "../lib/probing.ts";
+import type { Values } from "./changes.ts";
+import { normal } from "./mounts.ts";
+import { type Scene, survey } from "./scene.ts";
+
+const sameItems = (a: unknown, b: unknown): boolean => covers(a ?? [], b ?? []) && covers(b ?? [], a ?? []);
+
+/** The inputs that a container of an earlier release, which has no digests, was not made with. Undefined if the engine cannot tell. */
+export async function outdatedInputs({ engine, old, component }: Scene, wanted: Values): Promise<string[] | undefined> {
+  if (!engine || !old) return undefined;
+  const unread = (error: Error) =>
+    reportUnknown(`cannot compare containers with the program: ${error.message}`, component);
+  const found = await survey(engine, old.id).catch(unread);
+  const image = found && (await engine.image(found.Image).catch(unread));
+  if (!found || !image) return undefined;
+  const { Config: config, HostConfig: host } = found;
+  const isDefault = (own: unknown, ofImage: unknown) => isEmpty(own) || isDeepStrictEqual(own, ofImage);
+  const withoutKill = (names: readonly string[] | undefined) => names?.filter((name) => name !== "CAP_KILL");
+  const ports = Object.entries(host.PortBindings ?? {}).flatMap(([port, all]) =>
+    (all ?? []).map(({ HostIp, HostPort }) => `${HostIp}:${Number(HostPort)}:${port}`),
+  );
+  const mode = host.NetworkMode.replace(/^default$/, "bridge").replace(/:.*/, "");
+
+  const holds: Record<Exclude<keyof Values, "logDriver">, unknown> = {
+    capabilities:
+      sameItems(withoutKill(old.capabilities?.adds), withoutKill(wanted.capabilities?.adds)) &&
+      sameItems(old.capabilities?.drops, wanted.capabilities?.drops),
+    cpus: host.NanoCpus === Math.round(Number(wanted.cpus ?? 0) * 1e9),
+    healthcheck: hasCheck(
+      isDefault(config.Healthcheck?.Test, image.Healthcheck?.Test),
+      old.healthcheck,
+      wanted.healthcheck,
+    ),
+    hosts: sameItems(
+      host.ExtraHosts,
+      wanted.hosts?.map(({ host, ip }) => `${host}:${ip}`),
+    ),
+    labels: sameItems(
+      old.labels?.filter(({ label }) => label !== "dockernet.inputs"),
+      wanted.labels,
+    ),
+    logOpts: covers(old.logOpts, wanted.logOpts),
+    networkMode: mode === wanted.networkMode?.replace(/:.*/, ""),
+    ports: sameItems(
+      ports,
+      wanted.ports?.map(
+        ({ ip = "0.0.0.0", external = 0, internal, protocol = "tcp" }) => `${ip}:${external}:${internal}/${protocol}`,
+      ),
+    ),
+    ulimits: covers(old.ulimits, wanted.ulimits),
+    command: wanted.command?.length || isDefault(config.Cmd, image.Cmd),
+    entrypoints: wanted.entrypoints?.length || isDefault(config.Entrypoint, image.Entrypoint),
+    envs: wanted.envs?.length || isEmpty(old.envs),
+    hostname: wanted.hostname || ["host", "container"].includes(mode) || found.Id.startsWith(config.Hostname ?? ""),
+    securityOpts: wanted.securityOpts?.length || !old.securityOpts?.includes("no-new-privileges"),
+    stopSignal: wanted.stopSignal || isDefault(config.StopSignal, image.StopSignal),
+    user: wanted.user || isDefault(config.User, image.User),
+    workingDir: wanted.workingDir || normal(config.WorkingDir) === normal(image.WorkingDir),
+  };
+  return Object.entries(holds).flatMap(([key, isSame]) => (isSame ? [] : [key]));
+}
+
+/** Each release has wrapped a command in another probe, and some have given a probe to a container without a check. */
+function hasCheck(isOfImage: boolean, found: Values["healthcheck"], wanted: Values["healthcheck"]): boolean {
+  const [had, tests] = [found?.tests ?? [], wanted?.tests ?? ["NONE"]];
+  if (tests[0] === "NONE") return isOfImage || had.join().includes("exec sleep 86400");
+  const command = probedCommand(tests);
+  if (command !== undefined) return command === (probedCommand(had) ?? had[1]);
+  const sameTime = (key: "interval" | "timeout" | "startPeriod") =>
+    !wanted?.[key] || secondsOf(wanted[key]) === secondsOf(found?.[key] ?? "");
+  return (
+    isDeepStrictEqual(had, tests) &&
+    covers(found?.retries, wanted?.retries) &&
+    sameTime("interval") &&
+    sameTime("timeout") &&
+    sameTime("startPeriod")
+  );
+}

@@ -1,0 +1,64 @@
+import { local } from "@pulumi/command";
+import * as pulumi from "@pulumi/pulumi";
+import { bareScript } from "../host-script/scriptText.ts";
+import { recordedChild } from "../lib/recorded.ts";
+import { transformedLast, valueIfKnown } from "../lib/sdk.ts";
+import type { Scene } from "./scene.ts";
+
+// The steps before and after a container's own. Each is named after the component, with a suffix.
+
+export const recordedStep = ({ urns }: Pick<Scene, "urns">, suffix: string) =>
+  recordedChild<pulumi.Unwrap<local.CommandArgs>>(urns, "command:local:Command", `-${suffix}`);
+
+/** Declares a step. Transformations may change its options, but not its inputs: programs use them to add inputs to the container. */
+export function step<Args extends object, Made>(
+  { component, name, opts }: Scene,
+  suffix: string,
+  Kind: new (name: string, args: Args, opts: pulumi.CustomResourceOptions) => Made,
+  args: Args,
+  own: pulumi.CustomResourceOptions = {},
+): Made {
+  let props: pulumi.Inputs = {};
+  const remember: pulumi.ResourceTransformation = (given) => {
+    props = { ...given.props };
+    return undefined;
+  };
+  const options = { parent: component, deletedWith: opts?.deletedWith, transformations: [remember], ...own };
+  const restore: pulumi.ResourceTransformation = ({ opts }) => ({ props, opts: { ...opts, ...own } });
+  return transformedLast(component, restore, () => new Kind(`${name}-${suffix}`, args, options));
+}
+
+/** For an input that says how to reach the engine. */
+export const asSecretAsEngine = <T>({ engine }: Scene, value: T): pulumi.Input<T> =>
+  engine?.shell.isSecret ? (pulumi.secret(value) as pulumi.Input<T>) : value;
+
+const FUNCTIONS = bareScript(new URL("repair.sh", import.meta.url));
+
+/**
+ * Runs commands, if there are any, as a step, and waits for it. Most containers never need one, so it is declared with its first use.
+ * It then stays, or the next update would not be unchanged.
+ */
+export async function repair(
+  scene: Scene,
+  suffix: string,
+  commands: readonly string[],
+  dependsOn = scene.opts?.dependsOn,
+): Promise<void> {
+  const last = await recordedStep(scene, suffix);
+  if (commands.length === 0 && !last) return;
+  scene.isRepaired = true;
+  const { interpreter = [], environment = {} } = scene.engine?.shell ?? {};
+  const inputs = {
+    interpreter: asSecretAsEngine(scene, [...interpreter]),
+    environment: asSecretAsEngine(scene, environment),
+    // The number makes an update of a repair that has been made before.
+    create: `sh -s ${suffix} ${Number(last?.create?.split(" ").at(-1) ?? 0) + 1}`,
+    stdin: [FUNCTIONS, ...commands].join("\n"),
+    logging: "stderr" as const,
+  };
+  const made =
+    commands.length > 0
+      ? step(scene, suffix, local.Command, inputs, { dependsOn })
+      : step(scene, suffix, local.Command, {}, { ignoreChanges: Object.keys(inputs) });
+  await valueIfKnown(made.urn);
+}

@@ -1,0 +1,70 @@
+import { setTimeout } from "node:timers/promises";
+import * as pulumi from "@pulumi/pulumi";
+import { retryTimeSec } from "../lib/healthProbes.ts";
+import type { Inspected } from "../lib/inspected.ts";
+import { connection, valueIfKnown } from "../lib/sdk.ts";
+import type { ContainerArgs } from "./args.ts";
+import { LINES, startReport } from "./report.ts";
+import type { Scene } from "./scene.ts";
+
+export const STAY_UP_SEC = 3;
+const READY_SEC = 60;
+/** All containers are inspected at the same moments, so that they share a command. */
+const POLL_MS = 500;
+
+const hasCheck = (args: ContainerArgs): boolean => args.healthcheck !== undefined || args.imageHealthcheck === true;
+const isAwaited = (args: ContainerArgs): boolean => !args.job && (hasCheck(args) || args.stayUpSec !== 0);
+
+export async function timeLimitSec({ healthTimeoutSec, healthcheck }: Partial<ContainerArgs>): Promise<number> {
+  const check = await valueIfKnown(healthcheck);
+  return (await valueIfKnown(healthTimeoutSec)) ?? READY_SEC + (typeof check === "object" ? retryTimeSec(check) : 0);
+}
+
+/** Whether a container that has not been ready yet shows a failure. If the engine does not answer, the wait reports that. */
+export async function needsRestart({ engine }: Scene, args: ContainerArgs, id: string): Promise<boolean> {
+  const found = args.job ? undefined : await engine?.inspect(id).catch(() => undefined);
+  if (!found || (found.State.Status === "running" && found.State.Health?.Status === "healthy")) return false;
+  return (
+    found.State.Status !== "running" || found.RestartCount > 0 || Boolean(found.State.Health?.Log?.at(-1)?.ExitCode)
+  );
+}
+
+/** Waits for a container that has just been started, and says why it is not ready. One that is restarted may still succeed. */
+export async function startProblem(
+  { engine, component }: Scene,
+  args: ContainerArgs,
+  id: string,
+): Promise<string | undefined> {
+  if (!engine || !isAwaited(args) || pulumi.runtime.isDryRun()) return undefined;
+  const end = Date.now() + 1000 * (await timeLimitSec(args));
+  const report = async (found: Inspected) => {
+    // Some log drivers keep nothing.
+    const output = await engine.logs(id, LINES).catch(() => undefined);
+    return startReport({ found, output, args, exited: found.State.Status !== "running" || found.RestartCount > 0 });
+  };
+  let [since, restarts] = [Date.now(), 0];
+  // With the Automation API the process outlives a failed update.
+  while (connection()?.isOpen()) {
+    await setTimeout(POLL_MS - (Date.now() % POLL_MS));
+    const now = Date.now();
+    const found = await engine.inspect(id).catch((error: Error) => error);
+    if (found instanceof Error) {
+      if (now < end) continue;
+      return `cannot tell whether the container is ready: ${found.message}`;
+    }
+    if (!found) return "the container is gone; pulumi up --refresh creates it again";
+    const { Status, Health } = found.State;
+    if (Status !== "running" || found.RestartCount !== restarts) since = Date.now();
+    if (Status === "running" && hasCheck(args) && !Health)
+      return "the image has no health check: omit imageHealthcheck";
+    const passes = hasCheck(args)
+      ? Health?.Status === "healthy"
+      : now - since >= 1000 * (args.stayUpSec ?? STAY_UP_SEC);
+    if (Status === "running" && passes) return undefined;
+    if (now >= end || ["exited", "dead"].includes(Status)) return report(found);
+    if (restarts === 0 && found.RestartCount > 0)
+      await pulumi.log.warn(`still waiting: ${await report(found)}`, component);
+    restarts = found.RestartCount;
+  }
+  return "the update has ended";
+}

@@ -1,0 +1,18 @@
+import * as docker from "@pulumi/docker";
+import * as pulumi from "@pulumi/pulumi";
+import { networkVeto } from "./container/adoption.ts";
+import { declaredLater } from "./lib/sdk.ts";
+
+/** The network of a component. Two networks cannot have the same subnet or name, so a replacement deletes the old one first. */
+export function declareNetwork(
+  component: pulumi.ComponentResource,
+  name: string,
+  args: docker.NetworkArgs,
+  opts: pulumi.CustomResourceOptions,
+): pulumi.Output<docker.Network> {
+  const network = networkVeto(component).then(
+    (veto) => new docker.Network(name, args, { ...opts, parent: component, deleteBeforeReplace: true, ...veto }),
+  );
+  declaredLater(component, network);
+  return pulumi.output(network);
+}

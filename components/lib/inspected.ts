@@ -1,0 +1,44 @@
+// The parts of `docker inspect` that are used.
+
+/** The settings of a container, and an image's defaults for them. */
+export interface Config {
+  readonly Hostname?: string;
+  readonly Cmd?: readonly string[] | null;
+  readonly Entrypoint?: readonly string[] | null;
+  readonly User?: string;
+  readonly WorkingDir?: string;
+  readonly StopSignal?: string;
+  readonly Labels?: Readonly<Record<string, string>> | null;
+  readonly Volumes?: Readonly<Record<string, unknown>> | null;
+  readonly Healthcheck?: { readonly Test?: readonly string[] };
+}
+
+type Ports = Readonly<Record<string, readonly { readonly HostIp: string; readonly HostPort: string }[] | null>> | null;
+
+export interface Inspected {
+  readonly Id: string;
+  readonly Name: string;
+  readonly Image: string;
+  readonly RestartCount: number;
+  readonly Config: Config;
+  readonly HostConfig: {
+    readonly NetworkMode: string;
+    readonly NanoCpus: number;
+    readonly PortBindings: Ports;
+    readonly ExtraHosts: readonly string[] | null;
+  };
+  readonly State: {
+    readonly Status: string;
+    readonly ExitCode: number;
+    readonly OOMKilled: boolean;
+    readonly Health?: {
+      readonly Status: string;
+      readonly Log: readonly { readonly ExitCode: number; readonly Output: string }[] | null;
+    };
+  };
+  readonly Mounts: readonly { readonly RW: boolean; readonly Name?: string; readonly Destination: string }[];
+  readonly NetworkSettings: {
+    readonly Ports: Ports;
+    readonly Networks: Readonly<Record<string, { readonly NetworkID: string; readonly IPAddress: string }>> | null;
+  };
+}
