@@ -1,6 +1,6 @@
 import { errorTail } from "../toolchain/run.ts";
-import { watchMemory } from "./memory.ts";
 import { SetupError } from "../toolchain/step.ts";
+import { watchMemory } from "./memory.ts";
 
 /** One run of a benchmark: a folder that is removed afterwards, and a signal that aborts when it is interrupted. */
 export interface Run {

@@ -8,7 +8,7 @@ import { addressOf, hostPortsOf } from "./container/outputs.ts";
 import { becomeReady } from "./container/ready.ts";
 import { lastLines } from "./container/report.ts";
 import { declareContainer } from "./container/resource.ts";
-import { sceneOf, warnIfRenamed } from "./container/scene.ts";
+import { sceneOf } from "./container/scene.ts";
 import { keepVolumes, pullImage } from "./container/volumes.ts";
 import { componentOptions } from "./lib/childOptions.ts";
 import type { Publish } from "./lib/containerParts.ts";
@@ -58,7 +58,6 @@ export class Container extends pulumi.ComponentResource {
 
     const inputs = containerInputs(this, args);
     const children = sceneOf(this, name, opts).then(async (scene) => {
-      await warnIfRenamed(scene, args.containerName);
       await pullImage(scene, inputs);
       const volumes = await keepVolumes(scene, inputs);
       const wasCutOff = await reconnect(scene, inputs, args.restartOnReconnect);

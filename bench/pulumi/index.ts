@@ -14,11 +14,18 @@ const labels = { [BENCH_LABEL]: id };
 const [image, command] = [config.require("image"), [...COMMAND]];
 const names = Array.from({ length: config.requireNumber("size") }, (_, index) => `${name}-${index + 1}`);
 
-const network = new BridgeNetwork("network", { networkName: name, subnet: config.require("subnet"), labels }).networkName;
+const network = new BridgeNetwork("network", { networkName: name, subnet: config.require("subnet"), labels })
+  .networkName;
 if (config.require("kind") === "Container") {
   for (const containerName of names) new Container(containerName, { containerName, image, command, network, labels });
 } else {
-  const inputs = { image, command, networkMode: "bridge", networksAdvanced: [{ name: network }], labels: labelList(labels) };
+  const inputs = {
+    image,
+    command,
+    networkMode: "bridge",
+    networksAdvanced: [{ name: network }],
+    labels: labelList(labels),
+  };
   const containers = names.map((name) => new docker.Container(name, { name, ...inputs }));
   new EndpointRelease("release", { network, label: `${BENCH_LABEL}=${id}`, containers });
 }

@@ -1,11 +1,12 @@
 import { createHash } from "node:crypto";
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { needsKill } from "../lib/containerParts.ts";
 import { engineOf } from "../lib/engine.ts";
 import type { Inspected } from "../lib/inspected.ts";
 import { quote } from "../lib/quote.ts";
 import { recordedChild, recordedOfType } from "../lib/recorded.ts";
-import { perRun, possibleUrns } from "../lib/sdk.ts";
+import { perRun, possibleUrns, valueIfKnown } from "../lib/sdk.ts";
 import { childUrn, nameIn, parentUrn, typeIn } from "../lib/urn.ts";
 import { veto } from "../lib/veto.ts";
 import { declared, isCovered, type Mounts, normal, type Volume } from "./mounts.ts";
@@ -22,14 +23,14 @@ type Mounted = readonly { readonly source?: string; readonly target: string }[];
 const mountsOf = (found: Inspected | undefined): Mounted =>
   (found?.Mounts ?? []).map(({ Name, Destination }) => ({ source: Name, target: Destination }));
 
-const anonymous = (mounts: Mounted, { volumes }: Mounts = {}): Volume[] =>
+const anonymous = (mounts: Mounted, { volumes, tmpfs }: Mounts = {}): Volume[] =>
   mounts
     .map(({ source = "", target }) => ({
       source,
       target: normal(target),
       ofImage: !declared({ volumes }).includes(normal(target)),
     }))
-    .filter(({ source, target }) => /^[0-9a-f]{64}$/.test(source) && !isCovered({ volumes }, target));
+    .filter(({ source, target }) => /^[0-9a-f]{64}$/.test(source) && !isCovered({ volumes, tmpfs }, target));
 
 /** The volumes that the component's container has, or had. Without a record, it stops the run unless it can name them all. */
 export async function adopted(scene: Scene, hasRecord: boolean, wanted: Mounts | undefined): Promise<Volume[]> {
@@ -91,6 +92,20 @@ export async function replacementProblem(
   const found = await survey(engine, old.id);
   const isKilled = !old.destroyGraceSeconds && found?.State.Status === "running" && found.Mounts.some(({ RW }) => RW);
   return isKilled || anonymous(mountsOf(found), old).length > 0 ? inTwoUpdates(old) : undefined;
+}
+
+/** The containers of earlier releases lack it. That alone does not replace them, because the replacement is what would kill them. */
+export async function warnIfLacksKill(
+  { old, component }: Scene,
+  { capabilities, removeVolumes }: docker.ContainerArgs,
+): Promise<void> {
+  if (!old || removeVolumes || !needsKill(old.capabilities?.adds ?? [])) return;
+  if (!(await valueIfKnown(capabilities))?.adds?.includes("CAP_KILL")) return;
+  const advice = `Have it save its data, then recreate it: pulumi up --replace ${quote(old.urn)}`;
+  await pulumi.log.warn(
+    `the container lacks the capability KILL, so a stop may kill its process at once. ${advice}`,
+    component,
+  );
 }
 
 /** Options for the network of a component. Its replacement would remove its containers before any step of theirs. */

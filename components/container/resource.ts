@@ -3,9 +3,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { containerOptions } from "../lib/containerOptions.ts";
 import { connection, isProtected, lateList, transformedLast } from "../lib/sdk.ts";
 import { veto } from "../lib/veto.ts";
-import { replacementProblem } from "./adoption.ts";
+import { replacementProblem, warnIfLacksKill } from "./adoption.ts";
 import { type Changes, findChanges, LABEL, MISREAD } from "./changes.ts";
-import type { Scene } from "./scene.ts";
+import { type Scene, warnIfRenamed } from "./scene.ts";
 import { recordedStep } from "./steps.ts";
 import { type KeptVolumes, withVolumes } from "./volumes.ts";
 
@@ -28,6 +28,7 @@ export async function declareContainer(
   volumes: KeptVolumes,
 ): Promise<Declared> {
   const { component, name, opts, old, urns } = scene;
+  await Promise.all([warnIfRenamed(scene, inputs.name), warnIfLacksKill(scene, inputs)]);
   const isUpgrade =
     old !== undefined && !old.labels?.some(({ label }) => label === LABEL) && !(await recordedStep(scene, "ready"));
   const refusal = veto(`${urns[0]}`, volumes.problem ?? (await replacementProblem(scene, inputs)));

@@ -56,7 +56,7 @@ export async function survey(engine: Engine, id: string): Promise<Inspected | un
 /** Explains why a creation is going to fail if another resource has the container's name on this engine. */
 export async function warnIfRenamed(
   { component, engine, old }: Scene,
-  containerName: pulumi.Input<string>,
+  containerName: docker.ContainerArgs["name"],
 ): Promise<void> {
   if (old || !engine) return;
   const wanted = await valueIfKnown(containerName);

@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import { connection, perRun, readState, type StoredResource, valueIfKnown } from "./sdk.ts";
+import { connection, keepResourcesOnError, perRun, readState, type StoredResource, valueIfKnown } from "./sdk.ts";
 import { childUrn, nameIn } from "./urn.ts";
 
 /** A resource as the state had it when this run began. Its secrets are plain: do not pass them on to a resource. */
@@ -11,6 +11,7 @@ const READ_ATTEMPTS = 20;
 /** The stack's state as this run began. If it cannot be read the run ends, because a resource that seems new would lose its data. */
 export const recordedState = perRun(async (): Promise<readonly StoredResource[]> => {
   if (!connection()) return [];
+  keepResourcesOnError();
   for (let attempt = 1; ; attempt += 1) {
     const state = await readState().catch((error: Error) => error);
     if (!(state instanceof Error)) return state;

@@ -74,6 +74,22 @@ export async function cliSupports(feature: string): Promise<boolean> {
   return (await callMonitor<messages.SupportsFeatureResponse>("supportsFeature", request)).getHassupport();
 }
 
+/**
+ * After an error in an output, an inline program still tells Pulumi that it has finished, and Pulumi deletes every resource that the
+ * error has kept from being registered. This withholds that message, as a program that the CLI has started does.
+ */
+export const keepResourcesOnError = perRun((): void => {
+  const monitor = connection()?.run;
+  if (!monitor) return;
+  const finished = internal<(request: object, done: () => void) => void>(monitor, "signalAndWaitForShutdown").bind(
+    monitor,
+  );
+  // Node.js reports a rejection only after the pending promises have run.
+  const unlessFailed: typeof finished = (request, done) =>
+    setImmediate(() => (pulumi.log.hasErrors() ? done() : finished(request, done)));
+  Reflect.set(monitor, "signalAndWaitForShutdown", unlessFailed);
+});
+
 export interface StoredResource {
   readonly urn: string;
   readonly type: string;

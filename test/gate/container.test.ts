@@ -7,9 +7,8 @@ import { HitCounter } from "../../components/HitCounter.ts";
 import { defaultPort } from "../../components/lib/identity.ts";
 import { ServiceImage } from "../../components/ServiceImage.ts";
 import { attempt, run } from "../../toolchain/run.ts";
-import { eventually, naming } from "../support/assertions.ts";
+import { eventually } from "../support/assertions.ts";
 import { sourceHere } from "../support/package/examples.ts";
-import { asReleased } from "../support/stacks/asReleased.ts";
 import { inlineStack } from "../support/stacks/inlineStack.ts";
 import { unchanged } from "../support/stacks/previews.ts";
 import type { TestStack } from "../support/stacks/stack.ts";
@@ -61,8 +60,7 @@ describe("a container of one's own", function () {
   ];
   for (const [what, image, args, said] of dead) {
     it(`fails the up and the next one for ${what}, with its last output`, async () => {
-      // Longer than the test may take: a container that has exited must not be waited for.
-      const program = single(image, { healthTimeoutSec: 5, ...args });
+      const program = single(image, { healthTimeoutSec: 4, ...args });
       await assert.rejects(stack.up({ program }), said);
       await assert.rejects(stack.up({ program }), said);
     });
@@ -70,24 +68,6 @@ describe("a container of one's own", function () {
 
   const boxBase = () => ("base" in images.box && images.box.base) || assert.fail("the image is built");
   const inspect = (format: string) => run("docker", ["inspect", "--format", format, name]);
-
-  it("does not touch another owner's container of its name, also one that has exited", async () => {
-    await stack.destroy();
-    const base = boxBase();
-    await attempt("docker", ["run", "--name", name, "--network", "none", base, "false"]);
-    const late = async () => {
-      // It keeps the container waiting, while its start is watched.
-      const slow = new Container("slow", {
-        containerName: `${name}-slow`,
-        image: base,
-        network: "none",
-        command: ["sleep", "99"],
-      });
-      new Container("it", { containerName: name, image: base, network: "none" }, { dependsOn: slow });
-    };
-    await assert.rejects(stack.up({ program: late }), /already in use/);
-    assert.equal(await run("docker", ["rm", name]), name);
-  });
 
   it("is unchanged with any number of processors, and a health check on an image with a start period", async () => {
     const context = scratchFolder();
@@ -167,17 +147,6 @@ describe("a container of one's own", function () {
         const { ports } = await stack.outputs();
         assert.equal(await run("docker", ["port", name, "80"]), `127.0.0.1:${ports?.value["80/tcp"]}`);
       }
-    });
-
-    it("is kept if a release has made it, and says how to apply a port that changes in the same update", async () => {
-      await stack.destroy();
-      await stack.up({ program: asReleased(publishing(port)) });
-      const id = await inspect("{{.Id}}");
-      const { stdout } = await stack.up({ program: publishing(port + 1) });
-      assert.equal(await inspect("{{.Id}}"), id);
-      naming(String(port + 1), "--replace")({ message: stdout });
-      await stack.up({ program: publishing(port + 1), replace: [/--replace '(.*)'/.exec(stdout)?.[1] ?? ""] });
-      assert.equal(await published(), `${port + 1}`);
     });
   });
 

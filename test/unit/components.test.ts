@@ -6,7 +6,7 @@ import { Container } from "../../components/Container.ts";
 import { EndpointRelease } from "../../components/endpoint-release/EndpointRelease.ts";
 import { HitCounter } from "../../components/HitCounter.ts";
 import { HostScript } from "../../components/host-script/HostScript.ts";
-import { aliveProbe, healthProbe } from "../../components/lib/healthProbes.ts";
+import { healthProbe } from "../../components/lib/healthProbes.ts";
 import { MacvlanNetwork } from "../../components/MacvlanNetwork.ts";
 import { NetworkNamespace } from "../../components/network-namespace/NetworkNamespace.ts";
 import { ServiceImage } from "../../components/ServiceImage.ts";
@@ -161,7 +161,7 @@ describe("components", () => {
       ].map(({ containerId }) => resolved(containerId)),
     );
     const [own, image] = [inputsOf(seen, CONTAINER, "plain"), inputsOf(seen, CONTAINER, "image")];
-    assert.deepEqual([own.healthcheck, own.wait], [aliveProbe(3, true), true]);
+    assert.deepEqual(own.healthcheck, { tests: ["NONE"] });
     assert.equal(inputsOf(seen, CONTAINER, "sleeper").wait, undefined);
     assert.deepEqual([image.healthcheck, image.wait], [undefined, true]);
   });

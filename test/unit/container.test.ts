@@ -1,14 +1,12 @@
 import assert from "node:assert/strict";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
-import * as docker from "@pulumi/docker";
-import * as pulumi from "@pulumi/pulumi";
 import { Container, type ContainerArgs } from "../../components/Container.ts";
-import { engineOf } from "../../components/container/engine.ts";
+import { digestsOf } from "../../components/container/changes.ts";
+import { mounted } from "../../components/container/mounts.ts";
 import { startReport } from "../../components/container/report.ts";
-import { inherited, leftBehind } from "../../components/container/volumes.ts";
+import { timeLimitSec } from "../../components/container/wait.ts";
 import { naming } from "../support/assertions.ts";
-import { scratchFolder } from "../support/workshop.ts";
 import { inputsOf, type Registered, recordResources, refusalOf, resolved } from "./mocks.ts";
 
 describe("the arguments of a Container", () => {
@@ -38,8 +36,8 @@ describe("the arguments of a Container", () => {
 
   it("wait for all retries of a health check", async () => {
     const healthcheck = { tests: ["CMD", "true"], interval: "1m30s", retries: 2, startPeriod: "500ms" };
-    assert.equal((await inputsFor({ healthcheck })).waitTimeout, 60 + 181);
-    assert.equal((await inputsFor({ healthcheck, healthTimeoutSec: 7 })).waitTimeout, 7);
+    assert.equal(await timeLimitSec({ healthcheck }), 60 + 181);
+    assert.equal(await timeLimitSec({ healthcheck, healthTimeoutSec: 7 }), 7);
   });
 
   it("resolve the paths of binds on this host", async () => {
@@ -51,6 +49,10 @@ describe("the arguments of a Container", () => {
 
   it("are refused with the wrong value", () => {
     const wrong: readonly (readonly [Partial<ContainerArgs>, string])[] = [
+      [{ command: ["redis-server", "--save", ""] }, "entrypoint"],
+      [{ workingDir: "app" }, '"app"'],
+      [{ secrets: [{ name: "token", content: "" }] }, "token"],
+      [{ probeTimeoutSec: 0 }, "got 0"],
       [{ stopGraceSec: -1 }, "-1"],
       [{ healthcheck: { tests: ["curl", "localhost"] } }, "CMD-SHELL"],
       [{ healthcheck: { tests: ["CMD", "true"], interval: "10" } }, '"10"'],
@@ -62,28 +64,33 @@ describe("the arguments of a Container", () => {
     for (const [args, value] of wrong) naming(value)({ message: refusalOf(seen, () => make(args)) });
   });
 
-  it("find the engine of their provider, which reports a failure as one and not as a missing container", async () => {
-    const provider = new docker.Provider("other", { host: `unix://${scratchFolder()}/none.sock` });
-    const engine = await engineOf(new pulumi.ComponentResource("test:index:It", "it", {}, { providers: [provider] }));
-    await assert.rejects(async () => engine?.inspect("it"), /none\.sock/);
+  it("have the digests that existing containers carry, or an upgrade would replace them", async () => {
+    const inputs = await inputsFor({
+      healthcheck: "true",
+      cpus: 1,
+      publish: { port: 80, containerPort: 80 },
+      labels: { a: "b" },
+      extraHosts: { a: "::1" },
+      user: "1",
+    });
+    assert.deepEqual(`${digestsOf(inputs)}`.split("&"), ["PIN"]);
   });
 });
 
 describe("an anonymous volume", () => {
-  const anonymous = [{ type: "volume", source: "abc", target: "/data" }];
-  const declared = { volumes: [{ containerPath: "/data/" }] };
   const cases = [
-    ["of the image is inherited", {}, {}, true],
-    ["of the program is inherited", declared, declared, true],
-    ["is left when the program removes its mount", declared, {}, false],
-    ["is left for a named one", {}, { volumes: [{ containerPath: "/data", volumeName: "named" }] }, false],
-    ["is left for a bind", {}, { volumes: [{ containerPath: "/data", hostPath: "/srv" }] }, false],
-    ["is left for memory", {}, { tmpfs: { "/data": "" } }, false],
+    ["of the image is mounted", true, {}, true],
+    ["of the program is mounted", false, { volumes: [{ containerPath: "/data/" }] }, true],
+    ["is left when the program removes its mount", false, {}, false],
+    ["is left for a named one", true, { volumes: [{ containerPath: "/data", volumeName: "named" }] }, false],
+    ["is left for a bind", true, { volumes: [{ containerPath: "/data", hostPath: "/srv" }] }, false],
+    ["is left for memory", true, { tmpfs: { "/data": "" } }, false],
+    ["is left for the mount of a transformation", true, { mounts: [{ type: "bind", target: "/data" }] }, false],
   ] as const;
-  for (const [title, old, wanted, kept] of cases) {
+  for (const [title, ofImage, wanted, isMounted] of cases) {
     it(title, () => {
-      const both = [inherited, leftBehind].map((each) => each(anonymous, old as object, wanted as object));
-      assert.deepEqual(both, kept ? [anonymous, []] : [[], anonymous]);
+      const all = [{ source: "abc", target: "/data", ofImage }];
+      assert.deepEqual(mounted(all, wanted as object), isMounted ? all : []);
     });
   }
 });
@@ -96,7 +103,6 @@ describe("the report of a failed start", () => {
     { named: undefined, output: "Permission denied", code: 1, args: { dropCapabilities: [] } },
     { named: "securityOpts: []", output: 'sudo: The "no new privileges" flag is set', code: 1 },
     { named: "job: true", output: "done", code: 0 },
-    { named: "stayUpSec: 0", probe: NO_SHELL, args: { init: false } },
     { named: 'healthcheck: { tests: ["CMD", …] }', probe: NO_SHELL, args: { healthcheck: "true" } },
     { named: "healthTimeoutSec", args: { stayUpSec: 90 } },
     { named: undefined, output: "\u001b[31msyntax error", code: 2 },

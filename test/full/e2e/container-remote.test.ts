@@ -1,0 +1,3 @@
+import { describeSteps } from "../../support/container/steps.ts";
+
+describeSteps("remote");

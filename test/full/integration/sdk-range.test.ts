@@ -1,0 +1,49 @@
+import assert from "node:assert/strict";
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { PROJECT } from "../../../toolchain/environment.ts";
+import { run } from "../../../toolchain/run.ts";
+import { VERSIONS } from "../../../toolchain/versions.ts";
+import { copyCheckout } from "../../support/clone.ts";
+import { scratchFolder } from "../../support/workshop.ts";
+
+const range: string = JSON.parse(readFileSync(join(PROJECT, "package.json"), "utf8")).peerDependencies[
+  "@pulumi/pulumi"
+];
+
+/** Together they use everything in components/lib/sdk.ts. */
+const TESTS = {
+  "test/unit/sdk.test.ts": ".",
+  "test/gate/container-data.test.ts":
+    "saved plan|as an output|cannot be made|an alias|ignores it|five times|after a restart",
+};
+
+describe("the adapter for Pulumi's SDK", function () {
+  this.timeout(600_000);
+  for (const [which, version] of Object.entries({ oldest: range.replace("^", ""), newest: range })) {
+    it(`works with the ${which} version of the peer range`, async () => {
+      // Packages that are not Pulumi's are found one folder up.
+      const above = scratchFolder();
+      const cwd = join(above, "dockernet");
+      mkdirSync(cwd);
+      writeFileSync(join(cwd, "package.json"), "{}");
+      const peers = Object.entries({ ...VERSIONS, pulumi: version }).map(([name, each]) => `@pulumi/${name}@${each}`);
+      await run("npm", ["install", "--ignore-scripts", "--no-audit", ...peers], { cwd });
+      symlinkSync(join(PROJECT, "node_modules"), join(above, "node_modules"));
+      await copyCheckout(cwd);
+      for (const [file, titles] of Object.entries(TESTS)) {
+        const mocha = [
+          join(PROJECT, "node_modules/mocha/bin/mocha.js"),
+          "--no-config",
+          "--no-package",
+          "--exit",
+          "--fail-zero",
+          "--grep",
+          titles,
+          file,
+        ];
+        await run(process.execPath, mocha, { cwd }).catch((error) => assert.fail(`${error.stdout}${error.stderr}`));
+      }
+    });
+  }
+});

@@ -1,0 +1,3 @@
+import { describeUpgrades } from "../../support/container/upgrades.ts";
+
+describeUpgrades("local");

@@ -1,0 +1,168 @@
+import assert from "node:assert/strict";
+import { rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import * as pulumi from "@pulumi/pulumi";
+import type { EngineEvent, UpOptions } from "@pulumi/pulumi/automation/index.js";
+import * as current from "../../../components/index.ts";
+import { nameIn } from "../../../components/lib/urn.ts";
+import { debianImage } from "../../../stacks/environment/images.ts";
+import { PROJECT } from "../../../toolchain/environment.ts";
+import { run } from "../../../toolchain/run.ts";
+import { containerOf, makePracticeNodes } from "../hosts/practiceNodes.ts";
+import { imagesFrom } from "../images/origin.ts";
+import { inlineStack } from "../stacks/inlineStack.ts";
+import { unchanged } from "../stacks/previews.ts";
+import { scratchFolder, uniqueName, workshop } from "../workshop.ts";
+
+/** Both have the volume /data; the second also has /more. */
+export const IMAGES = ["dockernet-test/keeper:data", "dockernet-test/keeper:more"] as const;
+
+export type Place = "local" | "remote";
+type Components = Pick<typeof current, "BridgeNetwork" | "Container" | "RemoteEngine">;
+
+/** A program with the container `it`, and the component `other`. */
+export interface Program {
+  readonly args?: Partial<current.ContainerArgs>;
+  readonly opts?: pulumi.ComponentResourceOptions;
+  /** Gives it a network, and a parent that is registered only once that exists. */
+  readonly network?: Partial<current.BridgeNetworkArgs>;
+  readonly resource?: string;
+  readonly components?: Components;
+  readonly beside?: (it: current.Container, opts: pulumi.ComponentResourceOptions) => void;
+}
+
+/** The components of a release. */
+export async function released(commit: string): Promise<Components> {
+  const folder = scratchFolder();
+  await run("sh", ["-euc", 'git archive "$1" | tar -x -C "$2"', "sh", commit, folder], { cwd: PROJECT });
+  symlinkSync(join(PROJECT, "node_modules"), join(folder, "node_modules"));
+  const load = (name: string) => import(join(folder, "components", `${name}.ts`));
+  if (commit !== "81c5658") return load("index");
+  const [network, { PublishedService }] = await Promise.all([load("BridgeNetwork"), load("PublishedService")]);
+  return { ...network, Container: PublishedService };
+}
+
+/** An engine with the images: this machine's, or that of a practice node. */
+async function engineAt(place: Place) {
+  for (const tag of IMAGES) {
+    const variables = [`BASE=${debianImage(imagesFrom())}`, `VOLUME=/${tag.split(":")[1]}`];
+    const context = join(PROJECT, "test/support/images/keeper");
+    await run("docker", [
+      "build",
+      "--quiet",
+      "--tag",
+      tag,
+      ...variables.flatMap((each) => ["--build-arg", each]),
+      context,
+    ]);
+  }
+  if (place === "local") return { via: [] };
+  const shop = workshop("host");
+  const nodes = await makePracticeNodes(shop, { names: ["node"] });
+  const node = containerOf(shop.name, 1);
+  await run("sh", ["-c", `docker save ${IMAGES.join(" ")} | docker exec -i ${node} docker load`]);
+  const connection = { host: `${nodes.addresses[0]}`, hostKey: `${nodes.hostKeys[0]}` };
+  return { via: ["exec", node, "docker"], nodes, host: { kind: "ssh", connection, keyFile: shop.keyFile } as const };
+}
+
+export type Rig = Awaited<ReturnType<typeof makeRig>>;
+
+/** A stack for {@link Program}s, and ways to look at its container. */
+export async function makeRig(place: Place) {
+  const { via, host, nodes } = await engineAt(place);
+  const [name, programs] = [uniqueName("test"), scratchFolder()];
+  const stack = await inlineStack("rig", name, scratchFolder());
+  stack.workspace.envVars.PATH = `${programs}:${process.env.PATH}`;
+  const docker = (...words: string[]) => run("docker", [...via, ...words]);
+  const inspect = (format: string) => docker("container", "inspect", "--format", format, name);
+  const image = await docker("image", "inspect", "--format", "{{.Id}}", IMAGES[0]);
+  const volumes = new Set<string>();
+
+  const select = ({ args, opts, network, resource = "it", components = current, beside }: Program) => {
+    stack.workspace.program = async () => {
+      const there = host ? new components.RemoteEngine("engine", { host }).options : {};
+      const joined =
+        network && new components.BridgeNetwork("net", { networkName: name, ...network }, there).networkName;
+      const parent = joined && new pulumi.ComponentResource("test:index:App", "app", { network: joined });
+      const defaults = { containerName: name, image, network: joined ?? "bridge", stayUpSec: 0 };
+      const it = new components.Container(resource, { ...defaults, ...args }, { ...there, parent, ...opts });
+      new pulumi.ComponentResource("test:index:Other", "other");
+      beside?.(it, there);
+    };
+  };
+  const noteVolumes = async () => {
+    const mounts = await docker("ps", "--all", "--no-trunc", "--filter", `name=${name}`, "--format", "{{.Mounts}}");
+    for (const volume of mounts.match(/[0-9a-f]{64}/g) ?? []) volumes.add(volume);
+  };
+  const up = (program: Program, options?: UpOptions) => {
+    select(program);
+    return stack.up(options).finally(noteVolumes);
+  };
+
+  return {
+    name,
+    stack,
+    docker,
+    inspect,
+    up,
+    /** Its output, and its steps as `create it-ready`, without those of components. */
+    async preview(program: Program, options?: Pick<UpOptions, "target" | "exclude" | "refresh" | "plan">) {
+      select(program);
+      const steps: string[] = [];
+      const onEvent = ({ resourcePreEvent }: EngineEvent) => {
+        const { op = "same", urn = "", provider } = resourcePreEvent?.metadata ?? {};
+        if (provider && /^(create|update|replace|delete)$/.test(op)) steps.push(`${op} ${nameIn(urn)}`);
+      };
+      const { stdout } = await stack.preview({ ...options, onEvent });
+      return { steps, message: stdout };
+    },
+    unchanged(program: Program, refresh = false) {
+      select(program);
+      return unchanged({ stack }, { refresh });
+    },
+    refresh(program?: Program) {
+      if (program) select(program);
+      return stack.refresh({ runProgram: program !== undefined, clearPendingCreates: true });
+    },
+    /** Presses Ctrl-C when this many steps of providers have ended. */
+    async interrupt(program: Program, after: number) {
+      const pressed = new AbortController();
+      let ended = 0;
+      const onEvent = ({ resOutputsEvent }: EngineEvent) => {
+        if (resOutputsEvent?.metadata.provider && resOutputsEvent.metadata.op !== "same" && ++ended === after)
+          pressed.abort();
+      };
+      await up(program, { signal: pressed.signal, onEvent }).catch((error) => assert.ok(pressed.signal.aborted, error));
+    },
+    /** Starts from an empty stack, and writes the data. */
+    async begin(program: Program) {
+      await stack.destroy();
+      await up(program);
+      await docker("exec", name, "sh", "-c", `echo ${name} >/data/file`);
+    },
+    hasData: async () => assert.equal(await docker("exec", name, "cat", "/data/file"), name),
+    /** Asserts that the container is neither replaced, stopped nor connected meanwhile. */
+    async untouched(work: () => Promise<unknown>) {
+      const look = () => inspect("{{.Id}} {{.State.Status}} {{.State.StartedAt}} {{len .NetworkSettings.Networks}}");
+      const before = await look();
+      await work();
+      assert.equal(await look(), before);
+    },
+    /** Runs a line of shell code before each docker command of the stack. */
+    async withDocker(line: string, work: () => Promise<unknown>) {
+      const program = nodes ? "ssh" : "docker";
+      const file = join(programs, program);
+      writeFileSync(file, `#!/bin/sh\n${line}\nPATH=\${PATH#*${programs}:} exec ${program} "$@"\n`, { mode: 0o755 });
+      await work().finally(() => rmSync(file));
+    },
+    async remove() {
+      try {
+        await stack.destroy();
+        if (volumes.size > 0) await docker("volume", "rm", "--force", ...volumes);
+        assert.equal(await docker("ps", "--all", "--quiet", "--filter", `name=${name}`), "");
+      } finally {
+        await nodes?.remove();
+      }
+    },
+  };
+}

@@ -1,0 +1,71 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { ContainerArgs } from "../../../components/Container.ts";
+import { scratchFolder } from "../workshop.ts";
+import { IMAGES } from "./rig.ts";
+
+const envFile = join(scratchFolder(), "model.env");
+writeFileSync(envFile, "FROM_FILE=1\n");
+const port = (containerPort: number) => ({ port: 0, containerPort });
+
+/** These name objects that the model's two containers cannot share, or give up the data or the running process. */
+type Fixed =
+  | "containerName"
+  | "network"
+  | "networks"
+  | "address"
+  | "volume"
+  | "removeVolumes"
+  | "job"
+  | "imageHealthcheck";
+type Values = { readonly [Key in Exclude<keyof ContainerArgs, Fixed>]: readonly ContainerArgs[Key][] };
+
+/** What the model draws from. `internal` replaces the network. */
+export const VALUES: Values & { readonly internal: readonly boolean[] } = {
+  aliases: [["a"], ["a", "b"]],
+  capabilities: [["NET_RAW"], ["NET_RAW", "SETUID"]],
+  command: [
+    ["sleep", "9998"],
+    ["sleep", "9997"],
+  ],
+  cpus: [1, 0.55],
+  dns: [["127.0.0.2"], []],
+  dropCapabilities: [[], ["MKNOD"]],
+  entrypoint: [["sh", "-c", "exec sleep 9999", ""], []],
+  envFiles: [[envFile]],
+  environment: [{ A: "1" }, { A: "1", B: "" }, {}],
+  extraHosts: [{ a: "fd00::1" }, { a: "fd00::2", b: "127.0.0.2" }],
+  healthcheck: [
+    "true",
+    { tests: ["CMD", "true"], interval: "1s" },
+    { tests: ["CMD", "true"], interval: "1s", retries: 5 },
+  ],
+  healthTimeoutSec: [70],
+  hostname: ["one", "two"],
+  image: IMAGES,
+  init: [false, true],
+  internal: [true],
+  labels: [{ a: "1" }, { a: "1", b: "2" }],
+  logging: [{ driver: "local" }, { driver: "json-file", options: { "max-size": "1m" } }, { driver: "json-file" }],
+  memory: [64, 128],
+  mounts: [
+    [{ target: "/cache" }],
+    [{ type: "tmpfs", target: "/cache" }],
+    [{ type: "bind", source: envFile, target: "/cache" }],
+  ],
+  ports: [[port(81)], [port(81), port(82)]],
+  probeTimeoutSec: [9],
+  publish: [port(80), { ...port(80), protocol: "udp" }],
+  readOnly: [true],
+  restart: ["no", "always"],
+  restartOnReconnect: [true],
+  secrets: [[{ name: "token", content: "1" }], [{ name: "token", content: "2" }]],
+  securityOpts: [[], ["no-new-privileges", "seccomp=unconfined"]],
+  stayUpSec: [1],
+  stopGraceSec: [1, 2],
+  stopSignal: ["SIGHUP", "SIGKILL"],
+  sysctls: [{ "net.ipv4.ip_forward": "0" }, { "net.ipv4.ip_forward": "1" }],
+  ulimits: [[{ name: "nofile", soft: 99, hard: 99 }], [{ name: "core", soft: 0, hard: 0 }]],
+  user: ["1000", "0"],
+  workingDir: ["/tmp", "/srv/"],
+};
