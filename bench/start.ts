@@ -35,10 +35,11 @@ export async function start(benchmark: Run): Promise<Timing[]> {
     // The second engine is handed the base image, which a first start has to build.
     await shell("docker image ls --quiet dockernet/debian | xargs -r docker image rm")();
     const up = subject("pulumi up", "unchanged", "npx pulumi up --refresh --yes --skip-preview -s practice");
+    const preview = subject("pulumi preview", "unchanged", "npx pulumi preview -s practice");
     const verify = subject("lab verify", "unchanged", "npx lab verify practice");
     return [
       ...(await compare({ ...benchmark, rounds: 1 }, [1], subject("npm start", "first"))),
-      ...(await compare(benchmark, [1], subject("npm start", "unchanged"), up, verify)),
+      ...(await compare(benchmark, [1], subject("npm start", "unchanged"), preview, up, verify)),
     ];
   } finally {
     remove();

@@ -66,7 +66,7 @@ export class Container extends pulumi.ComponentResource {
       const ready = await becomeReady(scene, args, inputs, declared, wasCutOff);
 
       const { container } = declared;
-      return { scene, container, id: gated(args.job ? succeeded(container) : container.id, ready.urn) };
+      return { scene, container, id: gated(args.job ? succeeded(container) : container.id, ready) };
     });
     declaredLater(this, children);
 

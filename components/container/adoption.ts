@@ -15,7 +15,7 @@ import { recordedStep, repair } from "./steps.ts";
 
 // Containers whose anonymous volumes are not in the state yet: those of earlier releases, and those that have had `removeVolumes`.
 
-export const TYPE = "dockernet:index:Container";
+const TYPE = "dockernet:index:Container";
 export const FORMER_TYPES = ["dockernet:index:LabContainer", "dockernet:index:PublishedService"];
 
 type Mounted = readonly { readonly source?: string; readonly target: string }[];

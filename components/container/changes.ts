@@ -21,6 +21,7 @@ export const MISREAD = [
   "cpus",
   "healthcheck",
   "hosts",
+  "init",
   "labels",
   "logOpts",
   "networkMode",
@@ -41,7 +42,7 @@ const STICKY = [
 ] as const;
 const TRACKED = [...MISREAD, ...STICKY];
 
-export type Values = Partial<pulumi.Unwrap<Pick<docker.ContainerArgs, (typeof TRACKED)[number]>>>;
+type Values = Partial<pulumi.Unwrap<Pick<docker.ContainerArgs, (typeof TRACKED)[number]>>>;
 
 const withSortedKeys = (_: string, value: unknown): unknown =>
   value?.constructor === Object
@@ -84,9 +85,9 @@ export async function findChanges(
   const isIgnored = (key: string) => ignored.some((path) => path === "*" || path.split(/[.[]/)[0] === key);
   const changed = TRACKED.filter((key) => !(key in values) || had.get(key) !== wanted.get(key));
   // What the provider sees is left to it, and so to every way of ignoring it. For the rest, the label replaces the container.
-  const isForced = changed.some(
-    (key) => key in values && !isIgnored(key) && (isEmpty(values[key]) || covers(old?.[key], values[key])),
-  );
+  const isResized = (key: string) => key === "ports" && old?.ports?.length !== values.ports?.length;
+  const isSeen = (key: keyof Values) => !isEmpty(values[key]) && (isResized(key) || !covers(old?.[key], values[key]));
+  const isForced = changed.some((key) => key in values && !isIgnored(key) && !isSeen(key));
   const ignoreChanges = [...ignored, ...MISREAD.filter((key) => !changed.includes(key))];
 
   const isSecret = await pulumi.isSecret(pulumi.all(MISREAD.map((key) => inputs[key])));

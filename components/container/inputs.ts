@@ -15,11 +15,11 @@ import {
 } from "../lib/containerParts.ts";
 import { isEngineNetwork } from "../lib/dockerNames.ts";
 import { engineShellOf } from "../lib/engineShell.ts";
+import { readEnvFile } from "../lib/envFile.ts";
 import { healthcheckProblem, healthProbe } from "../lib/healthProbes.ts";
 import { labelInputs } from "../lib/labels.ts";
 import { listed } from "../lib/lists.ts";
 import type { ContainerArgs } from "./args.ts";
-import { readEnvFile } from "./envFile.ts";
 
 /** Time to stop, in seconds, as with `docker stop`. The provider's own default is none. */
 const STOP_GRACE_SEC = 10;

@@ -1,10 +1,13 @@
 import { isDeepStrictEqual } from "node:util";
+import type * as docker from "@pulumi/docker";
+import type * as pulumi from "@pulumi/pulumi";
 import { covers, isEmpty } from "../lib/covers.ts";
 import { probedCommand, secondsOf } from "../lib/healthProbes.ts";
 import { reportUnknown } from "../lib/probing.ts";
-import type { Values } from "./changes.ts";
 import { normal } from "./mounts.ts";
 import { type Scene, survey } from "./scene.ts";
+
+type Values = Partial<pulumi.Unwrap<docker.ContainerArgs>>;
 
 const sameItems = (a: unknown, b: unknown): boolean => covers(a ?? [], b ?? []) && covers(b ?? [], a ?? []);
 
@@ -24,7 +27,7 @@ export async function outdatedInputs({ engine, old, component }: Scene, wanted: 
   );
   const mode = host.NetworkMode.replace(/^default$/, "bridge").replace(/:.*/, "");
 
-  const holds: Record<Exclude<keyof Values, "logDriver">, unknown> = {
+  const holds: Partial<Record<keyof Values, unknown>> = {
     capabilities:
       sameItems(withoutKill(old.capabilities?.adds), withoutKill(wanted.capabilities?.adds)) &&
       sameItems(old.capabilities?.drops, wanted.capabilities?.drops),
@@ -38,6 +41,8 @@ export async function outdatedInputs({ engine, old, component }: Scene, wanted: 
       host.ExtraHosts,
       wanted.hosts?.map(({ host, ip }) => `${host}:${ip}`),
     ),
+    // The services of the first release have no init. It has been an argument only since the time to stop.
+    init: old.init === wanted.init || (wanted.init && typeof old.destroyGraceSeconds !== "number"),
     labels: sameItems(
       old.labels?.filter(({ label }) => label !== "dockernet.inputs"),
       wanted.labels,

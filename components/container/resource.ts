@@ -43,7 +43,8 @@ export async function declareContainer(
   let changes: Promise<Changes> | undefined;
   let isRetained = false;
   const complete: pulumi.ResourceTransformation = ({ props, opts }) => {
-    if (!connection()) return undefined;
+    // Mocks have no container to compare with, and a test expects the labels that its program has given.
+    if (!connection()) return { props, opts: pulumi.mergeOptions(opts, { ignoreChanges: [...MISREAD] }) };
     const given = props as docker.ContainerArgs;
     const ignored = lateList();
     isRetained = opts.retainOnDelete === true;

@@ -24,7 +24,10 @@ export function step<Args extends object, Made>(
     return undefined;
   };
   const options = { parent: component, deletedWith: opts?.deletedWith, transformations: [remember], ...own };
-  const restore: pulumi.ResourceTransformation = ({ opts }) => ({ props, opts: { ...opts, ...own } });
+  const restore: pulumi.ResourceTransformation = ({ opts }) => ({
+    props,
+    opts: { ...opts, protect: own.protect ?? opts.protect },
+  });
   return transformedLast(component, restore, () => new Kind(`${name}-${suffix}`, args, options));
 }
 

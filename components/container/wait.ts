@@ -7,7 +7,7 @@ import type { ContainerArgs } from "./args.ts";
 import { LINES, startReport } from "./report.ts";
 import type { Scene } from "./scene.ts";
 
-export const STAY_UP_SEC = 3;
+const STAY_UP_SEC = 3;
 const READY_SEC = 60;
 /** All containers are inspected at the same moments, so that they share a command. */
 const POLL_MS = 500;
@@ -23,9 +23,12 @@ export async function timeLimitSec({ healthTimeoutSec, healthcheck }: Partial<Co
 /** Whether a container that has not been ready yet shows a failure. If the engine does not answer, the wait reports that. */
 export async function needsRestart({ engine }: Scene, args: ContainerArgs, id: string): Promise<boolean> {
   const found = args.job ? undefined : await engine?.inspect(id).catch(() => undefined);
-  if (!found || (found.State.Status === "running" && found.State.Health?.Status === "healthy")) return false;
+  if (!found) return false;
+  const { Status, Health, StartedAt } = found.State;
+  // One that keeps crashing also runs for moments, and a preview and its update must agree.
+  const hasJustCrashed = found.RestartCount > 0 && Date.now() - Date.parse(StartedAt) < 1000 * READY_SEC;
   return (
-    found.State.Status !== "running" || found.RestartCount > 0 || Boolean(found.State.Health?.Log?.at(-1)?.ExitCode)
+    Status !== "running" || (Health?.Status !== "healthy" && (hasJustCrashed || Boolean(Health?.Log?.at(-1)?.ExitCode)))
   );
 }
 
@@ -62,8 +65,9 @@ export async function startProblem(
       : now - since >= 1000 * (args.stayUpSec ?? STAY_UP_SEC);
     if (Status === "running" && passes) return undefined;
     if (now >= end || ["exited", "dead"].includes(Status)) return report(found);
+    // Until the update ends, Pulumi shows only the first line of a message.
     if (restarts === 0 && found.RestartCount > 0)
-      await pulumi.log.warn(`still waiting: ${await report(found)}`, component);
+      await pulumi.log.warn(`still waiting: ${(await report(found)).replaceAll("\n", " | ")}`, component);
     restarts = found.RestartCount;
   }
   return "the update has ended";

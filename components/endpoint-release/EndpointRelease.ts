@@ -19,8 +19,7 @@ export interface EndpointReleaseArgs {
 /**
  * Disconnects many containers from their network one after the other when a stack is destroyed, so that they can then
  * be removed in parallel. Engines up to 28.0 that remove several containers from one network at the same time may lose
- * count of its endpoints. For a few containers, let each depend on the previous one instead (`dependsOn`): that also
- * covers an update that replaces several of them, but creates them one after the other, which is slow for many.
+ * count of its endpoints. A {@link Container} takes turns by itself. This is for resources of the Docker provider.
  *
  * @example
  * ```ts

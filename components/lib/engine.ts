@@ -52,7 +52,7 @@ export class Engine {
       this.images.get(name) ??
       this.existing<{ Config?: Config }>("image", [name]).then(([image]) => image && (image.Config ?? {}));
     this.images.set(name, found);
-    if (!(await found)) this.images.delete(name);
+    if (!(await found.catch(() => undefined))) this.images.delete(name);
     return found;
   }
 

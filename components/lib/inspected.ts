@@ -29,6 +29,7 @@ export interface Inspected {
   };
   readonly State: {
     readonly Status: string;
+    readonly StartedAt: string;
     readonly ExitCode: number;
     readonly OOMKilled: boolean;
     readonly Health?: {

@@ -136,7 +136,7 @@ export class PracticeNode extends pulumi.ComponentResource {
         volumes: [{ volumeName: volume.name, containerPath: "/var/lib/docker" }],
       },
       pulumi.mergeOptions(containerOptions(this, opts), {
-        // Containers leave a network one after the other (docs/design.md).
+        // Containers leave a network one after the other (docs/containers.md).
         dependsOn: previousAt(args.network),
         // What was installed and stored outside of the volume would be gone with the old container. Nodes of the first release
         // have the network mode `default`, which is the same as `bridge`.

@@ -7,13 +7,6 @@ import { NPX_PULUMI } from "../support/environment/begin.ts";
 import { type Environment, failures, makeEnvironment } from "../support/environment/environment.ts";
 import { unchanged } from "../support/stacks/previews.ts";
 
-interface Resource {
-  readonly urn: string;
-  readonly type: string;
-  readonly dependencies?: readonly string[];
-  readonly inputs: { readonly networksAdvanced: readonly { readonly name: string }[] };
-}
-
 const UNCHANGED = /^(same|refresh)$/;
 
 describe("an environment with the ports and counter labs", function () {
@@ -41,26 +34,6 @@ describe("an environment with the ports and counter labs", function () {
   it("carries its labels on everything", async () => {
     const bases = ["counter-net", "flask-redis", "ports-net", "redis", "redis-hits", "web", "web-unpublished"];
     assert.deepEqual(await lab.objects(), bases.map(named));
-  });
-
-  it("has the containers of each network leave it one after the other", async () => {
-    const { deployment } = await lab.stack.exportStack();
-    const resources = deployment.resources as Resource[];
-    const ancestors = (urn: string): Set<string> => {
-      const direct = resources.find((resource) => resource.urn === urn)?.dependencies ?? [];
-      return new Set([...direct, ...direct.flatMap((each) => [...ancestors(each)])]);
-    };
-    const containers = resources.filter(({ type }) => type === "docker:index/container:Container");
-    const networkOf = ({ inputs }: Resource) => inputs.networksAdvanced[0]?.name;
-    assert.equal(containers.length, 4);
-    for (const [index, one] of containers.entries()) {
-      for (const other of containers.slice(index + 1).filter((each) => networkOf(each) === networkOf(one))) {
-        assert.ok(
-          ancestors(one.urn).has(other.urn) || ancestors(other.urn).has(one.urn),
-          `${one.urn} and ${other.urn}`,
-        );
-      }
-    }
   });
 
   it("shows no change in a second preview, with and without a refresh", async () => {

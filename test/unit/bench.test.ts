@@ -10,7 +10,7 @@ describe("the report of a benchmark", () => {
 
   it("compares the first subject with each other, where both have a task", () => {
     const of = (subject: string, task: string, ...all: number[]) =>
-      all.map((seconds) => ({ subject, size: 10, task, seconds }));
+      all.map((seconds) => ({ subject, size: 10, task, seconds, MiB: 1 }));
     const timings = [...of("own", "up", 5, 6, 7), ...of("own", "preview", 1), ...of("other", "up", 4)];
     assert.deepEqual(report("N things", timings).split("\n").slice(2), [
       "| N | task | own | other | own / other |",

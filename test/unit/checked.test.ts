@@ -53,6 +53,6 @@ describe("arguments of a component", () => {
     const { labels, options: _, ...inputs } = inputsOf(seen, NETWORK, "net");
     assert.equal(labels, undefined);
     const ipamConfigs = [{ subnet: "10.0.0.0/24", gateway: "10.0.0.1" }];
-    assert.deepEqual(inputs, { name: "mine", driver: "bridge", ipamConfigs });
+    assert.deepEqual(inputs, { name: "mine", driver: "bridge", internal: false, ipamConfigs });
   });
 });

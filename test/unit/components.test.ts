@@ -34,6 +34,7 @@ describe("components", () => {
     assert.deepEqual(inputsOf(seen, "docker:index/network:Network", "lab"), {
       name: "lab-net",
       driver: "bridge",
+      internal: false,
       ipamConfigs: [{ subnet: "172.30.5.0/24", gateway: "172.30.5.1" }],
       options: { "com.docker.network.enable_ipv6": "false" },
       labels: [{ label: "dockernet.stack", value: "practice" }],
@@ -127,8 +128,6 @@ describe("components", () => {
       destroyGraceSeconds: 10,
       removeVolumes: false,
       healthcheck: healthProbe("true", 30),
-      wait: true,
-      waitTimeout: 60,
       labels: [{ label: "dockernet.stack", value: "practice" }],
     });
   });
@@ -151,7 +150,7 @@ describe("components", () => {
     assert.deepEqual(inputsOf(seen, CONTAINER, "open").ports, [{ ...port, ip: "0.0.0.0" }]);
   });
 
-  it("Container without a health check gets one that passes once it has stayed up", async () => {
+  it("Container without a health check turns off the image's, unless it is asked for", async () => {
     const { healthcheck: _, ...plain } = nginx;
     await Promise.all(
       [
@@ -162,8 +161,8 @@ describe("components", () => {
     );
     const [own, image] = [inputsOf(seen, CONTAINER, "plain"), inputsOf(seen, CONTAINER, "image")];
     assert.deepEqual(own.healthcheck, { tests: ["NONE"] });
-    assert.equal(inputsOf(seen, CONTAINER, "sleeper").wait, undefined);
-    assert.deepEqual([image.healthcheck, image.wait], [undefined, true]);
+    assert.equal(inputsOf(seen, CONTAINER, "sleeper").healthcheck, undefined);
+    assert.equal(image.healthcheck, undefined);
   });
 
   it("Container publishes ranges, of both protocols", async () => {

@@ -73,7 +73,18 @@ describe("the arguments of a Container", () => {
       extraHosts: { a: "::1" },
       user: "1",
     });
-    assert.deepEqual(`${digestsOf(inputs)}`.split("&"), ["PIN"]);
+    assert.deepEqual(`${digestsOf(inputs)}`.split("&"), [
+      "capabilities=fee1980b6a",
+      "cpus=391552c099",
+      "healthcheck=b799a1712e",
+      "hosts=a9b0548656",
+      "init=b5bea41b6c",
+      "labels=941a3416db",
+      "networkMode=30a0924a33",
+      "ports=f45d2c38a5",
+      "securityOpts=set",
+      "user=set",
+    ]);
   });
 });
 
@@ -113,6 +124,7 @@ describe("the report of a failed start", () => {
       const State = {
         Status: code === undefined ? "running" : "exited",
         ExitCode: code ?? 0,
+        StartedAt: "",
         OOMKilled: false,
         Health,
       };

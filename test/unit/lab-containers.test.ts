@@ -31,7 +31,7 @@ describe("components of the single-host labs", () => {
     const [a, b, c] = ["a", "b", "c"].map((name) => inputsOf(seen, CONTAINER, name));
     assert.deepEqual([a?.networkMode, a?.networksAdvanced], ["bridge", [{ name: "lab-net", aliases: ["a"] }]]);
     assert.deepEqual([b?.networkMode, b?.networksAdvanced, b?.hostname], ["none", undefined, "b"]);
-    assert.deepEqual([c?.networkMode, c?.hostname, c?.wait], ["host", undefined, true]);
+    assert.deepEqual([c?.networkMode, c?.hostname], ["host", undefined]);
     assert.deepEqual(b?.capabilities, { drops: ["ALL"], adds: [] });
     assert.deepEqual(c?.capabilities, { drops: ["ALL"], adds: ["CAP_NET_ADMIN"] });
   });
@@ -40,9 +40,10 @@ describe("components of the single-host labs", () => {
     const args = { containerName: "outside", image: "sha256:box", subnet: "10.9.0.0/30", labels: LABELS };
     const outside = new OutsideHost("outside", { ...args, interface: "veth-outside" });
     assert.equal(await resolved(outside.address), "10.9.0.2");
-    const { command, networkMode, wait } = inputsOf(seen, CONTAINER, "outside");
+    const { command, networkMode, healthcheck } = inputsOf(seen, CONTAINER, "outside");
     assert.deepEqual(command, ["outside.sh", "veth-outside", "10.9.0.1/30", "10.9.0.2/30", "8080"]);
-    assert.deepEqual([networkMode, wait], ["host", true]);
+    assert.equal(networkMode, "host");
+    assert.match(JSON.stringify(healthcheck), /10\.9\.0\.2:8080/);
   });
 
   it("LinkedContainer runs docker with a script, and is replaced for any other setting", async () => {

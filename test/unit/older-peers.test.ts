@@ -50,7 +50,7 @@ describe("older versions of Pulumi", () => {
   it("get the bare value as the trigger of a container", async () => {
     const args = { containerName: "web", image: "sha256:1", network: "bridge" };
     const triggers = await previewedTriggers(() => new Container("web", args, { replacementTrigger: connection.host }));
-    assert.deepEqual(triggers, [{ ports: "", cpus: "", networkMode: "bridge", given: "10.0.0.9" }]);
+    assert.deepEqual(triggers, ["10.0.0.9"]);
   });
 
   it("get a secret trigger as a secret", async () => {

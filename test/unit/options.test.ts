@@ -51,7 +51,7 @@ describe("options of a component", () => {
     new HitCounter("hits", args, { dependsOn: first, deletedWith: first });
     await settled(seen);
     const web = request("docker:index/container", "hits");
-    assert.deepEqual(names(web.getDependenciesList()).sort(), ["first", "hits-redis"]);
+    assert.deepEqual(names(web.getDependenciesList()).sort(), ["first", "hits-redis", "hits-redis-ready"]);
     assert.deepEqual(names([web.getDeletedwith()]), ["first"]);
     assert.equal(request("HitCounter", "hits").getDeletedwith(), "");
   });
@@ -81,13 +81,14 @@ describe("options of a component", () => {
     const top = requests.filter((request) => isOurs(request) && request.getParent() === "");
     const children = requests.filter((request) => !isOurs(request) && request.getParent() !== "");
     // With a provider of the user's, no script looks for a volume of another owner.
-    assert.deepEqual([top.length, children.length], [3, opts.provider || opts.providers ? 5 : 6]);
+    assert.deepEqual([top.length, children.length], [3, opts.provider || opts.providers ? 7 : 8]);
     return { top, children };
   }
 
-  it("protect protects every child", async () => {
+  it("protect protects every child but the record that a container is ready", async () => {
     const { top, children } = await made({ protect: true });
-    for (const request of [...top, ...children]) assert.equal(request.getProtect(), true, request.getName());
+    for (const request of [...top, ...children])
+      assert.equal(request.getProtect(), !request.getName().endsWith("-ready"), request.getName());
   });
 
   it("providers and provider reach the children of that provider, and no others", async () => {

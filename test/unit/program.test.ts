@@ -280,7 +280,7 @@ describe("the program", () => {
     }
   });
 
-  it("has each container of a network depend on the previous one", async () => {
+  it("orders only those containers of a network that need it", async () => {
     const { requests } = await built("practice", ALL_LABS);
     const pairs = requests
       .filter((request) => request.getType() === "docker:index/container:Container")
@@ -290,18 +290,9 @@ describe("the program", () => {
           .filter((urn) => urn.includes("docker:index/container:Container::"))
           .map((urn) => [urn.split("::").at(-1), request.getName()]),
       );
-    for (const pair of [
-      ["web-unpublished", "web"],
-      ["hit-counter-redis", "hit-counter"],
-      ["peer5", "peer6"],
-      ["peer7", "peer8"],
-      ["docker-node1", "docker-node2"],
-    ]) {
-      assert.ok(
-        pairs.some((each) => each.join() === pair.join()),
-        pair.join(),
-      );
-    }
+    const isOrdered = (pair: string) => pairs.some((each) => each.join() === pair);
+    const ordered = ["hit-counter-redis,hit-counter", "docker-node1,docker-node2"];
+    assert.deepEqual([...ordered, "web-unpublished,web", "peer5,peer6"].filter(isOrdered), ordered);
   });
 
   it("exports the same outputs as it builds", async () => {

@@ -17,7 +17,10 @@ export async function previewed(stack: TestStack, options: PreviewOptions = {}) 
   return {
     stdout,
     operations: Object.keys(changeSummary),
-    updated: steps.filter(({ op }) => op === "update").map(({ urn }) => short(urn)),
+    // A container's first repair creates its step.
+    updated: steps
+      .filter(({ op, urn }) => op === "update" || (op === "create" && urn.endsWith("-reconnect")))
+      .map(({ urn }) => short(urn).replace(/-reconnect$/, "")),
     drifted: warned(/drift: \S/),
     unknown: warned(/left unchanged: \S/),
   };

@@ -22,7 +22,7 @@ const container = (name, args, options) =>
 const { containerId: target } = container("test7", { network: "bridge" });
 new dockernet.LinkedContainer("test8", { containerName: `${PREFIX}test8`, image: tiny, target, alias: "test7" });
 const links = new dockernet.BridgeNetwork("links", { networkName: `${PREFIX}links-net`, subnet: LINKS_SUBNET });
-container("peer8", { network: links.networkName }, { dependsOn: container("peer7", { network: links.networkName }) });
+for (const name of ["peer7", "peer8"]) container(name, { network: links.networkName });
 
 const { networkName: lan } = new dockernet.BridgeNetwork("lan", { networkName: `${PREFIX}lan`, subnet: SUBNET });
 const userKey = new dockernet.SshKey("user-key", { file: KEY_FILE });

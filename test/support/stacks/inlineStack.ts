@@ -4,8 +4,8 @@ import { type TestStack, testStack } from "./stack.ts";
 
 // Each program that runs inside this process leaves its connections to the CLI open, and gRPC shares them by address: a
 // later CLI that happened to get the port of an earlier one was considered dead ("14 UNAVAILABLE: No connection
-// established. Last error: null"). With separate pools the programs share nothing. The options are not in the types.
-Object.assign((settings as unknown as { grpcClientOptions: object }).grpcClientOptions, {
+// established. Last error: null"). With separate pools the programs share nothing. The options are not in the types, nor in older SDKs.
+Object.assign((settings as unknown as { grpcClientOptions?: object }).grpcClientOptions ?? {}, {
   "grpc.use_local_subchannel_pool": 1,
 });
 
