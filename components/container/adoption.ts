@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { needsKill } from "../lib/containerParts.ts";
-import { engineOf } from "../lib/engine.ts";
+import { type Engine, engineOf } from "../lib/engine.ts";
 import type { Inspected } from "../lib/inspected.ts";
 import { quote } from "../lib/quote.ts";
 import { recordedChild, recordedOfType } from "../lib/recorded.ts";
@@ -40,7 +40,7 @@ export async function adopted(scene: Scene, hasRecord: boolean, wanted: Mounts |
   try {
     const found = old && engine && (await survey(engine, old.id));
     if (found) return anonymous(mountsOf(found), old);
-    if (isComplete || !engine) return recorded;
+    if (hasRecord || !engine) return recorded;
     const held = (await holderOf(scene))?.Config.Labels?.["dockernet.volumes"];
     if (held !== undefined) return anonymous(JSON.parse(held), old);
     if (!old || !wanted) return recorded;
@@ -80,10 +80,32 @@ export async function removeHolder(scene: Scene, record: pulumi.Resource | undef
 }
 
 const inTwoUpdates = ({ name }: RecordedContainer): string =>
-  `replacing the container ${name} now would lose data, because the state does not protect it yet. ` +
-  "Run pulumi up once without the change that replaces it, then make that change (docs/upgrading.md)";
+  `this replacement could lose the data of the container ${name}, which the state does not protect yet. ` +
+  "Run pulumi up once without this change, then make it (docs/upgrading.md)";
 
-/** The provider removes a container as the state says, which for earlier releases is: kill it, and delete its anonymous volumes. */
+/** Containers whose anonymous volumes are unrecorded, or would be deleted although no program has asked for that. */
+const unprotected = perRun(async () => {
+  const all = (await recordedContainers()).map(async (old) => {
+    const parent = parentUrn(old.urn);
+    if (![TYPE, ...FORMER_TYPES].includes(typeIn(parent))) return [];
+    if (old.removeVolumes === false) return (await recordedStep({ urns: [parent] }, "volumes")) ? [] : [old];
+    // Only releases that record a time to stop have `removeVolumes` as an argument.
+    return typeof old.destroyGraceSeconds === "number" ? [] : [old];
+  });
+  return (await Promise.all(all)).flat();
+});
+
+async function volumesAtStake(engine: Engine, containers: readonly RecordedContainer[]): Promise<string | undefined> {
+  for (const old of containers) {
+    if (anonymous(mountsOf(await survey(engine, old.id)), old).length > 0) return inTwoUpdates(old);
+  }
+  return undefined;
+}
+
+/**
+ * The provider removes a container as the state says, which for earlier releases is: kill it, and delete its anonymous volumes. It also
+ * removes those that depend on it, and the program cannot read which they are.
+ */
 export async function replacementProblem(
   { engine, old }: Scene,
   inputs: docker.ContainerArgs,
@@ -91,7 +113,7 @@ export async function replacementProblem(
   if (!old || !engine || old.removeVolumes === false || inputs.removeVolumes) return undefined;
   const found = await survey(engine, old.id);
   const isKilled = !old.destroyGraceSeconds && found?.State.Status === "running" && found.Mounts.some(({ RW }) => RW);
-  return isKilled || anonymous(mountsOf(found), old).length > 0 ? inTwoUpdates(old) : undefined;
+  return isKilled ? inTwoUpdates(old) : found && volumesAtStake(engine, [old, ...(await unprotected())]);
 }
 
 /** The containers of earlier releases lack it. That alone does not replace them, because the replacement is what would kill them. */
@@ -110,26 +132,10 @@ export async function warnIfLacksKill(
 
 /** Options for the network of a component. Its replacement would remove its containers before any step of theirs. */
 export async function networkVeto(component: pulumi.Resource): Promise<pulumi.CustomResourceOptions> {
-  const network = await recordedChild<{ name: string }>(await possibleUrns(component), "docker:index/network:Network");
-  if (!network) return {};
-  for (const old of await recordedContainers()) {
-    const parent = parentUrn(old.urn);
-    if (
-      ![TYPE, ...FORMER_TYPES].includes(typeIn(parent)) ||
-      !old.networksAdvanced?.some(({ name }) => name === network.name)
-    )
-      continue;
-    // Only releases that record a time to stop have `removeVolumes` as an argument.
-    const isSafe =
-      old.removeVolumes === false
-        ? await recordedStep({ urns: [parent] }, "volumes")
-        : typeof old.destroyGraceSeconds === "number";
-    const engine = isSafe ? undefined : await engineOf(component);
-    const problem = await (engine && survey(engine, old.id))?.then(
-      (found) => (anonymous(mountsOf(found), old).length > 0 ? inTwoUpdates(old) : undefined),
-      (error: Error) => `cannot tell which volumes have the data of ${old.name}: ${error.message}`,
-    );
-    if (problem) return veto(network.urn, problem);
-  }
-  return {};
+  const containers = await unprotected();
+  const network = await recordedChild(await possibleUrns(component), "docker:index/network:Network");
+  const engine = network && containers.length > 0 && (await engineOf(component));
+  if (!engine) return {};
+  const unread = (error: Error) => `cannot tell whether its containers have volumes: ${error.message}`;
+  return veto(network.urn, await volumesAtStake(engine, containers).catch(unread));
 }

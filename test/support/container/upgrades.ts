@@ -45,6 +45,7 @@ export function describeUpgrades(place: Place, commits = RELEASES.map(({ commit 
         const moved = { ...program, network: newNetwork() };
         await rig.begin(version(1, { ...program, components: await released(commit) }));
         await rig.untouched(async () => {
+          await rig.refresh();
           await refused(rig.up(version(1, moved)));
           await rig.withDocker(FAILING_INSPECT, () => assert.rejects(rig.up(version(2, program)), /engine is busy/));
           await rig.up(version(1, program));
@@ -65,6 +66,15 @@ export function describeUpgrades(place: Place, commits = RELEASES.map(({ commit 
         await refused(rig.up(version(2)));
         naming("warning", "KILL")({ message: (await rig.up(version(1, { args: program.args }))).stdout });
       });
+    });
+
+    it("of 21b81e5 keeps its data through the steps that the manual gives for an unavoidable replacement", async () => {
+      await rig.begin(version(1, { components: await released("21b81e5") }));
+      await rig.up(version(2), { target: ["**::it-volumes"] });
+      for (const verb of ["stop", "rm"]) await rig.docker(verb, rig.name);
+      await rig.preview(version(2), { refresh: true });
+      await rig.up(version(2), { refresh: true });
+      await rig.hasData();
     });
 
     it("of 42bc41b is kept with every kind of argument, whose removal is noticed during and after the upgrade", async () => {
