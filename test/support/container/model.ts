@@ -50,15 +50,21 @@ const CAUSES: readonly (readonly [event: RegExp, step: RegExp])[] = [
   [/^container update$/, /^update it$/],
   [/^(container (start|kill|stop|restart)|network (dis)?connect)$/, / it(-restart|-reconnect)?$|^replace it-ready$/],
   [/^network (create|destroy)$/, /^(create|replace) net$/],
-  [/^volume create$/, /^(create|replace) it$/],
-  [/^volume destroy$/, /^never$/],
 ];
 
-async function onlyAsListed(rig: Rig, steps: readonly string[], work: () => Promise<unknown>): Promise<void> {
+async function onlyAsListed(
+  rig: Rig,
+  steps: readonly string[],
+  work: () => Promise<unknown>,
+  isComplete = true,
+): Promise<void> {
   const now = () => (Date.now() / 1000).toFixed(3);
   const since = now();
   await work();
-  const events = await rig.docker("events", "--since", since, "--until", now(), "--format", "{{.Type}} {{.Action}}");
+  // The engine may have other users.
+  const format = `{{if eq (index .Actor.Attributes "name") "${rig.name}"}}{{.Type}} {{.Action}}{{end}}`;
+  const events = await rig.docker("events", "--since", since, "--until", now(), "--format", format);
+  if (steps.includes("replace it") && isComplete) assert.match(events, /container create/);
   for (const event of events.split("\n")) {
     const cause = CAUSES.find(([pattern]) => pattern.test(event))?.[1];
     assert.ok(!cause || steps.some((step) => cause.test(step)), `${event}, but the preview has: ${steps}`);
@@ -91,7 +97,7 @@ async function shapeOf({ inspect, name }: Rig): Promise<unknown> {
 /** Takes one step. Returns whether it has ended with a complete update. */
 async function take(rig: Rig, { way, after }: Step, before: Program, program: Program): Promise<boolean> {
   const up = async (each: Program, options = {}, work: () => Promise<unknown> = () => rig.up(each, options)) =>
-    onlyAsListed(rig, (await rig.preview(each, options)).steps, work);
+    onlyAsListed(rig, (await rig.preview(each, options)).steps, work, way !== "Ctrl-C");
   switch (way) {
     case "failed start": {
       const broken: Program = {
