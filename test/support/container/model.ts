@@ -119,7 +119,8 @@ async function take(rig: Rig, { way, after }: Step, before: Program, program: Pr
       return false;
     case "target it":
       await up(before);
-      await up({ ...program, network: before.network }, { target: ["**::it"] });
+      // Fewer steps than the manual advises, but Pulumi refuses to leave out one that is deleted.
+      await up({ ...program, network: before.network }, { target: ["**::it", "**::it-image"] });
       return false;
     case "protect":
       await up({ ...before, opts: { protect: true } });
