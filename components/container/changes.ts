@@ -1,7 +1,7 @@
-import { createHash } from "node:crypto";
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { covers, isEmpty } from "../lib/covers.ts";
+import { digest } from "../lib/digest.ts";
 import { unknown, valueIfKnown } from "../lib/sdk.ts";
 import { outdatedInputs } from "./outdated.ts";
 import type { Scene } from "./scene.ts";
@@ -44,18 +44,11 @@ const TRACKED = [...MISREAD, ...STICKY];
 
 type Values = Partial<pulumi.Unwrap<Pick<docker.ContainerArgs, (typeof TRACKED)[number]>>>;
 
-const withSortedKeys = (_: string, value: unknown): unknown =>
-  value?.constructor === Object
-    ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
-    : value;
-
 /** Stored with containers: a digest that changes in a later release replaces them. */
 export function digestsOf(values: Values): URLSearchParams {
-  const digest = (value: unknown) =>
-    createHash("sha256").update(JSON.stringify(value, withSortedKeys)).digest("hex").slice(0, 10);
   const present = (key: keyof Values) => !isEmpty(values[key]);
   return new URLSearchParams([
-    ...MISREAD.filter(present).map((key): [string, string] => [key, digest(values[key])]),
+    ...MISREAD.filter(present).map((key): [string, string] => [key, digest(values[key], ["tests"])]),
     ...STICKY.filter(present).map((key): [string, string] => [key, "set"]),
   ]);
 }

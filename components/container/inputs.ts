@@ -20,6 +20,7 @@ import { healthcheckProblem, healthProbe } from "../lib/healthProbes.ts";
 import { labelInputs } from "../lib/labels.ts";
 import { listed } from "../lib/lists.ts";
 import type { ContainerArgs } from "./args.ts";
+import { normal } from "./mounts.ts";
 
 /** Time to stop, in seconds, as with `docker stop`. The provider's own default is none. */
 const STOP_GRACE_SEC = 10;
@@ -38,9 +39,10 @@ export function containerInputs(component: pulumi.Resource, args: ContainerArgs)
     hostname: args.hostname,
     image: args.image,
     entrypoints: args.entrypoint,
-    command: args.command && checked(component, args.command, commandProblem),
+    command: checked(component, args.command, commandProblem),
     user: args.user,
-    workingDir: args.workingDir && checked(component, args.workingDir, workingDirProblem),
+    // As the engine stores it, or every update would replace the container.
+    workingDir: checked(component, args.workingDir, workingDirProblem).apply((path) => path && normal(path)),
     envs: environmentList(component, args),
     ...networking(args),
     ports: published.apply(portList),
@@ -85,7 +87,7 @@ const commandProblem = (words: readonly string[] = []): string | undefined =>
     ? 'command: the Docker provider refuses an empty word. Put the whole command line in entrypoint, which may have ""'
     : undefined;
 
-const workingDirProblem = (path: string): string | undefined =>
+const workingDirProblem = (path = ""): string | undefined =>
   !path || path.startsWith("/") ? undefined : `workingDir: expected an absolute path, got ${JSON.stringify(path)}`;
 
 function combinationProblem({

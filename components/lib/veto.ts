@@ -1,5 +1,5 @@
-import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
+import { digest } from "./digest.ts";
 
 /**
  * Options that fail a resource's step with `reason` if Pulumi decides to create or replace it, in a preview too. Any other step passes,
@@ -7,7 +7,7 @@ import * as pulumi from "@pulumi/pulumi";
  */
 export function veto(key: string, reason: string | undefined): pulumi.CustomResourceOptions {
   if (reason === undefined) return {};
-  const name = `dockernet-${createHash("sha256").update(key).digest("hex").slice(0, 8)}`;
+  const name = `dockernet-${digest(key)}`;
   const refuse = (): never => {
     throw new Error(reason);
   };

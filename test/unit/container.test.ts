@@ -64,6 +64,19 @@ describe("the arguments of a Container", () => {
     for (const [args, value] of wrong) naming(value)({ message: refusalOf(seen, () => make(args)) });
   });
 
+  it("have the working directory as the engine stores it", async () => {
+    assert.equal((await inputsFor({ workingDir: "/srv//app/" })).workingDir, "/srv/app");
+  });
+
+  it("have the same digests in any order, except the words of a health check", () => {
+    const [one, other] = [
+      ["a", "b"],
+      ["b", "a"],
+    ].map((words) => digestsOf({ capabilities: { adds: words }, healthcheck: { tests: words } }));
+    assert.equal(one?.get("capabilities"), other?.get("capabilities"));
+    assert.notEqual(one?.get("healthcheck"), other?.get("healthcheck"));
+  });
+
   it("have the digests that existing containers carry, or an upgrade would replace them", async () => {
     const inputs = await inputsFor({
       healthcheck: "true",

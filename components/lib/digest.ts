@@ -1,0 +1,17 @@
+import { createHash } from "node:crypto";
+
+/** A short hash of a JSON value. The order of keys does not matter, nor that of lists, except those whose keys are in `ordered`. */
+export const digest = (value: unknown, ordered: readonly string[] = []): string =>
+  createHash("sha256").update(canonical(value, ordered)).digest("hex").slice(0, 10);
+
+function canonical(value: unknown, ordered: readonly string[]): string {
+  if (Array.isArray(value)) return `[${value.map((item) => canonical(item, ordered)).sort()}]`;
+  if (typeof value !== "object" || value === null) return JSON.stringify(value);
+  const fields = Object.entries(value)
+    .filter(([, field]) => field !== undefined)
+    .map(
+      ([key, field]) =>
+        `${JSON.stringify(key)}:${ordered.includes(key) ? JSON.stringify(field) : canonical(field, ordered)}`,
+    );
+  return `{${fields.sort()}}`;
+}
