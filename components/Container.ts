@@ -57,13 +57,13 @@ export class Container extends pulumi.ComponentResource {
     super("dockernet:index:Container", name, {}, componentOptions(opts, FORMER_TYPES));
 
     const inputs = containerInputs(this, args);
-    const children = sceneOf(this, name, opts).then(async (scene) => {
-      await pullImage(scene, inputs);
-      const volumes = await keepVolumes(scene, inputs);
-      const wasCutOff = await reconnect(scene, inputs, args.restartOnReconnect);
-      const declared = await declareContainer(scene, inputs, volumes);
+    const children = sceneOf({ component: this, name, inputs, opts }).then(async (scene) => {
+      await pullImage(scene);
+      const volumes = await keepVolumes(scene);
+      const wasCutOff = await reconnect(scene, args.restartOnReconnect);
+      const declared = await declareContainer(scene, volumes);
       await removeHolder(scene, volumes.record);
-      const ready = await becomeReady(scene, args, inputs, declared, wasCutOff);
+      const ready = await becomeReady(scene, args, declared, wasCutOff);
 
       const { container } = declared;
       return { scene, container, id: gated(args.job ? succeeded(container) : container.id, ready) };
@@ -76,7 +76,7 @@ export class Container extends pulumi.ComponentResource {
     this.containerName = onceReady(({ container }) => container.name);
     this.address = onceReady(({ scene, container }) => addressOf(scene, container, args.network));
     this.hostname = onceReady(({ container }) => container.hostname);
-    this.hostPorts = onceReady(({ scene, container }) => hostPortsOf(scene, container, inputs));
+    this.hostPorts = onceReady(({ scene, container }) => hostPortsOf(scene, container));
     const { containerId, containerName, address, hostname, hostPorts } = this;
     this.registerOutputs({ containerId, containerName, address, hostname, hostPorts });
   }

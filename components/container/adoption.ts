@@ -1,5 +1,4 @@
 import { createHash } from "node:crypto";
-import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { needsKill } from "../lib/containerParts.ts";
 import { type Engine, engineOf } from "../lib/engine.ts";
@@ -106,10 +105,7 @@ async function volumesAtStake(engine: Engine, containers: readonly RecordedConta
  * The provider removes a container as the state says, which for earlier releases is: kill it, and delete its anonymous volumes. It also
  * removes those that depend on it, and the program cannot read which they are.
  */
-export async function replacementProblem(
-  { engine, old }: Scene,
-  inputs: docker.ContainerArgs,
-): Promise<string | undefined> {
+export async function replacementProblem({ engine, old, inputs }: Scene): Promise<string | undefined> {
   if (!old || !engine || old.removeVolumes === false || inputs.removeVolumes) return undefined;
   const found = await survey(engine, old.id);
   const isKilled = !old.destroyGraceSeconds && found?.State.Status === "running" && found.Mounts.some(({ RW }) => RW);
@@ -117,12 +113,9 @@ export async function replacementProblem(
 }
 
 /** The containers of earlier releases lack it. That alone does not replace them, because the replacement is what would kill them. */
-export async function warnIfLacksKill(
-  { old, component }: Scene,
-  { capabilities, removeVolumes }: docker.ContainerArgs,
-): Promise<void> {
-  if (!old || removeVolumes || !needsKill(old.capabilities?.adds ?? [])) return;
-  if (!(await valueIfKnown(capabilities))?.adds?.includes("CAP_KILL")) return;
+export async function warnIfLacksKill({ old, component, inputs }: Scene): Promise<void> {
+  if (!old || inputs.removeVolumes || !needsKill(old.capabilities?.adds ?? [])) return;
+  if (!(await valueIfKnown(inputs.capabilities))?.adds?.includes("CAP_KILL")) return;
   const advice = `Have it save its data, then recreate it: pulumi up --replace ${quote(old.urn)}`;
   await pulumi.log.warn(
     `the container lacks the capability KILL, so a stop may kill its process at once. ${advice}`,

@@ -14,13 +14,13 @@ type Place = pulumi.Unwrap<docker.types.input.ContainerNetworksAdvanced>;
  * The step `reconnect`, for a container that has lost a network: the provider does not see that, and could only replace it. This comes
  * before the provider's step, which starts a stopped container and would fail without its network. Returns whether it had lost one.
  */
-export async function reconnect(scene: Scene, inputs: docker.ContainerArgs, restarts = false): Promise<boolean> {
-  const drift = await repairableDrift(scene, inputs);
+export async function reconnect(scene: Scene, restarts = false): Promise<boolean> {
+  const drift = await repairableDrift(scene);
   await repair(scene, "reconnect", drift ? reconnection(drift.found, drift.lost, restarts) : []);
   return drift !== undefined;
 }
 
-async function repairableDrift({ component, engine, old }: Scene, inputs: docker.ContainerArgs) {
+async function repairableDrift({ component, engine, old, inputs }: Scene) {
   if (!engine || !old || inputs.attach || !probesOn()) return undefined;
   const drift = await findDrift(engine, inputs, old).catch((error: Error) =>
     reportUnknown(`cannot tell whether containers are still on their networks: ${error.message}`, component),

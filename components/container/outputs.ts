@@ -27,12 +27,8 @@ export const addressOf = (
   });
 
 /** The host's port for each published port. Those that the engine chooses change with every start. */
-export const hostPortsOf = (
-  scene: Scene,
-  container: docker.Container,
-  inputs: docker.ContainerArgs,
-): pulumi.Output<Record<string, number>> =>
-  pulumi.all([container.id, container.ports, inputs.ports]).apply(async ([id, recorded, wanted = []]) => {
+export const hostPortsOf = (scene: Scene, container: docker.Container): pulumi.Output<Record<string, number>> =>
+  pulumi.all([container.id, container.ports, scene.inputs.ports]).apply(async ([id, recorded, wanted = []]) => {
     const known = (recorded?.length ? recorded : wanted).map(({ internal, protocol, external }) => [
       `${internal}/${protocol}`,
       external,

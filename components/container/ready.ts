@@ -1,5 +1,4 @@
 import { local } from "@pulumi/command";
-import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { bareScript } from "../host-script/scriptText.ts";
 import { quote, word } from "../lib/quote.ts";
@@ -21,7 +20,6 @@ const TURN = bareScript(new URL("turn.sh", import.meta.url));
 export async function becomeReady(
   scene: Scene,
   args: ContainerArgs,
-  inputs: docker.ContainerArgs,
   declared: Declared,
   wasCutOff: boolean,
 ): Promise<pulumi.Output<unknown>> {
@@ -35,7 +33,7 @@ export async function becomeReady(
   const problem = id && waits ? await startProblem(scene, args, id) : undefined;
   if (problem && wasReady) await pulumi.log.warn(problem, scene.component);
 
-  const turn = await leavingInTurn(scene, inputs, declared, wasReady && !isUpgrade);
+  const turn = await leavingInTurn(scene, declared, wasReady && !isUpgrade);
   const environment = asSecretAsEngine(scene, {
     ...scene.engine?.shell.environment,
     ...(isOld && unlabelled && { DIGESTS: unlabelled }),
@@ -68,11 +66,10 @@ const UNDECIDED: local.CommandArgs = Object.fromEntries(
  */
 async function leavingInTurn(
   scene: Scene,
-  inputs: docker.ContainerArgs,
   { container, stays }: Declared,
   mayHaveLeft: boolean,
 ): Promise<local.CommandArgs | undefined> {
-  const { engine } = scene;
+  const { engine, inputs } = scene;
   const known = await valueIfKnown({ networks: inputs.networksAdvanced });
   if (!engine || !known) return pulumi.runtime.isDryRun() ? undefined : {};
   if (stays || inputs.attach || !known.networks) return {};

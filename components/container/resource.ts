@@ -22,16 +22,12 @@ export interface Declared {
 }
 
 /** The container itself. Its volumes and digests are added after the program's transformations, which may change inputs or ignore them. */
-export async function declareContainer(
-  scene: Scene,
-  inputs: docker.ContainerArgs,
-  volumes: KeptVolumes,
-): Promise<Declared> {
-  const { component, name, opts, old, urns } = scene;
-  await Promise.all([warnIfRenamed(scene, inputs.name), warnIfLacksKill(scene, inputs)]);
+export async function declareContainer(scene: Scene, volumes: KeptVolumes): Promise<Declared> {
+  const { component, name, inputs, opts, old, urns } = scene;
+  await Promise.all([warnIfRenamed(scene), warnIfLacksKill(scene)]);
   const isUpgrade =
     old !== undefined && !old.labels?.some(({ label }) => label === LABEL) && !(await recordedStep(scene, "ready"));
-  const refusal = veto(`${urns[0]}`, volumes.problem ?? (await replacementProblem(scene, inputs)));
+  const refusal = veto(`${urns[0]}`, volumes.problem ?? (await replacementProblem(scene)));
   const options = pulumi.mergeOptions(containerOptions(component, opts), {
     dependsOn: volumes.record,
     replaceOnChanges: [...MISREAD],

@@ -16,6 +16,8 @@ export type RecordedContainer = Recorded<Outputs> & { readonly id: string };
 export interface Scene {
   readonly component: pulumi.ComponentResource;
   readonly name: string;
+  /** The inputs of the container, before any transformation. */
+  readonly inputs: docker.ContainerArgs;
   readonly opts: pulumi.ComponentResourceOptions | undefined;
   /** The component's URN, and those that it may have had. */
   readonly urns: readonly string[];
@@ -26,12 +28,13 @@ export interface Scene {
   isRepaired?: boolean;
 }
 
-export async function sceneOf(component: Scene["component"], name: string, opts: Scene["opts"]): Promise<Scene> {
+export async function sceneOf(given: Pick<Scene, "component" | "name" | "inputs" | "opts">): Promise<Scene> {
+  const { component } = given;
   const [engine] = await Promise.all([engineOf(component), recordedContainers()]);
   // At once: by the component's turn, a replaced dependency may have taken the container with it. Later calls report an error.
   if (engine) survey(engine, "").catch(() => undefined);
   const urns = await possibleUrns(component);
-  return { component, name, opts, urns, engine, old: (await recordedChild(urns, CONTAINER_TYPE)) as Scene["old"] };
+  return { ...given, urns, engine, old: (await recordedChild(urns, CONTAINER_TYPE)) as Scene["old"] };
 }
 
 export const recordedContainers = perRun(async () =>
@@ -54,12 +57,9 @@ export async function survey(engine: Engine, id: string): Promise<Inspected | un
 }
 
 /** Explains why a creation is going to fail if another resource has the container's name on this engine. */
-export async function warnIfRenamed(
-  { component, engine, old }: Scene,
-  containerName: docker.ContainerArgs["name"],
-): Promise<void> {
+export async function warnIfRenamed({ component, engine, old, inputs }: Scene): Promise<void> {
   if (old || !engine) return;
-  const wanted = await valueIfKnown(containerName);
+  const wanted = await valueIfKnown(inputs.name);
   for (const { id, urn } of (await recordedContainers()).filter(({ name }) => name === wanted)) {
     // If the engine fails, so does the creation.
     if (!(await survey(engine, id).catch(() => undefined))) continue;

@@ -24,14 +24,16 @@ export interface KeptVolumes {
 }
 
 /** The step `image`: the provider would pull the image only while it creates the container, too late to see its volumes. */
-export async function pullImage(scene: Scene, { image, removeVolumes }: docker.ContainerArgs): Promise<void> {
+export async function pullImage(scene: Scene): Promise<void> {
+  const { image, removeVolumes } = scene.inputs;
   if (removeVolumes || isImageId(image)) return;
   const options = { dependsOn: scene.opts?.dependsOn, replaceWith: scene.opts?.replaceWith, protect: false };
   await valueIfKnown(step(scene, "image", docker.RemoteImage, { name: image, keepLocally: true }, options).urn);
 }
 
 /** The step `volumes`, which only writes the record. The engine creates a volume when it is first mounted. */
-export async function keepVolumes(scene: Scene, inputs: docker.ContainerArgs): Promise<KeptVolumes> {
+export async function keepVolumes(scene: Scene): Promise<KeptVolumes> {
+  const { inputs } = scene;
   if (inputs.removeVolumes) return { all: [] };
   const last = (await recordedStep(scene, "volumes"))?.environment?.VOLUMES;
   const [image, wanted] = await Promise.all([

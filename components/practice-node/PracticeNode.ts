@@ -127,7 +127,7 @@ export class PracticeNode extends pulumi.ComponentResource {
     };
     const { containerName, volumeName = containerName } = args;
     const volume = dataVolume(this, name, { volumeName, containerName, labels }, opts);
-    const reconnected = sceneOf(this, name, opts).then((scene) => reconnect(scene, inputs));
+    const reconnected = sceneOf({ component: this, name, inputs, opts }).then((scene) => reconnect(scene));
     const container = new docker.Container(
       name,
       {
