@@ -18,10 +18,11 @@ export function project(folder: URL, work: string, signal: AbortSignal): Project
   const state = join(work, "state");
   mkdirSync(state, { recursive: true });
   // A plain CLI, without what the set-up tunes.
-  const untuned = { PULUMI_PARALLEL: undefined, NODE_COMPILE_CACHE: undefined };
+  const untuned = { PULUMI_PARALLEL: undefined, NODE_COMPILE_CACHE: undefined, GOGC: undefined };
   const environment = { ...untuned, PULUMI_BACKEND_URL: `file://${state}`, PULUMI_CONFIG_PASSPHRASE: "bench" };
   const options = { cwd: fileURLToPath(folder), env: environment };
-  const pulumi = (...args: string[]) => run("pulumi", [...args, "--non-interactive"], { ...options, signal });
+  const pulumi = (...args: string[]) =>
+    run(process.env.DOCKERNET_PULUMI ?? "pulumi", [...args, "--non-interactive"], { ...options, signal });
   const file = ["--config-file", join(work, "Pulumi.bench.yaml")];
   return {
     async begin(settings) {

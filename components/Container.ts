@@ -57,7 +57,8 @@ export class Container extends pulumi.ComponentResource {
     super("dockernet:index:Container", name, {}, componentOptions(opts, FORMER_TYPES));
 
     const inputs = containerInputs(this, args);
-    const children = sceneOf({ component: this, name, inputs, opts }).then(async (scene) => {
+    const children = declaredLater(this, async () => {
+      const scene = await sceneOf({ component: this, name, inputs, opts });
       await pullImage(scene);
       const volumes = await keepVolumes(scene);
       const wasCutOff = await reconnect(scene, args.restartOnReconnect);
@@ -68,7 +69,6 @@ export class Container extends pulumi.ComponentResource {
       const { container } = declared;
       return { scene, container, id: gated(args.job ? succeeded(container) : container.id, ready) };
     });
-    declaredLater(this, children);
 
     const onceReady = <T>(value: (made: Awaited<typeof children>) => pulumi.Output<T>) =>
       pulumi.output(children.then((made) => gated(value(made), made.id))) as pulumi.Output<T>;

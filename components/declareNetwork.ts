@@ -10,9 +10,9 @@ export function declareNetwork(
   args: docker.NetworkArgs,
   opts: pulumi.CustomResourceOptions,
 ): pulumi.Output<docker.Network> {
-  const network = networkVeto(component).then(
-    (veto) => new docker.Network(name, args, { ...opts, parent: component, deleteBeforeReplace: true, ...veto }),
-  );
-  declaredLater(component, network);
+  const network = declaredLater(component, async () => {
+    const veto = await networkVeto(component);
+    return new docker.Network(name, args, { ...opts, parent: component, deleteBeforeReplace: true, ...veto });
+  });
   return pulumi.output(network);
 }

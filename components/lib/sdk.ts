@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from "node:async_hooks";
 import { createRequire } from "node:module";
 import { promisify } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
@@ -138,14 +139,16 @@ export const isProtected = (resource: pulumi.Resource): boolean => internal(reso
  * For a component that reads before it declares its children: `dependsOn` the component then waits for them. Overriding `initialize`
  * has the same effect, but that runs before the constructor has its arguments.
  */
-export function declaredLater(component: pulumi.ComponentResource, children: Promise<unknown>): void {
+export function declaredLater<T>(component: pulumi.ComponentResource, declare: () => Promise<T>): Promise<T> {
   const data = internal<Promise<unknown>>(component, "__data");
-  Reflect.set(
-    component,
-    "__data",
-    children.then(() => data),
-  );
+  const children = declaring.run(component, declare);
+  // A child that depends on one of its parents must not wait for itself.
+  const get = () => (declaring.getStore() === component ? data : children.then(() => data));
+  Object.defineProperty(component, "__data", { get });
+  return children;
 }
+
+const declaring = new AsyncLocalStorage<pulumi.ComponentResource>();
 
 /** Declares a child with a transformation that runs last. One in its options would run before those of its parents and of the stack. */
 export function transformedLast<T>(parent: pulumi.Resource, last: pulumi.ResourceTransformation, declare: () => T): T {

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { BridgeNetwork } from "../../components/BridgeNetwork.ts";
+import { Container } from "../../components/Container.ts";
 import { HitCounter } from "../../components/HitCounter.ts";
 import { HostScript } from "../../components/host-script/HostScript.ts";
 import { childOptions, componentOptions } from "../../components/lib/childOptions.ts";
@@ -9,7 +10,7 @@ import { LinkedContainer } from "../../components/linked-container/LinkedContain
 import { NetworkNamespace } from "../../components/network-namespace/NetworkNamespace.ts";
 import { RemoteEngine } from "../../components/RemoteEngine.ts";
 import { VethPair } from "../../components/veth-pair/VethPair.ts";
-import { type Registered, type Request, recordRequests, recordResources, settled } from "./mocks.ts";
+import { type Registered, type Request, recordRequests, recordResources, resolved, settled } from "./mocks.ts";
 
 const LABELS = { "dockernet.stack": "practice" };
 const SCRIPT = new URL("../support/hosts/file.sh", import.meta.url);
@@ -54,6 +55,15 @@ describe("options of a component", () => {
     assert.deepEqual(names(web.getDependenciesList()).sort(), ["first", "hits-redis", "hits-redis-ready"]);
     assert.deepEqual(names([web.getDeletedwith()]), ["first"]);
     assert.equal(request("HitCounter", "hits").getDeletedwith(), "");
+  });
+
+  it("let a container depend on its own parent, and so on the parent's other children", async function () {
+    this.timeout(10_000);
+    const parent = new pulumi.ComponentResource("test:index:App", "app");
+    new docker.Volume("first", {}, { parent });
+    const args = { containerName: "it", image: "nginx", network: "none", labels: { owner: parent.urn } };
+    await resolved(new Container("it", args, { parent, dependsOn: parent }).containerId);
+    assert.ok(names(request("docker:index/container", "it").getDependenciesList()).includes("first"));
   });
 
   it("for an engine place a component's children on it, and delete them with its host", async () => {

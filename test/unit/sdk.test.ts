@@ -40,7 +40,7 @@ describe("the SDK's internals", function () {
   it("fail if one is gone, or is used too early", () => {
     const changed = component("App", "changed");
     Reflect.deleteProperty(changed, "__data");
-    assert.throws(() => sdk.declaredLater(changed, Promise.resolve()), /__data/);
+    assert.throws(() => sdk.declaredLater(changed, async () => undefined), /__data/);
     assert.throws(() => [...sdk.lateList().list], /ignoreChanges/);
   });
 });
