@@ -75,7 +75,9 @@ export class Container extends pulumi.ComponentResource {
     this.containerId = onceReady(({ id }) => id);
     this.containerName = onceReady(({ container }) => container.name);
     this.address = onceReady(({ scene, container }) => addressOf(scene, container, args.network));
-    this.hostname = onceReady(({ container }) => container.hostname);
+    this.hostname = onceReady(({ container }) =>
+      pulumi.all([args.hostname, container.hostname]).apply(([given, found]) => given || found),
+    );
     this.hostPorts = onceReady(({ scene, container }) => hostPortsOf(scene, container));
     const { containerId, containerName, address, hostname, hostPorts } = this;
     this.registerOutputs({ containerId, containerName, address, hostname, hostPorts });

@@ -26,6 +26,9 @@ export async function outdatedInputs({ engine, old, component }: Scene, wanted: 
     (all ?? []).map(({ HostIp, HostPort }) => `${HostIp}:${Number(HostPort)}:${port}`),
   );
   const mode = host.NetworkMode.replace(/^default$/, "bridge").replace(/:.*/, "");
+  const hasNoHostname = ["host", "container"].includes(mode) || found.Id.startsWith(config.Hostname ?? "");
+  // A `PublishedService` of the first release has no init, and its hostname only as an alias.
+  const isFirstService = !old.init && typeof old.destroyGraceSeconds !== "number";
 
   const holds: Partial<Record<keyof Values, unknown>> = {
     capabilities:
@@ -41,8 +44,7 @@ export async function outdatedInputs({ engine, old, component }: Scene, wanted: 
       host.ExtraHosts,
       wanted.hosts?.map(({ host, ip }) => `${host}:${ip}`),
     ),
-    // The services of the first release have no init. It has been an argument only since the time to stop.
-    init: old.init === wanted.init || (wanted.init && typeof old.destroyGraceSeconds !== "number"),
+    init: isFirstService || old.init === wanted.init,
     labels: sameItems(
       old.labels?.filter(({ label }) => label !== "dockernet.inputs"),
       wanted.labels,
@@ -59,7 +61,7 @@ export async function outdatedInputs({ engine, old, component }: Scene, wanted: 
     command: wanted.command?.length || isDefault(config.Cmd, image.Cmd),
     entrypoints: wanted.entrypoints?.length || isDefault(config.Entrypoint, image.Entrypoint),
     envs: wanted.envs?.length || isEmpty(old.envs),
-    hostname: wanted.hostname || ["host", "container"].includes(mode) || found.Id.startsWith(config.Hostname ?? ""),
+    hostname: wanted.hostname ? isFirstService || wanted.hostname === config.Hostname : hasNoHostname,
     securityOpts: wanted.securityOpts?.length || !old.securityOpts?.includes("no-new-privileges"),
     stopSignal: wanted.stopSignal || isDefault(config.StopSignal, image.StopSignal),
     user: wanted.user || isDefault(config.User, image.User),

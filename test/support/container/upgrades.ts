@@ -39,7 +39,7 @@ export function describeUpgrades(place: Place, commits = RELEASES.map(({ commit 
     for (const commit of commits) {
       it(`of ${commit} is kept by the upgrade, and its data by the next replacement`, async () => {
         const program = {
-          args: { healthcheck: "true", capabilities: [], labels: {}, aliases: ["it"] },
+          args: { healthcheck: "true", capabilities: [], labels: {}, hostname: "it" },
           network: newNetwork(),
         };
         const moved = { ...program, network: newNetwork() };

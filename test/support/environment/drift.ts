@@ -21,6 +21,11 @@ export async function previewed(stack: TestStack, options: PreviewOptions = {}) 
     updated: steps
       .filter(({ op, urn }) => op === "update" || (op === "create" && urn.endsWith("-reconnect")))
       .map(({ urn }) => short(urn).replace(/-reconnect$/, "")),
+    // A container that is created again must get ready again.
+    removed: steps
+      .filter(({ op }) => /delete|replace/.test(op))
+      .map(({ urn }) => short(urn))
+      .filter((name) => !steps.some(({ op, urn }) => op === "create" && `${short(urn)}-ready` === name)),
     drifted: warned(/drift: \S/),
     unknown: warned(/left unchanged: \S/),
   };
@@ -33,9 +38,8 @@ export async function repairedByUp(
   options: Pick<PreviewOptions, "refresh"> = {},
 ): Promise<void> {
   const last = await conclusive(async () => {
-    const { stdout, operations, updated, drifted } = await previewed(stack, options);
-    const harmful = operations.filter((op) => !["same", "update", "create", "refresh"].includes(op));
-    assert.deepEqual(harmful, [], stdout);
+    const { stdout, removed, updated, drifted } = await previewed(stack, options);
+    assert.deepEqual(removed, [], stdout);
     const unnamed = names.filter((name) => !updated.includes(name) || !drifted.includes(name));
     // What depends on a drifted object often cannot answer. That matters only if a name is missing.
     return { unnamed, stdout: unnamed.length > 0 ? stdout : "" };
