@@ -39,7 +39,8 @@ export async function becomeReady(
     ...(isOld && unlabelled && { DIGESTS: unlabelled }),
   });
   const options = {
-    deleteBeforeReplace: true,
+    // Only if its deletion stops the current container, because this also replaces what depends on the step.
+    deleteBeforeReplace: wasReady,
     // It must follow its container, which can be unprotected and replaced in one update.
     protect: false,
     ignoreChanges: ["create", ...(turn ? [] : Object.keys(UNDECIDED))],

@@ -226,6 +226,20 @@ export function describeSteps(place: Place): void {
       });
     });
 
+    it("recreate it after its removal, and keep one that uses its name", async () => {
+      const beside: Program["beside"] = ({ containerName }, opts) => {
+        const args = { image: IMAGES[0], network: "none", stayUpSec: 0, removeVolumes: true };
+        new Container("user", { ...args, containerName: `${rig.name}-user`, environment: { DB: containerName } }, opts);
+      };
+      const id = () => rig.docker("inspect", "--format", "{{.Id}}", `${rig.name}-user`);
+      await rig.begin({ beside });
+      const before = await id();
+      await rig.docker("rm", "--force", rig.name);
+      await rig.up({ beside }, { refresh: true });
+      await rig.hasData();
+      assert.equal(await id(), before);
+    });
+
     it("leave a container that someone else starts under its name meanwhile", async () => {
       await rig.stack.destroy();
       const theirs = async () => {
