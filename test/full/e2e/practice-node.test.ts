@@ -162,7 +162,7 @@ describe("a practice node", function () {
     const volume = () => onNode("docker", "inspect", "--format", "{{range .Mounts}}{{.Name}}{{end}}", "remote");
     await stack.up({ program: remote({}) });
     const first = await volume();
-    assert.match(await failure(remote({ command: ["sleep", "no-luck"] })), /Output:.*no-luck/s);
+    assert.match(await failure(remote({ command: ["sleep", "no-luck"], restart: "no" })), /Output:.*no-luck/s);
     await stack.up({ program: remote({}) });
     assert.equal(await volume(), first);
     assert.match(await failure(remote({ mounts: [{ type: "bind", source: ".", target: "/src" }] })), /\/src.*absolute/);

@@ -140,7 +140,7 @@ describe("lab sweep", function () {
 
   it("lists what the state has lost, and changes nothing without --yes", async () => {
     const { deployment, ...rest } = await lab.stack.exportStack();
-    const lost = /Command::(test2|veth-test)$|\/container:Container::hit-counter$/;
+    const lost = /Command::(test2|veth-test|hit-counter-ready)$|\/container:Container::hit-counter$/;
     const resources = deployment.resources.filter(({ urn }: { urn: string }) => !lost.test(urn));
     await lab.stack.importStack({ ...rest, deployment: { ...deployment, resources } });
     const left = ["container flask-redis", "namespace test2"];
