@@ -4,6 +4,7 @@ import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { isImageId } from "../lib/imageIds.ts";
 import { listed } from "../lib/lists.ts";
+import { word } from "../lib/quote.ts";
 import { unknown, valueIfKnown } from "../lib/sdk.ts";
 import { adopted } from "./adoption.ts";
 import { declared, isCovered, type Mounts, mounted, normal, type Volume } from "./mounts.ts";
@@ -85,7 +86,7 @@ async function warnOfUnmounted({ old, component }: Scene, all: readonly Volume[]
     ...mounted(all, { volumes, tmpfs }).map(({ source }) => source),
   ];
   for (const source of old ? sources(old).filter((each) => !sources(wanted).includes(each)) : []) {
-    const advice = `It stays on the engine: mount it again, or remove it with docker volume rm ${source}`;
+    const advice = `It stays on the engine: mount it again, or remove it with docker volume rm ${word(source)}`;
     await pulumi.log.warn(`the new container does not mount the volume ${source}. ${advice}`, component);
   }
 }
