@@ -43,7 +43,12 @@ export async function adopted(scene: Scene, hasRecord: boolean, wanted: Mounts |
     const held = (await holderOf(scene))?.Config.Labels?.["dockernet.volumes"];
     if (held !== undefined) return anonymous(JSON.parse(held), old);
     if (!old || !wanted) return recorded;
-    const paths = [...Object.keys((await engine.image(`${old.image}`))?.Volumes ?? {}).map(normal), ...declared(old)];
+    const image = await engine.image(`${old.image}`);
+    if (!image) {
+      const advice = "Mount its volumes by name (docker volume ls --filter dangling=true), then run pulumi refresh";
+      throw new Error(`its container and its image are gone. ${advice}`);
+    }
+    const paths = [...Object.keys(image.Volumes ?? {}).map(normal), ...declared(old)];
     const lost = paths.find((path) => !isCovered(old, path) && !isCovered(wanted, path));
     if (lost === undefined) return recorded;
     throw new Error(

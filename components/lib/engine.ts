@@ -71,7 +71,7 @@ export class Engine {
     if (names.length === 0) return [];
     const printed = await this.read(["docker", kind, "inspect", "--", ...names]).catch((error: Failure) => {
       const { stdout = "", stderr = "" } = error;
-      const missing = stderr.match(/No such (container|image|object)/gi)?.length ?? 0;
+      const missing = stderr.match(/No such (container|image|object).*/gi)?.length ?? 0;
       if (stdout.trim().endsWith("]") && JSON.parse(stdout).length + missing === names.length) return stdout;
       throw error;
     });

@@ -4,7 +4,7 @@ import { hostAddress } from "../../../components/lib/cidr.ts";
 import { naming } from "../assertions.ts";
 import { RELEASES } from "../released/releases.ts";
 import { workshop } from "../workshop.ts";
-import { makeRig, type Place, type Rig, released } from "./rig.ts";
+import { IMAGES, makeRig, type Place, type Rig, released } from "./rig.ts";
 import { FAILING_INSPECT, version } from "./steps.ts";
 
 /** Arguments that the provider reads back changed. */
@@ -106,6 +106,18 @@ export function describeUpgrades(place: Place, commits = RELEASES.map(({ commit 
       await rig.hasData();
       assert.equal(await users(), rig.name);
       await rig.unchanged({});
+    });
+
+    it("of 42bc41b that is gone with its image does not start empty", async () => {
+      await rig.docker("tag", IMAGES[0], rig.name);
+      await rig.begin({ args: { image: rig.name }, components: await released("42bc41b") });
+      const name = await rig.inspect("{{range .Mounts}}{{.Name}}{{end}}");
+      await rig.docker("rm", "--force", rig.name);
+      await rig.docker("image", "rm", rig.name);
+      await assert.rejects(rig.up({}), naming("dangling", "pulumi refresh"));
+      await rig.refresh();
+      await rig.up({ args: { volume: { name, path: "/data" } } });
+      await rig.hasData();
     });
 
     it("of 42bc41b that is gone does not start empty, until its volume is named", async () => {
