@@ -15,8 +15,7 @@ export const portableTrigger: pulumi.ResourceTransformation = ({ props, opts }) 
 
 /** The SDK sends the option to any CLI, and one that does not know it ignores it silently. */
 const warnIfUnsupported = perRun(async (): Promise<void> => {
-  // If the CLI fails, so does the registration of the resource, which reports it.
-  if (await cliSupports("replacementTrigger").catch(() => true)) return;
+  if (await cliSupports("replacementTrigger")) return;
   await pulumi.log.warn(
     "this Pulumi CLI ignores replacementTrigger, so a change such as that of an engine's host replaces nothing. " +
       "Upgrade the CLI to 3.212.0 or newer",
