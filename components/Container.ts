@@ -80,7 +80,9 @@ export class Container extends pulumi.ComponentResource {
     );
     this.hostPorts = onceReady(({ scene, container }) => hostPortsOf(scene, container));
     const { containerId, containerName, address, hostname, hostPorts } = this;
-    this.registerOutputs({ containerId, containerName, address, hostname, hostPorts });
+    const outputs = children.then(() => ({ containerId, containerName, address, hostname, hostPorts }));
+    // The outputs report a refusal. The SDK would repeat it here, with a stack trace.
+    this.registerOutputs(outputs.catch(() => ({})));
   }
 }
 
