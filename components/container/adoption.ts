@@ -1,13 +1,13 @@
 import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import { needsKill } from "../lib/containerParts.ts";
-import { type Engine, engineOf } from "../lib/engine.ts";
+import type { Engine } from "../lib/engine.ts";
+import { LAB_LABEL } from "../lib/identity.ts";
 import type { Inspected } from "../lib/inspected.ts";
 import { quote } from "../lib/quote.ts";
-import { recordedChild, recordedOfType } from "../lib/recorded.ts";
-import { perRun, possibleUrns, valueIfKnown } from "../lib/sdk.ts";
+import { recordedOfType } from "../lib/recorded.ts";
+import { perRun, valueIfKnown } from "../lib/sdk.ts";
 import { childUrn, nameIn, parentUrn, typeIn } from "../lib/urn.ts";
-import { veto } from "../lib/veto.ts";
 import { declared, isCovered, type Mounts, normal, type Volume } from "./mounts.ts";
 import { CONTAINER_TYPE, type RecordedContainer, recordedContainers, type Scene, survey } from "./scene.ts";
 import { recordedStep, repair } from "./steps.ts";
@@ -88,7 +88,7 @@ const inTwoUpdates = ({ name }: RecordedContainer): string =>
   "Run pulumi up once without this change, then make it (docs/upgrading.md)";
 
 /** Containers whose anonymous volumes are unrecorded, or would be deleted although no program has asked for that. */
-const unprotected = perRun(async () => {
+export const unprotected = perRun(async () => {
   const all = (await recordedContainers()).map(async (old) => {
     const parent = parentUrn(old.urn);
     if (![TYPE, ...FORMER_TYPES].includes(typeIn(parent))) return [];
@@ -99,22 +99,30 @@ const unprotected = perRun(async () => {
   return (await Promise.all(all)).flat();
 });
 
-async function volumesAtStake(engine: Engine, containers: readonly RecordedContainer[]): Promise<string | undefined> {
+export async function volumesAtStake(
+  engine: Engine,
+  containers: readonly RecordedContainer[],
+): Promise<string | undefined> {
   for (const old of containers) {
-    if (anonymous(mountsOf(await survey(engine, old.id)), old).length > 0) return inTwoUpdates(old);
+    const found = await survey(engine, old.id).catch((error: Error) => error);
+    if (found instanceof Error) return `cannot tell whether the container ${old.name} has volumes: ${found.message}`;
+    if (anonymous(mountsOf(found), old).length > 0) return inTwoUpdates(old);
   }
   return undefined;
 }
 
 /**
  * The provider removes a container as the state says, which for earlier releases is: kill it, and delete its anonymous volumes. It also
- * removes those that depend on it, and the program cannot read which they are.
+ * removes those that depend on it, and the program cannot read which they are. The labs keep no data in such volumes.
  */
 export async function replacementProblem({ engine, old, inputs }: Scene): Promise<string | undefined> {
-  if (!old || !engine || old.removeVolumes === false || inputs.removeVolumes) return undefined;
+  if (!old || !engine || (inputs.removeVolumes && old.labels?.some(({ label }) => label === LAB_LABEL)))
+    return undefined;
+  const others = (await unprotected()).filter(({ id }) => id !== old.id);
+  if (old.removeVolumes === false || inputs.removeVolumes) return volumesAtStake(engine, others);
   const found = await survey(engine, old.id);
   const isKilled = !old.destroyGraceSeconds && found?.State.Status === "running" && found.Mounts.some(({ RW }) => RW);
-  return isKilled ? inTwoUpdates(old) : found && volumesAtStake(engine, [old, ...(await unprotected())]);
+  return isKilled ? inTwoUpdates(old) : volumesAtStake(engine, [old, ...others]);
 }
 
 /** The containers of earlier releases lack it. That alone does not replace them, because the replacement is what would kill them. */
@@ -126,14 +134,4 @@ export async function warnIfLacksKill({ old, component, inputs }: Scene): Promis
     `the container lacks the capability KILL, so a stop may kill its process at once. ${advice}`,
     component,
   );
-}
-
-/** Options for the network of a component. Its replacement would remove its containers before any step of theirs. */
-export async function networkVeto(component: pulumi.Resource): Promise<pulumi.CustomResourceOptions> {
-  const containers = await unprotected();
-  const network = await recordedChild(await possibleUrns(component), "docker:index/network:Network");
-  const engine = network && containers.length > 0 && (await engineOf(component));
-  if (!engine) return {};
-  const unread = (error: Error) => `cannot tell whether its containers have volumes: ${error.message}`;
-  return veto(network.urn, await volumesAtStake(engine, containers).catch(unread));
 }

@@ -51,8 +51,10 @@ export const stackLabels = ({ project, stack }: Identity): Record<string, string
   "dockernet.stack": stack,
 });
 
+export const LAB_LABEL = "dockernet.lab";
+
 /** Owner labels plus the object's lab. */
 export const ownerLabels = (identity: Identity, lab: string): Record<string, string> => ({
   ...stackLabels(identity),
-  "dockernet.lab": lab,
+  [LAB_LABEL]: lab,
 });

@@ -1,3 +1,4 @@
+import { LAB_LABEL } from "../../components/lib/identity.ts";
 import type { Container } from "../observe/containers.ts";
 import { identityOf } from "../state/environments.ts";
 import { environmentOf, type Marked } from "../state/ours.ts";
@@ -38,7 +39,7 @@ function isKnown({ kind, id, name, host }: SweptObject, { ids, made }: Inventory
 
 /** Describes the evidence that this project owns it. */
 export function whyOurs({ kind, labels, mark }: SweptObject): string {
-  const { "dockernet.stack": stack, "dockernet.lab": lab } = labels ?? {};
+  const { "dockernet.stack": stack, [LAB_LABEL]: lab } = labels ?? {};
   return labels ? `labels of ${stack}${lab ? `, lab ${lab}` : ""}` : `${KINDS[kind]?.mark}, ${mark}`;
 }
 

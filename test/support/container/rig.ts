@@ -101,6 +101,7 @@ export async function makeRig(place: Place) {
 
   return {
     name,
+    image,
     stack,
     docker,
     inspect,

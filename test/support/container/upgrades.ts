@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import type { ContainerArgs } from "../../../components/Container.ts";
+import { Container, type ContainerArgs } from "../../../components/Container.ts";
 import { hostAddress } from "../../../components/lib/cidr.ts";
 import { naming } from "../assertions.ts";
 import { RELEASES } from "../released/releases.ts";
 import { workshop } from "../workshop.ts";
-import { IMAGES, makeRig, type Place, type Rig, released } from "./rig.ts";
+import { IMAGES, makeRig, type Place, type Program, type Rig, released } from "./rig.ts";
 import { FAILING_INSPECT, version } from "./steps.ts";
 
 /** Arguments that the provider reads back changed. */
@@ -68,6 +68,27 @@ export function describeUpgrades(place: Place, commits = RELEASES.map(({ commit 
       });
     });
 
+    for (const commit of ["21b81e5", "42bc41b"]) {
+      it(`of ${commit} is not removed by the replacement of an upgraded container that it depends on`, async () => {
+        const containerName = `${rig.name}-user`;
+        const dependent =
+          (Kind = Container): Program["beside"] =>
+          ({ containerId }, opts) => {
+            const args = { containerName, image: rig.image, network: "none", stayUpSec: 0 };
+            new Kind("user", { ...args, environment: { OTHER: containerId } }, opts);
+          };
+        const [components, beside] = [await released(commit), dependent()];
+        await rig.begin(version(1, { components, beside: dependent(components.Container) }));
+        await rig.docker("exec", containerName, "touch", "/data/own");
+        await rig.up(version(1, { beside }), { target: ["**::it", "**::it-*"] });
+        await rig.untouched(() =>
+          assert.rejects(rig.up(version(2, { beside })), naming(containerName, "docs/upgrading.md")),
+        );
+        for (const number of [1, 2]) await rig.up(version(number, { beside }));
+        assert.match(await rig.docker("exec", containerName, "ls", "/data"), /^own$/m);
+      });
+    }
+
     it("of 21b81e5 keeps its data through the steps that the manual gives for an unavoidable replacement", async () => {
       await rig.begin(version(1, { components: await released("21b81e5") }));
       await rig.up(version(2), { target: ["**::it-volumes"] });
@@ -124,7 +145,12 @@ export function describeUpgrades(place: Place, commits = RELEASES.map(({ commit 
       await rig.begin({ components: await released("42bc41b") });
       const name = await rig.inspect("{{range .Mounts}}{{.Name}}{{end}}");
       await rig.docker("rm", "--force", rig.name);
-      await assert.rejects(rig.up(version(2)), naming("/data", "dangling"));
+      const refusal = await rig.up(version(2)).then(
+        () => assert.fail("not refused"),
+        (error: Error) => error,
+      );
+      naming("/data", "dangling")(refusal);
+      assert.doesNotMatch(refusal.message, /serializing/);
       await rig.up({ args: { volume: { name, path: "/data" } } });
       await rig.hasData();
     });

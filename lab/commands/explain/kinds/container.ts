@@ -1,3 +1,4 @@
+import { LAB_LABEL } from "../../../../components/lib/identity.ts";
 import { nodeId } from "../../../../stacks/topology/nodeId.ts";
 import { labelled } from "../../../cli/table.ts";
 import { merged } from "../../../diagnosis/reach.ts";
@@ -33,7 +34,7 @@ async function explainContainer(
   port: number | undefined,
 ): Promise<Explanation> {
   const { addresses, published, running, labels } = container;
-  const [service, lab] = [nameInTopology(container), labels["dockernet.lab"]];
+  const [service, lab] = [nameInTopology(container), labels[LAB_LABEL]];
   const id = nodeId("container", service, host.on);
   const [own, networks] = await Promise.all([
     containerFaults(context, host, service),
