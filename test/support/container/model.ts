@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { ContainerArgs } from "../../../components/Container.ts";
 import { IMAGES, makeRig, type Program, type Rig } from "./rig.ts";
-import { VALUES } from "./values.ts";
+import { SHARED, VALUES } from "./values.ts";
 
 // Draws what users do to a program with one container, does it on a real engine, and checks three things after each step: the data is
 // there, the engine has seen only what the preview listed, and a finished update leaves what a first one would.
@@ -52,7 +52,7 @@ const CAUSES: readonly (readonly [event: RegExp, step: RegExp])[] = [
   [/^network (create|destroy)$/, /^(create|replace) net$/],
 ];
 
-async function onlyAsListed(
+export async function onlyAsListed(
   rig: Rig,
   steps: readonly string[],
   work: () => Promise<unknown>,
@@ -79,7 +79,10 @@ async function shapeOf({ inspect, name }: Rig): Promise<unknown> {
     .replaceAll(id.slice(0, 12), "ID")
     .replaceAll(name, "NAME");
   const { Config, HostConfig, State, NetworkSettings, Mounts } = JSON.parse(printed);
-  const { Aliases } = NetworkSettings.Networks.NAME;
+  const aliases = Object.keys(NetworkSettings.Networks).map((each) => [
+    each,
+    NetworkSettings.Networks[each].Aliases?.sort(),
+  ]);
   // A volume of an earlier image stays mounted.
   const paths = Mounts.map(({ Destination }: { Destination: string }) => Destination).filter(
     (path: string) => path !== "/more",
@@ -89,7 +92,7 @@ async function shapeOf({ inspect, name }: Rig): Promise<unknown> {
     ...HostConfig,
     StopTimeout: null,
     Mounts: paths.sort(),
-    Aliases: Aliases?.sort(),
+    aliases: Object.fromEntries(aliases),
     status: State.Status,
   };
 }
@@ -146,12 +149,13 @@ export function describeModel(seeds: readonly number[], length: number): void {
     let [rig, reference] = [] as unknown as [Rig, Rig];
     beforeEach(async () => {
       [rig, reference] = [await makeRig("local"), await makeRig("local")];
-      await reference.docker("network", "create", reference.name);
+      for (const name of [reference.name, SHARED]) await reference.docker("network", "create", name);
     });
     afterEach(async () => {
       await rig.remove();
       await reference.remove();
-      await reference.docker("network", "rm", reference.name);
+      await reference.docker("network", "rm", reference.name, SHARED);
+      await reference.docker("volume", "rm", "--force", SHARED);
     });
 
     for (const seed of seeds) {

@@ -1,23 +1,18 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ContainerArgs } from "../../../components/Container.ts";
-import { scratchFolder } from "../workshop.ts";
+import { scratchFolder, uniqueName } from "../workshop.ts";
 import { IMAGES } from "./rig.ts";
 
 const envFile = join(scratchFolder(), "model.env");
 writeFileSync(envFile, "FROM_FILE=1\n");
 const port = (containerPort: number) => ({ port: 0, containerPort });
 
-/** These name objects that the model's two containers cannot share, or give up the data or the running process. */
-type Fixed =
-  | "containerName"
-  | "network"
-  | "networks"
-  | "address"
-  | "volume"
-  | "removeVolumes"
-  | "job"
-  | "imageHealthcheck";
+/** The name of a network and of a volume that the model's two containers share. */
+export const SHARED = uniqueName("shared");
+
+/** The two containers cannot share these, or they give up the data or the running process. They have a fixed sequence instead. */
+type Fixed = "containerName" | "network" | "address" | "removeVolumes" | "job" | "imageHealthcheck";
 type Values = { readonly [Key in Exclude<keyof ContainerArgs, Fixed>]: readonly ContainerArgs[Key][] };
 
 /** What the model draws from. `internal` replaces the network. */
@@ -53,6 +48,7 @@ export const VALUES: Values & { readonly internal: readonly boolean[] } = {
     [{ type: "tmpfs", target: "/cache" }],
     [{ type: "bind", source: envFile, target: "/cache" }],
   ],
+  networks: [[{ name: SHARED }], [{ name: SHARED, aliases: ["c"] }]],
   ports: [[port(81)], [port(81), port(82)]],
   probeTimeoutSec: [9],
   publish: [port(80), { ...port(80), protocol: "udp" }],
@@ -67,5 +63,9 @@ export const VALUES: Values & { readonly internal: readonly boolean[] } = {
   sysctls: [{ "net.ipv4.ip_forward": "0" }, { "net.ipv4.ip_forward": "1" }],
   ulimits: [[{ name: "nofile", soft: 99, hard: 99 }], [{ name: "core", soft: 0, hard: 0 }]],
   user: ["1000", "0"],
+  volume: [
+    { name: SHARED, path: "/named" },
+    { name: SHARED, path: "/moved" },
+  ],
   workingDir: ["/tmp", "/srv/"],
 };
