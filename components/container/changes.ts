@@ -1,7 +1,7 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { covers, isEmpty } from "../lib/covers.ts";
-import { digest } from "../lib/digest.ts";
+import { DIGESTS_LABEL, digest } from "../lib/digest.ts";
 import { unknown, valueIfKnown } from "../lib/sdk.ts";
 import { outdatedInputs } from "./outdated.ts";
 import type { Scene } from "./scene.ts";
@@ -9,8 +9,6 @@ import { recordedStep } from "./steps.ts";
 
 // The provider's comparison of some inputs would replace an up-to-date container, or miss a change. So a container has a label with
 // their digests. Not a `replacementTrigger`: `refresh --run-program` stores a new one, and replaces nothing.
-
-export const LABEL = "dockernet.digests";
 
 /**
  * Inputs that the provider reads back changed: the ports of a stopped container as none, `cpus` rounded, IPv6 `hosts` cut off, others
@@ -71,7 +69,7 @@ export async function findChanges(
   const entries = await Promise.all(TRACKED.map((key) => valueIfKnown([key, inputs[key]] as const)));
   const values: Values = Object.fromEntries(entries.filter((entry) => entry !== undefined));
   const wanted = digestsOf(values);
-  const labelled = old?.labels?.find(({ label }) => label === LABEL)?.value;
+  const labelled = old?.labels?.find(({ label }) => label === DIGESTS_LABEL)?.value;
   const unlabelled = labelled === undefined ? await formerDigests(scene, values) : undefined;
   const had = new URLSearchParams(labelled ?? unlabelled ?? wanted);
 

@@ -1,10 +1,11 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { containerOptions } from "../lib/containerOptions.ts";
+import { DIGESTS_LABEL } from "../lib/digest.ts";
 import { connection, isProtected, lateList, transformedLast } from "../lib/sdk.ts";
 import { veto } from "../lib/veto.ts";
 import { replacementProblem, warnIfLacksKill } from "./adoption.ts";
-import { type Changes, findChanges, LABEL, MISREAD } from "./changes.ts";
+import { type Changes, findChanges, MISREAD } from "./changes.ts";
 import { type Scene, warnIfRenamed } from "./scene.ts";
 import { recordedStep } from "./steps.ts";
 import { type KeptVolumes, withVolumes } from "./volumes.ts";
@@ -26,7 +27,9 @@ export async function declareContainer(scene: Scene, volumes: KeptVolumes): Prom
   const { component, name, inputs, opts, old, urns } = scene;
   await Promise.all([warnIfRenamed(scene), warnIfLacksKill(scene)]);
   const isUpgrade =
-    old !== undefined && !old.labels?.some(({ label }) => label === LABEL) && !(await recordedStep(scene, "ready"));
+    old !== undefined &&
+    !old.labels?.some(({ label }) => label === DIGESTS_LABEL) &&
+    !(await recordedStep(scene, "ready"));
   const refusal = veto(`${urns[0]}`, volumes.problem ?? (await replacementProblem(scene)));
   const options = pulumi.mergeOptions(containerOptions(component, opts), {
     dependsOn: volumes.record,
@@ -47,7 +50,9 @@ export async function declareContainer(scene: Scene, volumes: KeptVolumes): Prom
     changes = findChanges(scene, given, opts.ignoreChanges ?? []);
     const labels = changes.then(({ digests, ignoreChanges }) => {
       ignored.fill([...ignoreChanges, ...NEVER_COMPARED]);
-      return pulumi.all([given.labels, digests]).apply(([own = [], value]) => [...own, { label: LABEL, value }]);
+      return pulumi
+        .all([given.labels, digests])
+        .apply(([own = [], value]) => [...own, { label: DIGESTS_LABEL, value }]);
     });
     return {
       props: { ...props, labels, mounts: withVolumes(given, volumes) },

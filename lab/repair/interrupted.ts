@@ -1,4 +1,5 @@
 import { rmSync } from "node:fs";
+import { DIGESTS_LABEL } from "../../components/lib/digest.ts";
 import { LabError } from "../cli/errors.ts";
 import type { Finding } from "../observe/finding.ts";
 import { end, type Process } from "../observe/processes.ts";
@@ -6,6 +7,7 @@ import { restore } from "../state/copies.ts";
 import type { Lock } from "../state/locks.ts";
 import type { Lost } from "../state/lost.ts";
 import { pulumi, pulumiAnywhere } from "../state/pulumi.ts";
+import { nameOf, type Resource } from "../state/stackExport.ts";
 import { refuseUnknown, removeUnknown } from "./leftovers.ts";
 import { age } from "./locks.ts";
 import { step, stepFor } from "./step.ts";
@@ -35,6 +37,22 @@ export const deadRunSteps = (orphans: readonly Process[], locks: readonly Lock[]
     }),
   ),
 ];
+
+/**
+ * Whether a run has ended before the last step of a container, which may work all the same. Containers of earlier releases have no such
+ * step, and no digests.
+ */
+export const hasUnfinishedContainer = (resources: readonly Resource[]): boolean =>
+  resources
+    .filter(({ type }) => type === "dockernet:index:Container")
+    .some((component) => {
+      const child = (suffix: string) =>
+        resources.find((each) => each.parent === component.urn && nameOf(each) === nameOf(component) + suffix);
+      const container = child("");
+      return (
+        !container || (!child("-ready") && JSON.stringify(container.outputs?.labels ?? []).includes(DIGESTS_LABEL))
+      );
+    });
 
 export const lostStep = (environment: string, backend: string, { copy, why }: Lost): Finding =>
   step({

@@ -21,7 +21,7 @@ import { up } from "../state/up.ts";
 import { endpointSteps } from "./endpoints.ts";
 import { crowdedSteps } from "./etcd.ts";
 import { forwardingSteps } from "./forwarding.ts";
-import { deadRunSteps, lostStep, moveStep, refreshStep } from "./interrupted.ts";
+import { deadRunSteps, hasUnfinishedContainer, lostStep, moveStep, refreshStep } from "./interrupted.ts";
 import { unrecordedSteps } from "./leftovers.ts";
 import { refuseLive } from "./locks.ts";
 import { machineSteps } from "./machines.ts";
@@ -110,11 +110,12 @@ export async function planFor(environment: string, { moves, from, afterDrill }: 
   const failed = results.filter(({ passed }) => !passed);
   const findings = outputs && failed.length > 0 ? await damageSteps(environment, outputs) : [];
   const damage = findings.filter((each) => !isHeld(each));
-  const mayLack = pending.length === 0 && (failed.length > 0 || !outputs);
+  const needsUpdate = failed.length > 0 || hasUnfinishedContainer(resources);
+  const mayLack = pending.length === 0 && (needsUpdate || !outputs);
   const unrecorded = mayLack ? await unrecordedSteps(environment, resources, outputs?.topology) : [];
   const repairs = [...deadRun, ...unrecorded, ...machineSteps(environment, machines), ...damage, ...halfDone];
   const first = damage.filter(({ repair }) => !repair);
-  const isWell = repairs.length === 0 && results.length > 0 && failed.length === 0;
+  const isWell = repairs.length === 0 && results.length > 0 && !needsUpdate;
   const found = results.length === 0 ? UNKNOWN : failedIn(results, failed);
   return {
     steps: isWell || first.length > 0 ? [] : [...repairs, ...updateSteps(environment, found, findings.find(isHeld))],

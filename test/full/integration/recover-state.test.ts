@@ -9,6 +9,7 @@ import { labelled } from "../../../lab/observe/labels.ts";
 import { orphans, processes } from "../../../lab/observe/processes.ts";
 import { here } from "../../../lab/observe/sessions.ts";
 import { lookAtState } from "../../../lab/state/copies.ts";
+import { nameOf, parseExport } from "../../../lab/state/stackExport.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { backendFolder, locksFolder, stacksFolder } from "../../../toolchain/fileBackend.ts";
 import { run, which } from "../../../toolchain/run.ts";
@@ -16,6 +17,7 @@ import { eventually } from "../../support/assertions.ts";
 import { NPX_PULUMI } from "../../support/environment/begin.ts";
 import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
 import { labCommand, type Outcome } from "../../support/environment/labCommand.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
 describe("lab recover: a dead run, and a lost state", function () {
@@ -133,6 +135,25 @@ describe("lab recover: a dead run, and a lost state", function () {
       assert.deepEqual([exitCode, signalCode], [null, null], "another's process was ended");
     }
   });
+
+  for (const [lacking, steps] of [
+    ["web-ready", ["checks", "unseen-changes"]],
+    ["web", ["unrecorded", "checks", "unseen-changes"]],
+  ] as const) {
+    it(`a provider that died before ${lacking} was recorded: completes the state, although all checks pass`, async () => {
+      const { resources = [] } = parseExport(await lab.stack.exportStack()) ?? {};
+      const { urn } = resources.find((each) => each.custom && nameOf(each) === lacking) ?? assert.fail();
+      const forget = ["state", "delete", urn, "--target-dependents", "--yes", "--stack", lab.name];
+      await run("pulumi", forget, { cwd: PROJECT, env: lab.env });
+      const plan = JSON.parse((await recover("--json")).stdout);
+      assert.deepEqual(
+        plan.steps.map(({ id }: { id: string }) => id),
+        steps,
+      );
+      await green(await recover("--yes"));
+      await unchanged(lab);
+    });
+  }
 
   it("a truncated state and an empty lock: both are reported, then repaired", async () => {
     const before = await ids();
