@@ -100,7 +100,7 @@ async function objectsOn(environment: string, { topology }: Outputs, host: Host)
   const lost = machines.filter(({ state }) => state !== "running").map(({ name }) => name);
   return {
     engine: engine ?? "no answer",
-    store: store?.url || (role === undefined ? "" : `swarm, ${role}`),
+    store: (store?.url ?? "no answer") || (role === undefined ? "" : `swarm, ${role}`),
     ...{ networks, containers: own, namespaces, volumes, machines, keys, member },
     missing: [...missing.flat(), ...lost.map((name) => ({ kind: "machine", name }))],
     unexpected: unexpected.map(({ kind, name }) => ({ kind, name })),

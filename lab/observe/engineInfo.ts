@@ -56,7 +56,7 @@ const SHOWN_STORE: FactScript = {
   call: "shown_store",
 };
 
-/** Undefined if the engine is down. */
+/** Undefined if the engine does not answer. */
 export async function clusterStore(session: HostSession): Promise<ClusterStore | undefined> {
   const printed = await session.read(["sh", "-c", shellScript([SHOWN_STORE])]);
   const [url = "", advertise = ""] = printed?.split(" ") ?? [];

@@ -101,8 +101,8 @@ async function observedLink(link: ModelLink, from: Placed, to: Placed): Promise<
       ? seePlug(host, link, from.node.name, to.node.name)
       : seeCable(host, link, from.node, to.node);
   if (kind === "store") {
-    const url = (await clusterStore(host.session))?.url;
-    return { state: stateOf(url?.startsWith("etcd://") === true), live: known({ url }) };
+    const store = await clusterStore(host.session);
+    return store ? { state: stateOf(store.url.startsWith("etcd://")), live: known({ url: store.url }) } : UNKNOWN;
   }
   if (kind === "vxlan") return seeTunnel(from.node.name, host, far);
   if (kind === "peer") {

@@ -68,7 +68,7 @@ async function explainHost(context: Context, host: EnvironmentHost): Promise<Exp
         `Docker ${engine ?? "(version unknown)"}, with ${containers.size} containers, ${own.length} of this environment`,
       ],
       role === undefined
-        ? ["store", store?.url || "none: its networks are local"]
+        ? ["store", (store?.url ?? "no answer") || "none: its networks are local"]
         : ["swarm", `${role}: the managers store multi-host networks`],
       ...(member ? [["etcd", `member ${member.name}, ${member.role}`]] : []),
       ...shown.map((each) => ["interface", `${inWords(each)}${ofNetwork(each.name)}`]),
