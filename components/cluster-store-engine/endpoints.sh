@@ -81,11 +81,15 @@ release_endpoints() {
   fi
   stale_endpoints "$1" | while read -r network name; do
     hidden=
-    case $(timeout 20 docker container inspect --format '{{.Name}} {{.State.Running}}' "$name" 2>/dev/null) in
-    "/$name false") if timeout 20 docker rename "$name" "$name.released"; then hidden=yes; fi ;;
-    "/$name true" | '') ;;
-    *)
+    case $(timeout 20 docker container inspect --format '{{.Name}} {{.State.Running}}' "$name" 2>&1) in
+    *"/$name false") if timeout 20 docker rename "$name" "$name.released"; then hidden=yes; fi ;;
+    *"/$name true" | *[Nn]"o such container"*) ;;
+    *" true" | *" false")
       echo "the endpoint $name was not released: the engine takes its name for the start of another container's id" >&2
+      continue
+      ;;
+    *)
+      echo "the endpoint $name was not released: the engine did not say whether its container exists" >&2
       continue
       ;;
     esac

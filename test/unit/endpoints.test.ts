@@ -44,8 +44,9 @@ describe("endpoints in a cluster store", () => {
       `case "$*" in
       version*) echo ${version} ;;
       "ps --filter network=n1 "*) cat ${folder}/running ;;
+      "container inspect"*" slow") exit 124 ;;
       "container inspect"*" db") echo /other false ;;
-      "container inspect"*) for each in "$@"; do :; done; case " ${stopped} " in *" $each "*) echo "/$each false" ;; *) exit 1 ;; esac ;;
+      "container inspect"*) for each in "$@"; do :; done; case " ${stopped} " in *" $each "*) echo "/$each false" ;; *) echo "Error: No such container: $each" >&2; exit 1 ;; esac ;;
       *) echo "$*" >>${log} ;;
       esac`,
     );
@@ -79,6 +80,10 @@ describe("endpoints in a cluster store", () => {
 
   it("are kept if another container's id starts with their name", () => {
     assert.deepEqual(asked([{ name: "db", locator: HERE }], { warns: true }), []);
+  });
+
+  it("are kept if the engine does not say whether their container exists", () => {
+    assert.deepEqual(asked([{ name: "slow", locator: HERE }], { warns: true }), []);
   });
 
   it("of an engine that was upgraded are left to the other engines, as those of no host", () => {
