@@ -2,6 +2,7 @@ import { stackLabels } from "../../components/lib/identity.ts";
 import { usesLocalEngine } from "../../stacks/settings/hostNeeds.ts";
 import { errorTail } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
+import { lacksEngine } from "../observe/engineInfo.ts";
 import { labelFilters } from "../observe/labels.ts";
 import { engineAnswers, hostSessions } from "../observe/sessions.ts";
 import { checkSettings } from "./checkSettings.ts";
@@ -13,7 +14,6 @@ const LISTS = [
   ["docker", "ps", "--all"],
   ["docker", "network", "ls"],
 ];
-const IF_INSTALLED = ["sh", "-c", '! command -v "$1" >/dev/null || exec "$@"', "sh"];
 const TIMEOUT_MS = 30_000;
 
 interface Labelled {
@@ -36,10 +36,10 @@ export async function labelledObjects(environment: string): Promise<Labelled> {
   const looks = places.flatMap((host) =>
     LISTS.map((list) =>
       sessions(host)
-        .run([...(host === undefined ? [] : IF_INSTALLED), ...list, "--quiet", "--no-trunc", ...filters], TIMEOUT_MS)
-        .catch((error) => {
+        .run([...list, "--quiet", "--no-trunc", ...filters], TIMEOUT_MS)
+        .catch(async (error) => {
           if (host !== undefined) {
-            silent.set(host, `${host}: ${errorTail(error, 1)}`);
+            if (!(await lacksEngine(sessions(host)))) silent.set(host, `${host}: ${errorTail(error, 1)}`);
             return "";
           }
           throw new LabError(
