@@ -265,9 +265,9 @@ meet_others() {
 
 # After a move, the others give up on the old address within 10 s, and keep its name for another 30 s.
 reclaim_name() {
-  is_name_taken || { await_gossip && sleep 2; } || :
-  is_name_taken || return 0
-  echo "the other engines still know this one at its old address; it is restarted once they have forgotten that" >&2
+  may_name_be_taken || { await_gossip && sleep 2; } || :
+  may_name_be_taken || return 0
+  echo "the other engines may still know this one at its old address; it is restarted once they have forgotten that" >&2
   sleep 40
   restart && await_joined
 }

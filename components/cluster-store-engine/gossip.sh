@@ -4,12 +4,14 @@
 # later (nodeJoin in https://github.com/moby/libnetwork/blob/master/drivers/overlay/overlay.go). So engines that start together can
 # form two groups, whose containers do not reach each other.
 
-said_since_start() {
-  journalctl -o cat --no-pager "_SYSTEMD_INVOCATION_ID=$(systemctl show -p InvocationID --value docker.service)" 2>/dev/null
-}
+# shellcheck source=components/cluster-store-engine/journal.sh
+. ./journal.sh
 
-# Whether the others know this host's name at another address. The engine then leaves the gossip until its next start.
-is_name_taken() { said_since_start | grep -q 'serf: Node name conflicts'; }
+# Whether the others may know this host's name at another address. The engine then leaves the gossip until its next start. A log that
+# cannot be read does not rule that out.
+may_name_be_taken() {
+  case $(said_since_start) in '' | *'serf: Node name conflicts'*) ;; *) return 1 ;; esac
+}
 
 # met: prints the addresses of the engines that this one has met, its own included, a line each; nothing if its log does not
 # reach back to its start. Those that stopped are left out.

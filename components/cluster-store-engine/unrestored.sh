@@ -2,22 +2,19 @@
 # What the engine says at a start if it lists endpoints whose network namespaces are gone, after a crash. It then attaches no
 # container to such a network. It removes only the first of these endpoints, and fails on the others at every start (see launch.sh).
 
+# shellcheck source=components/cluster-store-engine/journal.sh
+. ./journal.sh
+
 UNRESTORED="Failure during overlay endpoints restore"
 # Exists from such a start until the next.
 UNRESTORED_MARK=/run/dockernet-unrestored
-
-# said_at_start INVOCATION_ID: what the engine has said since that start
-said_at_start() {
-  journalctl --sync
-  journalctl "_SYSTEMD_INVOCATION_ID=$1" -o cat
-}
 
 # is_unrestored TEXT: whether it says so there
 is_unrestored() { case $1 in *"$UNRESTORED"*) ;; *) return 1 ;; esac }
 
 # Succeeds if the running engine has said so. It must then be restarted.
 mark_if_unrestored() {
-  is_unrestored "$(said_at_start "$(systemctl show -p InvocationID --value docker.service)")" && : >"$UNRESTORED_MARK"
+  is_unrestored "$(said_since_start)" && : >"$UNRESTORED_MARK"
 }
 
 # How often it has said so in the last five minutes

@@ -9,14 +9,17 @@ const SHELL = /^# shellcheck shell=sh\n/;
 /** The `echo` of some shells, such as dash, changes backslashes in a value, and all take a leading `-n` for an option. */
 const ECHO = `echo() { printf '%s\\n' "$*"; }\n`;
 
-const included = (script: URL): string =>
-  readFileSync(script, "utf8")
+function included(script: URL, seen = new Set<string>()): string {
+  if (seen.has(script.href)) return "";
+  seen.add(script.href);
+  return readFileSync(script, "utf8")
     .replace(SHELL, "")
-    .replaceAll(INCLUDE, (_, path: string) => included(new URL(path, script)).trimEnd());
+    .replaceAll(INCLUDE, (_, path: string) => included(new URL(path, script), seen).trimEnd());
+}
 
 /**
  * The text of a .sh file, with an `echo` that prints any value unchanged. Each line `. ./FILE` is replaced with that
- * file; its path is relative to the including file.
+ * file, once; its path is relative to the including file.
  */
 export const readScript = (script: URL): string => ECHO + included(script);
 
