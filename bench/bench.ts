@@ -9,7 +9,7 @@ import { SetupError } from "../toolchain/step.ts";
 import { type Run, report } from "./compare.ts";
 import { containers } from "./containers.ts";
 import { backup, members } from "./etcd.ts";
-import { explain } from "./explain.ts";
+import { explain, explainAmongMany } from "./explain.ts";
 import { goals } from "./goals.ts";
 import { outages } from "./outages.ts";
 import { overlay } from "./overlay.ts";
@@ -30,6 +30,7 @@ const BENCHMARKS: Readonly<Record<string, (run: Run) => Promise<string>>> = {
   traces: async (run) => report("Stack traces in the program", await traces(run)),
   probes: async (run) => report("Probes for drift", await probes(run)),
   explain: async (run) => report("One answer", await explain(run)),
+  crowd: async (run) => report("One answer among many containers", await explainAmongMany(run)),
   swarm,
   outages,
   etcd: async (run) =>

@@ -1,5 +1,10 @@
+import { join } from "node:path";
 import { makeEnvironment } from "../test/support/environment/environment.ts";
 import { labCommand } from "../test/support/environment/labCommand.ts";
+import { sceneIn } from "../test/support/explain/scene.ts";
+import { bringImages } from "../test/support/images/bring.ts";
+import { makeWorld, type World } from "../test/support/world.ts";
+import { bundle } from "../toolchain/package/bundle.js";
 import { compare, type Run, type Subject, type Timing } from "./compare.ts";
 
 /** `lab explain` among all single-host labs, while a rule drops the probe and while nothing does. */
@@ -31,5 +36,31 @@ export async function explain(benchmark: Run): Promise<Timing[]> {
     );
   } finally {
     await lab.remove();
+  }
+}
+
+/** The package's command on two hosts, which have 3 and 100 containers. All but one are on the sender's network, and listen. */
+export async function explainAmongMany(benchmark: Run): Promise<Timing[]> {
+  const [IMAGE] = await bringImages(["tiny"]);
+  const command = join(benchmark.work, "dockernet");
+  await bundle(command);
+  const worlds: World[] = [];
+  const hostWith = async (count: number): Promise<() => Subject> => {
+    const world = await makeWorld();
+    worlds.push(world);
+    const scene = sceneIn(world, { IMAGE }, command);
+    await scene.sh(`build; for n in $(seq 4 ${count}); do start other$n front 80; done`);
+    const tasks = {
+      healthy: () => scene.isHealthy("app db:5432"),
+      localhost: () => scene.finds("app localhost:5432", "localhost"),
+      "localhost, no container has the port": () => scene.finds("app localhost:7000", "localhost"),
+      "from outside": () => scene.isHealthy("203.0.113.9 host:15432"),
+    };
+    return () => ({ name: `${count} containers`, tasks });
+  };
+  try {
+    return await compare(benchmark, [1], await hostWith(100), await hostWith(3));
+  } finally {
+    for (const world of worlds) world.remove();
   }
 }

@@ -3,8 +3,7 @@ import { chmodSync, copyFileSync, existsSync, readdirSync, readFileSync, rmSync,
 import { createRequire } from "node:module";
 import { join } from "node:path";
 
-// Compiles the package into dist/, as the script `prepare`. In plain JavaScript, for every Node.js that the
-// package supports: npm runs it on the user's machine when it installs the package from git.
+// Compiles the components into dist/, for toolchain/package/prepare.js.
 const sources = import.meta.dirname;
 const compiled = join(sources, "..", "dist");
 

@@ -1,11 +1,6 @@
-import { Command } from "commander";
-import { main } from "../toolchain/main.ts";
+import { type Commands, runProgram } from "./cli/program.ts";
 
-/** Exit code of a command that could not run; 1 means that it ran and found a fault. */
-const COULD_NOT_RUN = 2;
-
-/** Commands load on demand: loading all of them takes several times as long. */
-const COMMANDS: Readonly<Record<string, () => Promise<() => Command>>> = {
+const COMMANDS: Commands = {
   doctor: async () => (await import("./commands/doctor/command.ts")).doctorCommand,
   verify: async () => (await import("./commands/verify/command.ts")).verifyCommand,
   inspect: async () => (await import("./commands/inspect/command.ts")).inspectCommand,
@@ -19,17 +14,4 @@ const COMMANDS: Readonly<Record<string, () => Promise<() => Command>>> = {
   restore: async () => (await import("./commands/restore/command.ts")).restoreCommand,
 };
 
-await main(async () => {
-  const lab = new Command("lab")
-    .description("Verify, inspect and repair an environment, which is a stack of this project.")
-    .showHelpAfterError("(lab --help lists the commands, lab COMMAND --help lists a command's options)")
-    .helpCommand(false)
-    .configureOutput({ writeErr: (text) => console.error(text.trimEnd()) })
-    .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : COULD_NOT_RUN));
-  const named = Object.entries(COMMANDS).filter(([name]) => name === process.argv[2]);
-  for (const [, load] of named.length > 0 ? named : Object.entries(COMMANDS)) {
-    lab.addCommand((await load())().copyInheritedSettings(lab));
-  }
-  await lab.parseAsync();
-  return Number(process.exitCode ?? 0);
-}, COULD_NOT_RUN);
+await runProgram("lab", "Verify, inspect and repair an environment, which is a stack of this project.", COMMANDS);

@@ -75,7 +75,7 @@ dd bs=4096 count=1 status=none <&3 | base64`;
 const [NO_ERROR, NO_SUCH_NAME] = [0, 3];
 
 /** Succeeds if the server answers; `addresses` is then undefined if it has failed to look the name up. */
-export const dnsProbe = (server: string, name: string): Probe => ({
+export const dnsProbe = (server: string, name: string, type: "A" | "AAAA" = "A"): Probe => ({
   label: "DNS",
   flow: { protocol: "udp", destination: server, port: 53 },
   async send(from, patienceSec) {
@@ -83,7 +83,7 @@ export const dnsProbe = (server: string, name: string): Probe => ({
       type: "query",
       id: process.pid & 0xffff,
       flags: RECURSION_DESIRED,
-      questions: [{ type: "A", name }],
+      questions: [{ type, name }],
     });
     const answer = await bySocket(from, patienceSec, ASK_DNS, server, query.toString("base64"));
     return typeof answer === "string" ? readDnsReply(Buffer.from(answer, "base64")) : answer;
@@ -94,7 +94,11 @@ export function readDnsReply(bytes: Buffer): Answer {
   try {
     const { flags = 0, answers = [] } = decode(bytes);
     if (![NO_ERROR, NO_SUCH_NAME].includes(flags & 0xf)) return { ok: true, result: "error" };
-    return { ok: true, result: "reply", addresses: answers.flatMap((each) => (each.type === "A" ? each.data : [])) };
+    return {
+      ok: true,
+      result: "reply",
+      addresses: answers.flatMap((each) => (each.type === "A" || each.type === "AAAA" ? each.data : [])),
+    };
   } catch {
     return { ok: true, result: "unreadable reply" };
   }

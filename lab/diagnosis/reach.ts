@@ -5,17 +5,18 @@ import type { Atlas } from "../trace/atlas.ts";
 import { isAstray } from "../trace/ends.ts";
 import type { Path } from "../trace/path.ts";
 import { proxiedFlow, trace } from "../trace/trace.ts";
-import { fullSize, narrowLinks } from "./causes/links.ts";
+import { bottleneckFaults, bottleneckOf, fullSize, narrowLinks } from "./causes/links.ts";
 import { dropsIn } from "./causes/rules.ts";
 import { socketCauses } from "./causes/sockets.ts";
 import { experiment, patienceOf } from "./experiment.ts";
 import { describeLoss, type Loss } from "./loss.ts";
 import { type Answer, type Probe, pingProbe, tcpProbe } from "./probes.ts";
+import type { Service } from "./service.ts";
 import { verdictOn, verdictOnAstray } from "./verdict.ts";
 
 /** What probes have shown. */
 export interface Diagnosis {
-  /** Two if docker-proxy opens a second connection. */
+  /** Two if docker-proxy opens a second connection. Of several addresses, only one is shown. */
   readonly paths: readonly Path[];
   /** Labels and values. */
   readonly rows: readonly (readonly string[])[];
@@ -24,6 +25,8 @@ export interface Diagnosis {
   readonly loss?: Loss | undefined;
   /** Why some probes could not be sent. */
   readonly unsent?: string | undefined;
+  /** What may still be wrong if there is no fault. */
+  readonly untested: readonly string[];
 }
 
 export const merged = (...parts: readonly Partial<Diagnosis>[]): Diagnosis => ({
@@ -32,6 +35,7 @@ export const merged = (...parts: readonly Partial<Diagnosis>[]): Diagnosis => ({
   faults: distinct(parts.flatMap(({ faults = [] }) => faults)),
   loss: parts.find(({ loss }) => loss)?.loss,
   unsent: parts.find(({ unsent }) => unsent)?.unsent,
+  untested: [...new Set(parts.flatMap(({ untested = [] }) => untested))],
 });
 
 /** For probes that add to other findings: says why they could not be sent. */
@@ -40,16 +44,10 @@ export function notProbed(error: unknown): Diagnosis {
   throw error;
 }
 
-export interface Target {
+export interface Target extends Service {
   readonly address: string;
   /** The intended namespace, if known. Nothing is then sent to any other. */
   readonly netns?: Netns | undefined;
-  readonly port?: number | undefined;
-  /**
-   * Whether it must answer pings, which many servers do not.
-   * @default - only without a port
-   */
-  readonly answersPing?: boolean | undefined;
 }
 
 /** Traces the path to a target, probes it, and finds out why the first probe that fails does so. */
@@ -61,10 +59,11 @@ export async function reach(atlas: Atlas, from: Netns, target: Target): Promise<
   const proxied = await proxiedFlow(path);
   if (to && isAstray(path, to)) {
     const rows = [["not sent", `packets to ${address} would not go to ${to.name}`]];
-    return { paths: [path], rows, faults: await verdictOnAstray(atlas, from, to, path) };
+    return merged({ paths: [path], rows, faults: await verdictOnAstray(atlas, from, to, path) });
   }
   const [sender] = path.hops;
-  const size = sender && sender.device.name !== "lo" ? fullSize(path) : undefined;
+  // A larger probe would teach the sender the bottleneck, and hide it from its programs for ten minutes.
+  const size = sender && sender.device.name !== "lo" ? (bottleneckOf(path) ?? fullSize(path)) : undefined;
   const send = (probe: Probe) => probe.send(from, patienceOf(atlas));
   const pings = [ping, ...(size ? [pingProbe(address, size)] : [])];
   const [connected, pinged] = await Promise.all([
@@ -79,8 +78,11 @@ export async function reach(atlas: Atlas, from: Netns, target: Target): Promise<
     parts.push(isSettled ? { rows: [resultRow(probe, answer)] } : await investigate(atlas, from, to, probe, answer));
   }
   if (merged(...parts).faults.length > 0) return merged(...parts);
-  if (size && !isPinged && !answersPing)
-    parts.push({ rows: [["not probed", "large packets: that needs a ping and its reply"]] });
+  if (size && !isPinged && !answersPing) parts.push({ untested: ["large packets (MTU), because it answers no ping"] });
+  else if (path.ending === "leaves") parts.push({ untested: ["a smaller MTU beyond this host"] });
+  if (from.kind === "host" && port !== undefined && path.ending === "delivered")
+    parts.push({ untested: ["clients on other machines, which meet other rules (give the address of one as FROM)"] });
+  parts.push({ faults: await bottleneckFaults(atlas, path) });
   // A host that has learned the path's MTU fragments a tunnel's packets for some minutes, and a probe then passes.
   if (sender && size)
     parts.push({
@@ -106,7 +108,7 @@ const ifOptional = (isOptional: boolean) => (error: unknown) => {
   throw error;
 };
 
-const resultRow = ({ label, flow }: Probe, { result }: Answer): string[] => [
+export const resultRow = ({ label, flow }: Probe, { result }: Answer): string[] => [
   label,
   `${result} ${flow.protocol === "tcp" ? "at" : "from"} ${flow.destination}`,
 ];
@@ -132,7 +134,7 @@ export async function investigate(
   if (tried.answer.ok) return merged({ rows });
   if (loss) rows.push(["lost", describeLoss(loss)]);
   if (unseen) rows.push(["not seen", unseen]);
-  rows.push(...dropsIn(tried).flatMap(({ isEngines, rule }) => (isEngines ? [["rule", rule]] : [])));
+  rows.push(...dropsIn(atlas, tried).flatMap(({ isEngines, rule }) => (isEngines ? [["rule", rule]] : [])));
   return merged({
     rows,
     loss,

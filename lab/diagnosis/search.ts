@@ -7,32 +7,35 @@ export const MAX_DOMAINS = 32;
 export const NAMES_AT_ONCE = 4;
 
 const fitsDns = (name: string): boolean => name.length <= 254 && /^([^.]{1,63}\.)*[^.]{0,63}$/.test(name);
-const withAddress = (answers: readonly Answer[]): Answer | undefined =>
-  answers.find(({ addresses }) => addresses?.length);
 
 /**
- * Asks for a name, alone and in each search domain, until it has an address. The first server that answers decides. Throws a
- * ProbeError if the name may be in a domain past the limit.
+ * Asks for a name, alone and in each search domain in the order that `ndots` sets, until it has an address; `name` is then the one that has it.
+ * The first server that answers decides. Throws a ProbeError if the name may be in a domain past the limit.
  */
 export async function searchFor(
   name: string,
-  { servers, search }: Pick<Resolver, "servers" | "search">,
+  { servers, search, ndots }: Pick<Resolver, "servers" | "search" | "ndots">,
   ask: (server: string, name: string) => Promise<Answer>,
-): Promise<Answer> {
+): Promise<Answer & { readonly name?: string | undefined }> {
   const domains = name.endsWith(".") ? [] : search;
-  const qualified = domains.slice(0, MAX_DOMAINS).map((domain) => `${name}.${domain}`);
-  const names = [name, ...qualified.filter(fitsDns)];
+  const qualified = domains
+    .slice(0, MAX_DOMAINS)
+    .map((domain) => (domain === "." ? name : `${name}.${domain}`))
+    .filter(fitsDns);
+  const names = [...new Set(name.split(".").length > ndots ? [name, ...qualified] : [...qualified, name])];
   let candidates = servers;
-  // What each candidate says about the name without a domain.
+  // What each candidate says about the name without a domain, or about the first until that is asked.
   let alone: readonly (Answer | undefined)[] = [];
   for (let start = 0; start < names.length; start += NAMES_AT_ONCE) {
     const some = names.slice(start, start + NAMES_AT_ONCE);
     const all = await Promise.all(candidates.map((server) => Promise.all(some.map((each) => ask(server, each)))));
-    if (start === 0) alone = all.map(([answer]) => answer);
+    if (start === 0 || some.includes(name)) alone = all.map((answers) => answers[Math.max(some.indexOf(name), 0)]);
     // Servers that are down would cost a timeout for each further group of names.
     if (start === 0 && !all.flat().some(({ ok }) => ok)) break;
     const deciding = all.findIndex((answers) => answers.some(({ addresses }) => addresses));
-    const found = withAddress(all[deciding] ?? []);
+    const found = all[deciding]
+      ?.map((answer, index) => ({ ...answer, name: some[index] }))
+      .find(({ addresses }) => addresses?.length);
     if (found) return found;
     if (deciding >= 0) {
       candidates = candidates.slice(deciding, deciding + 1);

@@ -1,35 +1,25 @@
 import { cableFaults } from "../findings/cable.ts";
 import { namespaceFaults } from "../findings/namespace.ts";
 import { networkFaults } from "../findings/network.ts";
-import { distinct, type Finding, onHost, problem } from "../observe/finding.ts";
+import { type Finding, onHost, problem } from "../observe/finding.ts";
 import type { Netns } from "../observe/netns.ts";
 import { ifSeen } from "../observe/probeError.ts";
 import type { Atlas } from "../trace/atlas.ts";
 import { endingOf, type Path } from "../trace/path.ts";
 import { blockingSettings, downLinks, ignoredPings, narrowLinks, wrongEntries } from "./causes/links.ts";
 import { keptApart, lostRules } from "./causes/networks.ts";
-import { deadEnd, forwardingOff, wrongRoutes } from "./causes/routes.ts";
+import { deadEnd, forwardingOff, otherNatSource, wrongRoutes } from "./causes/routes.ts";
 import { dropsIn, rewritingRules } from "./causes/rules.ts";
 import type { Experiment } from "./experiment.ts";
+import { firstOf } from "./firstOf.ts";
 import { describeLoss } from "./loss.ts";
-
-type Suspect = () => readonly Finding[] | Promise<readonly Finding[]>;
-
-/** Later suspects would name consequences of the first. */
-export async function firstOf(...suspects: readonly Suspect[]): Promise<Finding[]> {
-  for (const suspect of suspects) {
-    const found = await suspect();
-    if (found.length > 0) return distinct(found);
-  }
-  return [];
-}
 
 /** Why a probe has failed. Never empty: without a cause, it says where the packet was lost. */
 export function verdictOn(atlas: Atlas, from: Netns, to: Netns | undefined, tried: Experiment): Promise<Finding[]> {
   const { request, reply, loss, probe } = tried;
   const hops = [...request.hops, ...(reply?.hops ?? [])];
   const [sender] = hops;
-  const drops = dropsIn(tried);
+  const drops = dropsIn(atlas, tried);
   const dropped = (id: string) => drops.flatMap(({ finding }) => (finding.id === id ? finding : []));
   const paths = reply ? [request, reply] : [request];
   const broken =
@@ -54,6 +44,7 @@ export function verdictOn(atlas: Atlas, from: Netns, to: Netns | undefined, trie
     () => wrongEntries(hops),
     ...(loss?.around ?? hops).map((hop) => () => blockingSettings(hop)),
     () => ignoredPings(request),
+    () => (tried.answer.result === "silence" ? otherNatSource(request) : []),
     () => [problem("packet-lost", whereLost(tried))],
   );
 }

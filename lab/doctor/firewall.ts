@@ -2,7 +2,7 @@ import { engineInfo, otherEngine } from "../observe/engineInfo.ts";
 import { type EngineSettings, readEngineSettings, restartOf } from "../observe/engineSettings.ts";
 import type { Facts } from "../observe/facts.ts";
 import { distinct, type Finding, ok, problem, skipped, warning } from "../observe/finding.ts";
-import { dropping, isEngines, rulesThat } from "../observe/firewall/foreignRules.ts";
+import { ASK_EXPLAIN, dropping, isEngines, rulesThat } from "../observe/firewall/foreignRules.ts";
 import { lostByEngine, lostInWords } from "../observe/firewall/needed.ts";
 import { readFirewall } from "../observe/firewall/read.ts";
 import type { Backend, Firewall } from "../observe/firewall/rules.ts";
@@ -68,7 +68,7 @@ function judgeForeignRules(firewall: Firewall, networks: readonly Network[]): Fi
         ];
   const why = "it applies in addition to the engine's rules, so it may drop lab traffic";
   const rules = distinct(ways.flatMap((packets) => rulesThat(firewall, packets, ["stops"])));
-  return rules.map((rule) => ({ ...rule, id, level: "warning", why }));
+  return rules.map((rule) => ({ ...rule, id, level: "warning", why, fix: String(ASK_EXPLAIN) }));
 }
 
 const unreadable = (failed: string | undefined): Finding => {

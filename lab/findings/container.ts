@@ -40,6 +40,10 @@ async function faultsOf(context: Context, host: EnvironmentHost, name: string): 
 }
 
 export function stoppedFault({ name, details }: Container): Finding {
+  if (details.isRestarting) {
+    const what = `the container ${name} restarts in a loop: it ends with exit code ${details.exitCode}`;
+    return problem("container-stopped", what, sh`docker logs --tail 20 ${name}`);
+  }
   const why = details.error === "" ? `ended with exit code ${details.exitCode}` : `could not start: ${details.error}`;
   return problem("container-stopped", `the container ${name} is not running: it ${why}`, sh`docker start ${name}`);
 }

@@ -42,6 +42,15 @@ export function contextOf(environment: string, outputs: Outputs): Context {
   return { environment, outputs, here, hosts: isWhollyOnHosts(outputs) ? hosts : [here, ...hosts] };
 }
 
+/** This host alone, for questions about containers of no environment. */
+export function bareContext(): Context {
+  const here = { name: "this host", on: undefined, session: hostSessions()(undefined) };
+  const outputs = { urls: {}, hosts: {}, checks: [], topology: { nodes: [], links: [] } };
+  return { environment: "", outputs, here, hosts: [here] };
+}
+
+export const isLab = ({ environment }: Context): boolean => environment !== "";
+
 /** Returns the host of that name; this host if there is none. */
 export const environmentHost = ({ hosts, here }: Context, on: string | undefined): EnvironmentHost =>
   hosts.find((host) => host.on === on) ?? here;

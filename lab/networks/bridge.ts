@@ -6,7 +6,6 @@ import { isolationOf, lostBy, masquerade, type Service } from "../observe/firewa
 import { type Interface, stateInWords } from "../observe/interfaces.ts";
 import type { Network } from "../observe/networks.ts";
 import { type Cable, type Host, hasAddress, observe } from "../observe/observe.ts";
-import { defaultRoute } from "../observe/routes.ts";
 import { sh } from "../observe/shell.ts";
 import { addressRows, type Driver, type Wired } from "./driver.ts";
 import { endFaults, missingCable, otherEnd } from "./veth.ts";
@@ -43,30 +42,6 @@ export const bridge = {
       ...(firewall ? [] : [["rules", ONLY_ROOT]]),
       ...(nat ? [["NAT", nat.text]] : []),
       ...(firewall ? isolationOf(firewall, network.bridge) : []).map(({ text }) => ["isolation", text]),
-    ];
-  },
-
-  async way({ name: on, session }, { container, network, cable }) {
-    const firewall = await observe(session).firewall();
-    const rule = firewall && masquerade(firewall, network.subnets[0] ?? "")?.text.replace(/^-A /, "");
-    const peer = cable?.peer;
-    const port = peer?.master ? `a port of ${peer.master}` : "not a port of any bridge";
-    const own = `${cable?.own.name ?? "eth0"} ${container.addresses[network.name]}`;
-    const nat = firewall
-      ? (rule ?? "no MASQUERADE rule")
-      : "the engine's rules give outgoing packets the host's address; only root can list them";
-    return [
-      [container.name, `${own}, on the network ${network.name}`],
-      [
-        peer?.name ?? "?",
-        peer ? `the other end of its veth pair, ${port}` : "the other end is not visible from this host",
-      ],
-      [
-        network.bridge,
-        `bridge of the network ${network.name} on ${on}, ${network.gateway ?? "without an address"}, the container's gateway`,
-      ],
-      ["NAT", nat],
-      [on, (await defaultRoute(session)) ?? "has no default route"],
     ];
   },
 } satisfies Driver;

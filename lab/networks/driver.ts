@@ -4,15 +4,10 @@ import type { Interface } from "../observe/interfaces.ts";
 import type { Network } from "../observe/networks.ts";
 import type { Cable, Host } from "../observe/observe.ts";
 
-/** A container on a network, and its veth pair there if that could be found. */
-export interface Attached {
+/** A container with an address on a network, and the interfaces in it and on its host. */
+export interface Wired {
   readonly container: Container;
   readonly network: Network;
-  readonly cable: Cable | undefined;
-}
-
-/** A container with an address on a network, and the interfaces in it and on its host. */
-export interface Wired extends Omit<Attached, "cable"> {
   /** All of the container's veth pairs, also to other networks. */
   readonly cables: readonly Cable[];
   readonly inside: readonly Interface[];
@@ -38,8 +33,6 @@ export interface Driver {
    * @default - nothing
    */
   look?(host: Host, network: Network): Promise<string[][]>;
-  /** The path of a container's outgoing packets, with a description of each hop. */
-  way(host: Host, attached: Attached): Promise<string[][]>;
 }
 
 /** Docker's name server in the containers of user-defined networks (libnetwork, resolver). */

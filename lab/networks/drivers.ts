@@ -20,7 +20,4 @@ const unknown = (driver: string): Driver => ({
     ...addressRows(network),
     ...containerRows(await observe(session).containers(), network),
   ],
-  way: async (_, { container: { name, addresses }, network }) => [
-    [name, `${addresses[network.name]}, on the network ${network.name} of the driver ${driver}`],
-  ],
 });

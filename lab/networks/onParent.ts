@@ -33,14 +33,9 @@ export const onParent = (driver: (typeof PARENT_DRIVERS)[number], { mode, mac }:
       ],
       ["mode", modeOf(network) ?? mode],
       ...containerRows(await containers(), network),
-      ["rules", "none: frames leave by the parent, without NAT and without the host's firewall"],
+      ["rules", `none: frames leave by the parent with ${mac}, without NAT and without the host's firewall`],
     ];
   },
-  way: async ({ name: on }, { container, network }) => [
-    [container.name, `eth0 ${container.addresses[network.name]}, on the ${driver} network ${network.name}`],
-    [network.options.parent ?? "?", `its parent on ${on}, where frames leave with ${mac}`],
-    ["LAN", `router ${network.gateway ?? "none"}; ${on} is bypassed: no bridge, no NAT, no firewall rules`],
-  ],
 });
 
 const modeOf = ({ driver, options }: Network): string | undefined => options[`${driver}_mode`];

@@ -4,7 +4,7 @@ import { problem } from "../observe/finding.ts";
 import { portsInWords } from "../observe/hostPorts.ts";
 import { interfacesOf } from "../observe/interfaces.ts";
 import { observe } from "../observe/observe.ts";
-import { inOverlay, netnsExecOfOverlay } from "../observe/overlayFacts.ts";
+import { netnsExecOfOverlay } from "../observe/overlayFacts.ts";
 import { sh } from "../observe/shell.ts";
 import { addressRows, containerRows, type Driver } from "./driver.ts";
 import { missingCable } from "./veth.ts";
@@ -56,20 +56,6 @@ export const overlay: Driver = {
       ...keys
         .filter(({ key }) => key.includes(network.id))
         .map(({ key, meaning }) => ["etcd", `${key.replaceAll(network.id, network.id.slice(0, 12))}: ${meaning}`]),
-    ];
-  },
-
-  async way({ name: on, session }, { container, network, cable }) {
-    const facts = await observe(session).overlay(network);
-    const peers = [...new Set((facts?.fdb ?? []).map((entry) => entry.host))];
-    const printed = await session.read(inOverlay(network.id, "inside ip -o -4 address show dev br0"));
-    const bridge = /inet (\S+)/.exec(printed ?? "")?.[1];
-    const own = `${cable?.own.name ?? "eth0"} ${container.addresses[network.name]}`;
-    return [
-      [container.name, `${own}, on the overlay network ${network.name}`],
-      ["br0", `bridge in the network's own namespace on ${on}${bridge ? `, ${bridge}` : ""}`],
-      ["vxlan0", `VXLAN network ${facts?.vni ?? "?"}: frames leave in UDP packets to port ${PORTS.vxlan}`],
-      [on, peers.length > 0 ? `sends them to ${peers.join(", ")}` : "knows of no container on another host"],
     ];
   },
 };

@@ -26,10 +26,20 @@ export interface Container {
 /** What only an explanation needs to know of a container. */
 export interface Details {
   readonly exitCode: number;
+  /** Whether it waits to be started again by its restart policy, and how often that has happened. */
+  readonly isRestarting: boolean;
+  readonly restarts: number;
+  /** Milliseconds since the epoch. */
+  readonly started: number;
+  /** The ports that its image or its options declare, such as `80/tcp`. */
+  readonly exposed: readonly string[];
+  /** The ports of the host that it asks for, whether or not it has got them. */
+  readonly hostPorts: readonly string[];
   /** Why it could not be started; empty when it could. */
   readonly error: string;
   readonly health: string;
   readonly hostname: string;
+  readonly ipv6: readonly string[];
   /** `host`, `none`, or the network that it was made on. */
   readonly networkMode: string;
   /** Legacy links: container names by alias. */
@@ -48,16 +58,22 @@ export interface Details {
   readonly aliases: Readonly<Record<string, readonly string[]>>;
 }
 
-const Networks = z.record(z.string(), z.object({ IPAddress: z.string(), Aliases: z.array(z.string()).nullish() }));
+const Networks = z.record(
+  z.string(),
+  z.object({ IPAddress: z.string(), GlobalIPv6Address: z.string().optional(), Aliases: z.array(z.string()).nullish() }),
+);
 const Inspected = z.object({
   Id: z.string(),
   Name: z.string(),
+  RestartCount: z.int().default(0),
   HostsPath: z.string().default(""),
   ResolvConfPath: z.string().default(""),
   Mounts: z.array(z.object({ Destination: z.string() })).nullish(),
   State: z.object({
     Running: z.boolean(),
     Paused: z.boolean(),
+    Restarting: z.boolean().default(false),
+    StartedAt: z.string().default(""),
     Pid: z.int(),
     ExitCode: z.int(),
     Error: z.string().optional(),
@@ -70,6 +86,7 @@ const Inspected = z.object({
   }),
   HostConfig: z.object({
     NetworkMode: z.string(),
+    PortBindings: z.record(z.string(), z.array(z.object({ HostPort: z.string() })).nullable()).nullish(),
     Links: z.array(z.string()).nullish(),
     Dns: z.array(z.string()).nullish(),
     ExtraHosts: z.array(z.string()).nullish(),
@@ -88,7 +105,7 @@ export const readContainers = (json: string): Container[] =>
     return {
       id: Id,
       name: Name.replace(/^\//, ""),
-      running: State.Running,
+      running: State.Running && !State.Restarting,
       paused: State.Paused,
       pid: State.Pid,
       namespaceFile: NetworkSettings.SandboxKey,
@@ -108,9 +125,17 @@ function detailsOf(inspected: Inspected): Details {
   const links = (HostConfig.Links ?? []).map((link) => /^\/?(.+?):.*\/(.+)$/.exec(link) ?? []);
   return {
     exitCode: State.ExitCode,
+    isRestarting: State.Restarting,
+    restarts: inspected.RestartCount,
+    started: Date.parse(State.StartedAt),
+    exposed: Object.keys(inspected.NetworkSettings.Ports ?? {}),
+    hostPorts: Object.entries(HostConfig.PortBindings ?? {}).flatMap(([inside, bound]) =>
+      (bound ?? []).map(({ HostPort }) => `${HostPort}/${inside.split("/")[1]}`),
+    ),
     error: State.Error ?? "",
     health: State.Health?.Log?.at(-1)?.Output.trim() ?? "",
     hostname: Config.Hostname,
+    ipv6: Object.values(inspected.NetworkSettings.Networks).flatMap((each) => each.GlobalIPv6Address || []),
     networkMode: HostConfig.NetworkMode,
     links: new Map(links.map(([, target = "", alias = ""]) => [alias, target])),
     extraHosts: HostConfig.ExtraHosts ?? [],
@@ -129,14 +154,34 @@ const byNetwork = <T>(
 ): Record<string, T> =>
   Object.fromEntries(Object.entries(NetworkSettings.Networks).map(([network, endpoint]) => [network, read(endpoint)]));
 
-/** A container's TCP ports on IPv4 addresses of its host. */
-export const publishedPorts = ({ published }: Container): { address: string; port: number; inside: number }[] =>
+/** A container's ports on IPv4 addresses of its host. */
+export const publishedPorts = (
+  { published }: Container,
+  protocol = "tcp",
+): { address: string; port: number; inside: number }[] =>
   published.flatMap((text) => {
-    const [, address, port, inside] = /^([\d.]+):(\d+)->(\d+)\/tcp$/.exec(text) ?? [];
-    return address === undefined ? [] : { address, port: Number(port), inside: Number(inside) };
+    const [, address = "", port, inside, own] = /^([\d.]+):(\d+)->(\d+)\/(\w+)$/.exec(text) ?? [];
+    return own === protocol ? { address, port: Number(port), inside: Number(inside) } : [];
   });
 
 export const COMPOSE_SERVICE = "com.docker.compose.service";
+export const COMPOSE_PROJECT = "com.docker.compose.project";
+
+/** The name that clients should use: that of its Compose service, which outlives the container. */
+export function serviceName(container: Container): string {
+  const aliases = Object.values(container.details.aliases).flat();
+  return aliases.find((each) => each === container.labels[COMPOSE_SERVICE]) ?? nameInTopology(container);
+}
+
+/** Whether it was started with `--network container:OWNER`. */
+export const hasJoined = ({ details }: Container): boolean => details.networkMode.startsWith("container:");
+
+/** The container whose network it has: itself, or the one that it has joined; undefined if that was removed. */
+export function networkOwner(container: Container, all: readonly Container[]): Container | undefined {
+  if (!hasJoined(container)) return container;
+  const named = container.details.networkMode.slice("container:".length);
+  return all.find(({ name }) => name === named) ?? all.find(({ id }) => id.startsWith(named));
+}
 
 /** Label that the engine gives to the container of a task: the name of its service. */
 export const SERVICE_LABEL = "com.docker.swarm.service.name";

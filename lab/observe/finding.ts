@@ -31,6 +31,11 @@ export interface Finding {
    */
   readonly fix?: string;
   /**
+   * What the fix would expose, and whether the cause looks deliberate.
+   * @default - it protects nothing
+   */
+  readonly caution?: string | undefined;
+  /**
    * What `lab recover` runs.
    * @default - a person must do it
    */
@@ -51,6 +56,12 @@ export const problem = finding("problem");
 export const warning = finding("warning");
 export const skipped = finding("skipped");
 export const ok = finding("ok");
+
+/** Marks a finding whose cause protects something. */
+export const deliberate = (found: Finding, exposure: string): Finding => ({
+  ...found,
+  caution: `this looks deliberate: ${exposure}`,
+});
 
 export const distinct = (findings: readonly Finding[]): Finding[] => [
   ...new Map(findings.map((each) => [each.what, each])).values(),

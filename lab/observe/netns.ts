@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import { type Container, nameInTopology } from "./containers.ts";
+import { type Container, hasJoined, nameInTopology } from "./containers.ts";
 import { factsOn } from "./facts.ts";
 import { type Interface, interfacesOf, parseInterfaces } from "./interfaces.ts";
 import { needsRoot, netnsExec, netnsExecOfContainer, netnsExecOfProcess } from "./netnsExec.ts";
@@ -20,6 +20,7 @@ export interface Netns {
   readonly inode: string | undefined;
   /** The prefix that runs a command in it. */
   readonly enter: readonly string[];
+  /** Empty if they were not read. */
   readonly interfaces: readonly Interface[];
   /** Its owner first, then those that have joined it. */
   readonly containers: readonly Container[];
@@ -34,7 +35,8 @@ export interface Census {
   readonly networks: readonly Network[];
 }
 
-export async function censusOf(host: Host): Promise<Census> {
+/** `isBrief` leaves out the interfaces of containers, which cost two processes each. */
+export async function censusOf(host: Host, isBrief: boolean): Promise<Census> {
   const { session, name } = host;
   const [listed, known] = await Promise.all([ifSeen(session.containers()), ifSeen(session.networks())]);
   const networks = [...(known?.values() ?? [])];
@@ -48,11 +50,16 @@ export async function censusOf(host: Host): Promise<Census> {
     return { root, all: [root], networks };
   }
   const pids = isHere ? running.map(({ pid }) => pid) : [];
-  const facts = await factsOn(session, { script: SCRIPT, call: `namespaces ${pids.join(" ")}` });
+  const facts = await factsOn(session, {
+    script: SCRIPT,
+    variables: { BRIEF: isBrief ? "yes" : "" },
+    call: `namespaces ${pids.join(" ")}`,
+  });
+  const processes = new Set(facts?.all("process"));
   const all = (facts?.all("netns") ?? []).map((line): Netns => {
     const [, inode = "", file = "", json = ""] = /^(\d+) (\S+) (.*)$/.exec(line) ?? [];
     const containers = running
-      .filter(({ pid }) => facts?.all("process").includes(`${pid} ${inode}`))
+      .filter(({ pid }) => processes.has(`${pid} ${inode}`))
       .sort((a, b) => Number(hasJoined(a)) - Number(hasJoined(b)));
     const owner = file.startsWith("/proc/self/") ? own : ownerOf(file, containers[0], networks);
     return { host, ...owner, inode, containers, interfaces: parseInterfaces(json) };
@@ -61,8 +68,6 @@ export async function censusOf(host: Host): Promise<Census> {
   if (root?.kind !== "host") throw new ProbeError(`the network namespaces of ${name} could not be listed`);
   return { root, all, networks };
 }
-
-const hasJoined = ({ details }: Container): boolean => details.networkMode.startsWith("container:");
 
 function ownerOf(
   file: string,

@@ -8,8 +8,11 @@ import { PROJECT } from "../../toolchain/environment.ts";
 import { accountHome } from "../../toolchain/home.ts";
 import { errorTail, type RunOptions, run, runForBytes, TimeoutError } from "../../toolchain/run.ts";
 
-const PREAMBLE = ["path.sh", "frame.sh"]
-  .map((name) => readScript(new URL(`../../components/host-script/${name}`, import.meta.url)))
+const PREAMBLE = [
+  new URL("../../components/host-script/path.sh", import.meta.url),
+  new URL("../../components/host-script/frame.sh", import.meta.url),
+]
+  .map(readScript)
   .join("");
 /** Exit code of ssh if ssh itself failed (ssh(1)). */
 const SSH_FAILED = 255;

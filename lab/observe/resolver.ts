@@ -1,4 +1,4 @@
-import { isIPv4 } from "node:net";
+import { isIP, isIPv4 } from "node:net";
 import type { Container } from "./containers.ts";
 import { type EtcFile, etcFile } from "./etc/read.ts";
 import type { HostSession } from "./session.ts";
@@ -8,12 +8,16 @@ export const EMBEDDED_DNS = "127.0.0.11";
 /** Programs ignore further ones (MAXNS in resolv.conf(5)). */
 const MAX_SERVERS = 3;
 
-/** What hosts(5) and resolv.conf(5) say about IPv4. */
+/** What hosts(5) and resolv.conf(5) say. */
 export interface Resolver {
   readonly hosts: EtcFile;
   readonly settings: EtcFile;
   readonly servers: readonly string[];
   readonly search: readonly string[];
+  /** A name with fewer dots is tried in the search domains first. */
+  readonly ndots: number;
+  /** How long programs wait for a server. */
+  readonly timeoutSec: number;
 }
 
 /** The words of each line that has any. One at a time, since a list of blocked names has a million. */
@@ -23,27 +27,36 @@ function* linesOf(text: string): Generator<string[]> {
   }
 }
 
-/** The entries of a hosts file, each an address and its names. */
+/** The IPv4 entries of a hosts file, each an address and its names. */
 export function* readHosts(text: string): Generator<string[]> {
   for (const words of linesOf(text)) if (isIPv4(words[0] ?? "")) yield words;
 }
 
-export function addressInHosts(text: string, name: string): string | undefined {
-  const wanted = name.toLowerCase();
-  for (const entry of readHosts(text.toLowerCase())) if (entry.includes(wanted, 1)) return entry[0];
-  return undefined;
+export function addressesInHosts(text: string, name: string): string[] {
+  const [wanted, found] = [name.toLowerCase(), new Set<string>()];
+  for (const [address = "", ...names] of linesOf(text.toLowerCase()))
+    if (names.includes(wanted) && isIP(address)) found.add(address);
+  return [...found];
 }
 
-export function readResolvConf(text: string): Pick<Resolver, "servers" | "search"> {
+export function readResolvConf(text: string): Omit<Resolver, "hosts" | "settings"> {
+  let [ndots, timeoutSec] = [1, 5];
   const servers: string[] = [];
   let search: readonly string[] = [];
   for (const words of linesOf(text)) {
     const [key, value = ""] = words;
-    if (key === "nameserver" && servers.length < MAX_SERVERS && isIPv4(value)) servers.push(value);
+    if (key === "nameserver" && servers.length < MAX_SERVERS && isIP(value)) servers.push(value);
+    if (key === "options")
+      [ndots, timeoutSec] = [optionIn(words, "ndots") ?? ndots, optionIn(words, "timeout") ?? timeoutSec];
     // The last of these lines replaces the others.
     if (key === "search" || key === "domain") search = words.slice(1);
   }
-  return { servers, search: search.filter((domain) => domain !== ".") };
+  return { servers, search, ndots, timeoutSec };
+}
+
+function optionIn(words: readonly string[], name: string): number | undefined {
+  const value = Number(words.findLast((word) => word.startsWith(`${name}:`))?.slice(name.length + 1));
+  return Number.isInteger(value) ? value : undefined;
 }
 
 /** That of a container, or else of the host. */
@@ -52,5 +65,9 @@ export async function resolverOf(session: HostSession, container?: Container): P
     etcFile(session, "hosts", container),
     etcFile(session, "resolv.conf", container),
   ]);
-  return { hosts, settings, ...readResolvConf(settings.text) };
+  const overrides = (container?.details.env ?? []).flatMap((variable) => {
+    const [, name, value] = /^(RES_OPTIONS|LOCALDOMAIN)=(.*)$/.exec(variable) ?? [];
+    return name === undefined ? [] : `${name === "LOCALDOMAIN" ? "search" : "options"} ${value}`;
+  });
+  return { hosts, settings, ...readResolvConf([settings.text, ...overrides].join("\n")) };
 }

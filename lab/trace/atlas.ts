@@ -1,10 +1,13 @@
+import pMap from "p-map";
 import { hostId, nodeId } from "../../stacks/topology/nodeId.ts";
 import type { Context } from "../findings/context.ts";
+import { isLab } from "../findings/context.ts";
 import type { Container } from "../observe/containers.ts";
-import { farNamespaces, type Interface } from "../observe/interfaces.ts";
+import { farNamespaces, type Interface, interfacesOf } from "../observe/interfaces.ts";
 import { type Census, censusOf, type Netns, netnsByExec, readIn } from "../observe/netns.ts";
 import type { Network } from "../observe/networks.ts";
 import { type Host, hasAddress } from "../observe/observe.ts";
+import { ifSeen } from "../observe/probeError.ts";
 
 /** An interface, and the namespace that has it. */
 export interface Nic {
@@ -26,19 +29,20 @@ export function atlasOf(context: Context): Atlas {
 
 /**
  * The network namespaces of all hosts, and how their interfaces are joined. A host is read when a path first reaches it. The state
- * only supplies logins and names.
+ * only supplies logins and names. Outside a lab, where most containers have no part in a question, each is read when it is needed.
  */
 export class Atlas {
   readonly context: Context;
   readonly #censuses = new Map<Host, Promise<Census>>();
-  readonly #byExec = new Map<string, Promise<Netns>>();
+  readonly #entered = new Map<string, Promise<Netns>>();
 
   constructor(context: Context) {
     this.context = context;
   }
 
   census(host: Host): Promise<Census> {
-    const census = this.#censuses.get(host) ?? censusOf(host).then((found) => this.#withOutsideNames(found));
+    const census =
+      this.#censuses.get(host) ?? censusOf(host, !isLab(this.context)).then((found) => this.#withOutsideNames(found));
     this.#censuses.set(host, census);
     return census;
   }
@@ -47,10 +51,18 @@ export class Atlas {
     const listed = (await this.census(host)).all.find(({ containers }) =>
       containers.some(({ id }) => id === container.id),
     );
-    if (listed) return this.asHost(listed);
-    const netns = this.#byExec.get(container.id) ?? netnsByExec(host, container);
-    this.#byExec.set(container.id, netns);
-    return netns;
+    if (listed) return this.asHost(await this.#withInterfaces(listed));
+    return this.#enter(container.id, () => netnsByExec(host, container));
+  }
+
+  /** Reads the containers of a host that have this address by the engine's records, or else all. Returns whether any were left unread at first. */
+  async readContainers(host: Host, address?: string): Promise<boolean> {
+    const isWanted = ({ addresses }: Container) => address === undefined || Object.values(addresses).includes(address);
+    const unread = (await this.census(host)).all.filter(
+      ({ interfaces, containers }) => interfaces.length === 0 && containers.some(isWanted),
+    );
+    await pMap(unread, (netns) => ifSeen(this.#withInterfaces(netns)), { concurrency: 8 });
+    return unread.length > 0;
   }
 
   /** A practice node is a container from outside, and one of the user's hosts may be; its own session also knows its engine. */
@@ -71,7 +83,7 @@ export class Atlas {
   }
 
   async nicsOn(host: Host): Promise<Nic[]> {
-    const entered = await Promise.allSettled(host === this.context.here ? this.#byExec.values() : []);
+    const entered = await Promise.allSettled(host === this.context.here ? this.#entered.values() : []);
     const more = entered.flatMap((each) => (each.status === "fulfilled" ? each.value : []));
     return [...(await this.census(host)).all, ...more].flatMap(nicsOf);
   }
@@ -95,6 +107,18 @@ export class Atlas {
     return netns.kind === "host"
       ? networks.find(({ driver, bridge }) => driver === "bridge" && bridge === name)
       : undefined;
+  }
+
+  async #withInterfaces(netns: Netns): Promise<Netns> {
+    const { host, enter, name, inode = name, interfaces } = netns;
+    if (interfaces.length > 0) return netns;
+    return this.#enter(inode, async () => ({ ...netns, interfaces: await interfacesOf(host.session, enter, name) }));
+  }
+
+  #enter(key: string, read: () => Promise<Netns>): Promise<Netns> {
+    const netns = this.#entered.get(key) ?? read();
+    this.#entered.set(key, netns);
+    return netns;
   }
 
   #nodeOf({ on }: Host) {

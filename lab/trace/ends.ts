@@ -54,8 +54,10 @@ export async function sharedNetworks(atlas: Atlas, from: Netns, to: Netns): Prom
     kind === "container" ? containers[0]?.addresses : undefined,
   );
   const { networks } = await atlas.census(from.host);
-  return networks.flatMap(({ name, scope }) =>
-    one?.[name] && other?.[name] && (from.host === to.host || scope !== "local") ? name : [],
+  return networks.flatMap(({ name, scope, driver }) =>
+    driver !== "null" && one && other && name in one && name in other && (from.host === to.host || scope !== "local")
+      ? name
+      : [],
   );
 }
 
@@ -94,8 +96,10 @@ export async function nearestAddress(atlas: Atlas, from: Netns, to: Netns): Prom
   const known = atlas.context.outputs.topology.nodes.find(({ id }) => to.kind === "host" && id === hostId(to.host.on))
     ?.facts.address;
   if (known !== undefined) return known;
+  const { root, networks } = await atlas.census(from.host);
+  if (to === root && from.interfaces.length === 0)
+    return networks.find(({ name }) => name in (from.containers[0]?.addresses ?? {}))?.gateway;
   // Every engine has a docker0 with the same subnet.
-  const { root } = await atlas.census(from.host);
   const near = from.host === to.host ? addressesOf(from) : addressesOf(root);
   const all = [...Object.values(recorded).filter(Boolean), ...addressesOf(to).map(withoutPrefix)];
   const distinct = all.filter((each) => !near.map(withoutPrefix).includes(each));

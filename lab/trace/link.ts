@@ -24,13 +24,25 @@ const after = (hops: readonly Hop[], rest: Segment): Segment => ({ ...rest, hops
  * Follows a frame over veth pairs, bridges, parents and tunnels to the owner of an address, as an ARP request spreads. `trace` finds
  * the path of a tunnel's outer packet.
  */
-export function followLink(
+export async function followLink(
   atlas: Atlas,
   start: Nic,
   flow: Flow,
   nextHop: string,
-  trace: (from: Netns, flow: Flow) => Promise<Path>,
+  trace: Tracer,
 ): Promise<Segment> {
+  const { host } = start.netns;
+  await atlas.readContainers(host, nextHop);
+  const segment = await spread(atlas, start, flow, nextHop, trace);
+  // A container may have an address that the engine has not given it.
+  const mayBeInContainer =
+    segment.ending !== "delivered" && segment.hops.some(({ device }) => device.kind !== undefined);
+  return mayBeInContainer && (await atlas.readContainers(host)) ? spread(atlas, start, flow, nextHop, trace) : segment;
+}
+
+type Tracer = (from: Netns, flow: Flow) => Promise<Path>;
+
+function spread(atlas: Atlas, start: Nic, flow: Flow, nextHop: string, trace: Tracer): Promise<Segment> {
   const visited = new Set<Interface>();
   const hop = (nic: Nic, direction: Hop["direction"], ...entries: string[]): Hop => ({
     ...nic,

@@ -1,4 +1,4 @@
-import { withoutPrefix } from "../../components/lib/cidr.ts";
+import { isInside, networkOf, withoutPrefix } from "../../components/lib/cidr.ts";
 import { type Container, publishedPorts } from "../observe/containers.ts";
 import { firewallIn } from "../observe/firewall/read.ts";
 import type { Netns } from "../observe/netns.ts";
@@ -15,15 +15,28 @@ const MAX_NESTED_TUNNELS = 3;
 /** Asks each namespace on a packet's path where it sends it. Sends nothing. */
 export const trace = (atlas: Atlas, from: Netns, flow: Flow): Promise<Path> => follow(atlas, from, flow, undefined, 0);
 
+/** The path of a packet from another machine, from the interface by which it arrives. */
+export const traceArrival = (atlas: Atlas, nic: Nic, flow: Flow): Promise<Path> =>
+  follow(atlas, nic.netns, flow, undefined, 0, [
+    { ...nic, direction: "in", flow, nextHop: flow.destination, entries: [] },
+  ]);
+
 /** The path of the reply to a delivered packet. */
 export function traceReply(atlas: Atlas, request: Path): Promise<Path> {
   const { protocol, source = "", destination } = request.flow;
   return follow(atlas, request.at, { protocol, source: destination, destination: source }, request, 0);
 }
 
-async function follow(atlas: Atlas, from: Netns, first: Flow, request: Path | undefined, depth: number): Promise<Path> {
+async function follow(
+  atlas: Atlas,
+  from: Netns,
+  first: Flow,
+  request: Path | undefined,
+  depth: number,
+  passed: readonly Hop[] = [],
+): Promise<Path> {
   if (depth > MAX_NESTED_TUNNELS) throw new ProbeError(`a tunnel of ${from.name} is routed into itself`);
-  const hops: Hop[] = [];
+  const hops = [...passed];
   const translations: Path["translations"][number][] = [];
   let [at, flow] = [from, first];
   const end = (ending: Path["ending"]): Path => ({ hops, ending, at, flow, translations });
@@ -106,7 +119,10 @@ async function decide(
   const snat = isLeaving
     ? translationAt(firewall, "postrouting", { ...packetsOf(routed), in: known.in, out: [route.dev], sourceType })
     : undefined;
-  const source = snat ? (snat.address ?? (await ownAddressFor(netns, routed.destination))) : routed.source;
+  const source =
+    snat && isLeaving
+      ? (snat.address ?? masqueradeAddress(netns, route) ?? (await ownAddressFor(netns, routed.destination)))
+      : routed.source;
   const entries = [dnat, snat].flatMap((each) => (each ? `NAT: ${each.rule.text}` : []));
   return { route, before, after: { ...routed, source }, entries };
 }
@@ -129,8 +145,15 @@ function routeOf(
 /** By number, because a small image has no /etc/protocols. */
 const PROTOCOLS = { icmp: 1, tcp: 6, udp: 17 };
 
+/** MASQUERADE ignores the `src` of a route, and takes the interface's first address, preferably in the next hop's subnet. */
+function masqueradeAddress(netns: Netns, { dev, dst, gateway = dst }: Route): string | undefined {
+  const own = nicNamed(netns, dev)?.device.addresses ?? [];
+  const address = own.find((each) => isInside(networkOf(each), gateway)) ?? own[0];
+  return address && withoutPrefix(address);
+}
+
 /** The source address of a namespace's own packets to a destination. */
-async function ownAddressFor(netns: Netns, destination: string): Promise<string | undefined> {
+export async function ownAddressFor(netns: Netns, destination: string): Promise<string | undefined> {
   const route = await lookUpRoute(netns, destination);
   return "error" in route ? undefined : route.prefsrc;
 }
@@ -148,16 +171,16 @@ export async function proxiedFlow({
   ending,
   at,
   flow,
-}: Path): Promise<{ readonly container: Container; readonly flow: Flow } | undefined> {
-  if (ending !== "delivered" || at.kind !== "host" || flow.protocol !== "tcp") return undefined;
+}: Pick<Path, "ending" | "at" | "flow">): Promise<{ readonly container: Container; readonly flow: Flow } | undefined> {
+  if (ending !== "delivered" || at.kind !== "host") return undefined;
   for (const container of (await ifSeen(at.host.session.containers()))?.values() ?? []) {
-    const found = publishedPorts(container).find(
+    const found = publishedPorts(container, flow.protocol).find(
       ({ address, port }) => port === flow.port && ["0.0.0.0", flow.destination].includes(address),
     );
     const networks = found && (await ifSeen(at.host.session.networks()));
     const [, destination] =
       Object.entries(container.addresses).find(([name]) => networks?.get(name)?.driver === "bridge") ?? [];
-    if (found && destination) return { container, flow: { protocol: "tcp", destination, port: found.inside } };
+    if (found && destination) return { container, flow: { protocol: flow.protocol, destination, port: found.inside } };
   }
   return undefined;
 }

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CAUSES } from "../support/explain/causes.ts";
+import { itMends } from "../support/explain/mending.ts";
 import { type Scene, sceneIn } from "../support/explain/scene.ts";
 import { SURPRISES } from "../support/explain/surprises.ts";
 import { bringImages } from "../support/images/bring.ts";
@@ -47,20 +48,7 @@ describe("lab explain FROM TO[:PORT], without an environment", function () {
     await sceneIn(world, { HOME, SHLVL: "0" }).isHealthy("api database:5432");
   });
 
-  for (const { what, breaks = ":", ask, finds, follows, tidies = ":" } of CAUSES) {
-    it(`${what}: ${finds}, and nothing after its fix`, async () => {
-      await scene.sh(breaks);
-      try {
-        const fix = await scene.names(ask, finds);
-        const [, target] = /^connect to (\S+)$/.exec(fix) ?? [];
-        if (follows) await scene.sh(follows[1].replace("$1", follows[0].exec(fix)?.[1] ?? assert.fail(fix)));
-        else if (target === undefined) await scene.sh(fix);
-        await scene.isHealthy(target === undefined ? ask : `${ask.split(" ")[0]} ${target}`);
-      } finally {
-        await scene.sh(tidies);
-      }
-    });
-  }
+  for (const cause of CAUSES) itMends(() => scene, cause);
 
   it("reads the mounted files that a container sees, not what their source links to, and does not write to them", async () => {
     const folder = scratchFolder();
@@ -116,7 +104,15 @@ describe("lab explain FROM TO[:PORT], without an environment", function () {
   });
 
   it("refuses a wrong sender or target in one line", async () => {
-    for (const words of ["nobody db", "app db:0", "app db:70000", "app 'a b'", "app http://db/", "app ::1"]) {
+    for (const words of [
+      "nobody db",
+      "app db:0",
+      "app db:70000",
+      "app 'a b'",
+      "app gopher://db/",
+      "app :::1",
+      "192.0.2.1 db",
+    ]) {
       assert.match(await scene.sh(`lab explain ${words} 2>&1 || echo $?`), /^error: .*\n2$/, words);
     }
   });

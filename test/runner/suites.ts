@@ -28,6 +28,7 @@ const NEEDS: Readonly<Record<string, () => string | undefined>> = {
   "test/gate/online.test.ts": needsWorld,
   "test/gate/explain.test.ts": needsWorld,
   "test/full/integration/explain-labs.test.ts": needsWorld,
+  "test/full/integration/explain-package.test.ts": needsWorld,
   "test/full/released/newest.test.ts": needsHistory,
   "test/release/released/older.test.ts": needsHistory,
 };

@@ -47,6 +47,10 @@ describe("the firewall between two hosts", () => {
     const [drop, all] = ["-p tcp -m tcp --dport 2379 -j DROP", "-j DROP"];
     const blamed = (...rules: string[]) => fixes(input("ACCEPT", ...rules), "10.0.0.12", "tcp/2379");
     assert.deepEqual(blamed("-s 10.0.0.0/24 -j ACCEPT", drop), []);
-    assert.deepEqual(blamed("-s 10.0.1.0/24 -j ACCEPT", drop, all), [`iptables -t filter -D INPUT ${drop}`]);
+    assert.deepEqual(blamed("-s 10.0.1.0/24 -j ACCEPT", drop, all), [
+      "iptables-nft -t filter -I INPUT -s 10.0.0.12 -d 10.0.0.11 -p tcp --dport 2379 -j ACCEPT",
+    ]);
+    const aimed = `-s 10.0.0.12/32 ${drop}`;
+    assert.deepEqual(blamed(aimed, all), [`iptables -t filter -D INPUT ${aimed}`]);
   });
 });

@@ -116,9 +116,18 @@ describe("foreign rules", () => {
     );
     const legacy = firewallIn(
       "iptables x (nf_tables)",
-      ...[...HEAD, "-A DOCKER-USER -j DROP"].map((l) => `rules.legacy ${l}`),
+      ...[...HEAD, "-A DOCKER-USER -s 10.1.0.2/32 -j DROP"].map((l) => `rules.legacy ${l}`),
     );
-    assert.equal(foreignRules(legacy, PACKETS)[0]?.fix, "iptables-legacy -t filter -D DOCKER-USER -j DROP");
+    assert.equal(
+      foreignRules(legacy, PACKETS)[0]?.fix,
+      "iptables-legacy -t filter -D DOCKER-USER -s 10.1.0.2/32 -j DROP",
+    );
+  });
+  it("are not to be removed if they keep others out too", () => {
+    for (const condition of ["", "! -s 10.9.0.1/32 ", "-m conntrack --ctstate NEW "]) {
+      const [found] = foreignRules(firewall(...HEAD, `-A DOCKER-USER ${condition}-j DROP`), PACKETS);
+      assert.doesNotMatch(found?.fix ?? assert.fail(condition), / -D /);
+    }
   });
   it("are those for a block, but not the engine's own for it", () => {
     const nat = ["*nat", ":POSTROUTING ACCEPT [0:0]"];
@@ -209,7 +218,12 @@ describe("foreign rules", () => {
     const policy = (...rules: unknown[][]) =>
       foreignRules(firewallIn("iptables x (nf_tables)", native("drop", ...rules)), PACKETS, "lost");
     const open = [state("established", "related"), { accept: null }];
-    assert.equal(policy(open)[0]?.fix, "nft chain inet mine forward '{ policy accept; }'");
+    assert.deepEqual(
+      policy(open)[0]?.fix?.split(" && "),
+      [`meta iifname '"docker*"'`, `meta iifname '"br-*"'`, "ct state established,related"].map(
+        (match) => `nft add rule inet mine forward ${match} accept`,
+      ),
+    );
     assert.deepEqual(policy(open, [from("10.1.0.0/24"), { accept: null }]), []);
   });
 });

@@ -12,8 +12,8 @@ import { foreignInterfaces, foreignObject } from "../../lab/findings/foreign.ts"
 import { bridgeFaults } from "../../lab/networks/bridge.ts";
 import { interfaceDown } from "../../lab/networks/veth.ts";
 import { type Finding, onHost, problem } from "../../lab/observe/finding.ts";
+import { admitting } from "../../lab/observe/firewall/admit.ts";
 import { dropping } from "../../lab/observe/firewall/foreignRules.ts";
-import { admitting } from "../../lab/observe/firewall/managers.ts";
 import { readNftables } from "../../lab/observe/firewall/nftables.ts";
 import type { Rule } from "../../lab/observe/firewall/rules.ts";
 import { commandIn } from "../../lab/observe/netns.ts";
@@ -67,9 +67,14 @@ const PRODUCERS: Readonly<Record<string, (text: string) => Case | Promise<Case>>
   "an nftables chain whose policy drops": (text) => {
     const chain = { family: "inet", table: "t", name: `;${text}`, type: "filter", hook: "forward", prio: -5 };
     const read = readNftables(JSON.stringify({ nftables: [{ chain: { ...chain, policy: "drop" } }] }), []);
+    const appended = (match: object) => {
+      const rule = { family: "inet", table: "t", chain: chain.name, expr: [{ match }, { accept: null }] };
+      return ["nft", "-j", JSON.stringify({ nftables: [{ add: { rule } }] })];
+    };
     return [
       fixOf(dropping({ ...read, hasNftables: true }, {})),
-      ["nft", "-j", JSON.stringify({ nftables: [{ add: { chain: { ...chain, policy: "accept" } } }] })],
+      ...["docker*", "br-*"].map((right) => appended({ op: "==", left: { meta: { key: "iifname" } }, right })),
+      appended({ op: "in", left: { ct: { key: "state" } }, right: ["established", "related"] }),
     ];
   },
   "a chain in two commands, which a second shell runs": (text) => {
@@ -111,7 +116,7 @@ const PRODUCERS: Readonly<Record<string, (text: string) => Case | Promise<Case>>
   "a network to join": async (name) => {
     const atlas = { census: async () => ({ networks: [bridgeNetwork(name, "br0", "10.0.0.0/24")] }) } as never;
     const container = (addresses: object) =>
-      netnsOf(name, { kind: "container", containers: [{ name: "web", addresses }] });
+      netnsOf(name, { kind: "container", containers: [{ name: "web", addresses, labels: {} }] });
     return [
       await joining(atlas, container({}), container({ [name]: "10.0.0.2" })),
       call(`docker network connect ${operand(name)} web`, name),

@@ -105,7 +105,12 @@ describe("the layout of the sources", () => {
 
   it("has verbs that only the lab command imports, and their tests", () => {
     const outside = imports.filter(([file, imported]) => isVerb(folderOf(imported)) && !isVerb(folderOf(file)));
-    assert.deepEqual(told(outside.filter(([file]) => file !== "lab/lab.ts" && !file.startsWith("test/"))), []);
+    assert.deepEqual(
+      told(
+        outside.filter(([file]) => !["lab/lab.ts", "lab/standalone.ts"].includes(file) && !file.startsWith("test/")),
+      ),
+      [],
+    );
   });
 
   it("has no cycles of files that load each other, and in the package none of types either", () => {

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { copyFileSync, existsSync, globSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { gzipSync } from "node:zlib";
 import { publint } from "publint";
 import { satisfies } from "semver";
 import { componentsOf, type PublicApi, publicApi, typesOf } from "../../docgen/api.ts";
@@ -95,7 +96,7 @@ describe("the npm package", function () {
     );
     const images = globSync("{box,node,web}/*", { cwd: join(PROJECT, "images") }).map((file) => `images/${file}`);
     const pages = ["LICENSE", "README.md", "components/CHANGELOG.md", "components/README.md"];
-    const others = ["dist/provider/schema.json", "package.json", "plugin.js"];
+    const others = ["dist/provider/schema.json", "dist/dockernet.cjs", "lab/dockernet.sh", "package.json", "plugin.js"];
     assert.deepEqual(paths().sort(), [...compiled, ...scripts, ...images, ...pages, ...others].sort());
     assert.deepEqual(
       [...folders].filter((folder) => /address-reservation|engine-identity/.test(folder)),
@@ -103,8 +104,14 @@ describe("the npm package", function () {
     );
   });
 
-  it("is smaller than 450 kB", () => {
-    assert.ok(installed.tarball.size < 450_000, `${installed.tarball.size} bytes`);
+  it("is smaller than 450 kB without its command, and so is the command", () => {
+    const command = readFileSync(join(installed.unpacked, "dist/dockernet.cjs"));
+    for (const size of [installed.tarball.size - gzipSync(command).length, command.length])
+      assert.ok(size < 450_000, `${size} bytes`);
+  });
+
+  it("has the command dockernet", async () => {
+    assert.match(await run(join(installed.unpacked, manifest.bin.dockernet), ["--help"]), /^ +explain .*^ +capture /ms);
   });
 
   it("brings two packages besides its peers, whose ranges include what this project runs with", () => {

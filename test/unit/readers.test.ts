@@ -7,7 +7,14 @@ import { readNetworks } from "../../lab/observe/networks.ts";
 const inspected = (more: object = {}) => ({
   Id: "c0ffee",
   Name: "/peer8",
-  State: { Running: true, Paused: false, Pid: 4711, ExitCode: 0, Error: "" },
+  State: {
+    Running: true,
+    Paused: false,
+    Pid: 4711,
+    ExitCode: 0,
+    Error: "",
+    StartedAt: "1970-01-01T00:00:07.123456789Z",
+  },
   Config: { Hostname: "c0ffee", Env: ["PATH=/bin"], Labels: null },
   HostConfig: { NetworkMode: "links-net", Links: null, ExtraHosts: null },
   NetworkSettings: {
@@ -39,6 +46,12 @@ describe("a reader of a host's output", () => {
     });
     assert.deepEqual(details, {
       exitCode: 0,
+      exposed: ["80/tcp", "443/tcp"],
+      hostPorts: [],
+      ipv6: [],
+      isRestarting: false,
+      restarts: 0,
+      started: 7123,
       error: "",
       health: "",
       hostname: "c0ffee",

@@ -8,7 +8,7 @@ import { MAX_DOMAINS, NAMES_AT_ONCE, searchFor } from "../../lab/diagnosis/searc
 import { hostsFileFaults } from "../../lab/findings/hostsFile.ts";
 import { etcFile, MAX_BYTES } from "../../lab/observe/etc/read.ts";
 import { ProbeError } from "../../lab/observe/probeError.ts";
-import { addressInHosts, readResolvConf, resolverOf } from "../../lab/observe/resolver.ts";
+import { addressesInHosts, readResolvConf, resolverOf } from "../../lab/observe/resolver.ts";
 import { here } from "../../lab/observe/sessions.ts";
 import { which } from "../../toolchain/run.ts";
 import { fakeProgramsHere } from "./fakes.ts";
@@ -28,7 +28,7 @@ describe("a container's hosts file", () => {
   it("is read to its last line at the limit, and refused above it", async () => {
     has("10.0.0.1 DB # db2".padStart(MAX_BYTES, "\n"));
     const { text } = await etcFile(here(), "hosts", container());
-    assert.deepEqual([addressInHosts(text, "db"), addressInHosts(text, "db2")], ["10.0.0.1", undefined]);
+    assert.deepEqual([addressesInHosts(text, "db"), addressesInHosts(text, "db2")], [["10.0.0.1"], []]);
     program("docker", "yes ''");
     await assert.rejects(etcFile(here(), "hosts", container()), ProbeError);
   });

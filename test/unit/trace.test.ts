@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { parseTarget } from "../../lab/commands/explain/standalone.ts";
+import { parseTarget, targetInWords } from "../../lab/commands/explain/target.ts";
 import { readDnsReply } from "../../lab/diagnosis/probes.ts";
 import { readIptables } from "../../lab/observe/firewall/iptables.ts";
 import { accepts, socketsIn } from "../../lab/observe/listeners.ts";
@@ -80,6 +80,18 @@ describe("the inputs of a diagnosis", () => {
       undefined,
       undefined,
     ]);
+  });
+
+  it("a target may be a URL, whose password is never repeated", () => {
+    const texts = ["postgresql+psycopg://me:p@ss@db/shop", "jdbc:mysql://db:3307/a?b", "https://[0::1]/", "dns:53/udp"];
+    assert.deepEqual(
+      texts.map((text) => targetInWords(parseTarget(text))),
+      ["postgresql://db:5432", "mysql://db:3307", "https://[::1]:443", "dns:53/udp"],
+    );
+    assert.throws(
+      () => parseTarget("redis://me:sec/ret@db"),
+      ({ message }) => !message.includes("sec"),
+    );
   });
 
   it("a target is a name or an IPv4 address, with an optional port", () => {

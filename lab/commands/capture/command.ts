@@ -1,147 +1,39 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { existsSync, openSync, writeFileSync } from "node:fs";
-import { setTimeout } from "node:timers/promises";
-import { Command, Option } from "commander";
-import type { TopologyNode } from "../../../stacks/topology/topology.ts";
-import { capture } from "../../capture/capture.ts";
-import type { Journey, Way } from "../../capture/journeys.ts";
-import { pcapngWriter } from "../../capture/pcapng.ts";
-import { reportOf, reportText } from "../../capture/report.ts";
-import { type Tap, tapsAlong, tapsAt, tapsBehind } from "../../capture/taps.ts";
-import { PATIENCE_SEC } from "../../checks/from.ts";
+import type { Command } from "commander";
 import { LabError } from "../../cli/errors.ts";
-import { wholeNumber } from "../../cli/numbers.ts";
-import { type Context, contextOf } from "../../findings/context.ts";
-import { pingAnswer, pingCommand } from "../../observe/ping.ts";
+import { bareContext, contextOf } from "../../findings/context.ts";
+import { ifSeen } from "../../observe/probeError.ts";
 import { requireEngine } from "../../state/engineIdentity.ts";
+import { environments } from "../../state/environments.ts";
 import { readOutputs } from "../../state/outputs.ts";
-import { atlasOf } from "../../trace/atlas.ts";
-import { type End, endAt, isAstray, traceBetween } from "../../trace/ends.ts";
-import { endingOf, type Path } from "../../trace/path.ts";
+import { findNamed } from "../../trace/named.ts";
 import { findNode } from "../explain/explain.ts";
-
-interface Options {
-  readonly filter?: string;
-  readonly count?: number;
-  readonly seconds?: number;
-  readonly ping?: true;
-  readonly run?: string;
-  readonly pcap?: string;
-  readonly json?: true;
-}
+import { type Options, run, withOptions } from "./run.ts";
+import { captureStandalone } from "./standalone.ts";
 
 export const captureCommand = (): Command =>
-  new Command("capture")
-    .summary("show the packets of an object, or at every hop between two")
-    .description(
-      "Captures with tcpdump on the hosts, until Ctrl-C or a limit. With two objects it lists each packet between them at every " +
-        "hop. Objects of this host need root. Exit codes: 0 success, 1 --ping or --run caused no packet, 2 it could not capture.",
-    )
-    .argument("<environment>", "stack of this project")
-    .argument("<object>", "host, container, namespace, network, port or etcd member, named as for lab explain")
+  withOptions()
+    .argument("<environment>", "stack of this project; leave it out for any container or namespace of this host")
+    .argument("[object]", "host, container, namespace, network, port or etcd member, named as for lab explain")
     .argument("[other]", "the other end")
-    .option("--filter <expression>", "as in pcap-filter(7); between two objects it also selects what a tunnel carries")
-    .option("--count <packets>", "stop after this many packets", wholeNumber(1, 1e9))
-    .option("--seconds <seconds>", "stop after this time", wholeNumber(1, 86_400))
-    .addOption(new Option("--ping", "send one ping to the other end, then stop").conflicts("run"))
-    .option("--run <command>", "run a shell command here, then stop")
-    .option("--pcap <file>", "also write a pcapng file, for Wireshark and lab graph")
-    .option("--json", "print a line of JSON for each packet")
-    .action(run);
+    .action(captureNamed);
 
-async function run(environment: string, object: string, other: string | undefined, options: Options): Promise<void> {
-  const { filter, count = Number.POSITIVE_INFINITY, seconds, pcap, json } = options;
-  if (pcap !== undefined && existsSync(pcap)) throw new LabError(`${pcap} already exists; choose another file`);
-  const context = contextOf(environment, await readOutputs(environment));
-  await requireEngine(environment);
-  const start = await findNode(context, object);
-  const end = other === undefined ? undefined : await findNode(context, other);
-  const traced = end && (await traceFor(context, start, end));
-  const way = await tapsFor(context, start, traced?.path);
-  const blocked = traced && endingOf(traced.path);
-  if (way.places.length === 0) throw new LabError(`nothing to capture: ${blocked ?? "no interface is up there"}`);
-  if (blocked !== undefined) console.error(`Blocked: ${blocked}`);
-  const send = options.ping && pinger(traced);
-
-  const ending = new AbortController();
-  const { signal } = ending;
-  const stop = () => ending.abort();
-  for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(name, stop);
-  process.stdout.on("error", stop);
-  let save: ((journey: Journey) => void) | undefined;
-  const during = () => {
-    if (pcap !== undefined) {
-      const file = openSync(pcap, "wx", 0o600);
-      save = pcapngWriter((bytes) => writeFileSync(file, bytes));
-    }
-    if (seconds !== undefined) void setTimeout(seconds * 1_000, undefined, { ref: false }).then(stop);
-    if (send) return send();
-    if (options.run !== undefined) return runUntil(options.run, signal);
-    console.error(`Capturing at ${way.places.map(({ name }) => name).join(", ")}`);
-    return once(signal, "abort");
-  };
-  let isEmpty = true;
-  const show = (journey: Journey) => {
-    if (journey.number > count) return;
-    isEmpty = false;
-    save?.(journey);
-    console.log(json ? JSON.stringify(reportOf(journey)) : reportText(reportOf(journey)));
-    if (journey.number === count) stop();
-  };
-  const dropped = await capture(context, way, { filter, signal, during, show, isLive: !send }).finally(stop);
-  if (isEmpty && (send || options.run !== undefined)) {
-    console.error(`No packet passed ${way.places.map(({ name }) => name).join(", ")}`);
-    process.exitCode = 1;
-  }
-  if (dropped > 0) console.error(`warning: ${dropped} frames came too fast to be captured; use --filter`);
-}
-
-interface Traced {
-  readonly from: End;
-  readonly to: End;
-  readonly path: Path;
-}
-
-async function traceFor(context: Context, start: TopologyNode, end: TopologyNode): Promise<Traced> {
-  const atlas = atlasOf(context);
-  const [from, to] = await Promise.all([endAt(atlas, start.id), endAt(atlas, end.id)]);
-  if ([from, to].some(({ netns }) => netns.inode === undefined))
-    throw new LabError("capturing needs root on the engine's machine");
-  const path = await traceBetween(atlas, from, to);
-  if (!path) throw new LabError(`nothing to capture: ${to.name} has no address`);
-  return { from, to, path };
-}
-
-function tapsFor(context: Context, start: TopologyNode, path: Path | undefined): Promise<Way<Tap>> {
-  if (!path) return tapsAt(context, start);
-  return start.kind === "port" ? tapsBehind(context, start, path) : tapsAlong(context, path);
-}
-
-/** Sends one ping. A container or namespace first forgets the neighbours that it has learned, so that ARP shows. */
-function pinger(traced: Traced | undefined): () => Promise<void> {
-  const target = traced?.path.hops[0]?.flow.destination;
-  if (!traced || target === undefined) throw new LabError("--ping needs two objects");
-  const { from, to, path } = traced;
-  if (isAstray(path, to.netns)) throw new LabError(`a ping to ${target} would not go to ${to.name}, so none is sent`);
-  const {
-    host: { session },
-    enter,
-    kind,
-  } = from.netns;
-  return async () => {
-    if (kind !== "host") await session.attempt([...enter, "ip", "neigh", "flush", "all"]);
-    const said = await session.say([...enter, ...pingCommand(target, PATIENCE_SEC)]);
-    const answer = pingAnswer(said);
-    if (answer === undefined) throw new LabError(`no ping was sent: ${said.text}`);
-    if (answer === "silence") console.error(`No reply from ${target} in ${PATIENCE_SEC} s`);
-  };
-}
-
-/** Its output goes to standard error, apart from the packets. The signal ends it with its children. */
-async function runUntil(command: string, signal: AbortSignal): Promise<void> {
-  const child = spawn("sh", ["-c", command], { stdio: ["ignore", 2, 2], detached: true });
-  const end = () => child.pid && process.kill(-child.pid);
-  signal.addEventListener("abort", end);
-  await once(child, "exit").finally(() => signal.removeEventListener("abort", end));
+async function captureNamed(
+  first: string,
+  object: string | undefined,
+  other: string | undefined,
+  options: Options,
+): Promise<void> {
+  const mayBeObject = other === undefined && !environments().includes(first);
+  if (mayBeObject && (object === undefined || (await ifSeen(findNamed(bareContext().here, first)))))
+    return captureStandalone(first, object, options);
+  if (object === undefined)
+    throw new LabError(`name an object of environment ${first}; npx lab inspect ${first} lists them`);
+  const context = contextOf(first, await readOutputs(first));
+  await requireEngine(first);
+  await run(
+    context,
+    await findNode(context, object),
+    other === undefined ? undefined : await findNode(context, other),
+    options,
+  );
 }

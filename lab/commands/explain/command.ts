@@ -5,8 +5,8 @@ import { requireEngine } from "../../state/engineIdentity.ts";
 import { environments } from "../../state/environments.ts";
 import { readOutputs } from "../../state/outputs.ts";
 import { explain, explainWay } from "./explain.ts";
-import { type Explanation, explanationJson } from "./format.ts";
-import { explainStandalone } from "./standalone.ts";
+import { type Explanation, print } from "./format.ts";
+import { explainStandalone, FROM, TO } from "./standalone.ts";
 
 interface Options {
   readonly port?: number;
@@ -21,11 +21,11 @@ export const explainCommand = (): Command =>
         "where they are lost. `lab explain FROM TO[:PORT]` does that for any container of this host, without an environment. " +
         "Exit codes: 0 no fault found, 1 a fault was found, 2 the object could not be inspected.",
     )
-    .argument("<environment>", "stack of this project; or FROM: a container, a network namespace or `host`")
+    .argument("<environment>", `stack of this project; or FROM: ${FROM}`)
     .argument(
       "<object>",
       "[KIND:]NAME[@HOST]: an IPv4 address, the id or row of a check, or the name of a host, container, network, " +
-        "namespace, port (80, 127.0.0.1:80), etcd member or interface; or TO[:PORT]: a name, an IPv4 address or `host`",
+        `namespace, port (80, 127.0.0.1:80), etcd member or interface; or TO: ${TO}`,
     )
     .argument("[other]", "destination of packets from the first object, with an optional :PORT")
     .option(
@@ -35,9 +35,7 @@ export const explainCommand = (): Command =>
     )
     .option("--json", "print JSON, with faults and fixes as a list")
     .action(async (first: string, object: string, other: string | undefined, { port, json }: Options) => {
-      const told = await answer(first, object, other, port);
-      console.log(json ? explanationJson(told) : told.text);
-      process.exitCode = told.code;
+      print(await answer(first, object, other, port), json);
     });
 
 async function answer(

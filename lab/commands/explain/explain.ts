@@ -17,7 +17,7 @@ import { findNamespace } from "./kinds/namespace.ts";
 import { findNetwork } from "./kinds/network.ts";
 import { findPort } from "./kinds/port.ts";
 import { explainPath } from "./path.ts";
-import { parseTarget } from "./standalone.ts";
+import { parseTarget } from "./target.ts";
 
 /** Kinds of objects that can be explained, in order of priority. */
 const KINDS: Readonly<Record<string, Finder>> = {

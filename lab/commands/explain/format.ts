@@ -6,6 +6,8 @@ export interface Explanation {
   readonly faults: readonly Finding[];
   /** Exit code of the command: 0 no fault found, 1 a fault was found, 2 the object could not be inspected. */
   readonly code: 0 | 1 | 2;
+  /** What an answer without a fault does not prove. */
+  readonly untested?: readonly string[] | undefined;
   /** The last interface that saw a failing probe, and the first that did not. */
   readonly lost?:
     | { readonly last: string | undefined; readonly next: string | undefined; readonly reply: boolean }
@@ -25,18 +27,34 @@ export const together = (all: readonly Explanation[]): Explanation => ({
 });
 
 /** Formats it as JSON: the faults with their fixes, and the text for people. */
-export const explanationJson = ({ text, faults, code, lost }: Explanation): string =>
+export const explanationJson = ({ text, faults, code, lost, untested }: Explanation): string =>
   JSON.stringify(
-    { faults: faults.map(({ id, what, fix }) => ({ id, title: what, fix })), lost, code, text },
+    {
+      faults: faults.map(({ id, what, caution, fix }) => ({ id, title: what, caution, fix })),
+      lost,
+      untested,
+      code,
+      text,
+    },
     undefined,
     2,
   );
+
+/** Prints it, and sets the exit code. */
+export function print(told: Explanation, isJson = false): void {
+  console.log(isJson ? explanationJson(told) : told.text);
+  process.exitCode = told.code;
+}
 
 /** Faults as rows, each with its fix below it; `label` is the label of the fault rows. */
 export const faultRows = (faults: readonly Finding[], label: "fault" | "cause" = "fault"): string[][] =>
   faults.length === 0
     ? [[label, "none found"]]
-    : faults.flatMap(({ what, fix }) => [[label, what], ...(fix === undefined ? [] : [["fix", fix]])]);
+    : faults.flatMap(({ what, caution, fix }) => [
+        [label, what],
+        ...(caution === undefined ? [] : [["caution", caution]]),
+        ...(fix === undefined ? [] : [["fix", fix]]),
+      ]);
 
 /** Formats a path from top to bottom, each hop with its description. */
 export const picture = (hops: readonly (readonly string[])[]): string =>

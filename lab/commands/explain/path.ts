@@ -11,7 +11,7 @@ import { ProbeError } from "../../observe/probeError.ts";
 import { atlasOf } from "../../trace/atlas.ts";
 import { endAt } from "../../trace/ends.ts";
 import { describeHop } from "../../trace/objects.ts";
-import { labelOf } from "../../trace/path.ts";
+import { labelOf, type Path } from "../../trace/path.ts";
 import { type Explanation, explanation, faultRows, picture } from "./format.ts";
 import { servedPort, unseenRows } from "./probe.ts";
 
@@ -55,19 +55,29 @@ export async function explainDiagnosis(
   context: Context,
   from: string,
   to: string,
-  { paths, rows, faults, loss }: Diagnosis,
+  { paths, rows, faults, loss, untested: doubts }: Diagnosis,
 ): Promise<Explanation> {
   const hops = paths.flatMap((path, index) => [
     ...(index > 0
       ? [["docker-proxy", `accepts the connection, and opens one to ${path.flow.destination}:${path.flow.port}`]]
       : []),
-    ...path.hops.map((hop) => [labelOf(hop), describeHop(hop)]),
+    ...hopRows(path),
   ]);
-  const all = [...rows, ...faultRows(faults), ...(await unseenRows(context))];
+  const beyond =
+    paths[0]?.flow.protocol === "icmp" ? "any port (ask with :PORT)" : "what the server answers (TLS, login, HTTP)";
+  const untested = faults.length === 0 ? [...doubts, beyond, "loss that is rare or comes later"] : undefined;
+  const all = [
+    ...rows,
+    ...faultRows(faults),
+    ...(untested ? [["not tested", untested.join("; ")]] : []),
+    ...(await unseenRows(context)),
+  ];
   const lost = loss && {
     last: loss.last && labelOf(loss.last),
     next: loss.next && labelOf(loss.next),
     reply: loss.isReply,
   };
-  return { ...explanation(faults, `from ${from} to ${to}`, picture(hops), labelled(all)), lost };
+  return { ...explanation(faults, `from ${from} to ${to}`, picture(hops), labelled(all)), lost, untested };
 }
+
+export const hopRows = ({ hops }: Path): string[][] => hops.map((hop) => [labelOf(hop), describeHop(hop)]);

@@ -1,70 +1,106 @@
+import { isIPv4 } from "node:net";
+import { Command } from "commander";
 import { hostId, nodeId } from "../../../stacks/topology/nodeId.ts";
 import { LabError } from "../../cli/errors.ts";
-import { reachName, reachObject } from "../../diagnosis/questions.ts";
-import { merged } from "../../diagnosis/reach.ts";
+import { leftBehind } from "../../diagnosis/causes/joined.ts";
+import { configuredFaults } from "../../diagnosis/configured.ts";
+import { reachFromOutside } from "../../diagnosis/outside.ts";
+import { reachAsClient, reachObject } from "../../diagnosis/questions.ts";
+import { type Diagnosis, merged, notProbed } from "../../diagnosis/reach.ts";
 import { stoppedFault } from "../../findings/container.ts";
-import { contextOf } from "../../findings/context.ts";
-import { COMPOSE_SERVICE, type Container } from "../../observe/containers.ts";
+import { bareContext, type Context } from "../../findings/context.ts";
+import { skipped } from "../../observe/finding.ts";
+import { needsRoot } from "../../observe/netnsExec.ts";
 import { observe } from "../../observe/observe.ts";
 import { ifSeen } from "../../observe/probeError.ts";
+import { sh } from "../../observe/shell.ts";
 import { atlasOf } from "../../trace/atlas.ts";
 import { endAt } from "../../trace/ends.ts";
-import type { Explanation } from "./format.ts";
+import { findNamed, type Named } from "../../trace/named.ts";
+import { type Explanation, print } from "./format.ts";
 import { explainDiagnosis } from "./path.ts";
+import { parseTarget, targetInWords, type Wanted } from "./target.ts";
 
-const NO_ENVIRONMENT = { urls: {}, hosts: {}, checks: [], topology: { nodes: [], links: [] } };
+export const FROM =
+  "a container, a Compose service, a network namespace, `host`, or the IPv4 address of a client on another machine";
+export const TO = "NAME[:PORT[/udp]] or a URL; NAME is a name, an address or `host`";
 
-/** Reads `NAME[:PORT]`. */
-export function parseTarget(text: string): { readonly name: string; readonly port: number | undefined } {
-  const [, name, digits] = /^((?:\w[\w-]{0,62}\.)*\w[\w-]{0,62}\.?)(?::(\d{1,5}))?$/.exec(text) ?? [];
-  const port = digits === undefined ? undefined : Number(digits);
-  if (name !== undefined && name.length <= 253 && port !== 0 && (port ?? 1) <= 65_535) return { name, port };
-  throw new LabError(
-    `expected a name or an IPv4 address, with an optional port, such as db:5432; got ${JSON.stringify(text)}`,
-  );
-}
+/** The command of the npm package, which knows no environments. */
+export const standaloneExplain = (): Command =>
+  new Command("explain")
+    .summary("name why a container cannot connect, and how to fix it")
+    .description(
+      "Follows real packets, and finds where they are lost. Exit codes: 0 no fault found, 1 a fault was found, 2 it could not tell.",
+    )
+    .argument("<from>", FROM)
+    .argument("<to>", TO)
+    .option("--json", "print JSON, with faults and fixes as a list")
+    .action(async (from: string, to: string, { json }: { readonly json?: true }) => {
+      const told = await explainStandalone(from, to);
+      if (!told) throw new LabError(`there is no container or namespace ${from}`);
+      print(told, json);
+    });
 
-/** Follows packets from any container or namespace of this host, or from the host. Undefined if there is no such sender. */
+/** Follows packets from any sender, without an environment. Undefined if there is no such sender. */
 export async function explainStandalone(
   sender: string,
   target: string,
-  given?: number,
+  port?: number,
 ): Promise<Explanation | undefined> {
-  const context = contextOf("", NO_ENVIRONMENT);
-  const seen = observe(context.here.session);
-  const [containers, namespaces] = await Promise.all([
-    ifSeen(seen.containers()),
-    seen.namespaces(),
-    ifSeen(seen.networks()),
-  ]);
-  const otherId = (name: string) =>
-    name === "host" ? hostId(undefined) : namespaces.includes(name) ? nodeId("namespace", name, undefined) : undefined;
-  const [, kind, own = ""] = /^(?:(container|namespace):)?(.*)$/s.exec(sender) ?? [];
-  const [key, container] =
-    (kind !== "namespace" && sender !== "host" && findSender(containers ?? new Map(), own)) || [];
-  const start = key === undefined ? otherId(own) : nodeId("container", key, undefined);
-  // An engine that does not answer may have it.
-  if (start === undefined) return seen.containers().then(() => undefined);
-  const { name, port = given } = parseTarget(target);
-  if (container && !container.running)
-    return explainDiagnosis(context, own, target, merged({ faults: [stoppedFault(container)] }));
+  const context = bareContext();
+  const from = await findNamed(context.here, sender);
+  if (!from && !isIPv4(sender)) return undefined;
+  const wanted = parseTarget(target, port);
+  const found = from
+    ? await diagnose(context, from, wanted)
+    : await reachFromOutside(atlasOf(context), sender, wanted.name, wanted).catch(notProbed);
 
-  const atlas = atlasOf(context);
-  const from = await endAt(atlas, start);
-  const end = containers?.has(name) && name !== "host" ? undefined : otherId(name);
-  const found =
-    end === undefined
-      ? reachName(atlas, from, name, { port })
-      : reachObject(atlas, from, await endAt(atlas, end), { port });
-  return explainDiagnosis(context, from.name, target, await found);
+  // With its full paths, because sudo has its own PATH.
+  const sudo = needsRoot(context.here.session)
+    ? sh`sudo ${process.argv.slice(0, 2)} explain ${sender} ${targetInWords(wanted)}`
+    : undefined;
+  const isOpen = found.faults.length === 0 && found.unsent !== undefined;
+  const rest = isOpen
+    ? { faults: [skipped("unseen", "the settings show no cause, and the path could not be inspected", sudo)] }
+    : { rows: sudo ? [["to see all", String(sudo)]] : [] };
+  const name = from?.container?.name ?? (sender === "host" ? context.here.name : sender);
+  return explainDiagnosis(context, name, targetInWords(wanted), merged(found, rest));
 }
 
-/** By its name, its id or its Compose service. */
-function findSender(all: ReadonlyMap<string, Container>, text: string): [string, Container] | undefined {
-  const exact = [...all].find(([key, { name }]) => key === text || name === text);
-  const others = [...all].filter(
-    ([, { id, labels }]) => labels[COMPOSE_SERVICE] === text || (text.length >= 12 && id.startsWith(text)),
-  );
-  if (exact || others.length < 2) return exact ?? others[0];
-  throw new LabError(`${text} has several containers; name one of ${others.map(([, { name }]) => name).join(", ")}`);
+/** By probes where they can be sent, and else by the settings. */
+async function diagnose(context: Context, from: Named, wanted: Wanted): Promise<Diagnosis> {
+  const { container } = from;
+  const stale = container ? await leftBehind(context.here, container) : [];
+  if (stale.length > 0) return merged({ faults: stale });
+  const configured = async () =>
+    container || from.id === hostId(undefined) ? configuredFaults(context, from, wanted.name, wanted) : [];
+  if (container && !container.running) {
+    const [faults, stopped] = [await configured(), stoppedFault(container)];
+    if (faults.length > 0) return merged({ rows: [["not probed", stopped.what]], faults });
+    return merged({
+      rows: [["settings", "they show no cause; the target may not have been ready yet"]],
+      faults: [stopped],
+    });
+  }
+
+  // A container that restarts in a loop may end during a probe.
+  const isReliable = !needsRoot(context.here.session) && !container?.details.restarts;
+  if (isReliable) return probe(context, from, wanted);
+  const probed = await probe(context, from, wanted).catch(notProbed);
+  const isSettled = probed.unsent === undefined && probed.faults.length === 0;
+  const faults = isSettled ? [] : await configured();
+  return faults.length > 0 ? { ...probed, faults } : probed;
+}
+
+async function probe(context: Context, { id }: Named, { name, ...service }: Wanted): Promise<Diagnosis> {
+  const [atlas, seen] = [atlasOf(context), observe(context.here.session)];
+  const [from, namespaces, containers] = await Promise.all([
+    endAt(atlas, id),
+    seen.namespaces(),
+    ifSeen(seen.containers()),
+  ]);
+  const isNamespace = namespaces.includes(name) && !containers?.has(name);
+  if (name !== "host" && !isNamespace) return reachAsClient(atlas, from, name, service);
+  const to = await endAt(atlas, name === "host" ? hostId(undefined) : nodeId("namespace", name, undefined));
+  return reachObject(atlas, from, to, service);
 }

@@ -1,10 +1,13 @@
 import { type Finding, problem } from "../../observe/finding.ts";
+import { reachIn } from "../../observe/firewall/reach.ts";
+import { firewallIn } from "../../observe/firewall/read.ts";
 import { commandIn, readIn, sysctlIn } from "../../observe/netns.ts";
 import { VXLAN_BYTES } from "../../observe/overlayFacts.ts";
 import { ifSeen } from "../../observe/probeError.ts";
 import { type Shell, sh } from "../../observe/shell.ts";
 import { bridgePortsIn, fdbIn, neighboursIn } from "../../observe/tables.ts";
 import type { Atlas } from "../../trace/atlas.ts";
+import { packetsAt, passagesOf } from "../../trace/firewall.ts";
 import { type Hop, nameOf, type Path } from "../../trace/path.ts";
 
 // What keeps frames from passing an interface.
@@ -30,6 +33,34 @@ function linksOf(hops: readonly Hop[]): Hop[][] {
 export function fullSize({ hops }: Path): number {
   const counted = linksOf(hops).length === 1 ? hops.filter(({ isTunnelled }) => !isTunnelled) : hops.slice(0, 1);
   return Math.max(...counted.map(mtuOf));
+}
+
+/** The smallest MTU on a routed path, if neither end has it. The ends then agree on packets that do not fit, and depend on ICMP to learn that. */
+export function bottleneckOf(path: Path): number | undefined {
+  const plain = path.hops.filter(({ isTunnelled }) => !isTunnelled);
+  const routed = linksOf(plain).slice(1).flat();
+  const ends = [fullSize(path), ...(path.ending === "delivered" ? plain.slice(-1).map(mtuOf) : [])];
+  const smallest = Math.min(...routed.map(mtuOf));
+  return smallest < Math.min(...ends) ? smallest : undefined;
+}
+
+/** A bottleneck is harmless if a rule on the path lowers the size that TCP announces. */
+export async function bottleneckFaults(atlas: Atlas, path: Path): Promise<Finding[]> {
+  const [sender] = path.hops;
+  if (!sender || bottleneckOf(path) === undefined) return [];
+  for (const passage of passagesOf(path)) {
+    const firewall = await firewallIn(passage.netns);
+    if (!firewall) return [];
+    const reached = firewall.chains
+      .filter(({ hook = "" }) => passage.hooks.includes(hook))
+      .flatMap((base) => [...reachIn(firewall, base, { ...packetsAt(base, passage), protocol: ["tcp"] }).rules]);
+    if (reached.some(({ target, text }) => target === "TCPMSS" || text.includes("maxseg size set"))) return [];
+  }
+  const found = await narrowLinks(atlas, path.hops, sender, fullSize(path));
+  return found.map((each) => ({
+    ...each,
+    what: `${each.what}; downloads hang unless the router beyond it reports that with ICMP`,
+  }));
 }
 
 /** The narrowest interface, if packets of this size do not fit it. A bridge only follows its ports. */

@@ -1,16 +1,23 @@
 import { distance } from "fastest-levenshtein";
 import { stoppedFault } from "../../findings/container.ts";
-import { COMPOSE_SERVICE, type Container, nameInTopology } from "../../observe/containers.ts";
+import {
+  COMPOSE_PROJECT,
+  COMPOSE_SERVICE,
+  type Container,
+  hasJoined,
+  nameInTopology,
+  serviceName,
+} from "../../observe/containers.ts";
 import { changeMount, type EtcFile } from "../../observe/etc/read.ts";
-import { type Finding, onHost, problem } from "../../observe/finding.ts";
+import { deliberate, type Finding, onHost, problem } from "../../observe/finding.ts";
 import { EMBEDDED_DNS, type Resolver } from "../../observe/resolver.ts";
 import { operands, sh } from "../../observe/shell.ts";
 import type { Atlas } from "../../trace/atlas.ts";
 import { type End, nearestAddress, sharedNetworks } from "../../trace/ends.ts";
+import { leftBehind } from "./joined.ts";
 import { joining, keptApart } from "./networks.ts";
 
 export const HOST_NAME = "host.docker.internal";
-const COMPOSE_PROJECT = "com.docker.compose.project";
 
 /** The names that somebody might use for a container, whether or not a name server knows them. */
 const namesFor = (container: Container): string[] => [
@@ -41,22 +48,36 @@ export function wrongServer(from: End, { servers, settings }: Resolver): Finding
   if (!from.container || !hasEmbeddedDns(from) || servers[0] === EMBEDDED_DNS) return [];
   const what = `/etc/resolv.conf in ${from.name} names ${servers.join(", ") || "no server"}, and only Docker's ${EMBEDDED_DNS} knows containers`;
   const line = sh`nameserver ${EMBEDDED_DNS}`;
+  const exposure = `with Docker's server, all lookups of ${from.name} go to the name servers of its host, past any VPN or filter`;
+  // A server on its loopback is a part of the container, as in a VPN client.
+  if (
+    servers[0]?.startsWith("127.") ||
+    from.netns.interfaces.some(({ kind }) => kind === "tun" || kind === "wireguard")
+  )
+    return [
+      deliberate(
+        problem("name-server", what, sh`use an address, or let that server forward container names to ${EMBEDDED_DNS}`),
+        exposure,
+      ),
+    ];
   const fix =
     settings.copy === undefined
       ? changeMount(settings, from.container, sh`remove it, or use a file that has ${line}`)
       : sh`echo ${line} >${settings.copy}`;
-  return onHost(from.netns.host.on, [problem("name-server", what, fix)]);
+  return onHost(from.netns.host.on, [deliberate(problem("name-server", what, fix), exposure)]);
 }
 
 export async function hostNameMissing(
   atlas: Atlas,
   { name, netns }: End,
   container: Container,
-  hosts: EtcFile,
+  hosts: EtcFile | undefined,
 ): Promise<Finding[]> {
   const gateway = await nearestAddress(atlas, netns, (await atlas.census(netns.host)).root);
   const what = `${name} does not know ${HOST_NAME}: on Linux, Docker adds that name only on request`;
   if (gateway === undefined) return [problem("name-host", what)];
+  if (!hosts)
+    return [problem("name-host", what, sh`create ${container.name} again with --add-host ${HOST_NAME}:host-gateway`)];
   const line = sh`${gateway} ${HOST_NAME}`;
   const fix =
     hosts.copy === undefined
@@ -69,7 +90,14 @@ export async function hostNameMissing(
 export async function unknownContainer(atlas: Atlas, from: End, name: string, meant: Container): Promise<Finding[]> {
   const { host } = from.netns;
   if (!meant.running) return onHost(host.on, [stoppedFault(meant)]);
+  const stale = await leftBehind(host, meant);
+  if (stale.length > 0) return stale;
   const to = await atlas.ofContainer(host, meant);
+  const [owner] = to.containers;
+  if (hasJoined(meant) && owner && to.kind === "container") {
+    const what = `${meant.name} has the network of ${owner.name}, and so no name of its own`;
+    return [problem("name-unknown", what, sh`connect to ${to === from.netns ? "127.0.0.1" : serviceName(owner)}`)];
+  }
   if (from.netns.kind === "host" || to.kind === "host") {
     const what = `${from.netns.kind === "host" ? from.name : meant.name} is on the network host, which has no container names`;
     const address = await nearestAddress(atlas, from.netns, to);
@@ -93,16 +121,27 @@ export async function unknownContainer(atlas: Atlas, from: End, name: string, me
 }
 
 /** A name that nobody has, with the most similar one on the sender's networks. */
-export async function unknownName({ name: sender, netns, container }: End, name: string): Promise<Finding> {
-  const networks = Object.keys(container?.addresses ?? {}).filter((each) => each !== "bridge");
+export async function unknownName({ name: sender, netns }: End, name: string): Promise<Finding> {
+  const networks = Object.keys(netns.containers[0]?.addresses ?? {}).filter((each) => each !== "bridge");
   const all = networks.length > 0 ? [...(await netns.host.session.containers()).values()] : [];
   const known = all.flatMap((each) =>
     networks.flatMap((network) =>
-      each.addresses[network] ? [each.name, ...(each.details.aliases[network] ?? [])] : [],
+      each.addresses[network] ? [...(each.details.aliases[network] ?? []), each.name] : [],
     ),
   );
   const [near] = known
     .filter((each) => each !== name && distance(each, name) <= Math.ceil(name.length / 3))
     .sort((a, b) => distance(a, name) - distance(b, name));
   return problem("name-unknown", `${sender} does not know the name ${name}`, near && sh`connect to ${near}`);
+}
+
+/** A name that Docker gives to services of several Compose projects. Replicas of one service are meant to share theirs. */
+export function ambiguousName({ container }: End, name: string, owners: readonly Container[]): Finding[] {
+  const projects = new Set(owners.flatMap(({ labels }) => labels[COMPOSE_PROJECT] ?? []));
+  if (projects.size < 2 || !owners.some(({ labels }) => labels[COMPOSE_SERVICE] === name)) return [];
+  const own = owners.find(({ labels }) => labels[COMPOSE_PROJECT] === container?.labels[COMPOSE_PROJECT]);
+  const what = `${name} is the name of ${owners.map((each) => each.name).join(" and ")}, of different projects, and clients get any of them`;
+  return [
+    problem("name-ambiguous", what, own ? sh`connect to ${own.name}` : sh`use the name of one of these containers`),
+  ];
 }

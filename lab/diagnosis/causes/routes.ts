@@ -1,4 +1,5 @@
 import { isInside, networkOf } from "../../../components/lib/cidr.ts";
+import { isLab } from "../../findings/context.ts";
 import { type Finding, problem } from "../../observe/finding.ts";
 import { commandIn, type Netns, sysctlIn } from "../../observe/netns.ts";
 import type { Route } from "../../observe/routeLookup.ts";
@@ -7,6 +8,7 @@ import { routesCovering } from "../../observe/tables.ts";
 import type { Atlas } from "../../trace/atlas.ts";
 import { nearestAddress } from "../../trace/ends.ts";
 import { endingOf, type Path } from "../../trace/path.ts";
+import { ownAddressFor } from "../../trace/trace.ts";
 
 const DISCARDING = ["blackhole", "unreachable", "prohibit"];
 
@@ -94,10 +96,42 @@ async function overlap(root: Netns, network: string, hidden: Route): Promise<Fin
   );
 }
 
+/** NAT gives a container's packets another address than the host uses for its own. */
+export async function otherNatSource({ translations, hops }: Path): Promise<Finding[]> {
+  const made = translations.find(({ netns, before, after }) => netns.kind === "host" && before.source !== after.source);
+  const exit = hops.find(({ netns, route }) => netns === made?.netns && route);
+  const own = made && (await ownAddressFor(made.netns, made.after.destination));
+  if (!made?.before.source || !exit || own === undefined || own === made.after.source) return [];
+  const what = `${made.netns.name} sends its own packets from ${own}, but NAT gives this one the source ${made.after.source}, which gets no reply`;
+  const fix = sh`iptables -t nat -I POSTROUTING -s ${made.before.source} -o ${exit.device.name} -j SNAT --to-source ${own}`;
+  return [
+    {
+      ...problem("nat-source", what, commandIn(made.netns, fix)),
+      caution: `with the fix, others take the container for ${own}`,
+    },
+  ];
+}
+
 /** Says where a path ends early. `router` is a neighbour that is known to have the rest of it. */
 export async function deadEnd(atlas: Atlas, path: Path, router?: Netns): Promise<Finding[]> {
   const { ending, at, flow } = path;
   const what = endingOf(path) ?? `${flow.destination} is also an address of ${at.name}, which gets the packet`;
+  const last = path.hops.at(-1);
+  const network =
+    ending === "no-neighbour" &&
+    last?.nextHop === flow.destination &&
+    !isLab(atlas.context) &&
+    (await atlas.networkOf(last));
+  if (network) {
+    const claimed = `${flow.destination} is in the subnet ${network.subnets.join(", ")} of the Docker network ${network.name}, and no container has it`;
+    return [
+      problem(
+        "neighbour-missing",
+        claimed,
+        sh`for a container, use its name; for another machine, give ${network.name} another subnet`,
+      ),
+    ];
+  }
   if (ending !== "no-route") {
     const ids = {
       delivered: "address-twice",
@@ -125,7 +159,8 @@ export async function deadEnd(atlas: Atlas, path: Path, router?: Netns): Promise
       ),
     ];
   const neighbour = router ?? (await onlyNeighbour(atlas, at));
-  const gateway = neighbour && (await nearestAddress(atlas, at, neighbour));
+  const isBackward = path.hops.some(({ netns }) => netns === neighbour);
+  const gateway = neighbour && !isBackward && (await nearestAddress(atlas, at, neighbour));
   const next = link ? sh`dev ${link.name}` : gateway && attachedTo(at, gateway).length > 0 && sh`via ${gateway}`;
   return [
     problem("route-missing", what, next ? commandIn(at, sh`ip route add ${flow.destination} ${next}`) : undefined),

@@ -1,13 +1,15 @@
-import { type Finding, problem } from "../../observe/finding.ts";
+import { isLab } from "../../findings/context.ts";
+import { deliberate, type Finding, problem } from "../../observe/finding.ts";
+import { admitting, admittingReplies, isAimed } from "../../observe/firewall/admit.ts";
 import { foreignRules, isEngines, rulesThat } from "../../observe/firewall/foreignRules.ts";
-import { admitting, managerOf, managerOfRule } from "../../observe/firewall/managers.ts";
+import { managerOf, managerOfRule } from "../../observe/firewall/managers.ts";
 import { reachIn } from "../../observe/firewall/reach.ts";
 import { firewallIn } from "../../observe/firewall/read.ts";
 import type { Chain, Firewall, Rule } from "../../observe/firewall/rules.ts";
 import { commandIn, type Netns } from "../../observe/netns.ts";
 import type { Atlas } from "../../trace/atlas.ts";
-import { type Passage, packetsAt, passagesOf, stops } from "../../trace/firewall.ts";
-import type { Path } from "../../trace/path.ts";
+import { flowAt, type Obstacle, type Passage, packetsAt, passagesOf, stops } from "../../trace/firewall.ts";
+import type { Flow, Path } from "../../trace/path.ts";
 import type { Experiment } from "../experiment.ts";
 import type { Loss } from "../loss.ts";
 
@@ -27,7 +29,7 @@ export interface Drop {
 }
 
 /** The rules and policies where a probe was lost that match it, and whose counter has moved if they have one. */
-export function dropsIn({ request, reply, loss, firewalls }: Experiment): Drop[] {
+export function dropsIn(atlas: Atlas, { request, reply, loss, firewalls }: Experiment): Drop[] {
   const passages = [...passagesOf(request), ...passagesOf(reply, true)].filter(
     (each) => !loss || (!loss.isArp && isLostIn(each, loss)),
   );
@@ -42,13 +44,13 @@ export function dropsIn({ request, reply, loss, firewalls }: Experiment): Drop[]
         const earlier = before.rules.find(
           ({ text, removal }) => text === rule.text && String(removal) === String(rule.removal),
         );
-        return ifCounted(earlier, rule, byRule(passage, after, base, rule), rule.isExact);
+        return ifCounted(earlier, rule, dropBy(atlas, { passage, firewall: after, base, rule }), rule.isExact);
       });
       const earlier = before.chains.find(
         ({ backend, table, name }) => backend === base.backend && table === base.table && name === base.name,
       );
       return isOpenEnded && base.policy === "DROP"
-        ? [...drops, ...ifCounted(earlier, base, byPolicy(passage, after, base), true)]
+        ? [...drops, ...ifCounted(earlier, base, dropBy(atlas, { passage, firewall: after, base }), true)]
         : drops;
     });
   });
@@ -62,28 +64,63 @@ function ifCounted(before: Rule | Chain | undefined, { packets }: Rule | Chain, 
   return packets > (before?.packets ?? 0) ? [{ drop, certainty: 2 }] : [];
 }
 
-function byRule(passage: Passage, firewall: Firewall, base: Chain, rule: Rule): Drop {
-  const { netns } = passage;
-  // A last rule that drops the rest is a policy: without it everything would be open.
-  const isLast = firewall.rules.findLast(({ table, chain }) => table === rule.table && chain === rule.chain) === rule;
-  if (managerOfRule(rule) || (isLast && rule.isExact && rule.conditions.length === 0 && !isEngines(rule)))
-    return byPolicy(passage, firewall, base);
-  const what = `a rule of ${netns.name} in the table ${rule.table} drops the packet: ${rule.text}`;
-  const finding = isEngines(rule)
-    ? problem("engine-isolation", `${what} (Docker's own)`)
-    : problem("firewall-rule", what, commandIn(netns, rule.removal));
-  return { finding, isEngines: isEngines(rule), rule: rule.text };
+export function dropBy({ context }: Atlas, obstacle: Obstacle): Drop {
+  const {
+    passage: { netns, flow, isReply },
+    firewall,
+    base,
+    rule,
+  } = obstacle;
+  if (!rule || isPolicy(firewall, rule)) {
+    const what = `${managerOf(firewall) ?? "the firewall"} of ${netns.name} blocks ${inWords(flow)}: no rule of ${base.table} ${base.name} accepts it`;
+    return { finding: withException("firewall-port", what, obstacle), isEngines: false, rule: base.name };
+  }
+  const what = `a rule of ${netns.name} in the table ${rule.table} drops the ${isReply ? "reply" : "packet"}: ${rule.text}`;
+  if (isEngines(rule))
+    return { finding: problem("engine-isolation", `${what} (Docker's own)`), isEngines: true, rule: rule.text };
+  // Only of a lab is it known that its machines are meant to be reached.
+  const finding =
+    isLab(context) && isAimed(rule, base)
+      ? problem("firewall-rule", what, commandIn(netns, rule.removal))
+      : withException("firewall-rule", what, obstacle);
+  return { finding, isEngines: false, rule: rule.text };
 }
 
-function byPolicy({ netns, flow }: Passage, firewall: Firewall, base: Chain): Drop {
-  const manager = managerOf(firewall);
-  const traffic = `${flow.protocol}${flow.port ? `/${flow.port}` : ""} from ${flow.source} to ${flow.destination}`;
-  const what = `${manager ?? "the firewall"} of ${netns.name} blocks ${traffic}: no rule of ${base.table} ${base.name} accepts it`;
-  return {
-    finding: problem("firewall-port", what, commandIn(netns, admitting(manager, base, flow))),
-    isEngines: false,
-    rule: base.name,
-  };
+/** A manager's rule, or a last rule that drops the rest. */
+function isPolicy({ rules }: Firewall, rule: Rule): boolean {
+  const isLast = rules.findLast(({ table, chain }) => table === rule.table && chain === rule.chain) === rule;
+  return (
+    managerOfRule(rule) !== undefined || (isLast && rule.isExact && rule.conditions.length === 0 && !isEngines(rule))
+  );
+}
+
+const inWords = ({ protocol, port, source, destination }: Flow): string =>
+  `${protocol}${port ? `/${port}` : ""} from ${source} to ${destination}`;
+
+/** A finding whose fix leaves the obstacle in place. */
+function withException(id: string, what: string, { passage, firewall, base, rule }: Obstacle): Finding {
+  const { netns, hops, isReply } = passage;
+  const isManaged = !rule || managerOfRule(rule) !== undefined;
+  const [chain, flow] = [isManaged ? base : { ...base, name: rule.chain }, flowAt(base, passage)];
+  if (isReply) {
+    // A rule against strangers on an uplink hits the replies to all containers. One that names a destination may mean to.
+    const isGeneral =
+      base.hook === "forward" &&
+      hops[0]?.device.master === undefined &&
+      !rule?.conditions.some(({ of }) => of === "destination");
+    return problem(
+      id,
+      what,
+      commandIn(netns, admittingReplies(chain, flow, isGeneral ? hops[0]?.device.name : undefined)),
+    );
+  }
+  const fix = commandIn(netns, admitting(isManaged ? managerOf(firewall) : undefined, chain, flow));
+  return deliberate(
+    problem(id, what, fix),
+    netns.kind === "container" && base.hook === "output"
+      ? `if it is a VPN's kill switch, check the tunnel first; with the fix, ${inWords(flow)} leaves by ${hops.at(-1)?.device.name} without it`
+      : `the fix admits ${inWords(flow)}, and nothing else`,
+  );
 }
 
 const inNetns = (netns: Netns, firewall: Firewall): Firewall => ({

@@ -1,6 +1,7 @@
 import { distinct, type Finding, problem } from "../finding.ts";
+import type { Shell } from "../shell.ts";
 import { sh } from "../shell.ts";
-import { nftAcceptByPolicy } from "./nftCommands.ts";
+import { admitting, admittingContainers, isAimed } from "./admit.ts";
 import { reachIn } from "./reach.ts";
 import type { Firewall, Rule } from "./rules.ts";
 import { mayHold, onBridges, type Packets, type Way, waysIn } from "./ways.ts";
@@ -116,15 +117,30 @@ export function rulesThat(
     // It changes nothing for packets that the engine would accept anyway.
     if (effect.kind === "passes" && !mayHold(conditions, onBridges(packets))) return [];
     if (index > (last.get(base) ?? index) && rule.backend !== "nftables") return [];
-    return [foreignRule(rule, effect)];
+    return [foreignRule(rule, effect, effect.kind === "stops" ? passing(way, packets) : rule.removal)];
   });
   return distinct(rules);
 }
 
-function foreignRule({ program, table, text, removal }: Rule, { words }: Effect): Finding {
+export const ASK_EXPLAIN: Shell = sh`if a connection fails, npx lab explain FROM TO:PORT prints a rule that admits only that one`;
+
+/** The fix for a rule that stops a lab's packets. */
+function passing({ rule, base }: Way, packets: Packets): Shell {
+  if (isAimed(rule, base)) return rule.removal;
+  const [protocol, source, destination, port] = [
+    packets.protocol,
+    packets.source,
+    packets.destination,
+    packets.port,
+  ].map((values) => (values?.length === 1 ? values[0] : undefined));
+  if (!protocol || !source || !destination || !port) return ASK_EXPLAIN;
+  return admitting(undefined, { ...base, name: rule.chain }, { protocol, source, destination, port: Number(port) });
+}
+
+function foreignRule({ program, table, text }: Rule, { words }: Effect, fix: Shell): Finding {
   const where = table === "filter" ? "" : ` of the table ${table}`;
   const what = `${program} has a rule${where} that is not Docker's: ${text} (${words})`;
-  return problem("firewall-rule", what, removal);
+  return problem("firewall-rule", what, fix);
 }
 
 /**
@@ -144,7 +160,7 @@ export function dropping(firewall: Firewall, packets: Packets): Finding[] {
     .map((chain) => {
       const { backend, table, name } = chain;
       const program = backend === "nftables" ? "nftables" : `iptables-${backend}`;
-      const fix = backend === "nftables" ? nftAcceptByPolicy(chain) : sh`${program} -P ${name} ACCEPT`;
+      const fix = admittingContainers(chain);
       return problem("firewall-rule", `${program} drops forwarded packets by the policy of ${table} ${name}`, fix);
     });
 }

@@ -20,6 +20,8 @@ const OPTIONS: Readonly<Record<string, Condition["of"]>> = {
   "-p": "protocol",
   "--dport": "port",
   "--dports": "port",
+  "--ctorigdstport": "originalPort",
+  "--ctdir": "direction",
   "--ctstate": "state",
   "--state": "state",
 };

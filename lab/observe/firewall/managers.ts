@@ -1,6 +1,5 @@
 import { inTurn, type Shell, sh } from "../shell.ts";
-import { type NftMatch, nftAccept } from "./nftCommands.ts";
-import type { Chain, Firewall, Rule } from "./rules.ts";
+import type { Firewall, Rule } from "./rules.ts";
 
 /** A program that writes a host's rules at each boot, and so undoes what iptables or nft change in them. */
 export type Manager = "ufw" | "firewalld";
@@ -26,31 +25,4 @@ export function opening(manager: Manager | undefined, port: string, peers: reado
     return [sh`firewall-cmd --add-rich-rule=${rule}`, sh`firewall-cmd --permanent --add-rich-rule=${rule}`];
   });
   return inTurn(commands);
-}
-
-interface Traffic {
-  readonly protocol: string;
-  readonly source?: string | undefined;
-  readonly destination: string;
-  readonly port?: number | undefined;
-}
-
-/** The command that lets this traffic, and no other, through a chain. */
-export function admitting(
-  manager: Manager | undefined,
-  chain: Chain,
-  { protocol, source = "", destination, port }: Traffic,
-): Shell {
-  const { backend, table, name, hook } = chain;
-  if (manager && hook === "input" && port !== undefined) return opening(manager, `${protocol}/${port}`, [source]);
-  const rule = (from: string, to: string, native: NftMatch, options: Shell) =>
-    backend === "nftables"
-      ? nftAccept(table, name, [["ip", "saddr", from], ["ip", "daddr", to], native])
-      : sh`iptables-${backend} -t ${table} -I ${name} -s ${from} -d ${to} ${options} -j ACCEPT`;
-  const there =
-    port === undefined
-      ? rule(source, destination, ["ip", "protocol", protocol], sh`-p ${protocol}`)
-      : rule(source, destination, [protocol, "dport", port], sh`-p ${protocol} --dport ${port}`);
-  const back = rule(destination, source, ["ct", "state", "established"], sh`-m conntrack --ctstate ESTABLISHED`);
-  return hook === "forward" ? inTurn([there, back]) : there;
 }

@@ -1,5 +1,4 @@
 import { type Shell, sh } from "../shell.ts";
-import type { Chain } from "./rules.ts";
 
 // nft joins its arguments and parses them again, so the shell's quotes do not protect a name such as `a; flush ruleset`. Its own
 // syntax cannot quote a table or a chain; its JSON can (libnftables-json(5)).
@@ -28,25 +27,25 @@ export function nftDeleteRule(table: string, chain: string, handle: number): She
   return command(place, sh`delete rule`, sh`handle ${handle}`, { delete: { rule: { ...place, handle } } });
 }
 
-export function nftAcceptByPolicy({ table, name, type, hook, prio }: Chain): Shell {
-  const place = placeOf(table, name);
-  // In JSON, nft ignores a policy that comes without the type, the hook and the priority.
-  const chain = { family: place.family, table: place.table, name, type, hook, prio, policy: "accept" };
-  return command(place, sh`chain`, sh`'{ policy accept; }'`, { add: { chain } });
-}
-
 /** Such as `tcp dport 80` or `ct state established`. */
 export type NftMatch = readonly [protocol: string, field: string, value: string | number];
 
-const matchInJson = ([protocol, field, right]: NftMatch): object => ({
-  match:
-    protocol === "ct"
-      ? { op: "in", left: { ct: { key: field } }, right }
-      : { op: "==", left: { payload: { protocol, field } }, right },
-});
+function matchInJson([protocol, field, right]: NftMatch): object {
+  if (protocol === "ct") return { match: { op: "in", left: { ct: { key: field } }, right: String(right).split(",") } };
+  return {
+    match: { op: "==", left: protocol === "meta" ? { meta: { key: field } } : { payload: { protocol, field } }, right },
+  };
+}
 
-export function nftAccept(table: string, chain: string, matches: readonly NftMatch[]): Shell {
+/** `insert` puts the rule first, and `add` last. */
+export function nftAccept(table: string, chain: string, matches: readonly NftMatch[], verb: "insert" | "add"): Shell {
   const place = placeOf(table, chain);
   const expr = [...matches.map(matchInJson), { accept: null }];
-  return command(place, sh`insert rule`, sh`${matches} accept`, { insert: { rule: { ...place, expr } } });
+  // An interface may be named like a keyword.
+  const words = matches.map(([protocol, field, value]) => [
+    protocol,
+    field,
+    protocol === "meta" ? `"${value}"` : value,
+  ]);
+  return command(place, sh`${verb} rule`, sh`${words} accept`, { [verb]: { rule: { ...place, expr } } });
 }

@@ -8,7 +8,6 @@ const Listed = z.object({
   chain: Named.extend({
     hook: z.string().optional(),
     policy: z.string().optional(),
-    type: z.string().optional(),
     prio: z.number().optional(),
   }).optional(),
   set: Named.extend({ elem: z.array(z.unknown()).optional() }).optional(),
@@ -42,8 +41,8 @@ export function readNftables(json: string, known: readonly string[]): Pick<Firew
     !OTHERS.includes(each.family) && !known.includes(tableOf(each));
   const chains = listed.flatMap(({ chain }): Chain[] => {
     if (!chain || !wanted(chain)) return [];
-    const { name, hook, type, prio, policy } = chain;
-    return [{ backend, table: tableOf(chain), name, hook, type, prio, policy: policy?.toUpperCase() }];
+    const { name, hook, prio, policy } = chain;
+    return [{ backend, table: tableOf(chain), name, hook, prio, policy: policy?.toUpperCase() }];
   });
   const rules = listed.flatMap(({ rule }): Rule[] => {
     if (!rule || !wanted(rule)) return [];
@@ -160,6 +159,10 @@ function written(part: unknown): string {
     case "jump":
     case "goto":
       return `${kind} ${written(fields.target)}`;
+    case "mangle":
+      return `${written(fields.key)} set ${written(fields.value)}`;
+    case "tcp option":
+      return `${kind} ${written(fields.name)} ${written(fields.field)}`;
     case "xt":
       return written(fields.name);
     case "dnat":

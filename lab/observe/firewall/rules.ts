@@ -13,6 +13,8 @@ export interface Condition {
     | "out"
     | "protocol"
     | "port"
+    | "originalPort"
+    | "direction"
     | "state";
   /** Whether the packet must match none of the values. */
   readonly not: boolean;
@@ -47,8 +49,7 @@ export interface Chain {
   readonly hook: string | undefined;
   /** Verdict for packets that no rule decides on: `ACCEPT` or `DROP`. */
   readonly policy: string | undefined;
-  /** The type and the priority of an nftables chain that has a hook. */
-  readonly type?: string | undefined;
+  /** The priority of an nftables chain that has a hook. */
   readonly prio?: number | undefined;
   /** How many packets its policy has decided on; only iptables counts them. */
   readonly packets?: number;

@@ -41,7 +41,10 @@ export interface Packets {
   /** What the destination is to this host: `local`, `unicast`, `broadcast`. */
   readonly destinationType?: readonly string[] | undefined;
   readonly sourceType?: readonly string[] | undefined;
-  /** @default - `new`: they open a connection */
+  /**
+   * A packet may be in several states, such as `new dnat`.
+   * @default - `new`: they open a connection
+   */
   readonly state?: readonly string[] | undefined;
   /** Interfaces by which they enter. */
   readonly in?: readonly string[] | undefined;
@@ -55,6 +58,10 @@ export interface Packets {
   readonly protocol?: readonly string[] | undefined;
   /** Destination ports. */
   readonly port?: readonly string[] | undefined;
+  /** Those of their connections before NAT. */
+  readonly originalPort?: readonly string[] | undefined;
+  /** `original` or `reply`. */
+  readonly direction?: readonly string[] | undefined;
 }
 
 /**
@@ -104,7 +111,8 @@ function covers(of: Condition["of"], value: string, known: string): boolean {
 function fits(of: Condition["of"], value: string, known: string): boolean {
   if (of === "source" || of === "destination") return sharesAddress(value, known);
   if (of === "in" || of === "out") return /[+*]$/.test(value) ? known.startsWith(value.slice(0, -1)) : value === known;
-  if (of === "port") {
+  if (of === "state") return known.split(" ").includes(value.toLowerCase());
+  if (of === "port" || of === "originalPort") {
     const [first, last = first] = value.split(/[:-]/).map(Number);
     return first === undefined || Number.isNaN(first) || (Number(known) >= first && Number(known) <= Number(last));
   }

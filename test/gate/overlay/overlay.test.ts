@@ -82,7 +82,7 @@ describe("an environment with the overlay lab, on practice nodes", function () {
   it("is explained by lab explain: the route of its containers' packets", async () => {
     const { text } = await explain(lab.name, await lab.outputs(), "test12");
     assert.match(text, /^test12 .*container .*docker-node1\b.* overlay\b.* running$/m);
-    assert.match(text, /vxlan0 +VXLAN network \d+: .* 4789/);
+    assert.match(text, /vxlan0 .*VXLAN \d+.*\n.*\n.* in UDP to \S+:4789/);
     const outsider = await explain(lab.name, await lab.outputs(), "outsider");
     assert.match(outsider.text, /NAT +POSTROUTING -s 172\.17\.0\.0\/16/);
   });

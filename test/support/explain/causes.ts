@@ -10,11 +10,18 @@ export interface Cause {
    */
   readonly follows?: readonly [RegExp, string];
   readonly tidies?: string;
+  /** A real client, which fails before the fix and succeeds after it. `$1` and `$2` are the words of the question. */
+  readonly client?: string;
+  /** A client that must still fail after the fix. */
+  readonly blocked?: string;
+  /** Whether the answer must say what a change would expose. */
+  readonly isDeliberate?: true;
 }
 
-const nft = (hook: string, rule: string, policy = "accept") =>
+export const nft = (hook: string, rule: string, policy = "accept") =>
   `nft 'table inet mine { chain c { type filter hook ${hook} priority -5; policy ${policy}; ${rule}; }; }'`;
-const NO_TABLE = "nft delete table inet mine";
+export const NO_USER_RULES = "iptables -F DOCKER-USER; iptables -A DOCKER-USER -j RETURN";
+export const NO_TABLE = "nft delete table inet mine";
 
 export const CAUSES: readonly Cause[] = [
   { what: "localhost is the container itself", ask: "app localhost:5432", finds: "localhost" },
@@ -100,6 +107,7 @@ export const CAUSES: readonly Cause[] = [
     ask: "app host:7000",
     finds: "firewall-port",
     tidies: "iptables -P INPUT ACCEPT; iptables -F INPUT",
+    blocked: "connects db 172.30.1.1:7000",
   },
   {
     what: "one of several rules rejects containers",
@@ -107,12 +115,15 @@ export const CAUSES: readonly Cause[] = [
     ask: "app host:7000",
     finds: "firewall-rule",
     tidies: "iptables -F INPUT",
+    blocked: "connects db 172.30.1.1:7000",
   },
   {
     what: "a rule in a container has shell code and a second line in its comment",
     breaks: `inside db iptables -A INPUT -p tcp -m comment --comment '$(echo x) costs $5!\n-A INPUT -j "ACCEPT"' -j REJECT`,
     ask: "app db:5432",
     finds: "firewall-rule",
+    blocked: "connects host 172.30.1.11:5432",
+    tidies: "inside db iptables -F INPUT",
   },
   {
     what: "a rule without a counter in another nftables table",
@@ -120,6 +131,7 @@ export const CAUSES: readonly Cause[] = [
     ask: "app db",
     finds: "firewall-rule",
     tidies: NO_TABLE,
+    blocked: "connects app db:5432",
   },
   {
     what: "the policy of another nftables table",
@@ -127,6 +139,7 @@ export const CAUSES: readonly Cause[] = [
     ask: "wan 192.0.2.1:15432",
     finds: "firewall-port",
     tidies: NO_TABLE,
+    blocked: "connects app 203.0.113.9:80",
   },
   {
     what: "forwarding is off",
@@ -152,6 +165,8 @@ export const CAUSES: readonly Cause[] = [
     breaks: "iptables -I DOCKER-USER -p udp --dport 53 -j DROP",
     ask: "app example.test:80",
     finds: "firewall-rule",
+    blocked: "connects db example.test:80",
+    tidies: NO_USER_RULES,
   },
   {
     what: "a wrong nameserver",

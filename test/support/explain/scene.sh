@@ -12,13 +12,59 @@ start() {
   case $* in *--dns*) ;; *) set -- --dns 192.0.2.2 "$@" ;; esac
   # Docker also takes a name such as db for the start of another container's id.
   docker ps --all --quiet --filter "name=^/$name\$" | xargs -r docker rm --force >/dev/null
-  docker run --detach --name "$name" --network "$network" --dns-search . "$@" "${IMAGE:?}" sh -c "$program" >/dev/null
+  case $* in *--dns-search*) ;; *) set -- --dns-search . "$@" ;; esac
+  docker run --detach --name "$name" --network "$network" "$@" "${IMAGE:?}" sh -c "$program" >/dev/null
 }
 
 inside() {
   pid=$(docker inspect --format '{{.State.Pid}}' "$1")
   shift
   nsenter --net --target "$pid" "$@"
+}
+
+# beside NAME OWNER LISTEN: a container in the network of another.
+beside() {
+  docker rm --force "$1" >/dev/null 2>&1
+  docker run --detach --name "$1" --network "container:$2" "$IMAGE" sh -c "httpd -p $3; exec sleep 9999" >/dev/null
+}
+
+# service PROJECT SERVICE NAME NETWORK LISTEN [OPTION...]: a container as Compose makes it.
+service() {
+  project=$1 alias=$2
+  shift 2
+  start "$@" --label "com.docker.compose.project=$project" --label "com.docker.compose.service=$alias" --network-alias "$alias"
+}
+
+# serve CONTAINER KIND PORT: a server that BusyBox does not have (peer.ts).
+serve() {
+  inside "$1" setsid --fork node test/support/explain/peer.ts "$2" "$3" >/dev/null 2>&1 </dev/null
+  until inside "$1" ss -Hlntu "sport = $3" | grep -q .; do sleep 0.1; done
+}
+
+# connects FROM NAME:PORT: a real client in a container, on the host, or at an address of the namespace wan.
+connects() {
+  case $1 in
+  host) node test/support/explain/peer.ts connect "$2" ;;
+  [0-9]*) ip netns exec wan node test/support/explain/peer.ts connect "$2" "$1" ;;
+  *) docker exec "$1" timeout "${WAIT_SEC:-3}" nc "${2%:*}" "${2##*:}" ;;
+  esac
+}
+
+# narrow_uplink: the uplink carries 1400 bytes, and wan does not tell the server 198.51.100.34 behind it.
+narrow_uplink() {
+  ip link set uplink mtu 1400
+  ip -n wan link set eth0 mtu 1400
+  [ ! -e /run/netns/far ] || return 0
+  ip netns add far
+  ip -n far link add eth0 up type veth peer name to-far netns wan
+  ip -n far address add 198.51.100.34/28 dev eth0
+  ip -n wan address add 198.51.100.33/28 dev to-far
+  ip -n wan link set to-far up
+  ip -n far route add default via 198.51.100.33
+  ip netns exec wan sysctl -qw net.ipv4.ip_forward=1
+  ip netns exec wan iptables -A OUTPUT -o to-far -p icmp --icmp-type 3 -j DROP
+  setsid ip netns exec far node test/support/explain/peer.ts download 80 >/dev/null 2>&1 </dev/null &
+  until ip netns exec far ss -Hltn | grep -q .; do sleep 0.1; done
 }
 
 # veth_of CONTAINER: the host's end of its veth pair.

@@ -4,7 +4,13 @@ import { run } from "../../../toolchain/run.ts";
 import type { World } from "../world.ts";
 
 export interface Told {
-  readonly faults: readonly { readonly id: string; readonly title: string; readonly fix?: string }[];
+  readonly faults: readonly {
+    readonly id: string;
+    readonly title: string;
+    readonly fix?: string;
+    readonly caution?: string;
+  }[];
+  readonly untested?: readonly string[];
   readonly lost?: { readonly last?: string; readonly next?: string; readonly reply: boolean };
   readonly code: number;
   readonly text: string;
@@ -13,11 +19,15 @@ export interface Told {
 export type Scene = ReturnType<typeof sceneIn>;
 
 /** A root shell in a world, with the functions of scene.sh and the command `lab`. */
-export function sceneIn({ inside: [program = "", ...args] }: World, env: NodeJS.ProcessEnv) {
-  const prelude = '. test/support/explain/scene.sh; lab() { node lab/main.js "$@"; }';
+export function sceneIn(
+  { inside: [program = "", ...args] }: World,
+  env: NodeJS.ProcessEnv,
+  command = "node lab/main.js",
+) {
+  const prelude = `. test/support/explain/scene.sh; lab() { ${command} "$@"; }`;
   const sh = (script: string) => run(program, [...args, "sh", "-euc", `${prelude}\n${script}`], { cwd: PROJECT, env });
   const explain = async (words: string, prefix = ""): Promise<Told> => {
-    const { stdout, stderr, code } = await sh(`${prefix} node lab/main.js explain ${words} --json`).then(
+    const { stdout, stderr, code } = await sh(`${prefix} ${command} explain ${words} --json`).then(
       (stdout) => ({ stdout, code: 0 }),
       (error) => error,
     );
@@ -26,18 +36,23 @@ export function sceneIn({ inside: [program = "", ...args] }: World, env: NodeJS.
     assert.equal(code, told.code);
     return told;
   };
+  /** Asserts that this is the only finding, and returns it. */
+  const finds = async (words: string, id: string, prefix = "") => {
+    const { faults, code, text } = await explain(words, prefix);
+    assert.deepEqual([faults.map((each) => each.id), code], [[id], 1], text);
+    return faults[0] ?? assert.fail(text);
+  };
   return {
     sh,
     explain,
+    finds,
+    /** Returns what was not tested. */
     async isHealthy(words: string) {
-      const { faults, code, text } = await explain(words);
+      const { faults, code, text, untested } = await explain(words);
       assert.deepEqual([faults, code], [[], 0], text);
+      return untested?.join("; ") ?? "";
     },
-    /** Asserts that this is the only finding, and returns its fix. */
-    async names(words: string, id: string) {
-      const { faults, code, text } = await explain(words);
-      assert.deepEqual([faults.map((each) => each.id), code], [[id], 1], text);
-      return faults[0]?.fix ?? assert.fail(text);
-    },
+    /** The fix of the only finding. */
+    names: async (words: string, id: string) => (await finds(words, id)).fix ?? assert.fail(`${id} has no fix`),
   };
 }

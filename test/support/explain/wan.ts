@@ -4,13 +4,19 @@ import { decode, encode, RECURSION_AVAILABLE } from "dns-packet";
 
 // The internet of scene.sh: a name server that knows example.test, and that site.
 
+const RECORDS = [
+  [/^example\.test$/, "A", "203.0.113.9"],
+  [/\.wildcard\.test$/, "A", "192.0.2.1"],
+  [/^six\.test$/, "AAAA", "2001:db8:ff::9"],
+] as const;
+
 const NO_SUCH_NAME = 3;
 const dns = createSocket("udp4", (bytes, { port, address }) => {
   const { id, questions = [] } = decode(bytes);
-  const answers = questions.flatMap(({ name }) =>
-    name === "example.test" ? { type: "A" as const, name, data: "203.0.113.9" } : [],
-  );
-  const flags = RECURSION_AVAILABLE | (answers.length > 0 ? 0 : NO_SUCH_NAME);
+  const { name = "", type: wanted } = questions[0] ?? {};
+  const known = RECORDS.filter(([pattern]) => pattern.test(name));
+  const answers = known.flatMap(([, type, data]) => (type === wanted ? { type, name, data } : []));
+  const flags = RECURSION_AVAILABLE | (known.length > 0 ? 0 : NO_SUCH_NAME);
   dns.send(encode({ type: "response", id, flags, questions, answers }), port, address);
 });
 dns.bind(53, () => createServer((socket) => socket.destroy()).listen(80));

@@ -5,15 +5,19 @@ import { merged } from "../../../diagnosis/reach.ts";
 import { withObserved, withTrafficFaults } from "../../../diagnosis/traffic.ts";
 import { containerFaults } from "../../../findings/container.ts";
 import type { Context, EnvironmentHost } from "../../../findings/context.ts";
-import { driverOf } from "../../../networks/drivers.ts";
 import { addressClass } from "../../../observe/addresses.ts";
 import { type Container, nameInTopology, SERVICE_LABEL } from "../../../observe/containers.ts";
 import { etcFile } from "../../../observe/etc/read.ts";
-import { type Cable, observe } from "../../../observe/observe.ts";
+import { observe } from "../../../observe/observe.ts";
 import { ifSeen } from "../../../observe/probeError.ts";
 import { EMBEDDED_DNS, readResolvConf } from "../../../observe/resolver.ts";
+import { atlasOf } from "../../../trace/atlas.ts";
+import { flowTo } from "../../../trace/ends.ts";
+import type { Path } from "../../../trace/path.ts";
+import { trace } from "../../../trace/trace.ts";
 import { onHosts } from "../finder.ts";
 import { type Explanation, explanation, faultRows, picture } from "../format.ts";
+import { hopRows } from "../path.ts";
 import { fromHere, servedPort } from "../probe.ts";
 
 export const findContainer = onHosts("container", async (context, host, names) => {
@@ -51,9 +55,7 @@ async function explainContainer(
   const task = service === container.name ? "" : `, a task of the service ${service},`;
   const head = `${container.name} is a container${task} on ${host.name}${lab ? `, of the lab ${lab}` : ""}, ${running ? "running" : "stopped"}`;
   if (!running) return explanation(faults, head, labelled(faultRows(faults)));
-  const cables = (await ifSeen(observe(host.session).cables(container))) ?? [];
-  const ways = Promise.all(Object.keys(addresses).map((network) => pathOf(host, container, network, cables)));
-  const paths = (await ifSeen(ways)) ?? [];
+  const paths = ((await ifSeen(waysOut(context, host, container))) ?? []).map(hopRows);
   const facts = [
     ...Object.entries(addresses).map(([network, address]) => [
       "address",
@@ -81,14 +83,22 @@ async function nameServer({ session }: EnvironmentHost, container: Container) {
   ].join("; ");
 }
 
-async function pathOf(
-  host: EnvironmentHost,
-  container: Container,
-  name: string,
-  cables: readonly Cable[],
-): Promise<string[][]> {
-  const network = (await observe(host.session).networks()).get(name);
-  if (!network) return [[container.name, `on the network ${name}, which the engine does not list`]];
-  const cable = cables.find((each) => each.network?.name === name);
-  return driverOf(network).way(host, { container, network, cable });
+/** Stands for the internet (RFC 5737). Nothing is sent to it. */
+const FAR_AWAY = "203.0.113.1";
+
+/** The paths of a container's packets: to the internet, and on each other network to its gateway or to a container of another host. */
+async function waysOut(context: Context, host: EnvironmentHost, container: Container): Promise<Path[]> {
+  const atlas = atlasOf(context);
+  const netns = await atlas.ofContainer(host, container);
+  const to = (address: string) => ifSeen(trace(atlas, netns, flowTo(address)));
+  const outward = await to(FAR_AWAY);
+  const own = (await atlas.census(host)).networks.filter(({ name }) => container.addresses[name]);
+  const others = own.map(async (network) => {
+    if (outward?.hops[0]?.flow.source === container.addresses[network.name]) return undefined;
+    const peer =
+      network.driver === "overlay" ? (await observe(host.session).overlay(network))?.neighbours[0]?.address : undefined;
+    const address = peer ?? network.gateway;
+    return address === undefined ? undefined : to(address);
+  });
+  return [...(await Promise.all(others)), outward].filter((path) => path !== undefined);
 }

@@ -1,0 +1,57 @@
+import { isIPv6 } from "node:net";
+import { LabError } from "../../cli/errors.ts";
+import type { Service } from "../../diagnosis/service.ts";
+import { bracketed } from "../../observe/listeners.ts";
+
+const PORTS = new Map(
+  Object.entries({
+    amqp: 5672,
+    amqps: 5671,
+    http: 80,
+    https: 443,
+    mariadb: 3306,
+    mongodb: 27017,
+    mqtt: 1883,
+    mysql: 3306,
+    nats: 4222,
+    postgres: 5432,
+    postgresql: 5432,
+    redis: 6379,
+    rediss: 6379,
+    ssh: 22,
+    ws: 80,
+    wss: 443,
+  }),
+);
+
+/** Also with a prefix or a driver, as in `jdbc:mysql://` and `postgresql+psycopg://`. */
+const IN_URL = /^(?:jdbc:)?([a-z][a-z\d]*)(?:\+\w+)?:\/\/(?:[^/]*@)?([^/?#;]*)/i;
+const NAME_AND_PORT = /^(?:((?:\w[\w-]{0,62}\.)*\w[\w-]{0,62}\.?)|\[([\da-f:]+)\])(?::(\d{1,5})(?:\/(tcp|udp))?)?$/i;
+
+export interface Wanted extends Service {
+  readonly name: string;
+}
+
+/** Reads `NAME[:PORT[/udp]]` or a URL. `given` is the port of an option. */
+export function parseTarget(text: string, given?: number): Wanted {
+  const [, written, rest = isIPv6(text) ? `[${text}]` : text] = IN_URL.exec(text) ?? [];
+  const scheme = written?.toLowerCase();
+  const [, plain, six = "", digits, protocol = scheme] = NAME_AND_PORT.exec(rest) ?? [];
+  const name = isIPv6(six) ? bracketed(six).slice(1, -1) : plain;
+  const port = digits === undefined ? (given ?? PORTS.get(scheme ?? "")) : Number(digits);
+  if (name === undefined || name.length > 253 || port === 0 || (port ?? 1) > 65_535) {
+    // A URL that cannot be read may have a password anywhere.
+    const got = text.includes("@") ? "" : `; got ${JSON.stringify(text)}`;
+    throw new LabError(
+      `expected a name or an address with an optional port, such as db:5432 or dns:53/udp, or a URL${got}`,
+    );
+  }
+  if (scheme && port === undefined) throw new LabError(`the port of ${scheme}:// is not known; add it to the URL`);
+  return { name, port, ...(scheme && { scheme }), ...(protocol?.toLowerCase() === "udp" && { protocol: "udp" }) };
+}
+
+/** Without the password and the path of a URL. */
+export function targetInWords({ name, port, protocol, scheme }: Wanted): string {
+  const address = `${isIPv6(name) ? bracketed(name) : name}${port === undefined ? "" : `:${port}`}`;
+  return scheme ? `${scheme}://${address}` : `${address}${protocol ? "/udp" : ""}`;
+}

@@ -1,0 +1,162 @@
+import assert from "node:assert/strict";
+import { chmodSync, copyFileSync } from "node:fs";
+import { join } from "node:path";
+import { readFacts } from "../../../lab/observe/facts.ts";
+import { dropping } from "../../../lab/observe/firewall/foreignRules.ts";
+import { readFirewall } from "../../../lab/observe/firewall/read.ts";
+import { bundle } from "../../../toolchain/package/bundle.js";
+import { NO_TABLE, nft } from "../../support/explain/causes.ts";
+import { itMends } from "../../support/explain/mending.ts";
+import { DOWNLOAD, ON_REAL_HOSTS, WIDE_UPLINK } from "../../support/explain/realHosts.ts";
+import { type Scene, sceneIn } from "../../support/explain/scene.ts";
+import { bringImages } from "../../support/images/bring.ts";
+import { scratchFolder } from "../../support/workshop.ts";
+import { makeWorld, type World } from "../../support/world.ts";
+
+const AS_MEMBER =
+  "setpriv --reuid 65534 --regid 65534 --groups $(stat -L -c %g /var/run/docker.sock) env HOME=/nonexistent";
+
+describe("the command dockernet, copied to a server as one file", function () {
+  this.timeout(300_000);
+  let world: World;
+  let scene: Scene;
+
+  before(async () => {
+    const [IMAGE, BOX] = await bringImages(["tiny", "box"]);
+    const folder = scratchFolder();
+    chmodSync(folder, 0o755);
+    copyFileSync(process.execPath, join(folder, "node"));
+    await bundle(join(folder, "dockernet"));
+    world = await makeWorld();
+    scene = sceneIn(world, { IMAGE, BOX }, `${folder}/node ${folder}/dockernet`);
+    await scene.sh(`build
+      docker network create --subnet 172.30.3.0/24 --internal sealed
+      docker network create --subnet 172.30.4.0/24 --ipv6 --subnet fd00:30::/64 six`);
+  });
+  after(() => world?.remove());
+
+  for (const cause of ON_REAL_HOSTS) itMends(() => scene, { client: 'connects "$1" "$2"', ...cause });
+
+  it("has a fix for the doctor that lets containers out through a policy, and nobody in", async () => {
+    const policies = async () =>
+      dropping(
+        readFirewall(readFacts(await scene.sh(". lab/observe/firewall/read.sh; firewall"))) ?? assert.fail(),
+        {},
+      );
+    await scene.sh(`start one back -; ${nft("forward", "counter", "drop")}`);
+    try {
+      await assert.rejects(scene.sh("connects one 203.0.113.9:80"));
+      await scene.sh(`${(await policies())[0]?.fix}; connects one 203.0.113.9:80`);
+      await assert.rejects(scene.sh("connects 203.0.113.9 192.0.2.1:15432"));
+      assert.deepEqual(await policies(), []);
+    } finally {
+      await scene.sh(NO_TABLE);
+    }
+  });
+
+  it("bypasses neither a container's own resolver nor an egress proxy", async () => {
+    await scene.sh(`start one front -; docker exec one sh -c 'echo nameserver 127.0.0.1 >/etc/resolv.conf'
+      start three front -; docker network connect sealed three; serve three download 3128
+      start two sealed - -e http_proxy=http://user:secret@three:3128; docker exec two wget -qO /dev/null http://example.test/`);
+    for (const [ask, id] of [
+      ["one db:5432", "name-server"],
+      ["two example.test:80", "network-internal"],
+    ] as const) {
+      await assert.rejects(scene.sh(`connects ${ask}`));
+      const { fix = ">", caution } = await scene.finds(ask, id);
+      assert.ok(caution);
+      assert.doesNotMatch(fix, />|docker |secret/);
+    }
+    assert.match(await scene.isHealthy("two http://example.test/"), /proxy/);
+  });
+
+  describe("raises no alarm", () => {
+    it("for a dead first name server", async () => {
+      for (const network of ["front", "bridge"]) {
+        await scene.sh(
+          `start one ${network} - --dns 192.0.2.77 --dns 192.0.2.2; WAIT_SEC=20 connects one example.test:80`,
+        );
+        await scene.isHealthy("one example.test:80");
+      }
+    });
+
+    it("for a server with only IPv6, unless the client has none", async () => {
+      await scene.sh(
+        'start one six -; start two six -; serve two ipv6-only 80; docker run --rm --network container:one "$BOX" bash -c "</dev/tcp/two/80"',
+      );
+      assert.match(await scene.isHealthy("one two:80"), /IPv4/);
+      await scene.finds("app six.test:80", "ipv6-route");
+    });
+
+    it("for a small MTU if a rule clamps TCP to it", async () => {
+      const clamps = [
+        ["iptables -t mangle -A FORWARD -p tcp --syn -j TCPMSS --clamp-mss-to-pmtu", "iptables -t mangle -F"],
+        [nft("forward", "tcp flags syn tcp option maxseg size set 1360"), NO_TABLE],
+      ];
+      for (const [clamp, undo] of clamps) {
+        await scene
+          .sh(`start one front -; narrow_uplink; ${clamp}; ${DOWNLOAD}`)
+          .then(() => scene.isHealthy("one 198.51.100.34:80"))
+          .finally(() => scene.sh(`${WIDE_UPLINK}; ${undo}`));
+      }
+    });
+  });
+
+  it("sends nothing to an outside client", async () => {
+    const received = () => scene.sh("ip netns exec wan nft list chain inet mine c");
+    await scene.sh(`ip netns exec wan ${nft("prerouting", "ip daddr 203.0.113.77 counter")}`);
+    const before = await received();
+    for (const target of ["host:15432", "db", "db:5432"]) await scene.isHealthy(`203.0.113.77 ${target}`);
+    assert.equal(await received(), before);
+  });
+
+  it("says what a healthy answer does not prove", async () => {
+    await scene.sh("start one front -; start two front 80");
+    assert.match(await scene.isHealthy("one two:80"), /resolver.*cached/);
+    assert.doesNotMatch(await scene.isHealthy("one db:5432"), /cached/);
+    assert.match(await scene.isHealthy("host localhost:15432"), /FROM/);
+  });
+
+  it("names a UDP server that is published as TCP, also if it is asked for TCP", async () => {
+    await scene.sh("start one front - -p 5140:514; serve one udp 514");
+    assert.match(await scene.names("host 127.0.0.1:5140", "port-protocol"), /5140:514\/udp/);
+  });
+
+  it("judges a sender that has ended, or restarts in a loop, by its settings", async () => {
+    await scene.sh("service shop cache two front 6379");
+    for (const policy of ["no", "always"]) {
+      const crash = (network: string, target: string) =>
+        scene.sh(`docker rm -f one; docker run -d --name one --restart ${policy} --dns 192.0.2.2 --network ${network} "$IMAGE" nc ${target}
+          until docker ps --all --filter name=one | grep -Eq '(Exited|Restarting) .1'; do sleep 0.1; done`);
+      await crash("front", "localhost 6379");
+      assert.equal(await scene.names("one redis://localhost", "localhost"), "connect to cache:6379");
+      await crash("back", "cache 6379");
+      await scene.finds("one cache:6379", "network-unshared");
+    }
+    await scene.sh("start one front -; docker kill one");
+    await scene.finds("one cache:6379", "container-stopped");
+  });
+
+  it("names simple causes without root, and else prints the command for sudo", async () => {
+    await scene.sh("start one bridge -; start two bridge 8081; start three front 127.0.0.1:80");
+    const causes = {
+      "app localhost:5432": "localhost",
+      "one db:5432": "network-unshared",
+      "one two:8081": "name-default-bridge",
+      "app databse:5432": "name-unknown",
+      "app three:80": "listener-address",
+      "app db:15432": "listener-missing",
+      "app host.docker.internal:7000": "name-host",
+      "host localhost:8081": "port-unpublished",
+    };
+    for (const [ask, id] of Object.entries(causes)) await scene.finds(ask, id, AS_MEMBER);
+    const { code, faults, text } = await scene.explain("app postgres://me:secret@db/shop", AS_MEMBER);
+    assert.deepEqual([code, text.includes("secret")], [2, false], text);
+    await scene.sh(/^sudo (.*)/.exec(faults[0]?.fix ?? "")?.[1] ?? assert.fail(text));
+  });
+
+  it("captures at a container, and between two", async () => {
+    assert.match(await scene.sh("lab capture api db --ping"), /echo reply/);
+    assert.match(await scene.sh("node lab/main.js capture db --run 'docker exec app nc db 5432'"), /SYN/);
+  });
+});

@@ -1,0 +1,22 @@
+import { createSocket } from "node:dgram";
+import { createServer as createHttpServer } from "node:http";
+import { connect, createServer } from "node:net";
+
+// Servers (`KIND PORT`) and a client (`connect ADDRESS:PORT[/udp] [SOURCE]`) for scene.sh.
+
+const [kind, where = "", localAddress] = process.argv.slice(2);
+
+if (kind === "download") createHttpServer((_, response) => response.end(Buffer.alloc(100_000))).listen(Number(where));
+if (kind === "ipv6-only")
+  createServer((socket) => socket.destroy()).listen({ port: Number(where), host: "::", ipv6Only: true });
+if (kind === "udp") {
+  const echo = createSocket("udp4", (bytes, { port, address }) => echo.send(bytes, port, address));
+  echo.bind(Number(where));
+}
+if (kind === "connect") {
+  const [host, port, protocol] = where.split(/[:/]/);
+  const succeed = () => process.exit(0);
+  setTimeout(() => process.exit(1), 2_000);
+  if (protocol === "udp") createSocket("udp4", succeed).send("hello", Number(port), host);
+  else connect({ host, port: Number(port), localAddress }, succeed);
+}
