@@ -33,7 +33,11 @@ export function verdictOn(atlas: Atlas, from: Netns, to: Netns | undefined, trie
     () => dropped("firewall-rule"),
     () => (probe.size && sender ? narrowLinks(atlas, hops, sender, probe.size) : []),
     () => keptApart(atlas, from, to),
-    () => (drops.length > 0 ? [] : wiringFaults(atlas, [from, ...(to ? [to] : []), ...hops.map(({ netns }) => netns)])),
+    async () => {
+      const faults = await wiringFaults(atlas, [from, ...(to ? [to] : []), ...hops.map(({ netns }) => netns)]);
+      // The host routes the packets of a veth end that has left its bridge, and none of the bridge's rules accepts them.
+      return faults.filter(({ id }) => drops.length === 0 || id === "cable-unplugged");
+    },
     () => downLinks(hops),
     ...paths.map((path) => () => forwardingOff(path)),
     () => (needsNat ? lostRules(atlas, request) : []),

@@ -14,7 +14,7 @@ const SPECIAL = [
 /** Describes the class of an address. */
 export function addressClass(address: string): string {
   const range = privateRange(address);
-  if (range) return `a private address, in ${range} (RFC 1918): NAT replaces it for the outside`;
+  if (range) return `a private address, in ${range} (RFC 1918): it needs NAT to reach the internet`;
   const special = SPECIAL.find(([block]) => isInside(block, address));
   return special ? special[1] : "a public address";
 }

@@ -62,7 +62,7 @@ describe("an environment with the macvlan lab", function () {
   it("lab explain describes its network, container and ways, and reports no fault for any object", async () => {
     assert.deepEqual(await accusations(lab.name, outputs), []);
     assert.match(await tell("macvlan-net"), new RegExp(`^Parent: +${parent} up .*, veth; it cannot reach`, "m"));
-    assert.match(await tell("mac1"), /its parent .* MAC address/);
+    assert.match(await tell("mac1"), new RegExp(`mac1 eth0 +macvlan.* ${parent} .*lan eth0 `, "s"));
     const way = async (from: string, to: string) => (await explainWay(lab.name, outputs, from, to)).text;
     assert.match(await way("mac1", "mac2"), new RegExp(`mac1 eth0 .* ${parent} .*mac2 eth0 .*none found`, "s"));
     assert.match(await way("mac1", "lan"), new RegExp(`mac1 eth0 .* ${parent} .*lan eth0 .*none found`, "s"));
