@@ -1,4 +1,5 @@
 import { isIPv6, SocketAddress } from "node:net";
+import { readScript } from "../../components/host-script/scriptText.ts";
 import type { Container } from "./containers.ts";
 import { ifSeen, ProbeError } from "./probeError.ts";
 import type { HostSession } from "./session.ts";
@@ -38,6 +39,8 @@ export async function socketsIn(
 /** The state of a socket that waits for clients, in /proc/net. */
 const WAITING: Readonly<Record<string, string>> = { tcp: "0A", udp: "07" };
 
+const WAITING_SOCKETS = readScript(new URL("sockets.sh", import.meta.url));
+
 /**
  * The sockets of running containers, from /proc, which needs no root. Leaves out those that cannot be seen, as on another machine's
  * engine. /proc does not show whether `[::]` excludes IPv4, so it counts as `*`.
@@ -48,10 +51,9 @@ export async function socketsOfContainers(
   protocol: string,
 ): Promise<ReadonlyMap<Container, Socket[]>> {
   if (containers.length === 0) return new Map();
-  const files = containers.flatMap(({ pid }) =>
-    ["cgroup", `net/${protocol}`, `net/${protocol}6`].map((file) => `/proc/${pid}/${file}`),
-  );
-  const { text } = await session.say(["grep", "-sE", `:0000 ${WAITING[protocol]} |[0-9a-f]{64}`, ...files]);
+  const pids = containers.map(({ pid }) => String(pid));
+  const text = await session.read(["sh", "-c", WAITING_SOCKETS, "sh", protocol, WAITING[protocol] ?? "", ...pids]);
+  if (text === undefined) throw new ProbeError("the sockets of containers could not be read from /proc");
   const groups = new Set(
     [...text.matchAll(/^\/proc\/(\d+)\/cgroup:.*([\da-f]{64})/gm)].map(([, pid, id]) => `${pid} ${id}`),
   );
