@@ -84,7 +84,7 @@ describe("an environment with the overlay lab, on practice nodes", function () {
     assert.match(text, /^test12 .*container .*docker-node1\b.* overlay\b.* running$/m);
     assert.match(text, /vxlan0 .*VXLAN \d+.*\n.*\n.* in UDP to \S+:4789/);
     const outsider = await explain(lab.name, await lab.outputs(), "outsider");
-    assert.match(outsider.text, /NAT +POSTROUTING -s 172\.17\.0\.0\/16/);
+    assert.match(outsider.text, /NAT: -A POSTROUTING -s 172\.17\.0\.0\/16/);
   });
 
   it("is explained by lab explain: a host, a member, the overlay and an interface", async () => {
