@@ -47,14 +47,16 @@ export async function joining(atlas: Atlas, from: Netns, to: Netns): Promise<She
   const on = ({ host }: Netns, commands: readonly Shell[]) => runOn(host.on, inTurn(commands));
   const known = await Promise.all([from, to].map(async ({ host }) => (await atlas.census(host)).networks));
   const usable = (network: Network) => talks(network) && known.every((all) => all.some(({ id }) => id === network.id));
-  const [there, here] = [theirs.find(usable), own.find(usable)];
   // Neither gets a way out that it did not have.
-  if (there && (there.internal || !here || !isSealed(own))) return on(from, await connect(there.name, from, own));
+  const suits = (present: readonly Network[]) => (network: Network) =>
+    usable(network) && (network.internal || !isSealed(present));
+  const [there, here] = [theirs.find(suits(own)), own.find(suits(theirs))];
+  if (there) return on(from, await connect(there.name, from, own));
   if (here) return on(to, await connect(here.name, to, theirs));
   if (from.host !== to.host) return sh`connect both to an overlay network, or publish a port`;
   const name = `${from.name}-${to.name}`;
   return on(from, [
-    sh`docker network create ${operands(name)}`,
+    sh`docker network create ${[...([own, theirs].some(isSealed) ? ["--internal"] : []), ...operands(name)]}`,
     ...(await connect(name, from, own)),
     ...(await connect(name, to, theirs)),
   ]);

@@ -54,6 +54,17 @@ describe("the command dockernet, copied to a server as one file", function () {
     }
   });
 
+  it("gives a container without a network no way out by joining it to another", async () => {
+    await scene.sh("start one none -; start two front 80");
+    try {
+      const { fix = "false" } = await scene.finds("one two:80", "network-unshared");
+      await scene.sh(`${fix} && connects one two:80 && connects two 203.0.113.9:80`);
+      await assert.rejects(scene.sh("connects one 203.0.113.9:80"));
+    } finally {
+      await scene.sh("docker rm -f one two; docker network rm one-two");
+    }
+  });
+
   it("bypasses neither a container's own resolver nor an egress proxy", async () => {
     await scene.sh(`start one front -; docker exec one sh -c 'echo nameserver 127.0.0.1 >/etc/resolv.conf'
       start three front -; docker network connect sealed three; serve three download 3128
