@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { setTimeout } from "node:timers/promises";
 import { readScript } from "../../components/host-script/scriptText.ts";
 import { quote } from "../../components/lib/quote.ts";
-import type { HostAccess } from "../../stacks/checks/schema.ts";
+import type { HostAccess } from "../../stacks/settings/access.ts";
 import { LabError } from "../cli/errors.ts";
 import { sshShell } from "../observe/overSsh.ts";
 import { type Frame, framesIn } from "./pcap.ts";

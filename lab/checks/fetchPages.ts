@@ -1,6 +1,6 @@
+import type { Source } from "../../stacks/checks/fields.ts";
 import { ProbeError } from "../observe/probeError.ts";
 import type { HostSessions } from "../observe/session.ts";
-import type { Source } from "./fields.ts";
 import { PATIENCE_SEC, sayFrom } from "./from.ts";
 
 /** Timeout of a request to a page that has to ask its back end first. */

@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
+import { hostOfSource, isHost, type Source, type Target } from "../../stacks/checks/fields.ts";
 import { LabError } from "../cli/errors.ts";
 import type { Container } from "../observe/containers.ts";
 import { readInterfaces } from "../observe/interfaces.ts";
 import { needsRoot, netnsExec, netnsExecOfContainer } from "../observe/netnsExec.ts";
 import { ProbeError } from "../observe/probeError.ts";
 import type { HostSession, HostSessions, Said } from "../observe/session.ts";
-import { hostOfSource, isHost, type Source, type Target } from "./fields.ts";
 
 /** What a probe found: whether the check's title is true, and the fact that decided it. */
 export interface ProbeResult {

@@ -1,22 +1,7 @@
-import * as z from "zod";
+import type { Check, CheckOf } from "../../stacks/checks/kinds.ts";
 import type { HostSessions } from "../observe/session.ts";
 import type { ProbeResult } from "./from.ts";
 import type { Participant } from "./participants.ts";
-
-const schemaOf = <K extends string, F extends z.ZodRawShape>(kind: K, fields: F) =>
-  z.strictObject({
-    /** The row and a word, unique within the environment, for example `8.3-dns`. */
-    id: z.string(),
-    /** Row of the tutorial that the check proves, for example `8.3`. */
-    row: z.string(),
-    /** The lab that it belongs to. */
-    lab: z.string(),
-    /** What is true when it passes, in a sentence without a full stop. */
-    title: z.string(),
-    kind: z.literal(kind),
-    ...fields,
-  });
-type CheckOf<K extends string, F extends z.ZodRawShape> = z.output<ReturnType<typeof schemaOf<K, F>>>;
 
 /** What `lab` does with the checks of a kind. */
 export interface Proof<C> {
@@ -43,14 +28,10 @@ export interface Proof<C> {
   isSlow?(check: C): boolean;
 }
 
-/** Defines a kind of check: its name, its extra fields and its probe. */
-export const checkKind = <K extends string, F extends z.ZodRawShape>(
-  kind: K,
-  fields: F,
-  proof: Proof<CheckOf<K, F>>,
-) => ({
-  schema: schemaOf(kind, fields),
+/** Defines the probe for a kind of check. */
+export const checkKind = <K extends Check["kind"]>(kind: K, proof: Proof<CheckOf<K>>) => ({
+  kind,
   ...proof,
-  probe: (check: CheckOf<K, F>, sessions: HostSessions, signal = new AbortController().signal, slowness = 1) =>
+  probe: (check: CheckOf<K>, sessions: HostSessions, signal = new AbortController().signal, slowness = 1) =>
     proof.probe(check, sessions, signal, slowness),
 });

@@ -1,4 +1,4 @@
-import * as z from "zod";
+import type { Check } from "../../stacks/checks/kinds.ts";
 import type { Proof } from "./kind.ts";
 import attached from "./kinds/attached.ts";
 import bridged from "./kinds/bridged.ts";
@@ -61,15 +61,6 @@ export const KINDS = {
   versions,
   vxlan,
 };
-
-type Schema = (typeof KINDS)[keyof typeof KINDS]["schema"];
-
-/** A fact about a running environment that `lab verify` can prove from outside, or find broken. */
-export type Check = z.output<Schema>;
-export const Check: z.ZodType<Check> = z.discriminatedUnion(
-  "kind",
-  Object.values(KINDS).map(({ schema }) => schema) as [Schema, ...Schema[]],
-);
 
 export const kindOf = ({ kind }: Check): Proof<Check> => KINDS[kind];
 

@@ -1,10 +1,10 @@
 import { withoutPrefix } from "../../components/lib/cidr.ts";
+import { fromHost, type Source } from "../../stacks/checks/fields.ts";
 import { hostOf } from "../../stacks/topology/nodeId.ts";
 import type { Topology, TopologyLink, TopologyNode } from "../../stacks/topology/topology.ts";
 import { ProbeError } from "../observe/probeError.ts";
 import type { HostSessions } from "../observe/session.ts";
 import type { Path } from "../topology/paths.ts";
-import { fromHost, type Source } from "./fields.ts";
 
 /** Where to run commands in a node's network namespace; undefined if it has no shell. */
 export function sourceOf({ id, kind, name, in: inside }: TopologyNode): Source | undefined {

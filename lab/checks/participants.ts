@@ -1,4 +1,4 @@
-import type { Source, Target } from "./fields.ts";
+import type { Source, Target } from "../../stacks/checks/fields.ts";
 
 /** An object that a check is about, by its name on a host. `on` is undefined for the host that runs `lab`. */
 export interface Participant {

@@ -1,9 +1,10 @@
-import type { HostAccess } from "../../stacks/checks/schema.ts";
+import type { Check } from "../../stacks/checks/kinds.ts";
+import type { HostAccess } from "../../stacks/settings/access.ts";
 import { ProbeError } from "../observe/probeError.ts";
 import type { HostSessions } from "../observe/session.ts";
 import { bounded } from "../observe/sessions.ts";
 import type { ProbeResult } from "./from.ts";
-import { type Check, kindOf } from "./kinds.ts";
+import { kindOf } from "./kinds.ts";
 
 export const TIMEOUT_SEC = 20;
 

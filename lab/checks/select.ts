@@ -1,5 +1,5 @@
 import { matchesGlob } from "node:path";
-import type { Check } from "../../stacks/checks/schema.ts";
+import type { Check } from "../../stacks/checks/kinds.ts";
 import { LabError } from "../cli/errors.ts";
 
 /** The checks that match any of the patterns; all without patterns. Throws if a pattern matches none. */

@@ -1,12 +1,13 @@
 import { setTimeout } from "node:timers/promises";
 import pMap from "p-map";
-import type { HostAccess } from "../../stacks/checks/schema.ts";
+import type { Check } from "../../stacks/checks/kinds.ts";
+import type { HostAccess } from "../../stacks/settings/access.ts";
 import { LabError } from "../cli/errors.ts";
 import { statusOf } from "../observe/containers.ts";
 import type { HostSessions } from "../observe/session.ts";
 import { engineAnswers, hostSessions } from "../observe/sessions.ts";
 import type { ProbeResult } from "./from.ts";
-import { type Check, kindOf, participantsOf } from "./kinds.ts";
+import { kindOf, participantsOf } from "./kinds.ts";
 import { probe, slowest, timeLimit } from "./probe.ts";
 
 export interface Result extends ProbeResult {

@@ -1,5 +1,5 @@
 import { createLogUpdate } from "log-update";
-import type { Check } from "../../stacks/checks/schema.ts";
+import type { Check } from "../../stacks/checks/kinds.ts";
 import { printable } from "../../toolchain/printable.ts";
 import { elapsed } from "../../toolchain/step.ts";
 import { type Environment, type Observer, type Result, verify } from "../checks/verify.ts";

@@ -1,6 +1,7 @@
+import { hostOfSource, isHost, type Source } from "../../stacks/checks/fields.ts";
+import type { Check } from "../../stacks/checks/kinds.ts";
 import { hostOf } from "../../stacks/topology/nodeId.ts";
-import { hostOfSource, isHost, type Source } from "../checks/fields.ts";
-import { type Check, participantsOf } from "../checks/kinds.ts";
+import { participantsOf } from "../checks/kinds.ts";
 import { type Context, environmentHost } from "../findings/context.ts";
 import { foreignInterfaces } from "../findings/foreign.ts";
 import { gossipFaults, memberFaults, storedFaults, withoutWaitingEngines } from "../findings/host.ts";

@@ -1,8 +1,8 @@
 import pMap from "p-map";
 import { isAddress } from "../../components/lib/cidr.ts";
+import { hostOfSource, isHost, type Source, type Target } from "../../stacks/checks/fields.ts";
+import type { Check } from "../../stacks/checks/kinds.ts";
 import { hostId, hostOf, nodeId } from "../../stacks/topology/nodeId.ts";
-import { hostOfSource, isHost, type Source, type Target } from "../checks/fields.ts";
-import type { Check } from "../checks/kinds.ts";
 import { type Context, namesOf } from "../findings/context.ts";
 import { distinct, type Finding, skipped } from "../observe/finding.ts";
 import { type Atlas, atlasOf } from "../trace/atlas.ts";

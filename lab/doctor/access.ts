@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { word } from "../../components/lib/quote.ts";
 import { jumpCommand } from "../../components/lib/sshOptions.ts";
-import type { HostAccess, JumpAccess } from "../../stacks/checks/schema.ts";
+import type { HostAccess, JumpAccess } from "../../stacks/settings/access.ts";
 import { keyFileProblem } from "../../stacks/settings/keyFile.ts";
 import { agentProblem } from "../../stacks/settings/userKey.ts";
 import { attempt, errorTail, run, TimeoutError } from "../../toolchain/run.ts";

@@ -1,6 +1,6 @@
 import { ownerOf } from "../../components/lib/identity.ts";
-import type { HostAccess } from "../../stacks/checks/schema.ts";
 import { vmName } from "../../stacks/environment/unlabelled.ts";
+import type { HostAccess } from "../../stacks/settings/access.ts";
 import type { Config } from "../../stacks/settings/config.ts";
 import { displacementProblem } from "../../stacks/settings/displaced.ts";
 import { withRecordedImages } from "../../stacks/settings/hostImages.ts";

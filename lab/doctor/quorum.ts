@@ -1,4 +1,4 @@
-import type { HostAccess } from "../../stacks/checks/schema.ts";
+import type { HostAccess } from "../../stacks/settings/access.ts";
 import { readFacts, shellScript } from "../observe/facts.ts";
 import { type Finding, problem } from "../observe/finding.ts";
 import { enter, type Refusal } from "./access.ts";

@@ -1,5 +1,5 @@
 import { isIPv4 } from "node:net";
-import type { HostAccess } from "../../stacks/checks/schema.ts";
+import type { HostAccess } from "../../stacks/settings/access.ts";
 import { accessToOwn } from "../../stacks/settings/hosts.ts";
 import { errorTail } from "../../toolchain/run.ts";
 import { type Facts, readFacts, shellScript } from "../observe/facts.ts";

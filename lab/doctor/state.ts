@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { dirname, join } from "node:path";
 import { DEFAULT_ENGINE } from "../../components/lib/dockerNames.ts";
-import type { HostAccess } from "../../stacks/checks/schema.ts";
+import type { HostAccess } from "../../stacks/settings/access.ts";
 import { engineSettingProblem } from "../../stacks/settings/engineSetting.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { backendFolder } from "../../toolchain/fileBackend.ts";

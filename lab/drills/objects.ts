@@ -5,8 +5,9 @@ import { LabError } from "../cli/errors.ts";
 import { type Context, environmentHost, namesOf } from "../findings/context.ts";
 import { type Interface, interfacesOf } from "../observe/interfaces.ts";
 import { needsRoot, netnsExec, netnsExecOfContainer, netnsExecOfProcess } from "../observe/netnsExec.ts";
-import { type Host, observe } from "../observe/observe.ts";
+import { observe } from "../observe/observe.ts";
 import { netnsExecOfOverlay } from "../observe/overlayFacts.ts";
+import type { Host } from "../observe/session.ts";
 import { environmentOf, type Marked, markOf } from "../state/ours.ts";
 
 /** A container, namespace or network that carries the environment's mark, as it is now. */

@@ -1,7 +1,7 @@
 import { objectName } from "../../components/lib/identity.ts";
 import type { Finding } from "../observe/finding.ts";
 import { expectedMachines, machineNames, readMachines } from "../observe/machines.ts";
-import type { Host } from "../observe/observe.ts";
+import type { Host } from "../observe/session.ts";
 import { hostSessions } from "../observe/sessions.ts";
 import { type Shell, sh } from "../observe/shell.ts";
 import { identityOf } from "../state/environments.ts";

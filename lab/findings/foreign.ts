@@ -1,6 +1,6 @@
 import { isEngineNetwork } from "../../components/lib/dockerNames.ts";
+import { hostOfSource } from "../../stacks/checks/fields.ts";
 import { hostOf } from "../../stacks/topology/nodeId.ts";
-import { hostOfSource } from "../checks/fields.ts";
 import type { Result } from "../checks/verify.ts";
 import type { Container } from "../observe/containers.ts";
 import { type Finding, onHost, problem } from "../observe/finding.ts";
@@ -10,8 +10,8 @@ import { between } from "../observe/firewall/ways.ts";
 import { isClusterLab } from "../observe/hostPorts.ts";
 import { type Interface, interfacesOf } from "../observe/interfaces.ts";
 import type { Network } from "../observe/networks.ts";
-import type { Host } from "../observe/observe.ts";
 import { ifSeen } from "../observe/probeError.ts";
+import type { Host } from "../observe/session.ts";
 import { operands, sh } from "../observe/shell.ts";
 import { environmentOf } from "../state/ours.ts";
 import type { Outputs } from "../state/outputs.ts";

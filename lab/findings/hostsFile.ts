@@ -1,8 +1,9 @@
 import type { Container } from "../observe/containers.ts";
 import { changeMount, etcFile } from "../observe/etc/read.ts";
 import { type Finding, problem } from "../observe/finding.ts";
-import { type Host, observe } from "../observe/observe.ts";
+import { observe } from "../observe/observe.ts";
 import { readHosts } from "../observe/resolver.ts";
+import type { Host } from "../observe/session.ts";
 import { sh } from "../observe/shell.ts";
 
 /** Further foreign entries are only counted, and further names of an entry are left out. */

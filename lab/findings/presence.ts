@@ -5,8 +5,9 @@ import { type Container, ownContainers } from "../observe/containers.ts";
 import { isUp } from "../observe/interfaces.ts";
 import { labelled } from "../observe/labels.ts";
 import { needsRoot } from "../observe/netnsExec.ts";
-import { type Host, observe } from "../observe/observe.ts";
+import { observe } from "../observe/observe.ts";
 import { ifSeen } from "../observe/probeError.ts";
+import type { Host } from "../observe/session.ts";
 import { identityOf } from "../state/environments.ts";
 import { markOf } from "../state/ours.ts";
 

@@ -1,5 +1,6 @@
 import { type Finding, problem } from "../observe/finding.ts";
-import type { Cable, Host } from "../observe/observe.ts";
+import type { Cable } from "../observe/observe.ts";
+import type { Host } from "../observe/session.ts";
 import { sh } from "../observe/shell.ts";
 
 /** Permanent ARP entries in the namespace that `enter` enters. No lab creates any. */

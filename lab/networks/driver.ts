@@ -2,7 +2,8 @@ import type { Container } from "../observe/containers.ts";
 import type { Finding } from "../observe/finding.ts";
 import type { Interface } from "../observe/interfaces.ts";
 import type { Network } from "../observe/networks.ts";
-import type { Cable, Host } from "../observe/observe.ts";
+import type { Cable } from "../observe/observe.ts";
+import type { Host } from "../observe/session.ts";
 
 /** A container with an address on a network, and the interfaces in it and on its host. */
 export interface Wired {

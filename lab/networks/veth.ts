@@ -1,7 +1,8 @@
 import type { Container } from "../observe/containers.ts";
 import { type Finding, problem } from "../observe/finding.ts";
 import { netnsExecOfProcess } from "../observe/netnsExec.ts";
-import type { Cable, Host } from "../observe/observe.ts";
+import type { Cable } from "../observe/observe.ts";
+import type { Host } from "../observe/session.ts";
 import { sh } from "../observe/shell.ts";
 import type { Wired } from "./driver.ts";
 

@@ -4,8 +4,8 @@ import { factsOn } from "./facts.ts";
 import { type Interface, interfacesOf, parseInterfaces } from "./interfaces.ts";
 import { needsRoot, netnsExec, netnsExecOfContainer, netnsExecOfProcess } from "./netnsExec.ts";
 import type { Network } from "./networks.ts";
-import type { Host } from "./observe.ts";
 import { ifSeen, ProbeError } from "./probeError.ts";
+import type { Host } from "./session.ts";
 import { outsideQuotes, runOn, type Shell, sh } from "./shell.ts";
 
 const SCRIPT = new URL("netns.sh", import.meta.url);

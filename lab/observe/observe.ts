@@ -9,14 +9,6 @@ import { overlayFacts } from "./overlayFacts.ts";
 import { ifSeen, ProbeError } from "./probeError.ts";
 import type { HostSession } from "./session.ts";
 
-/** A host of an environment. */
-export interface Host {
-  readonly name: string;
-  /** Name in the settings; undefined for the host that runs this command. */
-  readonly on: string | undefined;
-  readonly session: HostSession;
-}
-
 /** An interface in a container, and its veth peer. */
 export interface Cable {
   readonly own: Interface;

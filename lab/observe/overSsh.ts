@@ -3,7 +3,7 @@ import { readScript } from "../../components/host-script/scriptText.ts";
 import { noiseBefore, unframed, unframedBytes } from "../../components/lib/frame.ts";
 import { quote } from "../../components/lib/quote.ts";
 import { KEPT_SEC, type SshTarget, sshOptions } from "../../components/lib/sshOptions.ts";
-import type { HostAccess } from "../../stacks/checks/schema.ts";
+import type { HostAccess } from "../../stacks/settings/access.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { accountHome } from "../../toolchain/home.ts";
 import { errorTail, type RunOptions, run, runForBytes, TimeoutError } from "../../toolchain/run.ts";

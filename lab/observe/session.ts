@@ -28,3 +28,11 @@ export interface HostSession {
 
 /** Finds a host of the environment by name; without a name, the host that runs this command. */
 export type HostSessions = (name: string | undefined) => HostSession;
+
+/** A host of an environment. */
+export interface Host {
+  readonly name: string;
+  /** Name in the settings; undefined for the host that runs this command. */
+  readonly on: string | undefined;
+  readonly session: HostSession;
+}

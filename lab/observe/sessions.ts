@@ -1,5 +1,5 @@
 import { isInside, withoutPrefix } from "../../components/lib/cidr.ts";
-import type { HostAccess } from "../../stacks/checks/schema.ts";
+import type { HostAccess } from "../../stacks/settings/access.ts";
 import { attempt, errorTail, run } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
 import { containersByName, readContainers, SERVICE_LABEL } from "./containers.ts";

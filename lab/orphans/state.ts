@@ -1,5 +1,5 @@
 import * as z from "zod";
-import type { HostAccess } from "../../stacks/checks/schema.ts";
+import type { HostAccess } from "../../stacks/settings/access.ts";
 import { recordedOwner } from "../../stacks/settings/renamed.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { backendFolder } from "../../toolchain/fileBackend.ts";

@@ -1,5 +1,5 @@
-import type { HostAccess } from "../../stacks/checks/schema.ts";
 import { vmName } from "../../stacks/environment/unlabelled.ts";
+import type { HostAccess } from "../../stacks/settings/access.ts";
 import { errorTail } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
 import type { HostSession } from "../observe/session.ts";

@@ -1,9 +1,10 @@
 import { objectName } from "../../components/lib/identity.ts";
-import type { Check, Source, Target } from "../../stacks/checks/schema.ts";
+import type { Source, Target } from "../../stacks/checks/fields.ts";
+import { hostOfSource, isHost } from "../../stacks/checks/fields.ts";
+import type { Check } from "../../stacks/checks/kinds.ts";
 import { EVERY_ADDRESS } from "../../stacks/settings/fields.ts";
 import { hostId } from "../../stacks/topology/nodeId.ts";
 import type { Topology, TopologyNode } from "../../stacks/topology/topology.ts";
-import { hostOfSource, isHost } from "../checks/fields.ts";
 import { participantsOf } from "../checks/kinds.ts";
 import type { Named } from "../checks/participants.ts";
 import type { Result } from "../checks/verify.ts";

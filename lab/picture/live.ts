@@ -5,9 +5,10 @@ import { clusterStore } from "../observe/engineInfo.ts";
 import { etcdMember } from "../observe/etcd.ts";
 import { isolationOf, masquerade, publishing } from "../observe/firewall/needed.ts";
 import { type Interface, isOnParent, isUp } from "../observe/interfaces.ts";
-import { type Host, observe } from "../observe/observe.ts";
+import { observe } from "../observe/observe.ts";
 import { ifSeen } from "../observe/probeError.ts";
 import { defaultRoute } from "../observe/routes.ts";
+import type { Host } from "../observe/session.ts";
 import { interfacesBySysfs } from "../observe/sysfs.ts";
 import type { ModelLink, ModelNode, State } from "./model.ts";
 

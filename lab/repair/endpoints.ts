@@ -1,4 +1,4 @@
-import type { HostAccess } from "../../stacks/checks/schema.ts";
+import type { HostAccess } from "../../stacks/settings/access.ts";
 import { errorTail } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
 import { type FactScript, readFacts, shellScript } from "../observe/facts.ts";

@@ -1,4 +1,4 @@
-import type { HostAccess } from "../../stacks/checks/schema.ts";
+import type { HostAccess } from "../../stacks/settings/access.ts";
 import { parseHosts } from "../../stacks/settings/config.ts";
 import { accessToOwn, ownHost } from "../../stacks/settings/hosts.ts";
 

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import * as z from "zod";
-import { HostAccess } from "../../stacks/checks/schema.ts";
+import { HostAccess } from "../../stacks/settings/access.ts";
 import { backendFolder, stateFile } from "../../toolchain/fileBackend.ts";
 import { errorTail, run } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";

@@ -6,8 +6,9 @@ import type { Container } from "../observe/containers.ts";
 import { farNamespaces, type Interface, interfacesOf } from "../observe/interfaces.ts";
 import { type Census, censusOf, type Netns, netnsByExec, readIn } from "../observe/netns.ts";
 import type { Network } from "../observe/networks.ts";
-import { type Host, hasAddress } from "../observe/observe.ts";
+import { hasAddress } from "../observe/observe.ts";
 import { ifSeen } from "../observe/probeError.ts";
+import type { Host } from "../observe/session.ts";
 
 /** An interface, and the namespace that has it. */
 export interface Nic {

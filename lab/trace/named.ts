@@ -1,7 +1,8 @@
 import { hostId, nodeId } from "../../stacks/topology/nodeId.ts";
 import { COMPOSE_PROJECT, COMPOSE_SERVICE, type Container } from "../observe/containers.ts";
-import { type Host, observe } from "../observe/observe.ts";
+import { observe } from "../observe/observe.ts";
 import { ifSeen, ProbeError } from "../observe/probeError.ts";
+import type { Host } from "../observe/session.ts";
 
 export interface Named {
   /** As in a topology. */

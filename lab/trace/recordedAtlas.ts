@@ -1,6 +1,6 @@
 import { type Container, nameInTopology, networkOwner } from "../observe/containers.ts";
 import type { Netns } from "../observe/netns.ts";
-import type { Host } from "../observe/observe.ts";
+import type { Host } from "../observe/session.ts";
 import { Atlas } from "./atlas.ts";
 
 /** Knows containers by the engine's records alone, so they need neither run nor be entered. No path can be traced in it. */

@@ -1,4 +1,5 @@
-import type { LabCheck, Source, Target } from "./schema.ts";
+import type { Source, Target } from "./fields.ts";
+import type { LabCheck } from "./schema.ts";
 
 // One-line constructors for common checks. Each takes an id, a title that states what is true on success, and the
 // endpoints. A bare name is a container on the lab's host, and `host` is that host (onHost.ts).

@@ -1,5 +1,6 @@
 import type { On } from "../topology/parts.ts";
-import type { LabCheck, Source, Target } from "./schema.ts";
+import type { Source, Target } from "./fields.ts";
+import type { LabCheck } from "./schema.ts";
 
 /**
  * Moves the check of a single-host lab to that lab's host. Labs write their checks as if they ran locally; what already names a host

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { Check } from "../checks/kinds.ts";
 import { checkOn } from "../checks/onHost.ts";
-import { type Check, checksOf, type HostAccess, type LabOutputs } from "../checks/schema.ts";
+import { checksOf, type LabOutputs } from "../checks/schema.ts";
 import { buildBridge } from "../labs/bridge/build.ts";
 import { buildCounter } from "../labs/counter/build.ts";
 import { buildEtcd } from "../labs/etcd/build.ts";
@@ -13,6 +14,7 @@ import { buildNamespaces } from "../labs/namespaces/build.ts";
 import { buildOverlay } from "../labs/overlay/build.ts";
 import { buildPorts } from "../labs/ports/build.ts";
 import { buildSwarm } from "../labs/swarm/build.ts";
+import type { HostAccess } from "../settings/access.ts";
 import type { Config } from "../settings/config.ts";
 import { homeOf, hostsOf, isLost, labsOn, usesHosts } from "../settings/placement.ts";
 import { publicAddresses } from "../settings/publicAddresses.ts";

@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { JumpHost } from "../../components/host-script/HostScript.ts";
 import { withoutKey } from "../../components/lib/sshOptions.ts";
-import type { HostAccess } from "../checks/schema.ts";
+import type { HostAccess } from "./access.ts";
 import { expectedHostKey, type HostSettings } from "./fields.ts";
 import { knownHostKey, USUAL_FILES } from "./hostKeys.ts";
 import { inHome, namedJump, readJumpConfig, readSshConfig, refuseUnsupported, type SshConfig } from "./sshConfig.ts";

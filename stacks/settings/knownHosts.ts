@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as z from "zod";
 import { recordedOfType } from "../../components/lib/recorded.ts";
-import { HostAccess } from "../checks/schema.ts";
 import { hostId } from "../topology/nodeId.ts";
+import { HostAccess } from "./access.ts";
 import type { Config, NumberedHost } from "./config.ts";
 import { firstHostProblem, inRecordedOrder, withGoneLast } from "./hostOrder.ts";
 import { usesHosts } from "./placement.ts";

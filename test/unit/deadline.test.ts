@@ -7,7 +7,7 @@ import processKind from "../../lab/checks/kinds/process.ts";
 import { probe } from "../../lab/checks/probe.ts";
 import { ProbeError } from "../../lab/observe/probeError.ts";
 import { hostSessions } from "../../lab/observe/sessions.ts";
-import type { Check } from "../../stacks/checks/schema.ts";
+import type { Check } from "../../stacks/checks/kinds.ts";
 import { eventually } from "../support/assertions.ts";
 import { fakeProgramsHere } from "./fakes.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import quorum from "../../lab/checks/kinds/quorum.ts";
 import { openSession } from "../../lab/observe/sessions.ts";
-import type { Check } from "../../stacks/checks/schema.ts";
+import type { Check } from "../../stacks/checks/kinds.ts";
 import { run } from "../../toolchain/run.ts";
 
 const SCRIPT = new URL("../../components/etcd-cluster/etcdctl.sh", import.meta.url);

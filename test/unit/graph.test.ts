@@ -12,7 +12,7 @@ import { drawDot } from "../../lab/picture/dot.ts";
 import { drawMermaid } from "../../lab/picture/mermaid.ts";
 import { Model, offlineModel, ofLabs } from "../../lab/picture/model.ts";
 import { drawSvg } from "../../lab/picture/svg.ts";
-import type { Check } from "../../stacks/checks/schema.ts";
+import type { Check } from "../../stacks/checks/kinds.ts";
 import { withPreset } from "../../stacks/settings/presets.ts";
 import type { Topology } from "../../stacks/topology/topology.ts";
 import { PROJECT } from "../../toolchain/environment.ts";

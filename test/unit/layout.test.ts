@@ -94,11 +94,7 @@ describe("the layout of the sources", () => {
     const wrong = (from: string, to: RegExp) =>
       told(imports.filter(([file, imported]) => file.startsWith(from) && to.test(imported)));
     assert.deepEqual(wrong("components/", /^(stacks|lab|test)\//), []);
-    // Labs state their checks by the types of lab/checks.
-    const untyped = wrong("stacks/", /^(lab|test)\//).filter(
-      (each) => !/^stacks\/checks\/schema\.ts .*lab\/checks\//.test(each),
-    );
-    assert.deepEqual(untyped, []);
+    assert.deepEqual(wrong("stacks/", /^(lab|test)\//), []);
     assert.deepEqual(wrong("toolchain/", /^(lab|test)\//), []);
     assert.deepEqual(wrong("lab/", /^test\//), []);
   });
@@ -113,13 +109,13 @@ describe("the layout of the sources", () => {
     );
   });
 
-  it("has no cycles of files that load each other, and in the package none of types either", () => {
+  it("has no cycles of files that load each other, and in the package and in lab none of types either", () => {
     const done = new Set<string>();
     const circles: string[] = [];
     const walk = (file: string, trail: readonly string[]): void => {
       if (trail.includes(file)) circles.push([...trail.slice(trail.indexOf(file)), file].join(" -> "));
       if (trail.includes(file) || done.has(file)) return;
-      for (const imported of importsOf(file, !file.startsWith("components/"))) walk(imported, [...trail, file]);
+      for (const imported of importsOf(file, !/^(components|lab)\//.test(file))) walk(imported, [...trail, file]);
       done.add(file);
     };
     for (const file of files) walk(file, []);

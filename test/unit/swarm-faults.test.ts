@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { Context } from "../../lab/findings/context.ts";
 import { serviceFaults, swarmNodeFaults } from "../../lab/findings/swarm.ts";
 import type { HostSession } from "../../lab/observe/session.ts";
-import type { Check } from "../../stacks/checks/schema.ts";
+import type { Check } from "../../stacks/checks/kinds.ts";
 
 describe("what is wrong with a swarm", () => {
   const check: Check = {

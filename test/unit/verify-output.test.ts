@@ -7,7 +7,7 @@ import { countProgress } from "../../lab/cli/progress.ts";
 import { conclusion } from "../../lab/cli/results.ts";
 import { resultTap } from "../../lab/cli/tap.ts";
 import { matrixTable, type Pair } from "../../lab/commands/verify/matrix.ts";
-import type { Check } from "../../stacks/checks/schema.ts";
+import type { Check } from "../../stacks/checks/kinds.ts";
 
 const HOSTILE = 'it # is \\ "so" <b>&amp; \u0000\u001b[31m\nand more';
 const published = (id: string, lab: string, title: string): Check => ({

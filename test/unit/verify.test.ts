@@ -6,7 +6,8 @@ import { probe as probeOn, TIMEOUT_SEC } from "../../lab/checks/probe.ts";
 import { verify } from "../../lab/checks/verify.ts";
 import { resultJson, resultTable } from "../../lab/cli/results.ts";
 import { hostSessions } from "../../lab/observe/sessions.ts";
-import type { Check, LabCheck } from "../../stacks/checks/schema.ts";
+import type { Check } from "../../stacks/checks/kinds.ts";
+import type { LabCheck } from "../../stacks/checks/schema.ts";
 import { fakeProgramsHere } from "./fakes.ts";
 
 const probe = (check: Check) => probeOn(check, hostSessions());

@@ -1,17 +1,7 @@
-import * as z from "zod";
-import { on } from "../fields.ts";
 import { running } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
-const fields = {
-  container: z.string(),
-  on,
-  /** The network that lists the container, and the only one. */
-  network: z.string(),
-  expect: z.enum(["address", "no address"]),
-};
-
-export default checkKind("attached", fields, {
+export default checkKind("attached", {
   how: "the engine is asked for the container's networks: they must be the lesson's and no others",
   mayBe: "docker network connect or disconnect by hand, or another container of that name",
   async probe({ container, on, network, expect }, sessions) {

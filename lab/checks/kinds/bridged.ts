@@ -1,17 +1,8 @@
-import * as z from "zod";
 import { hasAddress, observe } from "../../observe/observe.ts";
-import { on } from "../fields.ts";
 import { networkOf, running } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
-const fields = {
-  container: z.string(),
-  on,
-  /** The network whose bridge has the other end of the container's eth0 among its ports. */
-  network: z.string(),
-};
-
-export default checkKind("bridged", fields, {
+export default checkKind("bridged", {
   how: "eth0's peer is found by its index (/sys/class/net/eth0/iflink), and must be a port of the network's bridge",
   mayBe: "a veth pair that was detached from the bridge, or the wrong network",
   async probe({ container, on, network }, sessions) {

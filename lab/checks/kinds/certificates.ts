@@ -1,14 +1,7 @@
-import * as z from "zod";
 import { hostCertificates, judgeCertificates } from "../../observe/etcd/certificates.ts";
 import { checkKind } from "../kind.ts";
 
-const fields = {
-  on: z.string(),
-  /** The address at which the others reach the host's etcd: its certificate must be for it. */
-  address: z.string(),
-};
-
-export default checkKind("certificates", fields, {
+export default checkKind("certificates", {
   how: "the certificates that etcd and the engine use are read on the host: their dates, their CA, and the addresses they are for",
   mayBe: "certificates that were not renewed in time, files of another cluster, or a host with another address",
   async probe({ on, address }, sessions) {

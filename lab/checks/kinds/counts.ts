@@ -1,7 +1,5 @@
 import { setTimeout } from "node:timers/promises";
-import * as z from "zod";
 import { fetchPages, PAGE_SEC } from "../fetchPages.ts";
-import { Source, Target } from "../fields.ts";
 import { addressOf, PATIENCE_SEC } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
@@ -12,16 +10,7 @@ const LOOK_MS = 500;
 /** Rounds with a gap before the counter is blamed: a brief visitor, such as another check, also causes one. */
 const ROUNDS = 3;
 
-const fields = {
-  /** By default the host that runs `lab`. */
-  from: Source.optional(),
-  to: Target,
-  port: z.int(),
-  /** How many GETs are made at once; the numbers answered must be that many, without a gap unless others visit, too. */
-  requests: z.int(),
-};
-
-export default checkKind("counts", fields, {
+export default checkKind("counts", {
   how: "many visits are made at once, and every number in the answers must be there exactly once; none may be missing, unless others visit at the same time",
   mayBe: "a port that leads nowhere, a back end that cannot be reached, or an increment that is not atomic",
   runsAlone: true,

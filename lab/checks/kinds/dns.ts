@@ -1,18 +1,9 @@
-import * as z from "zod";
 import { ProbeError } from "../../observe/probeError.ts";
-import { InContainer } from "../fields.ts";
 import { addressOf, NOT_RUN, PATIENCE_SEC, runFrom } from "../from.ts";
 import { checkKind } from "../kind.ts";
 import { endOf } from "../participants.ts";
 
-const fields = {
-  from: InContainer,
-  name: z.string(),
-  /** The container whose address the name must give, or `unknown`: the name must not resolve. */
-  expect: z.union([InContainer, z.literal("unknown")]),
-};
-
-export default checkKind("dns", fields, {
+export default checkKind("dns", {
   how: "the name is looked up in the container: /etc/hosts first, then its name server (nsswitch.conf(5))",
   mayBe: "the wrong network, a missing name or alias, or an entry in /etc/hosts",
   participants: ({ from, expect }) => [...endOf(from), ...(expect === "unknown" ? [] : endOf(expect))],

@@ -1,15 +1,7 @@
-import * as z from "zod";
-import { InContainer } from "../fields.ts";
 import { networkOf, running } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
-const fields = {
-  at: InContainer,
-  /** Driver of the container's network: `bridge`, `host`, `null`, `overlay` or `macvlan`. */
-  expect: z.string(),
-};
-
-export default checkKind("driver", fields, {
+export default checkKind("driver", {
   how: "the engine is asked for the driver of the container's network",
   mayBe: "a container that was created with a different --network",
   async probe({ at, expect }, sessions) {

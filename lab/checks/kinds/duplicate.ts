@@ -1,19 +1,9 @@
-import * as z from "zod";
 import { parseCidr } from "../../../components/lib/cidr.ts";
 import { ProbeError } from "../../observe/probeError.ts";
 import { networkOf } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
-const fields = {
-  on: z.string(),
-  network: z.string(),
-  /** A container of another host: one of the same name must be refused here, and leave nothing behind. */
-  container: z.string(),
-  /** That host. */
-  holder: z.string(),
-};
-
-export default checkKind("duplicate", fields, {
+export default checkKind("duplicate", {
   how: "a container of the same name is run on the other host: the engine must refuse it",
   mayBe: "a store that does not answer, or a network that is not shared",
   isSlow: () => true,

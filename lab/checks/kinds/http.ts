@@ -1,18 +1,8 @@
-import * as z from "zod";
 import { fetchPages, PAGE_SEC } from "../fetchPages.ts";
-import { Source, Target } from "../fields.ts";
 import { addressOf } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
-const fields = {
-  from: Source,
-  to: Target,
-  port: z.int(),
-  /** Regular expression that the body of the 200 answer to `GET /` matches. */
-  expect: z.string(),
-};
-
-export default checkKind("http", fields, {
+export default checkKind("http", {
   how: "a page is fetched by GET, and a line of it compared with what the lesson says",
   mayBe: "a stopped service, an unreachable back end, or missing NAT",
   async probe({ from, to, port, expect }, sessions, signal, slowness) {

@@ -1,13 +1,6 @@
-import * as z from "zod";
-import { fromHost, hostOfSource, Source } from "../fields.ts";
+import { fromHost, hostOfSource } from "../../../stacks/checks/fields.ts";
 import { interfacesAt } from "../from.ts";
 import { checkKind } from "../kind.ts";
-
-const fields = {
-  at: Source,
-  /** The names of all interfaces, or `host`: the same as those of the host. */
-  expect: z.union([z.array(z.string()), z.literal("host")]),
-};
 
 /** How often to compare the interfaces of two places: those of a host change whenever a container starts or stops. */
 const LOOKS = 4;
@@ -18,7 +11,7 @@ function renumbered(names: readonly string[]): string[] {
   return names.map((name) => (/^eth\d+$/.test(name) ? `eth${next++}` : name));
 }
 
-export default checkKind("interfaces", fields, {
+export default checkKind("interfaces", {
   how: "the names of all interfaces are compared with the lesson's",
   mayBe: "the wrong network, or an interface added by hand",
   async probe({ at, expect }, sessions) {

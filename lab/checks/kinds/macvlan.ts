@@ -1,19 +1,8 @@
-import * as z from "zod";
 import { observe } from "../../observe/observe.ts";
-import { on } from "../fields.ts";
 import { running } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
-const fields = {
-  container: z.string(),
-  on,
-  /** The interface of the host that is the parent of the container's eth0. */
-  parent: z.string(),
-  /** The mode of eth0 (ip-link(8)). Its MAC address must differ from the parent's. */
-  expect: z.enum(["bridge", "private", "vepa"]),
-};
-
-export default checkKind("macvlan", fields, {
+export default checkKind("macvlan", {
   how: "the interfaces of the container and of the host are listed: eth0 must be of kind macvlan, on that parent and in that mode, with its own MAC address (ip-link(8))",
   mayBe: "the wrong network, or a parent that was deleted along with its macvlan interfaces",
   async probe(check, sessions) {

@@ -1,23 +1,11 @@
-import * as z from "zod";
 import { ProbeError } from "../../observe/probeError.ts";
 import { running } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
-const fields = {
-  on: z.string(),
-  network: z.string(),
-  /** A container of another host: one of the same name must be let in here, and is removed again. */
-  container: z.string(),
-  /** That host. */
-  holder: z.string(),
-  /** A container on `on` and on the network. It supplies the duplicate's image and looks up the name. */
-  like: z.string(),
-};
-
 /** Time for it to join; an engine may wait for longer, as on a drained node. */
 const JOIN_SEC = 8;
 
-export default checkKind("namesake", fields, {
+export default checkKind("namesake", {
   how: "a container of the same name is run on the other host, the name is looked up there, and the container removed again",
   mayBe: "an engine that refuses the name, or a network whose engines do not tell each other about their containers",
   isSlow: () => true,

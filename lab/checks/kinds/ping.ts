@@ -1,29 +1,11 @@
 import { isIPv4 } from "node:net";
-import * as z from "zod";
 import { pingAnswer, pingCommand } from "../../observe/ping.ts";
 import { ProbeError } from "../../observe/probeError.ts";
-import { Source, Target } from "../fields.ts";
 import { addressOf, PATIENCE_SEC, sayFrom } from "../from.ts";
 import { checkKind } from "../kind.ts";
 import { overlayFit } from "../mtu.ts";
 
-const fields = {
-  from: Source,
-  to: Target,
-  /**
-   * Bytes of data in the packet.
-   * @default - ping's own, 56
-   */
-  size: z.int().optional(),
-  /**
-   * For containers of an overlay network, the address of each one's host. The packet then fills the network's MTU, whatever `size` says.
-   * @default - none
-   */
-  between: z.record(z.string(), z.string()).optional(),
-  expect: z.enum(["reply", "silence"]),
-};
-
-export default checkKind("ping", fields, {
+export default checkKind("ping", {
   how: "one echo request is sent (icmp(7)), and whether a reply comes is compared with what the lesson says",
   mayBe: "no route there or back, a link that is down, a firewall rule, or a stopped target",
   isSlow: ({ expect }) => expect === "silence",

@@ -1,4 +1,3 @@
-import * as z from "zod";
 import { ProbeError } from "../../observe/probeError.ts";
 import { checkKind } from "../kind.ts";
 
@@ -6,14 +5,7 @@ import { checkKind } from "../kind.ts";
 const ARGUMENTS = `pids=$(pidof "$0") || [ $? = 1 ] || exit
 for pid in $pids; do tr "\\0" "\\n" <"/proc/$pid/cmdline"; echo; done`;
 
-const fields = {
-  on: z.string(),
-  program: z.string(),
-  /** Arguments that the running program must have been given, each a word. */
-  expect: z.array(z.string()),
-};
-
-export default checkKind("process", fields, {
+export default checkKind("process", {
   how: "the arguments of the running program are read from /proc and compared with the tutorial's",
   mayBe: "a member that is stopped, or was started by hand",
   async probe({ on, program, expect }, sessions) {

@@ -1,16 +1,7 @@
-import * as z from "zod";
-import { on } from "../fields.ts";
 import { running } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
-const fields = {
-  container: z.string(),
-  on,
-  /** Every port that the host answers on for the container, as `ADDRESS:PORT->PORT/tcp`. */
-  expect: z.array(z.string()),
-};
-
-export default checkKind("published", fields, {
+export default checkKind("published", {
   how: "the engine is asked for the container's published ports",
   mayBe: "a container that was created with different --publish options",
   async probe({ container, on, expect }, sessions) {

@@ -1,17 +1,10 @@
-import * as z from "zod";
 import { failureTolerance } from "../../../components/lib/etcd.ts";
 import { counted } from "../../../components/lib/lists.ts";
 import { etcdRoom, roomProblems } from "../../observe/etcd/room.ts";
 import { etcdHealthy, etcdMembers, etcdVersion } from "../../observe/etcd.ts";
 import { checkKind } from "../kind.ts";
 
-const fields = {
-  on: z.string(),
-  /** Client URL of every member, by name. As the host sees it, all of them are members and a quorum answers. */
-  members: z.record(z.string(), z.string()),
-};
-
-export default checkKind("quorum", fields, {
+export default checkKind("quorum", {
   how: "a v2 quorum read is made, which needs a majority; each member is asked for its version, and the local one for alarms, database size and disk space",
   mayBe: "members that are stopped or cannot reach each other, a full disk, or a database at its quota",
   async probe({ on, members }, sessions) {

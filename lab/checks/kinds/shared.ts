@@ -1,13 +1,6 @@
-import * as z from "zod";
 import { checkKind } from "../kind.ts";
 
-const fields = {
-  network: z.string(),
-  /** Hosts whose engines must show the network with one id. */
-  hosts: z.array(z.string()),
-};
-
-export default checkKind("shared", fields, {
+export default checkKind("shared", {
   how: "each engine is asked for the id of the network: all must match",
   mayBe: "an engine without the store, or one that lost it",
   async probe({ network, hosts }, sessions) {

@@ -1,18 +1,10 @@
-import * as z from "zod";
 import { ProbeError } from "../../observe/probeError.ts";
-import { InContainer } from "../fields.ts";
 import { runFrom } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
 const OWN_NAMESPACE = ["readlink", "/proc/self/ns/net"];
 
-const fields = {
-  at: InContainer,
-  /** Whether the container's network namespace is its own, or the host's. */
-  expect: z.enum(["own", "host"]),
-};
-
-export default checkKind("stack", fields, {
+export default checkKind("stack", {
   how: "the container's network namespace, /proc/self/ns/net, is compared with the host's (namespaces(7))",
   mayBe: "a container that was created with a different --network",
   async probe({ at, expect }, sessions) {

@@ -1,14 +1,7 @@
-import * as z from "zod";
 import { clusterStore } from "../../observe/engineInfo.ts";
 import { checkKind } from "../kind.ts";
 
-const fields = {
-  on: z.string(),
-  /** The cluster store of the host's engine, and the address that it advertises. */
-  expect: z.strictObject({ store: z.string(), advertise: z.string() }),
-};
-
-export default checkKind("store", fields, {
+export default checkKind("store", {
   how: "docker info is asked for the engine's cluster store and what it advertises",
   mayBe: "an engine that was started without its drop-in, or with a later drop-in that overrides it",
   async probe({ on, expect }, sessions) {

@@ -1,15 +1,8 @@
-import * as z from "zod";
 import { storedNetwork } from "../../observe/etcd.ts";
 import { networkOf } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
-const fields = {
-  on: z.string(),
-  /** The network whose key in etcd must hold the id that the host's engine shows. */
-  network: z.string(),
-};
-
-export default checkKind("stored", fields, {
+export default checkKind("stored", {
   how: "the network's key is read from etcd (API v2) and compared with the engine's id",
   mayBe: "a store that was emptied, or a member of another cluster",
   async probe({ network, on }, sessions) {

@@ -5,13 +5,6 @@ import { swarmNodes } from "../../observe/swarm.ts";
 import type { ProbeResult } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
-const fields = {
-  /** The manager to query. */
-  on: z.string(),
-  network: z.string(),
-  expect: z.strictObject({ subnet: z.string(), attachable: z.boolean() }),
-};
-
 const Inspected = z.array(
   z.object({
     Scope: z.string(),
@@ -20,7 +13,7 @@ const Inspected = z.array(
   }),
 );
 
-export default checkKind("swarmNetwork", fields, {
+export default checkKind("swarmNetwork", {
   how: "a manager is asked for the network: its scope must be the swarm, and its subnet and settings must match the lab's",
   mayBe: "a network that was removed by hand, or recreated with different settings",
   async probe({ on, network, expect }, sessions) {

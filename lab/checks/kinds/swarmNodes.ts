@@ -1,18 +1,8 @@
-import * as z from "zod";
 import { managersOf, missingLabels, nodesOfAny, type SwarmNode } from "../../observe/swarm.ts";
 import { checkKind } from "../kind.ts";
 import { host } from "../participants.ts";
 
-const fields = {
-  /** The manager to query. */
-  on: z.string(),
-  /** The role of every node, by its host's name. All are ready and active, and the managers reach each other. */
-  expect: z.record(z.string(), z.enum(["manager", "worker"])),
-  /** The labels that nodes have, by their hosts' names. */
-  labels: z.record(z.string(), z.record(z.string(), z.string())).optional(),
-};
-
-export default checkKind("swarmNodes", fields, {
+export default checkKind("swarmNodes", {
   how: "the managers are asked for the nodes of their swarm, and for the role, state and labels of each",
   mayBe: "a node that is off, that has left, or that was drained, promoted, demoted or labelled by hand",
   participants: ({ expect }) => Object.keys(expect).map(host),

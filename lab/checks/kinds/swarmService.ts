@@ -1,17 +1,8 @@
-import * as z from "zod";
 import { swarmNodes, swarmTasks } from "../../observe/swarm.ts";
 import { checkKind } from "../kind.ts";
 import { container, host } from "../participants.ts";
 
-const fields = {
-  /** The manager to query. */
-  on: z.string(),
-  service: z.string(),
-  /** The hosts that each run one task of the service, and no others do. */
-  expect: z.array(z.string()),
-};
-
-export default checkKind("swarmService", fields, {
+export default checkKind("swarmService", {
   how: "a manager is asked for the tasks of the service: one must run on each of the hosts, and none elsewhere",
   mayBe:
     "a service that was scaled or removed by hand, a task that fails its health check, or a node that takes no tasks",

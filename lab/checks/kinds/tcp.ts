@@ -1,14 +1,11 @@
-import * as z from "zod";
+import type { Source } from "../../../stacks/checks/fields.ts";
 import { ProbeError } from "../../observe/probeError.ts";
 import { probeTcp, type TcpAnswer } from "../../observe/probeTcp.ts";
 import type { HostSessions } from "../../observe/session.ts";
-import { Source, Target } from "../fields.ts";
 import { addressOf, NOT_RUN, PATIENCE_SEC, runFrom } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
-const fields = { from: Source, to: Target, port: z.int(), expect: z.enum(["open", "closed"]) };
-
-export default checkKind("tcp", fields, {
+export default checkKind("tcp", {
   how: "a TCP connection is opened: open, refused (the host is up, the port is closed) or silent (nothing comes back)",
   mayBe: "a service that is stopped, listens elsewhere or is unreachable",
   async probe({ from, to, port, expect }, sessions) {

@@ -1,13 +1,7 @@
-import * as z from "zod";
 import { etcdVersion } from "../../observe/etcd.ts";
 import { checkKind } from "../kind.ts";
 
-const fields = {
-  /** Hosts whose etcd must be of one version, which has the v2 API. */
-  hosts: z.array(z.string()),
-};
-
-export default checkKind("versions", fields, {
+export default checkKind("versions", {
   how: "each host's etcd is asked for its version: all must have the same one, from 3.3 to 3.5",
   mayBe: "a stopped member, or an upgrade on only one host",
   async probe({ hosts }, sessions) {

@@ -1,17 +1,14 @@
-import * as z from "zod";
 import { parseInterfaces } from "../../observe/interfaces.ts";
 import { inOverlay } from "../../observe/overlayFacts.ts";
 import { addressOf, networkOf, running } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
-const Placed = z.strictObject({ container: z.string(), on: z.string() });
 /** Packets between these two containers must leave the first one's host as VXLAN. */
-const fields = { from: Placed, to: Placed, network: z.string() };
 
 /** How many echo requests are sent to see whether they leave as VXLAN. */
 const REQUESTS = 5;
 
-export default checkKind("vxlan", fields, {
+export default checkKind("vxlan", {
   how: "packets that the network's VXLAN interface has sent are counted before and after echo requests (RFC 7348)",
   mayBe: "no forwarding entry for the other host, or UDP port 4789 closed between them",
   runsAlone: true,

@@ -1,6 +1,6 @@
 import { type Container, hasJoined, networkOwner } from "../../observe/containers.ts";
 import { type Finding, onHost, problem } from "../../observe/finding.ts";
-import type { Host } from "../../observe/observe.ts";
+import type { Host } from "../../observe/session.ts";
 import { type Shell, sh } from "../../observe/shell.ts";
 
 /** A container with `--network container:OWNER` stays in the owner's old namespace, which has lost its interfaces. */

@@ -4,8 +4,8 @@ import { type Container, publishedPorts, serviceName } from "../../observe/conta
 import { deliberate, type Finding, problem } from "../../observe/finding.ts";
 import { accepts, type Socket, socketsIn, socketsOfContainers } from "../../observe/listeners.ts";
 import type { Netns } from "../../observe/netns.ts";
-import type { Host } from "../../observe/observe.ts";
 import { ifSeen } from "../../observe/probeError.ts";
+import type { Host } from "../../observe/session.ts";
 import { type Shell, sh } from "../../observe/shell.ts";
 import type { Atlas } from "../../trace/atlas.ts";
 import { nearestAddress } from "../../trace/ends.ts";

@@ -1,5 +1,5 @@
 import { assignments, readScript } from "../../../components/host-script/scriptText.ts";
-import type { HostAccess } from "../../../stacks/checks/schema.ts";
+import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { errorTail } from "../../../toolchain/run.ts";
 import { LabError } from "../../cli/errors.ts";
 import { type Facts, readFacts } from "../facts.ts";

@@ -13,7 +13,7 @@ import { inspect } from "../../../lab/inspect/inspect.ts";
 import { runOverSsh } from "../../../lab/observe/overSsh.ts";
 import { readSshBanner } from "../../../lab/observe/sshBanner.ts";
 import { findLeftovers } from "../../../lab/orphans/survey.ts";
-import type { HostAccess } from "../../../stacks/checks/schema.ts";
+import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { attempt, run } from "../../../toolchain/run.ts";

@@ -6,7 +6,7 @@ import { objectFaults } from "../../../lab/findings/object.ts";
 import { portFaults } from "../../../lab/findings/port.ts";
 import { distinct, type Finding } from "../../../lab/observe/finding.ts";
 import type { Outputs } from "../../../lab/state/outputs.ts";
-import type { Check } from "../../../stacks/checks/schema.ts";
+import type { Check } from "../../../stacks/checks/kinds.ts";
 import { hostOf } from "../../../stacks/topology/nodeId.ts";
 import type { TopologyNode } from "../../../stacks/topology/topology.ts";
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import type { SshHost } from "../../../components/host-script/HostScript.ts";
 import { SwarmService, type SwarmServiceArgs } from "../../../components/swarm-service/SwarmService.ts";
-import type { HostAccess } from "../../../stacks/checks/schema.ts";
+import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { inlineStack } from "./inlineStack.ts";
 

@@ -1,4 +1,5 @@
-import { type Check, kindOf } from "../../../checks/kinds.ts";
+import type { Check } from "../../../../stacks/checks/kinds.ts";
+import { kindOf } from "../../../checks/kinds.ts";
 import { probe, timeLimit } from "../../../checks/probe.ts";
 import { labelled } from "../../../cli/table.ts";
 import { causesOf } from "../../../diagnosis/failedCheck.ts";

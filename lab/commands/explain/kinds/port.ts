@@ -1,6 +1,6 @@
+import { fromHost } from "../../../../stacks/checks/fields.ts";
 import { hostId, hostOf } from "../../../../stacks/topology/nodeId.ts";
 import type { TopologyNode } from "../../../../stacks/topology/topology.ts";
-import { fromHost } from "../../../checks/fields.ts";
 import { probeTcpFrom } from "../../../checks/kinds/tcp.ts";
 import { labelled } from "../../../cli/table.ts";
 import { withTrafficFaults } from "../../../diagnosis/traffic.ts";
