@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { subBlock } from "../components/lib/cidr.ts";
 import { build, type GoProgram } from "../offline/build.ts";
 import { type ImageOrigin, imageSource } from "../stacks/environment/images.ts";
-import { attempt, errorTail, run } from "../toolchain/run.ts";
+import { errorTail, run, runOrUndefined } from "../toolchain/run.ts";
 import { say } from "../toolchain/step.ts";
 import { compare, type Run, type Subject, type Timing } from "./compare.ts";
 import { project } from "./project.ts";
@@ -95,8 +95,8 @@ const checkOf = (workload: Workload) => async (task: string) => {
 
 /** Removes leftovers. The network may stay: an engine that lost count of its endpoints never removes it. */
 async function sweep(workload: Workload): Promise<void> {
-  for (const id of await idsOf(workload, "ps", "--all")) await attempt("docker", ["rm", "--force", id]);
-  for (const id of await idsOf(workload, "network", "ls")) await attempt("docker", ["network", "rm", id]);
+  for (const id of await idsOf(workload, "ps", "--all")) await runOrUndefined("docker", ["rm", "--force", id]);
+  for (const id of await idsOf(workload, "network", "ls")) await runOrUndefined("docker", ["network", "rm", id]);
 }
 
 /** Id of an image with `sleep`: the base of the project's own images. */
@@ -120,6 +120,6 @@ const COMPOSE: GoProgram = {
 
 /** Docker Compose on this machine: the docker command's plugin, else a build from source. */
 async function composeCommand(): Promise<readonly string[]> {
-  if (await attempt("docker", ["compose", "version"])) return ["docker", "compose"];
+  if (await runOrUndefined("docker", ["compose", "version"])) return ["docker", "compose"];
   return [await build(COMPOSE, { log: say })];
 }

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
-import { attempt, errorTail, run, which } from "./run.ts";
+import { errorTail, run, runOrUndefined, which } from "./run.ts";
 import { SetupError, say } from "./step.ts";
 
 /** Time to wait for another apt process. */
@@ -33,7 +33,8 @@ export async function aptInstall(packages: readonly string[]): Promise<void> {
   const install = ["install", "--no-install-recommends", ...packages];
   const until = Date.now() + LOCK_TIMEOUT_MS;
   try {
-    if ((await attempt("apt-get", ["-qq", ...install, "--simulate"])) === undefined) await aptGet(["update"], until);
+    if ((await runOrUndefined("apt-get", ["-qq", ...install, "--simulate"])) === undefined)
+      await aptGet(["update"], until);
     await aptGet(install, until).catch(async () => {
       // Existing lists may be outdated and name versions that the mirror no longer has.
       await aptGet(["update"], until);

@@ -2,7 +2,7 @@ import { fileURLToPath } from "node:url";
 import { baseImage, type ImageOrigin } from "../stacks/environment/images.ts";
 import { chosenOrigin } from "./environment.ts";
 import { statusOf } from "./network.ts";
-import { attempt, errorTail, run } from "./run.ts";
+import { errorTail, run, runOrUndefined } from "./run.ts";
 import { SetupError, type Step } from "./step.ts";
 
 const DOCKER_HUB = "https://registry-1.docker.io/";
@@ -28,7 +28,7 @@ export async function imageOrigin(): Promise<ImageOrigin> {
 /** The engine's `registry-mirrors`; none if no engine runs yet. */
 async function engineMirrors(): Promise<string[]> {
   const format = "{{range .RegistryConfig.Mirrors}}{{println .}}{{end}}";
-  const listed = await attempt("docker", ["info", "--format", format], { timeoutMs: 20_000 });
+  const listed = await runOrUndefined("docker", ["info", "--format", format], { timeoutMs: 20_000 });
   return listed?.split("\n").filter((line) => URL.canParse(line)) ?? [];
 }
 
@@ -37,7 +37,7 @@ export const debianBase: Step = {
   name: "base image",
   async look() {
     const image = baseImage();
-    if (await attempt("docker", ["image", "inspect", image])) return { there: image };
+    if (await runOrUndefined("docker", ["image", "inspect", image])) return { there: image };
     return {
       missing: `the image ${image} (built from Debian packages: no image registry answers)`,
       install: async () => {

@@ -6,7 +6,7 @@ import { satisfies } from "semver";
 import { build, goProgramNamed, isBuilt } from "../offline/build.ts";
 import { cacheFolder } from "./cache.ts";
 import { cliArchive, type Download, downloadOrigin, findArchive, withArchive } from "./downloads.ts";
-import { attempt, errorTail, run, which } from "./run.ts";
+import { errorTail, run, runOrUndefined, which } from "./run.ts";
 import { SetupError, type Step, say } from "./step.ts";
 import { VERSIONS } from "./versions.ts";
 
@@ -36,7 +36,7 @@ async function cliOnPath(): Promise<Cli | undefined> {
 }
 
 async function isRecent(pulumi: string): Promise<boolean> {
-  const version = (await attempt(pulumi, ["version"])) ?? "";
+  const version = (await runOrUndefined(pulumi, ["version"])) ?? "";
   return satisfies(version, `>=${VERSION}`, { includePrerelease: true });
 }
 

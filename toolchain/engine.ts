@@ -7,7 +7,7 @@ import { aptInstall, canUseApt } from "./apt.ts";
 import { engineRefusal } from "./engineRefusal.ts";
 import { askSocket } from "./engineSocket.ts";
 import { enter } from "./environment.ts";
-import { attempt, errorTail, run, which } from "./run.ts";
+import { errorTail, run, runOrUndefined, which } from "./run.ts";
 import { SetupError, type Step } from "./step.ts";
 
 const LOG = "/var/log/dockerd.log";
@@ -113,7 +113,7 @@ export async function installEnginePackages(appArmorSwitch = APPARMOR_SWITCH): P
 async function start(): Promise<string> {
   const systemd = existsSync("/run/systemd/system");
   const daemon = systemd ? undefined : startWithoutSystemd();
-  const refused = systemd && (await attempt("systemctl", ["start", "docker"])) === undefined;
+  const refused = systemd && (await runOrUndefined("systemctl", ["start", "docker"])) === undefined;
   const until = Date.now() + START_TIMEOUT_MS;
   for (;;) {
     const asked = await askVersion();
@@ -123,7 +123,7 @@ async function start(): Promise<string> {
     await sleep(250);
   }
   const log = systemd
-    ? await attempt("journalctl", ["-u", "docker", "-n", "15", "--no-pager"])
+    ? await runOrUndefined("journalctl", ["-u", "docker", "-n", "15", "--no-pager"])
     : readFileSync(LOG, "utf8");
   throw new SetupError(
     `the Docker engine did not start; its last log lines:\n${log?.split("\n").slice(-15).join("\n")}`,

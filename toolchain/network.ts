@@ -1,5 +1,5 @@
 import { fileURLToPath } from "node:url";
-import { attempt, errorTail, type RunOptions, run } from "./run.ts";
+import { errorTail, type RunOptions, run, runOrUndefined } from "./run.ts";
 import { SetupError } from "./step.ts";
 
 // Requests go through the user's proxy, in a new process: Node.js reads the proxy variables only at start, and this one ignores them.
@@ -14,7 +14,7 @@ export const masked = (url: string): string => url.replace(/^(https?:\/\/)?.*@/i
 
 /** The HTTP status of a URL; undefined if it does not answer within seconds. */
 export async function statusOf(url: string): Promise<number | undefined> {
-  const status = await attempt(process.execPath, [REQUEST], { ...requestFor(url), timeoutMs: PROBE_TIMEOUT_MS });
+  const status = await runOrUndefined(process.execPath, [REQUEST], { ...requestFor(url), timeoutMs: PROBE_TIMEOUT_MS });
   return status === undefined ? undefined : Number(status);
 }
 

@@ -6,7 +6,7 @@ import { cacheFolder } from "./cache.ts";
 import { presentCli } from "./cli.ts";
 import { type Download, downloadOrigin, findArchive, providerArchive, withArchive } from "./downloads.ts";
 import { accountHome } from "./home.ts";
-import { attempt, errorTail, run } from "./run.ts";
+import { errorTail, run, runOrUndefined } from "./run.ts";
 import { SetupError, type Step, say } from "./step.ts";
 import { VERSIONS } from "./versions.ts";
 
@@ -99,6 +99,6 @@ async function install({ name, version }: Plugin, file: string, home: string): P
 
 async function requireCli(): Promise<string> {
   const cli = await presentCli();
-  if (!cli || !(await attempt(cli.pulumi, ["version"]))) throw new SetupError("no working Pulumi CLI was found");
+  if (!cli || !(await runOrUndefined(cli.pulumi, ["version"]))) throw new SetupError("no working Pulumi CLI was found");
   return cli.pulumi;
 }

@@ -76,8 +76,11 @@ export async function runForBytes(command: string, args: readonly string[], opti
 }
 
 /** Like {@link run}, but returns undefined if the command fails or does not exist. */
-export const attempt = (command: string, args: readonly string[], options?: RunOptions): Promise<string | undefined> =>
-  run(command, args, options).catch(() => undefined);
+export const runOrUndefined = (
+  command: string,
+  args: readonly string[],
+  options?: RunOptions,
+): Promise<string | undefined> => run(command, args, options).catch(() => undefined);
 
 /** How long to wait for remaining output after a command exits. */
 const LAST_LINES_MS = 2_000;

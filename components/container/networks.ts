@@ -8,7 +8,7 @@ import { valueIfKnown } from "../lib/sdk.ts";
 import { type RecordedContainer, type Scene, survey } from "./scene.ts";
 import { repair } from "./steps.ts";
 
-type Place = pulumi.Unwrap<docker.types.input.ContainerNetworksAdvanced>;
+type Membership = pulumi.Unwrap<docker.types.input.ContainerNetworksAdvanced>;
 
 /**
  * The step `reconnect`, for a container that has lost a network: the provider does not see that, and could only replace it. This comes
@@ -56,7 +56,7 @@ async function findDrift(engine: Engine, inputs: docker.ContainerArgs, old: Reco
   const isListed = (name: string) => networks.some(({ Name }) => Name === name);
   // A worker of a swarm lists a network only while one of its containers is on it.
   const isMissing = (name: string) => !isListed(name) && !networks.some(({ Scope }) => Scope === "swarm");
-  const isLost = ({ name }: Place) => {
+  const isLost = ({ name }: Membership) => {
     const id = networksOf(found)[name]?.NetworkID;
     if (id === undefined) return true;
     // A stopped container looks for its network by id, and does not find a new one of the same name.
@@ -75,12 +75,12 @@ const networksOf = ({ NetworkSettings }: Inspected) => NetworkSettings.Networks 
 function placesOf({
   networkMode,
   networksAdvanced,
-}: Pick<RecordedContainer, "networkMode" | "networksAdvanced">): Place[] {
+}: Pick<RecordedContainer, "networkMode" | "networksAdvanced">): Membership[] {
   if (networksAdvanced?.length) return networksAdvanced;
   return networkMode === "bridge" || networkMode === "default" ? [{ name: "bridge" }] : [];
 }
 
-function reconnection(found: Inspected, lost: readonly Place[], restarts: boolean): string[] {
+function reconnection(found: Inspected, lost: readonly Membership[], restarts: boolean): string[] {
   const id = word(found.Id);
   const commands = lost.flatMap(({ name, aliases = [], ipv4Address }) => {
     const options = [...aliases.map((alias) => `--alias=${alias}`), ...(ipv4Address ? [`--ip=${ipv4Address}`] : [])];

@@ -4,7 +4,7 @@ import { valueIfKnown } from "../lib/sdk.ts";
 import type { Host, SshHost } from "./host.ts";
 import type { LastRun } from "./lastRun.ts";
 import { masked } from "./masking.ts";
-import { type Answer, ask, type Place, PROBE_MARK } from "./probe.ts";
+import { type Answer, ask, PROBE_MARK, type ProbeTarget } from "./probe.ts";
 import { assignments } from "./scriptText.ts";
 
 // A probe runs the script with the text, variables and login recorded in the state. So it waits for no other resource,
@@ -56,14 +56,14 @@ export async function assess(script: Script): Promise<Assessment> {
   }
 }
 
-const placeOf = async (host: Host, subject: SshHost | undefined, { connection }: LastRun): Promise<Place> => ({
+const placeOf = async (host: Host, subject: SshHost | undefined, { connection }: LastRun): Promise<ProbeTarget> => ({
   name: subject?.name,
   slowness: (await valueIfKnown(subject?.slowness)) ?? 1,
   ...(host.kind === "ssh" && { login: connection, sudo: host.sudo }),
 });
 
 /** Asks now, and once more at the script's turn if others have run since: a host that was off may be on by then. */
-function beginProbe(place: Place, { stdin, stdout = "" }: LastRun) {
+function beginProbe(place: ProbeTarget, { stdin, stdout = "" }: LastRun) {
   const question = { place, script: `${assignments({ PULUMI_COMMAND_STDOUT: stdout })}\n${stdin}` };
   const { changes } = progress();
   const first = ask(question);

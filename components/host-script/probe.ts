@@ -18,7 +18,7 @@ export type Answer =
   | { readonly kind: "drifted" | "lost" | "unknown"; readonly reason: string };
 
 /** Where a probe runs; without `login` on this host. */
-export interface Place {
+export interface ProbeTarget {
   /** The host in messages. */
   readonly name?: string;
   readonly login?: Login;
@@ -42,7 +42,7 @@ const PROBES = readScript(new URL("probes.sh", import.meta.url));
 const batches = perRun(() => new Map<string, Question[]>());
 
 /** Runs the verb `holds` of a script. Probes of one host share a connection and run in parallel. */
-export function ask({ script, place }: { readonly script: string; readonly place: Place }) {
+export function ask({ script, place }: { readonly script: string; readonly place: ProbeTarget }) {
   let settle: Question["settle"] = () => undefined;
   const answer = new Promise<Answer>((resolve) => {
     settle = resolve;
@@ -59,7 +59,7 @@ export function ask({ script, place }: { readonly script: string; readonly place
   return { answer, withdraw: () => settle({ kind: "unknown", reason: "its answer is no longer needed" }) };
 }
 
-async function askAll(place: Place, questions: readonly Question[]): Promise<void> {
+async function askAll(place: ProbeTarget, questions: readonly Question[]): Promise<void> {
   const { name, login, sudo } = place;
   const address = login && `${login.host}:${login.port ?? 22}`;
   const shell = [...(sudo ? ["sudo", "-n"] : []), "sh", "-s"];
@@ -89,7 +89,7 @@ interface Shell {
 /** Settles each question as soon as its answer comes. Returns why the others have none. */
 async function converse(
   { command: [program = "", ...args], env, onAnswer }: Shell,
-  { slowness, login }: Place,
+  { slowness, login }: ProbeTarget,
   questions: readonly Question[],
 ): Promise<{ readonly problem: string; readonly isSilent: boolean }> {
   const firstMs = ANSWER_MS * slowness;

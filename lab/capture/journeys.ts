@@ -2,7 +2,7 @@ import type { Packet } from "./decode.ts";
 import type { Frame } from "./pcap.ts";
 
 /** An interface at which packets are captured. */
-export interface Place {
+export interface Waypoint {
   /** Its object and its own name: `test5 eth0`. */
   readonly name: string;
   /** Id of that object in the topology. */
@@ -10,7 +10,7 @@ export interface Place {
 }
 
 export interface Sighting {
-  readonly place: Place;
+  readonly place: Waypoint;
   readonly frame: Frame;
   readonly packet: Packet;
 }
@@ -22,7 +22,7 @@ export interface Journey {
 }
 
 /** Where to capture. */
-export interface Way<P extends Place = Place> {
+export interface Way<P extends Waypoint = Waypoint> {
   /** From the first object to the second. */
   readonly places: readonly P[];
   /** The addresses along it, in the same order; packets of others are left out. Undefined for a single object. */

@@ -12,10 +12,10 @@ import { netnsExecOfOverlay } from "../observe/overlayFacts.ts";
 import { atlasOf } from "../trace/atlas.ts";
 import { objectOf } from "../trace/objects.ts";
 import type { Path } from "../trace/path.ts";
-import type { Place, Way } from "./journeys.ts";
+import type { Way, Waypoint } from "./journeys.ts";
 
 /** A place, and how tcpdump gets there. */
-export interface Tap extends Place {
+export interface Tap extends Waypoint {
   readonly on: string | undefined;
   /** The command that enters its network namespace; empty for the host's own. */
   readonly enter: readonly string[];

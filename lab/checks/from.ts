@@ -5,7 +5,7 @@ import type { Container } from "../observe/containers.ts";
 import { readInterfaces } from "../observe/interfaces.ts";
 import { needsRoot, netnsExec, netnsExecOfContainer } from "../observe/netnsExec.ts";
 import { ProbeError } from "../observe/probeError.ts";
-import type { HostSession, HostSessions, Said } from "../observe/session.ts";
+import type { CommandOutcome, HostSession, HostSessions } from "../observe/session.ts";
 
 /** What a probe found: whether the check's title is true, and the fact that decided it. */
 export interface ProbeResult {
@@ -70,24 +70,24 @@ export async function sayFrom(
   source: Source,
   command: readonly string[],
   by: By = "container",
-): Promise<Said> {
+): Promise<CommandOutcome> {
   const session = sessions(hostOfSource(source));
-  if (isHost(source)) return session.say(command);
+  if (isHost(source)) return session.outcome(command);
   if ("namespace" in source) {
     await reachable(session, source.namespace);
-    return session.say([...netnsExec(source.namespace), ...command]);
+    return session.outcome([...netnsExec(source.namespace), ...command]);
   }
   const container = await running(session, source.container);
   const enter = by === "network" ? netnsExecOfContainer(session, container) : undefined;
   // The kernel still answers for a paused container, but its programs are frozen.
   if (!enter && container.paused) throw new ProbeError(`the container ${source.container} is paused`);
-  return session.say([...(enter ?? ["docker", "exec", container.name]), ...command]);
+  return session.outcome([...(enter ?? ["docker", "exec", container.name]), ...command]);
 }
 
 async function reachable(session: HostSession, namespace: string): Promise<void> {
   const file = `/var/run/netns/${namespace}`;
   const { local } = session;
-  const there = local ? existsSync(file) : (await session.attempt(["test", "-e", file])) !== undefined;
+  const there = local ? existsSync(file) : (await session.runOrUndefined(["test", "-e", file])) !== undefined;
   if (!there) throw new ProbeError(`there is no network namespace ${namespace}`);
   if (needsRoot(session)) throw new LabError("only root can inspect a network namespace");
 }

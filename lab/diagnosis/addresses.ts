@@ -5,7 +5,7 @@ import type { Container } from "../observe/containers.ts";
 import { onHost, problem } from "../observe/finding.ts";
 import type { Netns } from "../observe/netns.ts";
 import { ifSeen } from "../observe/probeError.ts";
-import type { Host } from "../observe/session.ts";
+import type { ObservedHost } from "../observe/session.ts";
 import { sh } from "../observe/shell.ts";
 import type { Atlas } from "../trace/atlas.ts";
 import type { End } from "../trace/ends.ts";
@@ -95,7 +95,7 @@ function ofBothFamilies({ netns }: End, name: string, four: Diagnosis, six: Diag
   });
 }
 
-export async function containersAt({ session }: Host, wanted: readonly string[]): Promise<Container[]> {
+export async function containersAt({ session }: ObservedHost, wanted: readonly string[]): Promise<Container[]> {
   const all = [...((await ifSeen(session.containers()))?.values() ?? [])];
   return all.filter(
     ({ addresses, details, running }) =>

@@ -57,7 +57,7 @@ async function hasMissedArp({ isArp, next }: Loss): Promise<boolean> {
   if (isArp || !next?.route || next.device.state !== "up") return false;
   const { netns, nextHop } = next;
   return Boolean(
-    await netns.host.session.attempt([...netns.enter, "ip", "neigh", "show", "to", nextHop, "nud", "failed"]),
+    await netns.host.session.runOrUndefined([...netns.enter, "ip", "neigh", "show", "to", nextHop, "nud", "failed"]),
   );
 }
 

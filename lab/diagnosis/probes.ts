@@ -34,8 +34,9 @@ export const pingProbe = (destination: string, size?: number): Probe => ({
   async send(from, patienceSec) {
     const [{ session }, [container]] = [from.host, from.containers];
     const command = pingCommand(destination, patienceSec, size && size - ECHO_BYTES);
-    const said = await session.say([...from.enter, ...command]);
-    const own = async () => container && pingAnswer(await session.say(["docker", "exec", container.name, ...command]));
+    const said = await session.outcome([...from.enter, ...command]);
+    const own = async () =>
+      container && pingAnswer(await session.outcome(["docker", "exec", container.name, ...command]));
     const result = pingAnswer(said) ?? (await own());
     if (result === undefined) throw notSent("ping", from, said.text);
     return { ok: result === "reply", result };
@@ -47,7 +48,7 @@ async function bySocket(from: Netns, patienceSec: number, script: string, ...arg
   // Without --norc, bash runs ~/.bashrc if its input is a socket, as the pipes of Node.js are. That can outlast the probe.
   const bash = ["bash", "--norc", "-c", script, ...args];
   const timed = ["sh", "-c", 'timeout "$@" 2>&1; echo " $?"', "sh", String(patienceSec), ...bash];
-  const { text } = await from.host.session.say([...from.enter, ...timed]);
+  const { text } = await from.host.session.outcome([...from.enter, ...timed]);
   const [, printed = "", code] = /^(.*?)\s*(?<!\S)(\d+)$/s.exec(text) ?? [];
   if (code === "0") return printed;
   if (code === "124") return SILENCE;

@@ -4,7 +4,7 @@ import { jumpCommand } from "../../components/lib/sshOptions.ts";
 import type { HostAccess, JumpAccess } from "../../stacks/settings/access.ts";
 import { keyFileProblem } from "../../stacks/settings/keyFile.ts";
 import { agentProblem } from "../../stacks/settings/userKey.ts";
-import { attempt, errorTail, run, TimeoutError } from "../../toolchain/run.ts";
+import { errorTail, run, runOrUndefined, TimeoutError } from "../../toolchain/run.ts";
 import { type Finding, problem } from "../observe/finding.ts";
 import { askOverSsh, inCheckout, LoginShellError } from "../observe/overSsh.ts";
 import { readSshBanner, type SshBanner } from "../observe/sshBanner.ts";
@@ -233,7 +233,7 @@ async function shownToScan(access: HostAccess): Promise<Shown | undefined> {
   const { address, port } = access;
   const sec = Math.ceil(bannerSec(access));
   const scan = ["-T", String(sec), "-t", "ed25519", "-p", String(port), address];
-  const printed = (await attempt("ssh-keyscan", scan, { timeoutMs: 2 * sec * 1_000 })) ?? "";
+  const printed = (await runOrUndefined("ssh-keyscan", scan, { timeoutMs: 2 * sec * 1_000 })) ?? "";
   const key = printed
     .split("\n")
     .map((line) => /ssh-ed25519 \S+/.exec(line)?.[0])

@@ -5,7 +5,7 @@ import type { Config } from "../../stacks/settings/config.ts";
 import { publishAddressOn } from "../../stacks/settings/placement.ts";
 import { type Reservation, reservationsOn } from "../../stacks/settings/reservations.ts";
 import type { On } from "../../stacks/topology/parts.ts";
-import { attempt } from "../../toolchain/run.ts";
+import { runOrUndefined } from "../../toolchain/run.ts";
 import { type FactScript, type Facts, readFacts, shellScript } from "../observe/facts.ts";
 import { type Finding, ok, problem, skipped } from "../observe/finding.ts";
 import { operands, type Shell, sh } from "../observe/shell.ts";
@@ -38,7 +38,7 @@ export const obstaclesOf = (facts: Facts): Facts => readFacts(facts.all("obstacl
 /** Whether the names, subnets and ports of an environment are free on this host, using the same check as `up`. */
 export async function lookAtAddresses(config: Config): Promise<Finding[]> {
   const obstacles = reservationFacts(config, undefined);
-  const printed = await attempt("sh", ["-s"], { timeoutMs: TIMEOUT_MS, input: shellScript([obstacles]) });
+  const printed = await runOrUndefined("sh", ["-s"], { timeoutMs: TIMEOUT_MS, input: shellScript([obstacles]) });
   return judgeAddresses(config, obstaclesOf(readFacts(printed ?? "")));
 }
 

@@ -28,7 +28,7 @@ import { judgeEngine, judgeSelinux } from "./engine.ts";
 import { judgeBuilds, judgeSettings } from "./engineSettings.ts";
 import { fixedBy, found, HERE } from "./finding.ts";
 import { judgeFirewall } from "./firewall.ts";
-import { type Host, lookAtHost } from "./host.ts";
+import { lookAtHost, type PlannedHost } from "./host.ts";
 import { clusterSettings, labsHere, labsOfUser, needEngine, onContainers, onVms } from "./needs.ts";
 import { judgePlacement } from "./placement.ts";
 import { judgeQuorum, standingsOf } from "./quorum.ts";
@@ -157,7 +157,7 @@ async function judgeRegistry(): Promise<Finding[]> {
   return [problem(id, "no image registry answers, and DOCKERNET_IMAGES is not set", { why, fix })];
 }
 
-async function lookThere(config: Config, hosts: readonly Host[], up: boolean): Promise<Finding[]> {
+async function lookThere(config: Config, hosts: readonly PlannedHost[], up: boolean): Promise<Finding[]> {
   const asked = up && clusterSettings(config) ? hosts : [];
   const standings = await standingsOf(asked.map(({ name, access }) => [name, access]));
   const refused = [...standings].flatMap(([name, each]) =>
@@ -176,7 +176,7 @@ async function lookThere(config: Config, hosts: readonly Host[], up: boolean): P
 }
 
 /** The user's hosts that a lab is on. One that is gone is not dialled. */
-const ownHosts = (config: Config): Host[] =>
+const ownHosts = (config: Config): PlannedHost[] =>
   config.hosts
     .map((host) => {
       const { name, address, gone } = host;
@@ -185,7 +185,7 @@ const ownHosts = (config: Config): Host[] =>
     .filter(({ labs }) => labs.length > 0);
 
 /** The practice nodes that already exist. */
-const practiceNodes = (config: Config, hosts: Readonly<Record<string, HostAccess>>): Host[] =>
+const practiceNodes = (config: Config, hosts: Readonly<Record<string, HostAccess>>): PlannedHost[] =>
   nodeNames(config.nodes.count).flatMap((name) => {
     const access = hosts[name];
     return access ? [{ name, address: access.address, access, labs: labsOn(config, name) }] : [];

@@ -26,7 +26,7 @@ import { judgeSshLimit } from "./sshLimit.ts";
 import { judgeProxies, judgeSystem } from "./system.ts";
 
 /** A host that SSH reaches, and what an environment does on it. */
-export interface Host {
+export interface PlannedHost {
   readonly name: string;
   /** The address at which the other hosts reach it. */
   readonly address: string;
@@ -36,7 +36,7 @@ export interface Host {
 
 /** A host that was inspected; without facts the SSH login failed. */
 export interface Looked {
-  readonly host: Host;
+  readonly host: PlannedHost;
   readonly facts?: Facts;
   /** When it was looked at, by the clock of this host, in seconds since 1970. */
   readonly between: readonly [number, number];
@@ -54,7 +54,7 @@ interface Circumstances {
 }
 
 /** Inspects a host over one connection. */
-export async function lookAtHost(config: Config, host: Host, { up, hangs }: Circumstances): Promise<Looked> {
+export async function lookAtHost(config: Config, host: PlannedHost, { up, hangs }: Circumstances): Promise<Looked> {
   const began = now();
   const scripts = [
     ...(hangs ? [SYSTEM_FACTS] : engineScripts(config, host)),
@@ -98,7 +98,7 @@ const checksOf = (part: Part, path: string, names: string, variables: FactScript
 });
 
 /** The doctor's own scripts, and the checks of the components that use the engine. */
-function engineScripts(config: Config, { name, address, labs, access }: Host): FactScript[] {
+function engineScripts(config: Config, { name, address, labs, access }: PlannedHost): FactScript[] {
   const [overlay, source, OWNER] = [overlayOf(labs), hostEngine(config, name), ownerOf(config.identity)];
   if (!source) return [HOST_FACTS, SETTINGS_FACTS];
   const limit = limitOf(access);
@@ -118,7 +118,7 @@ function engineScripts(config: Config, { name, address, labs, access }: Host): F
   ];
 }
 
-function memberScripts(config: Config, { name, address, access }: Host, up: boolean): FactScript[] {
+function memberScripts(config: Config, { name, address, access }: PlannedHost, up: boolean): FactScript[] {
   const cluster = clusterSettings(config);
   if (!cluster) return [];
   const { supervisor, archive } = cluster;

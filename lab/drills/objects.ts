@@ -7,12 +7,12 @@ import { type Interface, interfacesOf } from "../observe/interfaces.ts";
 import { needsRoot, netnsExec, netnsExecOfContainer, netnsExecOfProcess } from "../observe/netnsExec.ts";
 import { observe } from "../observe/observe.ts";
 import { netnsExecOfOverlay } from "../observe/overlayFacts.ts";
-import type { Host } from "../observe/session.ts";
+import type { ObservedHost } from "../observe/session.ts";
 import { environmentOf, type Marked, markOf } from "../state/ours.ts";
 
 /** A container, namespace or network that carries the environment's mark, as it is now. */
 export interface Owned {
-  readonly host: Host;
+  readonly host: ObservedHost;
   readonly name: string;
   /** The command that enters its network namespace; empty for a bridge. */
   readonly enter: readonly string[];

@@ -1,7 +1,7 @@
 import { objectName } from "../../components/lib/identity.ts";
 import type { Finding } from "../observe/finding.ts";
 import { expectedMachines, machineNames, readMachines } from "../observe/machines.ts";
-import type { Host } from "../observe/session.ts";
+import type { ObservedHost } from "../observe/session.ts";
 import { hostSessions } from "../observe/sessions.ts";
 import { type Shell, sh } from "../observe/shell.ts";
 import { identityOf } from "../state/environments.ts";
@@ -9,7 +9,7 @@ import { markOf } from "../state/ours.ts";
 import { isWhollyOnHosts, type Outputs } from "../state/outputs.ts";
 import { machineFaults } from "./machine.ts";
 
-export interface EnvironmentHost extends Host {
+export interface EnvironmentHost extends ObservedHost {
   /** Returns the faults of its virtual machine; undefined for any other host. */
   readonly machine?: () => Promise<Finding[]>;
 }

@@ -11,7 +11,7 @@ import { isClusterLab } from "../observe/hostPorts.ts";
 import { type Interface, interfacesOf } from "../observe/interfaces.ts";
 import type { Network } from "../observe/networks.ts";
 import { ifSeen } from "../observe/probeError.ts";
-import type { Host } from "../observe/session.ts";
+import type { ObservedHost } from "../observe/session.ts";
 import { operands, sh } from "../observe/shell.ts";
 import { environmentOf } from "../state/ours.ts";
 import type { Outputs } from "../state/outputs.ts";
@@ -29,7 +29,7 @@ export async function foreigners(
   results: readonly Result[],
 ): Promise<Finding[]> {
   if (results.every(({ passed }) => passed)) return [];
-  const hasOwnLab = ({ on }: Host) =>
+  const hasOwnLab = ({ on }: ObservedHost) =>
     outputs.topology.nodes.some(({ id, lab }) => lab !== undefined && !isClusterLab(lab) && hostOf(id) === on);
   const hosts = contextOf(environment, outputs).hosts.filter((host) => host.on === undefined || hasOwnLab(host));
   const found = hosts.map(async (host) => {
@@ -41,7 +41,7 @@ export async function foreigners(
 }
 
 async function foreignersOn(
-  { name, on, session }: Host,
+  { name, on, session }: ObservedHost,
   environment: string,
   outputs: Outputs,
   results: readonly Result[],

@@ -13,7 +13,7 @@ import { type Context, type EnvironmentHost, environmentHost, upAgain } from "./
 
 /** Reports an unreachable host. */
 async function reachFaults({ session, name, machine }: EnvironmentHost): Promise<Finding[]> {
-  if ((await session.read(["true"])) !== undefined) return [];
+  if ((await session.readOrUndefined(["true"])) !== undefined) return [];
   const own = (await machine?.()) ?? [];
   if (own.length > 0) return own;
   const what = `${name} does not answer by SSH: it is off, its address leads elsewhere, or its host key has changed`;
@@ -108,7 +108,7 @@ export async function memberFaults(context: Context, host: EnvironmentHost): Pro
 async function stoppedFaults(context: Context, { session, name }: EnvironmentHost, member: string): Promise<Finding[]> {
   if (!(await etcdStopped(session))) return [];
   const unit = `dockernet-etcd-${member}`;
-  const hasUnit = (await session.read(["systemctl", "cat", unit])) !== undefined;
+  const hasUnit = (await session.readOrUndefined(["systemctl", "cat", unit])) !== undefined;
   const fix = hasUnit ? sh`on ${name}: systemctl start ${unit}` : upAgain(context);
   return [problem("etcd-stopped", `etcd is not running on ${name}, so it does not count towards the quorum`, fix)];
 }

@@ -3,7 +3,7 @@ import { changeMount, etcFile } from "../observe/etc/read.ts";
 import { type Finding, problem } from "../observe/finding.ts";
 import { observe } from "../observe/observe.ts";
 import { readHosts } from "../observe/resolver.ts";
-import type { Host } from "../observe/session.ts";
+import type { ObservedHost } from "../observe/session.ts";
 import { sh } from "../observe/shell.ts";
 
 /** Further foreign entries are only counted, and further names of an entry are left out. */
@@ -11,7 +11,7 @@ const MAX_SHOWN = 10;
 
 /** Returns the faults of a container's /etc/hosts (hosts(5)), which Docker writes when the container starts. */
 export async function hostsFileFaults(
-  { session }: Host,
+  { session }: ObservedHost,
   container: Container,
   expected: readonly string[],
 ): Promise<Finding[]> {

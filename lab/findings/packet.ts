@@ -5,14 +5,14 @@ import { HOST_PORTS, isClusterLab } from "../observe/hostPorts.ts";
 import { listeners } from "../observe/listeners.ts";
 import { netnsExecOfProcess } from "../observe/netnsExec.ts";
 import { hasAddress, observe } from "../observe/observe.ts";
-import type { Host } from "../observe/session.ts";
+import type { ObservedHost } from "../observe/session.ts";
 import { runOn, sh } from "../observe/shell.ts";
 import type { Context } from "./context.ts";
 import { judged } from "./unseen.ts";
 
 /** Returns the listeners on a port that should be closed, in the namespace of a container's processes. */
-export async function listenerFaults({ session, on }: Host, name: string, port: number): Promise<Finding[]> {
-  const top = (await session.read(["docker", "top", name, "-o", "pid"])) ?? "";
+export async function listenerFaults({ session, on }: ObservedHost, name: string, port: number): Promise<Finding[]> {
+  const top = (await session.readOrUndefined(["docker", "top", name, "-o", "pid"])) ?? "";
   const pids = top.split("\n").filter((line) => /^\d+$/.test(line.trim()));
   const found = await Promise.all(pids.map((pid) => listeners(session, port, netnsExecOfProcess(Number(pid)))));
   return [...new Set(found.flat())].map((program) => {
@@ -30,7 +30,7 @@ export async function hostPortFaults({ outputs, hosts }: Context, lab: string): 
     const own = host.on === undefined ? undefined : addressOf(host.on);
     return own === undefined ? [] : { host, own };
   });
-  const faultsOn = async ({ session, name, on }: Host, own: string): Promise<Finding[]> => {
+  const faultsOn = async ({ session, name, on }: ObservedHost, own: string): Promise<Finding[]> => {
     const seen = observe(session);
     const firewall = await seen.firewall();
     if (!firewall) return [];

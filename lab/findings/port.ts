@@ -3,13 +3,13 @@ import { nameInTopology } from "../observe/containers.ts";
 import { type Finding, problem } from "../observe/finding.ts";
 import { listeners } from "../observe/listeners.ts";
 import { observe } from "../observe/observe.ts";
-import type { Host } from "../observe/session.ts";
+import type { ObservedHost } from "../observe/session.ts";
 import { containerFaults } from "./container.ts";
 import type { Context, EnvironmentHost } from "./context.ts";
 import { hostFaults } from "./host.ts";
 
 /** A container that a port of its host leads to, as the engine shows it. */
-export const behind = async ({ session }: Host, port: number) =>
+export const behind = async ({ session }: ObservedHost, port: number) =>
   [...(await observe(session).containers()).values()].flatMap((container) =>
     container.published.flatMap((published) => {
       const [, address = "", number, inside = ""] = /^(.*):(\d+)->(.*)$/.exec(published) ?? [];
@@ -18,7 +18,7 @@ export const behind = async ({ session }: Host, port: number) =>
   );
 
 /** The containers that the state publishes at a port of a host. */
-export const meantAt = ({ outputs: { topology } }: Context, { on }: Host, port: number) =>
+export const meantAt = ({ outputs: { topology } }: Context, { on }: ObservedHost, port: number) =>
   topology.links.flatMap(({ kind, from, to, facts }) => {
     const [outside, container] = [from, to].map((id) => topology.nodes.find((node) => node.id === id));
     return kind === "publish" && outside?.in === hostId(on) && container && outside.facts.port === String(port)

@@ -7,7 +7,7 @@ import { labelled } from "../observe/labels.ts";
 import { needsRoot } from "../observe/netnsExec.ts";
 import { observe } from "../observe/observe.ts";
 import { ifSeen } from "../observe/probeError.ts";
-import type { Host } from "../observe/session.ts";
+import type { ObservedHost } from "../observe/session.ts";
 import { identityOf } from "../state/environments.ts";
 import { markOf } from "../state/ours.ts";
 
@@ -25,10 +25,10 @@ type Listed = (typeof LISTED)[number];
 export const isListed = (kind: string): kind is Listed => LISTED.some((each) => each === kind);
 
 /** Whether an object is on a host. `lab inspect` and the picture both ask here, and so agree. */
-export const presenceOf = async (host: Host, kind: Listed, name: string): Promise<Presence> =>
+export const presenceOf = async (host: ObservedHost, kind: Listed, name: string): Promise<Presence> =>
   (await ifSeen(observedPresence(host, kind, name))) ?? "unknown";
 
-async function observedPresence({ session }: Host, kind: Listed, name: string): Promise<Presence> {
+async function observedPresence({ session }: ObservedHost, kind: Listed, name: string): Promise<Presence> {
   const { containers, namespaces, networks, interfaces } = observe(session);
   if (kind === "container") return ofContainer((await containers()).get(name));
   if (kind === "namespace") return (await namespaces()).includes(name) ? "up" : "missing";
@@ -44,7 +44,11 @@ function ofContainer(container: Container | undefined): Presence {
 }
 
 /** The objects on a host that carry an environment's mark and are not in its topology, as nodes for it. */
-export async function unexpectedOn(environment: string, { nodes }: Topology, host: Host): Promise<TopologyNode[]> {
+export async function unexpectedOn(
+  environment: string,
+  { nodes }: Topology,
+  host: ObservedHost,
+): Promise<TopologyNode[]> {
   const { containers, networks } = observe(host.session);
   const labels = stackLabels(identityOf(environment));
   const node = (kind: Listed, name: string, facts = {}): TopologyNode => ({
@@ -62,7 +66,7 @@ export async function unexpectedOn(environment: string, { nodes }: Topology, hos
 }
 
 /** The namespaces whose loopback says that they are an environment's. Only root sees that. */
-export async function markedNamespaces(environment: string, { session }: Host): Promise<string[]> {
+export async function markedNamespaces(environment: string, { session }: ObservedHost): Promise<string[]> {
   if (needsRoot(session)) return [];
   const { namespaces, inside } = observe(session);
   const marked = (await namespaces()).map(async (name) =>

@@ -12,7 +12,7 @@ import type { Network } from "../observe/networks.ts";
 import { observe } from "../observe/observe.ts";
 import type { OverlayFacts } from "../observe/overlayFacts.ts";
 import { ProbeError } from "../observe/probeError.ts";
-import type { Host, HostSession } from "../observe/session.ts";
+import type { HostSession, ObservedHost } from "../observe/session.ts";
 import { swarmRole } from "../observe/swarm.ts";
 import { identityOf } from "../state/environments.ts";
 import { isWhollyOnHosts, type Outputs } from "../state/outputs.ts";
@@ -55,7 +55,7 @@ const NOTHING = {
 };
 
 /** An unreachable host gives `seen: false`, not an error. */
-export async function inspectHost(environment: string, outputs: Outputs, host: Host): Promise<Inspected> {
+export async function inspectHost(environment: string, outputs: Outputs, host: ObservedHost): Promise<Inspected> {
   const { name, on } = host;
   const known = { host: name, address: on === undefined ? "-" : (outputs.hosts[on]?.address ?? "-") };
   if (on === undefined && isWhollyOnHosts(outputs)) return { ...known, seen: true, engine: "not used", ...NOTHING };
@@ -67,7 +67,7 @@ export async function inspectHost(environment: string, outputs: Outputs, host: H
   }
 }
 
-async function objectsOn(environment: string, { topology }: Outputs, host: Host) {
+async function objectsOn(environment: string, { topology }: Outputs, host: ObservedHost) {
   const { on, session } = host;
   const identity = identityOf(environment);
   const labels = stackLabels(identity);
@@ -107,7 +107,7 @@ async function objectsOn(environment: string, { topology }: Outputs, host: Host)
   };
 }
 
-async function withoutEngine(environment: string, host: Host, expected: readonly Named[]) {
+async function withoutEngine(environment: string, host: ObservedHost, expected: readonly Named[]) {
   const [member, namespaces] = await Promise.all([etcdMember(host.session), namespacesOf(environment, host, expected)]);
   const isThere = ({ kind, name }: Named) =>
     kind === "member" ? member?.name === name : kind === "namespace" && namespaces.some((each) => each.name === name);
@@ -116,7 +116,7 @@ async function withoutEngine(environment: string, host: Host, expected: readonly
 }
 
 /** The namespaces that the state has, and those with the environment's mark. */
-async function namespacesOf(environment: string, host: Host, expected: readonly Named[]) {
+async function namespacesOf(environment: string, host: ObservedHost, expected: readonly Named[]) {
   const { namespaces, inside } = observe(host.session);
   const wanted = [...expected.map(({ name }) => name), ...(await markedNamespaces(environment, host))];
   const shown = async (name: string) => ({
@@ -136,7 +136,14 @@ async function machinesOf(
 }
 
 async function volumesOf(session: HostSession, labels: Readonly<Record<string, string>>): Promise<string[]> {
-  const listed = await session.attempt(["docker", "volume", "ls", "--format", "{{.Name}}", ...labelFilters(labels)]);
+  const listed = await session.runOrUndefined([
+    "docker",
+    "volume",
+    "ls",
+    "--format",
+    "{{.Name}}",
+    ...labelFilters(labels),
+  ]);
   if (listed === undefined) throw new ProbeError("the engine did not list its volumes");
   return listed.split("\n").filter((name) => name !== "");
 }

@@ -6,7 +6,7 @@ import { isolationOf, lostBy, masquerade, type Service } from "../observe/firewa
 import { type Interface, stateInWords } from "../observe/interfaces.ts";
 import type { Network } from "../observe/networks.ts";
 import { type Cable, hasAddress, observe } from "../observe/observe.ts";
-import type { Host } from "../observe/session.ts";
+import type { ObservedHost } from "../observe/session.ts";
 import { sh } from "../observe/shell.ts";
 import { addressRows, type Driver, type Wired } from "./driver.ts";
 import { endFaults, missingCable, otherEnd } from "./veth.ts";
@@ -48,7 +48,7 @@ export const bridge = {
 } satisfies Driver;
 
 /** Maps each host interface's index to its veth peer: `eth0 of NAME, ADDRESS`. */
-async function ownersOf(session: Host["session"], { name }: Network): Promise<ReadonlyMap<number, string>> {
+async function ownersOf(session: ObservedHost["session"], { name }: Network): Promise<ReadonlyMap<number, string>> {
   const { containers, cables } = observe(session);
   const members = [...(await containers()).values()].filter(({ running, addresses }) => running && name in addresses);
   const found = members.map(async (container) =>
@@ -59,7 +59,7 @@ async function ownersOf(session: Host["session"], { name }: Network): Promise<Re
   return new Map((await Promise.all(found)).flat());
 }
 
-function plugFaults(host: Pick<Host, "name">, { container, network, outside }: Wired, cable: Cable): Finding[] {
+function plugFaults(host: Pick<ObservedHost, "name">, { container, network, outside }: Wired, cable: Cable): Finding[] {
   const { peer } = cable;
   const ends = endFaults(host, container, cable);
   if (!peer || ends.length > 0) return ends;
@@ -104,7 +104,7 @@ const WITHOUT: Readonly<Record<Service, string>> = {
 };
 
 /** The engine writes its rules when it starts or creates the network, and does not notice that they are gone. */
-async function ruleFaults({ session }: Host, network: Network): Promise<Finding[]> {
+async function ruleFaults({ session }: ObservedHost, network: Network): Promise<Finding[]> {
   const { firewall, networks } = observe(session);
   const [rules, all] = [await firewall(), await networks()];
   const lost = rules ? lostBy(rules, [...all.values()]) : [];

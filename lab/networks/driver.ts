@@ -3,7 +3,7 @@ import type { Finding } from "../observe/finding.ts";
 import type { Interface } from "../observe/interfaces.ts";
 import type { Network } from "../observe/networks.ts";
 import type { Cable } from "../observe/observe.ts";
-import type { Host } from "../observe/session.ts";
+import type { ObservedHost } from "../observe/session.ts";
 
 /** A container with an address on a network, and the interfaces in it and on its host. */
 export interface Wired {
@@ -23,17 +23,17 @@ export interface Driver {
    * Faults of such a network on a host.
    * @default - none
    */
-  findings?(host: Host, network: Network): Promise<Finding[]>;
+  findings?(host: ObservedHost, network: Network): Promise<Finding[]>;
   /**
    * Faults of a container's connection to such a network.
    * @default - not checked
    */
-  wiring?(host: Pick<Host, "name">, wired: Wired): Finding[];
+  wiring?(host: Pick<ObservedHost, "name">, wired: Wired): Finding[];
   /**
    * Describes the network on a host, as rows of a label and a value.
    * @default - nothing
    */
-  look?(host: Host, network: Network): Promise<string[][]>;
+  look?(host: ObservedHost, network: Network): Promise<string[][]>;
 }
 
 /** Docker's name server in the containers of user-defined networks (libnetwork, resolver). */

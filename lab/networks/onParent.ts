@@ -4,7 +4,7 @@ import { type Interface, inWords } from "../observe/interfaces.ts";
 import { netnsExecOfProcess } from "../observe/netnsExec.ts";
 import type { Network } from "../observe/networks.ts";
 import { observe } from "../observe/observe.ts";
-import type { Host } from "../observe/session.ts";
+import type { ObservedHost } from "../observe/session.ts";
 import { sh } from "../observe/shell.ts";
 import { addressRows, containerRows, type Driver, type Wired } from "./driver.ts";
 import { interfaceDown } from "./veth.ts";
@@ -58,7 +58,11 @@ function interfaceFaults({ container, network, inside }: Wired): Finding[] {
   return [problem(`${driver}-mode`, what, fix)];
 }
 
-function parentFaults({ name: host }: Pick<Host, "name">, network: Network, outside: readonly Interface[]): Finding[] {
+function parentFaults(
+  { name: host }: Pick<ObservedHost, "name">,
+  network: Network,
+  outside: readonly Interface[],
+): Finding[] {
   const { driver, name, options } = network;
   const { parent = "" } = options;
   const found = outside.find((each) => each.name === parent);

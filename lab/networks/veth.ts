@@ -2,7 +2,7 @@ import type { Container } from "../observe/containers.ts";
 import { type Finding, problem } from "../observe/finding.ts";
 import { netnsExecOfProcess } from "../observe/netnsExec.ts";
 import type { Cable } from "../observe/observe.ts";
-import type { Host } from "../observe/session.ts";
+import type { ObservedHost } from "../observe/session.ts";
 import { sh } from "../observe/shell.ts";
 import type { Wired } from "./driver.ts";
 
@@ -14,7 +14,7 @@ export const missingCable = ({ container, cables }: Wired): Finding[] =>
 export const otherEnd = ({ name }: Container, { own }: Cable): string => `the other end of ${own.name} of ${name}`;
 
 /** What is wrong with the two ends of a veth pair between a container and its host. */
-export function endFaults(host: Pick<Host, "name">, container: Container, cable: Cable): Finding[] {
+export function endFaults(host: Pick<ObservedHost, "name">, container: Container, cable: Cable): Finding[] {
   const { own, peer } = cable;
   const end = otherEnd(container, cable);
   if (own.state === "down") return [interfaceDown(container, own.name)];

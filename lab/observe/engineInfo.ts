@@ -43,7 +43,7 @@ export function engineApi(facts: Facts): { readonly newest: string; readonly old
 
 /** Version of the engine of a host; undefined where it does not answer. */
 export const engineVersion = (session: HostSession): Promise<string | undefined> =>
-  session.read(["docker", "version", "--format", "{{.Server.Version}}"]);
+  session.readOrUndefined(["docker", "version", "--format", "{{.Server.Version}}"]);
 
 /** The cluster store of an engine, and the address by which other engines find it; empty without one. */
 export interface ClusterStore {
@@ -58,7 +58,7 @@ const SHOWN_STORE: FactScript = {
 
 /** Undefined if the engine does not answer. */
 export async function clusterStore(session: HostSession): Promise<ClusterStore | undefined> {
-  const printed = await session.read(["sh", "-c", shellScript([SHOWN_STORE])]);
+  const printed = await session.readOrUndefined(["sh", "-c", shellScript([SHOWN_STORE])]);
   const [url = "", advertise = ""] = printed?.split(" ") ?? [];
   return printed === undefined ? undefined : { url, advertise };
 }
@@ -67,4 +67,4 @@ const NO_ENGINE = "command -v docker || command -v dockerd || echo none";
 
 /** Whether another host says that Docker is not installed, so that it has no containers. False if it does not answer. */
 export const lacksEngine = async (session: HostSession): Promise<boolean> =>
-  !session.local && (await session.read(["sh", "-c", NO_ENGINE])) === "none";
+  !session.local && (await session.readOrUndefined(["sh", "-c", NO_ENGINE])) === "none";

@@ -26,7 +26,7 @@ export const etcdHealthy = async (session: HostSession): Promise<boolean> =>
 
 /** Whether a host says that no etcd runs on it: only the exit code 1 of pidof(8) does. */
 export const etcdStopped = async (session: HostSession): Promise<boolean> =>
-  (await session.read(["sh", "-c", "pidof etcd || [ $? = 1 ]"])) === "";
+  (await session.readOrUndefined(["sh", "-c", "pidof etcd || [ $? = 1 ]"])) === "";
 
 /** The members that a host's own member knows, by name; undefined where it does not answer. */
 export const etcdMembers = async (session: HostSession) =>
@@ -98,5 +98,5 @@ export const meaningOf = (key: string): string =>
 
 /** Asks a host's own member for a path, or another one for a URL. */
 async function read<T extends z.ZodType>(session: HostSession, url: string, as: T): Promise<z.infer<T> | undefined> {
-  return as.safeParse(parsed(await session.attempt(["sh", "-c", ASK, "sh", String(PATIENCE_SEC), url]))).data;
+  return as.safeParse(parsed(await session.runOrUndefined(["sh", "-c", ASK, "sh", String(PATIENCE_SEC), url]))).data;
 }

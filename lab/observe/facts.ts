@@ -41,7 +41,7 @@ const inSubshell = ({ script, variables = {}, call }: FactScript): string =>
 
 /** What scripts find on a host, read once in a session; undefined if it does not answer. */
 export async function factsOn(session: HostSession, ...scripts: readonly FactScript[]): Promise<Facts | undefined> {
-  const printed = await session.read(["sh", "-c", shellScript(scripts)]);
+  const printed = await session.readOrUndefined(["sh", "-c", shellScript(scripts)]);
   return printed === undefined ? undefined : readFacts(printed);
 }
 

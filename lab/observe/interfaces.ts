@@ -118,7 +118,7 @@ export async function interfacesOf(
   enter: readonly string[] = [],
   what = enter.length === 0 ? "the host" : "a network namespace",
 ): Promise<Interface[]> {
-  const printed = await session.read([...enter, ...LIST]);
+  const printed = await session.readOrUndefined([...enter, ...LIST]);
   if (printed !== undefined) return parseInterfaces(printed);
   const why = enter.length > 0 && needsRoot(session) ? "that needs root" : "ip address failed there";
   throw new ProbeError(`the interfaces of ${what} could not be listed: ${why}`);
@@ -126,7 +126,7 @@ export async function interfacesOf(
 
 /** Returns the names of a host's named network namespaces (ip-netns(8)). Throws a ProbeError if it does not list them. */
 export async function namespacesOn(session: HostSession): Promise<string[]> {
-  const printed = await session.read(["ip", "netns", "list"]);
+  const printed = await session.readOrUndefined(["ip", "netns", "list"]);
   if (printed === undefined) throw new ProbeError("the network namespaces could not be listed: ip netns list failed");
   return printed.split("\n").flatMap((line) => line.split(" ")[0] || []);
 }
@@ -139,7 +139,7 @@ export async function farNamespaces(
   session: HostSession,
   enter: readonly string[],
 ): Promise<ReadonlyMap<string, string>> {
-  const lines = ((await session.read([...enter, "ip", "-o", "link", "show"])) ?? "").split("\n");
+  const lines = ((await session.readOrUndefined([...enter, "ip", "-o", "link", "show"])) ?? "").split("\n");
   const found = lines.map((line) => /^\d+: (\S+?)@.*link-netns(?:id)? ([^\s\\]+)/.exec(line) ?? []);
   return new Map(found.flatMap(([, name, namespace]) => (name && namespace ? [[name, namespace]] : [])));
 }

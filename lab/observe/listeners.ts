@@ -19,7 +19,7 @@ export async function socketsIn(
   enter: readonly string[] = [],
   protocol = "tcp",
 ): Promise<Socket[]> {
-  const printed = await session.read([
+  const printed = await session.readOrUndefined([
     ...enter,
     "ss",
     "--listening",
@@ -52,7 +52,15 @@ export async function socketsOfContainers(
 ): Promise<ReadonlyMap<Container, Socket[]>> {
   if (containers.length === 0) return new Map();
   const pids = containers.map(({ pid }) => String(pid));
-  const text = await session.read(["sh", "-c", WAITING_SOCKETS, "sh", protocol, WAITING[protocol] ?? "", ...pids]);
+  const text = await session.readOrUndefined([
+    "sh",
+    "-c",
+    WAITING_SOCKETS,
+    "sh",
+    protocol,
+    WAITING[protocol] ?? "",
+    ...pids,
+  ]);
   if (text === undefined) throw new ProbeError("the sockets of containers could not be read from /proc");
   const groups = new Set(
     [...text.matchAll(/^\/proc\/(\d+)\/cgroup:.*([\da-f]{64})/gm)].map(([, pid, id]) => `${pid} ${id}`),

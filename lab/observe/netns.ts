@@ -5,14 +5,14 @@ import { type Interface, interfacesOf, parseInterfaces } from "./interfaces.ts";
 import { needsRoot, netnsExec, netnsExecOfContainer, netnsExecOfProcess } from "./netnsExec.ts";
 import type { Network } from "./networks.ts";
 import { ifSeen, ProbeError } from "./probeError.ts";
-import type { Host } from "./session.ts";
+import type { ObservedHost } from "./session.ts";
 import { outsideQuotes, runOn, type Shell, sh } from "./shell.ts";
 
 const SCRIPT = new URL("netns.sh", import.meta.url);
 
 /** A network namespace, named after its owner. */
 export interface Netns {
-  readonly host: Host;
+  readonly host: ObservedHost;
   /** `network`: the engine keeps one for the bridge and the tunnel of each overlay network. */
   readonly kind: "host" | "container" | "namespace" | "network";
   readonly name: string;
@@ -36,7 +36,7 @@ export interface Census {
 }
 
 /** `isBrief` leaves out the interfaces of containers, which cost two processes each. */
-export async function censusOf(host: Host, isBrief: boolean): Promise<Census> {
+export async function censusOf(host: ObservedHost, isBrief: boolean): Promise<Census> {
   const { session, name } = host;
   const [listed, known] = await Promise.all([ifSeen(session.containers()), ifSeen(session.networks())]);
   const networks = [...(known?.values() ?? [])];
@@ -83,7 +83,7 @@ function ownerOf(
 }
 
 /** A container's namespace through the container's own programs, for a user who cannot enter it. */
-export async function netnsByExec(host: Host, container: Container): Promise<Netns> {
+export async function netnsByExec(host: ObservedHost, container: Container): Promise<Netns> {
   const enter = ["docker", "exec", container.name];
   const interfaces = await interfacesOf(host.session, enter, `the container ${container.name}`);
   return {
@@ -99,7 +99,7 @@ export async function netnsByExec(host: Host, container: Container): Promise<Net
 
 /** The output of a command that only reads; undefined if it failed. */
 export const readIn = ({ host, enter }: Netns, ...command: readonly string[]): Promise<string | undefined> =>
-  host.session.read([...enter, ...command]);
+  host.session.readOrUndefined([...enter, ...command]);
 
 /** A setting below net.ipv4, as its path: `conf/eth0/forwarding`. */
 export const sysctlIn = (netns: Netns, path: string): Promise<string | undefined> =>

@@ -30,7 +30,7 @@ export function observe(session: HostSession) {
   async function inside(place: Container | string): Promise<Interface[]> {
     if (typeof place === "string") {
       return interfacesOf(session, netnsExec(place), `the network namespace ${place}`).catch(async (error) => {
-        if ((await session.attempt(["test", "!", "-e", `/var/run/netns/${place}`])) === undefined) throw error;
+        if ((await session.runOrUndefined(["test", "!", "-e", `/var/run/netns/${place}`])) === undefined) throw error;
         return [];
       });
     }

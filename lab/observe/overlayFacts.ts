@@ -30,9 +30,13 @@ export const inOverlay = (networkId: string, script: string, ...words: readonly 
 export async function overlayFacts(session: HostSession, networkId: string): Promise<OverlayFacts | undefined> {
   const script =
     "inside ip -d -j link show type vxlan; inside bridge -j fdb show dev vxlan0; inside ip -j neigh show dev vxlan0";
-  const printed = await session.read(inOverlay(networkId, script));
+  const printed = await session.readOrUndefined(inOverlay(networkId, script));
   if (printed === undefined) {
-    const all = await session.read(["sh", "-c", "[ ! -e /var/run/docker/netns ] || ls /var/run/docker/netns"]);
+    const all = await session.readOrUndefined([
+      "sh",
+      "-c",
+      "[ ! -e /var/run/docker/netns ] || ls /var/run/docker/netns",
+    ]);
     if (all?.includes(networkId.slice(0, 10)) === false) return undefined;
     throw new ProbeError("the network namespace of the overlay network could not be inspected");
   }
@@ -57,7 +61,7 @@ export async function netnsExecOfOverlay(
   session: HostSession,
   networkId: string,
 ): Promise<readonly [string, string] | undefined> {
-  const file = await session.read(inOverlay(networkId, 'echo "$at"'));
+  const file = await session.readOrUndefined(inOverlay(networkId, 'echo "$at"'));
   return file ? ["nsenter", `--net=${file}`] : undefined;
 }
 

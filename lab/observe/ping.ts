@@ -1,4 +1,4 @@
-import type { Said } from "./session.ts";
+import type { CommandOutcome } from "./session.ts";
 
 /** The headers of IPv4 and of an echo request, in bytes. */
 export const ECHO_BYTES = 28;
@@ -14,5 +14,5 @@ export const pingCommand = (address: string, patienceSec: number, size?: number)
 ];
 
 /** Returns the result of a ping; undefined if nothing was sent. */
-export const pingAnswer = ({ ok, text }: Said): "reply" | "silence" | undefined =>
+export const pingAnswer = ({ ok, text }: CommandOutcome): "reply" | "silence" | undefined =>
   ok ? "reply" : TRIED.test(text) ? "silence" : undefined;

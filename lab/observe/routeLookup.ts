@@ -34,7 +34,7 @@ export async function lookUpRoute(netns: Netns, query: string): Promise<Lookup> 
     const answers = setImmediate().then(async () => {
       waiting.delete(netns);
       return readLookups(
-        (await netns.host.session.attempt([...netns.enter, "sh", "-c", SCRIPT, "sh", ...queries])) ?? "",
+        (await netns.host.session.runOrUndefined([...netns.enter, "sh", "-c", SCRIPT, "sh", ...queries])) ?? "",
       );
     });
     batch = { queries, answers };

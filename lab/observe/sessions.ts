@@ -1,6 +1,6 @@
 import { isInside, withoutPrefix } from "../../components/lib/cidr.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
-import { attempt, errorTail, run } from "../../toolchain/run.ts";
+import { errorTail, run, runOrUndefined } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
 import { containersByName, readContainers, SERVICE_LABEL } from "./containers.ts";
 import { parseInterfaces } from "./interfaces.ts";
@@ -59,14 +59,14 @@ export function openSession(
     runner(command, signal ? undefined : TIMEOUT_MS, signal);
   const reads = new Map<string, Promise<string | undefined>>();
   return {
-    attempt: (command, signal) => bound(command, signal).catch(() => undefined),
-    read: (command) => {
+    runOrUndefined: (command, signal) => bound(command, signal).catch(() => undefined),
+    readOrUndefined: (command) => {
       const key = JSON.stringify(command);
       const known = reads.get(key) ?? bound(command).catch(() => undefined);
       reads.set(key, known);
       return known;
     },
-    say: (command, signal) =>
+    outcome: (command, signal) =>
       bound(command, signal).then(
         (text) => ({ ok: true, text }),
         (error) => ({ ok: false, text: `${error.stdout ?? ""}${error.stderr ?? ""}`.trim() || error.message }),
@@ -106,7 +106,8 @@ const runHere: Runner = (command, timeoutMs, signal, input) => {
 };
 
 export const engineAnswers = async (): Promise<boolean> =>
-  (await attempt("docker", ["version", "--format", "{{.Server.Version}}"], { timeoutMs: TIMEOUT_MS })) !== undefined;
+  (await runOrUndefined("docker", ["version", "--format", "{{.Server.Version}}"], { timeoutMs: TIMEOUT_MS })) !==
+  undefined;
 
 /**
  * Inspects objects by name or id. If one is missing, or went away since it was listed, the
@@ -167,7 +168,7 @@ export const bounded =
     const session = all(name);
     return {
       ...session,
-      attempt: (command) => session.attempt(command, signal),
-      say: (command) => session.say(command, signal),
+      runOrUndefined: (command) => session.runOrUndefined(command, signal),
+      outcome: (command) => session.outcome(command, signal),
     };
   };

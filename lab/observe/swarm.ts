@@ -147,7 +147,7 @@ type Task = z.infer<typeof Task>;
 
 /** The tasks of a service that are to run, and those that failed and have no successor yet; undefined where there is no such service. */
 export async function swarmTasks(session: HostSession, service: string): Promise<SwarmTask[] | undefined> {
-  const { ok, text } = await session.say(["docker", "service", "inspect", "--format", "{{.ID}}", service]);
+  const { ok, text } = await session.outcome(["docker", "service", "inspect", "--format", "{{.ID}}", service]);
   if (!ok && /no such service|service \S+ not found/i.test(text)) return undefined;
   if (!ok) throw unanswered(text);
   const listed = await session.run(["docker", "service", "ps", "--quiet", "--no-trunc", service]).catch((error) => {
@@ -190,12 +190,12 @@ const isSamePlace = (one: Task, other: Task): boolean =>
 /** The desired number of tasks; undefined for a global or missing service. */
 export async function swarmReplicas(session: HostSession, service: string): Promise<number | undefined> {
   const format = "{{with .Spec.Mode.Replicated}}{{.Replicas}}{{end}}";
-  const printed = await session.attempt(["docker", "service", "inspect", "--format", format, service]);
+  const printed = await session.runOrUndefined(["docker", "service", "inspect", "--format", format, service]);
   return /^\d+$/.test(printed ?? "") ? Number(printed) : undefined;
 }
 
 async function asked(session: HostSession, command: string): Promise<string> {
-  const { ok, text } = await session.say(["sh", "-c", command]);
+  const { ok, text } = await session.outcome(["sh", "-c", command]);
   if (ok) return text;
   throw unanswered(text);
 }

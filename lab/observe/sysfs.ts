@@ -17,7 +17,7 @@ export async function interfacesBySysfs(session: HostSession, container: string)
     read -r r <statistics/rx_packets; read -r t <statistics/tx_packets
     echo "$each $i $p $m $s $r $t"
   done`;
-  const printed = await session.read(["docker", "exec", container, "sh", "-c", script]);
+  const printed = await session.readOrUndefined(["docker", "exec", container, "sh", "-c", script]);
   return (printed ?? "").split("\n").flatMap((line): Interface[] => {
     const [name, index, other, mac = "", state, rx, tx] = line.split(" ");
     if (name === undefined || tx === undefined) return [];

@@ -68,6 +68,6 @@ const LISTS: Partial<Record<SweptKind, string[]>> = {
 /** Whether the engine says that it has no such object; scripts already tolerate missing objects. */
 async function isGone({ kind, id, on }: Leftover): Promise<boolean> {
   const list = LISTS[kind];
-  const listed = list && (await on.attempt(list));
+  const listed = list && (await on.runOrUndefined(list));
   return listed !== undefined && !listed.split("\n").includes(id);
 }

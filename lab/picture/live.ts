@@ -8,7 +8,7 @@ import { type Interface, isOnParent, isUp } from "../observe/interfaces.ts";
 import { observe } from "../observe/observe.ts";
 import { ifSeen } from "../observe/probeError.ts";
 import { defaultRoute } from "../observe/routes.ts";
-import type { Host } from "../observe/session.ts";
+import type { ObservedHost } from "../observe/session.ts";
 import { interfacesBySysfs } from "../observe/sysfs.ts";
 import type { ModelLink, ModelNode, State } from "./model.ts";
 
@@ -20,7 +20,7 @@ export interface Seen {
 /** A node, and its host if that can be inspected. */
 export interface Placed {
   readonly node: ModelNode;
-  readonly host: Host | undefined;
+  readonly host: ObservedHost | undefined;
 }
 
 const UNKNOWN: Seen = { state: "unknown", live: {} };
@@ -30,7 +30,7 @@ const stateOf = (up: boolean): State => (up ? "up" : "down");
 const known = (facts: Readonly<Record<string, string | undefined>>): Record<string, string> =>
   Object.fromEntries(Object.entries(facts).flatMap(([name, value]) => (value ? [[name, value]] : [])));
 
-export const canBeSeen = async (host: Host): Promise<boolean> => (await hostFaults(host)).length === 0;
+export const canBeSeen = async (host: ObservedHost): Promise<boolean> => (await hostFaults(host)).length === 0;
 
 export const seeNode = async (placed: Placed): Promise<Seen> => (await ifSeen(observedNode(placed))) ?? UNKNOWN;
 
@@ -53,12 +53,12 @@ async function observedNode({ node, host }: Placed): Promise<Seen> {
   return { state: await presenceOf(host, kind, name), live };
 }
 
-async function containerFacts({ session }: Host, name: string): Promise<Seen["live"]> {
+async function containerFacts({ session }: ObservedHost, name: string): Promise<Seen["live"]> {
   const container = (await observe(session).containers()).get(name);
   return container ? { id: container.id.slice(0, 12), status: statusOf(container) } : {};
 }
 
-async function networkFacts({ session }: Host, name: string): Promise<Seen["live"]> {
+async function networkFacts({ session }: ObservedHost, name: string): Promise<Seen["live"]> {
   const seen = observe(session);
   const network = (await seen.networks()).get(name);
   if (!network) return {};
@@ -82,7 +82,7 @@ async function networkFacts({ session }: Host, name: string): Promise<Seen["live
   });
 }
 
-async function seePort({ session }: Host, { name, facts }: ModelNode): Promise<Seen> {
+async function seePort({ session }: ObservedHost, { name, facts }: ModelNode): Promise<Seen> {
   const { containers, firewall } = observe(session);
   const published = [...(await containers()).values()]
     .filter(({ running }) => running)
@@ -120,7 +120,7 @@ async function observedLink(link: ModelLink, from: Placed, to: Placed): Promise<
 }
 
 /** The interfaces in a container. Falls back to the container's own shell, which yields fewer details. */
-async function insideOf({ session }: Host, container: Container): Promise<readonly Interface[]> {
+async function insideOf({ session }: ObservedHost, container: Container): Promise<readonly Interface[]> {
   return (await ifSeen(observe(session).inside(container))) ?? interfacesBySysfs(session, container.name);
 }
 
@@ -128,7 +128,7 @@ async function insideOf({ session }: Host, container: Container): Promise<readon
  * A container's veth pair: finds the end whose peer is a port of the bridge. An overlay's ports are in its own
  * namespace.
  */
-async function seePlug(host: Host, { facts }: ModelLink, from: string, to: string): Promise<Seen> {
+async function seePlug(host: ObservedHost, { facts }: ModelLink, from: string, to: string): Promise<Seen> {
   const { containers, networks, interfaces } = observe(host.session);
   const [container, network, outside] = [
     (await containers()).get(from),
@@ -156,7 +156,7 @@ async function seePlug(host: Host, { facts }: ModelLink, from: string, to: strin
 }
 
 /** A container's interface on its network's parent, or the parent itself. */
-async function seeOnParent(host: Host, { facts }: ModelLink, from: ModelNode, network: string): Promise<Seen> {
+async function seeOnParent(host: ObservedHost, { facts }: ModelLink, from: ModelNode, network: string): Promise<Seen> {
   const { containers, interfaces } = observe(host.session);
   const container = from.kind === "container" ? (await containers()).get(from.name) : undefined;
   if (from.kind === "container" && (!container || !(network in container.addresses))) return MISSING;
@@ -172,7 +172,12 @@ async function seeOnParent(host: Host, { facts }: ModelLink, from: ModelNode, ne
 const packetsOf = ({ link: { rx, tx } }: Interface) => ({ rxPackets: rx?.toString(), txPackets: tx?.toString() });
 
 /** A veth pair between two namespaces, or from the host to the namespace of an outside host. */
-async function seeCable({ session }: Host, { facts }: ModelLink, from: ModelNode, to: ModelNode): Promise<Seen> {
+async function seeCable(
+  { session }: ObservedHost,
+  { facts }: ModelLink,
+  from: ModelNode,
+  to: ModelNode,
+): Promise<Seen> {
   const { interfaces, namespaces, inside } = observe(session);
   const there = await namespaces();
   const [own, other] = await Promise.all(
@@ -199,7 +204,7 @@ async function seeCable({ session }: Host, { facts }: ModelLink, from: ModelNode
   };
 }
 
-async function seeTunnel(name: string, ...hosts: readonly Host[]): Promise<Seen> {
+async function seeTunnel(name: string, ...hosts: readonly ObservedHost[]): Promise<Seen> {
   const [here, there] = await Promise.all(
     hosts.map(async ({ session }) => {
       const { networks, overlay } = observe(session);

@@ -5,7 +5,7 @@ import { contextOf } from "../findings/context.ts";
 import { unexpectedOn } from "../findings/presence.ts";
 import { observe } from "../observe/observe.ts";
 import { ifSeen } from "../observe/probeError.ts";
-import type { Host } from "../observe/session.ts";
+import type { ObservedHost } from "../observe/session.ts";
 import { readJournal } from "../state/journal.ts";
 import type { Outputs } from "../state/outputs.ts";
 import { withMarks } from "./checkMarks.ts";
@@ -57,7 +57,11 @@ export async function liveModel(environment: string, outputs: Outputs): Promise<
 const blames = ({ nodes, links }: ModelCheck, id: string): boolean => (links.length > 0 ? links : nodes).includes(id);
 
 /** The topology plus objects that carry the environment's labels and are not in it. */
-async function withUnexpected(environment: string, topology: Topology, hosts: readonly Host[]): Promise<Topology> {
+async function withUnexpected(
+  environment: string,
+  topology: Topology,
+  hosts: readonly ObservedHost[],
+): Promise<Topology> {
   const nodes = [...topology.nodes];
   const links = [...topology.links];
   for (const host of hosts) {

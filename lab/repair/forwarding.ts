@@ -11,7 +11,7 @@ export async function forwardingSteps({ hosts, topology }: Outputs): Promise<Fin
   const routers = new Set(topology.nodes.filter(({ facts }) => facts.driver === "bridge").map(({ id }) => hostOf(id)));
   const found = [...routers].map(async (on) => {
     const session = sessions(on);
-    if ((await session.read(["cat", "/proc/sys/net/ipv4/ip_forward"])) !== "0") return [];
+    if ((await session.readOrUndefined(["cat", "/proc/sys/net/ipv4/ip_forward"])) !== "0") return [];
     const command = ["sysctl", "-w", "net.ipv4.ip_forward=1"];
     const found = { id: "ip-forward", what: `IPv4 forwarding is off on ${on ?? "this host"}`, fix: command.join(" ") };
     return [step(needsRoot(session) ? found : { ...found, repair: () => session.run(command) })];

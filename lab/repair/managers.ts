@@ -127,7 +127,7 @@ async function onOtherManager(environment: string, outputs: Outputs, first: stri
   const sessions = hostSessions(outputs.hosts);
   const managers = outputs.checks.flatMap((check) => (check.kind === "swarmNodes" ? managersOf(check) : []));
   for (const manager of managers.filter((name) => name !== first)) {
-    const printed = await sessions(manager).attempt(command);
+    const printed = await sessions(manager).runOrUndefined(command);
     if (printed !== undefined) return { manager, printed };
   }
   throw new LabError(`no other manager answers for ${first}; start them, then npx lab recover ${environment}`);

@@ -148,7 +148,7 @@ const isUnlisted = (
 /** Whether a practice node was removed with its volume, on which the data of its engine was. */
 async function isRemoved(context: Context, name: string): Promise<boolean> {
   if (containerOf(context, name) === undefined) return false;
-  const volumes = await context.here.session.attempt(["docker", "volume", "ls", "--quiet"]);
+  const volumes = await context.here.session.runOrUndefined(["docker", "volume", "ls", "--quiet"]);
   const own = objectName(identityOf(context.environment), `${name}-docker`);
   return volumes !== undefined && !volumes.split("\n").includes(own);
 }

@@ -2,7 +2,7 @@ import { assignments, readScript } from "../../components/host-script/scriptText
 import { DEFAULT_ENGINE } from "../../components/lib/dockerNames.ts";
 import { unframed } from "../../components/lib/frame.ts";
 import { renameProblem } from "../../stacks/settings/renamed.ts";
-import { attempt, errorTail, run } from "../../toolchain/run.ts";
+import { errorTail, run, runOrUndefined } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
 import { type Finding, problem } from "../observe/finding.ts";
 import { engineAnswers } from "../observe/sessions.ts";
@@ -98,7 +98,7 @@ export async function prepareFor(command: string, options: StackOptions): Promis
   const environment =
     options.stack?.split("/").at(-1) ??
     resources[0]?.urn.replace(/^urn:pulumi:|::.*/g, "") ??
-    (await attempt("pulumi", selected));
+    (await runOrUndefined("pulumi", selected));
   // Without a stack Pulumi asks for one.
   if (environment === undefined) return;
   const updates = UPDATES.includes(command);

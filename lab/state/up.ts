@@ -49,7 +49,9 @@ async function onUnreachedEngines(environment: string): Promise<Resource[]> {
   const names = Object.keys(hosts).filter((name) => !gone.includes(name));
   const found = names.map(async (name) => {
     const own = resources.filter((resource) => isOnEngineOf(name, resource));
-    return own.length > 0 && (await sessions(name).attempt(["docker", "ps", "--quiet"])) === undefined ? own : [];
+    return own.length > 0 && (await sessions(name).runOrUndefined(["docker", "ps", "--quiet"])) === undefined
+      ? own
+      : [];
   });
   return (await Promise.all(found)).flat();
 }

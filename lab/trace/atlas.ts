@@ -8,7 +8,7 @@ import { type Census, censusOf, type Netns, netnsByExec, readIn } from "../obser
 import type { Network } from "../observe/networks.ts";
 import { hasAddress } from "../observe/observe.ts";
 import { ifSeen } from "../observe/probeError.ts";
-import type { Host } from "../observe/session.ts";
+import type { ObservedHost } from "../observe/session.ts";
 
 /** An interface, and the namespace that has it. */
 export interface Nic {
@@ -34,21 +34,21 @@ export function atlasOf(context: Context): Atlas {
  */
 export class Atlas {
   readonly context: Context;
-  readonly #censuses = new Map<Host, Promise<Census>>();
+  readonly #censuses = new Map<ObservedHost, Promise<Census>>();
   readonly #entered = new Map<string, Promise<Netns>>();
 
   constructor(context: Context) {
     this.context = context;
   }
 
-  census(host: Host): Promise<Census> {
+  census(host: ObservedHost): Promise<Census> {
     const census =
       this.#censuses.get(host) ?? censusOf(host, !isLab(this.context)).then((found) => this.#withOutsideNames(found));
     this.#censuses.set(host, census);
     return census;
   }
 
-  async ofContainer(host: Host, container: Container): Promise<Netns> {
+  async ofContainer(host: ObservedHost, container: Container): Promise<Netns> {
     const listed = (await this.census(host)).all.find(({ containers }) =>
       containers.some(({ id }) => id === container.id),
     );
@@ -57,7 +57,7 @@ export class Atlas {
   }
 
   /** Reads the containers of a host that have this address by the engine's records, or else all. Returns whether any were left unread at first. */
-  async readContainers(host: Host, address?: string): Promise<boolean> {
+  async readContainers(host: ObservedHost, address?: string): Promise<boolean> {
     const isWanted = ({ addresses }: Container) => address === undefined || Object.values(addresses).includes(address);
     const unread = (await this.census(host)).all.filter(
       ({ interfaces, containers }) => interfaces.length === 0 && containers.some(isWanted),
@@ -83,7 +83,7 @@ export class Atlas {
     return host && (await this.census(host)).root;
   }
 
-  async nicsOn(host: Host): Promise<Nic[]> {
+  async nicsOn(host: ObservedHost): Promise<Nic[]> {
     const entered = await Promise.allSettled(host === this.context.here ? this.#entered.values() : []);
     const more = entered.flatMap((each) => (each.status === "fulfilled" ? each.value : []));
     return [...(await this.census(host)).all, ...more].flatMap(nicsOf);
@@ -122,7 +122,7 @@ export class Atlas {
     return netns;
   }
 
-  #nodeOf({ on }: Host) {
+  #nodeOf({ on }: ObservedHost) {
     return this.context.outputs.topology.nodes.find(({ id }) => id === hostId(on));
   }
 

@@ -2,7 +2,7 @@ import { hostId, nodeId } from "../../stacks/topology/nodeId.ts";
 import { COMPOSE_PROJECT, COMPOSE_SERVICE, type Container } from "../observe/containers.ts";
 import { observe } from "../observe/observe.ts";
 import { ifSeen, ProbeError } from "../observe/probeError.ts";
-import type { Host } from "../observe/session.ts";
+import type { ObservedHost } from "../observe/session.ts";
 
 export interface Named {
   /** As in a topology. */
@@ -11,7 +11,7 @@ export interface Named {
 }
 
 /** Finds `host`, `[container:]NAME` or `[namespace:]NAME` without an environment; undefined if it does not exist. */
-export async function findNamed({ session }: Host, text: string): Promise<Named | undefined> {
+export async function findNamed({ session }: ObservedHost, text: string): Promise<Named | undefined> {
   if (text === "host") return { id: hostId(undefined) };
   const seen = observe(session);
   const [containers, namespaces] = await Promise.all([

@@ -1,13 +1,13 @@
 import { type Container, nameInTopology, networkOwner } from "../observe/containers.ts";
 import type { Netns } from "../observe/netns.ts";
-import type { Host } from "../observe/session.ts";
+import type { ObservedHost } from "../observe/session.ts";
 import { Atlas } from "./atlas.ts";
 
 /** Knows containers by the engine's records alone, so they need neither run nor be entered. No path can be traced in it. */
 export class RecordedAtlas extends Atlas {
   readonly #known = new Map<Container, Netns>();
 
-  override async ofContainer(host: Host, container: Container): Promise<Netns> {
+  override async ofContainer(host: ObservedHost, container: Container): Promise<Netns> {
     const owner = networkOwner(container, [...(await host.session.containers()).values()]) ?? container;
     if (owner.details.networkMode === "host") return (await this.census(host)).root;
     const netns = this.#known.get(owner) ?? {

@@ -8,7 +8,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { EngineEvent, PulumiFn, Stack } from "@pulumi/pulumi/automation/index.js";
 import { type SshServer, startSshServer } from "../../test/support/hosts/sshServer.ts";
 import { uniqueName } from "../../test/support/workshop.ts";
-import { attempt, run } from "../../toolchain/run.ts";
+import { run, runOrUndefined } from "../../toolchain/run.ts";
 import { VERSIONS } from "../../toolchain/versions.ts";
 import { declared, type Schema, specified } from "./commandShape.ts";
 import { bringProvider, type TestedProvider } from "./harness.ts";
@@ -32,7 +32,7 @@ describe("the command provider", function () {
   });
 
   after(async () => {
-    await attempt("docker", ["rm", "--force", container]);
+    await runOrUndefined("docker", ["rm", "--force", container]);
     provider.close();
   });
 

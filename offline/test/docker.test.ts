@@ -9,7 +9,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { PulumiFn, Stack } from "@pulumi/pulumi/automation/index.js";
 import { uniqueName } from "../../test/support/workshop.ts";
 import { engineHost } from "../../toolchain/engine.ts";
-import { attempt, run } from "../../toolchain/run.ts";
+import { run, runOrUndefined } from "../../toolchain/run.ts";
 import { VERSIONS } from "../../toolchain/versions.ts";
 import { conforms, declared, type Schema, specified } from "./dockerShape.ts";
 import { bringProvider, type TestedProvider } from "./harness.ts";
@@ -31,14 +31,14 @@ describe("the docker provider", function () {
 
   after(async () => {
     const mine = (await run("docker", ["ps", "--all", "--quiet", "--filter", `name=${prefix}`])).split("\n");
-    await attempt("docker", ["rm", "--force", "--volumes", ...mine]);
+    await runOrUndefined("docker", ["rm", "--force", "--volumes", ...mine]);
     for (const kind of ["network", "volume"]) {
       const left = await run("docker", [kind, "ls", "--quiet", "--filter", `name=${prefix}`]);
-      await attempt("docker", [kind, "rm", ...left.split("\n")]);
+      await runOrUndefined("docker", [kind, "rm", ...left.split("\n")]);
     }
     for (const filter of [`label=of=${prefix}`, `reference=${prefix}*`]) {
       const left = await run("docker", ["image", "ls", "--quiet", "--filter", filter]);
-      await attempt("docker", ["image", "rm", "--force", ...left.split("\n")]);
+      await runOrUndefined("docker", ["image", "rm", "--force", ...left.split("\n")]);
     }
     provider.close();
   });

@@ -170,14 +170,14 @@ interface Common {
 }
 
 /** One practice node. */
-interface Place {
+interface NodeSetting {
   readonly name: string;
   readonly address: string;
   readonly index: number;
 }
 
 /** Returns a function that creates one practice node. */
-type Maker = (common: Common) => (place: Place) => SshHost;
+type Maker = (common: Common) => (place: NodeSetting) => SshHost;
 
 const containers: Maker =
   ({ ground, nodes, lab, lan, userKey, image, slowness }) =>

@@ -7,7 +7,7 @@ import { Container, type ContainerArgs } from "../../components/Container.ts";
 import { HitCounter } from "../../components/HitCounter.ts";
 import { defaultPort } from "../../components/lib/identity.ts";
 import { ServiceImage } from "../../components/ServiceImage.ts";
-import { attempt, run } from "../../toolchain/run.ts";
+import { run, runOrUndefined } from "../../toolchain/run.ts";
 import { eventually } from "../support/assertions.ts";
 import { sourceHere } from "../support/package/examples.ts";
 import { inlineStack } from "../support/stacks/inlineStack.ts";
@@ -89,7 +89,7 @@ describe("a container of one's own", function () {
       await unchanged({ stack }, { program: program("exit 0", 0.05) });
     } finally {
       await stack.destroy();
-      await attempt("sh", ["-c", 'docker image rm $(docker image ls --format "$0:{{.Tag}}" "$0")', name]);
+      await runOrUndefined("sh", ["-c", 'docker image rm $(docker image ls --format "$0:{{.Tag}}" "$0")', name]);
     }
   });
 
@@ -213,7 +213,7 @@ describe("a container of one's own", function () {
     it("keeps them when redis starts a second time, on files that only its user can read", async () => {
       assert.equal(await run("docker", ["exec", names.redis, "stat", "-c", "%U %a", "appendonlydir"]), "redis 700");
       await run("docker", ["restart", names.redis]);
-      const hits = () => attempt("docker", ["exec", names.redis, "redis-cli", "get", "hits"]);
+      const hits = () => runOrUndefined("docker", ["exec", names.redis, "redis-cli", "get", "hits"]);
       await eventually(async () => assert.equal(await hits(), "2"), 20_000);
     });
 

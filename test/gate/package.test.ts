@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
 import { defaultPort, defaultSubnet } from "../../components/lib/identity.ts";
-import { attempt, run } from "../../toolchain/run.ts";
+import { run, runOrUndefined } from "../../toolchain/run.ts";
 import { type ExampleProgram, sourceHere, writeExamples } from "../support/package/examples.ts";
 import { moduleFromGit, templateFromTarball, writeProject } from "../support/package/installed.ts";
 import { unchanged } from "../support/stacks/previews.ts";
@@ -137,7 +137,7 @@ describe("a program of one's own that uses the npm package", function () {
     });
     after(async () => {
       await stack.destroy();
-      await attempt("ip", ["link", "delete", examples.parent]);
+      await runOrUndefined("ip", ["link", "delete", examples.parent]);
       assert.deepEqual([await left(), await links()], [[], []]);
     });
 

@@ -1,17 +1,17 @@
 import { bringImages } from "../support/images/bring.ts";
 import { makeWorld } from "../support/world.ts";
 import { showTimed, timed } from "./count.ts";
-import { type Place, type Run, runSuite } from "./mocha.ts";
+import { type Run, runSuite, type SuiteSetting } from "./mocha.ts";
 import type { Suite } from "./suites.ts";
 
 /** For fewer suites, it takes longer to build the images of all than it saves. */
 const MANY = 4;
 
 /** Runs suites in their order, each in the next place that is free. */
-export async function inLanes(suites: readonly Suite[], places: readonly Place[], run: Run): Promise<void> {
+export async function inLanes(suites: readonly Suite[], places: readonly SuiteSetting[], run: Run): Promise<void> {
   const waiting = [...suites];
   const print = places.length > 1 ? console.log : undefined;
-  const work = async (place: Place, index: number): Promise<void> => {
+  const work = async (place: SuiteSetting, index: number): Promise<void> => {
     for (let suite = waiting.shift(); suite && !run.signal.aborted; suite = waiting.shift()) {
       console.log(`lane ${index + 1}: ${suite.name} started`);
       const result = await timed(suite.name, runSuite(suite, run, { ...place, print }));

@@ -23,7 +23,7 @@ export interface Run {
 }
 
 /** Where a suite runs. */
-export interface Place {
+export interface SuiteSetting {
   /**
    * The command that enters a world.
    * @default - none: on this machine's engine
@@ -39,7 +39,7 @@ export interface Place {
 const POLL_MS = 1_000;
 
 /** Runs a suite in a process of its own, whose reporter appends the results to a file. */
-export async function runSuite({ files }: Suite, run: Run, place: Place = {}): Promise<Count> {
+export async function runSuite({ files }: Suite, run: Run, place: SuiteSetting = {}): Promise<Count> {
   const { filter, signal, onResult, exitMs = 30_000 } = run;
   const folder = scratchFolder();
   const [journal, log] = [join(folder, "reports"), join(folder, "log")];

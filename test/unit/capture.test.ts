@@ -5,7 +5,7 @@ import { Readable } from "node:stream";
 import fc from "fast-check";
 import { readScript } from "../../components/host-script/scriptText.ts";
 import { decode, ETHERNET } from "../../lab/capture/decode.ts";
-import { Journeys, type Place } from "../../lab/capture/journeys.ts";
+import { Journeys, type Waypoint } from "../../lab/capture/journeys.ts";
 import { framesIn } from "../../lab/capture/pcap.ts";
 import { pcapngWriter, readPcapng } from "../../lab/capture/pcapng.ts";
 import { reportOf } from "../../lab/capture/report.ts";
@@ -15,8 +15,8 @@ const hex = (text: string) => Buffer.from(text.replaceAll(" ", ""), "hex");
 /** An ICMP echo between two addresses of 10.0.0.0/24. */
 const echo = (type: string, from: string, to: string) =>
   hex(`${"02".repeat(12)} 0800 4500001c 00074000 40010000 0a0000${from} 0a0000${to} ${type}000000 00010001`);
-const [NEAR, FAR] = ["near", "fär"].map((name) => ({ name, node: `container:${name}` })) as [Place, Place];
-const seen = (place: Place, time: number, bytes: Buffer) => ({
+const [NEAR, FAR] = ["near", "fär"].map((name) => ({ name, node: `container:${name}` })) as [Waypoint, Waypoint];
+const seen = (place: Waypoint, time: number, bytes: Buffer) => ({
   place,
   frame: { time, bytes, linkType: ETHERNET },
   packet: decode(bytes),

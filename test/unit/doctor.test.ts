@@ -8,7 +8,7 @@ import { judgeDirectRouting } from "../../lab/doctor/directRouting.ts";
 import { judgeHere } from "../../lab/doctor/doctor.ts";
 import { judgeEngine } from "../../lab/doctor/engine.ts";
 import { judgeFirewall } from "../../lab/doctor/firewall.ts";
-import { type Host, judgeChecks, judgeHost } from "../../lab/doctor/host.ts";
+import { judgeChecks, judgeHost, type PlannedHost } from "../../lab/doctor/host.ts";
 import { imagesOf, labsHere, labsOfUser, modulesOf } from "../../lab/doctor/needs.ts";
 import { judgePassphrase } from "../../lab/doctor/passphrase.ts";
 import { hasProblem, report } from "../../lab/doctor/report.ts";
@@ -281,7 +281,7 @@ describe("lab doctor judges", () => {
   describe("hosts against each other", () => {
     const access = { address: "", port: 22, user: "root", keyFile: "", hostKey: "", sudo: false };
     const known = (name: string, facets: Facets) => {
-      const host: Host = { name, address: `10.0.0.${name.length}`, access, labs: ["overlay"] };
+      const host: PlannedHost = { name, address: `10.0.0.${name.length}`, access, labs: ["overlay"] };
       return { host, facts: facts(facets), between: [1000, 1002] as const, findings: [] };
     };
 

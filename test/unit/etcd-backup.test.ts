@@ -20,7 +20,7 @@ import { readRoom, roomProblems } from "../../lab/observe/etcd/room.ts";
 import { etcdText } from "../../lab/observe/etcd/script.ts";
 import { readFacts } from "../../lab/observe/facts.ts";
 import { openSession } from "../../lab/observe/sessions.ts";
-import { attempt } from "../../toolchain/run.ts";
+import { runOrUndefined } from "../../toolchain/run.ts";
 import { scratchFolder } from "../support/workshop.ts";
 
 const key = (name: string, index: number, value = "v", api: EtcdKey["api"] = "v2"): EtcdKey => ({
@@ -55,7 +55,7 @@ describe("the archive of a backup", () => {
     assert.deepEqual(unpackArchive(archive), files);
     const folder = scratchFolder();
     writeFileSync(join(folder, "a.tar"), archive);
-    assert.equal(await attempt("tar", ["-tf", join(folder, "a.tar")]), "one\nnone\nblock");
+    assert.equal(await runOrUndefined("tar", ["-tf", join(folder, "a.tar")]), "one\nnone\nblock");
   });
 });
 

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { attempt, run, TimeoutError, which } from "../../toolchain/run.ts";
+import { run, runOrUndefined, TimeoutError, which } from "../../toolchain/run.ts";
 import { scratchFolder } from "../support/workshop.ts";
 
 describe("run", () => {
   it("returns the output of a command, and throws that of a failed one", async () => {
     assert.equal(await run("sh", ["-c", "echo ' one '; echo two >&2"]), "one");
     await assert.rejects(run("sh", ["-c", "echo broken >&2; exit 3"]), /broken/);
-    assert.equal(await attempt("no-such-command", []), undefined);
+    assert.equal(await runOrUndefined("no-such-command", []), undefined);
   });
 
   it("treats a command that times out as failed, even if it then exits with 0", async () => {

@@ -30,7 +30,7 @@ export default checkKind("namesake", {
     done
     docker rm --force --volumes "$id" >/dev/null 2>&1
     if [ "$code" -eq 0 ]; then echo "let in" $found; else echo "$said" | tail -n 1; fi`;
-    const said = (await session.attempt(["sh", "-c", script, container, network, neighbour])) ?? "no answer";
+    const said = (await session.runOrUndefined(["sh", "-c", script, container, network, neighbour])) ?? "no answer";
     const addresses = /^let in (.*)$/m.exec(said)?.[1]?.split(" ");
     if (!addresses) return { passed: false, actual: `not let in: ${said.slice(-120)}` };
     const isFirst = addresses.includes(first.addresses[network] ?? "");

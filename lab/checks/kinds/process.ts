@@ -9,7 +9,7 @@ export default checkKind("process", {
   how: "the arguments of the running program are read from /proc and compared with the tutorial's",
   mayBe: "a member that is stopped, or was started by hand",
   async probe({ on, program, expect }, sessions) {
-    const said = await sessions(on).attempt(["sh", "-c", ARGUMENTS, program]);
+    const said = await sessions(on).runOrUndefined(["sh", "-c", ARGUMENTS, program]);
     if (said === undefined) throw new ProbeError(`the processes of ${on} cannot be listed`);
     const words = said.split("\n");
     if (words.length <= 1) return { passed: false, actual: `${program} is not running on ${on}` };

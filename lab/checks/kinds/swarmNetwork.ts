@@ -18,7 +18,7 @@ export default checkKind("swarmNetwork", {
   mayBe: "a network that was removed by hand, or recreated with different settings",
   async probe({ on, network, expect }, sessions) {
     const none: ProbeResult = { passed: false, actual: `there is no network ${network}` };
-    const { ok, text } = await sessions(on).say(["docker", "network", "inspect", network]);
+    const { ok, text } = await sessions(on).outcome(["docker", "network", "inspect", network]);
     if (!ok && /no such network|not found/i.test(text)) {
       // An engine that is cut off from the managers says the same; then this throws.
       await swarmNodes(sessions(on));

@@ -19,7 +19,7 @@ export default checkKind("vxlan", {
     const address = await addressOf(sessions, to);
     const script = `look() { inside ip -s -d -j link show type vxlan; }
     look; docker exec "$1" ping -c ${REQUESTS} -i 0.02 "$2" >/dev/null; look`;
-    const printed = await session.attempt(inOverlay(id, script, name, address));
+    const printed = await session.runOrUndefined(inOverlay(id, script, name, address));
     const looks = (printed ?? "")
       .split("\n")
       .filter((line) => line !== "")

@@ -125,8 +125,8 @@ function pinger(traced: Traced | undefined): () => Promise<void> {
     kind,
   } = from.netns;
   return async () => {
-    if (kind !== "host") await session.attempt([...enter, "ip", "neigh", "flush", "all"]);
-    const said = await session.say([...enter, ...pingCommand(target, PATIENCE_SEC)]);
+    if (kind !== "host") await session.runOrUndefined([...enter, "ip", "neigh", "flush", "all"]);
+    const said = await session.outcome([...enter, ...pingCommand(target, PATIENCE_SEC)]);
     const answer = pingAnswer(said);
     if (answer === undefined) throw new LabError(`no ping was sent: ${said.text}`);
     if (answer === "silence") console.error(`No reply from ${target} in ${PATIENCE_SEC} s`);

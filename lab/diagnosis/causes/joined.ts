@@ -1,10 +1,10 @@
 import { type Container, hasJoined, networkOwner } from "../../observe/containers.ts";
 import { type Finding, onHost, problem } from "../../observe/finding.ts";
-import type { Host } from "../../observe/session.ts";
+import type { ObservedHost } from "../../observe/session.ts";
 import { type Shell, sh } from "../../observe/shell.ts";
 
 /** A container with `--network container:OWNER` stays in the owner's old namespace, which has lost its interfaces. */
-export async function leftBehind({ on, session }: Host, container: Container): Promise<Finding[]> {
+export async function leftBehind({ on, session }: ObservedHost, container: Container): Promise<Finding[]> {
   if (!hasJoined(container)) return [];
   const { name, running, details } = container;
   const owner = networkOwner(container, [...(await session.containers()).values()]);
@@ -18,7 +18,7 @@ export async function leftBehind({ on, session }: Host, container: Container): P
 }
 
 /** The same for all that have joined this container. */
-export async function leftBehindBy(host: Host, owner: Container): Promise<Finding[]> {
+export async function leftBehindBy(host: ObservedHost, owner: Container): Promise<Finding[]> {
   const all = [...(await host.session.containers()).values()];
   const joined = all.filter((each) => networkOwner(each, all) === owner);
   return (await Promise.all(joined.map((each) => leftBehind(host, each)))).flat();

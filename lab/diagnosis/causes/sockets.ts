@@ -5,7 +5,7 @@ import { deliberate, type Finding, problem } from "../../observe/finding.ts";
 import { accepts, type Socket, socketsIn, socketsOfContainers } from "../../observe/listeners.ts";
 import type { Netns } from "../../observe/netns.ts";
 import { ifSeen } from "../../observe/probeError.ts";
-import type { Host } from "../../observe/session.ts";
+import type { ObservedHost } from "../../observe/session.ts";
 import { type Shell, sh } from "../../observe/shell.ts";
 import type { Atlas } from "../../trace/atlas.ts";
 import { nearestAddress } from "../../trace/ends.ts";
@@ -25,7 +25,7 @@ async function socketsOf(
   return ifSeen(socketsIn(session, enter, protocol));
 }
 
-const containersOn = async ({ session }: Host): Promise<Container[]> =>
+const containersOn = async ({ session }: ObservedHost): Promise<Container[]> =>
   [...((await ifSeen(session.containers()))?.values() ?? [])].filter(({ running }) => running);
 
 export const isLoopback = (address: string): boolean => /^(127\.|::1$|0\.0\.0\.0$)/.test(address);
@@ -128,7 +128,7 @@ function nobodyListens(
 
 /** Those that declare the port are asked first, and usually spare asking the others. */
 async function listeningOn(
-  { session }: Host,
+  { session }: ObservedHost,
   candidates: readonly Container[],
   { port, protocol }: Flow,
 ): Promise<Container[]> {

@@ -38,7 +38,7 @@ export async function etcFile(session: HostSession, name: EtcName, container?: C
 async function firstReadable(session: HostSession, name: EtcName, container?: Container): Promise<EtcFile | undefined> {
   const read = async (call: Shell, copy?: string): Promise<EtcFile | undefined> => {
     const script = shellScript([{ script: SCRIPT, variables: { BYTES: String(MAX_BYTES + 1) }, call: String(call) }]);
-    const printed = (await session.read(["sh", "-c", script])) ?? "";
+    const printed = (await session.readOrUndefined(["sh", "-c", script])) ?? "";
     const text = printed.slice(1, printed.lastIndexOf(">"));
     if (Buffer.byteLength(text) > MAX_BYTES)
       throw new ProbeError(

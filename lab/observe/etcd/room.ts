@@ -34,7 +34,11 @@ export async function etcdRoom(
   name: string,
   clientUrls: readonly string[],
 ): Promise<EtcdRoom | undefined> {
-  const text = await session.attempt(["sh", "-c", etcdText(ROOM, "room", { NAME: name, URLS: clientUrls.join(",") })]);
+  const text = await session.runOrUndefined([
+    "sh",
+    "-c",
+    etcdText(ROOM, "room", { NAME: name, URLS: clientUrls.join(",") }),
+  ]);
   return text === undefined ? undefined : readRoom(readFacts(text));
 }
 

@@ -5,18 +5,18 @@ import { type Shell, sh } from "../shell.ts";
 
 const IDENTIFIER = /^[a-z_.][\w./-]*$/i;
 
-interface Place {
+interface ChainAddress {
   readonly family: string;
   readonly table: string;
   readonly chain: string;
 }
 
-function placeOf(familyAndTable: string, chain: string): Place {
+function placeOf(familyAndTable: string, chain: string): ChainAddress {
   const [family = "", ...name] = familyAndTable.split(" ");
   return { family, table: name.join(" "), chain };
 }
 
-function command({ family, table, chain }: Place, verb: Shell, rest: Shell, inJson: object): Shell {
+function command({ family, table, chain }: ChainAddress, verb: Shell, rest: Shell, inJson: object): Shell {
   return IDENTIFIER.test(table) && IDENTIFIER.test(chain)
     ? sh`nft ${verb} ${family} ${table} ${chain} ${rest}`
     : sh`nft -j ${JSON.stringify({ nftables: [inJson] })}`;

@@ -36,7 +36,7 @@ export async function firewallOf(session: HostSession): Promise<Firewall | undef
 /** The rules of a network namespace, with their current counters; undefined without root. */
 export async function currentFirewallIn({ host, enter, name, inode }: Netns): Promise<Firewall | undefined> {
   if (inode === undefined) return undefined;
-  const printed = await host.session.attempt([...enter, "sh", "-c", shellScript([FIREWALL_FACTS])]);
+  const printed = await host.session.runOrUndefined([...enter, "sh", "-c", shellScript([FIREWALL_FACTS])]);
   if (printed === undefined) throw new ProbeError(`the firewall rules of ${name} could not be listed`);
   return readFirewall(readFacts(printed));
 }

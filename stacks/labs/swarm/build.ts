@@ -100,7 +100,7 @@ function networkIn(
 }
 
 /** What the hit counter's services depend on. `engine` is on redis's host, and undefined if all hosts are gone. */
-interface Place {
+interface RunningSwarm {
   readonly hosts: readonly SuppliedHost[];
   readonly first: SuppliedHost;
   readonly engine: ContainerHost | undefined;
@@ -110,7 +110,7 @@ interface Place {
 }
 
 /** The hit counter: redis on the host that has the label, and a front end on each host, published there. */
-function hitCounter(lab: Lab, { port, environment }: Settings, shared: Shared, place: Place): void {
+function hitCounter(lab: Lab, { port, environment }: Settings, shared: Shared, place: RunningSwarm): void {
   const { hosts, first, engine, clusterId, network, isPublished } = place;
   const alive = hosts.filter(isAlive);
   const variables = Object.fromEntries(

@@ -14,7 +14,7 @@ import { RemoteEngine } from "../../../components/RemoteEngine.ts";
 import { ServiceImage } from "../../../components/ServiceImage.ts";
 import { SshKey } from "../../../components/ssh-key/SshKey.ts";
 import { imageSource } from "../../../stacks/environment/images.ts";
-import { attempt, run } from "../../../toolchain/run.ts";
+import { run, runOrUndefined } from "../../../toolchain/run.ts";
 import { eventually, messageOf } from "../../support/assertions.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
@@ -94,7 +94,7 @@ describe("a practice node", function () {
     assert.equal(await onNode("docker", "version", "--format", "{{.Server.Version}}"), outputs.engineVersion?.value);
     assert.equal(await onNode("docker", "ps", "--format", "{{.Names}}"), "on-node");
     assert.equal(await onNode("stat", "--format", "%U", "/root/made"), "root");
-    assert.equal(await attempt("docker", ["exec", name, "systemctl", "is-active", "etcd"]), undefined);
+    assert.equal(await runOrUndefined("docker", ["exec", name, "systemctl", "is-active", "etcd"]), undefined);
   });
 
   it("accepts the key, and as many connections at once as a lab needs", async () => {
@@ -121,7 +121,9 @@ describe("a practice node", function () {
 
   it("is unchanged after its container is restarted", async () => {
     await run("docker", ["restart", name]);
-    await eventually(async () => assert.notEqual(await attempt("docker", ["exec", name, "docker", "ps"]), undefined));
+    await eventually(async () =>
+      assert.notEqual(await runOrUndefined("docker", ["exec", name, "docker", "ps"]), undefined),
+    );
     assert.equal(await onNode("docker", "ps", "--format", "{{.Names}}"), "on-node");
     assert.equal(await onNode("cat", "/root/made"), "by lab");
     await unchanged({ stack }, { program });

@@ -7,7 +7,7 @@ import { BridgeNetwork } from "../../../components/BridgeNetwork.ts";
 import { Container, type ContainerArgs } from "../../../components/Container.ts";
 import { defaultPort, defaultSubnet } from "../../../components/lib/identity.ts";
 import { ServiceImage } from "../../../components/ServiceImage.ts";
-import { attempt, run } from "../../../toolchain/run.ts";
+import { run, runOrUndefined } from "../../../toolchain/run.ts";
 import { sourceHere } from "../../support/package/examples.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
@@ -154,10 +154,10 @@ describe("containers with what a Compose service takes", function () {
   });
   after(async () => {
     const others = Object.keys(services()).map((service) => `${name}-${service}-run`);
-    await attempt("docker", ["rm", "--force", "--volumes", ...others]);
+    await runOrUndefined("docker", ["rm", "--force", "--volumes", ...others]);
     await stack.destroy();
-    await attempt("docker", ["volume", "rm", `${name}-data`]);
-    await attempt("docker", ["image", "rm", reference]);
+    await runOrUndefined("docker", ["volume", "rm", `${name}-data`]);
+    await runOrUndefined("docker", ["image", "rm", reference]);
     assert.deepEqual(await leftOf(name), []);
   });
 

@@ -12,7 +12,7 @@ import type { LabName } from "../../../stacks/labs/index.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { attempt, run, which } from "../../../toolchain/run.ts";
+import { run, runOrUndefined, which } from "../../../toolchain/run.ts";
 import { type Environment, makeEnvironment } from "../../support/environment/environment.ts";
 import { type SshServer, startSshServer } from "../../support/hosts/sshServer.ts";
 import { scratchFolder, uniqueName } from "../../support/workshop.ts";
@@ -77,7 +77,18 @@ describe("lab doctor on this host", function () {
       ip netns exec ${name} ping -c 1 -w 10 ${host}`;
     try {
       await run("sh", ["-ec", connect]);
-      const page = await attempt("ip", ["netns", "exec", name, "curl", "-fsS", "--noproxy", "*", "-m", "5", web]);
+      const page = await runOrUndefined("ip", [
+        "netns",
+        "exec",
+        name,
+        "curl",
+        "-fsS",
+        "--noproxy",
+        "*",
+        "-m",
+        "5",
+        web,
+      ]);
       const finding = (await runDoctor(lab.name, lab.env)).find(({ id }) => id === "direct-routing");
       assert.equal(finding?.level, page === undefined ? "ok" : "warning");
     } finally {
@@ -244,7 +255,7 @@ describe("lab doctor on a user's hosts", function () {
     for (const index of [0, 1]) await engine(index, "20.10.24");
   });
   after(async () => {
-    for (const name of names) await attempt("docker", ["rm", "--force", name]);
+    for (const name of names) await runOrUndefined("docker", ["rm", "--force", name]);
   });
 
   const host = (index: number) => hosts[index] ?? assert.fail();

@@ -5,7 +5,7 @@ import { EndpointRelease } from "../../../components/endpoint-release/EndpointRe
 import { defaultSubnet } from "../../../components/lib/identity.ts";
 import { labelList } from "../../../components/lib/labels.ts";
 import { debianImage } from "../../../stacks/environment/images.ts";
-import { attempt, run } from "../../../toolchain/run.ts";
+import { run, runOrUndefined } from "../../../toolchain/run.ts";
 import { imagesFrom } from "../../support/images/origin.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
@@ -51,7 +51,7 @@ describe("EndpointRelease", function () {
     await stack.up({ program });
   });
   after(async () => {
-    await attempt("docker", ["rm", "--force", `${name}-stranger`]);
+    await runOrUndefined("docker", ["rm", "--force", `${name}-stranger`]);
     await stack.destroy();
   });
 

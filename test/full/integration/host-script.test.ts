@@ -8,7 +8,7 @@ import { secret } from "@pulumi/pulumi";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { type Host, HostScript } from "../../../components/host-script/HostScript.ts";
 import { runOverSsh, scriptOf } from "../../../lab/observe/overSsh.ts";
-import { attempt, run } from "../../../toolchain/run.ts";
+import { run, runOrUndefined } from "../../../toolchain/run.ts";
 import { messageOf } from "../../support/assertions.ts";
 import { previewed } from "../../support/environment/drift.ts";
 import { type SshServer, startSshServer } from "../../support/hosts/sshServer.ts";
@@ -39,7 +39,7 @@ describe("HostScript, on this host and over SSH", function () {
     stack = await inlineStack("host-script", "test", work);
   });
   after(async () => {
-    await attempt("docker", ["rm", "--force", container]);
+    await runOrUndefined("docker", ["rm", "--force", container]);
     rmSync(work, { recursive: true });
   });
 
@@ -58,7 +58,7 @@ describe("HostScript, on this host and over SSH", function () {
   /** Content of both sides: one value, because they must not differ. */
   const both = async (...command: [string, ...string[]]) => {
     const [program, ...args] = command;
-    const answers = [await attempt(program, args), await server.exec(...command).catch(() => undefined)];
+    const answers = [await runOrUndefined(program, args), await server.exec(...command).catch(() => undefined)];
     assert.equal(answers[0], answers[1]);
     return answers[0];
   };
@@ -149,7 +149,8 @@ describe("HostScript, on this host and over SSH", function () {
         });
       };
     const running = failure(there("slow"));
-    while ((await attempt("docker", ["exec", container, "test", "-e", one])) === undefined) await setTimeout(100);
+    while ((await runOrUndefined("docker", ["exec", container, "test", "-e", one])) === undefined)
+      await setTimeout(100);
     await server.exec("sh", "-c", CUT);
     assert.match(await running, /without exit status or exit signal/);
     await stack.up({ program: there("after it") });

@@ -9,7 +9,7 @@ import { setTimeout } from "node:timers/promises";
 import { local } from "@pulumi/command";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { HostScript, type SshHost } from "../../../components/host-script/HostScript.ts";
-import { attempt } from "../../../toolchain/run.ts";
+import { runOrUndefined } from "../../../toolchain/run.ts";
 import { eventually, messageOf } from "../../support/assertions.ts";
 import { previewed } from "../../support/environment/drift.ts";
 import { type SshServer, startSshServer } from "../../support/hosts/sshServer.ts";
@@ -36,7 +36,7 @@ describe("hosts of HostScript", function () {
     const state = mkdtempSync(join(work, "state-"));
     stack = await inlineStack("hosts", "test", state);
   });
-  after(() => attempt("docker", ["rm", "--force", container]));
+  after(() => runOrUndefined("docker", ["rm", "--force", container]));
 
   /** A program that creates a file on the server, or on a host that differs from it. */
   const onHost =

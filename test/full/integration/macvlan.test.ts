@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { interfaceName, ownerOf } from "../../../components/lib/identity.ts";
 import { explain, explainWay } from "../../../lab/commands/explain/explain.ts";
 import type { Outputs } from "../../../lab/state/outputs.ts";
-import { attempt, run } from "../../../toolchain/run.ts";
+import { run, runOrUndefined } from "../../../toolchain/run.ts";
 import { eventually } from "../../support/assertions.ts";
 import { accusations } from "../../support/environment/accusations.ts";
 import { noticesEachCutOff } from "../../support/environment/cutOff.ts";
@@ -120,7 +120,7 @@ describe("an environment with the macvlan lab", function () {
       assert.deepEqual(failures(await lab.verify()).sort(), ["10.4-apart-mac1", "10.4-back-mac1"]);
       assert.match(await tell("10.4-apart-mac1"), new RegExp(`this host .*macvlan interface ${shim} `));
     } finally {
-      await attempt("ip", ["link", "delete", shim]);
+      await runOrUndefined("ip", ["link", "delete", shim]);
     }
     await recovers(lab, 60_000);
   });

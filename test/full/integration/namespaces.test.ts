@@ -4,7 +4,7 @@ import { readScript } from "../../../components/host-script/scriptText.ts";
 import { NetworkNamespace } from "../../../components/network-namespace/NetworkNamespace.ts";
 import { VethPair } from "../../../components/veth-pair/VethPair.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { attempt, run } from "../../../toolchain/run.ts";
+import { run, runOrUndefined } from "../../../toolchain/run.ts";
 import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
@@ -120,7 +120,7 @@ describe("an environment with the namespaces lab that conflicts with existing ob
     [test1, test2] = [`dockernet-${lab.name}-test1`, `dockernet-${lab.name}-test2`];
   });
   after(async () => {
-    await attempt("ip", ["netns", "delete", test2]);
+    await runOrUndefined("ip", ["netns", "delete", test2]);
     await lab.remove();
   });
 

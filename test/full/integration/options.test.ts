@@ -7,7 +7,7 @@ import { BridgeNetwork } from "../../../components/BridgeNetwork.ts";
 import { DEFAULT_ENGINE } from "../../../components/lib/dockerNames.ts";
 import { defaultSubnet } from "../../../components/lib/identity.ts";
 import { NetworkNamespace } from "../../../components/network-namespace/NetworkNamespace.ts";
-import { attempt, run } from "../../../toolchain/run.ts";
+import { run, runOrUndefined } from "../../../toolchain/run.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
 import { scratchFolder, uniqueName } from "../../support/workshop.ts";
@@ -83,10 +83,10 @@ describe("Pulumi's resource options on components", function () {
     stack = await inlineStack("options", name, work, env);
   });
   after(async () => {
-    await attempt("pulumi", ["state", "unprotect", "--all", "--yes", "--stack", name], { cwd: work, env });
+    await runOrUndefined("pulumi", ["state", "unprotect", "--all", "--yes", "--stack", name], { cwd: work, env });
     await stack.destroy();
-    assert.equal(await attempt("docker", ["network", "inspect", name]), undefined);
-    assert.equal(await attempt("stat", [`/run/netns/${name}`]), undefined);
+    assert.equal(await runOrUndefined("docker", ["network", "inspect", name]), undefined);
+    assert.equal(await runOrUndefined("stat", [`/run/netns/${name}`]), undefined);
   });
 
   it("transforms and transformations change the children", async () => {

@@ -5,7 +5,7 @@ import { Container } from "../../../components/Container.ts";
 import type { BuiltImage } from "../../../components/lib/builtImage.ts";
 import { ServiceImage } from "../../../components/ServiceImage.ts";
 import { debianImage } from "../../../stacks/environment/images.ts";
-import { attempt, run } from "../../../toolchain/run.ts";
+import { run, runOrUndefined } from "../../../toolchain/run.ts";
 import { imagesFrom } from "../../support/images/origin.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
@@ -30,7 +30,7 @@ describe("an image from an ordinary Dockerfile", function () {
   });
   after(async () => {
     await stack.destroy();
-    await attempt("sh", ["-c", 'docker image rm $(docker image ls --format "$0:{{.Tag}}" "$0")', name]);
+    await runOrUndefined("sh", ["-c", 'docker image rm $(docker image ls --format "$0:{{.Tag}}" "$0")', name]);
   });
 
   const building = (more: Partial<BuiltImage>) => async () => {

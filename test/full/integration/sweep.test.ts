@@ -6,7 +6,7 @@ import { interfaceName } from "../../../components/lib/identity.ts";
 import { removeLeftovers } from "../../../lab/orphans/remove.ts";
 import { findLeftovers, survey } from "../../../lab/orphans/survey.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { attempt, run } from "../../../toolchain/run.ts";
+import { run, runOrUndefined } from "../../../toolchain/run.ts";
 import { type Environment, makeEnvironment } from "../../support/environment/environment.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
@@ -90,10 +90,10 @@ describe("lab sweep", function () {
     untouched = await lookAlikes();
   });
   after(async () => {
-    await attempt("docker", ["rm", "--force", ...containers, `${prefix}guest`]);
-    await attempt("docker", ["network", "rm", ...networks]);
-    await attempt("docker", ["volume", "rm", ...volumes]);
-    for (const name of namespaces) await attempt("ip", ["netns", "delete", name]);
+    await runOrUndefined("docker", ["rm", "--force", ...containers, `${prefix}guest`]);
+    await runOrUndefined("docker", ["network", "rm", ...networks]);
+    await runOrUndefined("docker", ["volume", "rm", ...volumes]);
+    for (const name of namespaces) await runOrUndefined("ip", ["netns", "delete", name]);
     await lab.remove();
   });
   afterEach(async () => assert.equal(await lookAlikes(), untouched));

@@ -16,7 +16,7 @@ import { findLeftovers } from "../../../lab/orphans/survey.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { attempt, run } from "../../../toolchain/run.ts";
+import { run, runOrUndefined } from "../../../toolchain/run.ts";
 import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
 import { IMAGES, NAMES, sharedHosts, shop, TRACES } from "../../support/hosts/ownHosts.ts";
@@ -102,7 +102,7 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
     try {
       await lab.remove();
     } finally {
-      await attempt("docker", ["rm", "--force", bastion]);
+      await runOrUndefined("docker", ["rm", "--force", bastion]);
       delete process.env.SSH_AUTH_SOCK;
       agent.kill();
     }

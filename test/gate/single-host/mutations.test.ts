@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { verify } from "../../../lab/checks/verify.ts";
 import { explain, explainWay } from "../../../lab/commands/explain/explain.ts";
 import type { Outputs } from "../../../lab/state/outputs.ts";
-import { attempt, run } from "../../../toolchain/run.ts";
+import { run, runOrUndefined } from "../../../toolchain/run.ts";
 import { eventually } from "../../support/assertions.ts";
 import { accusations, namesIn } from "../../support/environment/accusations.ts";
 import { type Environment, failures, faultIn } from "../../support/environment/environment.ts";
@@ -55,7 +55,7 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
       for (const rule of rules) await run("iptables", ["--wait", "--insert", ...rule]);
       assert.deepEqual(await accusations(lab.name, outputs), []);
     } finally {
-      for (const rule of rules) await attempt("iptables", ["--wait", "--delete", ...rule]);
+      for (const rule of rules) await runOrUndefined("iptables", ["--wait", "--delete", ...rule]);
       await run("ip", ["link", "delete", link]);
     }
   });

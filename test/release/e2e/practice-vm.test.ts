@@ -10,7 +10,7 @@ import { VmDisk } from "../../../components/practice-vm/VmDisk.ts";
 import { ServiceImage } from "../../../components/ServiceImage.ts";
 import { SshKey } from "../../../components/ssh-key/SshKey.ts";
 import { imageSource } from "../../../stacks/environment/images.ts";
-import { attempt, run } from "../../../toolchain/run.ts";
+import { run, runOrUndefined } from "../../../toolchain/run.ts";
 import { eventually } from "../../support/assertions.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
@@ -59,8 +59,8 @@ describe("a virtual machine as a practice node", function () {
     return run("ssh", [...options, "-o", pinned, "-o", "ConnectTimeout=20", `root@${address}`, ...command]);
   };
   /** Its processes on this host: the supervisor and QEMU. */
-  const processes = async () => (await attempt("pgrep", ["-af", folder]))?.split("\n").filter(Boolean) ?? [];
-  const qemu = async () => (await attempt("pgrep", ["-f", `^qemu-system-x86_64 -name ${name} `]))?.trim();
+  const processes = async () => (await runOrUndefined("pgrep", ["-af", folder]))?.split("\n").filter(Boolean) ?? [];
+  const qemu = async () => (await runOrUndefined("pgrep", ["-f", `^qemu-system-x86_64 -name ${name} `]))?.trim();
 
   it("boots with systemd, sshd and its own engine, and runs a script as a user with sudo", async () => {
     await stack.up({ program });

@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import fc from "fast-check";
 import { end, processes } from "../../../lab/observe/processes.ts";
 import { isMade, parseExport, urnsOf } from "../../../lab/state/stackExport.ts";
-import { attempt, run } from "../../../toolchain/run.ts";
+import { run, runOrUndefined } from "../../../toolchain/run.ts";
 import { eventually } from "../../support/assertions.ts";
 import { begin, beginPulumi, NPX_PULUMI } from "../../support/environment/begin.ts";
 import type { Environment } from "../../support/environment/environment.ts";
@@ -85,7 +85,7 @@ survives("an environment whose runs are interrupted", { settings: { labs: ["name
       await lab.stack.destroy();
       const start = begin(lab, "sh", "toolchain/bootstrap.sh", "lab/start.ts", lab.name);
       const web = `dockernet-${lab.name}-web`;
-      while ((await attempt("docker", ["inspect", web])) === undefined) await setTimeout(50);
+      while ((await runOrUndefined("docker", ["inspect", web])) === undefined) await setTimeout(50);
       process.kill(-start.pid, "SIGHUP");
       await start.ended;
     },
@@ -121,7 +121,7 @@ survives("an environment whose runs are interrupted", { settings: { labs: ["name
     title: "SIGKILL to the docker provider, after it has made a container",
     cause: whileCreating(async ({ name, env }) => {
       await eventually(
-        async () => assert.ok(await attempt("docker", ["inspect", `dockernet-${name}-web-unpublished`])),
+        async () => assert.ok(await runOrUndefined("docker", ["inspect", `dockernet-${name}-web-unpublished`])),
         60_000,
         20,
       );
@@ -150,7 +150,7 @@ survives("an environment whose runs are interrupted", { settings: { labs: ["name
   {
     title: "a container that exits before it is ready",
     cause: whileCreating(async ({ name }) => {
-      while ((await attempt("docker", ["kill", `dockernet-${name}-web-unpublished`])) === undefined) {
+      while ((await runOrUndefined("docker", ["kill", `dockernet-${name}-web-unpublished`])) === undefined) {
         await setTimeout(50);
       }
     }),

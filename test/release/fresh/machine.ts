@@ -9,7 +9,7 @@ import { cacheFolder } from "../../../toolchain/cache.ts";
 import { presentCli } from "../../../toolchain/cli.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { pulumiHome } from "../../../toolchain/plugins.ts";
-import { attempt, run, which } from "../../../toolchain/run.ts";
+import { run, runOrUndefined, which } from "../../../toolchain/run.ts";
 import { VERSIONS } from "../../../toolchain/versions.ts";
 import { eventually } from "../../support/assertions.ts";
 import { PACK } from "../../support/clone.ts";
@@ -35,7 +35,7 @@ export async function freshMachine(): Promise<FreshMachine> {
   const remove = async () => void (await run("docker", ["rm", "--force", "--volumes", name]));
   try {
     await eventually(async () =>
-      assert.ok(await attempt("docker", ["exec", name, "systemctl", "is-system-running", "--wait"])),
+      assert.ok(await runOrUndefined("docker", ["exec", name, "systemctl", "is-system-running", "--wait"])),
     );
     await handIn(name);
   } catch (error) {

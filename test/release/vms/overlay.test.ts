@@ -4,7 +4,7 @@ import { setTimeout } from "node:timers/promises";
 import { runOverSsh } from "../../../lab/observe/overSsh.ts";
 import { identityOf } from "../../../lab/state/environments.ts";
 import { vmInterface, vmName } from "../../../stacks/environment/unlabelled.ts";
-import { attempt, run } from "../../../toolchain/run.ts";
+import { run, runOrUndefined } from "../../../toolchain/run.ts";
 import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
@@ -87,7 +87,7 @@ describe("an environment with the overlay lab, on two virtual machines", functio
     for (const [index, node] of ["docker-node1", "docker-node2"].entries()) {
       const folder = `/var/lib/dockernet-vms/${vmName(identity, node)}`;
       assert.equal(existsSync(folder), false);
-      assert.equal(await attempt("pgrep", ["-f", `${folder}/`]), undefined);
+      assert.equal(await runOrUndefined("pgrep", ["-f", `${folder}/`]), undefined);
       assert.equal(existsSync(`/sys/class/net/${vmInterface(identity, index)}`), false);
     }
   });

@@ -17,7 +17,7 @@ import { scratchFolder, uniqueName, workshop } from "../workshop.ts";
 /** Both have the volume /data; the second also has /more. */
 export const IMAGES = ["dockernet-test/keeper:data", "dockernet-test/keeper:more"] as const;
 
-export type Place = "local" | "remote";
+export type EngineKind = "local" | "remote";
 type Components = Pick<typeof current, "BridgeNetwork" | "Container" | "RemoteEngine">;
 
 /** A program with the container `it`, and the component `other`. */
@@ -43,7 +43,7 @@ export async function released(commit: string): Promise<Components> {
 }
 
 /** An engine with the images: this machine's, or that of a practice node. */
-async function engineAt(place: Place) {
+async function engineAt(place: EngineKind) {
   for (const tag of IMAGES) {
     const variables = [`BASE=${debianImage(imagesFrom())}`, `VOLUME=/${tag.split(":")[1]}`];
     const context = join(PROJECT, "test/support/images/keeper");
@@ -68,7 +68,7 @@ async function engineAt(place: Place) {
 export type Rig = Awaited<ReturnType<typeof makeRig>>;
 
 /** A stack for {@link Program}s, and ways to look at its container. */
-export async function makeRig(place: Place) {
+export async function makeRig(place: EngineKind) {
   const { via, host, nodes } = await engineAt(place);
   const [name, programs] = [uniqueName("test"), scratchFolder()];
   const stack = await inlineStack("rig", name, scratchFolder());

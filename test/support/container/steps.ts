@@ -8,7 +8,7 @@ import { defaultPort } from "../../../components/lib/identity.ts";
 import { MISSING_STEPS } from "../../../lab/state/pulumi.ts";
 import { naming } from "../assertions.ts";
 import { scratchFolder, workshop } from "../workshop.ts";
-import { IMAGES, makeRig, type Place, type Program, type Rig } from "./rig.ts";
+import { type EngineKind, IMAGES, makeRig, type Program, type Rig } from "./rig.ts";
 
 export const version = (number: number, more: Program = {}): Program => ({
   ...more,
@@ -18,7 +18,7 @@ export const version = (number: number, more: Program = {}): Program => ({
 export const FAILING_INSPECT = 'case "$*" in *container*inspect*) echo "engine is busy" >&2; exit 1 ;; esac';
 
 /** Tests that a container keeps its data, and changes only in the steps of a preview. */
-export function describeSteps(place: Place): void {
+export function describeSteps(place: EngineKind): void {
   describe(`the steps of a container on a ${place} engine`, function () {
     this.timeout(300_000);
     let rig: Rig;

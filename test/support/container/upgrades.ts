@@ -4,7 +4,7 @@ import { hostAddress } from "../../../components/lib/cidr.ts";
 import { naming } from "../assertions.ts";
 import { RELEASES } from "../released/releases.ts";
 import { workshop } from "../workshop.ts";
-import { IMAGES, makeRig, type Place, type Program, type Rig, released } from "./rig.ts";
+import { type EngineKind, IMAGES, makeRig, type Program, type Rig, released } from "./rig.ts";
 import { FAILING_INSPECT, version } from "./steps.ts";
 
 /** Arguments that the provider reads back changed. */
@@ -26,7 +26,7 @@ function newNetwork() {
 }
 
 /** Tests with containers that the code of a release has made. */
-export function describeUpgrades(place: Place, commits = RELEASES.map(({ commit }) => commit)): void {
+export function describeUpgrades(place: EngineKind, commits = RELEASES.map(({ commit }) => commit)): void {
   describe(`a container of a release on a ${place} engine`, function () {
     this.timeout(300_000);
     let rig: Rig;

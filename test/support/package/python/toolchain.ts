@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { build, go, goProgramNamed } from "../../../../offline/build.ts";
 import { aptInstall, canUseApt } from "../../../../toolchain/apt.ts";
 import { cacheFolder } from "../../../../toolchain/cache.ts";
-import { attempt, errorTail, run } from "../../../../toolchain/run.ts";
+import { errorTail, run, runOrUndefined } from "../../../../toolchain/run.ts";
 import { SetupError } from "../../../../toolchain/step.ts";
 
 const REQUIREMENTS = fileURLToPath(new URL("requirements.txt", import.meta.url));
@@ -58,7 +58,7 @@ async function executor(): Promise<string> {
 }
 
 async function install(venv: string): Promise<void> {
-  if ((await attempt("python3", ["-c", "import ensurepip"])) === undefined) {
+  if ((await runOrUndefined("python3", ["-c", "import ensurepip"])) === undefined) {
     await canUseApt("python3-venv");
     await aptInstall(["python3-venv"]);
   }
