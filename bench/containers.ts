@@ -1,9 +1,10 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { subBlock } from "../components/lib/cidr.ts";
+import { errorTail, run } from "../components/lib/run.ts";
 import { build, type GoProgram } from "../offline/build.ts";
 import { type ImageOrigin, imageSource } from "../stacks/environment/images.ts";
-import { errorTail, run, runOrUndefined } from "../toolchain/run.ts";
+import { runOrUndefined } from "../toolchain/run.ts";
 import { say } from "../toolchain/step.ts";
 import { compare, type Run, type Subject, type Timing } from "./compare.ts";
 import { project } from "./project.ts";

@@ -2,9 +2,9 @@ import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { contentHash } from "../components/lib/contentHash.ts";
+import { run } from "../components/lib/run.ts";
 import { type ImageOrigin, imageSource, type ServiceName } from "../stacks/environment/images.ts";
 import { type Environment, failures, makeEnvironment } from "../test/support/environment/environment.ts";
-import { run } from "../toolchain/run.ts";
 import { SetupError } from "../toolchain/step.ts";
 import { compare, type Run, type Subject, type Timing } from "./compare.ts";
 

@@ -1,7 +1,7 @@
+import { run } from "../components/lib/run.ts";
 import { PRESETS } from "../stacks/settings/presets.ts";
 import { makeEnvironment } from "../test/support/environment/environment.ts";
 import { PROJECT } from "../toolchain/environment.ts";
-import { run } from "../toolchain/run.ts";
 import { compare, type Run, type Subject, type Timing } from "./compare.ts";
 
 /** An unchanged preview of the labs of `practice`: without probes, with them, and while one of its two hosts drops all packets. */

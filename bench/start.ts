@@ -1,10 +1,10 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { run } from "../components/lib/run.ts";
 import { PACK } from "../test/support/clone.ts";
 import { canMakeWorld, makeWorld } from "../test/support/world.ts";
 import { cacheFolder } from "../toolchain/cache.ts";
 import { PROJECT } from "../toolchain/environment.ts";
-import { run } from "../toolchain/run.ts";
 import { SetupError } from "../toolchain/step.ts";
 import { compare, type Run, type Timing } from "./compare.ts";
 

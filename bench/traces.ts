@@ -1,7 +1,7 @@
+import { run } from "../components/lib/run.ts";
 import { LAB_NAMES } from "../stacks/labs/index.ts";
 import { makeEnvironment } from "../test/support/environment/environment.ts";
 import { PROJECT } from "../toolchain/environment.ts";
-import { run } from "../toolchain/run.ts";
 import { compare, type Run, type Timing } from "./compare.ts";
 
 /** A preview of all labs that fit together, without the stack traces that index.ts turns off and with them. */

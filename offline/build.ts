@@ -3,8 +3,9 @@ import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, renameSync,
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { errorTail, run } from "../components/lib/run.ts";
 import { cacheFolder } from "../toolchain/cache.ts";
-import { errorTail, run, which } from "../toolchain/run.ts";
+import { which } from "../toolchain/run.ts";
 import { SetupError } from "../toolchain/step.ts";
 import { VERSIONS } from "../toolchain/versions.ts";
 import { editedModules } from "./edited.ts";

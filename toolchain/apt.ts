@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
-import { errorTail, run, runOrUndefined, which } from "./run.ts";
+import { errorTail, run } from "../components/lib/run.ts";
+import { runOrUndefined, which } from "./run.ts";
 import { SetupError, say } from "./step.ts";
 
 /** Time to wait for another apt process. */

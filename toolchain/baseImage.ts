@@ -1,8 +1,9 @@
 import { fileURLToPath } from "node:url";
+import { errorTail, run } from "../components/lib/run.ts";
 import { baseImage, type ImageOrigin } from "../stacks/environment/images.ts";
 import { chosenOrigin } from "./environment.ts";
 import { statusOf } from "./network.ts";
-import { errorTail, run, runOrUndefined } from "./run.ts";
+import { runOrUndefined } from "./run.ts";
 import { SetupError, type Step } from "./step.ts";
 
 const DOCKER_HUB = "https://registry-1.docker.io/";

@@ -3,10 +3,11 @@ import { existsSync, linkSync, mkdirSync, mkdtempSync, renameSync, rmSync } from
 import { homedir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { satisfies } from "semver";
+import { errorTail, run } from "../components/lib/run.ts";
 import { build, goProgramNamed, isBuilt } from "../offline/build.ts";
 import { cacheFolder } from "./cache.ts";
 import { cliArchive, type Download, downloadOrigin, findArchive, withArchive } from "./downloads.ts";
-import { errorTail, run, runOrUndefined, which } from "./run.ts";
+import { runOrUndefined, which } from "./run.ts";
 import { SetupError, type Step, say } from "./step.ts";
 import { VERSIONS } from "./versions.ts";
 

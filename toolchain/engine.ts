@@ -3,11 +3,12 @@ import { existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from "no
 import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { DEFAULT_ENGINE } from "../components/lib/dockerNames.ts";
+import { errorTail, run } from "../components/lib/run.ts";
 import { aptInstall, canUseApt } from "./apt.ts";
 import { engineRefusal } from "./engineRefusal.ts";
 import { askSocket } from "./engineSocket.ts";
 import { enter } from "./environment.ts";
-import { errorTail, run, runOrUndefined, which } from "./run.ts";
+import { runOrUndefined, which } from "./run.ts";
 import { SetupError, type Step } from "./step.ts";
 
 const LOG = "/var/log/dockerd.log";

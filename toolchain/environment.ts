@@ -12,9 +12,9 @@ import {
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { quote } from "../components/lib/quote.ts";
+import { errorTail, run } from "../components/lib/run.ts";
 import type { ImageOrigin } from "../stacks/environment/images.ts";
 import type { Cli } from "./cli.ts";
-import { errorTail, run } from "./run.ts";
 import { SetupError } from "./step.ts";
 
 export const PROJECT = fileURLToPath(new URL("..", import.meta.url)).replace(/\/$/, "");

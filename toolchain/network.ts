@@ -1,5 +1,6 @@
 import { fileURLToPath } from "node:url";
-import { errorTail, type RunOptions, run, runOrUndefined } from "./run.ts";
+import { errorTail, type RunOptions, run } from "../components/lib/run.ts";
+import { runOrUndefined } from "./run.ts";
 import { SetupError } from "./step.ts";
 
 // Requests go through the user's proxy, in a new process: Node.js reads the proxy variables only at start, and this one ignores them.

@@ -1,12 +1,13 @@
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { errorTail, run } from "../components/lib/run.ts";
 import { build, goProgramNamed, isBuilt } from "../offline/build.ts";
 import { cacheFolder } from "./cache.ts";
 import { presentCli } from "./cli.ts";
 import { type Download, downloadOrigin, findArchive, providerArchive, withArchive } from "./downloads.ts";
 import { accountHome } from "./home.ts";
-import { errorTail, run, runOrUndefined } from "./run.ts";
+import { runOrUndefined } from "./run.ts";
 import { SetupError, type Step, say } from "./step.ts";
 import { VERSIONS } from "./versions.ts";
 

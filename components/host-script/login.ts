@@ -1,17 +1,18 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { loginProblem, type SshJump, sshOptions } from "../lib/sshOptions.ts";
+import { type HostShell, sshShell } from "./hostShell.ts";
 import type { Login } from "./lastRun.ts";
 import { privateFolder } from "./privateFolder.ts";
 
 /**
- * Calls `use` with the ssh command for a connection of the command provider, and the environment that it needs. The provider runs
+ * Calls `use` with the shell for a connection of the command provider. The provider runs
  * commands only as resources, and ssh reads keys only from files: they are in a private folder until `use` ends, or calls `loggedIn`.
  */
 export async function withLogin<T>(
   login: Login,
   slowness: number,
-  use: (ssh: readonly string[], env: NodeJS.ProcessEnv, loggedIn: () => void) => Promise<T>,
+  use: (shell: HostShell, loggedIn: () => void) => Promise<T>,
 ): Promise<T> {
   const { path: folder, remove } = await privateFolder("dockernet-login-");
   const write = async (name: string, text: string, mode: number) => {
@@ -29,7 +30,7 @@ export async function withLogin<T>(
     const target = await targetOf("key", login);
     const options = sshOptions({ ...target, jump: login.proxy && (await targetOf("jump-key", login.proxy)) });
     const secret = login.privateKeyPassword ?? login.password;
-    const env = {
+    const environment = {
       ...(login.agentSocketPath !== undefined && { SSH_AUTH_SOCK: login.agentSocketPath }),
       ...(secret !== undefined && {
         SSH_ASKPASS: await write("askpass", '#!/bin/sh\nprintf "%s\\n" "$DOCKERNET_SECRET"', 0o700),
@@ -37,10 +38,9 @@ export async function withLogin<T>(
         DOCKERNET_SECRET: secret,
       }),
     };
-    // ssh takes the first value of an option. A shared connection would outlive the run.
+    // A shared connection would outlive the run.
     const own = ["-o", "ControlPath=none", ...(secret === undefined ? [] : ["-o", "BatchMode=no"])];
-    const destination = ["-l", target.user, "-p", String(target.port), "--", target.address];
-    return await use(["ssh", ...own, ...options, ...destination], env, remove);
+    return await use({ ...sshShell(target, [...own, ...options]), environment }, remove);
   } finally {
     remove();
   }

@@ -1,10 +1,10 @@
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import * as pulumi from "@pulumi/pulumi";
 import { ANSWER_MS, progress } from "../lib/probing.ts";
 import { quote } from "../lib/quote.ts";
 import { perRun } from "../lib/sdk.ts";
+import { type HostShell, LOCAL_SHELL, openShell } from "./hostShell.ts";
 import type { Login } from "./lastRun.ts";
 import { withLogin } from "./login.ts";
 import { LOCAL_PREAMBLE, readScript } from "./scriptText.ts";
@@ -62,13 +62,12 @@ export function ask({ script, place }: { readonly script: string; readonly place
 async function askAll(place: ProbeTarget, questions: readonly Question[]): Promise<void> {
   const { name, login, sudo } = place;
   const address = login && `${login.host}:${login.port ?? 22}`;
-  const shell = [...(sudo ? ["sudo", "-n"] : []), "sh", "-s"];
   const run = async (): Promise<string> => {
-    if (!login || !address) return (await converse({ command: shell }, place, questions)).problem;
+    if (!login || !address) return (await converse(LOCAL_SHELL, place, questions)).problem;
     const known = progress().silent.get(address);
     if (known !== undefined) return known;
-    const { problem, isSilent } = await withLogin(login, place.slowness, (ssh, env, onAnswer) =>
-      converse({ command: [...ssh, shell.join(" ")], env, onAnswer }, place, questions),
+    const { problem, isSilent } = await withLogin(login, place.slowness, (shell, onAnswer) =>
+      converse({ ...shell, sudo }, place, questions, onAnswer),
     );
     if (isSilent) progress().silent.set(address, problem);
     return problem;
@@ -78,23 +77,16 @@ async function askAll(place: ProbeTarget, questions: readonly Question[]): Promi
   for (const { settle } of questions) settle({ kind: "unknown", reason });
 }
 
-/** A shell on a host, which reads its standard input. */
-interface Shell {
-  readonly command: readonly string[];
-  readonly env?: NodeJS.ProcessEnv;
-  /** Called when the host first answers. */
-  readonly onAnswer?: () => void;
-}
-
 /** Settles each question as soon as its answer comes. Returns why the others have none. */
 async function converse(
-  { command: [program = "", ...args], env, onAnswer }: Shell,
+  shell: HostShell,
   { slowness, login }: ProbeTarget,
   questions: readonly Question[],
+  onAnswer?: () => void,
 ): Promise<{ readonly problem: string; readonly isSilent: boolean }> {
   const firstMs = ANSWER_MS * slowness;
   const allMs = pulumi.runtime.isDryRun() ? firstMs : UPDATE_MS * slowness;
-  const child = spawn(program, args, { env: { ...process.env, ...env } });
+  const child = openShell(shell);
   let [hasAnswered, errors] = [false, ""];
   child.stderr.on("data", (part) => {
     errors = `${errors}${part}`.slice(-1000);
@@ -106,8 +98,6 @@ async function converse(
     hasAnswered = true;
     questions[Number(index)]?.settle(readAnswer(kind, printable(words.join(" "))));
   });
-  // If the command ends before it has read its input, its own error says why.
-  child.stdin.on("error", () => undefined);
   const asked = questions.map(({ script }, index) => `printf '%s' ${quote(script)} | answer ${index} &`);
   const preamble = login ? PROBES : LOCAL_PREAMBLE + PROBES;
   child.stdin.end([`LIMIT_SEC=${Math.ceil(allMs / 1000) + 1}`, preamble, ...asked, "wait\n"].join("\n"));

@@ -1,17 +1,15 @@
-import { execFile } from "node:child_process";
 import { setImmediate } from "node:timers/promises";
-import { promisify } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
+import { runCommand } from "../host-script/hostShell.ts";
 import { type EngineShell, engineShellOf, providerEnvironment } from "./engineShell.ts";
 import type { Config, Inspected } from "./inspected.ts";
+import { inspectObjects } from "./inspectObjects.ts";
 import { ANSWER_MS, progress } from "./probing.ts";
 import { quote } from "./quote.ts";
+import { type Failure, TimeoutError } from "./run.ts";
 import { connection, perRun } from "./sdk.ts";
 
 const TIMEOUT_MS = 60_000;
-const MAX_OUTPUT = 64 * 2 ** 20;
-
-type Failure = Error & { readonly stdout?: string; readonly stderr?: string; readonly killed?: boolean };
 
 /** Reads from the engine of a Docker provider what the provider does not tell. It changes nothing: that is for steps. */
 export class Engine {
@@ -66,31 +64,22 @@ export class Engine {
     return this.read(["sh", "-c", `docker logs --tail ${lines} ${quote(id)} 2>&1`]);
   }
 
-  /** ssh adds lines of its own, so the engine must account for each object: found, or named as missing. */
   private async existing<T>(kind: "container" | "image", names: readonly string[]): Promise<readonly T[]> {
-    if (names.length === 0) return [];
-    const printed = await this.read(["docker", kind, "inspect", "--", ...names]).catch((error: Failure) => {
-      const { stdout = "", stderr = "" } = error;
-      const missing = stderr.match(/No such (container|image|object).*/gi)?.length ?? 0;
-      if (stdout.trim().endsWith("]") && JSON.parse(stdout).length + missing === names.length) return stdout;
-      throw error;
-    });
-    return JSON.parse(printed);
+    return JSON.parse(await inspectObjects((command) => this.read(command), kind, names));
   }
 
   private async read(words: readonly string[]): Promise<string> {
     const silence = progress().silent.get(this.shell.sshHost ?? "");
     if (silence !== undefined) throw new Error(silence);
-    const [program = "", ...args] = [...this.shell.interpreter, `exec ${words.map(quote).join(" ")}`];
-    const timeout = Math.ceil((pulumi.runtime.isDryRun() ? ANSWER_MS : TIMEOUT_MS) * (this.shell.slowness ?? 1));
-    const running = promisify(execFile)(program, args, { env: this.environment, timeout, maxBuffer: MAX_OUTPUT });
-    running.child.stdin?.end();
-    const { stdout } = await running.catch((error: Failure) => {
-      // Its own message begins with the whole command.
-      const said = error.killed ? `no answer within ${timeout / 1000} s` : error.stderr?.trim().split("\n").at(-1);
-      throw Object.assign(error, said ? { message: said.replace(/\p{Cc}/gu, "") } : {});
-    });
-    return stdout.trim();
+    const timeoutMs = Math.ceil((pulumi.runtime.isDryRun() ? ANSWER_MS : TIMEOUT_MS) * (this.shell.slowness ?? 1));
+    return runCommand({ ...this.shell, environment: this.environment }, words, { timeoutMs }).catch(
+      (error: Failure) => {
+        // Its own message begins with the whole command.
+        const lastLine = error.stderr?.trim().split("\n").at(-1);
+        const said = error instanceof TimeoutError ? `no answer within ${timeoutMs / 1000} s` : lastLine;
+        throw Object.assign(error, said ? { message: said.replace(/\p{Cc}/gu, "") } : {});
+      },
+    );
   }
 }
 

@@ -1,13 +1,12 @@
 import { existsSync } from "node:fs";
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
+import { type HostShell, LOCAL_SHELL, sshShell } from "../host-script/hostShell.ts";
 import { DEFAULT_ENGINE } from "./dockerNames.ts";
 import { connection, isSecretSetting, perRun, valueIfKnown } from "./sdk.ts";
 
 /** A shell in which the docker command reaches the engine of a Docker provider. */
-export interface EngineShell {
-  /** A program and its first arguments. The last one is a line of shell code. */
-  readonly interpreter: readonly string[];
+export interface EngineShell extends HostShell {
   readonly environment: Readonly<Record<string, string>>;
   /** Whether these two contain a secret. */
   readonly isSecret: boolean;
@@ -15,8 +14,6 @@ export interface EngineShell {
   readonly isRemote: boolean;
   /** `ADDRESS:PORT`, if the shell runs on that host. */
   readonly sshHost?: string;
-  /** Multiplier for time limits. */
-  readonly slowness?: number | undefined;
 }
 
 /** The settings of a Docker provider that select its engine, and the variables that have their defaults. */
@@ -90,7 +87,7 @@ save ca "$CA" && save cert "$CERT" && save key "$KEY" && export DOCKER_CERT_PATH
 
 function shellFor(settings: Settings): Omit<EngineShell, "isSecret"> {
   const { host, context, sshOpts = "[]", certPath, caMaterial = "", certMaterial = "", keyMaterial } = settings;
-  const interpreter = ["/bin/sh", "-c"];
+  const { interpreter } = LOCAL_SHELL;
   const isRemote = host !== undefined && !host.startsWith("unix:");
   if (context) return { interpreter, isRemote, environment: { DOCKER_CONTEXT: context, DOCKER_HOST: "" } };
   if (host?.startsWith("ssh://")) {
@@ -98,9 +95,9 @@ function shellFor(settings: Settings): Omit<EngineShell, "isSecret"> {
     const { username, port, hostname } = new URL(host);
     const address = hostname.replace(/^\[|\]$/g, "");
     const options: string[] = sshOpts.startsWith("[") ? JSON.parse(sshOpts) : sshOpts.trim().split(/\s+/);
-    const login = [...(username ? ["-l", decodeURIComponent(username)] : []), ...(port ? ["-p", port] : [])];
+    const shell = sshShell({ address, user: decodeURIComponent(username), port }, options);
     const sshHost = `${address}:${port || 22}`;
-    return { interpreter: ["ssh", ...options, ...login, "--", address], isRemote, environment: {}, sshHost };
+    return { ...shell, isRemote, environment: {}, sshHost };
   }
   // Unlike the docker command, the provider prefers the default socket to the current context.
   const DOCKER_HOST = host ?? (existsSync(new URL(DEFAULT_ENGINE).pathname) ? DEFAULT_ENGINE : "");

@@ -1,11 +1,11 @@
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout } from "node:timers/promises";
+import { LOCAL_SHELL, openShell } from "../../components/host-script/hostShell.ts";
 import { readScript } from "../../components/host-script/scriptText.ts";
 import { quote } from "../../components/lib/quote.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
 import { LabError } from "../cli/errors.ts";
-import { sshShell } from "../observe/overSsh.ts";
+import { shellOn } from "../observe/overSsh.ts";
 import { type Frame, framesIn } from "./pcap.ts";
 import { type Tap, TUNNEL } from "./taps.ts";
 
@@ -35,8 +35,7 @@ export function listen(
   const tcpdump = ["tcpdump", "--immediate-mode", "-U", ...options, "-w", "-", "-i", tap.interface.name];
   const command = [...tap.enter, ...tcpdump, filters.map((each) => `(${each})`).join(" and ")];
   // Detached, so that Ctrl-C reaches only this process, which still reads the last packets.
-  const child = spawn(access ? "ssh" : "sh", access ? sshShell(access) : ["-s"], { detached: true });
-  child.stdin.on("error", () => {}); // its exit is reported instead
+  const child = openShell(access ? shellOn(access) : LOCAL_SHELL, { detached: true });
   child.stdin.write(`SILENCE_SEC=${SILENCE_SEC}\n${SCRIPT}\ncapture ${command.map(quote).join(" ")}\n`);
   const beat = setInterval(() => child.stdin.write(":\n"), BEAT_MS);
   let [said, isStopped] = ["", false];

@@ -1,12 +1,14 @@
 import { createHash } from "node:crypto";
+import { LoginShellError, textOf } from "../../components/host-script/hostShell.ts";
 import { word } from "../../components/lib/quote.ts";
+import { errorTail, run, TimeoutError } from "../../components/lib/run.ts";
 import { jumpCommand } from "../../components/lib/sshOptions.ts";
 import type { HostAccess, JumpAccess } from "../../stacks/settings/access.ts";
 import { keyFileProblem } from "../../stacks/settings/keyFile.ts";
 import { agentProblem } from "../../stacks/settings/userKey.ts";
-import { errorTail, run, runOrUndefined, TimeoutError } from "../../toolchain/run.ts";
+import { runOrUndefined } from "../../toolchain/run.ts";
 import { type Finding, problem } from "../observe/finding.ts";
-import { askOverSsh, inCheckout, LoginShellError } from "../observe/overSsh.ts";
+import { askOverSsh, inCheckout } from "../observe/overSsh.ts";
 import { readSshBanner, type SshBanner } from "../observe/sshBanner.ts";
 
 /** Timeout of the connection, and again of the banner. */
@@ -36,8 +38,8 @@ export async function enter(access: HostAccess, script: string): Promise<Entered
   if (refused) return { refused };
   const timeoutMs = LOOK_MS * (access.slowness ?? 1);
   try {
-    const { text: printed, noise } = await askOverSsh(access, script, { timeoutMs }, ownOptions(access));
-    return { printed, noise };
+    const answer = await askOverSsh(access, script, { timeoutMs }, ownOptions(access));
+    return { printed: textOf(answer), noise: answer.noise };
   } catch (error) {
     if (error instanceof LoginShellError) return { refused: ended(error) };
     if (error instanceof TimeoutError) return { refused: late(access, timeoutMs) };

@@ -1,4 +1,5 @@
 import { ownerOf } from "../../components/lib/identity.ts";
+import { errorTail, run } from "../../components/lib/run.ts";
 import { vmName } from "../../stacks/environment/unlabelled.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
 import type { Config } from "../../stacks/settings/config.ts";
@@ -10,7 +11,6 @@ import { labsOn, usesThisHost } from "../../stacks/settings/placement.ts";
 import { nodeNames } from "../../stacks/settings/practiceNodes.ts";
 import { publicAddresses } from "../../stacks/settings/publicAddresses.ts";
 import { imageOrigin } from "../../toolchain/baseImage.ts";
-import { errorTail, run } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
 import { SETTINGS_FACTS } from "../observe/engineSettings.ts";
 import { type Facts, HOST_FACTS, IMAGE_FACTS, readFacts, shellScript } from "../observe/facts.ts";

@@ -1,7 +1,7 @@
 import { isIPv4 } from "node:net";
+import { errorTail } from "../../components/lib/run.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
 import { accessToOwn } from "../../stacks/settings/hosts.ts";
-import { errorTail } from "../../toolchain/run.ts";
 import { type Facts, readFacts, shellScript } from "../observe/facts.ts";
 import { type Finding, onHost, skipped } from "../observe/finding.ts";
 import { isRateLimit, loginLimit } from "../observe/firewall/loginLimit.ts";

@@ -1,6 +1,6 @@
 import { readScript } from "../../components/host-script/scriptText.ts";
+import { errorTail } from "../../components/lib/run.ts";
 import { hostId } from "../../stacks/topology/nodeId.ts";
-import { errorTail } from "../../toolchain/run.ts";
 import { select } from "../checks/select.ts";
 import { type Result, verify } from "../checks/verify.ts";
 import { LabError } from "../cli/errors.ts";

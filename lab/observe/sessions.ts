@@ -1,11 +1,14 @@
+import { scriptOf } from "../../components/host-script/hostShell.ts";
 import { isInside, withoutPrefix } from "../../components/lib/cidr.ts";
+import { inspectObjects, type ObjectKind } from "../../components/lib/inspectObjects.ts";
+import { errorTail, run } from "../../components/lib/run.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
-import { errorTail, run, runOrUndefined } from "../../toolchain/run.ts";
+import { runOrUndefined } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
 import { containersByName, readContainers, SERVICE_LABEL } from "./containers.ts";
 import { parseInterfaces } from "./interfaces.ts";
 import { type Network, readNetworks } from "./networks.ts";
-import { runOverSsh, scriptOf } from "./overSsh.ts";
+import { runOverSsh } from "./overSsh.ts";
 import { ProbeError } from "./probeError.ts";
 import type { HostSession, HostSessions } from "./session.ts";
 
@@ -13,8 +16,6 @@ import type { HostSession, HostSessions } from "./session.ts";
 const TIMEOUT_MS = 10_000;
 /** How long the engine may take to describe all its objects. For networks it asks its store, which may have no quorum. */
 const inspectTimeoutMs = (kind: string): number => (kind === "network" ? TIMEOUT_MS : 30_000);
-/** The engine's error for a missing object. */
-const GONE = /^Error.*: (.*no such |(network|task) \S+ not found)/i;
 
 /** Runs a command on a host and gives what it printed; throws when it fails. */
 export type Runner = (
@@ -109,18 +110,14 @@ export const engineAnswers = async (): Promise<boolean> =>
   (await runOrUndefined("docker", ["version", "--format", "{{.Server.Version}}"], { timeoutMs: TIMEOUT_MS })) !==
   undefined;
 
-/**
- * Inspects objects by name or id. If one is missing, or went away since it was listed, the
- * command fails but still prints the rest; any other failure throws.
- */
-export async function inspected(name: string, runner: Runner, kind: string, which: readonly string[]): Promise<string> {
-  if (which.length === 0) return "[]";
-  const verb = kind === "task" ? ["inspect", "--type", kind] : [kind, "inspect"];
-  return runner(["docker", ...verb, ...which], inspectTimeoutMs(kind)).catch((error) => {
-    const { stdout = "", stderr = "" } = error;
-    // Ignores ssh's messages about its connection.
-    const complaints: string[] = stderr.split("\n").filter((line: string) => /^(error|cannot)/i.test(line));
-    if (complaints.length > 0 && complaints.every((line) => GONE.test(line))) return stdout;
+/** Those of the objects that a host's engine has, as JSON. */
+export function inspected(
+  name: string,
+  run: (command: readonly string[], timeoutMs: number) => Promise<string>,
+  kind: ObjectKind,
+  which: readonly string[],
+): Promise<string> {
+  return inspectObjects((command) => run(command, inspectTimeoutMs(kind)), kind, which).catch((error) => {
     throw new ProbeError(`the engine of ${name} did not describe its ${kind}s: ${errorTail(error, 1)}`);
   });
 }

@@ -1,6 +1,7 @@
 import * as z from "zod";
 import { failureTolerance } from "../../components/lib/etcd.ts";
-import { errorTail } from "../../toolchain/run.ts";
+import { inspectObjects } from "../../components/lib/inspectObjects.ts";
+import { errorTail } from "../../components/lib/run.ts";
 import { ProbeError } from "./probeError.ts";
 import { readJson } from "./readJson.ts";
 import type { HostSession, HostSessions } from "./session.ts";
@@ -147,19 +148,15 @@ type Task = z.infer<typeof Task>;
 
 /** The tasks of a service that are to run, and those that failed and have no successor yet; undefined where there is no such service. */
 export async function swarmTasks(session: HostSession, service: string): Promise<SwarmTask[] | undefined> {
-  const { ok, text } = await session.outcome(["docker", "service", "inspect", "--format", "{{.ID}}", service]);
-  if (!ok && /no such service|service \S+ not found/i.test(text)) return undefined;
-  if (!ok) throw unanswered(text);
+  const described = await inspectObjects(session.run, "service", [service]).catch((error) => {
+    throw unanswered(errorTail(error, 1));
+  });
+  if (readJson(z.array(z.unknown()), described, "docker service inspect").length === 0) return undefined;
   const listed = await session.run(["docker", "service", "ps", "--quiet", "--no-trunc", service]).catch((error) => {
     throw unanswered(errorTail(error, 1));
   });
   // Managers forget the old tasks of a failing service at any moment.
-  const printed = await inspected(
-    "the manager",
-    (command, ms) => session.run(command, ms),
-    "task",
-    listed.match(/\w+/g) ?? [],
-  );
+  const printed = await inspected("the manager", session.run, "task", listed.match(/\w+/g) ?? []);
   const all = readJson(z.array(Task), printed, "docker inspect --type task");
   const ended = all.filter((task) => !isWanted(task)).sort((a, b) => (a.CreatedAt < b.CreatedAt ? 1 : -1));
   const wanted = all.filter(isWanted);

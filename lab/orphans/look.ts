@@ -1,9 +1,9 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import * as z from "zod";
+import { errorTail } from "../../components/lib/run.ts";
 import { userKeyFile } from "../../stacks/environment/unlabelled.ts";
 import { PROJECT, PROJECT_NAME } from "../../toolchain/environment.ts";
-import { errorTail } from "../../toolchain/run.ts";
 import { SERVICE_LABEL } from "../observe/containers.ts";
 import { lacksEngine } from "../observe/engineInfo.ts";
 import { shellScript } from "../observe/facts.ts";
@@ -55,7 +55,7 @@ async function dockerObjects(session: HostSession, host: string | undefined): Pr
   if (await lacksEngine(session)) return [];
   const inspect = async (kind: "network" | "volume") => {
     const ids = lines(await session.run(["docker", kind, "ls", "--quiet", ...OURS], TIMEOUT_MS));
-    return inspected("the host", (command, timeoutMs) => session.run(command, timeoutMs), kind, ids);
+    return inspected("the host", session.run, kind, ids);
   };
   const containers = [...(await session.containers()).values()];
   // By id, because an engine allows two networks with the same name.

@@ -1,9 +1,9 @@
 import * as z from "zod";
+import { errorTail, run } from "../../components/lib/run.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
 import { recordedOwner } from "../../stacks/settings/renamed.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { backendFolder } from "../../toolchain/fileBackend.ts";
-import { errorTail, run } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
 import { backendUrl } from "../state/backend.ts";
 import { readLocks } from "../state/locks.ts";

@@ -1,6 +1,6 @@
+import { errorTail } from "../../components/lib/run.ts";
 import { vmName } from "../../stacks/environment/unlabelled.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
-import { errorTail } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
 import type { HostSession } from "../observe/session.ts";
 import { engineAnswers, hostSessions } from "../observe/sessions.ts";

@@ -1,5 +1,5 @@
+import { errorTail } from "../../components/lib/run.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
-import { errorTail } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
 import { type FactScript, readFacts, shellScript } from "../observe/facts.ts";
 import type { Finding } from "../observe/finding.ts";

@@ -1,6 +1,6 @@
+import { errorTail } from "../../components/lib/run.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { backendFolder } from "../../toolchain/fileBackend.ts";
-import { errorTail } from "../../toolchain/run.ts";
 import { type Result, verify } from "../checks/verify.ts";
 import { LabError } from "../cli/errors.ts";
 import { foreigners } from "../findings/foreign.ts";

@@ -1,5 +1,5 @@
+import { errorTail, run } from "../../components/lib/run.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
-import { errorTail, run } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
 
 /** Returns the URL of the backend where Pulumi keeps states; `env` overrides this process's environment. */

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
+import { errorTail, run } from "../../components/lib/run.ts";
 import { keepCopies } from "../../toolchain/copies.ts";
-import { errorTail, run } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
 import { NO_STACK } from "./stackExport.ts";
 

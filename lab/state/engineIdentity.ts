@@ -1,8 +1,9 @@
 import { assignments, readScript } from "../../components/host-script/scriptText.ts";
 import { DEFAULT_ENGINE } from "../../components/lib/dockerNames.ts";
 import { unframed } from "../../components/lib/frame.ts";
+import { errorTail, run } from "../../components/lib/run.ts";
 import { renameProblem } from "../../stacks/settings/renamed.ts";
-import { errorTail, run, runOrUndefined } from "../../toolchain/run.ts";
+import { runOrUndefined } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
 import { type Finding, problem } from "../observe/finding.ts";
 import { engineAnswers } from "../observe/sessions.ts";

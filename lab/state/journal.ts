@@ -1,9 +1,9 @@
 import { linkSync, mkdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import * as z from "zod";
+import { errorTail } from "../../components/lib/run.ts";
 import { writeDurably } from "../../toolchain/copies.ts";
 import { OWN } from "../../toolchain/environment.ts";
-import { errorTail } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
 import { parsed } from "../observe/readJson.ts";
 import type { HostSession } from "../observe/session.ts";

@@ -1,6 +1,6 @@
 import { stackLabels } from "../../components/lib/identity.ts";
+import { errorTail } from "../../components/lib/run.ts";
 import { usesLocalEngine } from "../../stacks/settings/hostNeeds.ts";
-import { errorTail } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
 import { lacksEngine } from "../observe/engineInfo.ts";
 import { labelFilters } from "../observe/labels.ts";

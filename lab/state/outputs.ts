@@ -1,10 +1,10 @@
 import * as z from "zod";
+import { errorTail, run } from "../../components/lib/run.ts";
 import { Check } from "../../stacks/checks/kinds.ts";
 import { HostAccess } from "../../stacks/settings/access.ts";
 import { HERE } from "../../stacks/topology/parts.ts";
 import { Topology } from "../../stacks/topology/topology.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
-import { errorTail, run } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
 import { refused, secondState } from "./engineIdentity.ts";
 import { requireSettings } from "./environments.ts";

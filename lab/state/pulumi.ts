@@ -1,5 +1,6 @@
+import { errorTail, run } from "../../components/lib/run.ts";
 import { keepCopies } from "../../toolchain/copies.ts";
-import { errorTail, run, stream } from "../../toolchain/run.ts";
+import { stream } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
 import { prepareFor } from "./engineIdentity.ts";
 import { retainGoneScripts } from "./goneScripts.ts";

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import * as z from "zod";
+import { errorTail, run } from "../../components/lib/run.ts";
 import { HostAccess } from "../../stacks/settings/access.ts";
 import { backendFolder, stateFile } from "../../toolchain/fileBackend.ts";
-import { errorTail, run } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
 import { refuseDamaged } from "./lost.ts";
 

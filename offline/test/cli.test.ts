@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { errorTail, run } from "../../components/lib/run.ts";
 import { scratchFolder } from "../../test/support/workshop.ts";
-import { errorTail, run } from "../../toolchain/run.ts";
 import { build, goProgramNamed } from "../build.ts";
 
 describe("the source-built CLI", function () {

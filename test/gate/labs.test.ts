@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { createServer, type Server } from "node:net";
+import { run } from "../../components/lib/run.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
-import { run } from "../../toolchain/run.ts";
 import { refused } from "../support/badSettings.ts";
 import { NPX_PULUMI } from "../support/environment/begin.ts";
 import { type Environment, failures, makeEnvironment } from "../support/environment/environment.ts";

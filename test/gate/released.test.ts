@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { run } from "../../components/lib/run.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
-import { run } from "../../toolchain/run.ts";
 import { RELEASES } from "../support/released/releases.ts";
 import { readStored } from "../support/released/stored.ts";
 import { scratchFolder } from "../support/workshop.ts";

@@ -1,9 +1,10 @@
 import { globSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import pMap from "p-map";
+import { errorTail } from "../../components/lib/run.ts";
 import { go, goProgramNamed } from "../../offline/build.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
-import { errorTail, stream, which } from "../../toolchain/run.ts";
+import { stream, which } from "../../toolchain/run.ts";
 import { type Count, showTimed, sum, timed } from "./count.ts";
 import { type Run, runSuite } from "./mocha.ts";
 

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../../toolchain/run.ts";
+import { run } from "../../components/lib/run.ts";
 
 /** What a result holds for. */
 export interface Conditions {

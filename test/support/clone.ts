@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { run } from "../../components/lib/run.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
-import { run } from "../../toolchain/run.ts";
 
 /** A sh command that packs the checkout `$1`, including uncommitted changes, without ignored files. */
 export const PACK = `git -C "$1" ls-files -z --cached --others --exclude-standard --deduplicate |

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { run } from "../../components/lib/run.ts";
 import manifest from "../../package.json" with { type: "json" };
-import { run } from "../../toolchain/run.ts";
 import { copyCheckout } from "./clone.ts";
 import { installStock, pathWith, type Stock } from "./stock.ts";
 import { scratchFolder } from "./workshop.ts";

@@ -3,8 +3,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DEFAULT_ENGINE } from "../../components/lib/dockerNames.ts";
+import { run } from "../../components/lib/run.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
-import { run, which } from "../../toolchain/run.ts";
+import { which } from "../../toolchain/run.ts";
 
 const WORLD = join(PROJECT, "test", "support", "world.sh");
 const PROGRAMS = ["dockerd", "ip", "iptables", "nsenter", "unshare", "pgrep"];

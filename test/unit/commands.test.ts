@@ -2,9 +2,10 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { run } from "../../components/lib/run.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { accountHome } from "../../toolchain/home.ts";
-import { run, stream, which } from "../../toolchain/run.ts";
+import { stream, which } from "../../toolchain/run.ts";
 import { systemProblem } from "../../toolchain/systemProblem.ts";
 import { scratchFolder } from "../support/workshop.ts";
 

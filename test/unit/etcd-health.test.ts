@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
+import { run } from "../../components/lib/run.ts";
 import quorum from "../../lab/checks/kinds/quorum.ts";
 import { openSession } from "../../lab/observe/sessions.ts";
 import type { Check } from "../../stacks/checks/kinds.ts";
-import { run } from "../../toolchain/run.ts";
 
 const SCRIPT = new URL("../../components/etcd-cluster/etcdctl.sh", import.meta.url);
 const URL_1 = "http://10.0.0.1:2379";

@@ -4,13 +4,11 @@ import { parseInterfaces } from "../../lab/observe/interfaces.ts";
 import { inspected, openSession } from "../../lab/observe/sessions.ts";
 
 describe("docker inspect's output for several objects", () => {
-  const told = (stderr: string) =>
-    inspected(
-      "docker-node1",
-      () => Promise.reject(Object.assign(new Error(), { stdout: "[1]", stderr })),
-      "container",
-      ["test12", "test13"],
-    );
+  const told = (stderr: string, stdout = "[1]") =>
+    inspected("docker-node1", () => Promise.reject(Object.assign(new Error(), { stdout, stderr })), "container", [
+      "test12",
+      "test13",
+    ]);
 
   it("is used for the existing ones if another is missing, whatever ssh prints", async () => {
     assert.equal(await told("Error: No such container: test13\n"), "[1]");
@@ -25,10 +23,11 @@ describe("docker inspect's output for several objects", () => {
     for (const stderr of [
       "",
       "Cannot connect to the Docker daemon at unix:///var/run/docker.sock\n",
-      "Error: No such container: test13\nerror during connect: EOF\n",
+      "error during connect: lookup engine: no such host\n",
       "ssh: connect to host 192.0.2.1 port 22: Connection timed out\n",
     ])
       await assert.rejects(told(stderr), silent, stderr);
+    await assert.rejects(told("Error: No such container: test13\nerror during connect: EOF\n", "[]"), silent);
   });
 });
 

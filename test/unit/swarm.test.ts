@@ -3,6 +3,7 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import type { Host } from "../../components/host-script/HostScript.ts";
 import { readScript } from "../../components/host-script/scriptText.ts";
+import { run } from "../../components/lib/run.ts";
 import { type ServiceShape, serviceParts, updateDelaySec } from "../../components/lib/serviceSpec.ts";
 import { managersWarning, nodeLine } from "../../components/lib/swarm.ts";
 import { SwarmCluster, type SwarmNode } from "../../components/swarm-cluster/SwarmCluster.ts";
@@ -11,7 +12,6 @@ import { SwarmService, type SwarmServiceArgs } from "../../components/swarm-serv
 import { buildLabs } from "../../stacks/environment/buildLabs.ts";
 import { parseConfig } from "../../stacks/settings/config.ts";
 import { publicAddresses } from "../../stacks/settings/publicAddresses.ts";
-import { run } from "../../toolchain/run.ts";
 import { scratchFolder } from "../support/workshop.ts";
 import { inputsOf, type Registered, recordResources, resolved, settled, textOf } from "./mocks.ts";
 

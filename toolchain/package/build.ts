@@ -1,8 +1,8 @@
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { errorTail, run } from "../../components/lib/run.ts";
 import { OWN, PROJECT } from "../environment.ts";
-import { errorTail, run } from "../run.ts";
 import { SetupError } from "../step.ts";
 
 /** Folder of the unpacked package; the tarball is beside it. */

@@ -1,8 +1,7 @@
 import * as z from "zod";
-import { ProbeError } from "../../observe/probeError.ts";
 import { readJson } from "../../observe/readJson.ts";
+import { inspected } from "../../observe/sessions.ts";
 import { swarmNodes } from "../../observe/swarm.ts";
-import type { ProbeResult } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
 const Inspected = z.array(
@@ -17,16 +16,13 @@ export default checkKind("swarmNetwork", {
   how: "a manager is asked for the network: its scope must be the swarm, and its subnet and settings must match the lab's",
   mayBe: "a network that was removed by hand, or recreated with different settings",
   async probe({ on, network, expect }, sessions) {
-    const none: ProbeResult = { passed: false, actual: `there is no network ${network}` };
-    const { ok, text } = await sessions(on).outcome(["docker", "network", "inspect", network]);
-    if (!ok && /no such network|not found/i.test(text)) {
+    const described = await inspected(on, sessions(on).run, "network", [network]);
+    const [found] = readJson(Inspected, described, "docker network inspect");
+    if (!found) {
       // An engine that is cut off from the managers says the same; then this throws.
       await swarmNodes(sessions(on));
-      return none;
+      return { passed: false, actual: `there is no network ${network}` };
     }
-    if (!ok) throw new ProbeError(`the manager does not answer: ${text.split("\n").at(-1)}`);
-    const [found] = readJson(Inspected, text, "docker network inspect");
-    if (!found) return none;
     const subnet = (found.IPAM.Config ?? []).map(({ Subnet }) => Subnet).join(", ");
     const passed = found.Scope === "swarm" && found.Attachable === expect.attachable && subnet === expect.subnet;
     const actual = `scope ${found.Scope}, ${found.Attachable ? "attachable" : "for tasks only"}, subnet ${subnet || "none"}`;

@@ -1,9 +1,10 @@
+import { scriptOf } from "../../../components/host-script/hostShell.ts";
 import { assignments, readScript } from "../../../components/host-script/scriptText.ts";
+import { errorTail } from "../../../components/lib/run.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
-import { errorTail } from "../../../toolchain/run.ts";
 import { LabError } from "../../cli/errors.ts";
 import { type Facts, readFacts } from "../facts.ts";
-import { bytesOverSsh, scriptOf } from "../overSsh.ts";
+import { askOverSsh } from "../overSsh.ts";
 import type { HostSession } from "../session.ts";
 import { type EtcdKey, readKeys } from "./keys.ts";
 
@@ -43,7 +44,9 @@ export async function etcdDownload(
   ...verb: Parameters<typeof etcdText>
 ): Promise<{ readonly facts: Facts; readonly bytes: Buffer }> {
   const timeoutMs = LIMIT_MS * (access.slowness ?? 1);
-  const sent = await bytesOverSsh(access, scriptOf(BOUNDED, inputOf(...verb)), { timeoutMs }).catch(failedOn(name));
+  const { bytes: sent } = await askOverSsh(access, scriptOf(BOUNDED, inputOf(...verb)), { timeoutMs }).catch(
+    failedOn(name),
+  );
   const end = sent.indexOf(0);
   return { facts: readFacts(sent.toString("utf8", 0, end)), bytes: sent.subarray(end + 1) };
 }

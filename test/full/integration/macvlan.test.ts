@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { interfaceName, ownerOf } from "../../../components/lib/identity.ts";
+import { run } from "../../../components/lib/run.ts";
 import { explain, explainWay } from "../../../lab/commands/explain/explain.ts";
 import type { Outputs } from "../../../lab/state/outputs.ts";
-import { run, runOrUndefined } from "../../../toolchain/run.ts";
+import { runOrUndefined } from "../../../toolchain/run.ts";
 import { eventually } from "../../support/assertions.ts";
 import { accusations } from "../../support/environment/accusations.ts";
 import { noticesEachCutOff } from "../../support/environment/cutOff.ts";

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { readScript } from "../../../components/host-script/scriptText.ts";
+import { run } from "../../../components/lib/run.ts";
 import { NetworkNamespace } from "../../../components/network-namespace/NetworkNamespace.ts";
 import { VethPair } from "../../../components/veth-pair/VethPair.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { run, runOrUndefined } from "../../../toolchain/run.ts";
+import { runOrUndefined } from "../../../toolchain/run.ts";
 import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";

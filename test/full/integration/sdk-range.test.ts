@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { run } from "../../../components/lib/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { run } from "../../../toolchain/run.ts";
 import { VERSIONS } from "../../../toolchain/versions.ts";
 import { copyCheckout } from "../../support/clone.ts";
 import { scratchFolder } from "../../support/workshop.ts";

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { run } from "../../../components/lib/run.ts";
 import { settingsOf } from "../../../lab/state/environments.ts";
 import { parseSettingsFile, readSettingsFile } from "../../../lab/state/settingsFile.ts";
 import { configOf, parseStackConfig } from "../../../lab/state/stackConfig.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { run } from "../../../toolchain/run.ts";
 import { scratchFolder, uniqueName } from "../../support/workshop.ts";
 
 /** Unquoted values, some of which YAML 1.1, YAML 1.2 and Pulumi read in different ways. */

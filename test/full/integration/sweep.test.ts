@@ -3,10 +3,11 @@ import { randomInt } from "node:crypto";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { interfaceName } from "../../../components/lib/identity.ts";
+import { run } from "../../../components/lib/run.ts";
 import { removeLeftovers } from "../../../lab/orphans/remove.ts";
 import { findLeftovers, survey } from "../../../lab/orphans/survey.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { run, runOrUndefined } from "../../../toolchain/run.ts";
+import { runOrUndefined } from "../../../toolchain/run.ts";
 import { type Environment, makeEnvironment } from "../../support/environment/environment.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
+import { run } from "../../../components/lib/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { run } from "../../../toolchain/run.ts";
 import { DRIFTS, itLeavesSilentHost, itRepairs, repairedByUp } from "../../support/environment/drift.ts";
 import { sharedScene } from "../../support/environment/driftScene.ts";
 import { on } from "../../support/environment/onNode.ts";

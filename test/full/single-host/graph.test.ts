@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
+import { run } from "../../../components/lib/run.ts";
 import { here } from "../../../lab/observe/sessions.ts";
 import { liveModel } from "../../../lab/picture/liveModel.ts";
 import type { Model } from "../../../lab/picture/model.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { run } from "../../../toolchain/run.ts";
 import type { Environment } from "../../support/environment/environment.ts";
 import { sharedEnvironment } from "../../support/environment/singleHost.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
+import { run } from "../../../components/lib/run.ts";
 import { verify } from "../../../lab/checks/verify.ts";
-import { run } from "../../../toolchain/run.ts";
 import { noticesEachCutOff } from "../../support/environment/cutOff.ts";
 import { repairedByUp } from "../../support/environment/drift.ts";
 import { type Environment, explains, failures } from "../../support/environment/environment.ts";

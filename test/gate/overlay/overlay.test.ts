@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { statSync } from "node:fs";
 import { join } from "node:path";
+import { run } from "../../../components/lib/run.ts";
 import { explain } from "../../../lab/commands/explain/explain.ts";
 import { runDoctor } from "../../../lab/doctor/doctor.ts";
 import { inspect, inspectTables } from "../../../lab/inspect/inspect.ts";
-import { run } from "../../../toolchain/run.ts";
 import { accusations } from "../../support/environment/accusations.ts";
 import { type Environment, failures } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
+import { run } from "../../../components/lib/run.ts";
 import { verify } from "../../../lab/checks/verify.ts";
 import { explain, explainWay } from "../../../lab/commands/explain/explain.ts";
 import type { Outputs } from "../../../lab/state/outputs.ts";
-import { run, runOrUndefined } from "../../../toolchain/run.ts";
+import { runOrUndefined } from "../../../toolchain/run.ts";
 import { eventually } from "../../support/assertions.ts";
 import { accusations, namesIn } from "../../support/environment/accusations.ts";
 import { type Environment, failures, faultIn } from "../../support/environment/environment.ts";

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { run } from "../../../components/lib/run.ts";
 import { runDoctor } from "../../../lab/doctor/doctor.ts";
 import { settingsOf } from "../../../lab/state/environments.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { run } from "../../../toolchain/run.ts";
 import { type Environment, failures } from "../../support/environment/environment.ts";
 import { sharedEnvironment } from "../../support/environment/swarm.ts";
 import { scratchFolder } from "../../support/workshop.ts";

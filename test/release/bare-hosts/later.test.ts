@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { run } from "../../../components/lib/run.ts";
 import { backupsFolder, readBackup } from "../../../lab/etcd/backupFile.ts";
 import { readableKey } from "../../../lab/observe/etcd/keys.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { run } from "../../../toolchain/run.ts";
 import { messageOf } from "../../support/assertions.ts";
 import { failures, recovers } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";

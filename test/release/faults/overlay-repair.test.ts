@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { basename } from "node:path";
 import { defaultSubnet } from "../../../components/lib/identity.ts";
+import { run } from "../../../components/lib/run.ts";
 import type { Result } from "../../../lab/checks/verify.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { run } from "../../../toolchain/run.ts";
 import { beginPulumi } from "../../support/environment/begin.ts";
 import {
   type Environment,

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { realpathSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
+import { run } from "../../../components/lib/run.ts";
 import { CAPABILITIES } from "../../../components/practice-node/PracticeNode.ts";
 import { goProgramNamed, isBuilt } from "../../../offline/build.ts";
 import { debianImage } from "../../../stacks/environment/images.ts";
@@ -9,7 +10,7 @@ import { cacheFolder } from "../../../toolchain/cache.ts";
 import { presentCli } from "../../../toolchain/cli.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { pulumiHome } from "../../../toolchain/plugins.ts";
-import { run, runOrUndefined, which } from "../../../toolchain/run.ts";
+import { runOrUndefined, which } from "../../../toolchain/run.ts";
 import { VERSIONS } from "../../../toolchain/versions.ts";
 import { eventually } from "../../support/assertions.ts";
 import { PACK } from "../../support/clone.ts";

@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
 import { hostAddress } from "../../../components/lib/cidr.ts";
 import { defaultPort, defaultSubnet } from "../../../components/lib/identity.ts";
-import { run } from "../../../toolchain/run.ts";
+import { run } from "../../../components/lib/run.ts";
 import { installPackage } from "../../support/package/built.ts";
 import { sourceHere } from "../../support/package/examples.ts";
 import { installPythonSdk, pythonToolchain } from "../../support/package/python/toolchain.ts";

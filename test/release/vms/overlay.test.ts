@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
+import { run } from "../../../components/lib/run.ts";
 import { runOverSsh } from "../../../lab/observe/overSsh.ts";
 import { identityOf } from "../../../lab/state/environments.ts";
 import { vmInterface, vmName } from "../../../stacks/environment/unlabelled.ts";
-import { run, runOrUndefined } from "../../../toolchain/run.ts";
+import { runOrUndefined } from "../../../toolchain/run.ts";
 import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
 import { unchanged } from "../../support/stacks/previews.ts";

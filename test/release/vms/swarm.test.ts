@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import type { SshHost } from "../../../components/host-script/HostScript.ts";
 import { ImageCopy } from "../../../components/image-copy/ImageCopy.ts";
+import { run } from "../../../components/lib/run.ts";
 import { EMULATED_SLOWNESS } from "../../../components/practice-vm/defaults.ts";
 import { ServiceImage } from "../../../components/ServiceImage.ts";
 import { SwarmCluster } from "../../../components/swarm-cluster/SwarmCluster.ts";
@@ -11,7 +12,6 @@ import { SwarmNetwork } from "../../../components/swarm-network/SwarmNetwork.ts"
 import { SwarmService } from "../../../components/swarm-service/SwarmService.ts";
 import { runOverSsh } from "../../../lab/observe/overSsh.ts";
 import { imageSource } from "../../../stacks/environment/images.ts";
-import { run } from "../../../toolchain/run.ts";
 import { makePracticeVms, type PracticeVmHost, type PracticeVms } from "../../support/hosts/practiceVms.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";

@@ -2,10 +2,10 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { quote } from "../../../components/lib/quote.ts";
+import { errorTail, run } from "../../../components/lib/run.ts";
 import { build, type GoProgram } from "../../../offline/build.ts";
 import { cacheFolder } from "../../../toolchain/cache.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { errorTail, run } from "../../../toolchain/run.ts";
 import { SetupError } from "../../../toolchain/step.ts";
 
 /**

@@ -1,11 +1,11 @@
 import { writeFileSync } from "node:fs";
 import * as z from "zod";
+import { errorTail, run } from "../../../components/lib/run.ts";
 import { runDoctor } from "../../../lab/doctor/doctor.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import { PRESETS } from "../../../stacks/settings/presets.ts";
 import { setUp } from "../../../toolchain/machine.ts";
 import { main } from "../../../toolchain/main.ts";
-import { errorTail, run } from "../../../toolchain/run.ts";
 import { accusations } from "../../support/environment/accusations.ts";
 import { type Environment, makeEnvironment } from "../../support/environment/environment.ts";
 import { conclusive } from "../../support/stacks/previews.ts";

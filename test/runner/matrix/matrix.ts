@@ -1,11 +1,11 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { errorTail, run } from "../../../components/lib/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { INTERRUPTED, interruption } from "../../../toolchain/interruption.ts";
 import { setUp } from "../../../toolchain/machine.ts";
 import { main } from "../../../toolchain/main.ts";
-import { errorTail, run } from "../../../toolchain/run.ts";
 import { SetupError } from "../../../toolchain/step.ts";
 import { canMakeWorld, makeWorld } from "../../support/world.ts";
 import { ENGINES } from "./engines.ts";

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
+import { run } from "../../../components/lib/run.ts";
 import { explain } from "../../../lab/commands/explain/explain.ts";
 import type { Explanation } from "../../../lab/commands/explain/format.ts";
 import type { Drill } from "../../../lab/drills/catalogue.ts";
 import { changeOf, failing, start } from "../../../lab/drills/drill.ts";
 import { type Context, environmentHost } from "../../../lab/findings/context.ts";
 import { readJournal, runLocked } from "../../../lab/state/journal.ts";
-import { run } from "../../../toolchain/run.ts";
 import { contextIn, type Environment } from "./environment.ts";
 import { labCommand } from "./labCommand.ts";
 import { sharedEnvironment } from "./overlay.ts";

@@ -1,3 +1,4 @@
+import { run } from "../../../components/lib/run.ts";
 import {
   addressOf,
   type Break,
@@ -10,7 +11,6 @@ import {
   unplugged,
 } from "../../../lab/drills/breaks.ts";
 import { changeOf } from "../../../lab/drills/drill.ts";
-import { run } from "../../../toolchain/run.ts";
 import { contextIn, type Environment } from "./environment.ts";
 
 /** One way to break an environment, how to undo it, and exactly the checks that must fail. */

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { cpSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { run } from "../../../components/lib/run.ts";
 import { build, type GoProgram, goFolder } from "../../../offline/build.ts";
-import { run } from "../../../toolchain/run.ts";
 import { serveFiles } from "../serveFiles.ts";
 
 /** An archive like those of etcd's releases. */

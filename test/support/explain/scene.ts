@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
+import { run } from "../../../components/lib/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { run } from "../../../toolchain/run.ts";
 import type { World } from "../world.ts";
 
 export interface Told {

@@ -6,10 +6,11 @@ import { chmodSync, chownSync, cpSync, existsSync, mkdirSync, readFileSync, writ
 import { dirname, join } from "node:path";
 import { parse, stringify } from "yaml";
 import { quote } from "../../../components/lib/quote.ts";
+import { run } from "../../../components/lib/run.ts";
 import { presentCli } from "../../../toolchain/cli.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { pulumiHome } from "../../../toolchain/plugins.ts";
-import { run, which } from "../../../toolchain/run.ts";
+import { which } from "../../../toolchain/run.ts";
 import { eventually } from "../assertions.ts";
 import { copyCheckout } from "../clone.ts";
 import { imagesFrom } from "../images/origin.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
+import { run } from "../../../components/lib/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { run } from "../../../toolchain/run.ts";
 import { recovered } from "../environment/labCommand.ts";
 import { unchanged } from "../stacks/previews.ts";
 import type { FreshPair } from "./freshPair.ts";

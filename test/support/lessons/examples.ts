@@ -1,7 +1,7 @@
 import { cpSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
+import { run } from "../../../components/lib/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { run } from "../../../toolchain/run.ts";
 import { scratchFolder } from "../workshop.ts";
 
 const LEARNERS_OWN = /\/(Pulumi\.[^/]+\.yaml|\.keys)$/;

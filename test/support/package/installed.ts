@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { run } from "../../../components/lib/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { buildPackage } from "../../../toolchain/package/build.ts";
-import { run } from "../../../toolchain/run.ts";
 import { VERSIONS } from "../../../toolchain/versions.ts";
 import { PACK } from "../clone.ts";
 

@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { errorTail, run } from "../../../components/lib/run.ts";
 import { COMPILER } from "../../../offline/build.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { pulumiHome } from "../../../toolchain/plugins.ts";
-import { errorTail, run } from "../../../toolchain/run.ts";
 import { copyCheckout } from "../clone.ts";
 
 const MINUTE = 60_000;

@@ -2,10 +2,11 @@ import { createHash } from "node:crypto";
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { errorTail, run } from "../../../../components/lib/run.ts";
 import { build, go, goProgramNamed } from "../../../../offline/build.ts";
 import { aptInstall, canUseApt } from "../../../../toolchain/apt.ts";
 import { cacheFolder } from "../../../../toolchain/cache.ts";
-import { errorTail, run, runOrUndefined } from "../../../../toolchain/run.ts";
+import { runOrUndefined } from "../../../../toolchain/run.ts";
 import { SetupError } from "../../../../toolchain/step.ts";
 
 const REQUIREMENTS = fileURLToPath(new URL("requirements.txt", import.meta.url));
