@@ -73,8 +73,11 @@ export function recordedOrigin(): ImageOrigin | undefined {
   try {
     const [, origin] = /^DOCKERNET_ORIGIN='?(\w+)'?$/m.exec(readFileSync(join(OWN, "machine"), "utf8")) ?? [];
     return origin === "official" || origin === "debian" ? origin : undefined;
-  } catch {
-    return undefined;
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code === "ENOENT") return undefined;
+    // Images of another origin would replace every container.
+    throw new SetupError(`cannot tell where this machine's images come from: ${message}; make that file readable`);
   }
 }
 

@@ -43,8 +43,8 @@ healthy() {
   [ -z "$asked" ] || ctl "$asked" "$2" endpoint health | quorate
 }
 
-# alarms URLS: those of the cluster. In an alarm it has a quorum, and takes no key of the v3 API.
-alarms() { ctl "$1" 3 alarm list | alarm_names; }
+# alarms URLS: those of the cluster. In an alarm it has a quorum, and takes no key of the v3 API. Fails if it does not answer.
+alarms() { listed=$(ctl "$1" 3 alarm list) && printf '%s\n' "$listed" | alarm_names; }
 
 client_urls() { printf '%s\n' "${PEERS:?}" | cut -d ' ' -f 2 | paste -sd , -; }
 

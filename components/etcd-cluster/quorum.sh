@@ -81,8 +81,9 @@ await_version() {
 
 # Members that restarted with a larger quota are still in the alarm. If there is no room yet, the next write brings it back.
 end_alarm() {
-  case $(alarms "$(client_urls)") in
+  case $(alarms "$(client_urls)" || echo unknown) in
   "") ;;
+  unknown) echo "etcd: the cluster did not list its alarms, so none was ended; check with etcdctl alarm list" >&2 ;;
   *CORRUPT*) echo "etcd: alarm CORRUPT: a member's data differs from the others', and the v3 API refuses writes: restore a backup" >&2 ;;
   *)
     ctl "$(client_urls)" 5 alarm disarm >/dev/null || :

@@ -20,7 +20,7 @@ revision() {
 begin_change() {
   # If this is unknown, every failure on record counts as recent, and the member is left unchanged.
   since=$(revision Revision) || since=
-  alarm=$(alarms "$CLUSTER")
+  alarm=$(alarms "$CLUSTER") || since=
   [ -z "$alarm" ] || starts=$(starts_before)
 }
 

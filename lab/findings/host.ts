@@ -6,7 +6,7 @@ import { hostCertificates, judgeCertificates } from "../observe/etcd/certificate
 import { etcdRoom, roomProblems } from "../observe/etcd/room.ts";
 import { etcdHealthy, etcdStopped, etcdVersion, storedNetwork } from "../observe/etcd.ts";
 import { type Finding, onHost, problem, skipped } from "../observe/finding.ts";
-import { ProbeError } from "../observe/probeError.ts";
+import { ifSeen, ProbeError } from "../observe/probeError.ts";
 import { type Shell, sh } from "../observe/shell.ts";
 import { hasStore } from "../state/outputs.ts";
 import { type Context, type EnvironmentHost, environmentHost, upAgain } from "./context.ts";
@@ -140,8 +140,9 @@ export async function storedFaults(
 ): Promise<Finding[]> {
   const known = (await session.networks().catch(() => undefined))?.get(network);
   if (!known || !(await etcdHealthy(session))) return [];
-  const stored = await storedNetwork(session, known.id);
-  if (stored?.id === known.id) return [];
+  const isStored = await ifSeen(storedNetwork(session, known.id).then((stored) => stored?.id === known.id));
+  if (isStored === undefined) return [skipped("unseen", `etcd on ${name} did not say whether it has ${network}`)];
+  if (isStored) return [];
   const what = `etcd has no key with the id that the engine of ${name} shows for ${network}, ${known.id}: removed or changed by hand`;
   return [problem("etcd-network", what, sh`npx lab recover ${environment}`)];
 }

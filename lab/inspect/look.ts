@@ -75,16 +75,17 @@ async function objectsOn(environment: string, { topology }: Outputs, host: Obser
   const expected = topology.nodes.filter(({ lab, in: inside }) => lab !== undefined && inside === hostId(on));
   if (await lacksEngine(session)) return withoutEngine(environment, host, expected);
   const [containers, all] = await Promise.all([session.containers(), session.networks()]);
-  const [engine, store, role, volumes, namespaces, member, keys, machines] = await Promise.all([
+  const [engine, store, role, volumes, namespaces, member, machines] = await Promise.all([
     engineVersion(session),
     clusterStore(session),
     swarmRole(session),
     volumesOf(session, labels),
     namespacesOf(environment, host, expected),
     on === undefined ? undefined : etcdMember(session),
-    on === undefined ? [] : storeKeys(session),
     on === undefined ? machinesOf(session, ownerOf(identity), machineNames(topology)) : [],
   ]);
+  // A member that does not answer is reported as missing.
+  const keys = member ? await storeKeys(session) : [];
   const own = ownContainers(containers, labels).map(({ details: _, ...container }) => container);
   const networks = await Promise.all(
     labelled(all, labels).map(async (network) => {

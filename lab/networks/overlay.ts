@@ -5,6 +5,7 @@ import { portsInWords } from "../observe/hostPorts.ts";
 import { interfacesOf } from "../observe/interfaces.ts";
 import { observe } from "../observe/observe.ts";
 import { netnsExecOfOverlay } from "../observe/overlayFacts.ts";
+import { ifSeen } from "../observe/probeError.ts";
 import { sh } from "../observe/shell.ts";
 import { addressRows, containerRows, type Driver } from "./driver.ts";
 import { missingCable } from "./veth.ts";
@@ -44,7 +45,8 @@ export const overlay: Driver = {
 
   async look({ session }, network) {
     const seen = observe(session);
-    const [facts, keys] = [await seen.overlay(network), await storeKeys(session)];
+    const facts = await seen.overlay(network);
+    const keys = network.scope === "global" ? await ifSeen(storeKeys(session)) : [];
     const vxlan = facts && `network ${facts.vni}, MTU ${facts.mtu}, in UDP packets to port ${PORTS.vxlan}`;
     return [
       ...addressRows(network),
@@ -53,7 +55,8 @@ export const overlay: Driver = {
       ["VXLAN", vxlan ?? "none of its containers runs here"],
       ...(facts?.neighbours ?? []).map((each) => ["ARP", `${each.address} is ${each.mac}`]),
       ...(facts?.fdb ?? []).map(({ mac, host: at }) => ["FDB", `${mac} is behind the host ${at}`]),
-      ...keys
+      ...(keys ? [] : [["etcd", "its keys could not be read"]]),
+      ...(keys ?? [])
         .filter(({ key }) => key.includes(network.id))
         .map(({ key, meaning }) => ["etcd", `${key.replaceAll(network.id, network.id.slice(0, 12))}: ${meaning}`]),
     ];

@@ -1,6 +1,7 @@
 import * as z from "zod";
 import { readScript } from "../../components/host-script/scriptText.ts";
 import { leaves, Node } from "./etcd/keys.ts";
+import { ProbeError } from "./probeError.ts";
 import { parsed } from "./readJson.ts";
 import type { HostSession } from "./session.ts";
 
@@ -14,15 +15,16 @@ const Committed = z.object({ action: z.literal("get") });
 const Members = z.object({ members: z.array(z.object({ name: z.string(), clientURLs: z.array(z.string()) })) });
 const Self = z.object({ name: z.string(), state: z.string() });
 const Value = z.object({ node: z.object({ value: z.string() }) });
+const KeyNotFound = z.object({ errorCode: z.literal(100) });
 const Stored = z.object({ id: z.string(), name: z.string() });
 
 /** Version of the member at a client URL, by default the host's own; undefined if it does not answer. */
 export const etcdVersion = async (session: HostSession, url = ""): Promise<string | undefined> =>
-  (await read(session, `${url}/version`, Version))?.etcdserver;
+  (await askOrUndefined(session, `${url}/version`, Version))?.etcdserver;
 
 /** Whether a host's own member has a quorum. /health would also fail during an alarm, when the v2 API still writes. */
 export const etcdHealthy = async (session: HostSession): Promise<boolean> =>
-  (await read(session, `/v2/keys/?quorum=true`, Committed)) !== undefined;
+  (await askOrUndefined(session, `/v2/keys/?quorum=true`, Committed)) !== undefined;
 
 /** Whether a host says that no etcd runs on it: only the exit code 1 of pidof(8) does. */
 export const etcdStopped = async (session: HostSession): Promise<boolean> =>
@@ -30,13 +32,13 @@ export const etcdStopped = async (session: HostSession): Promise<boolean> =>
 
 /** The members that a host's own member knows, by name; undefined where it does not answer. */
 export const etcdMembers = async (session: HostSession) =>
-  (await read(session, `/v2/members`, Members))?.members.sort((a, b) => (a.name < b.name ? -1 : 1));
+  (await askOrUndefined(session, `/v2/members`, Members))?.members.sort((a, b) => (a.name < b.name ? -1 : 1));
 
 /** Name and role (`leader`, `follower`) of a host's own member; undefined where none answers. */
 export async function etcdSelf(
   session: HostSession,
 ): Promise<{ readonly name: string; readonly role: string } | undefined> {
-  const self = await read(session, `/v2/stats/self`, Self);
+  const self = await askOrUndefined(session, `/v2/stats/self`, Self);
   return self && { name: self.name, role: self.state.replace(/^State/, "").toLowerCase() };
 }
 
@@ -48,13 +50,13 @@ export async function etcdMember(session: HostSession) {
 
 /** The network that etcd holds under an id of Docker's; undefined where it holds none. */
 export async function storedNetwork(session: HostSession, id: string) {
-  const found = await read(session, `/v2/keys${NETWORKS}/${id}/`, Value);
+  const found = await readKey(session, `${NETWORKS}/${id}/`, Value);
   return Stored.safeParse(parsed(found?.node.value)).data;
 }
 
-/** All keys below /docker in the etcd of a host, each with what it is for; none where etcd does not answer. */
+/** All keys below /docker in the etcd of a host, each with what it is for. Throws if etcd does not answer. */
 export async function storeKeys(session: HostSession): Promise<{ readonly key: string; readonly meaning: string }[]> {
-  const found = await read(session, `/v2/keys/docker?recursive=true`, z.object({ node: Node }));
+  const found = await readKey(session, `/docker?recursive=true`, z.object({ node: Node }));
   return leaves(found?.node ?? {})
     .flatMap(({ key }) => key ?? [])
     .sort()
@@ -62,11 +64,11 @@ export async function storeKeys(session: HostSession): Promise<{ readonly key: s
 }
 
 /**
- * The keys below /docker that do not expire, a line each: name and value, encoded as in a URL. Undefined if etcd has no quorum or no
- * such key.
+ * The keys below /docker that do not expire, a line each: name and value, encoded as in a URL. Undefined if there is no such key.
+ * Throws if etcd has no quorum.
  */
 export async function engineKeys(session: HostSession): Promise<string | undefined> {
-  const found = await read(session, `/v2/keys/docker?recursive=true&quorum=true`, z.object({ node: Node }));
+  const found = await readKey(session, `/docker?recursive=true&quorum=true`, z.object({ node: Node }));
   return (
     found &&
     leaves(found.node, ({ expiration }) => expiration === undefined)
@@ -96,7 +98,20 @@ const MEANINGS: readonly (readonly [prefix: string, meaning: string])[] = [
 export const meaningOf = (key: string): string =>
   MEANINGS.find(([prefix]) => key.startsWith(prefix))?.[1] ?? "not the engine's";
 
+/** A key of the v2 API; undefined only if etcd says that there is none. */
+async function readKey<T extends z.ZodType>(session: HostSession, key: string, as: T): Promise<z.infer<T> | undefined> {
+  const answer = await askOrUndefined(session, `/v2/keys${key}`, z.unknown());
+  if (KeyNotFound.safeParse(answer).success) return undefined;
+  const { success, data } = as.safeParse(answer);
+  if (!success) throw new ProbeError("etcd did not answer for the engines' keys");
+  return data;
+}
+
 /** Asks a host's own member for a path, or another one for a URL. */
-async function read<T extends z.ZodType>(session: HostSession, url: string, as: T): Promise<z.infer<T> | undefined> {
+async function askOrUndefined<T extends z.ZodType>(
+  session: HostSession,
+  url: string,
+  as: T,
+): Promise<z.infer<T> | undefined> {
   return as.safeParse(parsed(await session.runOrUndefined(["sh", "-c", ASK, "sh", String(PATIENCE_SEC), url]))).data;
 }

@@ -30,6 +30,7 @@ describe("a host's own etcd", () => {
     },
     "/v2/stats/self": { name: "a", id: "1", state: "StateLeader" },
     [`/v2/keys${NETWORK}/`]: { action: "get", node: { key: NETWORK, value: '{"id":"abc","name":"demo"}' } },
+    "/v2/keys/docker/network/v1.0/network/def/": { errorCode: 100, message: "Key not found" },
     "/v2/keys/docker?recursive=true": {
       node: {
         key: "/docker",
@@ -74,6 +75,7 @@ describe("a host's own etcd", () => {
       [await etcdVersion(silent), await etcdHealthy(silent), await etcdSelf(silent), await etcdMembers(silent)],
       [undefined, false, undefined, undefined],
     );
-    assert.deepEqual(await storeKeys(silent), []);
+    await assert.rejects(storeKeys(silent));
+    await assert.rejects(storedNetwork(silent, "abc"));
   });
 });

@@ -4,6 +4,7 @@ import { type Context, environmentHost } from "../../../findings/context.ts";
 import { arithmetic, memberFaults, membersOf } from "../../../findings/host.ts";
 import { hostCertificates, judgeCertificates } from "../../../observe/etcd/certificates.ts";
 import { etcdHealthy, etcdMembers, etcdSelf, etcdVersion, storeKeys } from "../../../observe/etcd.ts";
+import { ifSeen } from "../../../observe/probeError.ts";
 import type { Finder } from "../finder.ts";
 import { type Explanation, explanation, faultRows } from "../format.ts";
 
@@ -18,12 +19,12 @@ async function explainMember(context: Context, name: string): Promise<Explanatio
   const own = members.find((each) => each.name === name);
   const host = environmentHost(context, own?.on);
   const { session } = host;
-  const [self, version, healthy, known = [], keys, certificates, answers] = await Promise.all([
+  const [self, version, healthy, known, keys, certificates, answers] = await Promise.all([
     etcdSelf(session),
     etcdVersion(session),
     etcdHealthy(session),
     etcdMembers(session),
-    storeKeys(session),
+    ifSeen(storeKeys(session)),
     hostCertificates(session),
     Promise.all(members.map(({ client }) => etcdVersion(session, client))),
   ]);
@@ -37,9 +38,12 @@ async function explainMember(context: Context, name: string): Promise<Explanatio
       ["role", self ? `${self.role}, etcd ${version}` : "it does not answer"],
       ["clients", `${own?.client}, the engines' cluster store`],
       ["peers", `${own?.peer}, for the other members`],
-      ["knows", known.map((each) => `${each.name} (${each.clientURLs.join(", ")})`).join(", ") || "no members"],
+      [
+        "knows",
+        known?.map((each) => `${each.name} (${each.clientURLs.join(", ")})`).join(", ") ?? "it does not answer",
+      ],
       ["quorum", `${healthy ? "yes" : "no"}: ${arithmetic(members.length, answering)}`],
-      ["keys", `${keys.length} below /docker`],
+      ["keys", keys ? `${keys.length} below /docker` : "they could not be read"],
       ["certificates", validity ?? "none: without TLS"],
       ...faultRows(faults),
     ]),
