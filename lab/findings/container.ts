@@ -55,6 +55,7 @@ const ownerFaults = (context: Context, container: Container): Finding[] =>
   foreignObject(context.environment, "container", container).map((each) => ({
     ...each,
     fix: [each.fix, upAgain(context)].join(" && "),
+    isPlaced: true,
   }));
 
 /** The engine does not list the gateway bridge among an overlay container's networks. */

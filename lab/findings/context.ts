@@ -3,7 +3,7 @@ import type { Finding } from "../observe/finding.ts";
 import { expectedMachines, machineNames, readMachines } from "../observe/machines.ts";
 import type { ObservedHost } from "../observe/session.ts";
 import { hostSessions } from "../observe/sessions.ts";
-import { type Shell, sh } from "../observe/shell.ts";
+import { placed, type Shell, sh } from "../observe/shell.ts";
 import { identityOf } from "../state/environments.ts";
 import { markOf } from "../state/ours.ts";
 import { isWhollyOnHosts, type Outputs } from "../state/outputs.ts";
@@ -61,4 +61,4 @@ export const namesOf = ({ environment }: Context, base: string): string[] => [
 ];
 
 /** Returns the command that makes Pulumi restore everything to what the program declares. */
-export const upAgain = ({ environment }: Context): Shell => sh`npx pulumi up -s ${environment} --refresh`;
+export const upAgain = ({ environment }: Context): Shell => placed(sh`npx pulumi up -s ${environment} --refresh`);

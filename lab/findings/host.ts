@@ -7,7 +7,7 @@ import { etcdRoom, roomProblems } from "../observe/etcd/room.ts";
 import { etcdHealthy, etcdStopped, etcdVersion, storedNetwork } from "../observe/etcd.ts";
 import { type Finding, onHost, problem, skipped } from "../observe/finding.ts";
 import { ifSeen, ProbeError } from "../observe/probeError.ts";
-import { type Shell, sh } from "../observe/shell.ts";
+import { placed, runOn, type Shell, sh } from "../observe/shell.ts";
 import { hasStore } from "../state/outputs.ts";
 import { type Context, type EnvironmentHost, environmentHost, upAgain } from "./context.ts";
 
@@ -47,7 +47,7 @@ export async function gossipFaults(hosts: readonly EnvironmentHost[]): Promise<F
   const engines = await enginesOf(hosts.filter(({ on }) => on !== undefined));
   const found = hindrances(engines);
   return [...engines].flatMap(([name, settings]) =>
-    (found.get(name) ?? []).map((what) => problem("engine-gossip", what, sh`on ${name}: ${restartOf(settings)}`)),
+    (found.get(name) ?? []).map((what) => problem("engine-gossip", what, runOn(name, sh`${restartOf(settings)}`))),
   );
 }
 
@@ -109,7 +109,7 @@ async function stoppedFaults(context: Context, { session, name }: EnvironmentHos
   if (!(await etcdStopped(session))) return [];
   const unit = `dockernet-etcd-${member}`;
   const hasUnit = (await session.readOrUndefined(["systemctl", "cat", unit])) !== undefined;
-  const fix = hasUnit ? sh`on ${name}: systemctl start ${unit}` : upAgain(context);
+  const fix = hasUnit ? runOn(name, sh`systemctl start ${unit}`) : upAgain(context);
   return [problem("etcd-stopped", `etcd is not running on ${name}, so it does not count towards the quorum`, fix)];
 }
 
@@ -119,17 +119,22 @@ type Member = ReturnType<typeof membersOf>[number];
 
 /** How a member that has lost its data gets it back. */
 function wayBack(environment: string, members: readonly Member[], silent: readonly Member[], own: Member): Shell {
-  if (silent.length <= failureTolerance(members.length)) return sh`npx lab recover ${environment}`;
+  if (silent.length <= failureTolerance(members.length)) return placed(sh`npx lab recover ${environment}`);
   const survivor = members.find((each) => each !== own && !silent.includes(each));
-  const restore = sh`npx lab restore ${environment}`;
-  return survivor ? sh`npx lab recover ${environment} --from ${survivor.name}, or from a backup: ${restore}` : restore;
+  const restore = placed(sh`npx lab restore ${environment}`);
+  return survivor
+    ? placed(sh`npx lab recover ${environment} --from ${survivor.name}, or from a backup: ${restore}`)
+    : restore;
 }
 
 const curesOf = (environment: string, host: string, withoutData: Shell): Readonly<Record<string, Shell>> => ({
-  "etcd-free": sh`on ${host}: free disk space, for example with journalctl --vacuum-size=50M; etcd then starts by itself`,
-  "etcd-compact": sh`npx lab recover ${environment}`,
+  "etcd-free": runOn(
+    host,
+    sh`free disk space, for example with journalctl --vacuum-size=50M; etcd then starts by itself`,
+  ),
+  "etcd-compact": placed(sh`npx lab recover ${environment}`),
   "etcd-replace": withoutData,
-  "etcd-restore": sh`npx lab restore ${environment}`,
+  "etcd-restore": placed(sh`npx lab restore ${environment}`),
 });
 
 /** Checks that etcd has the overlay network that a host's engine shows. memberFaults reports an unresponsive etcd. */
@@ -144,7 +149,7 @@ export async function storedFaults(
   if (isStored === undefined) return [skipped("unseen", `etcd on ${name} did not say whether it has ${network}`)];
   if (isStored) return [];
   const what = `etcd has no key with the id that the engine of ${name} shows for ${network}, ${known.id}: removed or changed by hand`;
-  return [problem("etcd-network", what, sh`npx lab recover ${environment}`)];
+  return [problem("etcd-network", what, placed(sh`npx lab recover ${environment}`))];
 }
 
 export const membersOf = ({ outputs: { topology } }: Context) =>

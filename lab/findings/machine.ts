@@ -1,6 +1,6 @@
 import { type Finding, problem, skipped } from "../observe/finding.ts";
 import type { HostMachine } from "../observe/machines.ts";
-import { sh } from "../observe/shell.ts";
+import { placed, sh } from "../observe/shell.ts";
 
 const STATES: Readonly<Record<HostMachine["state"], string>> = {
   running: "is running",
@@ -18,5 +18,5 @@ export const machineTitle = ({ host, name, state, what }: HostMachine): string =
 export function machineFaults(machine: HostMachine, environment: string): Finding[] {
   if (machine.state === "running") return [];
   const found = machine.state === "unsupervised" ? problem : skipped;
-  return [found("machine", machineTitle(machine), sh`npx lab recover ${environment}`)];
+  return [found("machine", machineTitle(machine), placed(sh`npx lab recover ${environment}`))];
 }

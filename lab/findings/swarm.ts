@@ -1,6 +1,6 @@
 import { type Finding, problem, warning } from "../observe/finding.ts";
 import { ProbeError } from "../observe/probeError.ts";
-import { type Shell, sh } from "../observe/shell.ts";
+import { placed, type Shell, sh } from "../observe/shell.ts";
 import {
   managersOf,
   missingLabels,
@@ -16,7 +16,7 @@ import {
 import { type Context, type EnvironmentHost, environmentHost } from "./context.ts";
 
 /** The command that reverts manual changes to a swarm. */
-const again = ({ environment }: Context): Shell => sh`npx lab recover ${environment}`;
+const again = ({ environment }: Context): Shell => placed(sh`npx lab recover ${environment}`);
 
 /** Whether a container of an environment is a task of a service, which its swarm replaces. */
 export const isTask = ({ outputs: { checks } }: Context, name: string): boolean =>

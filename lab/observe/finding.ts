@@ -1,4 +1,4 @@
-import { isShell, outsideQuotes, type Shell, sh } from "./shell.ts";
+import { isShell, type Shell, sh } from "./shell.ts";
 
 /**
  * - `problem`: an `up` fails, or something does not work
@@ -31,6 +31,11 @@ export interface Finding {
    */
   readonly fix?: string;
   /**
+   * Whether the fix names its host, or is for this checkout.
+   * @default false
+   */
+  readonly isPlaced?: boolean;
+  /**
    * What the fix would expose, and whether the cause looks deliberate.
    * @default - it protects nothing
    */
@@ -50,6 +55,7 @@ const finding =
     level,
     what,
     ...(typeof more === "string" || isShell(more) ? { fix: String(more) } : more),
+    ...(isShell(more) && more.isPlaced && { isPlaced: true }),
   });
 
 export const problem = finding("problem");
@@ -67,10 +73,10 @@ export const distinct = (findings: readonly Finding[]): Finding[] => [
   ...new Map(findings.map((each) => [each.what, each])).values(),
 ];
 
-/** The findings of a host, with fixes that say where to run them. Those with npx are for this checkout. */
+/** The findings of a host, with fixes that say where to run them. */
 export const onHost = (on: string | undefined, findings: readonly Finding[]): Finding[] =>
   findings.map((each) =>
-    on === undefined || !each.fix || /^on |\bnpx (lab|pulumi) /.test(outsideQuotes(each.fix))
+    on === undefined || !each.fix || each.isPlaced
       ? each
-      : { ...each, fix: [sh`on ${on}:`, each.fix].join(" ") },
+      : { ...each, fix: [sh`on ${on}:`, each.fix].join(" "), isPlaced: true },
   );

@@ -3,8 +3,11 @@ import { word } from "../../components/lib/quote.ts";
 /** Text that is safe to paste into a shell. Only this file makes one, so a string cannot pass for it. */
 class Shell {
   readonly #code: string;
+  /** Whether it is settled where to run it. */
+  readonly isPlaced: boolean;
 
-  constructor(code: string) {
+  constructor(code: string, isPlaced = false) {
+    this.isPlaced = isPlaced;
     this.#code = code;
   }
 
@@ -20,6 +23,8 @@ export const isShell = (value: unknown): value is Shell => value instanceof Shel
 /** A string or a number is one word, and a list is several. */
 export type Words = string | number | Shell | readonly Words[];
 
+const isPlaced = (words: Words): boolean => isShell(words) && words.isPlaced;
+
 function codeOf(words: Words): string {
   if (isShell(words)) return String(words);
   return typeof words === "object" ? words.map(codeOf).join(" ") : word(String(words));
@@ -30,10 +35,10 @@ function codeOf(words: Words): string {
  * quotes, and join foreign parts of one word before you pass them.
  */
 export const sh = (code: TemplateStringsArray, ...values: readonly Words[]): Shell =>
-  new Shell(String.raw({ raw: code }, ...values.map(codeOf)).trim());
+  new Shell(String.raw({ raw: code }, ...values.map(codeOf)).trim(), values.some(isPlaced));
 
 /** Runs each command if the one before it has succeeded. */
-export const inTurn = (commands: readonly Shell[]): Shell => new Shell(commands.join(" && "));
+export const inTurn = (commands: readonly Shell[]): Shell => new Shell(commands.join(" && "), commands.some(isPlaced));
 
 /** The last arguments of a program that would take a leading dash for an option. A Docker network may have any name. */
 export const operands = (...names: readonly string[]): readonly string[] =>
@@ -41,7 +46,10 @@ export const operands = (...names: readonly string[]): readonly string[] =>
 
 /** Says where to run a command, unless that is this host. */
 export const runOn = (on: string | undefined, command: Shell): Shell =>
-  on === undefined ? command : sh`on ${on}: ${command}`;
+  on === undefined ? command : placed(sh`on ${on}: ${command}`);
+
+/** Marks a command that names its host, or is for this checkout. */
+export const placed = (command: Shell): Shell => new Shell(String(command), true);
 
 /** For a search that quoted values must not mislead. */
 export const outsideQuotes = (code: Shell | string): string => String(code).replace(/\\'|'[^']*'/g, "");

@@ -15,6 +15,13 @@ export const doctorCommand = (): Command =>
     .option("--json", "print the findings as JSON")
     .action(async (environment: string, { verbose, json }: { readonly verbose?: true; readonly json?: true }) => {
       const findings = await runDoctor(environment);
-      console.log(json ? jsonOf(findings, "fix") : report(findings, verbose));
+      console.log(
+        json
+          ? jsonOf(
+              findings.map(({ isPlaced: _, ...shown }) => shown),
+              "fix",
+            )
+          : report(findings, verbose),
+      );
       process.exitCode = hasProblem(findings) ? 1 : 0;
     });

@@ -1,6 +1,6 @@
 import { distinct, type Finding, problem } from "../finding.ts";
 import type { Shell } from "../shell.ts";
-import { sh } from "../shell.ts";
+import { placed, sh } from "../shell.ts";
 import { admitting, admittingContainers, isAimed } from "./admit.ts";
 import { reachIn } from "./reach.ts";
 import type { Firewall, Rule } from "./rules.ts";
@@ -122,7 +122,9 @@ export function rulesThat(
   return distinct(rules);
 }
 
-export const ASK_EXPLAIN: Shell = sh`if a connection fails, npx lab explain FROM TO:PORT prints a rule that admits only that one`;
+export const ASK_EXPLAIN: Shell = placed(
+  sh`if a connection fails, npx lab explain FROM TO:PORT prints a rule that admits only that one`,
+);
 
 /** The fix for a rule that stops a lab's packets. */
 function passing({ rule, base }: Way, packets: Packets): Shell {
