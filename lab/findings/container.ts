@@ -66,6 +66,13 @@ const wantedNetworks = ({ networks }: Pick<Expected, "networks">): string[] =>
 const missingNetworks = ({ addresses }: Pick<Container, "addresses">, expected: Pick<Expected, "networks">): string[] =>
   wantedNetworks(expected).filter((network) => !(network in addresses));
 
+/** The same by its name; none unless it runs. */
+export async function lostNetworks({ outputs }: Context, host: EnvironmentHost, name: string): Promise<string[]> {
+  const expected = expectedOf(outputs.topology, name, host.on);
+  const container = (await observe(host.session).containers()).get(name);
+  return container?.running && expected ? missingNetworks(container, expected) : [];
+}
+
 function networkFaults(context: Context, container: Container, expected: Expected): Finding[] {
   const { name, addresses, details } = container;
   const wanted = wantedNetworks(expected);

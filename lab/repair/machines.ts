@@ -5,7 +5,7 @@ import { readOutputs } from "../state/outputs.ts";
 import { forget } from "../state/pulumi.ts";
 import { type Resource, readExport } from "../state/stackExport.ts";
 import { removeUnknown } from "./leftovers.ts";
-import { stepFor } from "./step.ts";
+import { byUpdate, stepFor } from "./step.ts";
 
 /** Whether a machine can start only with an empty disk. */
 const isLost = ({ state }: HostMachine): boolean => state === "damaged" || state === "gone";
@@ -14,15 +14,17 @@ const isLost = ({ state }: HostMachine): boolean => state === "damaged" || state
 export const machineOf = (host: string, resources: readonly Resource[]): string | undefined =>
   resources.find(({ urn }) => urn.includes("PracticeVm$command:") && urn.endsWith(`::${host}`))?.urn;
 
-/** The step for virtual machines that cannot start with their disks. `pulumi up` starts the others. */
+/** The steps for virtual machines that do not run. */
 export function machineSteps(environment: string, machines: readonly HostMachine[]): Finding[] {
   const lost = machines.filter(isLost);
-  return stepFor(lost, {
+  const stopped = machines.filter((each) => !isLost(each)).map(machineTitle);
+  const renewal = stepFor(lost, {
     id: "machine-lost",
     what: lost.map(machineTitle).join("; "),
     fix: "takes them and what was on them out of the state, then npx pulumi up creates them with empty disks",
     repair: () => forgetMachines(environment, new Set(lost.map(({ host }) => host))),
   });
+  return [...byUpdate("machine-stopped", "virtual machines", stopped), ...renewal];
 }
 
 /** Removes virtual machines, and takes what was on them out of the state: Pulumi would ask an engine that is off to delete it. */

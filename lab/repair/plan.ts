@@ -18,6 +18,7 @@ import { markOf } from "../state/ours.ts";
 import { type Outputs, readOutputs } from "../state/outputs.ts";
 import { NO_STACK, readExport } from "../state/stackExport.ts";
 import { up } from "../state/up.ts";
+import { driftSteps } from "./drifted.ts";
 import { endpointSteps } from "./endpoints.ts";
 import { crowdedSteps } from "./etcd.ts";
 import { forwardingSteps } from "./forwarding.ts";
@@ -113,7 +114,8 @@ export async function planFor(environment: string, { moves, from, afterDrill }: 
   const needsUpdate = failed.length > 0 || hasUnfinishedContainer(resources);
   const mayLack = pending.length === 0 && (needsUpdate || !outputs);
   const unrecorded = mayLack ? await unrecordedSteps(environment, resources, outputs?.topology) : [];
-  const repairs = [...deadRun, ...unrecorded, ...machineSteps(environment, machines), ...damage, ...halfDone];
+  const drift = outputs && failed.length > 0 ? await driftSteps(environment, outputs, failed) : [];
+  const repairs = [...deadRun, ...unrecorded, ...machineSteps(environment, machines), ...damage, ...halfDone, ...drift];
   const first = damage.filter(({ repair }) => !repair);
   const isWell = repairs.length === 0 && results.length > 0 && !needsUpdate;
   const found = results.length === 0 ? UNKNOWN : failedIn(results, failed);

@@ -13,3 +13,7 @@ export const stepFor = (found: readonly unknown[], problem: Parameters<typeof st
 /** The same for hosts or objects, by their names. */
 export const stepOn = (names: readonly string[], problem: Parameters<typeof step>[0]): Finding[] =>
   stepFor(names, { ...problem, on: names.join(", ") });
+
+/** A step without a repair of its own, because every plan ends with an update. */
+export const byUpdate = (id: string, what: string, found: readonly string[]): Finding[] =>
+  stepFor(found, { id, what: `${what}: ${found.join("; ")}`, fix: "the update below repairs that" });
