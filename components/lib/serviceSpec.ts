@@ -119,7 +119,10 @@ const serviceSpec = (shape: ServiceShape, files: object) => ({
       DNSConfig: shape.dns && { Nameservers: shape.dns },
       Mounts: listed(
         mountsOf(shape).map(({ type = "volume", source, target, readOnly }) => ({
-          ...{ Type: type, Source: source, Target: target, ReadOnly: readOnly },
+          Type: type,
+          Source: source,
+          Target: target,
+          ReadOnly: readOnly,
           VolumeOptions:
             target === shape.volume?.path && shape.volume.labels ? { Labels: shape.volume.labels } : undefined,
         })),

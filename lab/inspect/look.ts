@@ -50,8 +50,16 @@ export interface Inspected {
 }
 
 const NOTHING = {
-  ...{ store: "", member: undefined, networks: [], containers: [], namespaces: [], volumes: [], machines: [] },
-  ...{ keys: [], missing: [], unexpected: [] },
+  store: "",
+  member: undefined,
+  networks: [],
+  containers: [],
+  namespaces: [],
+  volumes: [],
+  machines: [],
+  keys: [],
+  missing: [],
+  unexpected: [],
 };
 
 /** An unreachable host gives `seen: false`, not an error. */
@@ -102,7 +110,13 @@ async function objectsOn(environment: string, { topology }: Outputs, host: Obser
   return {
     engine: engine ?? "no answer",
     store: (store?.url ?? "no answer") || (role === undefined ? "" : `swarm, ${role}`),
-    ...{ networks, containers: own, namespaces, volumes, machines, keys, member },
+    networks,
+    containers: own,
+    namespaces,
+    volumes,
+    machines,
+    keys,
+    member,
     missing: [...missing.flat(), ...lost.map((name) => ({ kind: "machine", name }))],
     unexpected: unexpected.map(({ kind, name }) => ({ kind, name })),
   };

@@ -27,7 +27,11 @@ export async function interfacesBySysfs(session: HostSession, container: string)
         index: Number(index),
         peer: other === index ? undefined : Number(other),
         state: state !== undefined && IN_USE.includes(state) ? "up" : "down",
-        ...{ parent: undefined, alias: undefined, master: undefined, kind: undefined, addresses: [] },
+        parent: undefined,
+        alias: undefined,
+        master: undefined,
+        kind: undefined,
+        addresses: [],
         link: { mac, mtu: undefined, vni: undefined, mode: undefined, rx: Number(rx), tx: Number(tx) },
       },
     ];

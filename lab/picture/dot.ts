@@ -8,7 +8,11 @@ import { alongLink, wordsOf } from "./words.ts";
 type Attributes = Readonly<Record<string, string | { readonly html: string }>>;
 
 const LINES: Readonly<Record<State, keyof typeof COLOURS>> = {
-  ...{ up: "line", unknown: "line", down: "bad", missing: "pale", unexpected: "odd" },
+  up: "line",
+  unknown: "line",
+  down: "bad",
+  missing: "pale",
+  unexpected: "odd",
 };
 
 /** Draws the model in the DOT language of Graphviz (https://graphviz.org/doc/info/lang.html). */

@@ -65,7 +65,9 @@ export async function planFor(environment: string, { moves, from, afterDrill }: 
   const deadRun = deadRunSteps(orphans(all ?? [], { checkout: PROJECT, backendUrl: url }), locks);
   const unseen = (...steps: readonly Finding[]): Plan => ({
     steps: [...deadRun, ...steps, ...updateSteps(environment, UNKNOWN)],
-    ...{ first: [], foreign: [], checks: 0 },
+    first: [],
+    foreign: [],
+    checks: 0,
   });
 
   const lost = backend && (await lostState(backend, environment));

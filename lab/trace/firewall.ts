@@ -33,7 +33,10 @@ export function passagesOf(path: Path | undefined, isWayBack = false): Passage[]
     const isReply = isWayBack && !first.isTunnelled;
     const isTranslated = both(isReply ? "source" : "destination").length > 1;
     const packets = {
-      ...{ source: both("source"), destination: both("destination"), protocol: both("protocol"), port: both("port") },
+      source: both("source"),
+      destination: both("destination"),
+      protocol: both("protocol"),
+      port: both("port"),
       in: [enters ? (first.device.master ?? first.device.name) : ""],
       out: [leaves ? (last.device.master ?? last.device.name) : ""],
       state: [`${isReply ? "established" : "new"}${isTranslated ? " dnat" : ""}`],

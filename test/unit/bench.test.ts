@@ -26,10 +26,25 @@ describe("the services of the benchmark as a stack's file", () => {
     const { services, networks } = JSON.parse(stackFile(["bench-1"], "sha256:0", "bench", 2));
     const { deploy, ...container } = services["bench-1"];
     const shape = {
-      ...{ serviceName: "bench-1", image: "sha256:0", networks: ["bench"], replicas: deploy.replicas, maxPerNode: 0 },
-      ...{ constraints: [], endpointMode: "dnsrr", publish: [], command: container.command, labels: {} },
-      ...{ environment: container.environment, healthcheck: undefined, capabilities: [], volume: undefined },
-      ...{ update: {}, rollback: {}, stopGraceSec: undefined, secrets: [], configs: [] },
+      serviceName: "bench-1",
+      image: "sha256:0",
+      networks: ["bench"],
+      replicas: deploy.replicas,
+      maxPerNode: 0,
+      constraints: [],
+      endpointMode: "dnsrr",
+      publish: [],
+      command: container.command,
+      labels: {},
+      environment: container.environment,
+      healthcheck: undefined,
+      capabilities: [],
+      volume: undefined,
+      update: {},
+      rollback: {},
+      stopGraceSec: undefined,
+      secrets: [],
+      configs: [],
     } satisfies ServiceShape;
     const spec = JSON.parse(serviceParts(shape, "cluster").spec);
     const { ContainerSpec: own, RestartPolicy: restart, Networks: joined } = spec.TaskTemplate;

@@ -53,7 +53,11 @@ describe("components", () => {
     await Promise.all([both, free].map(({ networkId }) => resolved(networkId)));
     const { labels, ...inputs } = inputsOf(seen, NETWORK, "both");
     assert.deepEqual(inputs, {
-      ...{ name: "both", driver: "bridge", internal: true, ipv6: true, options: { mtu: "1400" } },
+      name: "both",
+      driver: "bridge",
+      internal: true,
+      ipv6: true,
+      options: { mtu: "1400" },
       ipamConfigs: [
         { subnet: blocks.subnet, gateway: "172.30.5.1", ipRange: blocks.ipRange },
         { subnet: blocks.ipv6, gateway: "fd00:1::1" },

@@ -54,9 +54,18 @@ const WELL = [
   ...recorded("20.10"),
   ...modulesOf(TOGETHER).map((name) => `module.${name} there`),
   ...linesOf({
-    ...{ user: "0 root", forward: "1", disk: "9000000 /", memory: "9000000", image: images(TOGETHER) },
-    ...{ engine: { ServerVersion: "20.10.24+dfsg1" }, dockerd: "7 dockerd -D", daemon: {}, networks: networks() },
-    ...{ "vm.machine": "x86_64", "vm.kvm": "works", "vm.disk": "9000000" },
+    user: "0 root",
+    forward: "1",
+    disk: "9000000 /",
+    memory: "9000000",
+    image: images(TOGETHER),
+    engine: { ServerVersion: "20.10.24+dfsg1" },
+    dockerd: "7 dockerd -D",
+    daemon: {},
+    networks: networks(),
+    "vm.machine": "x86_64",
+    "vm.kvm": "works",
+    "vm.disk": "9000000",
   }),
 ];
 /** Such a host with other facets. */

@@ -209,8 +209,16 @@ describe("the keys of a cluster", () => {
 describe("a restore", () => {
   const backup = unpackBackup(packBackup(taken()), "the.tar");
   const member = (name: "docker-node1" | "docker-node2", more: Partial<MemberLook> = {}): MemberLook => ({
-    ...{ name, peer: MEMBERS[name], version: "3.4.30", token: "etcd-cluster-0123456789ab", free: 1e9 },
-    ...{ written: undefined, complaint: "", running: false, healthy: false, keys: undefined },
+    name,
+    peer: MEMBERS[name],
+    version: "3.4.30",
+    token: "etcd-cluster-0123456789ab",
+    free: 1e9,
+    written: undefined,
+    complaint: "",
+    running: false,
+    healthy: false,
+    keys: undefined,
     ...more,
   });
   const both = (more: Partial<MemberLook> = {}) => [member("docker-node1", more), member("docker-node2", more)];

@@ -18,7 +18,11 @@ import type { Topology } from "../../stacks/topology/topology.ts";
 
 describe("the state's description of an object", () => {
   const node = (id: string, kind: Topology["nodes"][number]["kind"], name: string) => ({
-    ...{ id, kind, name, lab: "one", in: "host:" },
+    id,
+    kind,
+    name,
+    lab: "one",
+    in: "host:",
     facts: {},
   });
   const topology: Topology = {
@@ -49,8 +53,12 @@ describe("the state's description of an object", () => {
 
   it("of a container: networks, interfaces, ports and links", () => {
     assert.deepEqual(expectedOf(topology, "a", undefined), {
-      ...{ lab: "one", networks: ["n"], published: ["127.0.0.1:80->8080/tcp"] },
-      ...{ interfaces: ["lo", "eth0"], isPracticeNode: false, links: ["db"] },
+      lab: "one",
+      networks: ["n"],
+      published: ["127.0.0.1:80->8080/tcp"],
+      interfaces: ["lo", "eth0"],
+      isPracticeNode: false,
+      links: ["db"],
     });
     assert.equal(expectedOf(topology, "b", undefined)?.interfaces, undefined);
     assert.deepEqual(expectedOf(topology, "b", undefined)?.networks, ["host"]);
@@ -135,7 +143,11 @@ describe("an etcd member that does not run", () => {
   const names = ["a", "b", "c"];
   const client = (name: string) => `http://${name}:2379`;
   const nodes = names.map((name) => ({
-    ...{ id: `member:${name}@${name}`, kind: "member" as const, name, lab: "overlay", in: `host:${name}` },
+    id: `member:${name}@${name}`,
+    kind: "member" as const,
+    name,
+    lab: "overlay",
+    in: `host:${name}`,
     facts: { client: client(name) },
   }));
   const outputs = { urls: {}, hosts: {}, checks: [], topology: { nodes, links: [] } };

@@ -69,8 +69,14 @@ describe("locks of a file backend", () => {
 describe("lab doctor reports a lock", () => {
   const since = new Date("2026-01-01T00:00:00.500Z");
   const run: Process = {
-    ...{ pid: 7, parent: 1, session: 7, started: since.getTime() - 1, program: "pulumi", command: ["pulumi"] },
-    ...{ cwd: "/", environment: {} },
+    pid: 7,
+    parent: 1,
+    session: 7,
+    started: since.getTime() - 1,
+    program: "pulumi",
+    command: ["pulumi"],
+    cwd: "/",
+    environment: {},
   };
   const owner = { pid: 7, user: "ann", host: hostname() };
   const lock: Lock = { file: "/lock.json", since, owner };

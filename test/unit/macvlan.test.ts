@@ -12,11 +12,20 @@ const UP = ["UP", "LOWER_UP"];
 const MAC = "02:42:0a:01:02:81";
 const info = (mode: string) => ({ info_kind: "macvlan", info_data: { mode } });
 const parent = {
-  ...{ ifindex: 4, ifname: "veth-lan", link_index: 2, flags: UP, address: "4a:f6:00:00:00:01" },
+  ifindex: 4,
+  ifname: "veth-lan",
+  link_index: 2,
+  flags: UP,
+  address: "4a:f6:00:00:00:01",
   linkinfo: { info_kind: "veth" },
 };
 const eth0 = {
-  ...{ ifindex: 9, ifname: "eth0", link_index: 4, flags: UP, address: MAC, linkinfo: info("bridge") },
+  ifindex: 9,
+  ifname: "eth0",
+  link_index: 4,
+  flags: UP,
+  address: MAC,
+  linkinfo: info("bridge"),
   addr_info: [{ family: "inet", local: "10.1.2.129", prefixlen: 24 }],
 };
 const container = { name: "mac1", running: true, pid: 7, addresses: { "macvlan-net": "10.1.2.129" } };

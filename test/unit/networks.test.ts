@@ -10,11 +10,18 @@ import { pathBetween } from "../../lab/topology/paths.ts";
 describe("a network of the driver ipvlan", () => {
   const flags = ["UP", "LOWER_UP"];
   const network = {
-    ...{ name: "lan", driver: "ipvlan", subnets: ["10.1.2.0/24"], options: { parent: "eth1", ipvlan_mode: "l2" } },
+    name: "lan",
+    driver: "ipvlan",
+    subnets: ["10.1.2.0/24"],
+    options: { parent: "eth1", ipvlan_mode: "l2" },
   } as unknown as Network;
   const container = { name: "a", pid: 7, addresses: { lan: "10.1.2.9" } } as unknown as Container;
   const eth0 = (mode: string) => ({
-    ...{ ifindex: 9, ifname: "eth0", link_index: 4, flags, linkinfo: { info_kind: "ipvlan", info_data: { mode } } },
+    ifindex: 9,
+    ifname: "eth0",
+    link_index: 4,
+    flags,
+    linkinfo: { info_kind: "ipvlan", info_data: { mode } },
     addr_info: [{ family: "inet", local: "10.1.2.9", prefixlen: 24 }],
   });
   const faults = (...inside: readonly object[]) => {

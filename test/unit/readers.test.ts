@@ -97,7 +97,11 @@ describe("a reader of a host's output", () => {
   it("returns the kind of an interface, which ip link shows without addresses", () => {
     const flags = ["BROADCAST", "UP"];
     const vxlan = {
-      ...{ ifindex: 7, ifname: "vxlan0", flags, address: "4a:f6:00:00:00:01", mtu: 1450 },
+      ifindex: 7,
+      ifname: "vxlan0",
+      flags,
+      address: "4a:f6:00:00:00:01",
+      mtu: 1450,
       linkinfo: { info_kind: "vxlan", info_data: { id: 257 } },
       stats64: { rx: { packets: 3 }, tx: { packets: 5 } },
     };

@@ -3,8 +3,13 @@ import { withLoginsOf } from "../../lab/state/recordedLogins.ts";
 import { SIGNATURE } from "../../lab/state/stackExport.ts";
 
 const HOST = {
-  ...{ name: "h1", address: "10.0.0.11", hostKey: "ssh-ed25519 NEW", privateKey: "new", sudo: true },
-  ...{ slowness: 1, gone: false },
+  name: "h1",
+  address: "10.0.0.11",
+  hostKey: "ssh-ed25519 NEW",
+  privateKey: "new",
+  sudo: true,
+  slowness: 1,
+  gone: false,
   ssh: { address: "127.0.0.1", user: "ann", port: 2200, keyFile: "/keys/new" },
 };
 const secret = (value: unknown) => ({
@@ -13,7 +18,9 @@ const secret = (value: unknown) => ({
 });
 const resource = (type: string, name: string, values: Record<string, unknown>) => ({
   urn: `urn:pulumi:vms::dockernet::${type}::${name}`,
-  ...{ type, inputs: values, outputs: values },
+  type,
+  inputs: values,
+  outputs: values,
 });
 const script = (name: string, host: string) =>
   resource("command:remote:Command", name, {

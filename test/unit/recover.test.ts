@@ -25,7 +25,13 @@ const checkpoint = (...ids: string[]) =>
 describe("orphaned processes of a dead run are", () => {
   const owner = { checkout: "/checkout", backendUrl: "file:///backend" };
   const some = (pid: number, parent: number, program: string, more: Partial<Process> = {}): Process => ({
-    ...{ pid, parent, program, session: 50, started: 0, command: [program], cwd: "/checkout" },
+    pid,
+    parent,
+    program,
+    session: 50,
+    started: 0,
+    command: [program],
+    cwd: "/checkout",
     environment: { PULUMI_BACKEND_URL: "file:///backend" },
     ...more,
   });
@@ -243,7 +249,9 @@ describe("resources that are replaced with a lab", () => {
   const STACK = "urn:pulumi:s::dockernet::pulumi:pulumi:Stack::dockernet-s";
   const urn = (name: string) => `urn:pulumi:s::dockernet::type::${name}`;
   const some = (name: string, parent: string | undefined, ...dependencies: string[]): Resource => ({
-    ...{ urn: urn(name), type: "docker:index/container:Container", parent: parent ? urn(parent) : STACK },
+    urn: urn(name),
+    type: "docker:index/container:Container",
+    parent: parent ? urn(parent) : STACK,
     dependencies: dependencies.map(urn),
   });
   const state: Resource[] = [

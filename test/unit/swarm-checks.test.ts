@@ -150,7 +150,9 @@ describe("the checks of Swarm mode", () => {
   const networkCheck = {
     ...common,
     kind: "swarmNetwork" as const,
-    ...{ on: "a", network: "demo", expect: { subnet: "10.10.0.0/24", attachable: true } },
+    on: "a",
+    network: "demo",
+    expect: { subnet: "10.10.0.0/24", attachable: true },
   };
   for (const [what, found, expected] of [
     ["the network of the lab", {}, "passed scope swarm, attachable, subnet 10.10.0.0/24"],
@@ -180,7 +182,11 @@ describe("the checks of Swarm mode", () => {
   const namesakeCheck = {
     ...common,
     kind: "namesake" as const,
-    ...{ on: "b", network: "demo", container: "test12", holder: "a", like: "test13" },
+    on: "b",
+    network: "demo",
+    container: "test12",
+    holder: "a",
+    like: "test13",
   };
   for (const [what, said, expected] of [
     ["both addresses", "let in 10.10.0.2 10.10.0.9", "passed let in: test12 is 10.10.0.2 and 10.10.0.9"],

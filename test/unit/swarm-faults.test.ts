@@ -6,7 +6,12 @@ import type { Check } from "../../stacks/checks/kinds.ts";
 
 describe("what is wrong with a swarm", () => {
   const check: Check = {
-    ...{ id: "11.1-nodes", row: "11.1", lab: "swarm", title: "it does", kind: "swarmNodes", on: "a" },
+    id: "11.1-nodes",
+    row: "11.1",
+    lab: "swarm",
+    title: "it does",
+    kind: "swarmNodes",
+    on: "a",
     expect: { a: "manager", b: "worker" },
     labels: { b: { disk: "ssd" } },
   };

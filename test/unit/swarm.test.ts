@@ -94,7 +94,10 @@ describe("the components of Swarm mode", () => {
 
   const service = (args: Partial<SwarmServiceArgs> = {}) =>
     new SwarmService("web", {
-      ...{ serviceName: "web", manager: host("10.0.0.11"), clusterId: "c1", image: "sha256:0" },
+      serviceName: "web",
+      manager: host("10.0.0.11"),
+      clusterId: "c1",
+      image: "sha256:0",
       ...args,
     });
 
@@ -112,19 +115,35 @@ describe("the components of Swarm mode", () => {
   it("a service of an earlier release stays byte for byte what its engine has, or all its tasks would be replaced", () => {
     const labels = { a: "b" };
     const shape: ServiceShape = {
-      ...{ serviceName: "web", image: "sha256:0", networks: ["demo"], maxPerNode: 1, labels, stopGraceSec: 30 },
-      ...{ constraints: ["node.role==worker"], endpointMode: "vip", command: ["run"], environment: { B: "2", A: "1" } },
-      ...{ capabilities: ["CHOWN"], volume: { name: "v", path: "/data" } },
+      serviceName: "web",
+      image: "sha256:0",
+      networks: ["demo"],
+      maxPerNode: 1,
+      labels,
+      stopGraceSec: 30,
+      constraints: ["node.role==worker"],
+      endpointMode: "vip",
+      command: ["run"],
+      environment: { B: "2", A: "1" },
+      capabilities: ["CHOWN"],
+      volume: { name: "v", path: "/data" },
       publish: [{ port: 8080, containerPort: 80, mode: "ingress" }],
       update: { parallelism: 2, delaySec: 3, order: "start-first" },
     };
     const stored = {
-      ...{ Name: "web", Labels: labels },
+      Name: "web",
+      Labels: labels,
       TaskTemplate: {
         ContainerSpec: {
-          ...{ Image: "sha256:0", Args: ["run"], Env: ["A=1", "B=2"], Init: true, StopGracePeriod: 30_000_000_000 },
-          ...{ CapabilityDrop: ["ALL"], CapabilityAdd: ["CAP_CHOWN"] },
-          ...{ Mounts: [{ Type: "volume", Source: "v", Target: "/data" }], Labels: labels },
+          Image: "sha256:0",
+          Args: ["run"],
+          Env: ["A=1", "B=2"],
+          Init: true,
+          StopGracePeriod: 30_000_000_000,
+          CapabilityDrop: ["ALL"],
+          CapabilityAdd: ["CAP_CHOWN"],
+          Mounts: [{ Type: "volume", Source: "v", Target: "/data" }],
+          Labels: labels,
         },
         Networks: [{ Target: "demo" }],
         Placement: { Constraints: ["node.role==worker"], MaxReplicas: 1 },
@@ -155,9 +174,15 @@ describe("the components of Swarm mode", () => {
         { type: "bind", source: "/etc", target: "/e", readOnly: true },
         { type: "tmpfs", target: "/t" },
       ],
-      ...{ capabilities: ["CAP_NET_RAW", "NET_ADMIN"], dropCapabilities: [] },
-      ...{ memory: 64, cpus: 0.5, reservation: { memory: 16 } },
-      ...{ networks: ["demo"], aliases: ["db"], extraHosts: { one: "10.0.0.1" }, restart: "no" },
+      capabilities: ["CAP_NET_RAW", "NET_ADMIN"],
+      dropCapabilities: [],
+      memory: 64,
+      cpus: 0.5,
+      reservation: { memory: 16 },
+      networks: ["demo"],
+      aliases: ["db"],
+      extraHosts: { one: "10.0.0.1" },
+      restart: "no",
     });
     const port = { Protocol: "udp", PublishMode: "host" };
     assert.deepEqual(endpoint.Ports, [

@@ -186,7 +186,8 @@ describe("reports", () => {
       passed: true,
       actual: "nothing published",
       ms: 12,
-      ...{ says: common.title, found: "nothing published" },
+      says: common.title,
+      found: "nothing published",
     });
   });
 });

@@ -85,7 +85,9 @@ function readRule(text: string, table: string, backend: "nft" | "legacy", comman
     word in OPTIONS ||
     (word === "-m" && MODULES.includes(words[index + 1] ?? ""));
   return {
-    ...{ backend, table, conditions },
+    backend,
+    table,
+    conditions,
     text: text.replaceAll("\n", "\\n"),
     program: command,
     isExact: words.slice(0, to < 0 ? undefined : to).every(isKnown),

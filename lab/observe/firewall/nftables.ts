@@ -57,7 +57,13 @@ export function readNftables(json: string, known: readonly string[]): Pick<Firew
     );
     const counter = Counter.safeParse(rule.expr.find((each) => "counter" in each)?.counter).data;
     return branches(rule.expr, table, sets).map((branch) => ({
-      ...{ backend, table, chain: rule.chain, text, program: backend, removal, isExact },
+      backend,
+      table,
+      chain: rule.chain,
+      text,
+      program: backend,
+      removal,
+      isExact,
       ...counter,
       ...branch,
     }));

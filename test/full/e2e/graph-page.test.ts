@@ -21,8 +21,14 @@ async function everything(): Promise<Model> {
   const { topology } = await built("practice", ALL_LABS);
   const model = offlineModel("practice", topology);
   const check = (row: string, passed: boolean, nodes: string[]) => ({
-    ...{ id: `${row}-x`, row, lab: row === "6.1" ? "ports" : "bridge", title: `row ${row} is true`, passed },
-    ...{ actual: passed ? "it is" : "silence", nodes, links: [] },
+    id: `${row}-x`,
+    row,
+    lab: row === "6.1" ? "ports" : "bridge",
+    title: `row ${row} is true`,
+    passed,
+    actual: passed ? "it is" : "silence",
+    nodes,
+    links: [],
   });
   return {
     ...model,
@@ -55,30 +61,29 @@ const hostile = (): Model => {
   const [first = "", ...others] = HOSTILE;
   const host = { id: "host:", kind: "host", name: "this host", facts: {} } as const;
   const nodes = [first, ...others].map((name) => ({
-    ...{
-      id: `container:${name}`,
-      kind: "container" as const,
-      name,
-      lab: name,
-      in: "host:",
-      facts: { [name]: name },
-    },
+    id: `container:${name}`,
+    kind: "container" as const,
+    name,
+    lab: name,
+    in: "host:",
+    facts: { [name]: name },
   }));
   const links = others.map((name) => ({
-    ...{ kind: "veth" as const, from: `container:${first}`, to: `container:${name}`, facts: { fromInterface: name } },
+    kind: "veth" as const,
+    from: `container:${first}`,
+    to: `container:${name}`,
+    facts: { fromInterface: name },
   }));
   const model = offlineModel("<b>hostile", { nodes: [host, ...nodes], links });
   const checks = HOSTILE.map((name) => ({
-    ...{
-      id: name,
-      row: name,
-      lab: name,
-      title: name,
-      passed: false,
-      actual: name,
-      nodes: [`container:${name}`],
-      links: [],
-    },
+    id: name,
+    row: name,
+    lab: name,
+    title: name,
+    passed: false,
+    actual: name,
+    nodes: [`container:${name}`],
+    links: [],
   }));
   return { ...model, live: true, generatedAt: first, checks };
 };

@@ -168,7 +168,14 @@ describe("containers with what a Compose service takes", function () {
     const { HostConfig: host, Config: config, Mounts: mounts } = found;
     const { Memory, MemorySwap, NanoCpus, ReadonlyRootfs, RestartPolicy, LogConfig, ExtraHosts, Tmpfs } = host;
     return {
-      ...{ Memory, MemorySwap, NanoCpus, ReadonlyRootfs, RestartPolicy, LogConfig, ExtraHosts, Tmpfs },
+      Memory,
+      MemorySwap,
+      NanoCpus,
+      ReadonlyRootfs,
+      RestartPolicy,
+      LogConfig,
+      ExtraHosts,
+      Tmpfs,
       dns: host.Dns ?? [],
       ports: host.PortBindings ?? {},
       capabilities: [host.CapAdd, host.CapDrop].map((names: string[] | null) =>

@@ -33,18 +33,16 @@ export const firewall = (...lines: readonly string[]): Firewall =>
 
 /** A network with driver `bridge`. */
 export const bridgeNetwork = (name: string, bridge: string, subnet: string, more: Partial<Network> = {}): Network => ({
-  ...{
-    id: name,
-    name,
-    bridge,
-    driver: "bridge",
-    scope: "local",
-    subnets: [subnet],
-    gateway: undefined,
-    labels: {},
-    options: {},
-  },
-  ...{ internal: false },
+  id: name,
+  name,
+  bridge,
+  driver: "bridge",
+  scope: "local",
+  subnets: [subnet],
+  gateway: undefined,
+  labels: {},
+  options: {},
+  internal: false,
   ...more,
 });
 
@@ -57,7 +55,11 @@ export const NETWORKS: readonly Network[] = [
 
 /** A network as printed by `docker network inspect`. */
 export const inspectedNetwork = ({ id, name, driver, bridge, subnets, internal, options }: Network) => ({
-  ...{ Id: id, Name: name, Driver: driver, Internal: internal, Labels: {} },
+  Id: id,
+  Name: name,
+  Driver: driver,
+  Internal: internal,
+  Labels: {},
   IPAM: { Config: subnets.map((Subnet) => ({ Subnet })) },
   Options: { "com.docker.network.bridge.name": bridge, ...options },
 });
