@@ -4,8 +4,9 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import pMap from "p-map";
+import { readingInput } from "../components/host-script/hostShell.ts";
 import { run } from "../components/lib/run.ts";
-import { sshShell } from "../lab/observe/overSsh.ts";
+import { shellOn } from "../lab/observe/overSsh.ts";
 import { type Environment, makeEnvironment } from "../test/support/environment/environment.ts";
 import { labCommand } from "../test/support/environment/labCommand.ts";
 import { SetupError } from "../toolchain/step.ts";
@@ -88,8 +89,8 @@ export async function backup(benchmark: Run): Promise<Timing[]> {
           --listen-client-urls ${url} --advertise-client-urls ${url} >/dev/null 2>&1 &
         until ss -Hltn sport = :12379 | grep -q .; do kill -0 $!; sleep 0.02; done
         ${list} --endpoints ${url}; kill -9 $!; cat ${plain}.db ${plain}/member/snap/db`;
-      const fetch = 'ssh "$@" | tee "$0" | openssl sha256; sync "$0"; rm "$0"';
-      await run("bash", ["-euo", "pipefail", "-c", fetch, file, ...sshShell(access)], { input });
+      const fetch = '"$@" | tee "$0" | openssl sha256; sync "$0"; rm "$0"';
+      await run("bash", ["-euo", "pipefail", "-c", fetch, file, ...readingInput(shellOn(access))], { input });
     };
     const other: Subject = {
       name: "etcdctl",

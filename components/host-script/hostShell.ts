@@ -35,8 +35,8 @@ export const sshShell = ({ address, user, port }: Destination, options: readonly
   login: user ? `${user}@${address}` : address,
 });
 
-/** Every login shell parses these words alike. */
-const readingInput = ({ interpreter, sudo }: HostShell): string[] => [
+/** The command for a shell that reads its standard input. Every login shell parses these words alike. */
+export const readingInput = ({ interpreter, sudo }: HostShell): string[] => [
   ...interpreter,
   `exec ${sudo ? "sudo -n " : ""}sh -s`,
 ];

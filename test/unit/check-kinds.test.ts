@@ -10,7 +10,7 @@ describe("the kinds of checks", () => {
   it("are all in the list, and named like their files", () => {
     const files = globSync("*.ts", { cwd: join(PROJECT, "lab", "checks", "kinds") });
     assert.deepEqual(Object.keys(KINDS).sort(), files.map((file) => basename(file, ".ts")).sort());
-    for (const [name, { schema }] of Object.entries(KINDS)) assert.equal(schema.shape.kind?.value, name);
+    for (const [name, { kind }] of Object.entries(KINDS)) assert.equal(kind, name);
   });
 
   it("take a port for closed if it refuses, but not if the probe could not run", async () => {
@@ -18,7 +18,7 @@ describe("the kinds of checks", () => {
     const exitingWith = (text: string) =>
       tcp.probe(
         check as never,
-        (() => ({ say: async () => ({ ok: true, text }) })) as never,
+        (() => ({ outcome: async () => ({ ok: true, text }) })) as never,
         new AbortController().signal,
       );
     assert.equal((await exitingWith("1")).passed, true);

@@ -105,7 +105,7 @@ const PRODUCERS: Readonly<Record<string, (text: string) => Case | Promise<Case>>
   ],
   "the table of a route": async (table) => {
     const read = async () => JSON.stringify([{ type: "blackhole", dst: "default", table }]);
-    const at = netnsOf("n", { enter: [], host: { session: { read } } });
+    const at = netnsOf("n", { enter: [], host: { session: { readOrUndefined: read } } });
     const found = await wrongRoutes({} as never, { at, hops: [], flow: {}, ending: "no-route" } as never);
     return [fixOf(found), call("ip route del blackhole default table X", table)];
   },

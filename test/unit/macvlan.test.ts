@@ -34,7 +34,8 @@ describe("a check of the kind macvlan", () => {
   const prove = async (inside: unknown) => {
     const session = {
       containers: async () => new Map([["mac1", container]]),
-      read: async ([program]: readonly string[]) => JSON.stringify(program === "nsenter" ? inside : [parent]),
+      readOrUndefined: async ([program]: readonly string[]) =>
+        JSON.stringify(program === "nsenter" ? inside : [parent]),
     } as unknown as HostSession;
     const check = { kind: "macvlan", container: "mac1", parent: "veth-lan", expect: "bridge" } as const;
     const common = { id: "10.1-mac-mac1", row: "10.1", lab: "macvlan", title: "it does" };

@@ -75,7 +75,7 @@ describe("a container whose cable is a port of no bridge", () => {
       const session = {
         networks: async () =>
           new Map([["net", { id: "1", name: "net", driver, bridge: "br-1", subnets: ["10.1.2.0/24"] }]]),
-        read: async (command: string[]) => JSON.stringify(command.includes("nsenter") ? inside : outside),
+        readOrUndefined: async (command: string[]) => JSON.stringify(command.includes("nsenter") ? inside : outside),
       } as unknown as HostSession;
       const faults = await cableFaults({ name: "b", on: "b", session }, container, undefined);
       assert.deepEqual(

@@ -103,9 +103,9 @@ describe("a DNS probe", () => {
     // A whole query can be read as a reply without addresses.
     const echo = createSocket("udp4", (bytes, { port, address }) => echo.send(bytes, port, address));
     await once(echo.bind(0, "127.0.0.1"), "listening");
-    const say = (command: readonly string[]) =>
-      here().say(command.map((word) => word.replace("$0/53", () => `$0/${echo.address().port}`)));
-    const from = { host: { session: { say } }, enter: [] } as never;
+    const outcome = (command: readonly string[]) =>
+      here().outcome(command.map((word) => word.replace("$0/53", () => `$0/${echo.address().port}`)));
+    const from = { host: { session: { outcome } }, enter: [] } as never;
     const answer = await dnsProbe("127.0.0.1", "postgresql")
       .send(from, 10)
       .finally(() => echo.close());

@@ -48,11 +48,13 @@ describe("the checks of Swarm mode", () => {
     const text = typeof nodes === "string" ? nodes : JSON.stringify(nodes);
     return (): HostSession =>
       ({
-        say: async ([, kind]: readonly string[]) =>
-          kind === "service" && !tasks
-            ? { ok: false, text: "Error: no such service: web" }
-            : { ok: typeof nodes !== "string", text },
-        run: async ([, verb]: readonly string[]) => (verb === "inspect" ? JSON.stringify(tasks) : "t1"),
+        outcome: async () => ({ ok: typeof nodes !== "string", text }),
+        run: async ([, kind, verb]: readonly string[]) => {
+          if (typeof nodes === "string") throw { stderr: text };
+          if (!tasks) throw { stdout: "[]", stderr: "Error: no such service: web" };
+          if (kind === "inspect") return JSON.stringify(tasks);
+          return verb === "inspect" ? "[{}]" : "t1 t2 t3";
+        },
       }) as unknown as HostSession;
   };
   /** Asserts a result: `passed` or `FAILED`, then the values that it names; `|` stands for any words. */
@@ -139,8 +141,10 @@ describe("the checks of Swarm mode", () => {
   it("of a service: a task that is forgotten meanwhile is gone, and a failed look says nothing", async () => {
     const probe = (failing: string, stderr: string) => {
       const stdout = JSON.stringify([task("a"), task("b")]);
-      const run = async ([, verb]: readonly string[]) => (verb === failing ? Promise.reject({ stdout, stderr }) : "t1");
-      return swarmService.probe(serviceCheck, () => ({ ...session(BOTH, [])(), run }));
+      const manager = session(BOTH, [])();
+      const run = (command: readonly string[]) =>
+        command[1] === failing ? Promise.reject({ stdout, stderr }) : manager.run(command);
+      return swarmService.probe(serviceCheck, () => ({ ...manager, run }));
     };
     assert.equal((await probe("inspect", "Error response from daemon: task t1 not found")).passed, true);
     for (const verb of ["service", "inspect"])
@@ -164,14 +168,13 @@ describe("the checks of Swarm mode", () => {
   ] as const) {
     it(`of a network: ${what}`, async () => {
       const network = { Scope: "swarm", Attachable: true, IPAM: { Config: [{ Subnet: "10.10.0.0/24" }] }, ...found };
-      const say = async ([program]: readonly string[]) => {
-        if (program === "sh")
-          return { ok: found !== null, text: found === null ? "This node is not a swarm manager." : "[]" };
-        return found
-          ? { ok: true, text: JSON.stringify([network]) }
-          : { ok: false, text: "Error response from daemon: network demo not found" };
-      };
-      const there = { say } as unknown as HostSession;
+      const outcome = async () => ({
+        ok: found !== null,
+        text: found === null ? "This node is not a swarm manager." : "[]",
+      });
+      const missing = { stdout: "[]", stderr: "Error response from daemon: network demo not found" };
+      const run = async () => (found ? JSON.stringify([network]) : Promise.reject(missing));
+      const there = { outcome, run } as unknown as HostSession;
       await ends(
         swarmNetwork.probe(networkCheck, () => there),
         expected,
@@ -202,7 +205,7 @@ describe("the checks of Swarm mode", () => {
       const there = (name: string) =>
         ({
           containers: async () => new Map([[name, { name, running: true, addresses: { demo: "10.10.0.2" } }]]),
-          attempt: async () => said,
+          runOrUndefined: async () => said,
         }) as unknown as HostSession;
       const sessions = (on: string | undefined) => there(on === "a" ? "test12" : "test13");
       await ends(namesake.probe(namesakeCheck, sessions), expected);
@@ -216,7 +219,7 @@ describe("the managers of a swarm", () => {
     (text: string) =>
     (name: string | undefined): HostSession =>
       ({
-        say: async () => (name === "b" ? { ok: false, text } : { ok: false, text: "ssh: No route to host" }),
+        outcome: async () => (name === "b" ? { ok: false, text } : { ok: false, text: "ssh: No route to host" }),
       }) as unknown as HostSession;
 
   it("say that they have no quorum, with the managers that are missing", async () => {

@@ -25,10 +25,10 @@ describe("what is wrong with a swarm", () => {
   /** An environment whose manager knows these nodes and tasks, and whose other engine says this of itself. */
   const contextOf = (nodes: readonly object[], self: object = {}, tasks: readonly object[] = []): Context => {
     const session = {
-      say: async () => ({ ok: true, text: JSON.stringify(nodes) }),
-      run: async ([, verb]: readonly string[]) =>
-        verb === "service" ? "t1" : JSON.stringify(verb === "info" ? self : tasks),
-      attempt: async () => "2",
+      outcome: async () => ({ ok: true, text: JSON.stringify(nodes) }),
+      run: async ([, verb, action]: readonly string[]) =>
+        verb === "service" ? (action === "inspect" ? "[{}]" : "t1") : JSON.stringify(verb === "info" ? self : tasks),
+      runOrUndefined: async () => "2",
     } as unknown as HostSession;
     const hosts = ["a", "b"].map((on) => ({ name: on, on, session }));
     const [here] = hosts;
