@@ -76,7 +76,7 @@ function byCompose(workload: Workload, { work }: Run, command: readonly string[]
   };
 }
 
-/** Parallel removals may leave a network that old engines cannot remove (docs/containers.md). Their time counts all the same. */
+/** Parallel removals may leave a network that old engines cannot remove (docs/internals/container.md). Their time counts all the same. */
 function unlessStuck(error: unknown): void {
   if (!errorTail(error, 1).includes("has active endpoints")) throw error;
   console.log("the engine has lost count of the endpoints, and keeps the network until it restarts");

@@ -21,9 +21,9 @@ export type { ContainerArgs, Publish };
 
 /**
  * A container with safe defaults: no new privileges, only the listed capabilities, time to stop, and volumes that survive a
- * replacement. For the keys of a Compose file see docs/compose.md.
+ * replacement. For the keys of a Compose file see docs/guides/from-compose.md.
  *
- * Every change is a step that the preview lists (docs/containers.md). If a container has lost a network, `up` reconnects it.
+ * Every change is a step that the preview lists (docs/internals/container.md). If a container has lost a network, `up` reconnects it.
  *
  * All outputs are known once the container is ready: its health check passes, or without one it has stayed up for 3 seconds. A
  * container that never becomes ready fails the `up`, which shows its last output. It stays, and the next `up` restarts it.

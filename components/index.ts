@@ -1,4 +1,4 @@
-// The public API of the npm package (docs/design.md). Everything else in this folder is internal.
+// The public API of the npm package (docs/internals/design.md). Everything else in this folder is internal.
 export { BridgeNetwork, type BridgeNetworkArgs } from "./BridgeNetwork.ts";
 export { Container, type ContainerArgs, type Publish } from "./Container.ts";
 export { ClusterStoreEngine, type ClusterStoreEngineArgs } from "./cluster-store-engine/ClusterStoreEngine.ts";

@@ -9,12 +9,12 @@ const COMMANDS: readonly Command[] = await Promise.all(
 /** What to run, with the verbs and options of `lab` as in their `--help`. */
 export const commandsPage = (): string => `# Commands
 
-An environment is a Pulumi stack with [settings](../settings.md).
+An environment is a Pulumi stack with [settings](../guides/environments.md).
 
 | command | what it does |
 |---|---|
-| \`npm start -- ENV\` | set-up, doctor, \`pulumi up --refresh\` and all checks; the default is \`practice\`. \`--verbose\` lists every check; \`--yes\` [deletes data without asking](../settings.md#protection-against-data-loss) |
-| \`npx pulumi preview -s ENV\` | show what \`up\` would change, and what has [drifted](../design.md#drift) |
+| \`npm start -- ENV\` | set-up, doctor, \`pulumi up --refresh\` and all checks; the default is \`practice\`. \`--verbose\` lists every check; \`--yes\` [deletes data without asking](../guides/environments.md#protection-against-data-loss) |
+| \`npx pulumi preview -s ENV\` | show what \`up\` would change, and what has [drifted](../internals/design.md#drift) |
 | \`npx pulumi up -s ENV\` | create, update or repair it; with \`--refresh\` also stopped or removed containers and networks |
 | \`npx pulumi destroy -s ENV\` | remove everything, data too; images stay as a cache |
 
@@ -23,22 +23,25 @@ An environment is a Pulumi stack with [settings](../settings.md).
 It creates, repairs and destroys the same things. For the short output of \`npx pulumi\`, without about 2000 lines of \`checks\` and
 \`topology\`, set \`PULUMI_OPTION_SUPPRESS_OUTPUTS=true\`. \`pulumi stack output\` still prints them.
 
-\`npx pulumi\` selects the [set-up](../setup.md)'s CLI, backend and passphrase. It also adds these guards. A Pulumi program cannot, because
+\`npx pulumi\` selects the [set-up](../guides/setup.md)'s CLI, backend and passphrase. It also adds these guards. A Pulumi program cannot, because
 they run before it starts or on commands that never start it:
 
 | before | \`npx pulumi\` | your own CLI |
 |---|---|---|
 | a refresh or destroy | refuses an engine that differs from the one in the state, or that fails requests | forgets what it does not find there |
 | a refresh or destroy | refuses a host whose address has changed since the last \`up\` | waits for the old address |
+| a refresh or destroy | **edits the state**: writes a host's new SSH port, key or host key into it | logs in as the last \`up\` did |
+| an \`up\`, refresh or destroy | **edits the state**, once confirmed: drops the Docker objects of hosts with \`gone: true\` | fails to reach their engines |
+| an \`up\`, refresh or destroy | warns of a firewall's limit on SSH logins | runs into it |
 | the first \`up\` | refuses if another state has objects of this environment | fails at the first name that is taken, or shares them |
 | an \`up\` or destroy | undoes a running drill | leaves it |
-| a change of the state | keeps a [copy](../design.md#state) | keeps none |
+| a change of the state | keeps a [copy](../internals/design.md#state) | keeps none |
 | reading a damaged state or settings file | names the file and the fix | prints its parser's error |
 | \`config set\` | creates the stack | asks for one |
 
 ## npx lab
 
-Every verb has \`--help\`, and \`--json\` for programs. Exit codes: 0 all is well, 1 something is wrong, 2 it could not be checked.
+Every verb has \`--help\`. Exit codes: 0 all is well, 1 something is wrong, 2 it could not be checked.
 
 | verb, options | what it does |
 |---|---|
@@ -47,7 +50,7 @@ ${COMMANDS.flatMap(rows).join("\n")}
 
 function rows(command: Command): string[] {
   const help = command.createHelp();
-  const options = help.visibleOptions(command).filter(({ long }) => long !== "--help" && long !== "--json");
+  const options = help.visibleOptions(command).filter(({ long }) => long !== "--help");
   return [
     `| **${command.name()}** \`${command.usage().replace("[options] ", "")}\` | **${command.summary()}** |`,
     ...options.map((option) => `| \`${option.flags}\` | ${help.optionDescription(option)} |`),

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { PROJECT } from "../toolchain/environment.ts";
 import type { Terminal } from "./terminal.ts";
 
-/** The lessons, in the order of the course. Each has a page in docs/ and a program in examples/. */
+/** The lessons, in the order of the course. Each has a page in docs/course/ and a program in examples/. */
 export const LESSONS = [
   "namespaces",
   "bridge",

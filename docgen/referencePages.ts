@@ -11,7 +11,9 @@ import {
 import { commandsPage } from "./commandsPage.ts";
 import { settingsPage } from "./settingsPage.ts";
 
-/** The files of docs/reference/: commands, settings, a page for each component, one for the types, and the bare declarations. */
+export const GENERATED = "<!-- Written by `npm run reference`. -->\n\n";
+
+/** The generated files of docs/reference/: commands, settings, a page for each component, one for the types, and the bare declarations. */
 export function referencePages(api: PublicApi): Record<string, string> {
   const [components, types] = [componentsOf(api), typesOf(api)];
   const args = new Set(components.map(({ argsType }) => argsType));
@@ -32,14 +34,13 @@ export function referencePages(api: PublicApi): Record<string, string> {
         });
         const own = all.filter((each) => !twin?.same.includes(each));
         const others = twin ? `\n- As in [\`${twin.name}\`](${twin.name}.md): ${names(twin.same)}` : "";
-        return [`${component.name}.md`, componentPage(component, list(component.name, own) + others, list, all)];
+        return [`${component.name}.md`, componentPage(component, list(own) + others, list)];
       }),
     ),
   };
-  const made = "<!-- Written by `npm run reference`. -->\n\n";
   return {
     "api.txt": apiReport(api),
-    ...Object.fromEntries(Object.entries(pages).map(([file, text]) => [file, made + text])),
+    ...Object.fromEntries(Object.entries(pages).map(([file, text]) => [file, GENERATED + text])),
   };
 }
 
@@ -63,12 +64,7 @@ another resource. Arguments without a type are \`Input<string>\`, outputs \`Outp
 ${components.map(({ name, text }) => `- [\`${name}\`](${name}.md): ${headOf(text)}`).join("\n")}
 `;
 
-const componentPage = (
-  { name, text, example, members }: PublicComponent,
-  args: string,
-  list: Lister,
-  known: readonly PublicMember[],
-): string =>
+const componentPage = ({ name, text, example, members }: PublicComponent, args: string, list: Lister): string =>
   `# ${name}
 
 ${linked(text)}
@@ -80,7 +76,7 @@ ${example}
 ## Arguments
 
 ${args}
-${members.length === 0 ? "" : `\n## Outputs\n\n${list(name, members, known)}\n`}`;
+${members.length === 0 ? "" : `\n## Outputs\n\n${list(members)}\n`}`;
 
 const typesPage = (types: readonly PublicItem[], list: Lister): string =>
   `# Types
@@ -91,18 +87,17 @@ ${types
       `## ${name}`,
       linked(text),
       ...(type === "" ? [] : [`\`\`\`ts\n${type}\n\`\`\``]),
-      ...(members.length === 0 ? [] : [list(name, members)]),
+      ...(members.length === 0 ? [] : [list(members)]),
     ].join("\n\n"),
   )
   .join("\n\n")}
 `;
 
-type Lister = (owner: string, members: readonly PublicMember[], known?: readonly PublicMember[]) => string;
+type Lister = (members: readonly PublicMember[]) => string;
 
 /**
  * Lists members, required ones first, with their types unless they are strings. Links to the first public type that a
- * member names. Omits a description that only repeats the name or type. For members in `known`, omits the first
- * sentence, which the reader has just seen.
+ * member names.
  */
 function lister(components: readonly PublicComponent[], types: readonly PublicItem[]): Lister {
   const places = new Map([
@@ -116,19 +111,11 @@ function lister(components: readonly PublicComponent[], types: readonly PublicIt
     const [place] = wordsOf(type).flatMap((word) => places.get(word) ?? []);
     return place === undefined ? code : `[${code}](${place})`;
   };
-  const meaningOf = (owner: string, { name, type, meaning }: PublicMember, isKnown: boolean): string => {
-    const text = isKnown ? meaning.slice(firstSentence(meaning).length + 1).trim() : meaning;
-    const said = new Set([name, type, owner].flatMap(stems));
-    return stems(text).every((stem) => said.has(stem) || FILLERS.has(stem)) ? "" : text;
-  };
-  return (owner, members, known = []) =>
+  return (members) =>
     [...members]
       .sort((a, b) => Number(a.byDefault !== undefined) - Number(b.byDefault !== undefined))
       .map((member) => {
-        const isKnown = known.some(({ name }) => name === member.name);
-        const told = `${meaningOf(owner, member, isKnown)} ${defaultOf(member.byDefault)}`
-          .trim()
-          .replaceAll(/\s+/g, " ");
+        const told = `${member.meaning} ${defaultOf(member.byDefault)}`.trim().replaceAll(/\s+/g, " ");
         return `- ${signature(member)}${told === "" ? "" : `: ${linked(told)}`}`;
       })
       .join("\n");
@@ -142,16 +129,9 @@ function defaultOf(byDefault = "none"): string {
 }
 
 const wordsOf = (text: string): string[] => text.match(/\w+/g) ?? [];
-/** Splits a name or text into words, and drops a trailing s. */
-const stems = (text: string): string[] =>
-  wordsOf(text.replaceAll(/([a-z])([A-Z])/g, "$1 $2").toLowerCase()).map((word) => word.replace(/s$/, ""));
-/** Words that tell nothing about a member. */
-const FILLERS = new Set(stems("a an and as at engine for id in it its labels of on selects the to with"));
 
 /** Turns paths under docs/ into links. */
 const linked = (text: string): string => text.replaceAll(/\bdocs\/([\w/-]+\.md)/g, "[docs/$1](../$1)");
 
-/** The first sentence of a text: up to a period before a capital letter or the end. */
-const firstSentence = (text: string): string => /^[\s\S]*?(?=\.(\s+[A-Z]|\s*$))/.exec(text)?.[0] ?? text;
 /** What a component is, up to the first detail. */
 const headOf = (text: string): string => (/^[^.:,(]+/.exec(text)?.[0] ?? "").trim().replaceAll("\n", " ");

@@ -10,7 +10,7 @@ export function settingsPage(): string {
   for (const [name, meaning] of settingsIn(properties)) names.set(meaning, [...(names.get(meaning) ?? []), name]);
   return `# All settings
 
-Each begins with \`dockernet:\` ([how to set it](../settings.md)). Subnets and ports without a default are derived from the names of
+Each begins with \`dockernet:\` ([how to set it](../guides/environments.md)). Subnets and ports without a default are derived from the names of
 project and stack.
 
 | setting | meaning |

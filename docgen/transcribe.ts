@@ -9,7 +9,7 @@ import { withTerminal } from "./terminal.ts";
 await main(async () => {
   const pages = process.argv.slice(2);
   if (pages.length === 0) {
-    console.error("usage: npm run transcripts -- docs/LESSON.md...");
+    console.error("usage: npm run transcripts -- docs/course/LESSON.md...");
     return 2;
   }
   for (const page of pages) {

@@ -1,5 +1,5 @@
 # The overlay lab on two hosts of yours, at the tutorial's addresses. They need only systemd and sshd. Log in to each once with ssh, so
-# that its host key is in your known_hosts, or set hostKey. Your SSH agent must have your key (ssh-add). docs/vms.md has more.
+# that its host key is in your known_hosts, or set hostKey. Your SSH agent must have your key (ssh-add). docs/guides/own-hosts.md has more.
 config:
   dockernet:labs: [overlay]
   dockernet:hosts:

@@ -85,7 +85,7 @@ export async function removeHolder(scene: Scene, record: pulumi.Resource | undef
 
 const inTwoUpdates = ({ name }: RecordedContainer): string =>
   `this replacement could lose the data of the container ${name}, which the state does not protect yet. ` +
-  "Run pulumi up once without this change, then make it (docs/upgrading.md)";
+  "Run pulumi up once without this change, then make it (docs/guides/upgrading.md)";
 
 /** Containers whose anonymous volumes are unrecorded, or would be deleted although no program has asked for that. */
 export const unprotected = perRun(async () => {

@@ -145,7 +145,7 @@ export interface ContainerArgs extends Limits {
   /**
    * Files with further variables, as `NAME=VALUE` lines, relative to the folder of Pulumi.yaml. Later files win, and `environment`
    * wins over all. The syntax is Compose's, but `$NAME` is not expanded; a line that Compose reads differently gets a warning
-   * (docs/compose.md). The values are encrypted in Pulumi's state.
+   * (docs/guides/from-compose.md). The values are encrypted in Pulumi's state.
    * @default - none
    */
   readonly envFiles?: readonly string[];

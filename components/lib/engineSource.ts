@@ -34,7 +34,7 @@ const GENERATIONS = {
   current: { oldest: 25, newest: 999, version: "28.5.2" },
 } as const;
 
-/** Docker publishes no checksums. docs/vms.md says where these are from. */
+/** Docker publishes no checksums. docs/guides/own-hosts.md says where these are from. */
 const RELEASES: Readonly<Record<string, Checksums>> = {
   "20.10.24": {
     amd64: "ab91092320a87691a1eaf0225b48585db9c69cff0ed4b0f569f744ff765515e3",

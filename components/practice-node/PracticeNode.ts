@@ -58,7 +58,7 @@ export interface PracticeNodeArgs {
 
 /**
  * Capabilities that systemd and an engine need, in addition to a container's default ones
- * (docs/design.md).
+ * (docs/internals/design.md).
  */
 export const CAPABILITIES = ["CAP_NET_ADMIN", "CAP_SYS_ADMIN", "CAP_SYS_PTRACE"];
 /** Extra time for the script itself, in seconds. */
@@ -136,7 +136,7 @@ export class PracticeNode extends pulumi.ComponentResource {
         volumes: [{ volumeName: volume.name, containerPath: "/var/lib/docker" }],
       },
       pulumi.mergeOptions(containerOptions(this, opts), {
-        // Containers leave a network one after the other (docs/containers.md).
+        // Containers leave a network one after the other (docs/internals/container.md).
         dependsOn: previousAt(args.network),
         // What was installed and stored outside of the volume would be gone with the old container. Nodes of the first release
         // have the network mode `default`, which is the same as `bridge`.

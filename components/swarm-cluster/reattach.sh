@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Runs after each start of an engine in a swarm (reattachUnit.sh). The engine tries only once, for 20 s, to attach a container with a
-# restart policy to the swarm's networks. This starts those for which that has failed (docs/design.md).
+# restart policy to the swarm's networks. This starts those for which that has failed (docs/internals/design.md).
 # shellcheck source=components/host-script/path.sh
 . ../host-script/path.sh
 

@@ -1,5 +1,5 @@
 # A container that behaves like a virtual machine: systemd, sshd, its own engine, and etcd for a lab to start.
-# docs/design.md explains what it needs from the host that runs it, and why.
+# docs/internals/design.md explains what it needs from the host that runs it, and why.
 ARG BASE
 FROM ${BASE}
 # Debian's release by its code name, if it is to be a later one than that of the base.

@@ -43,7 +43,7 @@ function gapIn(facts: Facts, major: number): Pick<Finding, "why" | "fix"> | unde
     const unpublished = "; the FORWARD policy is ACCEPT, so this also applies to unpublished ports";
     return {
       why: firewall && forwardsByDefault(firewall) ? why + unpublished : why,
-      fix: `on an untrusted network, use engine ${FILTERS_FROM} or newer, or filter as in docs/ports.md`,
+      fix: `on an untrusted network, use engine ${FILTERS_FROM} or newer, or filter as in docs/course/ports.md`,
     };
   }
   const settings = readEngineSettings(facts);

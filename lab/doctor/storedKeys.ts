@@ -10,7 +10,7 @@ export function judgeStoredKeys(hosts: readonly OwnHost[]): Finding[] {
     .map((file) =>
       warning("stored-key", `the private key ${file} is stored in the state, as a secret`, {
         why: "everyone who can run pulumi up on this environment can export it",
-        fix: `for a personal key, run ssh-add ${inShell(file)} and remove keyFile; for sshConfig see docs/teams.md`,
+        fix: `for a personal key, run ssh-add ${inShell(file)} and remove keyFile; for sshConfig see docs/guides/teams.md`,
       }),
     );
 }

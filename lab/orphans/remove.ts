@@ -18,7 +18,7 @@ const KILL_SEC = 30;
 
 /**
  * Removes leftovers one after the other, in the order that {@link survey} gave them: an engine that removes two
- * containers of a network at once may lose count of its endpoints (docs/design.md). Goes on after a failure.
+ * containers of a network at once may lose count of its endpoints (docs/internals/design.md). Goes on after a failure.
  */
 export async function removeLeftovers(
   leftovers: readonly Leftover[],

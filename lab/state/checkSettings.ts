@@ -32,4 +32,4 @@ const withoutSecretUrls = (raw: Readonly<Record<string, string>>): Record<string
 
 /** A problem of the settings, in one or more sentences. */
 export const wrong = (what: string): Finding =>
-  problem("settings", what, "the settings are explained in docs/settings.md");
+  problem("settings", what, "the settings are explained in docs/guides/environments.md");

@@ -17,7 +17,7 @@ export interface HostImages {
 
 const ADVICE =
   "Hosts need a registry and Debian's package mirror. Name a registry of yours in dockernet:hostImages, " +
-  "or copy the images from a local engine with dockernet:hostImages: {copy: true} (docs/setup.md)";
+  "or copy the images from a local engine with dockernet:hostImages: {copy: true} (docs/guides/setup.md)";
 
 export function hostImages(config: Config, { image, reservation }: Pick<Ground, "image" | "reservation">): HostImages {
   // The reservation comes after the installation of the hosts' engines.

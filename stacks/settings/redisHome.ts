@@ -19,6 +19,6 @@ export function redisMoveProblem(config: Config, state: readonly Existing[]): st
   if (was === now) return undefined;
   return (
     `counter: redis would move from ${was} to ${now} without its data. Keep it there with counter.host or counter.redisHost, ` +
-    "or take the count along as in docs/vms.md"
+    "or take the count along as in docs/guides/own-hosts.md"
   );
 }

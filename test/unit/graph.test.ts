@@ -92,7 +92,7 @@ describe("lab graph", () => {
     assert.equal(mermaid.filter((line) => line.trim() === "end").length, 3);
   });
 
-  it("draws the environment practice as shown in docs/design.md", async () => {
+  it("draws the environment practice as shown in docs/internals/design.md", async () => {
     const { topology } = await built("practice", withPreset("practice", {}));
     const shown = readFileSync(join(PROJECT, "docs/practice.svg"), "utf8");
     const again = "npx lab graph practice --output docs/practice.svg draws it anew";

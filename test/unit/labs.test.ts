@@ -32,7 +32,8 @@ describe("the labs", () => {
   });
 
   it("have a lesson each", () => {
-    for (const name of LAB_NAMES) assert.ok(existsSync(join(PROJECT, "docs", `${name}.md`)), name);
+    const lessons = LAB_NAMES.map((name) => (name === "etcd" ? "quorum" : name));
+    for (const name of lessons) assert.ok(existsSync(join(PROJECT, "docs/course", `${name}.md`)), name);
   });
 
   it("are in the order of the rows, no row twice but in etcd, which is a part of overlay", () => {

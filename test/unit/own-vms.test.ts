@@ -8,7 +8,7 @@ import { PROJECT } from "../../toolchain/environment.ts";
 import { withAgent } from "../support/hosts/sshAgent.ts";
 import { scratchFolder } from "../support/workshop.ts";
 
-const PAGE = readFileSync(join(PROJECT, "docs", "vms.md"), "utf8");
+const PAGE = readFileSync(join(PROJECT, "docs/guides/own-hosts.md"), "utf8");
 const HOST_KEY = `ssh-ed25519 ${"AAAAC3NzaC1lZDI1NTE5AAAAI".padEnd(68, "B")}`;
 /** SSH configuration that Lima and Vagrant write for a machine. */
 const lima = (node: string, key: string) => `Host lima-${node}

@@ -263,7 +263,7 @@ describe("the npm package", function () {
   it("has the reference in docs/reference/, and nothing else is there", () => {
     const folder = join(PROJECT, "docs", "reference");
     const pages = referencePages(api);
-    assert.deepEqual(readdirSync(folder).sort(), Object.keys(pages).sort());
+    assert.deepEqual(readdirSync(folder).sort(), [...Object.keys(pages), "engines.md", "tutorial-coverage.md"].sort());
     for (const [file, text] of Object.entries(pages)) {
       const written = readFileSync(join(folder, file), "utf8");
       assert.equal(written, text, `the package has changed; npm run reference writes docs/reference/${file}`);

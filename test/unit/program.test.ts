@@ -120,7 +120,7 @@ describe("the program", () => {
     assert.ok(seen.every(({ name }) => !name.includes("redis")));
   });
 
-  it("declares checks that match their schema, have unique ids, and cover every row of docs/tutorial.md in order", async () => {
+  it("declares checks that match their schema, have unique ids, and cover every row of docs/reference/tutorial-coverage.md in order", async () => {
     const labs = JSON.stringify(TOGETHER.toReversed());
     const outputs = await built("practice", { ...TUTORIAL_PORTS, labs });
     const swarm = await built("swarm", { labs: '["swarm"]' });
@@ -128,7 +128,7 @@ describe("the program", () => {
       for (const check of checks) assert.deepEqual(Check.parse(JSON.parse(JSON.stringify(check))), check);
       assert.equal(new Set(checks.map(({ id }) => id)).size, checks.length);
     }
-    const tutorial = readFileSync(new URL("../../docs/tutorial.md", import.meta.url), "utf8");
+    const tutorial = readFileSync(new URL("../../docs/reference/tutorial-coverage.md", import.meta.url), "utf8");
     const rows = [...tutorial.matchAll(/^\| (\d+\.\d+) \|/gm)].map(([, row = ""]) => row);
     assert.ok(rows.length > 20);
     const rowsOf = (checks: readonly Check[]) => [...new Set(checks.map(({ row }) => row))];

@@ -15,7 +15,7 @@ const TESTS = ["test", "--", "--release", "--resume"];
 
 /**
  * Builds and packs the npm package, prints what would be published, and runs all tests: `npm run release -- --dry-run`. It never
- * publishes (docs/design.md).
+ * publishes (docs/internals/design.md).
  */
 await main(async () => {
   const { values } = parseArgs({ options: { "dry-run": { type: "boolean", default: false } } });

@@ -126,7 +126,7 @@ describe("an environment with the macvlan lab", function () {
     await recovers(lab, 60_000);
   });
 
-  it("docs/macvlan.md shows what its commands print", () => shownAsPrinted("macvlan", lab)).timeout(400_000);
+  it("docs/course/macvlan.md shows what its commands print", () => shownAsPrinted("macvlan", lab)).timeout(400_000);
 
   it("is replaced as a whole if the machine that keeps the parent is", async () => {
     const before = await inspect("mac1", "{{.Id}}");

@@ -14,7 +14,7 @@ import { unchanged } from "../../support/stacks/previews.ts";
 
 const OTHERS = ["bridge", "links", "ports", "isolation", "macvlan", "namespaces"];
 const PLACED = {
-  ...settingsOn("docs/overlay.md"),
+  ...settingsOn("docs/course/overlay.md"),
   ...Object.fromEntries(OTHERS.map((lab) => [lab, { host: "docker-node2" }])),
   labs: ["counter", ...OTHERS, "overlay"],
 };
@@ -28,7 +28,7 @@ describe("single-host labs on practice nodes", function () {
 
   const named = (base: string) => objectName(identityOf(lab.name), base);
   const count = async () => visit((await lab.outputs()).urls.counter);
-  /** As docs/vms.md moves the counter: it is left out of one update. */
+  /** As docs/guides/own-hosts.md moves the counter: it is left out of one update. */
   async function moveTo(settings: { labs: readonly string[] }) {
     for (const labs of [settings.labs.filter((each) => each !== "counter"), settings.labs]) {
       lab.settle({ ...settings, labs });

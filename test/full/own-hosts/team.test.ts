@@ -13,7 +13,7 @@ import { UFW_LIMIT } from "../../support/hosts/ufwLimit.ts";
 import { type HostRegistry, serveImages } from "../../support/online/hostRegistry.ts";
 import { conclusive } from "../../support/stacks/previews.ts";
 
-const PAGE = readFileSync(join(PROJECT, "docs", "teams.md"), "utf8");
+const PAGE = readFileSync(join(PROJECT, "docs/guides/teams.md"), "utf8");
 const JOB = /`ci\.sh`.*?```sh\n(.*?)```/s.exec(PAGE)?.[1] ?? assert.fail("the page has no ci.sh");
 const UP = "npx pulumi up -s team --yes --skip-preview";
 const VOLUME = "dockernet-team-redis-hits";

@@ -11,6 +11,6 @@ describe("the single-host lessons that the gate leaves out, with every command i
   });
 
   for (const lesson of LESSONS.filter((each) => LABS.includes(each) && each !== "bridge")) {
-    it(`docs/${lesson}.md shows what its commands print`, () => shownAsPrinted(lesson, lab));
+    it(`docs/course/${lesson}.md shows what its commands print`, () => shownAsPrinted(lesson, lab));
   }
 });

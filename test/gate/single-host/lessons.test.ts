@@ -5,5 +5,6 @@ import { shownAsPrinted } from "../../support/lessons/shown.ts";
 describe("a lesson, with every command in order", function () {
   this.timeout(600_000);
 
-  it("docs/bridge.md shows what its commands print", async () => shownAsPrinted("bridge", await sharedEnvironment()));
+  it("docs/course/bridge.md shows what its commands print", async () =>
+    shownAsPrinted("bridge", await sharedEnvironment()));
 });

@@ -177,7 +177,7 @@ survives("an environment whose runs are interrupted", { settings: { labs: ["name
     title: "an engine that fails all requests: the plain CLI forgets the network, and nothing else",
     cause: async (lab) => {
       assert.deepEqual(await forgottenBy("pulumi", lab), ["docker:index/network:Network"]);
-      // The remedy of docs/known-issues.md.
+      // The remedy of docs/guides/known-issues.md.
       const script = 'docker stop $(docker ps --quiet --filter "network=$0"); docker network rm "$0"';
       await run("sh", ["-euc", script, `dockernet-${lab.name}-ports-net`]);
       assert.equal(await begin(lab, NPX_PULUMI, "up", "--refresh", "--yes", "--stack", lab.name).ended, 0);

@@ -18,7 +18,7 @@ const ROWS = [...FIT, ...UNFIT];
 const LOOK = join(PROJECT, "test", "runner", "matrix", "look.ts");
 const LIMIT_MS = 15 * 60_000;
 
-/** Runs the labs on engines of every generation, each in its own world, and writes docs/compatibility.md. */
+/** Runs the labs on engines of every generation, each in its own world, and writes docs/reference/engines.md. */
 await main(async () => {
   const { rows, list, docs } = readArguments();
   if (list) {

@@ -12,7 +12,7 @@ export interface Result extends Row {
   readonly look: z.infer<typeof Whole> | z.infer<typeof Each>;
 }
 
-const DOCS = join(PROJECT, "docs", "compatibility.md");
+const DOCS = join(PROJECT, "docs/reference/engines.md");
 /** The last result of every row that was run in this checkout. */
 const KEPT = join(PROJECT, ".dockernet", "matrix.json");
 const kept = (): Result[] => (existsSync(KEPT) ? JSON.parse(readFileSync(KEPT, "utf8")) : []);
@@ -25,7 +25,7 @@ export const keep = (result: Result): void =>
 export const isRight = ({ look }: Result): boolean =>
   "said" in look ? look.said.join() === look.seen.join() : look.wrong.length === 0;
 
-/** Writes docs/compatibility.md from the last result of every row. */
+/** Writes docs/reference/engines.md from the last result of every row. */
 export function writeDocs(): void {
   const results = new Map(kept().map((result) => [result.id, result]));
   const days = [...new Set([...results.values()].map(({ at }) => at.slice(0, 10)))].sort().join(", ");
@@ -56,7 +56,7 @@ ${unfit}
 
 ## Not in these tables
 
-- The official CLI and providers, on which the tests run with engine 20.10.24 ([differences](../offline/docker/README.md#differences)).
+- The official CLI and providers, on which the tests run with engine 20.10.24 ([differences](../../offline/docker/README.md#differences)).
 - Systems other than Debian 12 on amd64 with cgroup v1. On Docker Desktop, labs that look at interfaces of the host fail.
 `,
   );

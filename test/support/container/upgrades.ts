@@ -34,7 +34,7 @@ export function describeUpgrades(place: EngineKind, commits = RELEASES.map(({ co
       rig = await makeRig(place);
     });
     after(() => rig.remove());
-    const refused = (run: Promise<unknown>) => assert.rejects(run, naming(rig.name, "docs/upgrading.md"));
+    const refused = (run: Promise<unknown>) => assert.rejects(run, naming(rig.name, "docs/guides/upgrading.md"));
 
     for (const commit of commits) {
       it(`of ${commit} is kept by the upgrade, and its data by the next replacement`, async () => {
@@ -82,7 +82,7 @@ export function describeUpgrades(place: EngineKind, commits = RELEASES.map(({ co
         await rig.docker("exec", containerName, "touch", "/data/own");
         await rig.up(version(1, { beside }), { target: ["**::it", "**::it-*"] });
         await rig.untouched(() =>
-          assert.rejects(rig.up(version(2, { beside })), naming(containerName, "docs/upgrading.md")),
+          assert.rejects(rig.up(version(2, { beside })), naming(containerName, "docs/guides/upgrading.md")),
         );
         for (const number of [1, 2]) await rig.up(version(number, { beside }));
         assert.match(await rig.docker("exec", containerName, "ls", "/data"), /^own$/m);

@@ -19,7 +19,7 @@ const DOCKER0 = "172.17.0.";
 /** Prefix of the addresses of the nodes of `practice`, which are not derived from its name. */
 const PRACTICE_LAN = "192.168.174.";
 
-type Page = (typeof LESSONS)[number] | "course";
+type Page = (typeof LESSONS)[number] | "README";
 
 /** Environments of lessons that do not use `practice`. */
 const STACKS: Partial<Record<Page, string>> = {
@@ -34,7 +34,7 @@ const STACKS: Partial<Record<Page, string>> = {
  * objects that the lesson creates.
  */
 export async function shownAsPrinted(lesson: Page, lab: Environment, later: readonly string[] = []): Promise<void> {
-  const page = readFileSync(join(PROJECT, "docs", `${lesson}.md`), "utf8");
+  const page = readFileSync(join(PROJECT, "docs/course", `${lesson}.md`), "utf8");
   const gateway = (await here().networks()).get("bridge")?.gateway;
   assert.ok(gateway, "docker0 has an address");
   const identity = { project: "dockernet", stack: lab.name };
@@ -59,7 +59,7 @@ export async function shownAsPrinted(lesson: Page, lab: Environment, later: read
     throw Object.assign(error, { cause: removals.find((each) => each.status === "rejected")?.reason });
   });
   const found = difference(page, now);
-  if (found !== undefined) assert.fail(`npm run transcripts -- docs/${lesson}.md updates the page:\n${found}`);
+  if (found !== undefined) assert.fail(`npm run transcripts -- docs/course/${lesson}.md updates the page:\n${found}`);
 }
 
 const placeOf = (identity: Identity): LessonEnvironment => ({

@@ -1,0 +1,57 @@
+import assert from "node:assert/strict";
+import { existsSync, globSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { PROJECT } from "../../toolchain/environment.ts";
+
+const found = (...patterns: string[]) => globSync(patterns, { cwd: PROJECT });
+const text = (file: string) => readFileSync(join(PROJECT, file), "utf8");
+const anchors = (page: string) =>
+  [...text(page).matchAll(/^#+ (.+)$/gm)].map(([, title = ""]) =>
+    title
+      .toLowerCase()
+      .replace(/[^\w -]/g, "")
+      .replaceAll(" ", "-"),
+  );
+const isBroken = ({ file, anchor }: { file: string; anchor?: string }) =>
+  !existsSync(join(PROJECT, file)) || (anchor !== undefined && !anchors(file).includes(anchor));
+const linksOf = (from: string) =>
+  [...text(from).matchAll(/\]\((?!\w+:)([^)#]*)(?:#([^)]+))?\)/g)].map(([, to, anchor]) => ({
+    from,
+    file: to ? join(dirname(from), to) : from,
+    anchor,
+  }));
+
+describe("the manual", () => {
+  const pages = found("*.md", "{docs,components,offline,template,examples}/**/*.md");
+
+  it("links to existing files and headings only", () => {
+    const links = pages.flatMap(linksOf);
+    assert.ok(links.length > 100);
+    assert.deepEqual(links.filter(isBroken), []);
+  });
+
+  it("has every page that a message or a comment names", () => {
+    const sources = found(
+      "*.{ts,js,yaml}",
+      "{bench,components,docgen,examples,lab,offline,template,toolchain}/**/*.{ts,js,cjs,sh,yaml}",
+      "stacks/**/*.ts",
+    );
+    const named = [...sources, ...pages].flatMap((from) =>
+      [...text(from).matchAll(/(?<![\w/])(docs\/[a-z/-]+\.md)(?:#([\w-]+))?/g)].map(([, file = "", anchor]) => ({
+        from,
+        file,
+        anchor,
+      })),
+    );
+    assert.ok(named.some(({ from }) => from.startsWith("lab/")));
+    assert.deepEqual(named.filter(isBroken), []);
+  });
+
+  it("has an index that leads to every page in one click", () => {
+    const listed = ["docs/README.md", ...linksOf("docs/README.md").map(({ file }) => file)];
+    assert.deepEqual(
+      found("docs/**/*.md").filter((page) => !listed.includes(page)),
+      [],
+    );
+  });
+});
