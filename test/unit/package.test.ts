@@ -95,7 +95,7 @@ describe("the npm package", function () {
       globSync("*.sh", { cwd: join(PROJECT, "components", folder) }).map((script) => join("dist", folder, script)),
     );
     const images = globSync("{box,node,web}/*", { cwd: join(PROJECT, "images") }).map((file) => `images/${file}`);
-    const pages = ["LICENSE", "README.md", "components/CHANGELOG.md", "components/README.md"];
+    const pages = ["CHANGELOG.md", "LICENSE", "README.md", "components/README.md"];
     const others = ["dist/provider/schema.json", "dist/dockernet.cjs", "lab/dockernet.sh", "package.json", "plugin.js"];
     assert.deepEqual(paths().sort(), [...compiled, ...scripts, ...images, ...pages, ...others].sort());
     assert.deepEqual(

@@ -33,11 +33,7 @@ describe("a release of the npm package", () => {
   it("names what is missing", () => {
     assert.deepEqual(
       openSteps({ version: "1.2.4", changes: " M a\n?? b\n", tags: ["v1.2.3"], changelog: ready.changelog }),
-      [
-        "commit or discard 2 changed files",
-        "add a section [1.2.4] to components/CHANGELOG.md",
-        "tag the commit: git tag v1.2.4",
-      ],
+      ["commit or discard 2 changed files", "add a section [1.2.4] to CHANGELOG.md", "tag the commit: git tag v1.2.4"],
     );
   });
 });

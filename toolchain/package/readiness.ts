@@ -5,7 +5,7 @@ export interface ReleaseFacts {
   readonly changes: string;
   /** Tags of the current commit. */
   readonly tags: readonly string[];
-  /** The text of components/CHANGELOG.md. */
+  /** The text of CHANGELOG.md. */
   readonly changelog: string;
 }
 
@@ -14,7 +14,7 @@ export function openSteps({ version, changes, tags, changelog }: ReleaseFacts): 
   const changed = changes.split("\n").filter((line) => line !== "").length;
   return [
     ...(changed > 0 ? [`commit or discard ${changed} changed files`] : []),
-    ...(changelog.includes(`\n## [${version}]`) ? [] : [`add a section [${version}] to components/CHANGELOG.md`]),
+    ...(changelog.includes(`\n## [${version}]`) ? [] : [`add a section [${version}] to CHANGELOG.md`]),
     ...(tags.includes(`v${version}`) ? [] : [`tag the commit: git tag v${version}`]),
   ];
 }

@@ -43,7 +43,7 @@ await main(async () => {
     version,
     changes: await run("git", ["status", "--porcelain"]),
     tags: (await run("git", ["tag", "--points-at", "HEAD"])).split("\n"),
-    changelog: readFileSync(join(PROJECT, "components", "CHANGELOG.md"), "utf8"),
+    changelog: readFileSync(join(PROJECT, "CHANGELOG.md"), "utf8"),
   });
   for (const step of open) console.log(`To do:     ${step}`);
   if (open.length > 0) {

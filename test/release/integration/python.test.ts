@@ -7,16 +7,18 @@ import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
 import { hostAddress } from "../../../components/lib/cidr.ts";
 import { defaultPort, defaultSubnet } from "../../../components/lib/identity.ts";
 import { run } from "../../../components/lib/run.ts";
+import { PROJECT } from "../../../toolchain/environment.ts";
 import { installPackage } from "../../support/package/built.ts";
 import { sourceHere } from "../../support/package/examples.ts";
 import { installPythonSdk, pythonToolchain } from "../../support/package/python/toolchain.ts";
+import { NEWEST } from "../../support/released/releases.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import { type TestStack, testStack } from "../../support/stacks/stack.ts";
 import { leftOf, scratchFolder, uniqueName } from "../../support/workshop.ts";
 
 const PROGRAM = fileURLToPath(new URL("../../support/package/python/__main__.py", import.meta.url));
 
-describe("a Python program that uses the provider of the npm package", function () {
+describe("a Python program that uses the provider of the npm package, with the last release's SDK", function () {
   this.timeout(600_000); // the toolchain for Python is built at first
   const name = uniqueName("test");
   const identity = { project: "python", stack: name };
@@ -34,7 +36,13 @@ describe("a Python program that uses the provider of the npm package", function 
     ];
     for (const each of [folder, state]) mkdirSync(each);
     const [toolchain, { unpacked }] = await Promise.all([pythonToolchain(console.log), installPackage(scratch)]);
-    await installPythonSdk(toolchain, join(unpacked, "dist", "provider", "schema.json"), sdk);
+    const released = join(scratch, "released.json");
+    writeFileSync(
+      released,
+      await run("git", ["show", `${NEWEST.commit}:components/provider/schema.json`], { cwd: PROJECT }),
+    );
+    await installPythonSdk(toolchain, released, sdk);
+    await installPythonSdk(toolchain, join(unpacked, "dist", "provider", "schema.json"), join(scratch, "current"));
     // As npm links the programs of a package.
     const bin = join(scratch, "bin");
     mkdirSync(bin);
@@ -112,6 +120,14 @@ describe("a Python program that uses the provider of the npm package", function 
     assert.match(key?.value, /^-----BEGIN OPENSSH PRIVATE KEY-----/);
     assert.equal(key?.secret, true);
     await unchanged({ stack });
+  });
+
+  it("keeps everything when its SDK is generated again", async () => {
+    const before = await made();
+    stack.workspace.envVars = { ...stack.workspace.envVars, PYTHONPATH: join(scratch, "current") };
+    await unchanged({ stack });
+    await stack.up();
+    assert.deepEqual(await made(), before);
   });
 
   it("passes a secret label to the engine, and its state has it only encrypted, as that of the private key", async () => {
