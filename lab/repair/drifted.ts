@@ -19,7 +19,7 @@ export async function driftSteps(environment: string, outputs: Outputs, failed: 
   const [stopped, detached, left, imageless] = await Promise.all([
     stoppedMembers(context),
     detachedContainers(context),
-    nodesThatLeft(context, failed),
+    nodesThatLeft(context),
     servicesWithoutImage(context, failed),
   ]);
   return [
@@ -50,8 +50,11 @@ async function detachedContainers(context: Context): Promise<string[]> {
   return (await Promise.all(looks)).flat();
 }
 
-async function nodesThatLeft(context: Context, failed: readonly Result[]): Promise<string[]> {
-  const names = new Set(failed.flatMap(({ check }) => (check.kind === "swarmNodes" ? Object.keys(check.expect) : [])));
+/** Asks the nodes themselves, because the managers notice it late. */
+async function nodesThatLeft(context: Context): Promise<string[]> {
+  const names = new Set(
+    context.outputs.checks.flatMap((check) => (check.kind === "swarmNodes" ? Object.keys(check.expect) : [])),
+  );
   const looks = [...names].map(async (name) =>
     (await swarmSelf(environmentHost(context, name).session))?.state === "inactive" ? name : [],
   );

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { run } from "../../../components/lib/run.ts";
 import { type Environment, failures } from "../../support/environment/environment.ts";
-import { labCommand, type Outcome } from "../../support/environment/labCommand.ts";
+import { labCommand, type Outcome, planned } from "../../support/environment/labCommand.ts";
 import { mutationsOf } from "../../support/environment/mutations.ts";
 import { sharedEnvironment } from "../../support/environment/singleHost.ts";
 
@@ -90,7 +90,7 @@ describe("lab recover: an environment that was broken by hand", function () {
 
     const asked = await recover();
     assert.equal(asked.code, 1, asked.stderr);
-    assert.match(asked.stdout, /1\. \d+ of \d+ checks fail, in .*counter/);
+    assert.match(asked.stdout, /\d+ of \d+ checks fail, in .*counter/);
     assert.match(asked.stdout, /terminal.* --yes/);
 
     const repaired = await recover("--yes");
@@ -104,6 +104,7 @@ describe("lab recover: an environment that was broken by hand", function () {
 
   it("names objects of other owners with the command that removes them, and all checks pass after it ran", async () => {
     await breakBy(FOREIGN);
+    assert.ok((await planned(lab)).includes("container-detached"));
     const plan = JSON.parse((await recover("--json")).stdout) as { foreign: { fix: string }[] };
     const commands = plan.foreign.map(({ fix }) => fix);
     try {

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { run } from "../../../components/lib/run.ts";
 import { verify } from "../../../lab/checks/verify.ts";
+import { eventually } from "../../support/assertions.ts";
 import { noticesEachCutOff } from "../../support/environment/cutOff.ts";
 import { repairedByUp } from "../../support/environment/drift.ts";
 import { type Environment, explains, failures } from "../../support/environment/environment.ts";
-import { recovered } from "../../support/environment/labCommand.ts";
+import { planned, recovered } from "../../support/environment/labCommand.ts";
 import { keepsLatecomer } from "../../support/environment/latecomer.ts";
 import { NODES, runOn } from "../../support/environment/onNode.ts";
 import { sharedEnvironment } from "../../support/environment/swarm.ts";
@@ -40,6 +41,7 @@ describe("the swarm lab, changed by hand", function () {
     assert.deepEqual(failures(await verify({ checks: own, hosts })), ["11.1-nodes", "11.4-web"]);
     await explains(lab, "11.1-nodes", "swarm-availability docker-node2 drain");
     await explains(lab, "11.4-web", "service-scale web");
+    assert.deepEqual((await planned(lab)).slice(0, 2), ["swarm-nodes", "swarm-parts"]);
     await repairedByUp(lab, ["swarm-roles", "web"]);
   });
 
@@ -53,6 +55,20 @@ describe("the swarm lab, changed by hand", function () {
     await explains(lab, "11.4-web", "service-missing web");
     await repairedByUp(lab, ["demo", "redis", "web"], { refresh: true });
     assert.ok((await hits()) > before);
+  });
+
+  it("recovers a worker that has lost a service's image, and one that has left", async () => {
+    await runOn(
+      lab,
+      2,
+      "sh",
+      "-c",
+      `image=$(docker inspect --format '{{.Config.Image}}' $(docker ps -q --filter name=web))
+      docker rmi --force "$image" && docker rm --force $(docker ps -q --filter name=web)`,
+    );
+    await eventually(async () => assert.ok((await planned(lab)).includes("image-missing")), 120_000);
+    await runOn(lab, 2, "docker", "swarm", "leave");
+    await recovered(lab, "node-left");
   });
 
   it("recovers a worker whose container was removed: it is the same node, with its tasks", async () => {

@@ -147,7 +147,7 @@ describe("an environment with the overlay lab that breaks", function () {
       assert.ok(!failed.some((id) => /^9\.8-(name|full)/.test(id)), failed.join());
       await explains(lab, "9.2-member-docker-node2", "etcd-stopped docker-node2");
       await explains(lab, "9.3-health-docker-node1", "etcd-silent docker-node2");
-      await recovered(lab);
+      await recovered(lab, "member-stopped");
       assert.equal(await containers(), before);
     } finally {
       await runOn(lab, 2, "systemctl", "start", unit);

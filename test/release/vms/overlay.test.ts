@@ -7,7 +7,7 @@ import { identityOf } from "../../../lab/state/environments.ts";
 import { vmInterface, vmName } from "../../../stacks/environment/unlabelled.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
-import { labCommand } from "../../support/environment/labCommand.ts";
+import { labCommand, planned } from "../../support/environment/labCommand.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 
 /** Time that a machine may take to boot and its services to start. */
@@ -76,6 +76,7 @@ describe("an environment with the overlay lab, on two virtual machines", functio
     }
     const inspected = await labCommand(lab, "inspect");
     assert.match(inspected.stdout, /docker-node2 .* stopped +none of its processes is running/, inspected.stderr);
+    assert.equal((await planned(lab))[0], "machine-stopped");
     const recovered = await labCommand(lab, "recover", "--yes");
     assert.match(recovered.stdout, / recovered: 19 passed, 0 failed/, recovered.stdout + recovered.stderr);
     assert.equal(await onNode("docker-node2", "ETCDCTL_API=3 etcdctl get kept --print-value-only"), "yes");
