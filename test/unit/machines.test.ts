@@ -77,8 +77,8 @@ describe("virtual machines of this host", () => {
   it("are replaced by recover only where the disk is lost", () => {
     const does = (...machines: HostMachine[]) => machineSteps("x", machines).map((step) => step.id);
     assert.deepEqual(does(), []);
-    assert.deepEqual(does(machine("stopped"), machine("disconnected")), []);
-    assert.deepEqual(does(machine("damaged"), machine("stopped")), ["machine-lost"]);
+    assert.deepEqual(does(machine("stopped"), machine("disconnected")), ["machine-stopped"]);
+    assert.deepEqual(does(machine("damaged"), machine("stopped")), ["machine-lost", "machine-stopped"]);
   });
 
   it("are one resource, on which everything on them depends", () => {
