@@ -35,8 +35,12 @@ async function ofSwarm({ signal }: Run): Promise<string> {
 
 const rowsOf = (what: string, { groups, wholeMs }: Round) =>
   groups.map(({ group, answers, failed, silentMs }) => [
-    ...[what, seconds(wholeMs), group.name],
-    ...[answers.length, failed, seconds(silentMs)],
+    what,
+    seconds(wholeMs),
+    group.name,
+    answers.length,
+    failed,
+    seconds(silentMs),
   ]);
 
 async function ofEtcd({ signal }: Run): Promise<string> {

@@ -6,8 +6,17 @@ export const REDIS = {
   port: 6379,
   // A hit is on the disk before the reply. With redis' default, `everysec`, a busy disk delays the write until after it.
   command: [
-    ...["redis-server", "--appendonly", "yes", "--appendfsync", "always", "--dir", "/data"],
-    ...["--bind", "*", "--protected-mode", "no"],
+    "redis-server",
+    "--appendonly",
+    "yes",
+    "--appendfsync",
+    "always",
+    "--dir",
+    "/data",
+    "--bind",
+    "*",
+    "--protected-mode",
+    "no",
   ],
   healthcheck: "redis-cli ping | grep -q PONG",
   // The image starts as root, walks the private data of the user redis (DAC_OVERRIDE), and switches to that user. init needs KILL to

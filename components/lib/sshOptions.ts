@@ -79,7 +79,12 @@ const proxyCommand = (jump: SshJump): string =>
 
 const login = (jump: SshJump): string[] => [
   ...pinnedOptions(jump),
-  ...["-l", jump.user, "-p", String(jump.port), "--", jump.address],
+  "-l",
+  jump.user,
+  "-p",
+  String(jump.port),
+  "--",
+  jump.address,
 ];
 
 /** Options for one host: only its host key and the user's key. */

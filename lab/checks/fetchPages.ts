@@ -51,7 +51,8 @@ async function withCurl(
   timeoutSec: number,
 ): Promise<string | undefined> {
   const options = [
-    ...["--max-time", String(timeoutSec)],
+    "--max-time",
+    String(timeoutSec),
     ...Object.entries(CHECK_HEADER).flatMap(([name, value]) => ["--header", `${name}: ${value}`]),
     ...(urls.length > 1 ? ["--parallel", "--parallel-immediate", "--parallel-max", String(urls.length)] : []),
   ];

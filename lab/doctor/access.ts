@@ -17,8 +17,10 @@ const BANNER_SEC = 3;
 const LOOK_MS = 20_000;
 /** A new connection with a short timeout: a shared one would hide login problems. */
 const ownOptions = (access: HostAccess): string[] => [
-  ...["-o", "ControlPath=none"],
-  ...["-o", `ConnectTimeout=${Math.ceil(access.jump ? 3 * bannerSec(access) : bannerSec(access))}`],
+  "-o",
+  "ControlPath=none",
+  "-o",
+  `ConnectTimeout=${Math.ceil(access.jump ? 3 * bannerSec(access) : bannerSec(access))}`,
 ];
 const bannerSec = ({ slowness = 1 }: Pick<HostAccess, "slowness">): number => BANNER_SEC * slowness;
 

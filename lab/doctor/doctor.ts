@@ -100,7 +100,10 @@ const unknownAddresses = skipped("addresses", "addresses and ports could not be 
 async function lookHere(config: Config, vms: readonly string[]): Promise<Finding[]> {
   const labs = labsHere(config);
   const looks = [
-    ...[HOST_FACTS, IMAGE_FACTS, FIREWALL_FACTS, SETTINGS_FACTS],
+    HOST_FACTS,
+    IMAGE_FACTS,
+    FIREWALL_FACTS,
+    SETTINGS_FACTS,
     ...(onVms(config) ? [VM_FACTS, MACHINE_FACTS] : []),
   ];
   const input = shellScript(looks);

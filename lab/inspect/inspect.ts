@@ -37,8 +37,14 @@ const TABLES: Readonly<Record<string, readonly [header: string, rows: (found: In
     "NETWORK, HOST, DRIVER, SUBNET, GATEWAY, BRIDGE, CONTAINERS, ID",
     (found) => [
       ...found.networks.map(({ name, driver, subnets, gateway, bridge, count, id }) => [
-        ...[name, found.host, driver + mark(found, "network", name), subnets.join(", "), gateway ?? "-"],
-        ...[driver === "bridge" ? bridge : "-", String(count), id.slice(0, 12)],
+        name,
+        found.host,
+        driver + mark(found, "network", name),
+        subnets.join(", "),
+        gateway ?? "-",
+        driver === "bridge" ? bridge : "-",
+        String(count),
+        id.slice(0, 12),
       ]),
       ...missingRows(found, "network", 8),
     ],

@@ -8,7 +8,11 @@ const TRIED = /^PING |^ping: (connect|send\w*): /m;
 
 /** Returns the command that sends one echo request (icmp(7)) and waits for the reply; `size` is its data, in bytes. */
 export const pingCommand = (address: string, patienceSec: number, size?: number): string[] => [
-  ...["ping", "-c", "1", "-W", String(patienceSec)],
+  "ping",
+  "-c",
+  "1",
+  "-W",
+  String(patienceSec),
   ...(size === undefined ? [] : ["-s", String(size)]),
   address,
 ];

@@ -24,7 +24,16 @@ import { fakePrograms } from "./fakes.ts";
 import { bridgeNetwork, firewall } from "./firewall/samples.ts";
 
 const PIECES = [
-  ...["$(touch M)", "`touch M`", "; touch M", " && ", "costs $5", "!!", "{a,b}", "%s", "\n-A INPUT -j DROP", "-j"],
+  "$(touch M)",
+  "`touch M`",
+  "; touch M",
+  " && ",
+  "costs $5",
+  "!!",
+  "{a,b}",
+  "%s",
+  "\n-A INPUT -j DROP",
+  "-j",
   ..."'\"\\ \t\r\n\x1b\x03\x7f\u202e\u2028é😀*~#|>=-a1",
 ];
 const textsOf = (pieces: readonly string[], numRuns: number): string[] =>

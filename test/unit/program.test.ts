@@ -66,8 +66,25 @@ describe("the program", () => {
     const practice = namesOf((await built("practice", TUTORIAL_PORTS)).seen);
     const basics = namesOf((await built("basics")).seen);
     assert.deepEqual([...practice].sort(), [
-      ...["bridge-net", "counter-net", "flask-redis", "links-net", "outside", "peer5", "peer6", "peer7", "peer8"],
-      ...["ports-net", "redis", "redis-hits", "test10", "test11", "test5", "test6", "test7", "web", "web-unpublished"],
+      "bridge-net",
+      "counter-net",
+      "flask-redis",
+      "links-net",
+      "outside",
+      "peer5",
+      "peer6",
+      "peer7",
+      "peer8",
+      "ports-net",
+      "redis",
+      "redis-hits",
+      "test10",
+      "test11",
+      "test5",
+      "test6",
+      "test7",
+      "web",
+      "web-unpublished",
     ]);
     assert.deepEqual(
       basics,
@@ -174,7 +191,10 @@ describe("the program", () => {
     const network = inputsOf("network:Network", "macvlan");
     assert.match(network?.options.parent, /^veth-lan-[0-9a-f]{6}$/);
     assert.deepEqual(inputsOf("container:Container", "lan")?.command.slice(0, 4), [
-      ...["outside.sh", network?.options.parent, "10.1.2.1/24", "10.1.2.2/24"],
+      "outside.sh",
+      network?.options.parent,
+      "10.1.2.1/24",
+      "10.1.2.2/24",
     ]);
     assert.deepEqual(network?.ipamConfigs, [{ subnet: "10.1.2.0/24", gateway: "10.1.2.2", ipRange: "10.1.2.128/25" }]);
     const advanced = ["mac1", "mac2"].map((base) => inputsOf("container:Container", base)?.networksAdvanced[0]);
@@ -246,7 +266,9 @@ describe("the program", () => {
     const named = (type: string) => top.filter((each) => each[0] === `dockernet:index:${type}`).map(([, name]) => name);
     assert.deepEqual(named("Lab").sort(), [...TOGETHER].sort());
     assert.deepEqual(["AddressReservation", "EngineIdentity", "PracticeNodes"].flatMap(named), [
-      ...["addresses", "engine", "practice-nodes"],
+      "addresses",
+      "engine",
+      "practice-nodes",
     ]);
     assert.equal(top.length, TOGETHER.length + 3 + ["ServiceImage", "ImageCopy"].flatMap(named).length);
   });

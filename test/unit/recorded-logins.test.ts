@@ -53,8 +53,10 @@ describe("the logins in a state", () => {
 
   it("stay for other hosts, and for another address, where another machine may be", () => {
     const others = [
-      ...[engine("h2", "127.0.0.1"), script("etcd-h2@h2", "127.0.0.1")],
-      ...[engine("h1", "127.0.0.2"), script("etcd-h1@h1", "127.0.0.2")],
+      engine("h2", "127.0.0.1"),
+      script("etcd-h2@h2", "127.0.0.1"),
+      engine("h1", "127.0.0.2"),
+      script("etcd-h1@h1", "127.0.0.2"),
     ];
     assert.deepEqual(withLoginsOf([HOST], others, "destroy"), others);
   });

@@ -23,11 +23,23 @@ describe("sshOptions", () => {
     assert.deepEqual(
       options.filter((each) => each !== "-o"),
       [
-        ...["-F", "/dev/null", "-i", "/keys/id", "BatchMode=yes", "IdentitiesOnly=yes", "ConnectTimeout=5"],
-        ...["ServerAliveInterval=5", "ServerAliveCountMax=2", "StrictHostKeyChecking=yes"],
-        ...["HostKeyAlgorithms=ssh-ed25519", "UserKnownHostsFile=/dev/null", "GlobalKnownHostsFile=/dev/null"],
+        "-F",
+        "/dev/null",
+        "-i",
+        "/keys/id",
+        "BatchMode=yes",
+        "IdentitiesOnly=yes",
+        "ConnectTimeout=5",
+        "ServerAliveInterval=5",
+        "ServerAliveCountMax=2",
+        "StrictHostKeyChecking=yes",
+        "HostKeyAlgorithms=ssh-ed25519",
+        "UserKnownHostsFile=/dev/null",
+        "GlobalKnownHostsFile=/dev/null",
         "KnownHostsCommand=/usr/bin/env echo %H ssh-ed25519 AAAAtarget",
-        ...["ControlMaster=auto", "ControlPath=~/.dockernet-4bbfc54fb12d-%r", "ControlPersist=10"],
+        "ControlMaster=auto",
+        "ControlPath=~/.dockernet-4bbfc54fb12d-%r",
+        "ControlPersist=10",
       ],
     );
   });

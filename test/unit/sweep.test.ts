@@ -34,7 +34,8 @@ const nameOf = (kind: SweptKind, environment: string): fc.Arbitrary<string> => {
       return fc.constantFrom(objectName(identity, "test1"), objectName(identity, "test2"));
     case "interface":
       return fc.constantFrom(
-        ...["veth-test1", "veth-test2"],
+        "veth-test1",
+        "veth-test2",
         ...["veth-outside", "vm-node1", "vm-node7"].map((base) => interfaceName(identity, base)),
       );
     case "cluster store":

@@ -34,7 +34,9 @@ describe("route lookups that share a process", () => {
 
 describe("destination NAT on a path", () => {
   const lines = [
-    ...["*nat", ":PREROUTING ACCEPT [7:0]", ":DOCKER - [0:0]"],
+    "*nat",
+    ":PREROUTING ACCEPT [7:0]",
+    ":DOCKER - [0:0]",
     "[3:180] -A PREROUTING -m addrtype --dst-type LOCAL -j DOCKER",
     "[0:0] -A DOCKER -i docker0 -j RETURN",
     "[2:120] -A DOCKER -p tcp -m tcp --dport 8080 -j DNAT --to-destination 172.17.0.2:80",

@@ -159,9 +159,12 @@ describe("the matrix", () => {
     const [here, a, b] = ["host:", "container:a", "container:b@node"] as const;
     assert.equal(
       matrixTable([
-        ...[pair(here, a, true, true), pair(here, b, false, undefined, "no route")],
-        ...[pair(a, here, true, false), pair(a, b, false, false, "two bridges")],
-        ...[pair(b, here, true, undefined, "it is down"), pair(b, a, false, true, "two bridges")],
+        pair(here, a, true, true),
+        pair(here, b, false, undefined, "no route"),
+        pair(a, here, true, false),
+        pair(a, b, false, false, "two bridges"),
+        pair(b, here, true, undefined, "it is down"),
+        pair(b, a, false, true, "two bridges"),
       ]),
       [
         "   FROM \\ TO  1  2  3",

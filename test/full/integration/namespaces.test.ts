@@ -95,7 +95,12 @@ describe("an environment with the namespaces lab", function () {
   it("is repaired by npm start after both namespaces were deleted", async () => {
     for (const name of [test1, test2]) await ip("netns", "delete", name);
     assert.deepEqual(failures(await lab.verify()), [
-      ...["3.2-loopback-1", "3.2-loopback-2", "3.3-end-1", "3.3-end-2", "3.5-ping-1", "3.5-ping-2"],
+      "3.2-loopback-1",
+      "3.2-loopback-2",
+      "3.3-end-1",
+      "3.3-end-2",
+      "3.5-ping-1",
+      "3.5-ping-2",
     ]);
     await run(process.execPath, ["lab/start.ts", lab.name], { cwd: PROJECT, env: lab.env });
     assert.deepEqual(failures(await lab.verify()), []);

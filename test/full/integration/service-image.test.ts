@@ -22,8 +22,12 @@ describe("an image from an ordinary Dockerfile", function () {
   before(async () => {
     mkdirSync(join(context, "docker"));
     const recipe = [
-      ...[`FROM ${debianImage(imagesFrom())} AS dev`, "ARG GREETING", "ENV GREETING=$GREETING", "COPY . /app"],
-      ...["FROM dev", "ENV GREETING=production"],
+      `FROM ${debianImage(imagesFrom())} AS dev`,
+      "ARG GREETING",
+      "ENV GREETING=$GREETING",
+      "COPY . /app",
+      "FROM dev",
+      "ENV GREETING=production",
     ];
     const files = { "docker/app.Dockerfile": recipe.join("\n"), ".dockerignore": "*.log\n", tool: "", "a.log": "" };
     for (const [file, text] of Object.entries(files)) writeFileSync(join(context, file), text);

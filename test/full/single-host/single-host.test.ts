@@ -95,7 +95,10 @@ describe("two environments with all single-host labs, and a third that conflicts
 
   it("a third with overlapping settings is refused with the holder's name, and creates nothing", async () => {
     const subnet = await run("docker", [
-      ...["network", "inspect", "--format", "{{range .IPAM.Config}}{{.Subnet}}{{end}}"],
+      "network",
+      "inspect",
+      "--format",
+      "{{range .IPAM.Config}}{{.Subnet}}{{end}}",
       `dockernet-${one.name}-links-net`,
     ]);
     const third = await makeEnvironment({ labs: ["bridge"], bridge: { outside: subnet.replace("/24", "/30") } });

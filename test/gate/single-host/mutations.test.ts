@@ -107,7 +107,10 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
 
   it("names a missing NAT rule, and the route that goes nowhere without it", async () => {
     const subnet = await run("docker", [
-      ...["network", "inspect", "--format", "{{(index .IPAM.Config 0).Subnet}}"],
+      "network",
+      "inspect",
+      "--format",
+      "{{(index .IPAM.Config 0).Subnet}}",
       `dockernet-${lab.name}-bridge-net`,
     ]);
     const rules = await run("iptables", ["--wait", "-t", "nat", "-S", "POSTROUTING"]);

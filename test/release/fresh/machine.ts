@@ -63,9 +63,22 @@ export async function freshMachine(): Promise<FreshMachine> {
 /** Like a practice node's, plus two volumes, because overlay file systems cannot be nested. */
 const OPTIONS = [
   ...CAPABILITIES.flatMap((capability) => ["--cap-add", capability]),
-  ...["--cgroupns", "private", "--security-opt", "seccomp=unconfined", "--security-opt", "apparmor=unconfined"],
-  ...["--tmpfs", "/run:exec", "--tmpfs", "/run/lock", "--tmpfs", "/tmp:exec"],
-  ...["--volume", "/var/lib/docker", "--volume", "/var/lib/containerd"],
+  "--cgroupns",
+  "private",
+  "--security-opt",
+  "seccomp=unconfined",
+  "--security-opt",
+  "apparmor=unconfined",
+  "--tmpfs",
+  "/run:exec",
+  "--tmpfs",
+  "/run/lock",
+  "--tmpfs",
+  "/tmp:exec",
+  "--volume",
+  "/var/lib/docker",
+  "--volume",
+  "/var/lib/containerd",
   ...programs().flatMap(([from, to]) => ["--volume", `${from}:${to}:ro`]),
 ];
 

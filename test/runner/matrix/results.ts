@@ -69,11 +69,15 @@ function rowOf({ engine, settings }: Row, result: Result | undefined): string {
   const cells =
     "passed" in look
       ? [
-          ...[look.self.version, daemon, look.self.store],
+          look.self.version,
+          daemon,
+          look.self.store,
           look.wrong.length === 0 ? `green, ${look.passed} checks` : look.wrong.join("; "),
         ]
       : [
-          ...[look.self.version, daemon, look.seen.join(", ")],
+          look.self.version,
+          daemon,
+          look.seen.join(", "),
           isRight(result) ? "as the doctor says" : `the doctor says ${look.said.join(", ")}`,
         ];
   return `| ${cells.join(" | ")} |`;
