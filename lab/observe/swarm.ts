@@ -146,12 +146,20 @@ const Task = z.object({
 
 type Task = z.infer<typeof Task>;
 
-/** The tasks of a service that are to run, and those that failed and have no successor yet; undefined where there is no such service. */
-export async function swarmTasks(session: HostSession, service: string): Promise<SwarmTask[] | undefined> {
-  const described = await inspectObjects(session.run, "service", [service]).catch((error) => {
+const Service = z.object({
+  Spec: z.object({ Mode: z.object({ Replicated: z.object({ Replicas: z.int() }).optional() }) }),
+});
+
+async function serviceOf(session: HostSession, name: string): Promise<z.infer<typeof Service> | undefined> {
+  const described = await inspectObjects(session.run, "service", [name]).catch((error) => {
     throw unanswered(errorTail(error, 1));
   });
-  if (readJson(z.array(z.unknown()), described, "docker service inspect").length === 0) return undefined;
+  return readJson(z.array(Service), described, "docker service inspect")[0];
+}
+
+/** The tasks of a service that are to run, and those that failed and have no successor yet; undefined where there is no such service. */
+export async function swarmTasks(session: HostSession, service: string): Promise<SwarmTask[] | undefined> {
+  if (!(await serviceOf(session, service))) return undefined;
   const listed = await session.run(["docker", "service", "ps", "--quiet", "--no-trunc", service]).catch((error) => {
     throw unanswered(errorTail(error, 1));
   });
@@ -186,9 +194,7 @@ const isSamePlace = (one: Task, other: Task): boolean =>
 
 /** The desired number of tasks; undefined for a global or missing service. */
 export async function swarmReplicas(session: HostSession, service: string): Promise<number | undefined> {
-  const format = "{{with .Spec.Mode.Replicated}}{{.Replicas}}{{end}}";
-  const printed = await session.runOrUndefined(["docker", "service", "inspect", "--format", format, service]);
-  return /^\d+$/.test(printed ?? "") ? Number(printed) : undefined;
+  return (await serviceOf(session, service))?.Spec.Mode.Replicated?.Replicas;
 }
 
 async function asked(session: HostSession, command: string): Promise<string> {

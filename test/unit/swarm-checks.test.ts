@@ -7,7 +7,7 @@ import swarmService from "../../lab/checks/kinds/swarmService.ts";
 import { type Container, containersByName } from "../../lab/observe/containers.ts";
 import { ProbeError } from "../../lab/observe/probeError.ts";
 import type { HostSession } from "../../lab/observe/session.ts";
-import { nodesOfAny } from "../../lab/observe/swarm.ts";
+import { nodesOfAny, swarmReplicas } from "../../lab/observe/swarm.ts";
 
 describe("containers of services", () => {
   const container = (name: string, running: boolean, service?: string) =>
@@ -53,7 +53,7 @@ describe("the checks of Swarm mode", () => {
           if (typeof nodes === "string") throw { stderr: text };
           if (!tasks) throw { stdout: "[]", stderr: "Error: no such service: web" };
           if (kind === "inspect") return JSON.stringify(tasks);
-          return verb === "inspect" ? "[{}]" : "t1 t2 t3";
+          return verb === "inspect" ? '[{"Spec":{"Mode":{}}}]' : "t1 t2 t3";
         },
       }) as unknown as HostSession;
   };
@@ -149,6 +149,13 @@ describe("the checks of Swarm mode", () => {
     assert.equal((await probe("inspect", "Error response from daemon: task t1 not found")).passed, true);
     for (const verb of ["service", "inspect"])
       await assert.rejects(probe(verb, "Error: deadline exceeded"), ProbeError);
+  });
+
+  it("of a service: unread replicas are an error", async () => {
+    const run = async () => JSON.stringify([{ Spec: { Mode: { Replicated: { Replicas: 0 } } } }]);
+    assert.equal(await swarmReplicas({ ...session(BOTH)(), run }, "web"), 0);
+    assert.equal(await swarmReplicas(session(BOTH, undefined)(), "web"), undefined);
+    await assert.rejects(swarmReplicas(session("Error: deadline exceeded")(), "web"), ProbeError);
   });
 
   const networkCheck = {

@@ -26,9 +26,10 @@ describe("what is wrong with a swarm", () => {
   const contextOf = (nodes: readonly object[], self: object = {}, tasks: readonly object[] = []): Context => {
     const session = {
       outcome: async () => ({ ok: true, text: JSON.stringify(nodes) }),
-      run: async ([, verb, action]: readonly string[]) =>
-        verb === "service" ? (action === "inspect" ? "[{}]" : "t1") : JSON.stringify(verb === "info" ? self : tasks),
-      runOrUndefined: async () => "2",
+      run: async ([, verb, action]: readonly string[]) => {
+        if (verb !== "service") return JSON.stringify(verb === "info" ? self : tasks);
+        return action === "inspect" ? JSON.stringify([{ Spec: { Mode: { Replicated: { Replicas: 2 } } } }]) : "t1";
+      },
     } as unknown as HostSession;
     const hosts = ["a", "b"].map((on) => ({ name: on, on, session }));
     const [here] = hosts;

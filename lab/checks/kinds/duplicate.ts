@@ -1,5 +1,7 @@
 import { parseCidr } from "../../../components/lib/cidr.ts";
+import { readContainers } from "../../observe/containers.ts";
 import { ProbeError } from "../../observe/probeError.ts";
+import { inspected } from "../../observe/sessions.ts";
 import { networkOf } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
@@ -22,14 +24,8 @@ export default checkKind("duplicate", {
     const address = parseCidr(subnet).endAddressExclusive().correctForm();
     // The name is free while the other host restarts, and taking it then would prevent the container from starting there.
     // So check last, and again, that the container runs.
-    const holds = await sessions(holder).runOrUndefined([
-      "docker",
-      "inspect",
-      "--format",
-      "{{.State.Running}}",
-      container,
-    ]);
-    if (holds !== "true") throw new ProbeError(`the container ${container} is not running`);
+    const [held] = readContainers(await inspected(holder, sessions(holder).run, "container", [container]));
+    if (!held?.running) throw new ProbeError(`the container ${container} is not running`);
     // It is removed by its id, since the name may be another one's by now, and before printing, since the reader may have exited.
     const script = `{ id=$(docker create --name "$0" --network "$1" --ip "$3" "$2" true); } 2>&1 || exit 0
       said=$(docker start "$id" 2>&1); code=$?
