@@ -78,7 +78,7 @@ describe("virtual machines of this host", () => {
     const does = (...machines: HostMachine[]) => machineSteps("x", machines).map((step) => step.id);
     assert.deepEqual(does(), []);
     assert.deepEqual(does(machine("stopped"), machine("disconnected")), ["machine-stopped"]);
-    assert.deepEqual(does(machine("damaged"), machine("stopped")), ["machine-lost", "machine-stopped"]);
+    assert.deepEqual(does(machine("damaged"), machine("stopped")), ["machine-stopped", "machine-lost"]);
   });
 
   it("are one resource, on which everything on them depends", () => {
