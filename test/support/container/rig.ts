@@ -56,20 +56,21 @@ async function engineAt(place: EngineKind) {
       context,
     ]);
   }
-  if (place === "local") return { via: [] };
+  if (place === "local") return {};
   const shop = workshop("host");
   const nodes = await makePracticeNodes(shop, { names: ["node"] });
   const node = containerOf(shop.name, 1);
   await run("sh", ["-c", `docker save ${IMAGES.join(" ")} | docker exec -i ${node} docker load`]);
   const connection = { host: `${nodes.addresses[0]}`, hostKey: `${nodes.hostKeys[0]}` };
-  return { via: ["exec", node, "docker"], nodes, host: { kind: "ssh", connection, keyFile: shop.keyFile } as const };
+  return { node, nodes, host: { kind: "ssh", connection, keyFile: shop.keyFile } as const };
 }
 
 export type Rig = Awaited<ReturnType<typeof makeRig>>;
 
 /** A stack for {@link Program}s, and ways to look at its container. */
 export async function makeRig(place: EngineKind) {
-  const { via, host, nodes } = await engineAt(place);
+  const { node, host, nodes } = await engineAt(place);
+  const via = node ? ["exec", node, "docker"] : [];
   const [name, programs] = [uniqueName("test"), scratchFolder()];
   const stack = await inlineStack("rig", name, scratchFolder());
   stack.workspace.envVars.PATH = `${programs}:${process.env.PATH}`;
@@ -97,6 +98,13 @@ export async function makeRig(place: EngineKind) {
   const up = (program: Program, options?: UpOptions) => {
     select(program);
     return stack.up(options).finally(noteVolumes);
+  };
+  /** Runs a line of shell code before each start of the program that leads to the engine. */
+  const withClient = async (line: string, work: () => Promise<unknown>) => {
+    const program = node ? "ssh" : "docker";
+    const file = join(programs, program);
+    writeFileSync(file, `#!/bin/sh\n${line}\nPATH=\${PATH#*${programs}:} exec ${program} "$@"\n`, { mode: 0o755 });
+    await work().finally(() => rmSync(file));
   };
 
   return {
@@ -149,12 +157,13 @@ export async function makeRig(place: EngineKind) {
       await work();
       assert.equal(await look(), before);
     },
-    /** Runs a line of shell code before each docker command of the stack. */
+    withClient,
+    /** Runs a line of shell code before each docker command on the engine's host. */
     async withDocker(line: string, work: () => Promise<unknown>) {
-      const program = nodes ? "ssh" : "docker";
-      const file = join(programs, program);
-      writeFileSync(file, `#!/bin/sh\n${line}\nPATH=\${PATH#*${programs}:} exec ${program} "$@"\n`, { mode: 0o755 });
-      await work().finally(() => rmSync(file));
+      if (!node) return withClient(line, work);
+      const [file, input] = ["/usr/local/bin/docker", `#!/bin/sh\n${line}\nexec /usr/bin/docker "$@"\n`];
+      await run("docker", ["exec", "-i", node, "sh", "-c", `cat >${file} && chmod 755 ${file}`], { input });
+      await work().finally(() => run("docker", ["exec", node, "rm", file]));
     },
     async remove() {
       try {

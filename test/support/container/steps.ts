@@ -92,7 +92,7 @@ export function describeSteps(place: EngineKind): void {
 
       keeps("if the container was removed, and ssh adds a line to the engine's answer", async () => {
         await rig.docker("rm", "--force", "--volumes", rig.name);
-        await rig.withDocker('echo "ControlSocket /x already exists, disabling multiplexing" >&2', async () => {
+        await rig.withClient('echo "ControlSocket /x already exists, disabling multiplexing" >&2', async () => {
           assert.doesNotMatch((await rig.up(version(5))).stdout, /warning/);
         });
       });
