@@ -50,4 +50,7 @@ export async function serveImages(address: string) {
 const forwarding = (target: string): string => `cd /etc/systemd/system
   printf '%s\\n' '[Socket]' ListenStream=${ON_HOST} '[Install]' WantedBy=sockets.target >test-registry.socket
   printf '%s\\n' '[Service]' 'ExecStart=/lib/systemd/systemd-socket-proxyd ${target}' >test-registry.service
+  systemctl daemon-reload
+  # On a shared host, it may still lead to the registry of an earlier test.
+  systemctl stop test-registry.service
   systemctl --quiet enable --now test-registry.socket`;
