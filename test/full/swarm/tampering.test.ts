@@ -9,6 +9,7 @@ import { planned, recovered } from "../../support/environment/labCommand.ts";
 import { keepsLatecomer } from "../../support/environment/latecomer.ts";
 import { NODES, runOn } from "../../support/environment/onNode.ts";
 import { sharedEnvironment } from "../../support/environment/swarm.ts";
+import { losingImageOf } from "../../support/swarm/lostImage.ts";
 
 describe("the swarm lab, changed by hand", function () {
   this.timeout(400_000);
@@ -58,14 +59,7 @@ describe("the swarm lab, changed by hand", function () {
   });
 
   it("recovers a worker that has lost a service's image, and one that has left", async () => {
-    await runOn(
-      lab,
-      2,
-      "sh",
-      "-c",
-      `image=$(docker inspect --format '{{.Config.Image}}' $(docker ps -q --filter name=web))
-      docker rmi --force "$image" && docker rm --force $(docker ps -q --filter name=web)`,
-    );
+    await runOn(lab, 2, "sh", "-c", losingImageOf("web"));
     await eventually(async () => assert.ok((await planned(lab)).includes("image-missing")), 120_000);
     await runOn(lab, 2, "docker", "swarm", "leave");
     await recovered(lab, "node-left");

@@ -5,6 +5,7 @@ import { run } from "../../../components/lib/run.ts";
 import type { Environment } from "../../support/environment/environment.ts";
 import { containerOf, firewall, on } from "../../support/environment/onNode.ts";
 import { type Fault, survives } from "../../support/environment/survives.ts";
+import { losingImageOf } from "../../support/swarm/lostImage.ts";
 
 const SMALL_DISK = readFileSync(new URL("../../support/hosts/small-disk.sh", import.meta.url), "utf8");
 /** Where an engine keeps what makes it a node of a swarm, and what it writes for each container. */
@@ -256,12 +257,7 @@ survives(
     {
       title: "the image of a service is removed on the worker",
       cause: async (lab) => {
-        const remove = `image=$(docker inspect --format '{{.Image}}' ${taskOf("web")})
-          for _ in $(seq 40); do
-            docker rm --force ${taskOf("web")} || :; docker image rm --force "$image" || :
-            docker image inspect "$image" || exit 0; sleep 0.5
-          done >/dev/null 2>&1; exit 1`;
-        await on(lab, 4, remove);
+        await on(lab, 4, losingImageOf("web"));
         await prints(lab, 1, "docker service ps --no-trunc --format '{{.Error}}' web", "No such image");
       },
       finds: ["11.4-web", "service-image"],
