@@ -59,7 +59,7 @@ describe("two environments with all single-host labs, and a third that conflicts
     const outputs = await one.outputs();
     const tell = async (object: string, port?: number) => (await explain(one.name, outputs, object, port)).text;
     const web = await tell("web-unpublished");
-    assert.match(web, /veth pair.* br-\w+\n/);
+    assert.match(web, / veth\w+ .* br-\w+\n/);
     assert.match(web, /^TCP 80: +open .*\nPing: +reply /m);
     assert.match(await tell("web-unpublished", 81), /^TCP 81: +refused .*\nPing: +reply /m);
     assert.match(await tell("web"), /^Published: +127\.0\.0\.1:\d+->80\/tcp$/m);
