@@ -59,12 +59,18 @@ async function explainContainer(
   const facts = [
     ...Object.entries(addresses).map(([network, address]) => [
       "address",
-      address === "" ? `none on the network ${network}` : `${address} on ${network}, ${addressClass(address)}`,
+      address === "" ? withoutAddress(host, network) : `${address} on ${network}, ${addressClass(address)}`,
     ]),
     ["published", published.join(", ") || "no ports"],
     ["names", await nameServer(host, container)],
   ];
   return explanation(faults, head, ...paths.map(picture), labelled([...facts, ...seen.rows, ...faultRows(faults)]));
+}
+
+function withoutAddress(host: EnvironmentHost, network: string): string {
+  if (network === "none") return "none: it has a loopback and nothing else, so no traffic gets in or out";
+  if (network === "host") return `none of its own: it has the network of ${host.name} itself, with all its interfaces`;
+  return `none on the network ${network}`;
 }
 
 async function nameServer({ session }: EnvironmentHost, container: Container) {
