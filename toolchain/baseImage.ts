@@ -1,4 +1,5 @@
 import { fileURLToPath } from "node:url";
+import { inspectObjects } from "../components/lib/inspectObjects.ts";
 import { errorTail, run } from "../components/lib/run.ts";
 import { baseImage, type ImageOrigin } from "../stacks/environment/images.ts";
 import { chosenOrigin } from "./environment.ts";
@@ -33,15 +34,24 @@ async function engineMirrors(): Promise<string[]> {
   return listed?.split("\n").filter((line) => URL.canParse(line)) ?? [];
 }
 
+async function hasImage(image: string): Promise<boolean> {
+  const found = await inspectObjects(([docker = "", ...args]) => run(docker, args), "image", [image]).catch((error) => {
+    throw new SetupError(`could not ask the engine for the image ${image}: ${errorTail(error, 1)}`);
+  });
+  return JSON.parse(found).length > 0;
+}
+
 /** The Debian base image of the project's own images, built from packages because no registry answers. */
 export const debianBase: Step = {
   name: "base image",
   async look() {
     const image = baseImage();
-    if (await runOrUndefined("docker", ["image", "inspect", image])) return { there: image };
+    // No engine may run yet, so only `install` insists on an answer.
+    if (await hasImage(image).catch(() => false)) return { there: image };
     return {
       missing: `the image ${image} (built from Debian packages: no image registry answers)`,
       install: async () => {
+        if (await hasImage(image)) return image;
         await run("sh", [SCRIPT, image]).catch((error) => {
           throw new SetupError(`could not build the Debian base image:\n${errorTail(error)}`);
         });

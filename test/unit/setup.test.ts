@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { aptInstall } from "../../toolchain/apt.ts";
+import { debianBase } from "../../toolchain/baseImage.ts";
 import { installEnginePackages } from "../../toolchain/engine.ts";
-import { bring, type Step, type StepState } from "../../toolchain/step.ts";
+import { bring, SetupError, type Step, type StepState } from "../../toolchain/step.ts";
 import { fakePrograms, fakeProgramsHere } from "./fakes.ts";
 
 describe("the set-up", () => {
@@ -84,6 +85,18 @@ describe("the set-up", () => {
       lines.includes("set-up: CLI: CLI, already present") &&
         lines.includes("set-up: base image: base image, now present"),
     );
+  });
+
+  it("builds the base image only if the engine says that it is absent", async () => {
+    const built = join(folder, "built");
+    program("mmdebstrap", `touch ${built}`);
+    program("docker", "echo 'Error response from daemon: i/o timeout' >&2; exit 1");
+    await assert.rejects(run([[debianBase]]), SetupError);
+    assert.equal(existsSync(built), false);
+
+    program("docker", `[ "$1" = import ] || { echo []; echo "Error: No such image: $4" >&2; exit 1; }`);
+    await run([[debianBase]]);
+    assert.equal(existsSync(built), true);
   });
 
   it("stops at the first step that fails, with its message", async () => {
