@@ -72,7 +72,7 @@ async function betweenFaults(context: Context, check: Check): Promise<Finding[]>
       const host = environmentHost(context, hostOfSource(from));
       const holder = "address" in to ? to.of : undefined;
       if (holder === undefined) return isHost(from) ? portFaults(context, host, port) : [];
-      return check.kind === "tcp" && check.expect === "closed" ? listenerFaults(host, holder, port) : [];
+      return check.kind === "tcp" && check.expect === "closed" ? judged(host, listenerFaults(host, holder, port)) : [];
     }
     case "published": {
       const ports = check.expect.map((each) => Number(/:(\d+)->/.exec(each)?.[1]));

@@ -5,6 +5,7 @@ import { HOST_PORTS, isClusterLab } from "../observe/hostPorts.ts";
 import { listeners } from "../observe/listeners.ts";
 import { netnsExecOfProcess } from "../observe/netnsExec.ts";
 import { hasAddress, observe } from "../observe/observe.ts";
+import { ifSeen, ProbeError } from "../observe/probeError.ts";
 import type { ObservedHost } from "../observe/session.ts";
 import { runOn, sh } from "../observe/shell.ts";
 import type { Context } from "./context.ts";
@@ -12,9 +13,14 @@ import { judged } from "./unseen.ts";
 
 /** Returns the listeners on a port that should be closed, in the namespace of a container's processes. */
 export async function listenerFaults({ session, on }: ObservedHost, name: string, port: number): Promise<Finding[]> {
-  const top = (await session.readOrUndefined(["docker", "top", name, "-o", "pid"])) ?? "";
+  if (!(await session.containers()).get(name)?.pid) return [];
+  const top = await session.readOrUndefined(["docker", "top", name, "-o", "pid"]);
+  if (top === undefined) throw new ProbeError(`the processes of ${name} could not be listed: docker top failed`);
   const pids = top.split("\n").filter((line) => /^\d+$/.test(line.trim()));
-  const found = await Promise.all(pids.map((pid) => listeners(session, port, netnsExecOfProcess(Number(pid)))));
+  // A process may have ended since.
+  const asked = pids.map((pid) => ifSeen(listeners(session, port, netnsExecOfProcess(Number(pid)))));
+  const found = (await Promise.all(asked)).filter((each) => each !== undefined);
+  if (found.length === 0) throw new ProbeError(`the sockets of ${name} could not be listed: that needs root and ss`);
   return [...new Set(found.flat())].map((program) => {
     const what = `${program} listens on port ${port}, where the lab expects no listener`;
     return problem("port-listener", what, runOn(on, sh`docker restart ${name}`));

@@ -7,6 +7,7 @@ import type { ObservedHost } from "../observe/session.ts";
 import { containerFaults } from "./container.ts";
 import type { Context, EnvironmentHost } from "./context.ts";
 import { hostFaults } from "./host.ts";
+import { judged } from "./unseen.ts";
 
 /** A container that a port of its host leads to, as the engine shows it. */
 export const behind = async ({ session }: ObservedHost, port: number) =>
@@ -32,12 +33,10 @@ export async function portFaults(context: Context, host: EnvironmentHost, port: 
   const down = await hostFaults(host);
   if (down.length > 0) return down;
   const found = await behind(host, port);
-  const taken = found.length === 0 ? await listeners(host.session, port) : [];
+  const taken = found.length === 0 ? await judged(host, takenFaults(host, port)) : [];
   const faults = await Promise.all(meant.map(({ container }) => containerFaults(context, host, container)));
   return [
-    ...taken.map((program) =>
-      problem("port-taken", `port ${port} of ${host.name} is held by ${program}, not by the lab's container`),
-    ),
+    ...taken,
     ...found
       .filter(({ container }) => !meant.some((each) => each.container === nameInTopology(container)))
       .map((each) =>
@@ -49,3 +48,8 @@ export async function portFaults(context: Context, host: EnvironmentHost, port: 
     ...faults.flat(),
   ];
 }
+
+const takenFaults = async ({ session, name }: ObservedHost, port: number): Promise<Finding[]> =>
+  (await listeners(session, port)).map((program) =>
+    problem("port-taken", `port ${port} of ${name} is held by ${program}, not by the lab's container`),
+  );

@@ -139,8 +139,9 @@ export async function farNamespaces(
   session: HostSession,
   enter: readonly string[],
 ): Promise<ReadonlyMap<string, string>> {
-  const lines = ((await session.readOrUndefined([...enter, "ip", "-o", "link", "show"])) ?? "").split("\n");
-  const found = lines.map((line) => /^\d+: (\S+?)@.*link-netns(?:id)? ([^\s\\]+)/.exec(line) ?? []);
+  const printed = await session.readOrUndefined([...enter, "ip", "-o", "link", "show"]);
+  if (printed === undefined) throw new ProbeError("the peers of veth interfaces could not be listed: ip link failed");
+  const found = printed.split("\n").map((line) => /^\d+: (\S+?)@.*link-netns(?:id)? ([^\s\\]+)/.exec(line) ?? []);
   return new Map(found.flatMap(([, name, namespace]) => (name && namespace ? [[name, namespace]] : [])));
 }
 

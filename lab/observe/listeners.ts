@@ -1,7 +1,7 @@
 import { isIPv6, SocketAddress } from "node:net";
 import { readScript } from "../../components/host-script/scriptText.ts";
 import type { Container } from "./containers.ts";
-import { ifSeen, ProbeError } from "./probeError.ts";
+import { ProbeError } from "./probeError.ts";
 import type { HostSession } from "./session.ts";
 
 /** A socket that listens. */
@@ -90,6 +90,6 @@ export const accepts = (socket: Socket, address: string): boolean =>
 
 /** Returns the owners of the sockets on a port. */
 export async function listeners(session: HostSession, port: number, enter: readonly string[] = []): Promise<string[]> {
-  const sockets = (await ifSeen(socketsIn(session, enter))) ?? [];
+  const sockets = await socketsIn(session, enter);
   return [...new Set(sockets.flatMap((each) => (each.port === port ? each.owner : [])))];
 }

@@ -8,10 +8,14 @@ import { endsOf, expectedOf } from "../../lab/findings/expected.ts";
 import { memberFaults } from "../../lab/findings/host.ts";
 import { namespaceFaults } from "../../lab/findings/namespace.ts";
 import { networkFaults } from "../../lab/findings/network.ts";
+import { listenerFaults } from "../../lab/findings/packet.ts";
 import { inspectCode } from "../../lab/inspect/inspect.ts";
 import { problem } from "../../lab/observe/finding.ts";
+import { farNamespaces } from "../../lab/observe/interfaces.ts";
+import { listeners } from "../../lab/observe/listeners.ts";
 import { observe } from "../../lab/observe/observe.ts";
 import { ProbeError } from "../../lab/observe/probeError.ts";
+import { routesOf, routeTo } from "../../lab/observe/routes.ts";
 import { openSession, type Runner } from "../../lab/observe/sessions.ts";
 import { damagedMemberSteps } from "../../lab/repair/members.ts";
 import type { Topology } from "../../stacks/topology/topology.ts";
@@ -113,6 +117,36 @@ describe("an object that cannot be inspected", () => {
     const inside = [() => seen.inside("x"), () => seen.inside({ name: "x", pid: 1 } as never)];
     const parts = [containers, networks, interfaces, namespaces, firewall, () => seen.overlay({ id: "a" } as never)];
     for (const part of [...parts, ...inside]) await assert.rejects(part(), ProbeError);
+  });
+  it("throws for routes, peers and listeners too", async () => {
+    const session = openSession("node", () => Promise.reject(new Error("no answer")));
+    await assert.rejects(routesOf(session), ProbeError);
+    await assert.rejects(routeTo(session, "10.1.0.2"), ProbeError);
+    await assert.rejects(farNamespaces(session, []), ProbeError);
+    await assert.rejects(listeners(session, 80), ProbeError);
+  });
+  it("differs from a kernel that knows no route", async () => {
+    const session = openSession("node", () =>
+      Promise.reject({ stderr: "RTNETLINK answers: Network is unreachable\n" }),
+    );
+    assert.equal(await routeTo(session, "10.1.0.2"), undefined);
+  });
+  it("names a container's listener if any of its processes can be seen, and else throws", async () => {
+    const faults = (pid: number, answered: RegExp) => {
+      const runner: Runner = async (command) => {
+        assert.match(command.join(" "), answered);
+        return command.includes("top") ? "PID\n71\n72" : 'LISTEN 0 1 *:80 *:* users:(("nc",pid=71,fd=3))';
+      };
+      const session = { ...openSession("node", runner), containers: async () => new Map([["web", { pid } as never]]) };
+      return listenerFaults({ name: "node", on: "node", session }, "web", 80);
+    };
+    assert.deepEqual(
+      (await faults(71, /top|71/)).map(({ id }) => id),
+      ["port-listener"],
+    );
+    await assert.rejects(faults(71, /top/), ProbeError);
+    await assert.rejects(faults(71, /71/), ProbeError);
+    assert.deepEqual(await faults(0, /^$/), []);
   });
   it("is reported in one sentence by every command", () => assert.ok(new ProbeError("") instanceof LabError));
   it("has its faults with their fixes in the JSON, in addition to the text", () => {

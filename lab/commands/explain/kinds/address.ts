@@ -36,7 +36,8 @@ async function explainAddress(
   const whose = ["owner", owner?.what ?? "none in this environment"];
   if (owner?.only !== undefined)
     return explanation([], head, labelled([whose, ["route", `none from this host, and ${owner.only} may have one`]]));
-  const route = ["route", (await routeTo(here.session, address)) ?? "none from this host"];
+  const found = await ifSeen(routeTo(here.session, address).then((route) => route ?? "none from this host"));
+  const route = ["route", found ?? "unknown: ip route failed"];
   const { rows, faults } = await fromHere(context, address, port ?? servedPort(context, owner?.id), owner?.id);
   return explanation(
     faults,

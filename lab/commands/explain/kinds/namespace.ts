@@ -7,6 +7,7 @@ import { namespaceFaults } from "../../../findings/namespace.ts";
 import { farNamespaces, stateInWords } from "../../../observe/interfaces.ts";
 import { netnsExec } from "../../../observe/netnsExec.ts";
 import { observe } from "../../../observe/observe.ts";
+import { ifSeen } from "../../../observe/probeError.ts";
 import { routesOf } from "../../../observe/routes.ts";
 import { onHosts } from "../finder.ts";
 import { type Explanation, explanation, faultRows } from "../format.ts";
@@ -22,8 +23,11 @@ export const findNamespace = onHosts("namespace", async (context, host, names) =
 async function explainNamespace(context: Context, host: EnvironmentHost, namespace: string): Promise<Explanation> {
   const { name: on, session } = host;
   const inside = netnsExec(namespace);
-  const [interfaces, routes] = [await observe(session).inside(namespace), await routesOf(session, inside)];
-  const far = await farNamespaces(session, inside);
+  const interfaces = await observe(session).inside(namespace);
+  // A namespace that exists has at least lo.
+  const isGone = interfaces.length === 0;
+  const routes = isGone ? [] : await ifSeen(routesOf(session, inside));
+  const far = isGone ? new Map<string, string>() : await farNamespaces(session, inside);
   const ends = endsOf(context.outputs.topology, namespace, host.on) ?? [];
   const rows = interfaces.map((each) => {
     const where = far.get(each.name);
@@ -39,6 +43,10 @@ async function explainNamespace(context: Context, host: EnvironmentHost, namespa
   return explanation(
     faults,
     `${namespace} is a network namespace on ${on}: a network stack of its own`,
-    labelled([...rows, ["routes", routes.join("\n") || "none"], ...faultRows(faults)]),
+    labelled([
+      ...rows,
+      ["routes", routes ? routes.join("\n") || "none" : "unknown: ip route failed"],
+      ...faultRows(faults),
+    ]),
   );
 }

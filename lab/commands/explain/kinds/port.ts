@@ -11,6 +11,7 @@ import { problem } from "../../../observe/finding.ts";
 import { publishing } from "../../../observe/firewall/needed.ts";
 import { listeners } from "../../../observe/listeners.ts";
 import { observe } from "../../../observe/observe.ts";
+import { ifSeen } from "../../../observe/probeError.ts";
 import type { Finder } from "../finder.ts";
 import { type Explanation, explanation, faultRows } from "../format.ts";
 
@@ -34,7 +35,7 @@ async function explainPort(context: Context, host: EnvironmentHost, port: number
   if (unseen.length > 0) return explanation(unseen, `port ${port} of ${host.name}`, labelled(faultRows(unseen)));
   const [containers, programs, firewall] = await Promise.all([
     behind(host, port),
-    listeners(host.session, port),
+    ifSeen(listeners(host.session, port)),
     observe(host.session).firewall(),
   ]);
   const [first] = containers;
@@ -50,13 +51,14 @@ async function explainPort(context: Context, host: EnvironmentHost, port: number
     ...(containers.length === 0 ? [["leads to", "no container"]] : []),
     ...meant.map(({ outside, container, inside }) => ["expected", `${outside} leads to ${inside} of ${container}`]),
     ...shared.map(({ name }) => ["expected", `${name} listens here itself, since it has the host's network`]),
-    ["listens", programs.join(", ") || "no process"],
+    ["listens", programs ? programs.join(", ") || "no process" : "unknown: ss failed"],
     ...dnat.map(({ text }) => ["rule", text]),
     ...(firewall || first === undefined ? [] : [["rule", "only root can list firewall rules"]]),
     ["TCP probe", `${at}:${port} is ${await probeTcpFrom(() => host.session, fromHost(host.on), at, port)}`],
   ];
   const silent = `no process listens on port ${port}, which the lab publishes for ${meant[0]?.container}`;
-  const missing = meant.length > 0 && programs.length === 0 ? [problem("port-listener", silent, upAgain(context))] : [];
+  const missing =
+    meant.length > 0 && programs?.length === 0 ? [problem("port-listener", silent, upAgain(context))] : [];
   const faults = await withTrafficFaults(context, id, [...missing, ...(await portFaults(context, host, port))]);
   return explanation(
     faults,
