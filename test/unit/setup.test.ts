@@ -91,7 +91,7 @@ describe("the set-up", () => {
     const built = join(folder, "built");
     program("mmdebstrap", `touch ${built}`);
     program("docker", "echo 'Error response from daemon: i/o timeout' >&2; exit 1");
-    await assert.rejects(run([[debianBase]]), SetupError);
+    await assert.rejects(bring([[debianBase]]), SetupError);
     assert.equal(existsSync(built), false);
 
     program("docker", `[ "$1" = import ] || { echo []; echo "Error: No such image: $4" >&2; exit 1; }`);
