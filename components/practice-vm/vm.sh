@@ -20,6 +20,8 @@
 . ./supervisor.sh
 
 TRANSLATED_MIB=256 # cache of translated code; default up to 1 GiB, in addition to the memory of the machine
+# QEMU 7.2 may corrupt the flags when it emulates cmpxchg16b, and the kernel's allocator then panics. Programs keep the instruction.
+NO_CMPXCHG16B=clearcpuid=cx16
 
 SUBJECT="virtual machine ${NAME-}"
 
@@ -84,6 +86,7 @@ arguments() {
   # shellcheck disable=SC2046,SC2183 # four words
   mac=$(printf '02:42:%02x:%02x:%02x:%02x' $(echo "$ADDRESS" | tr . ' '))
   kernel="console=ttyS0 panic=10 quiet net.ifnames=0 mitigations=off apparmor=0 audit=0 random.trust_cpu=on systemd.show_status=yes TERM=dumb SYSTEMD_COLORS=0"
+  [ "$1" = kvm ] || kernel="$kernel $NO_CMPXCHG16B"
   cat <<END
 -M
 q35
@@ -120,6 +123,9 @@ file:$VMS/$NAME/console.log
 END
 }
 
+# A restart is like a power cut, so the kernel's workaround alone waits for the next start.
+same_machine() { [ "$(sed "s/ $NO_CMPXCHG16B//" arguments)" = "$(sed "s/ $NO_CMPXCHG16B//" arguments.new)" ]; }
+
 # The owner's mark is the first file created and the last one removed.
 up() {
   [ ! -e "$VMS/$NAME/disk.qcow2" ] || existed
@@ -134,8 +140,9 @@ up() {
   kvm) arguments kvm ;;
   *) arguments tcg,thread=multi,tb-size=$TRANSLATED_MIB ;;
   esac >arguments.new
-  if [ "$(machine_state)" = running ] && cmp -s settings.new settings.tar && cmp -s arguments.new arguments; then
-    rm settings.new arguments.new
+  if [ "$(machine_state)" = running ] && cmp -s settings.new settings.tar && same_machine; then
+    rm settings.new
+    mv arguments.new arguments
   else
     stop
     mv settings.new settings.tar

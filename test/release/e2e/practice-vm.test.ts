@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { BridgeNetwork } from "../../../components/BridgeNetwork.ts";
@@ -26,6 +26,7 @@ describe("a virtual machine as a practice node", function () {
   const folder = `/var/lib/dockernet-vms/${name}`;
   const address = hostAddress(subnet, 11);
   let stack: TestStack;
+  let diskSuffix = "";
 
   before(async () => {
     stack = await inlineStack("practice-vm", "test", work);
@@ -41,7 +42,7 @@ describe("a virtual machine as a practice node", function () {
     const vm = new PracticeVm("vm", {
       vmName: name,
       hostname: "docker-node1",
-      disk,
+      disk: disk.apply((path) => path + diskSuffix),
       acceleration,
       network: network.networkName,
       tapName: name,
@@ -82,6 +83,19 @@ describe("a virtual machine as a practice node", function () {
 
   it("shows no change in a second preview", async () => {
     await unchanged({ stack }, { program });
+  });
+
+  it("keeps an emulated kernel from cmpxchg16b, and restarts no running machine for that", async () => {
+    const file = join(folder, "arguments");
+    const [wanted, before] = [readFileSync(file, "utf8"), await qemu()];
+    assert.equal(/\bcx16\b/.test(await onVm("cat", "/proc/cpuinfo")), /^kvm$/m.test(wanted));
+
+    writeFileSync(file, wanted.replace(" clearcpuid=cx16", ""));
+    // Another spelling of the folder runs the machine's script again, as an upgrade does.
+    diskSuffix = "/";
+    await stack.up({ program });
+    assert.equal(await qemu(), before);
+    assert.equal(readFileSync(file, "utf8"), wanted);
   });
 
   it("starts again with its disk after a power cut", async () => {

@@ -94,8 +94,11 @@ describe("Swarm mode on kernels with ip_vs and ESP, on two virtual machines of D
     image = (await stack.outputs()).image?.value;
   });
   after(async () => {
-    await stack?.destroy();
-    await machines?.remove();
+    try {
+      await stack?.destroy();
+    } finally {
+      await machines?.remove();
+    }
   });
 
   const fetched = (address: string, port: number) =>
