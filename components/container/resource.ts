@@ -2,7 +2,7 @@ import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { containerOptions } from "../lib/containerOptions.ts";
 import { DIGESTS_LABEL } from "../lib/digest.ts";
-import { connection, isProtected, lateList, transformedLast } from "../lib/sdk.ts";
+import { connection, lateList, transformedLast } from "../lib/sdk.ts";
 import { veto } from "../lib/veto.ts";
 import { replacementProblem, warnIfLacksKill } from "./adoption.ts";
 import { type Changes, findChanges, MISREAD } from "./changes.ts";
@@ -18,8 +18,6 @@ export interface Declared {
   readonly unlabelled: Changes["unlabelled"];
   /** Whether an earlier release has made the existing container, and found it ready. */
   readonly isUpgrade: boolean;
-  /** Whether Pulumi may leave it when it deletes the steps around it. */
-  readonly stays: boolean;
 }
 
 /** The container itself. Its volumes and digests are added after the program's transformations, which may change inputs or ignore them. */
@@ -40,13 +38,11 @@ export async function declareContainer(scene: Scene, volumes: KeptVolumes): Prom
   });
 
   let changes: Promise<Changes> | undefined;
-  let isRetained = false;
   const complete: pulumi.ResourceTransformation = ({ props, opts }) => {
     // Mocks have no container to compare with, and a test expects the labels that its program has given.
     if (!connection()) return { props, opts: pulumi.mergeOptions(opts, { ignoreChanges: [...MISREAD] }) };
     const given = props as docker.ContainerArgs;
     const ignored = lateList();
-    isRetained = opts.retainOnDelete === true;
     changes = findChanges(scene, given, opts.ignoreChanges ?? []);
     const labels = changes.then(({ digests, ignoreChanges }) => {
       ignored.fill([...ignoreChanges, ...NEVER_COMPARED]);
@@ -61,5 +57,5 @@ export async function declareContainer(scene: Scene, volumes: KeptVolumes): Prom
     };
   };
   const container = transformedLast(component, complete, () => new docker.Container(name, inputs, options));
-  return { container, unlabelled: (await changes)?.unlabelled, isUpgrade, stays: isRetained || isProtected(container) };
+  return { container, unlabelled: (await changes)?.unlabelled, isUpgrade };
 }

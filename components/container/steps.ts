@@ -32,7 +32,7 @@ export function step<Args extends object, Made>(
 }
 
 /** For an input that says how to reach the engine. */
-export const asSecretAsEngine = <T>({ engine }: Scene, value: T): pulumi.Input<T> =>
+const asSecretAsEngine = <T>({ engine }: Scene, value: T): pulumi.Input<T> =>
   engine?.shell.isSecret ? (pulumi.secret(value) as pulumi.Input<T>) : value;
 
 const FUNCTIONS = bareScript(new URL("repair.sh", import.meta.url));

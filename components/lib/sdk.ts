@@ -132,9 +132,6 @@ export async function possibleUrns(resource: pulumi.Resource): Promise<string[]>
   return [...new Set([...own, ...inherited])];
 }
 
-/** Whether a resource has the option `protect`, also from a parent or a transformation. */
-export const isProtected = (resource: pulumi.Resource): boolean => internal(resource, "__protect") === true;
-
 /**
  * For a component that reads before it declares its children: `dependsOn` the component then waits for them. Overriding `initialize`
  * has the same effect, but that runs before the constructor has its arguments.

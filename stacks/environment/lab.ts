@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { BridgeNetwork, type BridgeNetworkArgs } from "../../components/BridgeNetwork.ts";
 import { Container, type ContainerArgs } from "../../components/Container.ts";
+import { isEngineNetwork } from "../../components/lib/dockerNames.ts";
 import { type Identity, objectName, ownerLabels } from "../../components/lib/identity.ts";
 import { IN_A_LAB } from "../../components/lib/labContainers.ts";
 import type { RemoteEngine } from "../../components/RemoteEngine.ts";
@@ -108,6 +109,8 @@ export class Lab extends pulumi.ComponentResource {
   /** Where its networks and containers are. */
   readonly site: Site;
   protected readonly ground: Ground;
+  /** The last container that has joined each user-defined network, by `HOST/NETWORK`. */
+  private readonly lastJoined = new Map<string, Container>();
 
   /** `lab` goes into the labels of its objects; `type` is the Pulumi type token. */
   constructor(name: string, lab: LabName, ground: Ground, site: Site, type = LAB_TYPE) {
@@ -156,6 +159,12 @@ export class Lab extends pulumi.ComponentResource {
   container(base: string, settings: ContainerSettings, remote?: ContainerHost): Made {
     const { image, network, address, publish, listens = publish?.port, ...args } = settings;
     const name = remote ? base : this.named(base);
+    const { on } = remote ?? this.site;
+    const options = remote ? { parent: this, ...remote.options } : this.onEngine();
+    // Engines up to 28.0 can miscount a network's endpoints if two containers leave at once, and then refuse to remove the network.
+    // Each container therefore depends on the previous container of its network, and a destroy removes them one by one.
+    const networkOnHost = `${on ?? ""}/${network.name}`;
+    const previous = this.lastJoined.get(networkOnHost);
     const container = new Container(
       base,
       {
@@ -170,9 +179,9 @@ export class Lab extends pulumi.ComponentResource {
         labels: this.labels,
         ...IN_A_LAB,
       },
-      remote ? { parent: this, ...remote.options } : this.onEngine(),
+      pulumi.mergeOptions(options, { dependsOn: previous }),
     );
-    const { on } = remote ?? this.site;
+    if (!isEngineNetwork(network.name)) this.lastJoined.set(networkOnHost, container);
     const connected = { networks: attachedNames(network), by: network.by, ...(address !== undefined && { address }) };
     this.record(containerPart({ name, image, ...connected, listens, on }));
     if (publish) this.record(publishPart(publish.address, publish.port, name, listens ?? publish.port, on));
