@@ -1,6 +1,7 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { bareScript } from "../host-script/scriptText.ts";
+import { commandOptions } from "../lib/commandProvider.ts";
 import { recordedChild } from "../lib/recorded.ts";
 import { transformedLast, valueIfKnown } from "../lib/sdk.ts";
 import type { Scene } from "./scene.ts";
@@ -23,7 +24,14 @@ export function step<Args extends object, Made>(
     props = { ...given.props };
     return undefined;
   };
-  const options = { parent: component, deletedWith: opts?.deletedWith, transformations: [remember], ...own };
+  const provider = (Kind as unknown) === local.Command ? commandOptions(component) : undefined;
+  const options = {
+    ...provider,
+    parent: component,
+    deletedWith: opts?.deletedWith,
+    transformations: [remember],
+    ...own,
+  };
   const restore: pulumi.ResourceTransformation = ({ opts }) => ({
     props,
     opts: { ...opts, protect: own.protect ?? opts.protect },

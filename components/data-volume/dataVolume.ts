@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { HostScript } from "../host-script/HostScript.ts";
 import { assignments, bareScript, LOCAL_PREAMBLE } from "../host-script/scriptText.ts";
 import { childOptions } from "../lib/childOptions.ts";
+import { commandOptions, ensureCommandProvider } from "../lib/commandProvider.ts";
 import { engineOf } from "../lib/engine.ts";
 import { labelList } from "../lib/labels.ts";
 import { isOnOtherEngine } from "../lib/otherEngine.ts";
@@ -32,8 +33,10 @@ export function dataVolume(
   const OWNER = labels.apply((all) => `${all["dockernet.project"]}/${all["dockernet.stack"]}`);
   const variables = { NAME: volumeName, CONTAINER: containerName, OWNER };
   const options = childOptions(opts, { parent });
-  const dependsOn = isOnOtherEngine(parent)
-    ? new local.Command(`${name}-free`, checkOnEngineOf(parent, variables), options)
+  const isElsewhere = isOnOtherEngine(parent);
+  if (isElsewhere) ensureCommandProvider(parent, name);
+  const dependsOn = isElsewhere
+    ? new local.Command(`${name}-free`, checkOnEngineOf(parent, variables), { ...options, ...commandOptions(parent) })
     : new HostScript(`${name}-free`, { script: FREE, variables, identity: ["NAME"] }, options).command;
   return new docker.Volume(
     name,

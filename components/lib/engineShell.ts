@@ -2,8 +2,9 @@ import { existsSync } from "node:fs";
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { type HostShell, LOCAL_SHELL, sshShell } from "../host-script/hostShell.ts";
+import { commandOptions } from "./commandProvider.ts";
 import { DEFAULT_ENGINE } from "./dockerNames.ts";
-import { connection, isSecretSetting, perRun, valueIfKnown } from "./sdk.ts";
+import { connection, isSecretSetting, isUnknown, perRun, providerSetting, valueIfKnown } from "./sdk.ts";
 
 /** A shell in which the docker command reaches the engine of a Docker provider. */
 export interface EngineShell extends HostShell {
@@ -34,10 +35,12 @@ const asked = perRun((): { variables?: Promise<NodeJS.ProcessEnv> } => ({}));
 
 /** The environment of Pulumi's providers. An inline program has another: it does not get the variables of its workspace. */
 export function providerEnvironment(parent: pulumi.Resource): Promise<NodeJS.ProcessEnv> {
-  if (!connection()) return Promise.resolve(process.env);
-  const command = `printf '%s${SEPARATOR}' ${VARIABLES.map((name) => `"$${name}"`).join(" ")}`;
   const run = asked();
-  run.variables ??= local.run({ command, logging: "none" }, { parent }).then(({ stdout }) => {
+  if (run.variables) return run.variables;
+  const options = commandOptions(parent);
+  if (!connection() || !options) return Promise.resolve(process.env);
+  const command = `printf '%s${SEPARATOR}' ${VARIABLES.map((name) => `"$${name}"`).join(" ")}`;
+  run.variables = local.run({ command, logging: "none" }, { ...options, parent }).then(({ stdout }) => {
     const values = stdout.split(SEPARATOR);
     return {
       ...process.env,
@@ -62,11 +65,13 @@ export async function engineShellOf(component: pulumi.Resource): Promise<EngineS
   const names = Object.keys(SETTINGS) as (keyof Settings)[];
   const config = new pulumi.Config("docker");
   const inputs = names.map((name) => (provider ? (provider as Settings)[name] : config.get(name)));
-  const [defaults, given] = await Promise.all([providerEnvironment(component), Promise.all(inputs.map(valueIfKnown))]);
-  // In a preview the outputs that are not set are unknown, too.
-  if (provider && pulumi.runtime.isDryRun() && !given[0] && !given[1]) return undefined;
+  const [defaults, given] = await Promise.all([
+    providerEnvironment(component),
+    Promise.all(inputs.map(providerSetting)),
+  ]);
+  if (given.some(isUnknown)) return undefined;
   const settings: Settings = Object.fromEntries(
-    names.map((name, index) => [name, given[index] || defaults[SETTINGS[name]]]),
+    names.map((name, index) => [name, (given[index] as string | undefined) || defaults[SETTINGS[name]]]),
   );
   const isSecret = provider
     ? await pulumi.isSecret(pulumi.all(inputs))

@@ -24,9 +24,19 @@ function internal<T>(owner: object, key: string): T {
 export const unknown: unknown = internal(outputs, "unknown");
 export const isUnknown: (value: unknown) => boolean = internal(outputs, "isUnknown");
 
+/**
+ * The value of a provider's output: {@link unknown} if a preview does not know the setting, and undefined if the setting is not set. For
+ * `apply`, a preview knows neither.
+ */
+export const providerSetting = async (setting: unknown): Promise<unknown> =>
+  pulumi.Output.isInstance(setting) ? rawValue(setting) : setting;
+
+const rawValue = (output: pulumi.Output<unknown>): Promise<unknown> =>
+  internal<(withUnknowns: true) => Promise<unknown>>(output, "promise")(true);
+
 /** The value of an output, with {@link unknown} for it or for parts of it. */
 export async function valueWithUnknowns(output: pulumi.Output<unknown>): Promise<unknown> {
-  const value = await internal<(withUnknowns: true) => Promise<unknown>>(output, "promise")(true);
+  const value = await rawValue(output);
   return value === undefined && !(await internal(output, "isKnown")) ? unknown : value;
 }
 
