@@ -1,11 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
-import { declareNetwork } from "./declareNetwork.ts";
+import { declareNetwork, NETWORK_TYPE } from "./declareNetwork.ts";
 import { checked } from "./lib/checked.ts";
-import { childOptions, componentOptions } from "./lib/childOptions.ts";
+import { componentOptions } from "./lib/childOptions.ts";
 import { type After, withAfter } from "./lib/firstRelease.ts";
 import { labelInputs, withFingerprint } from "./lib/labels.ts";
 import { networkOutputs } from "./lib/networkOutputs.ts";
 import { poolProblem, poolsOf } from "./lib/networkPools.ts";
+import { withoutPlainAliases } from "./lib/plainAliases.ts";
 
 export interface BridgeNetworkArgs {
   /** The network's name on the engine, as `docker network ls` shows it. */
@@ -81,7 +82,7 @@ export class BridgeNetwork extends pulumi.ComponentResource {
   readonly gateway: pulumi.Output<string>;
 
   constructor(name: string, args: BridgeNetworkArgs, opts?: pulumi.ComponentResourceOptions) {
-    super("dockernet:index:BridgeNetwork", name, {}, componentOptions(opts));
+    super("dockernet:index:BridgeNetwork", name, {}, componentOptions(withoutPlainAliases(opts, NETWORK_TYPE)));
     opts = withAfter(opts, args.after);
     const { subnet, gateway, ipRange, ipv6, options } = args;
     const pools = checked(this, { subnet, gateway, ipRange, ipv6 }, poolProblem).apply(poolsOf);
@@ -99,7 +100,8 @@ export class BridgeNetwork extends pulumi.ComponentResource {
         options: pulumi.output(options).apply((given) => ({ ...(ipv6 === undefined && IPV4_ONLY), ...given })),
         labels: labelInputs(withFingerprint(args.labels, [options])),
       },
-      childOptions(opts, { ignoreChanges: ["options"] }),
+      opts,
+      ["options"],
     );
 
     const outputs = networkOutputs(network, args.networkName, subnet === undefined ? network.ipamConfigs : pools);

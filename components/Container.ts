@@ -1,6 +1,6 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { FORMER_TYPES, removeHolder } from "./container/adoption.ts";
+import { removeHolder } from "./container/adoption.ts";
 import type { ContainerArgs } from "./container/args.ts";
 import { containerInputs } from "./container/inputs.ts";
 import { refuseMissing, warnIfPruned } from "./container/missing.ts";
@@ -9,11 +9,13 @@ import { addressOf, hostPortsOf } from "./container/outputs.ts";
 import { becomeReady } from "./container/ready.ts";
 import { lastLines } from "./container/report.ts";
 import { declareContainer } from "./container/resource.ts";
-import { sceneOf } from "./container/scene.ts";
+import { CONTAINER_TYPE, FORMER_TYPES, sceneOf } from "./container/scene.ts";
 import { keepVolumes, pullImage } from "./container/volumes.ts";
 import { componentOptions } from "./lib/childOptions.ts";
+import { ensureCommandProvider } from "./lib/commandProvider.ts";
 import type { Publish } from "./lib/containerParts.ts";
 import { gated } from "./lib/gated.ts";
+import { withoutPlainAliases } from "./lib/plainAliases.ts";
 import { quote } from "./lib/quote.ts";
 import { declaredLater } from "./lib/sdk.ts";
 
@@ -55,7 +57,13 @@ export class Container extends pulumi.ComponentResource {
   readonly hostPorts: pulumi.Output<Record<string, number>>;
 
   constructor(name: string, args: ContainerArgs, opts?: pulumi.ComponentResourceOptions) {
-    super("dockernet:index:Container", name, {}, componentOptions(opts, FORMER_TYPES));
+    super(
+      "dockernet:index:Container",
+      name,
+      {},
+      componentOptions(withoutPlainAliases(opts, CONTAINER_TYPE), FORMER_TYPES),
+    );
+    ensureCommandProvider(this, name);
 
     const inputs = containerInputs(this, args);
     const children = declaredLater(this, async () => {

@@ -1,11 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
-import { declareNetwork } from "./declareNetwork.ts";
+import { declareNetwork, NETWORK_TYPE } from "./declareNetwork.ts";
 import { checked } from "./lib/checked.ts";
-import { childOptions, componentOptions } from "./lib/childOptions.ts";
+import { componentOptions } from "./lib/childOptions.ts";
 import { interfaceNameProblem } from "./lib/kernelNames.ts";
 import { labelInputs } from "./lib/labels.ts";
 import { networkOutputs } from "./lib/networkOutputs.ts";
 import { poolProblem, poolsOf } from "./lib/networkPools.ts";
+import { withoutPlainAliases } from "./lib/plainAliases.ts";
 
 /** Modes of the network's interfaces (ip-link(8), macvlan). */
 const MODES = ["bridge", "private", "vepa"] as const;
@@ -70,7 +71,7 @@ export class MacvlanNetwork extends pulumi.ComponentResource {
   readonly gateway: pulumi.Output<string>;
 
   constructor(name: string, args: MacvlanNetworkArgs, opts?: pulumi.ComponentResourceOptions) {
-    super("dockernet:index:MacvlanNetwork", name, {}, componentOptions(opts));
+    super("dockernet:index:MacvlanNetwork", name, {}, componentOptions(withoutPlainAliases(opts, NETWORK_TYPE)));
     const { networkName, ipRange, mode = "bridge" } = args;
     const parent = checked(this, args.parent, interfaceNameProblem);
     const pools = checked(this, { subnet: args.subnet, gateway: args.gateway, ipRange }, poolProblem).apply(poolsOf);
@@ -85,7 +86,7 @@ export class MacvlanNetwork extends pulumi.ComponentResource {
         ipamConfigs: pools,
         labels: labelInputs(args.labels),
       },
-      childOptions(opts, {}),
+      opts,
     );
 
     const outputs = networkOutputs(network, args.networkName, pools);

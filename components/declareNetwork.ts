@@ -1,29 +1,66 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { unprotected, volumesAtStake } from "./container/adoption.ts";
+import { childOptions } from "./lib/childOptions.ts";
 import { engineOf } from "./lib/engine.ts";
-import { recordedChild } from "./lib/recorded.ts";
-import { declaredLater, possibleUrns } from "./lib/sdk.ts";
+import { type NetworkSettings, spelledOutDefaults } from "./lib/networkDefaults.ts";
+import { recordedUnderAlias } from "./lib/plainAliases.ts";
+import { type Recorded, recordedChild } from "./lib/recorded.ts";
+import { declaredLater, possibleUrns, valueIfKnown } from "./lib/sdk.ts";
 import { veto } from "./lib/veto.ts";
 
-/** The network of a component. Two networks cannot have the same subnet or name, so a replacement deletes the old one first. */
+export const NETWORK_TYPE = "docker:index/network:Network";
+
+/** The components set no IPAM options, but Podman reports its own. The provider would replace the network to remove them. */
+const NEVER_COMPARED = ["ipamOptions"];
+
+/**
+ * The network of a component, whose options are `opts`. Two networks cannot have the same subnet or name, so a replacement deletes the
+ * old network first.
+ */
 export function declareNetwork(
   component: pulumi.ComponentResource,
   name: string,
   args: docker.NetworkArgs,
-  opts: pulumi.CustomResourceOptions,
+  opts: pulumi.ComponentResourceOptions | undefined,
+  ignoreChanges: readonly string[] = [],
 ): pulumi.Output<docker.Network> {
   const network = declaredLater(component, async () => {
-    const refusal = await networkVeto(component);
-    return new docker.Network(name, args, { ...opts, parent: component, deleteBeforeReplace: true, ...refusal });
+    const own = await recordedChild<NetworkSettings>(await possibleUrns(component), NETWORK_TYPE);
+    const plain = own
+      ? undefined
+      : await recordedUnderAlias<NetworkSettings>(NETWORK_TYPE, opts?.aliases, { name, parent: opts?.parent });
+    const problem = plain ? mismatch(plain) : own && (await replacementProblem(component));
+    const options = childOptions<pulumi.CustomResourceOptions>(opts, {
+      parent: component,
+      deleteBeforeReplace: true,
+      ignoreChanges: [...ignoreChanges, ...NEVER_COMPARED, ...(await ignoredForImport(own ?? plain, args))],
+      aliases: plain && [plain.urn],
+    });
+    return new docker.Network(name, args, { ...options, ...veto(`${(own ?? plain)?.urn}`, problem) });
   });
   return pulumi.output(network);
 }
 
-/** Its replacement would remove its containers before any step of theirs has recorded their volumes. */
-async function networkVeto(component: pulumi.Resource): Promise<pulumi.CustomResourceOptions> {
+/** The inputs to ignore because they only spell out the engine's defaults. */
+async function ignoredForImport(
+  recorded: NetworkSettings | undefined,
+  { ipamConfigs, options, labels }: docker.NetworkArgs,
+): Promise<string[]> {
+  // The option `import` brings in a network that the state does not have yet. A wrong gateway then shows in the next preview.
+  if (!recorded) return ["ipamConfigs[*].gateway"];
+  const wanted = await valueIfKnown({ ipamConfigs, options, labels });
+  return wanted ? spelledOutDefaults(recorded, wanted) : [];
+}
+
+/** The replacement of a plain network would delete its plain containers, with their volumes. */
+const mismatch = ({ name }: Recorded<{ name: string }>): string =>
+  `the arguments differ from the existing network ${name}, so this update would replace the network. Take it over with the settings ` +
+  "that docker network inspect shows, and change them in a later up (docs/guides/existing-containers.md)";
+
+/** A network's replacement would remove its containers before any step of theirs has recorded their volumes. */
+async function replacementProblem(component: pulumi.Resource): Promise<string | undefined> {
   const containers = await unprotected();
-  const network = await recordedChild(await possibleUrns(component), "docker:index/network:Network");
-  const engine = network && containers.length > 0 && (await engineOf(component));
-  return engine ? veto(network.urn, await volumesAtStake(engine, containers)) : {};
+  const engine = containers.length > 0 && (await engineOf(component));
+  return engine ? volumesAtStake(engine, containers) : undefined;
 }

@@ -8,28 +8,20 @@ import { quote } from "../lib/quote.ts";
 import { recordedOfType } from "../lib/recorded.ts";
 import { perRun, valueIfKnown } from "../lib/sdk.ts";
 import { childUrn, nameIn, parentUrn, typeIn } from "../lib/urn.ts";
-import { declared, isCovered, type Mounts, normal, type Volume } from "./mounts.ts";
-import { CONTAINER_TYPE, type RecordedContainer, recordedContainers, type Scene, survey } from "./scene.ts";
+import { anonymous, declared, isCovered, type Mounts, mountsOf, normal, type Volume } from "./mounts.ts";
+import {
+  COMPONENT_TYPE,
+  COMPONENT_TYPES,
+  CONTAINER_TYPE,
+  type RecordedContainer,
+  recordedContainers,
+  type Scene,
+  survey,
+} from "./scene.ts";
 import { recordedStep, repair } from "./steps.ts";
 
-// Containers whose anonymous volumes are not in the state yet: those of earlier releases, and those that have had `removeVolumes`.
-
-const TYPE = "dockernet:index:Container";
-export const FORMER_TYPES = ["dockernet:index:LabContainer", "dockernet:index:PublishedService"];
-
-type Mounted = readonly { readonly source?: string; readonly target: string }[];
-
-const mountsOf = (found: Inspected | undefined): Mounted =>
-  (found?.Mounts ?? []).map(({ Name, Destination }) => ({ source: Name, target: Destination }));
-
-const anonymous = (mounts: Mounted, { volumes, tmpfs }: Mounts = {}): Volume[] =>
-  mounts
-    .map(({ source = "", target }) => ({
-      source,
-      target: normal(target),
-      ofImage: !declared({ volumes }).includes(normal(target)),
-    }))
-    .filter(({ source, target }) => /^[0-9a-f]{64}$/.test(source) && !isCovered({ volumes, tmpfs }, target));
+// Containers whose anonymous volumes are not in the state yet: those of earlier releases, foreign containers (takeOver.ts), and
+// those that have had `removeVolumes`.
 
 /** The volumes that the component's container has, or had. Without a record, it stops the run unless it can name them all. */
 export async function adopted(scene: Scene, hasRecord: boolean, wanted: Mounts | undefined): Promise<Volume[]> {
@@ -65,7 +57,7 @@ export async function adopted(scene: Scene, hasRecord: boolean, wanted: Mounts |
   }
 }
 
-const recordedComponents = perRun(async () => new Set((await recordedOfType(TYPE)).map(({ urn }) => urn)));
+const recordedComponents = perRun(async () => new Set((await recordedOfType(COMPONENT_TYPE)).map(({ urn }) => urn)));
 
 /** The stopped container in which a failed update of release 42bc41b has left the volumes. */
 async function holderOf({ engine, urns, old }: Scene): Promise<Inspected | undefined> {
@@ -91,7 +83,7 @@ const inTwoUpdates = ({ name }: RecordedContainer): string =>
 export const unprotected = perRun(async () => {
   const all = (await recordedContainers()).map(async (old) => {
     const parent = parentUrn(old.urn);
-    if (![TYPE, ...FORMER_TYPES].includes(typeIn(parent))) return [];
+    if (!COMPONENT_TYPES.includes(typeIn(parent))) return [];
     if (old.removeVolumes === false) return (await recordedStep({ urns: [parent] }, "volumes")) ? [] : [old];
     // Only releases that record a time to stop have `removeVolumes` as an argument.
     return typeof old.destroyGraceSeconds === "number" ? [] : [old];

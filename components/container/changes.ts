@@ -57,6 +57,8 @@ export interface Changes {
   readonly ignoreChanges: readonly string[];
   /** The digests of an existing container without the label. The step `ready` keeps them. */
   readonly unlabelled?: pulumi.Output<string>;
+  /** The variables to send in place of the program's. */
+  readonly envs?: readonly string[];
 }
 
 /** Compares the inputs with those of the existing container. `ignored` are those whose changes the program ignores. */

@@ -1,6 +1,7 @@
 import { posix } from "node:path";
 import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
+import type { Inspected } from "../lib/inspected.ts";
 
 /** An anonymous volume. */
 export interface Volume {
@@ -30,3 +31,18 @@ export const isCovered = ({ volumes, tmpfs, mounts }: Mounts, path: string): boo
 
 export const mounted = (all: readonly Volume[], wanted: Mounts): Volume[] =>
   all.filter(({ target, ofImage }) => !isCovered(wanted, target) && (ofImage || declared(wanted).includes(target)));
+
+type Mounted = readonly { readonly source?: string; readonly target: string }[];
+
+export const mountsOf = (found: Inspected | undefined): Mounted =>
+  (found?.Mounts ?? []).map(({ Name, Destination }) => ({ source: Name, target: Destination }));
+
+/** The anonymous volumes among a container's mounts. The second argument has the mounts that its program has declared. */
+export const anonymous = (mounts: Mounted, { volumes, tmpfs }: Mounts = {}): Volume[] =>
+  mounts
+    .map(({ source = "", target }) => ({
+      source,
+      target: normal(target),
+      ofImage: !declared({ volumes }).includes(normal(target)),
+    }))
+    .filter(({ source, target }) => /^[0-9a-f]{64}$/.test(source) && !isCovered({ volumes, tmpfs }, target));

@@ -15,12 +15,12 @@ type Membership = pulumi.Unwrap<docker.types.input.ContainerNetworksAdvanced>;
  * before the provider's step, which starts a stopped container and would fail without its network. Returns whether it had lost one.
  */
 export async function reconnect(scene: Scene, restarts = false): Promise<boolean> {
-  const drift = await repairableDrift(scene);
+  const drift = await repairableDrift(scene, restarts);
   await repair(scene, "reconnect", drift ? reconnection(drift.found, drift.lost, restarts) : []);
   return drift !== undefined;
 }
 
-async function repairableDrift({ component, engine, old, inputs }: Scene) {
+async function repairableDrift({ component, engine, old, inputs }: Scene, restarts: boolean) {
   if (!engine || !old || inputs.attach || !probesOn()) return undefined;
   const drift = await findDrift(engine, inputs, old).catch((error: Error) =>
     reportUnknown(`cannot tell whether containers are still on their networks: ${error.message}`, component),
@@ -31,7 +31,8 @@ async function repairableDrift({ component, engine, old, inputs }: Scene) {
     await reportUnknown(`${reason}, which is gone; pulumi up --refresh creates it again`, component);
     return undefined;
   }
-  await reportDrift(reason, component);
+  const stops = restarts && isRunning(drift.found);
+  await reportDrift(stops ? `${reason}; reconnecting restarts the container` : reason, component);
   return drift;
 }
 

@@ -1,15 +1,13 @@
 import { isDeepStrictEqual } from "node:util";
 import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
-import { covers, isEmpty } from "../lib/covers.ts";
+import { covers, isEmpty, sameItems } from "../lib/covers.ts";
 import { probedCommand, secondsOf } from "../lib/healthProbes.ts";
 import { reportUnknown } from "../lib/probing.ts";
 import { normal } from "./mounts.ts";
 import { type Scene, survey } from "./scene.ts";
 
 type Values = Partial<pulumi.Unwrap<docker.ContainerArgs>>;
-
-const sameItems = (a: unknown, b: unknown): boolean => covers(a ?? [], b ?? []) && covers(b ?? [], a ?? []);
 
 /** The inputs that a container of an earlier release, which has no digests, was not made with. Undefined if the engine cannot tell. */
 export async function outdatedInputs({ engine, old, component }: Scene, wanted: Values): Promise<string[] | undefined> {

@@ -20,10 +20,10 @@ export async function becomeReady(
   declared: Declared,
   wasCutOff: boolean,
 ): Promise<pulumi.Output<unknown>> {
-  const { container, isUpgrade, unlabelled } = declared;
+  const { container, isUpgrade, isTakenOver, unlabelled } = declared;
   const [id, last] = await Promise.all([valueIfKnown(container.id), recordedStep(scene, "ready")]);
-  const isOld = Boolean(id) && id === scene.old?.id;
-  const wasReady = isOld && (isUpgrade || last?.triggers?.[0] === id);
+  const isOld = Boolean(id) && (isTakenOver || id === scene.old?.id);
+  const wasReady = isOld && (isUpgrade || isTakenOver || last?.triggers?.[0] === id);
   const restarts = id && isOld && !wasReady && (await needsRestart(scene, args, id));
   await repair(scene, "restart", restarts ? [`attach restart ${quote(id)}`] : [], container);
   const waits = !wasReady || (wasCutOff && args.restartOnReconnect);
@@ -35,6 +35,8 @@ export async function becomeReady(
   const ready = step(scene, "ready", local.Command, inputs, {
     // The step must follow its container, which can be unprotected and replaced in one update.
     protect: false,
+    // After an update that failed for lack of an alias, Pulumi no longer passes the component's aliases on, and would delete this step.
+    ...(last && scene.opts?.aliases && { aliases: [last.urn] }),
     ...veto(`${scene.urns[0]} ready`, problem),
   });
   // Unlike the step's id, its URN is known in the preview of an upgrade, which then shows no change of what depends on the container.

@@ -8,6 +8,16 @@ import { replacementProblem, warnIfLacksKill } from "./adoption.ts";
 import { type Changes, findChanges, MISREAD } from "./changes.ts";
 import { type Scene, warnIfRenamed } from "./scene.ts";
 import { recordedStep } from "./steps.ts";
+import {
+  announceTakeOver,
+  arrivingContainer,
+  earlyReplacement,
+  forgottenMount,
+  leftAsItIs,
+  plainPredecessor,
+  type TakeOver,
+  takeOverOf,
+} from "./takeOver.ts";
 import { type KeptVolumes, withVolumes } from "./volumes.ts";
 
 /** Inputs for new containers only, and one that the engine fills in. */
@@ -16,46 +26,68 @@ const NEVER_COMPARED = ["mounts", "stopTimeout", "wait", "waitTimeout", "memoryS
 export interface Declared {
   readonly container: docker.Container;
   readonly unlabelled: Changes["unlabelled"];
-  /** Whether an earlier release has made the existing container, and found it ready. */
+  /** True if an earlier release has made the existing container and found it ready. */
   readonly isUpgrade: boolean;
+  /** True if this update takes a foreign container over, and leaves it as it is. */
+  readonly isTakenOver: boolean;
 }
 
 /** The container itself. Its volumes and digests are added after the program's transformations, which may change inputs or ignore them. */
 export async function declareContainer(scene: Scene, volumes: KeptVolumes): Promise<Declared> {
   const { component, name, inputs, opts, old, urns } = scene;
-  await Promise.all([warnIfRenamed(scene), warnIfLacksKill(scene)]);
+  const takeOver = await takeOverOf(scene);
   const isUpgrade =
     old !== undefined &&
     !old.labels?.some(({ label }) => label === DIGESTS_LABEL) &&
     !(await recordedStep(scene, "ready"));
-  const refusal = veto(`${urns[0]}`, volumes.problem ?? (await replacementProblem(scene)));
+  if (!takeOver) await warnIfLacksKill(scene);
+  const refusal = veto(`${urns[0]}`, volumes.problem ?? (await creationProblem(scene, takeOver)));
   const options = pulumi.mergeOptions(containerOptions(component, opts), {
     dependsOn: volumes.record,
     replaceOnChanges: [...MISREAD],
-    // After an update that failed because of a missing alias, the state has this component, and Pulumi no longer passes its aliases on.
+    // Pulumi passes on neither the alias of a plain container, nor any alias once a failed update has put this component in the state.
     ...(old && opts?.aliases && { aliases: [old.urn] }),
     ...(inputs.attach && { additionalSecretOutputs: ["containerLogs"] }),
   });
 
   let changes: Promise<Changes> | undefined;
+  let isTakenOver = false;
+  const compare = async (given: docker.ContainerArgs, opts: pulumi.CustomResourceOptions): Promise<Changes> => {
+    const arriving = await arrivingContainer(scene, opts);
+    if (!arriving) return findChanges(scene, given, opts.ignoreChanges ?? []);
+    isTakenOver = true;
+    await announceTakeOver(scene);
+    return leftAsItIs(arriving, given);
+  };
   const complete: pulumi.ResourceTransformation = ({ props, opts }) => {
     // Mocks have no container to compare with, and a test expects the labels that its program has given.
     if (!connection()) return { props, opts: pulumi.mergeOptions(opts, { ignoreChanges: [...MISREAD] }) };
     const given = props as docker.ContainerArgs;
     const ignored = lateList();
-    changes = findChanges(scene, given, opts.ignoreChanges ?? []);
+    changes = compare(given, opts);
     const labels = changes.then(({ digests, ignoreChanges }) => {
       ignored.fill([...ignoreChanges, ...NEVER_COMPARED]);
       return pulumi
         .all([given.labels, digests])
         .apply(([own = [], value]) => [...own, { label: DIGESTS_LABEL, value }]);
     });
+    const envs = changes.then((found) => found.envs ?? given.envs);
     return {
-      props: { ...props, labels, mounts: withVolumes(given, volumes) },
+      props: { ...props, labels, envs, mounts: withVolumes(given, volumes) },
       // Release 42bc41b has stored another trigger. Pulumi takes no trigger for no change.
       opts: { ...opts, ...refusal, ignoreChanges: ignored.list, ...(isUpgrade && { replacementTrigger: undefined }) },
     };
   };
   const container = transformedLast(component, complete, () => new docker.Container(name, inputs, options));
-  return { container, unlabelled: (await changes)?.unlabelled, isUpgrade };
+  const unlabelled = (await changes)?.unlabelled;
+  return { container, unlabelled, isUpgrade, isTakenOver };
+}
+
+/** Why Pulumi must not create or replace the container in this update. */
+async function creationProblem(scene: Scene, takeOver: TakeOver): Promise<string | undefined> {
+  if (takeOver === "record") return earlyReplacement(scene);
+  const lostData = takeOver === "replace" ? await forgottenMount(scene) : await plainPredecessor(scene);
+  if (lostData !== undefined) return lostData;
+  await warnIfRenamed(scene);
+  return replacementProblem(scene);
 }

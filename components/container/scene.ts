@@ -2,12 +2,16 @@ import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { type Engine, engineOf } from "../lib/engine.ts";
 import type { Inspected } from "../lib/inspected.ts";
+import { recordedUnderAlias } from "../lib/plainAliases.ts";
 import { progress } from "../lib/probing.ts";
 import { type Recorded, recordedChild, recordedOfType } from "../lib/recorded.ts";
 import { perRun, possibleUrns, valueIfKnown } from "../lib/sdk.ts";
 import { nameIn } from "../lib/urn.ts";
 
 export const CONTAINER_TYPE = "docker:index/container:Container";
+export const COMPONENT_TYPE = "dockernet:index:Container";
+export const FORMER_TYPES = ["dockernet:index:LabContainer", "dockernet:index:PublishedService"];
+export const COMPONENT_TYPES = [COMPONENT_TYPE, ...FORMER_TYPES];
 
 type Outputs = pulumi.Unwrap<docker.ContainerArgs & Pick<docker.Container, "id" | "networkDatas">>;
 export type RecordedContainer = Recorded<Outputs> & { readonly id: string };
@@ -29,12 +33,15 @@ export interface Scene {
 }
 
 export async function sceneOf(given: Pick<Scene, "component" | "name" | "inputs" | "opts">): Promise<Scene> {
-  const { component } = given;
+  const { component, name, opts } = given;
   const [engine] = await Promise.all([engineOf(component), recordedContainers()]);
   // At once: by the component's turn, a replaced dependency may have taken the container with it. Later calls report an error.
   if (engine) survey(engine, "").catch(() => undefined);
   const urns = await possibleUrns(component);
-  return { ...given, urns, engine, old: (await recordedChild(urns, CONTAINER_TYPE)) as Scene["old"] };
+  const old =
+    (await recordedChild(urns, CONTAINER_TYPE)) ??
+    (await recordedUnderAlias(CONTAINER_TYPE, opts?.aliases, { name, parent: opts?.parent }));
+  return { ...given, urns, engine, old: old as Scene["old"] };
 }
 
 export const recordedContainers = perRun(async () =>

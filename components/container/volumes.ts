@@ -10,6 +10,7 @@ import { adopted } from "./adoption.ts";
 import { declared, isCovered, type Mounts, mounted, normal, type Volume } from "./mounts.ts";
 import type { Scene } from "./scene.ts";
 import { recordedStep, step } from "./steps.ts";
+import { takeOverOf } from "./takeOver.ts";
 
 // The engine would give each new container new anonymous volumes. So they get their names here, and are in the state before a container
 // mounts them. That record outlives every container.
@@ -41,7 +42,10 @@ export async function keepVolumes(scene: Scene): Promise<KeptVolumes> {
     valueIfKnown(inputs.image),
     valueIfKnown({ volumes: inputs.volumes, tmpfs: inputs.tmpfs }),
   ]);
-  const found = await adopted(scene, last !== undefined, wanted);
+  // If a transformation has brought in a foreign container, the record was written before the container's volumes were known.
+  const isForeign = (await takeOverOf(scene)) !== undefined;
+  const existing = await adopted(scene, last !== undefined && !isForeign, wanted);
+  const found = isForeign ? asDeclared(existing, wanted) : existing;
   const known: Volume[] = [...JSON.parse(last ?? "[]"), ...found];
   const byPath = new Map(known.map((each) => [each.target, each]));
   const { paths, problem } = await imageVolumes(scene, image);
@@ -61,6 +65,11 @@ export async function keepVolumes(scene: Scene): Promise<KeptVolumes> {
   if (wanted) await warnOfUnmounted(scene, all, wanted);
   const record = step(scene, "volumes", local.Command, { environment: { VOLUMES: pulumi.jsonStringify(foreseen) } });
   return { all: foreseen, found, problem, record };
+}
+
+/** An import does not tell the image's volumes from the others. A volume at a path that the program mounts is the program's. */
+function asDeclared(volumes: readonly Volume[], wanted: Mounts = {}): Volume[] {
+  return volumes.map((volume) => (declared(wanted).includes(volume.target) ? { ...volume, ofImage: false } : volume));
 }
 
 /** A preview may come before the image, or before its host is started. */

@@ -19,7 +19,8 @@ export interface EndpointReleaseArgs {
 /**
  * Disconnects many containers from their network one after the other when a stack is destroyed, so that they can then
  * be removed in parallel. Engines up to 28.0 that remove several containers from one network at the same time may lose
- * count of its endpoints. A {@link Container} takes turns by itself. This is for resources of the Docker provider.
+ * count of its endpoints. They then refuse to remove the network until they restart. Use this component for a network with many containers, which may be
+ * {@link Container}s or resources of the Docker provider.
  *
  * @example
  * ```ts

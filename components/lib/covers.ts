@@ -16,6 +16,9 @@ export function covers(found: unknown, wanted: unknown): boolean {
   return found === wanted || (!found && !wanted);
 }
 
+/** Whether two lists cover each other. A missing list counts as empty. */
+export const sameItems = (a: unknown, b: unknown): boolean => covers(a ?? [], b ?? []) && covers(b ?? [], a ?? []);
+
 /** Whether the provider takes an input for not set. */
 export const isEmpty = (value: unknown): boolean =>
   !value || (typeof value === "object" && Object.keys(value).length === 0);

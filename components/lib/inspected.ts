@@ -37,7 +37,13 @@ export interface Inspected {
       readonly Log: readonly { readonly ExitCode: number; readonly Output: string }[] | null;
     };
   };
-  readonly Mounts: readonly { readonly RW: boolean; readonly Name?: string; readonly Destination: string }[];
+  readonly Mounts: readonly {
+    readonly Type: string;
+    readonly Source: string;
+    readonly RW: boolean;
+    readonly Name?: string;
+    readonly Destination: string;
+  }[];
   readonly NetworkSettings: {
     readonly Ports: Ports;
     readonly Networks: Readonly<Record<string, { readonly NetworkID: string; readonly IPAddress: string }>> | null;

@@ -19,7 +19,7 @@ export const labelLines = (labels: Readonly<Record<string, string>>): string =>
     .join("\n");
 
 /** Label with a hash of inputs that a refresh reads back changed. */
-const FINGERPRINT = "dockernet.inputs";
+export const FINGERPRINT = "dockernet.inputs";
 
 /**
  * Adds a label that changes with `inputs`; without any the labels stay as they are. It is for inputs to which the engine adds its

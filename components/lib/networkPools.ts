@@ -46,8 +46,8 @@ export const poolsOf = ({ subnet, gateway, ipRange, ipv6 }: Blocks): Pool[] | un
     ? undefined
     : [
         { subnet, gateway: gateway ?? hostAddress(subnet, 1), ...(ipRange !== undefined && { ipRange }) },
-        ...(ipv6 === undefined ? [] : [{ subnet: ipv6, gateway: firstHost(ipv6) }]),
+        ...(ipv6 === undefined ? [] : [{ subnet: ipv6, gateway: firstIpv6Host(ipv6) }]),
       ];
 
-const firstHost = (block: string): string =>
+export const firstIpv6Host = (block: string): string =>
   Address6.fromBigInt(new Address6(block).startAddress().bigInt() + 1n).correctForm();
