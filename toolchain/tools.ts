@@ -15,6 +15,8 @@ const PACKAGE_OF = {
   shellcheck: "shellcheck",
   shfmt: "shfmt",
   python3: "python3",
+  podman: "podman",
+  catatonit: "catatonit",
   "qemu-system-x86_64": "qemu-system-x86",
   "qemu-img": "qemu-utils",
 } as const;

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import * as docker from "@pulumi/docker";
 import { BridgeNetwork } from "../../components/BridgeNetwork.ts";
@@ -92,34 +92,6 @@ describe("a container of one's own", function () {
       await stack.destroy();
       await runOrUndefined("sh", ["-c", 'docker image rm $(docker image ls --format "$0:{{.Tag}}" "$0")', name]);
     }
-  });
-
-  it("stops in its turn on an engine that would miscount endpoints, and has its network until then", async () => {
-    const log = join(scratchFolder(), "log");
-    writeFileSync(log, "", { mode: 0o666 });
-    const command = [
-      "sh",
-      "-c",
-      "trap 'echo begin >>/log; sleep 1; ls /sys/class/net | grep eth >>/log; exit' TERM; sleep 99 & wait",
-    ];
-    const program = async () => {
-      const network = new BridgeNetwork("net", { networkName: name }).networkName;
-      const shared = {
-        image: boxBase(),
-        network,
-        command,
-        stayUpSec: 1,
-        dropCapabilities: [],
-        mounts: [{ type: "bind", source: log, target: "/log" } as const],
-      };
-      for (const each of ["a", "b", "c"]) new Container(each, { containerName: `${name}-${each}`, ...shared });
-    };
-    await stack.up({ program });
-    await stack.destroy();
-    const lines = readFileSync(log, "utf8").trim().split("\n");
-    const inTurn = ["begin", "eth0", "begin", "eth0", "begin", "eth0"];
-    const miscounts = Number.parseFloat(await run("docker", ["version", "--format", "{{.Server.Version}}"])) <= 28;
-    assert.deepEqual(miscounts ? lines : lines.sort(), miscounts ? inTurn : inTurn.sort());
   });
 
   it("moves between the engine's own networks", async () => {

@@ -26,6 +26,7 @@ const LAST_RUN = join(RESULTS, "last-run.json");
 /** Tools that only some checks and files need. */
 const TOOLS: readonly (readonly [RegExp, readonly Tool[]])[] = [
   [/^lint$/, ["shellcheck", "shfmt"]],
+  [/integration\/podman/, ["podman", "catatonit"]],
   [/e2e\/graph-page/, ["chromium"]],
   [/e2e\/practice-vm|\/vms\//, VM_TOOLS],
 ];

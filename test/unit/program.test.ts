@@ -303,7 +303,7 @@ describe("the program", () => {
     }
   });
 
-  it("orders only those containers of a network that need it", async () => {
+  it("chains the containers of each user-defined network, but not those of the default bridge or of different hosts", async () => {
     const { requests } = await built("practice", ALL_LABS);
     const pairs = requests
       .filter((request) => request.getType() === "docker:index/container:Container")
@@ -314,8 +314,14 @@ describe("the program", () => {
           .map((urn) => [urn.split("::").at(-1), request.getName()]),
       );
     const isOrdered = (pair: string) => pairs.some((each) => each.join() === pair);
-    const ordered = ["hit-counter-redis,hit-counter", "docker-node1,docker-node2"];
-    assert.deepEqual([...ordered, "web-unpublished,web", "peer5,peer6"].filter(isOrdered), ordered);
+    const ordered = [
+      "hit-counter-redis,hit-counter",
+      "docker-node1,docker-node2",
+      "web-unpublished,web",
+      "peer5,peer6",
+      "mac1,mac2",
+    ];
+    assert.deepEqual([...ordered, "test5,test6", "test12,test13"].filter(isOrdered), ordered);
   });
 
   it("exports the same outputs as it builds", async () => {

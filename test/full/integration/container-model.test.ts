@@ -4,7 +4,8 @@ import { describeModel, onlyAsListed } from "../../support/container/model.ts";
 import { makeRig, type Program, type Rig } from "../../support/container/rig.ts";
 import { workshop } from "../../support/workshop.ts";
 
-describeModel([1, 2, 3], 6);
+// Together these seeds draw every way of the model.
+describeModel([3, 101, 141], 6);
 
 describe("the arguments that the model does not draw", function () {
   this.timeout(300_000);

@@ -16,6 +16,8 @@ const TESTS = {
   "test/unit/sdk.test.ts": ".",
   "test/gate/container-data.test.ts":
     "saved plan|as an output|cannot be made|an alias|ignores it|five times|after a restart",
+  "test/full/integration/container-running.test.ts": "continue-on-error",
+  "test/full/integration/container-providers.test.ts": "registryAuth|not known",
 };
 
 describe("the adapter for Pulumi's SDK", function () {

@@ -1,11 +1,15 @@
 import assert from "node:assert/strict";
+import { local } from "@pulumi/command";
 import fc from "fast-check";
 import type { ContainerArgs } from "../../../components/Container.ts";
+import { CONTAINER_TYPE } from "../../../components/container/scene.ts";
 import { IMAGES, makeRig, type Program, type Rig } from "./rig.ts";
+import { adding, retained } from "./steps.ts";
 import { SHARED, VALUES } from "./values.ts";
 
-// Draws what users do to a program with one container, does it on a real engine, and checks three things after each step: the data is
-// there, the engine has seen only what the preview listed, and a finished update leaves what a first one would.
+// Draws what users do to a program with one container, does it on a real engine, and checks four things after each step: the data is
+// there, the engine has seen only what the preview listed, the container still runs unless its own step was listed, and a finished update
+// leaves what a first update would.
 
 const WAYS = [
   "up",
@@ -20,6 +24,10 @@ const WAYS = [
   "target it",
   "target other",
   "protect",
+  "rename",
+  "retain",
+  "exclude",
+  "continue on error",
 ] as const;
 
 const STEP = fc.record({
@@ -29,6 +37,8 @@ const STEP = fc.record({
   value: fc.nat(),
   /** Number of steps before Ctrl-C. */
   after: fc.integer({ min: 1, max: 3 }),
+  /** True if the user forgets the alias at first, or excludes only the container and not its steps. */
+  isCareless: fc.boolean(),
 });
 type Step = typeof STEP extends fc.Arbitrary<infer Drawn> ? Drawn : never;
 type Settings = Partial<ContainerArgs> & { readonly internal?: boolean };
@@ -44,11 +54,14 @@ function edited(settings: Settings, { removes, argument, value }: Step): Setting
   return next.readOnly && next.secrets ? settings : next;
 }
 
+/** The steps that may stop or start the container. */
+const OWN_STEP = / it(-restart|-reconnect)?$/;
+
 /** For each event of the engine, the steps that may cause it. */
 const CAUSES: readonly (readonly [event: RegExp, step: RegExp])[] = [
   [/^container (create|destroy)$/, /^(create|replace) it$/],
   [/^container update$/, /^update it$/],
-  [/^(container (start|kill|stop|restart)|network (dis)?connect)$/, / it(-restart|-reconnect)?$|^replace it-ready$/],
+  [/^(container (start|kill|stop|restart)|network (dis)?connect)$/, OWN_STEP],
   [/^network (create|destroy)$/, /^(create|replace) net$/],
 ];
 
@@ -59,8 +72,12 @@ export async function onlyAsListed(
   isComplete = true,
 ): Promise<void> {
   const now = () => (Date.now() / 1000).toFixed(3);
+  const running = () => rig.docker("ps", "--quiet", "--filter", `name=^${rig.name}$`, "--filter", "status=running");
+  const runningBefore = await running();
   const since = now();
   await work();
+  if (!steps.some((step) => OWN_STEP.test(step)))
+    assert.equal(await running(), runningBefore, `the preview has: ${steps}`);
   // The engine may have other users.
   const format = `{{if eq (index .Actor.Attributes "name") "${rig.name}"}}{{.Type}} {{.Action}}{{end}}`;
   const events = await rig.docker("events", "--since", since, "--until", now(), "--format", format);
@@ -98,7 +115,7 @@ async function shapeOf({ inspect, name }: Rig): Promise<unknown> {
 }
 
 /** Takes one step. Returns whether it has ended with a complete update. */
-async function take(rig: Rig, { way, after }: Step, before: Program, program: Program): Promise<boolean> {
+async function take(rig: Rig, { way, after, isCareless }: Step, before: Program, program: Program): Promise<boolean> {
   const up = async (each: Program, options = {}, work: () => Promise<unknown> = () => rig.up(each, options)) =>
     onlyAsListed(rig, (await rig.preview(each, options)).steps, work, way !== "Ctrl-C");
   switch (way) {
@@ -132,6 +149,35 @@ async function take(rig: Rig, { way, after }: Step, before: Program, program: Pr
       );
       await up(before);
       break;
+    case "rename": {
+      await up(before);
+      const renamed = { ...before, resource: "renamed" };
+      if (isCareless) await onlyAsListed(rig, [], () => assert.rejects(rig.up(renamed), /aliases/));
+      await onlyAsListed(rig, [], () => rig.up({ ...renamed, opts: { aliases: [{ name: "it" }] } }));
+      await up({ ...program, opts: { aliases: [{ name: "renamed" }] } });
+      break;
+    }
+    case "retain": {
+      await up({ ...before, opts: { transforms: [retained] } });
+      await onlyAsListed(rig, [], () => rig.up({ network: before.network, instead: () => undefined }));
+      const imported = adding(CONTAINER_TYPE, { import: await rig.inspect("{{.Id}}") });
+      await onlyAsListed(rig, [], () => rig.up({ ...before, opts: { transformations: [imported] } }));
+      await up(before);
+      break;
+    }
+    case "exclude": {
+      await up(before);
+      const exclude = isCareless ? ["**/container:Container::it"] : ["**::it", "**::it-*"];
+      await onlyAsListed(rig, [], () => rig.up({ ...program, network: before.network }, { exclude }));
+      return false;
+    }
+    case "continue on error": {
+      await up(before);
+      const dependency = () => new local.Command("failing", { create: "echo no luck >&2; false" });
+      const failing = { ...program, network: before.network, dependency };
+      await onlyAsListed(rig, [], () => assert.rejects(rig.up(failing, { continueOnError: true }), /no luck/));
+      return false;
+    }
     case "stop":
     case "disconnect":
       await up(before);

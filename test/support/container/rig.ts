@@ -28,6 +28,10 @@ export interface Program {
   readonly network?: Partial<current.BridgeNetworkArgs>;
   readonly resource?: string;
   readonly components?: Components;
+  /** Declares a resource that `it` depends on. */
+  readonly dependency?: () => pulumi.Resource;
+  /** Declares other resources in place of `it`. */
+  readonly instead?: (defaults: current.ContainerArgs, opts: pulumi.ComponentResourceOptions) => void;
   readonly beside?: (it: current.Container, opts: pulumi.ComponentResourceOptions) => void;
 }
 
@@ -79,15 +83,26 @@ export async function makeRig(place: EngineKind) {
   const image = await docker("image", "inspect", "--format", "{{.Id}}", IMAGES[0]);
   const volumes = new Set<string>();
 
-  const select = ({ args, opts, network, resource = "it", components = current, beside }: Program) => {
+  const select = ({
+    args,
+    opts,
+    network,
+    resource = "it",
+    components = current,
+    dependency,
+    instead,
+    beside,
+  }: Program) => {
     stack.workspace.program = async () => {
       const there = host ? new components.RemoteEngine("engine", { host }).options : {};
       const joined =
         network && new components.BridgeNetwork("net", { networkName: name, ...network }, there).networkName;
       const parent = joined && new pulumi.ComponentResource("test:index:App", "app", { network: joined });
       const defaults = { containerName: name, image, network: joined ?? "bridge", stayUpSec: 0 };
-      const it = new components.Container(resource, { ...defaults, ...args }, { ...there, parent, ...opts });
       new pulumi.ComponentResource("test:index:Other", "other");
+      if (instead) return instead(defaults, there);
+      const options = { ...there, parent, ...(dependency && { dependsOn: dependency() }), ...opts };
+      const it = new components.Container(resource, { ...defaults, ...args }, options);
       beside?.(it, there);
     };
   };

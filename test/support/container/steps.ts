@@ -3,6 +3,7 @@ import { join } from "node:path";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { Container } from "../../../components/Container.ts";
+import { CONTAINER_TYPE } from "../../../components/container/scene.ts";
 import { dataVolume } from "../../../components/data-volume/dataVolume.ts";
 import { defaultPort } from "../../../components/lib/identity.ts";
 import { MISSING_STEPS } from "../../../lab/state/pulumi.ts";
@@ -14,6 +15,15 @@ export const version = (number: number, more: Program = {}): Program => ({
   ...more,
   args: { environment: { VERSION: `${number}` }, ...more.args },
 });
+
+/** A transformation or transform that adds options to the resources of one type. */
+export const adding =
+  (wanted: string, more: pulumi.CustomResourceOptions) =>
+  ({ type, props, opts }: { type: string; props: pulumi.Inputs; opts: pulumi.ResourceOptions }) =>
+    type === wanted ? { props, opts: { ...opts, ...more } } : undefined;
+
+/** A transform that keeps containers on the engine when they leave the program. */
+export const retained = adding(CONTAINER_TYPE, { retainOnDelete: true });
 
 export const FAILING_INSPECT = 'case "$*" in *container*inspect*) echo "engine is busy" >&2; exit 1 ;; esac';
 
@@ -148,9 +158,8 @@ export function describeSteps(place: EngineKind): void {
       });
 
       it("leave it running if only the step ready is replaced, or if it is protected from a destroy", async () => {
-        await rig.up(program, { replace: ["**::it-ready"] });
-        await rig.hasData();
         await rig.untouched(async () => {
+          await rig.up(program, { replace: ["**::it-ready"] });
           await rig.up({ ...program, opts: { protect: true } });
           await rig.stack.destroy({ excludeProtected: true });
           await rig.up(program);

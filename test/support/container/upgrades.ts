@@ -5,7 +5,7 @@ import { naming } from "../assertions.ts";
 import { RELEASES } from "../released/releases.ts";
 import { workshop } from "../workshop.ts";
 import { type EngineKind, IMAGES, makeRig, type Program, type Rig, released } from "./rig.ts";
-import { FAILING_INSPECT, version } from "./steps.ts";
+import { FAILING_INSPECT, retained, version } from "./steps.ts";
 
 /** Arguments that the provider reads back changed. */
 const MISREAD: Partial<ContainerArgs> = {
@@ -18,6 +18,9 @@ const MISREAD: Partial<ContainerArgs> = {
   ports: [{ port: 0, containerPort: 80 }],
   ulimits: [{ name: "nofile", soft: 99, hard: 99 }],
 };
+
+/** The releases whose states already protect anonymous volumes. */
+const RECORDS_VOLUMES = ["c1602aba"];
 
 /** The first release has no defaults. */
 function newNetwork() {
@@ -46,8 +49,10 @@ export function describeUpgrades(place: EngineKind, commits = RELEASES.map(({ co
         await rig.begin(version(1, { ...program, components: await released(commit) }));
         await rig.untouched(async () => {
           await rig.refresh();
-          await refused(rig.up(version(1, moved)));
-          await rig.withDocker(FAILING_INSPECT, () => assert.rejects(rig.up(version(2, program)), /engine is busy/));
+          if (!RECORDS_VOLUMES.includes(commit)) {
+            await refused(rig.up(version(1, moved)));
+            await rig.withDocker(FAILING_INSPECT, () => assert.rejects(rig.up(version(2, program)), /engine is busy/));
+          }
           await rig.up(version(1, program));
         });
         await rig.unchanged(version(1, program), true);
@@ -55,6 +60,32 @@ export function describeUpgrades(place: EngineKind, commits = RELEASES.map(({ co
         await rig.hasData();
       });
     }
+
+    it("of c1602aba loses the stop in its step ready, which then runs neither in the upgrade nor in a removal", async () => {
+      const program = { network: newNetwork(), opts: { transforms: [retained] } };
+      const storedDeletion = async () => {
+        const { deployment } = await rig.stack.exportStack();
+        return deployment.resources.find(({ urn }: { urn: string }) => urn.endsWith("::it-ready")).outputs.delete;
+      };
+      await rig.begin({ ...program, components: await released("c1602aba") });
+      assert.ok(await storedDeletion());
+      await rig.untouched(async () => {
+        assert.deepEqual((await rig.preview(program)).steps, ["update it-ready"]);
+        await rig.up(program);
+        assert.equal(await storedDeletion(), undefined);
+        await rig.up({ network: program.network, instead: () => undefined });
+      });
+      await rig.docker("rm", "--force", "--volumes", rig.name);
+    });
+
+    it("of c1602aba keeps running if the upgrade follows a rename that has failed for lack of an alias", async () => {
+      const [components, network] = [await released("c1602aba"), newNetwork()];
+      await rig.begin({ network, components });
+      await rig.untouched(async () => {
+        await assert.rejects(rig.up({ network, components, resource: "renamed" }), /already in use/);
+        await rig.up({ network, resource: "renamed", opts: { aliases: [{ name: "it" }] } });
+      });
+    });
 
     it("of 21b81e5 is not stopped by a change that is refused, protected or not targeted", async () => {
       const program = { args: { stayUpSec: 1, capabilities: ["SETUID"] }, opts: { protect: true } };

@@ -40,6 +40,14 @@ export const RELEASES: readonly Release[] = [
     hasEtcdOnVolume: true,
     builds: "npm run build",
   },
+  {
+    commit: "c1602aba",
+    keeps: "web|flask|redis|docker-node",
+    backs: true,
+    swarms: true,
+    hasEtcdOnVolume: true,
+    builds: "npm run build",
+  },
 ];
 
 /** The labs of the environments that are made with each release. */
