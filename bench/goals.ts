@@ -51,9 +51,9 @@ const GOALS: readonly Goal[] = [
     what: `destroy, ${MANY} containers`,
     of: many,
     own: ["Container", "down"],
-    beside: ["Compose", "down"],
-    most: [1.3, "times"],
-    cause: () => "old engines need containers to stop one by one",
+    beside: ["provider", "down"],
+    most: [1.5, "times"],
+    cause: () => "a Container is four resources, and a file backend writes the whole state at every step",
   },
   {
     what: `preview --refresh, ${MANY} containers`,
