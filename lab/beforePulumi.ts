@@ -1,15 +1,15 @@
-import { parseArgs } from "node:util";
 import { keepCopies } from "../toolchain/copies.ts";
 import { main } from "../toolchain/main.ts";
 import { warnOfSshLimits } from "./doctor/sshLimit.ts";
-import { prepareFor } from "./state/engineIdentity.ts";
+import { prepareFor, refused, secondStateIfVisible } from "./state/engineIdentity.ts";
 import { environments, isOtherProject } from "./state/environments.ts";
 import { refuseMoved } from "./state/logins.ts";
 import { refuseDamaged } from "./state/lost.ts";
 import { forgetGoneEngines, hasStack, makeStack } from "./state/pulumi.ts";
+import { parsePulumiArguments, words } from "./state/pulumiArguments.ts";
 import { adoptLogins } from "./state/recordedLogins.ts";
 import { refuseBrokenSettings } from "./state/settingsFile.ts";
-import { hostsIn, recordedResources } from "./state/stackExport.ts";
+import { hostsIn, isMade, recordedResources } from "./state/stackExport.ts";
 
 /** Commands that read a stack's settings file. Pulumi's own errors do not name the file. */
 const READ_SETTINGS = words("preview pre up update destroy down dn refresh watch config");
@@ -24,33 +24,31 @@ const DESTROY = words("destroy down dn");
 const USE_ADDRESSES = words("destroy down dn refresh");
 /** Commands that need an intact state. For a damaged one, Pulumi only prints `EOF`. */
 const READ_STATE = words("preview pre up update destroy down dn refresh watch cancel");
+/** Commands that mislead if the environment's resources are in another state. An update has its own check. */
+const NEED_RESOURCES = words("preview pre destroy down dn refresh cancel");
 /** Commands whose subcommands may have one of the names above. */
 const GROUPS = words("stack state config");
 
-function words(text: string): ReadonlySet<string> {
-  return new Set(text.split(" "));
+/** For an environment that another state has created, Pulumi reports no such stack, or that there is nothing to do. */
+async function reportOtherState(stack: string, environment: string, isPreview: boolean): Promise<void> {
+  const resources = await recordedResources({ stack });
+  if (resources.some(isMade)) return;
+  const exists = await hasStack(stack);
+  // The first preview of a new environment should not wait for a search of its hosts.
+  if (exists && isPreview) return;
+  const other = await secondStateIfVisible(environment);
+  if (!other) return;
+  if (!exists) throw refused(other);
+  // Not refused, because destroy --remove is a way to delete an empty stack.
+  console.error(`warning: ${refused(other).message}`);
 }
-
-const isSet = (flag: unknown): boolean => flag === true || flag === "true" || flag === "1";
 
 /** Checks before a `pulumi` command with these arguments; run by toolchain/commands/pulumi.sh. */
 await main(async () => {
   const args = process.argv.slice(2);
   if (args.includes("--help") || args.includes("-h")) return 0;
-  const { values } = parseArgs({
-    args,
-    options: {
-      stack: { type: "string", short: "s" },
-      cwd: { type: "string", short: "C" },
-      refresh: { type: "boolean", short: "r" },
-      yes: { type: "boolean", short: "y" },
-    },
-    strict: false,
-  });
-  const text = (value: unknown) => (typeof value === "string" && value !== "" ? value : undefined);
-  const stack = text(values.stack) ?? text(process.env.PULUMI_STACK);
+  const { stack, cwd, refreshes, isConfirmed } = parsePulumiArguments(args);
   const given = (known: ReadonlySet<string>) => args.some((each) => known.has(each));
-  const cwd = text(values.cwd);
   const own = args.slice(0, [...args.map((each) => GROUPS.has(each)), true].indexOf(true));
 
   // The file's name leaves out the organization and project that a backend puts before a stack's name.
@@ -65,11 +63,13 @@ await main(async () => {
   }
   if (given(CHANGE_STATE)) keepCopies();
   if (stack !== undefined && own.some((each) => READ_STATE.has(each))) refuseDamaged(stack);
-  const refreshes = isSet(values.refresh);
+  if (stack !== undefined && cwd === undefined && own.some((each) => NEED_RESOURCES.has(each))) {
+    const isPreview = own.some((each) => PREVIEW.has(each));
+    await reportOtherState(stack, name, isPreview);
+  }
   const previews = (refreshes && own.some((each) => PREVIEW.has(each))) || args.includes("--preview-only");
   const uses = previews ? "refresh" : own.find((each) => USE_ENGINE.has(each));
   if (uses !== undefined) await prepareFor(uses, { stack, cwd });
-  const isConfirmed = isSet(values.yes) || isSet(process.env.PULUMI_SKIP_CONFIRMATIONS);
   if (stack !== undefined && uses !== undefined && !previews) await forgetGoneEngines(stack, { isConfirmed });
   if (stack !== undefined && (refreshes || own.some((each) => USE_ADDRESSES.has(each)))) {
     refuseMoved(name, hostsIn(await recordedResources({ stack, cwd })));

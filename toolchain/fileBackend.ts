@@ -1,10 +1,16 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import { PROJECT, PROJECT_NAME } from "./environment.ts";
+import { OWN, PROJECT, PROJECT_NAME } from "./environment.ts";
 import { accountHome } from "./home.ts";
 
-/** The folder in which a file backend keeps the states of this project's stacks (pulumi, pkg/backend/diy/store.go). */
-export const stacksFolder = (backend: string): string => join(backend, ".pulumi", "stacks", PROJECT_NAME);
+/** The folder of the checkout's own backend. */
+export const CHECKOUT_BACKEND = join(OWN, "state");
+/** Encoded as in commands/environment.sh, which adds the checkout's passphrase for exactly this URL. */
+export const CHECKOUT_URL = `file://${CHECKOUT_BACKEND.replace(/[% #?\\]/g, encodeURIComponent)}`;
+
+/** The folder in which a file backend keeps the states of a project's stacks (pulumi, pkg/backend/diy/store.go). */
+export const stacksFolder = (backend: string, project = PROJECT_NAME): string =>
+  join(backend, ".pulumi", "stacks", project);
 /** The state file of a stack. */
 export const stateFile = (backend: string, stack: string): string => join(stacksFolder(backend), `${stack}.json`);
 /** The folder of a stack's locks, one file per run (pkg/backend/diy/lock.go). */

@@ -9,7 +9,7 @@ import { PROJECT } from "../../toolchain/environment.ts";
 import { backendFolder } from "../../toolchain/fileBackend.ts";
 import { type Finding, ok, problem, warning } from "../observe/finding.ts";
 import { type Process, visibleProcesses } from "../observe/processes.ts";
-import { backendUrl } from "../state/backend.ts";
+import { backendUrl, isCloud } from "../state/backend.ts";
 import { engineProblem, isMisplaced } from "../state/engineIdentity.ts";
 import { settingsOf } from "../state/environments.ts";
 import { holder, type Lock, readLocks } from "../state/locks.ts";
@@ -94,7 +94,7 @@ export function passphrase(
   provider: string | undefined,
   env: NodeJS.ProcessEnv,
 ): Finding[] {
-  if (backend === undefined || /^https?:/.test(backend) || (provider ?? "passphrase") !== "passphrase") return [];
+  if (backend === undefined || isCloud(backend) || (provider ?? "passphrase") !== "passphrase") return [];
   const id = "passphrase";
   const { PULUMI_CONFIG_PASSPHRASE: given, PULUMI_CONFIG_PASSPHRASE_FILE: file } = env;
   if (given !== undefined || (file && existsSync(file))) return [ok(id, "a passphrase is given")];

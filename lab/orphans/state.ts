@@ -3,9 +3,8 @@ import { errorTail, run } from "../../components/lib/run.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
 import { recordedOwner } from "../../stacks/settings/renamed.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
-import { backendFolder } from "../../toolchain/fileBackend.ts";
 import { LabError } from "../cli/errors.ts";
-import { backendUrl } from "../state/backend.ts";
+import { BACKEND_TIMEOUT_MS } from "../state/backend.ts";
 import { readLocks } from "../state/locks.ts";
 import { type OwnHosts, ownHosts } from "../state/ownHosts.ts";
 import { configOf, parseStackConfig } from "../state/stackConfig.ts";
@@ -33,12 +32,9 @@ export interface Inventory {
 /** The inventory of an environment without a state. */
 export const NOTHING: Inventory = { ids: new Set(), made: [], hosts: {} };
 
-/** Timeout of a question to the backend. */
-const TIMEOUT_MS = 60_000;
-
 /** Returns the JSON output of a `pulumi` command. Throws its error with this advice. */
 async function pulumi(args: readonly string[], env: NodeJS.ProcessEnv, advice: string): Promise<unknown> {
-  const options = { cwd: PROJECT, env, timeoutMs: TIMEOUT_MS };
+  const options = { cwd: PROJECT, env, timeoutMs: BACKEND_TIMEOUT_MS };
   const text = await run("pulumi", [...args, "--non-interactive"], options).catch((error) => {
     throw new LabError(`pulumi ${args.join(" ")} failed (${advice}):\n${errorTail(error, 3)}`);
   });
@@ -47,13 +43,12 @@ async function pulumi(args: readonly string[], env: NodeJS.ProcessEnv, advice: s
 
 const Stacks = z.array(z.object({ name: z.string(), updateInProgress: z.boolean().optional() }));
 
-/** The backend's environments, and whether an update of each is in progress. */
-export async function listStacks(env: NodeJS.ProcessEnv): Promise<ReadonlyMap<string, boolean>> {
-  const [listed, url] = await Promise.all([
-    pulumi(["stack", "ls", "--json"], env, "is a state damaged? npx lab recover ENVIRONMENT"),
-    backendUrl(env),
-  ]);
-  const backend = backendFolder(url);
+/** The backend's environments, and whether an update of each is in progress. `backend` is its folder, if it has one. */
+export async function listStacks(
+  backend: string | undefined,
+  env: NodeJS.ProcessEnv,
+): Promise<ReadonlyMap<string, boolean>> {
+  const listed = await pulumi(["stack", "ls", "--json"], env, "is a state damaged? npx lab recover ENVIRONMENT");
   return new Map(
     Stacks.parse(listed).map(({ name, updateInProgress = false }) => {
       const stack = name.slice(name.lastIndexOf("/") + 1);

@@ -1,11 +1,14 @@
 import { errorTail } from "../../components/lib/run.ts";
 import { vmName } from "../../stacks/environment/unlabelled.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
+import { backendFolder } from "../../toolchain/fileBackend.ts";
 import { LabError } from "../cli/errors.ts";
 import type { HostSession } from "../observe/session.ts";
 import { engineAnswers, hostSessions } from "../observe/sessions.ts";
+import { backendUrl } from "../state/backend.ts";
 import { identityOf } from "../state/environments.ts";
 import { hostsOfSettings } from "../state/logins.ts";
+import { checkoutFix } from "../state/lost.ts";
 import { markOf } from "../state/ours.ts";
 import type { OwnHosts } from "../state/ownHosts.ts";
 import { SWEPT_KINDS } from "./kinds.ts";
@@ -65,8 +68,9 @@ export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise
     );
   }
   const here: SweptHost = { host: undefined, on: hostSessions()(undefined) };
+  const backend = backendFolder(await backendUrl(env));
   const [stacks, look] = await Promise.all([
-    listStacks(env),
+    listStacks(backend, env),
     hasEngine ? lookHere(here.on) : { found: [], unseen: [] },
   ]);
   const found = [...look.found, ...keyFiles()];
@@ -94,6 +98,13 @@ export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise
     const [known, own] = stacks.has(environment)
       ? await Promise.all([readInventory(environment, env), hostsInSettings(environment, env)])
       : [];
+    const isStateless = known === undefined || isEmpty(known);
+    // The objects of an environment that stayed in this checkout after a login are not orphans.
+    const inCheckout = isStateless ? checkoutFix(backend, environment, []) : undefined;
+    if (inCheckout !== undefined) {
+      refuse(`environment ${environment} has no state in this backend: ${inCheckout}`);
+      continue;
+    }
     const mayHaveObjects = objects > 0 || Object.keys(own?.hosts ?? {}).length > 0;
     if (mayHaveObjects && known?.owner !== markOf(environment)) {
       const now = await renamedTo(environment, stacks.keys(), env);
@@ -102,7 +113,7 @@ export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise
         continue;
       }
     }
-    if (!named && !scope.all && (known === undefined || isEmpty(known))) {
+    if (!named && !scope.all && isStateless) {
       leave(`${known ? "its state here is empty" : "it has no state here"}, and another checkout or user may have one`);
       continue;
     }

@@ -10,7 +10,7 @@ import { expectedMachines, type HostMachine, machineNames, readMachines } from "
 import { orphans, visibleProcesses } from "../observe/processes.ts";
 import { here } from "../observe/sessions.ts";
 import { backendUrl } from "../state/backend.ts";
-import { engineProblem, engineRecord, isMisplaced, refused } from "../state/engineIdentity.ts";
+import { engineProblem, engineRecord, isMisplaced, refused, secondState } from "../state/engineIdentity.ts";
 import { endDrill, readJournal } from "../state/journal.ts";
 import { readLocks } from "../state/locks.ts";
 import { lostState, notUp } from "../state/lost.ts";
@@ -77,11 +77,11 @@ export async function planFor(environment: string, { moves, from, afterDrill }: 
       refreshStep(environment, "changes since that copy are not in it"),
     );
   }
-  const { pending, resources } = await readExport(environment).catch((error) => {
-    if (NO_STACK.test(errorTail(error, 3))) throw notUp(environment);
+  const { pending, resources } = await readExport(environment).catch(async (error) => {
+    if (NO_STACK.test(errorTail(error, 3))) throw await noState(environment);
     throw new LabError(`the state of environment ${environment} could not be read:\n${errorTail(error, 3)}`);
   });
-  if (resources.length === 0 && pending.length === 0) throw notUp(environment);
+  if (resources.length === 0 && pending.length === 0) throw await noState(environment);
   const halfDone =
     pending.length > 0 ? [refreshStep(environment, `a run was interrupted while ${pending.join(", ")}`)] : [];
   const problem = await engineProblem(environment, resources, "check");
@@ -127,6 +127,12 @@ export async function planFor(environment: string, { moves, from, afterDrill }: 
     foreign: outputs ? await foreigners(environment, outputs, results) : [],
     checks: results.length,
   };
+}
+
+/** `npm start` refuses an environment that another state has created, so it is suggested only if there is no such state. */
+async function noState(environment: string): Promise<LabError> {
+  const other = await secondState(environment);
+  return other ? refused(other) : notUp(environment);
 }
 
 /** Repairs that `pulumi up` cannot make, or must not without consent. */

@@ -3,14 +3,17 @@ import { DEFAULT_ENGINE } from "../../components/lib/dockerNames.ts";
 import { unframed } from "../../components/lib/frame.ts";
 import { errorTail, run } from "../../components/lib/run.ts";
 import { renameProblem } from "../../stacks/settings/renamed.ts";
+import { backendFolder } from "../../toolchain/fileBackend.ts";
 import { runOrUndefined } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
 import { type Finding, problem } from "../observe/finding.ts";
 import { engineAnswers } from "../observe/sessions.ts";
+import { sh } from "../observe/shell.ts";
+import { backendUrl, isCloud, organizationFix, otherOrganizations } from "./backend.ts";
 import { identityOf } from "./environments.ts";
 import { endDrill } from "./journal.ts";
 import { labelledObjects, needsNoEngineHere } from "./labelled.ts";
-import { stateProblem } from "./lost.ts";
+import { checkoutFix, stateProblem } from "./lost.ts";
 import { markOf } from "./ours.ts";
 import { isMade, type Resource, recordedResources, type StackOptions } from "./stackExport.ts";
 
@@ -40,7 +43,7 @@ export async function engineProblem(
   env: NodeJS.ProcessEnv = {},
 ): Promise<Finding | undefined> {
   if (question === "check" && !resources.some(isMade)) {
-    return needsNoEngineHere(environment) || (await engineAnswers()) ? secondState(environment) : undefined;
+    return secondStateIfVisible(environment, env);
   }
   const renamed = question === "check" && renameProblem(identityOf(environment), resources);
   if (renamed) return problem("renamed", renamed.what, renamed.fix);
@@ -68,13 +71,38 @@ export async function engineProblem(
  * Refuses to begin a state while another one has made objects of the environment: everything would exist twice. Undefined if there
  * are none.
  */
-export async function secondState(environment: string): Promise<Finding | undefined> {
+export async function secondState(environment: string, env: NodeJS.ProcessEnv = {}): Promise<Finding | undefined> {
   // Nothing can be created on a host that does not answer.
-  const { length } = (await labelledObjects(environment)).ids;
-  if (length === 0) return undefined;
-  const what = stateProblem(environment, { kind: "missing" }, length);
-  const fix = `use the backend that has it (npx pulumi login, or logout), or restore a lost one: npx lab recover ${environment}`;
-  return problem("other-state", what, fix);
+  const { ids } = await labelledObjects(environment);
+  if (ids.length === 0) return undefined;
+  const what = stateProblem(environment, { kind: "missing" }, ids.length);
+  return problem("other-state", what, await otherStateFix(environment, ids, env));
+}
+
+/** Like {@link secondState}, but undefined if the environment needs this host's engine and the engine does not answer. */
+export async function secondStateIfVisible(
+  environment: string,
+  env: NodeJS.ProcessEnv = {},
+): Promise<Finding | undefined> {
+  const isVisible = needsNoEngineHere(environment) || (await engineAnswers());
+  return isVisible ? secondState(environment, env) : undefined;
+}
+
+async function otherStateFix(environment: string, ids: readonly string[], env: NodeJS.ProcessEnv): Promise<string> {
+  const url = await backendUrl(env);
+  const folder = backendFolder(url);
+  const inCheckout = checkoutFix(folder, environment, ids);
+  if (inCheckout !== undefined) return inCheckout;
+  const otherBackend = "use the backend that has its state (npx pulumi login, or logout)";
+  // Only a file backend has copies that lab recover can restore.
+  if (folder !== undefined) return `${otherBackend}, or restore a lost state: ${sh`npx lab recover ${environment}`}`;
+  if (!isCloud(url)) return `${otherBackend}. If the state is lost, run ${sh`npx lab sweep ${environment}`}`;
+  const organizations = await otherOrganizations(environment, env);
+  if (organizations.length > 0) return organizationFix(organizations);
+  return (
+    "if the stack is in a colleague's personal account, have it transferred to your organization, then run " +
+    `npx pulumi org set-default ORGANIZATION. Otherwise ${otherBackend}`
+  );
 }
 
 export const refused = ({ what, fix }: Finding): LabError => new LabError(fix === undefined ? what : `${what}: ${fix}`);

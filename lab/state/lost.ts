@@ -1,5 +1,6 @@
-import { backendFolder, type Checkpoint } from "../../toolchain/fileBackend.ts";
+import { backendFolder, CHECKOUT_BACKEND, CHECKOUT_URL, type Checkpoint } from "../../toolchain/fileBackend.ts";
 import { LabError } from "../cli/errors.ts";
+import { sh } from "../observe/shell.ts";
 import { goodCopies, idsIn, lookAtState, type State } from "./copies.ts";
 import { labelledObjects } from "./labelled.ts";
 
@@ -35,6 +36,8 @@ export async function lostState(backend: string, environment: string): Promise<L
   if (state.kind === "missing" && there.length === 0) return undefined;
   const why = stateProblem(environment, state, there.length);
   const copy = copyFor(state, copies, there);
+  const inCheckout = copy ? undefined : checkoutFix(backend, environment, there);
+  if (inCheckout !== undefined) throw new LabError(`${why}: ${inCheckout}`);
   const otherwise =
     `if another checkout or backend has its state, work there; otherwise remove its objects with ` +
     `npx lab sweep ${environment} --yes, then npm start -- ${environment}`;
@@ -57,6 +60,24 @@ export function copyFor(state: State, copies: readonly Checkpoint[], there: read
   const full = copies.find(({ resources }) => resources > 0);
   if (state.kind === "damaged" && newest?.resources === 0 && !(full && knows(full, there))) return newest;
   return full;
+}
+
+/**
+ * Says how to reach an environment's state if this checkout has the state, or a copy with some of these objects, while
+ * another backend is in use. `backend` is the folder of the backend in use, if it is a file backend.
+ */
+export function checkoutFix(
+  backend: string | undefined,
+  environment: string,
+  objectIds: readonly string[],
+): string | undefined {
+  if (backend === CHECKOUT_BACKEND) return undefined;
+  const variable = sh`PULUMI_BACKEND_URL=${CHECKOUT_URL}`;
+  if (lookAtState(CHECKOUT_BACKEND, environment).kind !== "missing") {
+    return `its state is in this checkout; to use that state, run export ${variable}`;
+  }
+  if (!goodCopies(CHECKOUT_BACKEND, environment).some((copy) => knows(copy, objectIds))) return undefined;
+  return `this checkout has a copy of its state; to restore the copy, run ${variable} ${sh`npx lab recover ${environment}`}`;
 }
 
 function knows(copy: Checkpoint, there: readonly string[]): boolean {

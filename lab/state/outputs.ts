@@ -35,7 +35,7 @@ async function recordedOutputs(environment: string, env: NodeJS.ProcessEnv): Pro
     refuseDamaged(environment, env.PULUMI_BACKEND_URL);
     const said = errorTail(error, 3);
     if (!NO_STACK.test(said)) throw new LabError(`the state of environment ${environment} could not be read:\n${said}`);
-    const other = await secondState(environment);
+    const other = await secondState(environment, env);
     if (other) throw refused(other);
     requireSettings(environment);
     throw notUp(environment);

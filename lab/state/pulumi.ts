@@ -2,11 +2,13 @@ import { errorTail, run } from "../../components/lib/run.ts";
 import { keepCopies } from "../../toolchain/copies.ts";
 import { stream } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";
+import { sh } from "../observe/shell.ts";
+import { backendUrl, isCloud, organizationFix, otherOrganizations } from "./backend.ts";
 import { prepareFor } from "./engineIdentity.ts";
 import { retainGoneScripts } from "./goneScripts.ts";
 import { goneHosts } from "./logins.ts";
 import { adoptLogins } from "./recordedLogins.ts";
-import { refuseBrokenSettings } from "./settingsFile.ts";
+import { readSettingsFile, refuseBrokenSettings } from "./settingsFile.ts";
 import { isOnEngineOf, NO_STACK, readExport, recordedResources, urnsOf } from "./stackExport.ts";
 
 /**
@@ -43,9 +45,26 @@ export async function hasStack(environment: string): Promise<boolean> {
 }
 
 export async function makeStack(environment: string): Promise<void> {
+  await refuseSecondTeamStack(environment);
   await run("pulumi", ["stack", "init", environment, "--no-select", "--non-interactive"]).catch((error) => {
     throw new LabError(`the stack ${environment} could not be created:\n${errorTail(error, 3)}`);
   });
+}
+
+/**
+ * Two stacks must not manage the same hosts, even if the team's stack has no objects on them yet. An environment without
+ * hosts of its own belongs to one workstation, so each colleague may have a stack of that name.
+ */
+async function refuseSecondTeamStack(environment: string): Promise<void> {
+  const namesOwner = environment.includes("/");
+  if (namesOwner || readSettingsFile(environment)?.values.hosts === undefined) return;
+  if (!isCloud(await backendUrl())) return;
+  const organizations = await otherOrganizations(environment);
+  if (organizations.length === 0) return;
+  throw new LabError(
+    `the stack ${environment} was not created: ${organizationFix(organizations)}. ` +
+      `For a separate stack, run ${sh`npx pulumi stack init ${environment}`}`,
+  );
 }
 
 /** Runs an update that also replaces these resources, unless there are none; returns its exit code. */
