@@ -23,8 +23,8 @@ An environment is a Pulumi stack with [settings](../guides/environments.md).
 It creates, repairs and destroys the same things. For the short output of \`npx pulumi\`, without about 2000 lines of \`checks\` and
 \`topology\`, set \`PULUMI_OPTION_SUPPRESS_OUTPUTS=true\`. \`pulumi stack output\` still prints them.
 
-\`npx pulumi\` selects the [set-up](../guides/setup.md)'s CLI, backend and passphrase. It also adds these guards. A Pulumi program cannot, because
-they run before it starts or on commands that never start it:
+\`npx pulumi\` selects the [set-up](../guides/setup.md)'s CLI, and the environment's [backend and passphrase](../guides/environments.md#where-the-state-is).
+It also adds these guards. A Pulumi program cannot, because they run before it starts or on commands that never start it:
 
 | before | \`npx pulumi\` | your own CLI |
 |---|---|---|
@@ -34,6 +34,7 @@ they run before it starts or on commands that never start it:
 | an \`up\`, refresh or destroy | **edits the state**, once confirmed: drops the Docker objects of hosts with \`gone: true\` | fails to reach their engines |
 | an \`up\`, refresh or destroy | warns of a firewall's limit on SSH logins | runs into it |
 | the first \`up\` | refuses if another state has objects of this environment | fails at the first name that is taken, or shares them |
+| a preview, refresh or destroy of a missing stack | says where the environment's state is | prints \`no stack named\` |
 | an \`up\` or destroy | undoes a running drill | leaves it |
 | a change of the state | keeps a [copy](../internals/design.md#state) | keeps none |
 | reading a damaged state or settings file | names the file and the fix | prints its parser's error |

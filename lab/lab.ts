@@ -14,4 +14,13 @@ const COMMANDS: Commands = {
   restore: async () => (await import("./commands/restore/command.ts")).restoreCommand,
 };
 
-await runProgram("lab", "Verify, inspect and repair an environment, which is a stack of this project.", COMMANDS);
+/** The first argument of every verb is the environment. */
+async function chooseBackend([environment]: readonly string[]): Promise<void> {
+  if (environment === undefined) return;
+  const { useBackendOf } = await import("./state/chooseBackend.ts");
+  await useBackendOf(environment);
+}
+
+const DESCRIPTION = "Verify, inspect and repair an environment, which is a stack of this project.";
+
+await runProgram("lab", DESCRIPTION, COMMANDS, chooseBackend);

@@ -9,6 +9,7 @@ import { runDoctor } from "./doctor/doctor.ts";
 import { hasProblem, report } from "./doctor/report.ts";
 import { directions } from "./inspect/directions.ts";
 import { containerTable, inspect } from "./inspect/inspect.ts";
+import { useBackendOf } from "./state/chooseBackend.ts";
 import { dataLossWarning } from "./state/dataLoss.ts";
 import { requireEngine } from "./state/engineIdentity.ts";
 import { environments } from "./state/environments.ts";
@@ -36,6 +37,7 @@ await main(async () => {
   refuseBrokenSettings(environment);
   await setUpFor(environment);
   process.chdir(PROJECT);
+  await useBackendOf(environment);
   refuseDamaged(environment);
   // The doctor would take a drill for a problem of the host.
   if (readJournal(environment)) await requireEngine(environment).then(() => endDrill(environment));

@@ -8,6 +8,7 @@ import { VM_TOOLS } from "../toolchain/tools.ts";
 import { LabError } from "./cli/errors.ts";
 import { onVms } from "./doctor/needs.ts";
 import { checkSettings } from "./state/checkSettings.ts";
+import { useBackendOf } from "./state/chooseBackend.ts";
 import { readSettingsFile } from "./state/settingsFile.ts";
 import { recordedResources } from "./state/stackExport.ts";
 
@@ -40,6 +41,7 @@ export async function setUpFor(environment: string): Promise<void> {
 async function stillCopies(stack: string, config: Config): Promise<boolean> {
   if (!mayStillCopy(config)) return false;
   try {
+    await useBackendOf(stack);
     return usesLocalEngine(withRecordedImages(config, await recordedResources({ stack })));
   } catch (error) {
     if (!(error instanceof LabError)) throw error;

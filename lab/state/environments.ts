@@ -26,9 +26,12 @@ export function requireSettings(environment: string): void {
   throw new LabError(`there is no environment ${environment} in stacks/; there are ${environments().join(", ")}`);
 }
 
-/** Whether Pulumi finds another project from a folder, whose stacks are not environments whatever their names. */
-export function isOtherProject(folder = "."): boolean {
+/** Returns the name of the project that Pulumi finds from a folder; undefined if there is none. */
+export function projectIn(folder = "."): string | undefined {
   const file = ["Pulumi.yaml", "Pulumi.yml", "Pulumi.json"].map((name) => resolve(folder, name)).find(existsSync);
-  if (file) return parseDocument(readFileSync(file, "utf8")).get("name") !== PROJECT_NAME;
-  return resolve(folder) !== "/" && isOtherProject(resolve(folder, ".."));
+  if (file) return String(parseDocument(readFileSync(file, "utf8")).get("name"));
+  return resolve(folder) === "/" ? undefined : projectIn(resolve(folder, ".."));
 }
+
+/** Whether Pulumi finds another project from a folder, whose stacks are not environments whatever their names. */
+export const isOtherProject = (folder = "."): boolean => (projectIn(folder) ?? PROJECT_NAME) !== PROJECT_NAME;

@@ -37,11 +37,11 @@ describe("the commands of a checkout", () => {
     writeFileSync(join(own, "machine"), lines.join(""));
     bringPulumi(path);
   };
-  const execute = (command: string, env: NodeJS.ProcessEnv = {}) => {
+  const execute = (command: string, env: NodeJS.ProcessEnv = {}, verb = "version") => {
     // A home of the Pulumi CLI without a login.
     const own = { PATH: path, HOME: "/elsewhere", PULUMI_HOME: join(checkout, "home") };
     const script = join(checkout, "toolchain", "commands", command);
-    const { status, stdout, stderr } = spawnSync("sh", [script, "version"], {
+    const { status, stdout, stderr } = spawnSync("sh", [script, verb], {
       encoding: "utf8",
       env: { ...own, ...env },
     });
@@ -68,6 +68,31 @@ describe("the commands of a checkout", () => {
     const none = execute("pulumi.sh");
     assert.equal(none.status, 2);
     assert.match(none.stderr, /^error: no Pulumi backend/);
+  });
+
+  const plain = (fields: object) => JSON.stringify({ ...fields, accessTokens: { "s3://states": "" } }, undefined, 4);
+  const logins: readonly [what: string, credentials: string | undefined, NodeJS.ProcessEnv, isCheckout: boolean][] = [
+    ["no credentials", undefined, {}, true],
+    ["an empty credentials file", "", {}, true],
+    ["credentials after a logout", plain({}), {}, true],
+    ["a login", plain({ current: "s3://states" }), {}, false],
+    ["a token alone", undefined, { PULUMI_ACCESS_TOKEN: "token" }, false],
+    ["encrypted credentials", '{"$pulumiSecureStore":1,"data":"AAAA"}', {}, false],
+    ["damaged credentials", '{"curr', {}, false],
+  ];
+  for (const [what, credentials, env, isCheckout] of logins) {
+    it(`with ${what}, ${isCheckout ? "use the checkout's backend" : "leave the backend to the CLI"}`, () => {
+      setUp();
+      if (credentials !== undefined) writeFileSync(join(checkout, "home", "credentials.json"), credentials);
+      const url = /^PULUMI_BACKEND_URL=(.*)$/m.exec(execute("pulumi.sh", env).stdout)?.[1];
+      assert.equal(url, isCheckout ? `file://${checkout}/.dockernet/state` : "");
+    });
+  }
+
+  it("do not log in to the checkout's backend, or out of it", () => {
+    setUp();
+    for (const verb of ["login", "logout"])
+      assert.match(execute("pulumi.sh", {}, verb).stdout, /^PULUMI_BACKEND_URL=$/m);
   });
 
   it("let more operations than Pulumi wait at the same time on a machine with few processors", () => {
@@ -165,7 +190,7 @@ describe("an outdated Node.js", () => {
   it("is reported by the first files that the commands load", () => {
     // The same file, with an older version number.
     const old = 'Object.defineProperty(process.versions, "node", { value: "22.17.1" });';
-    for (const file of ["lab/main.js", "lab/guard.js"]) {
+    for (const file of ["lab/main.js", "lab/guard.js", "lab/backend.js"]) {
       const args = ["--input-type=module", "-e", `${old} await import(${JSON.stringify(join(PROJECT, file))})`];
       const { status, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
       assert.equal(status, 2);

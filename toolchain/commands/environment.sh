@@ -83,19 +83,38 @@ if [ -n "$DOCKERNET_HOME" ]; then
   export PULUMI_CREDENTIALS_PATH PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION
 fi
 
-# The state is in the backend that the user is logged in to, or in this checkout.
-if [ -z "${PULUMI_BACKEND_URL:-}" ] && ! grep -q '"current": *"[^"]' "$credentials/credentials.json" 2>/dev/null; then
-  if [ ! -f "$own/passphrase" ]; then
-    echo "error: no Pulumi backend: log in to one (pulumi login), set PULUMI_BACKEND_URL, or run npm run setup for one" \
-      "in this checkout" >&2
-    exit 2
-  fi
-  # Encoded: Pulumi would take parts of a folder's name for a query or a fragment.
-  PULUMI_BACKEND_URL=file://$(printf '%s' "$root" | sed 's/%/%25/g; s/ /%20/g; s/#/%23/g; s/?/%3F/g; s/\\/%5C/g')/.dockernet/state
+# may_be_logged_in: false only if the user certainly has no login. Everything else, such as an encrypted file, is left to the CLI.
+# The CLI is not asked first: it fails in the same way without a login and with an expired token, and starting it takes time.
+may_be_logged_in() {
+  [ -z "${PULUMI_ACCESS_TOKEN:-}" ] || return 0
+  [ -s "$credentials/credentials.json" ] || return 1
+  # A logout leaves the tokens of other backends in a plain file, without a current backend.
+  grep -q '"accessTokens"' "$credentials/credentials.json" 2>/dev/null || return 0
+  grep -q '"current": *"[^"]' "$credentials/credentials.json"
+}
+
+# Encoded: Pulumi would take parts of a folder's name for a query or a fragment. The same as CHECKOUT_URL in fileBackend.ts.
+checkout_url=file://$(printf '%s' "$root" | sed 's/%/%25/g; s/ /%20/g; s/#/%23/g; s/?/%3F/g; s/\\/%5C/g')/.dockernet/state
+
+# use_checkout_backend: selects the state in this checkout, with its passphrase.
+use_checkout_backend() {
+  PULUMI_BACKEND_URL=$checkout_url
   export PULUMI_BACKEND_URL
   # An empty passphrase counts as set.
   if [ -z "${PULUMI_CONFIG_PASSPHRASE+set}${PULUMI_CONFIG_PASSPHRASE_FILE:-}" ]; then
     PULUMI_CONFIG_PASSPHRASE_FILE=$own/passphrase
     export PULUMI_CONFIG_PASSPHRASE_FILE
   fi
+}
+
+# With a login the backend depends on the environment, so PULUMI_BACKEND_URL stays unset until lab/state/chooseBackend.ts decides.
+if [ "${PULUMI_BACKEND_URL:-}" = "$checkout_url" ]; then
+  use_checkout_backend
+elif [ -z "${PULUMI_BACKEND_URL:-}" ] && [ "${changes_login:-}" != true ] && ! may_be_logged_in; then
+  if [ ! -f "$own/passphrase" ]; then
+    echo "error: no Pulumi backend: log in to one (pulumi login), set PULUMI_BACKEND_URL, or run npm run setup for one" \
+      "in this checkout" >&2
+    exit 2
+  fi
+  use_checkout_backend
 fi
