@@ -34,7 +34,7 @@ export type { ContainerArgs, Publish };
  * ```ts
  * import { Container, ServiceImage } from "dockernet";
  *
- * const nginx = new ServiceImage("nginx", { source: { reference: "nginx:1.28-alpine" } });
+ * const nginx = new ServiceImage("nginx", { source: { reference: "nginx:1.30-alpine" } });
  * export const { address } = new Container("web", {
  *   containerName: "my-web",
  *   image: nginx.imageId,

@@ -24,7 +24,7 @@ export interface ServiceImageArgs {
  * ```ts
  * import { packagedImage, ServiceImage } from "dockernet";
  *
- * export const nginx = new ServiceImage("nginx", { source: { reference: "nginx:1.28-alpine" } }).imageId;
+ * export const nginx = new ServiceImage("nginx", { source: { reference: "nginx:1.30-alpine" } }).imageId;
  * export const web = new ServiceImage("web", { source: packagedImage("web") }).imageId;
  * ```
  */

@@ -19,7 +19,7 @@ export interface ContainerArgs extends Limits {
    */
   readonly hostname?: pulumi.Input<string>;
   /**
-   * The image: an id, such as {@link ServiceImage.imageId}, or a reference, such as `nginx:1.28-alpine`, which the engine pulls if it
+   * The image: an id, such as {@link ServiceImage.imageId}, or a reference, such as `nginx:1.30-alpine`, which the engine pulls if it
    * does not have it. A tag that moves to a new image is not detected; {@link ServiceImage} pins a digest. For registry credentials
    * use `registryAuth` of `docker.Provider`.
    */

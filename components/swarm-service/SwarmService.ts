@@ -28,7 +28,7 @@ export type { ServiceFile, SwarmServiceArgs };
  * const nodes = [{ nodeName: "node1", address: connection.host, role: "manager", host: manager }] as const;
  * const { clusterId } = new SwarmCluster("swarm", { nodes });
  * const capabilities = ["CHOWN", "DAC_OVERRIDE", "NET_BIND_SERVICE", "SETGID", "SETUID"];
- * const nginx = { image: "nginx:1.28-alpine", capabilities, publish: [{ port: 8080, containerPort: 80 }] };
+ * const nginx = { image: "nginx:1.30-alpine", capabilities, publish: [{ port: 8080, containerPort: 80 }] };
  * new SwarmService("web", { serviceName: "web", manager, clusterId, ...nginx });
  * ```
  */

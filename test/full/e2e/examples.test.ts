@@ -119,7 +119,7 @@ describe("the example of SwarmService, as CommonJS from the tarball, on a practi
       exampleOf("swarm-service/SwarmService.ts"),
       ['const manager = { kind: "ssh", connection } as const;\n', ""],
       ["10.0.0.11", `${block}11`],
-      ['image: "nginx:1.28-alpine"', "image"],
+      ['image: "nginx:1.30-alpine"', "image"],
     );
     text = `${host}\n${example}`;
     stack = await begin(templateFromTarball, text);

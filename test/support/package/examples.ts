@@ -58,7 +58,7 @@ export async function writeExamples(folder: string, unpacked: string, identity: 
     ['"veth-outside"', `"${made}"`],
     ['"eth0"', `"${parent}"`],
     ["length: 40", "length: 3"],
-    ['{ reference: "nginx:1.28-alpine" }', JSON.stringify(nginx)],
+    ['{ reference: "nginx:1.30-alpine" }', JSON.stringify(nginx)],
     ['{ reference: "redis:7.2-alpine" }', JSON.stringify(redis)],
     ...["box", "web", "node"].map((image) => [`packagedImage("${image}")`, `packagedImage("${image}", "${base}")`]),
   ] as const;

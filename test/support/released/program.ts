@@ -17,8 +17,10 @@ interface Surroundings {
 export function writeProgram({ folder }: Checkout, { name, block, port, image }: Surroundings): void {
   const [, shown = assert.fail("the README has no program")] =
     /```ts\n(.*?new BridgeNetwork.*?)```/s.exec(readFileSync(join(folder, "README.md"), "utf8")) ?? [];
-  const others = { "my-": `${name}-`, "172.30.5": block, "8080": String(port), "nginx:1.28-alpine": image };
-  const text = Object.entries(others).reduce((program, [from, to]) => program.replaceAll(from, to), shown);
+  const others = { "my-": `${name}-`, "172.30.5": block, "8080": String(port) };
+  const placed = Object.entries(others).reduce((program, [from, to]) => program.replaceAll(from, to), shown);
+  // Releases name different versions of nginx.
+  const text = placed.replaceAll(/nginx:[\d.]+-alpine/g, image);
   const program = join(folder, "..", "program");
   mkdirSync(join(program, "node_modules"), { recursive: true });
   writeFileSync(join(program, "index.ts"), text.replaceAll("wget -q -O /dev/null", "curl -fsS -o /dev/null"));
