@@ -11,10 +11,11 @@ RUN . /etc/os-release \
     && DEBIAN_FRONTEND=noninteractive apt-get dist-upgrade -y --no-install-recommends \
     && apt-get autoremove -y && rm -rf /var/lib/apt/lists/*; \
   fi
-# The command docker is a package of its own from Debian 13 on.
+# The command docker is a package of its own from Debian 13 on. The engine needs ca-certificates to pull from a registry, but
+# docker.io only recommends that package.
 RUN apt-get update \
-  && apt-get install -y --no-install-recommends bridge-utils curl dbus docker.io etcd-client etcd-server iproute2 \
-    iptables iputils-ping openssh-server python3 sudo systemd systemd-sysv tcpdump \
+  && apt-get install -y --no-install-recommends bridge-utils ca-certificates curl dbus docker.io etcd-client etcd-server \
+    iproute2 iptables iputils-ping openssh-server python3 sudo systemd systemd-sysv tcpdump \
     $(apt-cache pkgnames | grep -Fx docker-cli) \
   && rm -rf /var/lib/apt/lists/* /etc/ssh/ssh_host_* \
   # systemd generates an empty id at each node's first start (machine-id(5)); two nodes with one id would count as one machine.

@@ -5,14 +5,19 @@ import { run } from "../../../components/lib/run.ts";
 import { explain } from "../../../lab/commands/explain/explain.ts";
 import { runDoctor } from "../../../lab/doctor/doctor.ts";
 import { inspect, inspectTables } from "../../../lab/inspect/inspect.ts";
+import { debianImage } from "../../../stacks/environment/images.ts";
 import { accusations } from "../../support/environment/accusations.ts";
 import { type Environment, failures } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
 import { keepsLatecomer } from "../../support/environment/latecomer.ts";
 import { containerOf, NODES, runOn } from "../../support/environment/onNode.ts";
 import { sharedEnvironment } from "../../support/environment/overlay.ts";
+import { imagesFrom } from "../../support/images/origin.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import { scratchFolder } from "../../support/workshop.ts";
+
+/** An engine verifies a registry's certificate against this file. */
+const CA_BUNDLE = "/etc/ssl/certs/ca-certificates.crt";
 
 describe("an environment with the overlay lab, on practice nodes", function () {
   this.timeout(400_000);
@@ -27,6 +32,12 @@ describe("an environment with the overlay lab, on practice nodes", function () {
     assert.deepEqual(failures(results), []);
     assert.equal(results.filter(({ check }) => check.lab === "overlay").length, 19);
     for (const options of [{}, { refresh: true }]) await unchanged(lab, options);
+  });
+
+  it("has CA certificates on its nodes, although their base image has none", async () => {
+    const listing = ["find", "/etc", "-path", CA_BUNDLE, "-size", "+0"];
+    assert.equal(await runOn(lab, 1, ...listing), CA_BUNDLE);
+    assert.equal(await run("docker", ["run", "--rm", "--network", "none", debianImage(imagesFrom()), ...listing]), "");
   });
 
   it("keeps a container that gets the name which a check is about to try", () => keepsLatecomer(lab, "duplicate"));

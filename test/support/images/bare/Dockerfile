@@ -14,7 +14,8 @@ RUN . /etc/os-release \
   fi
 # Docker's archive is static. The one that tests serve has Debian's programs, which need libdevmapper.
 RUN apt-get update \
-  && apt-get install -y --no-install-recommends libdevmapper1.02.1 mount openssh-server sudo systemd systemd-sysv \
+  && apt-get install -y --no-install-recommends ca-certificates libdevmapper1.02.1 mount openssh-server sudo systemd \
+    systemd-sysv \
   && rm -rf /var/lib/apt/lists/* /etc/ssh/ssh_host_* /usr/sbin/policy-rc.d \
   && truncate --size 0 /etc/machine-id \
   && systemctl mask systemd-udevd.service systemd-udev-trigger.service getty.target console-getty.service \

@@ -3,7 +3,8 @@
 ARG BASE
 FROM ${BASE}
 RUN apt-get update \
-  && apt-get install -y --no-install-recommends dbus git iproute2 libatomic1 libstdc++6 procps systemd systemd-sysv \
+  && apt-get install -y --no-install-recommends ca-certificates dbus git iproute2 libatomic1 libstdc++6 procps systemd \
+    systemd-sysv \
   && rm -rf /var/lib/apt/lists/* \
   && truncate --size 0 /etc/machine-id \
   && systemctl mask systemd-udevd.service systemd-udev-trigger.service getty.target console-getty.service \
