@@ -19,9 +19,10 @@ interface Step {
   readonly op: string;
   readonly urn: string;
   readonly replaceReasons?: readonly string[];
+  readonly oldState?: { readonly inputs?: { readonly name?: string } };
 }
 
-for (const { commit } of RELEASES) {
+for (const { commit, keeps } of RELEASES) {
   describe(`a preview of the state that ${commit} stored`, function () {
     this.timeout(180_000);
     let steps: readonly Step[];
@@ -47,6 +48,18 @@ for (const { commit } of RELEASES) {
     it("leaves no container to be recreated by hand", () => {
       assert.deepEqual(
         diagnostics.filter(({ message }) => message.includes("--replace")),
+        [],
+      );
+    });
+
+    it(`replaces the containers ${keeps} for no other reason than a new image`, () => {
+      const containers = steps.filter(({ urn }) => urn.includes("docker:index/container:Container::"));
+      const kept = containers.filter(({ oldState }) => new RegExp(keeps).test(oldState?.inputs?.name ?? ""));
+      assert.ok(kept.length >= 2);
+      const removed = kept.filter(({ op }) => op === "replace" || op === "delete");
+      const unexplained = removed.filter(({ replaceReasons }) => replaceReasons?.join() !== "image");
+      assert.deepEqual(
+        unexplained.map(({ op, urn, replaceReasons }) => `${op} ${urn} ${replaceReasons}`),
         [],
       );
     });

@@ -1,7 +1,10 @@
 /** A released commit. */
 export interface Release {
   readonly commit: string;
-  /** Containers that an upgrade keeps: a regular expression for their names. The others come back with their data. */
+  /**
+   * Containers that an upgrade replaces only for a new image, or never if they are practice nodes: a regular expression for their
+   * names. Replaced containers come back with their data.
+   */
   readonly keeps: string;
   /** Whether it has `lab backup`. */
   readonly backs: boolean;

@@ -14,6 +14,13 @@ interface Step {
   readonly replaceReasons?: readonly string[];
 }
 
+/** A container as `docker inspect` prints it. */
+interface KeptContainer {
+  readonly Name: string;
+  readonly Id: string;
+  readonly Image: string;
+}
+
 const SETTINGS = { labs: LABS };
 
 /** Tests a live upgrade: environments and a program that are made with a release go on with this checkout. */
@@ -23,7 +30,8 @@ export function describeUpgrade({ commit, keeps, backs, swarms, hasEtcdOnVolume,
     const name = `old-${randomBytes(3).toString("hex")}`;
     const node = (number: number) => `dockernet-${name}-docker-node${number}`;
     const labelled = (kind: string) => `docker ${kind} --quiet --filter label=dockernet.stack=${name}`;
-    const containers = `${labelled("ps")} --filter 'name=${keeps}' | sort`;
+    const keptContainers = async (): Promise<KeptContainer[]> =>
+      JSON.parse(await clone.shell(`docker inspect $(${labelled("ps")} --filter 'name=${keeps}')`));
     const hits = `curl -fsS "$(npx pulumi stack output urls --json -s ${name} | sed -n 's/.*"counter": "\\(.*\\)".*/\\1/p')" |
       sed -n 's/.* seen \\([0-9]*\\) times.*/\\1/p'`;
     const etcdctl = `docker exec ${node(2)} env ETCDCTL_API=2 etcdctl`;
@@ -41,7 +49,7 @@ export function describeUpgrade({ commit, keeps, backs, swarms, hasEtcdOnVolume,
     let clone: Checkout;
     let swarmHeld: string;
     let keys: readonly string[];
-    let earlier: { readonly hits: number; readonly containers: string };
+    let earlier: { readonly hits: number; readonly containers: readonly KeptContainer[] };
 
     before(async () => {
       clone = await checkOut(commit);
@@ -58,7 +66,7 @@ export function describeUpgrade({ commit, keeps, backs, swarms, hasEtcdOnVolume,
       writeProgram(clone, { name, block, port, image: `${name}:1` });
       await clone.shell(`${program("stack init")}; ${program("up --yes --skip-preview")}; ${welcome}`);
       keys = await jsonKeys(clone, name);
-      earlier = { hits: Number(await clone.shell(hits)), containers: await clone.shell(containers) };
+      earlier = { hits: Number(await clone.shell(hits)), containers: await keptContainers() };
       if (swarms) {
         clone.settle(swarm, { labs: ["swarm"] });
         await clone.shell(`npm start -- ${swarm}; ${onManager("echo 3 | docker secret create mine -")}`);
@@ -123,9 +131,15 @@ export function describeUpgrade({ commit, keeps, backs, swarms, hasEtcdOnVolume,
       });
     }
 
-    it("starts green, with its data", async () => {
+    it("starts green, with its data, its nodes, and the containers whose image is the same", async () => {
       await startsAsPreviewed(name);
-      assert.equal(await clone.shell(containers), earlier.containers);
+      const containers = await keptContainers();
+      assert.equal(containers.length, earlier.containers.length);
+      for (const old of earlier.containers) {
+        const now = containers.find(({ Name }) => Name === old.Name) ?? assert.fail(`${old.Name} does not run`);
+        const mustStay = old.Name.includes("docker-node") || now.Image === old.Image;
+        if (mustStay) assert.equal(now.Id, old.Id, old.Name);
+      }
       await keepsAll();
     });
 
