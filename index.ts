@@ -1,4 +1,5 @@
 import { buildLabs } from "./stacks/environment/buildLabs.ts";
+import { collectResources, publishOutputs } from "./stacks/environment/outputs.ts";
 import { showDirections } from "./stacks/environment/showDirections.ts";
 import { withState } from "./stacks/environment/withState.ts";
 import { hidesOutputs, readConfig } from "./stacks/settings/readConfig.ts";
@@ -9,7 +10,10 @@ if (Error.stackTraceLimit === 10) Error.stackTraceLimit = 0;
 
 /** Builds the configured labs and returns the stack's outputs. */
 export default async () => {
-  const outputs = buildLabs(await withState(readConfig()));
+  const config = await withState(readConfig());
+  const resources = collectResources();
+  const outputs = buildLabs(config);
+  const published = await publishOutputs(outputs, resources);
   if (hidesOutputs()) showDirections(outputs);
-  return outputs;
+  return published;
 };

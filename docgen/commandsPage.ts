@@ -20,8 +20,9 @@ An environment is a Pulumi stack with [settings](../guides/environments.md).
 
 ## Your own Pulumi CLI
 
-It creates, repairs and destroys the same things. For the short output of \`npx pulumi\`, without about 2000 lines of \`checks\` and
-\`topology\`, set \`PULUMI_OPTION_SUPPRESS_OUTPUTS=true\`. \`pulumi stack output\` still prints them.
+It creates, repairs and destroys the same things. A preview and a failed first \`up\` leave out the outputs \`checks\` and \`topology\`, which
+have over 1000 lines. Every other \`up\` prints them last, even below an error. To print only the URLs, as \`npx pulumi\` does, set
+\`PULUMI_OPTION_SUPPRESS_OUTPUTS=true\`; the flag \`--suppress-outputs\` hides the URLs too. \`pulumi stack output\` still prints all outputs.
 
 \`npx pulumi\` selects the [set-up](../guides/setup.md)'s CLI, and the environment's [backend and passphrase](../guides/environments.md#where-the-state-is).
 It also adds these guards. A Pulumi program cannot, because they run before it starts or on commands that never start it:

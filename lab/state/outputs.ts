@@ -2,6 +2,7 @@ import * as z from "zod";
 import { errorTail, run } from "../../components/lib/run.ts";
 import { Check } from "../../stacks/checks/kinds.ts";
 import { HostAccess } from "../../stacks/settings/access.ts";
+import { lastOutputs } from "../../stacks/settings/lastOutputs.ts";
 import { HERE } from "../../stacks/topology/parts.ts";
 import { Topology } from "../../stacks/topology/topology.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
@@ -10,7 +11,7 @@ import { refused, secondState } from "./engineIdentity.ts";
 import { requireSettings } from "./environments.ts";
 import { withLogins } from "./logins.ts";
 import { refuseDamaged } from "./lost.ts";
-import { fileOutputs, NO_STACK } from "./stackExport.ts";
+import { exportOf, fileResources, NO_STACK, parseExport, type Resource } from "./stackExport.ts";
 
 const Outputs = z.object({
   urls: z.record(z.string(), z.string()),
@@ -28,9 +29,18 @@ export async function readOutputs(environment: string, env: NodeJS.ProcessEnv = 
 }
 
 async function recordedOutputs(environment: string, env: NodeJS.ProcessEnv): Promise<Outputs> {
-  const inFile = Outputs.safeParse(fileOutputs(environment, { ...process.env, ...env }.PULUMI_BACKEND_URL));
-  if (inFile.success) return inFile.data;
-  const args = ["stack", "output", "--json", "--non-interactive", "--stack", environment];
+  const inFile = fileResources(environment, { ...process.env, ...env }.PULUMI_BACKEND_URL);
+  const recorded = lastOutputs(inFile ?? (await exportedResources(environment, env)));
+  if (recorded === undefined) throw notUp(environment);
+  const outputs = Outputs.safeParse(recorded);
+  if (outputs.success) return outputs.data;
+  throw new LabError(
+    `environment ${environment} was made by another release; npm start -- ${environment} updates it and keeps its data`,
+  );
+}
+
+async function exportedResources(environment: string, env: NodeJS.ProcessEnv): Promise<readonly Resource[]> {
+  const args = [...exportOf(environment), "--non-interactive"];
   const text = await run("pulumi", args, { cwd: PROJECT, env }).catch(async (error) => {
     refuseDamaged(environment, env.PULUMI_BACKEND_URL);
     const said = errorTail(error, 3);
@@ -40,12 +50,7 @@ async function recordedOutputs(environment: string, env: NodeJS.ProcessEnv): Pro
     requireSettings(environment);
     throw notUp(environment);
   });
-  const outputs = Outputs.safeParse(JSON.parse(text));
-  if (outputs.success) return outputs.data;
-  if (text === "{}") throw notUp(environment);
-  throw new LabError(
-    `environment ${environment} was made by another release; npm start -- ${environment} updates it and keeps its data`,
-  );
+  return parseExport(JSON.parse(text))?.resources ?? [];
 }
 
 const notUp = (environment: string): LabError =>

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import * as z from "zod";
 import { errorTail, run } from "../../components/lib/run.ts";
 import { HostAccess } from "../../stacks/settings/access.ts";
+import { lastOutputs } from "../../stacks/settings/lastOutputs.ts";
 import { backendFolder, stateFile } from "../../toolchain/fileBackend.ts";
 import { LabError } from "../cli/errors.ts";
 import { refuseDamaged } from "./lost.ts";
@@ -111,7 +112,10 @@ export async function recordedResources({ stack, cwd }: StackOptions): Promise<r
 }
 
 /** Reads the resources of a state in a file backend without starting the CLI; undefined if only the CLI can read it. */
-function fileResources(stack: string, backendUrl = process.env.PULUMI_BACKEND_URL): readonly Resource[] | undefined {
+export function fileResources(
+  stack: string,
+  backendUrl = process.env.PULUMI_BACKEND_URL,
+): readonly Resource[] | undefined {
   const backend = backendFolder(backendUrl ?? "");
   if (backend === undefined || stack.includes("/")) return undefined;
   try {
@@ -125,16 +129,9 @@ function fileResources(stack: string, backendUrl = process.env.PULUMI_BACKEND_UR
 /** Marks each value of a state that JSON cannot represent, such as a secret (pulumi, sdk/go/common/resource/sig). */
 export const SIGNATURE = "4dabf18193072939515e22adb298388d";
 
-/** Reads the outputs of a stack in a file backend without starting the CLI; undefined if only the CLI can read them. */
-export function fileOutputs(stack: string, backendUrl: string | undefined): unknown {
-  const outputs = fileResources(stack, backendUrl)?.find(({ type }) => type === "pulumi:pulumi:Stack")?.outputs;
-  return JSON.stringify(outputs)?.includes(SIGNATURE) ? undefined : outputs;
-}
-
 /** Returns the hosts of the last `up`, by name; none if the environment is not up. */
 export function hostsIn(resources: readonly Resource[]): Readonly<Record<string, HostAccess>> {
-  const stack = resources.find(({ type }) => type === "pulumi:pulumi:Stack");
-  return z.record(z.string(), HostAccess).safeParse(stack?.outputs?.hosts).data ?? {};
+  return z.record(z.string(), HostAccess).safeParse(lastOutputs(resources)?.hosts).data ?? {};
 }
 
 /** The host whose engine has a Docker resource: its provider has the host's name. Undefined for the local engine. */

@@ -73,7 +73,7 @@ function keepLostImages(config: Config, shared: Shared): void {
 }
 
 /** The outputs of a stack. */
-interface Outputs extends Directions {
+export interface Outputs extends Directions {
   readonly hosts: Record<string, pulumi.Input<HostAccess>>;
   readonly checks: Check[];
   readonly topology: Topology;

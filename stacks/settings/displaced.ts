@@ -2,6 +2,7 @@ import * as z from "zod";
 import { nameIn } from "../../components/lib/urn.ts";
 import { LAB_TYPE } from "../labs/index.ts";
 import type { Config } from "./config.ts";
+import { lastOutputs } from "./lastOutputs.ts";
 import { nodeNames } from "./practiceNodes.ts";
 
 /** A stack's settings, and which of them are its own. */
@@ -47,7 +48,7 @@ const Checks = z.array(z.object({ lab: z.string() })).default([]);
 
 /** A state of the first release has no component per lab. */
 function checkedLabs(state: readonly Existing[]): string[] {
-  const checks = Checks.parse(state.find(({ type }) => type === "pulumi:pulumi:Stack")?.outputs?.checks);
+  const checks = Checks.parse(lastOutputs(state)?.checks);
   return [...new Set(checks.map(({ lab }) => lab))];
 }
 

@@ -1,10 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as z from "zod";
-import { recordedOfType } from "../../components/lib/recorded.ts";
+import { recordedState } from "../../components/lib/recorded.ts";
 import { hostId } from "../topology/nodeId.ts";
 import { HostAccess } from "./access.ts";
 import type { Config, NumberedHost } from "./config.ts";
 import { firstHostProblem, inRecordedOrder, withGoneLast } from "./hostOrder.ts";
+import { lastOutputs } from "./lastOutputs.ts";
 import { usesHosts } from "./placement.ts";
 import { nodeAddresses, type PracticeNodes } from "./practiceNodes.ts";
 
@@ -27,8 +28,7 @@ export type Last = z.infer<typeof Last>;
 /** Adds what the last `up` recorded about the hosts. Rejects settings that would replace practice nodes and lose their data. */
 export async function withKnownHosts(config: Config): Promise<Config> {
   if (!usesHosts(config)) return config;
-  const [stack] = await recordedOfType("pulumi:pulumi:Stack");
-  const last = Last.safeParse(stack);
+  const last = Last.safeParse(lastOutputs(await recordedState()));
   if (!last.success) return withGoneLast(config);
   const problem =
     config.hosts.length === 0 ? nodesProblem(config.nodes, last.data) : firstHostProblem(config, last.data);

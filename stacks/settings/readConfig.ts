@@ -32,7 +32,7 @@ export function readConfig(): StackConfig {
   };
 }
 
-/** Whether the CLI leaves out the stack's outputs, of which `checks` and `topology` have about 2000 lines. */
+/** Whether the CLI leaves out the stack's outputs, of which `checks` and `topology` have over 1000 lines. */
 export const hidesOutputs = (): boolean => /^(true|1)$/i.test(process.env.PULUMI_OPTION_SUPPRESS_OUTPUTS ?? "");
 
 const NO_ORIGIN =

@@ -5,6 +5,8 @@ import { PROJECT } from "../../toolchain/environment.ts";
 import { refused } from "../support/badSettings.ts";
 import { NPX_PULUMI } from "../support/environment/begin.ts";
 import { type Environment, failures, makeEnvironment } from "../support/environment/environment.ts";
+import { type OccupiedPort, occupyPort } from "../support/environment/occupyPort.ts";
+import { linesOf, plainPulumi } from "../support/environment/plainPulumi.ts";
 import { unchanged } from "../support/stacks/previews.ts";
 
 const UNCHANGED = /^(same|refresh)$/;
@@ -40,10 +42,14 @@ describe("an environment with the ports and counter labs", function () {
     for (const options of [{}, { refresh: true }]) await unchanged(lab, options);
   });
 
-  it("changes nothing in a second up", async () => {
+  it("changes nothing in a second up, which prints only the URLs if outputs are suppressed", async () => {
     const ids = () => run("docker", ["ps", "--no-trunc", "--quiet", "--filter", `label=dockernet.stack=${lab.name}`]);
     const before = await ids();
-    await lab.stack.up();
+    const printed = await plainPulumi(lab, ["up", "--yes", "--skip-preview"], {
+      PULUMI_OPTION_SUPPRESS_OUTPUTS: "true",
+    });
+    assert.ok(linesOf(printed).length <= 25, printed);
+    assert.deepEqual(new Set(printed.match(/http:\S+/g)), new Set(Object.values((await lab.outputs()).urls)));
     const kinds = Object.keys((await lab.stack.info())?.resourceChanges ?? {});
     assert.ok(kinds.length > 0 && kinds.every((kind) => UNCHANGED.test(kind)), kinds.join());
     assert.equal(await ids(), before);
@@ -88,27 +94,44 @@ describe("an environment whose port is taken", function () {
   this.timeout(180_000);
   let lab: Environment;
   let holder: Server;
+  let occupied: OccupiedPort;
 
   before(async () => {
     holder = createServer().listen(0, "127.0.0.1");
     await new Promise((resolve) => holder.once("listening", resolve));
     const { port } = holder.address() as { port: number };
+    occupied = await occupyPort();
     lab = await makeEnvironment({ labs: ["ports"], ports: { port } });
   });
   after(async () => {
     holder.close();
+    occupied.release();
     await lab.remove();
   });
 
-  it("names the holder and creates nothing, and comes up once the port is free", async () => {
+  it("names the holder and creates nothing", async () => {
     const taken = new RegExp(
       `environment dockernet/${lab.name}: port 127.0.0.1:\\d+ is taken by the process node \\(${process.pid}\\); choose`,
     );
     await assert.rejects(lab.stack.up(), taken);
     assert.deepEqual(await lab.objects(), []);
-    await new Promise((resolve) => holder.close(resolve));
+  });
+
+  it("ends near the error and shows no URL if its last container fails, and lab verify names the failures", async () => {
+    lab.settle({ labs: ["ports"], ports: { port: occupied.port } });
+    await assert.rejects(plainPulumi(lab, ["up", "--yes"]), ({ stdout }: { stdout: string }) => {
+      assert.ok(linesOf(stdout).slice(-24).join("\n").includes(`:${occupied.port}`), stdout);
+      assert.ok(!stdout.includes("http://"), stdout);
+      return true;
+    });
+    assert.ok(failures(await lab.verify()).includes("6.2-http"));
+  });
+
+  it("comes up once the port is free, and then has all outputs", async () => {
+    occupied.release();
     await lab.stack.up();
     assert.deepEqual(failures(await lab.verify()), []);
+    assert.deepEqual(JSON.parse(await plainPulumi(lab, ["stack", "output", "--json"])), await lab.outputs());
     await unchanged(lab);
   });
 });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
-import { output } from "@pulumi/pulumi";
+import { output, runtime } from "@pulumi/pulumi";
 import { imagesOf } from "../../lab/doctor/needs.ts";
 import { Check } from "../../stacks/checks/kinds.ts";
 import { buildLabs } from "../../stacks/environment/buildLabs.ts";
@@ -327,12 +327,10 @@ describe("the program", () => {
   it("exports the same outputs as it builds", async () => {
     const { default: program } = await import("../../index.ts");
     await recordResources(BASICS);
-    const { urls, checks, hosts } = await program();
+    const { urls, checks, hosts } = (await runtime.runInPulumiStack(program)) ?? assert.fail();
     assert.deepEqual(hosts, {});
     assert.deepEqual(Object.keys(urls), ["web", "counter"]);
-    assert.ok(
-      checks.length > 0 && (await resolved((await import("@pulumi/pulumi")).output(checks))).length === checks.length,
-    );
+    assert.ok(Array.isArray(checks) && checks.length > 0);
   });
 
   it("has one component class per file, with the file's name and its own type token", async () => {

@@ -1,0 +1,17 @@
+/** The type of the resource that has a copy of the stack's outputs (stacks/environment/outputs.ts). */
+export const RECORD_TYPE = "dockernet:index:OutputRecord";
+
+type Outputs = Readonly<Record<string, unknown>>;
+type State = readonly { readonly type: string; readonly outputs?: Outputs | undefined }[];
+
+/** Undefined if the resource is missing, or has no outputs yet. */
+function outputsOf(state: State, type: string): Outputs | undefined {
+  const { outputs = {} } = state.find((resource) => resource.type === type) ?? {};
+  return Object.keys(outputs).length > 0 ? outputs : undefined;
+}
+
+/** What `pulumi stack output` prints; undefined until an `up` has succeeded. */
+export const stackOutputs = (state: State): Outputs | undefined => outputsOf(state, "pulumi:pulumi:Stack");
+
+/** The outputs that the last `up` has declared, even if that `up` failed. The states of older releases have only the stack's outputs. */
+export const lastOutputs = (state: State): Outputs | undefined => outputsOf(state, RECORD_TYPE) ?? stackOutputs(state);
