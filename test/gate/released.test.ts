@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { run } from "../../components/lib/run.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { RELEASES } from "../support/released/releases.ts";
+import { isForNewImage } from "../support/released/replacement.ts";
 import { readStored } from "../support/released/stored.ts";
 import { scratchFolder } from "../support/workshop.ts";
 
@@ -57,7 +58,7 @@ for (const { commit, keeps } of RELEASES) {
       const kept = containers.filter(({ oldState }) => new RegExp(keeps).test(oldState?.inputs?.name ?? ""));
       assert.ok(kept.length >= 2);
       const removed = kept.filter(({ op }) => op === "replace" || op === "delete");
-      const unexplained = removed.filter(({ replaceReasons }) => replaceReasons?.join() !== "image");
+      const unexplained = removed.filter(({ replaceReasons }) => !isForNewImage(replaceReasons));
       assert.deepEqual(
         unexplained.map(({ op, urn, replaceReasons }) => `${op} ${urn} ${replaceReasons}`),
         [],

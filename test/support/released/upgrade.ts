@@ -7,6 +7,7 @@ import { type Checkout, checkOut } from "./checkout.ts";
 import { jsonKeys } from "./jsonKeys.ts";
 import { writeProgram } from "./program.ts";
 import { LABS, NEWEST, type Release } from "./releases.ts";
+import { isForNewImage } from "./replacement.ts";
 
 interface Step {
   readonly op: string;
@@ -108,7 +109,7 @@ export function describeUpgrade({ commit, keeps, backs, swarms, hasEtcdOnVolume,
       const made = [...printed.matchAll(/^ \+- \S+:(\w+ \S+) replaced/gm)].map(([, each]) => each);
       const label = ({ urn }: Step) => `${/(\w+)::[^:]+$/.exec(urn)?.[1]} ${nameIn(urn)}`;
       // Only the build tells whether an image with other sources gets another id.
-      const certain = announced.filter(({ replaceReasons }) => replaceReasons?.join() !== "image");
+      const certain = announced.filter(({ replaceReasons }) => !isForNewImage(replaceReasons));
       assert.deepEqual(
         {
           unannounced: made.filter((each) => !announced.some((step) => label(step) === each)),
