@@ -6,7 +6,6 @@ import { type After, withAfter } from "./lib/firstRelease.ts";
 import { labelInputs, withFingerprint } from "./lib/labels.ts";
 import { networkOutputs } from "./lib/networkOutputs.ts";
 import { poolProblem, poolsOf } from "./lib/networkPools.ts";
-import { withoutPlainAliases } from "./lib/plainAliases.ts";
 
 export interface BridgeNetworkArgs {
   /** The network's name on the engine, as `docker network ls` shows it. */
@@ -82,7 +81,7 @@ export class BridgeNetwork extends pulumi.ComponentResource {
   readonly gateway: pulumi.Output<string>;
 
   constructor(name: string, args: BridgeNetworkArgs, opts?: pulumi.ComponentResourceOptions) {
-    super("dockernet:index:BridgeNetwork", name, {}, componentOptions(withoutPlainAliases(opts, NETWORK_TYPE)));
+    super("dockernet:index:BridgeNetwork", name, {}, componentOptions(opts, [], NETWORK_TYPE));
     opts = withAfter(opts, args.after);
     const { subnet, gateway, ipRange, ipv6, options } = args;
     const pools = checked(this, { subnet, gateway, ipRange, ipv6 }, poolProblem).apply(poolsOf);

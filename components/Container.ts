@@ -15,7 +15,6 @@ import { componentOptions } from "./lib/childOptions.ts";
 import { ensureCommandProvider } from "./lib/commandProvider.ts";
 import type { Publish } from "./lib/containerParts.ts";
 import { gated } from "./lib/gated.ts";
-import { withoutPlainAliases } from "./lib/plainAliases.ts";
 import { quote } from "./lib/quote.ts";
 import { declaredLater } from "./lib/sdk.ts";
 
@@ -57,12 +56,7 @@ export class Container extends pulumi.ComponentResource {
   readonly hostPorts: pulumi.Output<Record<string, number>>;
 
   constructor(name: string, args: ContainerArgs, opts?: pulumi.ComponentResourceOptions) {
-    super(
-      "dockernet:index:Container",
-      name,
-      {},
-      componentOptions(withoutPlainAliases(opts, CONTAINER_TYPE), FORMER_TYPES),
-    );
+    super("dockernet:index:Container", name, {}, componentOptions(opts, FORMER_TYPES, CONTAINER_TYPE));
     ensureCommandProvider(this, name);
 
     const inputs = containerInputs(this, args);

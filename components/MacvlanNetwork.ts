@@ -6,7 +6,6 @@ import { interfaceNameProblem } from "./lib/kernelNames.ts";
 import { labelInputs } from "./lib/labels.ts";
 import { networkOutputs } from "./lib/networkOutputs.ts";
 import { poolProblem, poolsOf } from "./lib/networkPools.ts";
-import { withoutPlainAliases } from "./lib/plainAliases.ts";
 
 /** Modes of the network's interfaces (ip-link(8), macvlan). */
 const MODES = ["bridge", "private", "vepa"] as const;
@@ -71,7 +70,7 @@ export class MacvlanNetwork extends pulumi.ComponentResource {
   readonly gateway: pulumi.Output<string>;
 
   constructor(name: string, args: MacvlanNetworkArgs, opts?: pulumi.ComponentResourceOptions) {
-    super("dockernet:index:MacvlanNetwork", name, {}, componentOptions(withoutPlainAliases(opts, NETWORK_TYPE)));
+    super("dockernet:index:MacvlanNetwork", name, {}, componentOptions(opts, [], NETWORK_TYPE));
     const { networkName, ipRange, mode = "bridge" } = args;
     const parent = checked(this, args.parent, interfaceNameProblem);
     const pools = checked(this, { subnet: args.subnet, gateway: args.gateway, ipRange }, poolProblem).apply(poolsOf);

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { withoutPlainAliases } from "./plainAliases.ts";
 import { portableTrigger } from "./portableTrigger.ts";
 
 /**
@@ -9,13 +10,16 @@ const FOR_CHILDREN = ["dependsOn", "deletedWith", "replaceWith", "replacementTri
 /**
  * Options for the component itself, without those that {@link childOptions} passes to its children. On the component,
  * `dependsOn` would make every child wait, and the replacement options would also replace the component. `formerTypes`
- * are the tokens that the component had in earlier releases, so that their state keeps its resources.
+ * are the tokens that the component had in earlier releases, so that their state keeps its resources. `plainType` is the
+ * type of the plain resource that the component can take over through an alias.
  */
 export const componentOptions = (
   given: pulumi.ComponentResourceOptions = {},
   formerTypes: readonly string[] = [],
+  plainType?: string,
 ): pulumi.ComponentResourceOptions => {
-  const own = Object.entries(given).filter(([key]) => !FOR_CHILDREN.some((each) => each === key));
+  const options = plainType === undefined ? given : withoutPlainAliases(given, plainType);
+  const own = Object.entries(options).filter(([key]) => !FOR_CHILDREN.some((each) => each === key));
   const aliases = formerTypes.map((type) => ({ type }));
   return pulumi.mergeOptions(Object.fromEntries(own), {
     transformations: [portableTrigger],

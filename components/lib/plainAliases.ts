@@ -10,10 +10,10 @@ type Aliases = pulumi.ResourceOptions["aliases"];
 
 /** A component's options without the aliases that name a resource of `childType`. */
 export function withoutPlainAliases(
-  opts: pulumi.ComponentResourceOptions | undefined,
+  opts: pulumi.ComponentResourceOptions,
   childType: string,
-): pulumi.ComponentResourceOptions | undefined {
-  if (!opts?.aliases) return opts;
+): pulumi.ComponentResourceOptions {
+  if (!opts.aliases) return opts;
   const aliases = opts.aliases.map((alias) =>
     pulumi.output(alias).apply((known): string | pulumi.Alias => {
       const type = typeof known === "string" ? typeIn(known) : known.type;
