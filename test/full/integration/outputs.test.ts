@@ -20,7 +20,7 @@ describe("the outputs that a preview does not know", function () {
   };
 
   before(async () => {
-    lab = await makeEnvironment({ labs: ["namespaces"] });
+    lab = await makeEnvironment({ labs: ["namespaces", "ports", "counter"] });
   });
   after(() => lab.remove());
 
