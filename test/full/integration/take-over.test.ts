@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { local } from "@pulumi/command";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { BridgeNetwork, type BridgeNetworkArgs } from "../../../components/BridgeNetwork.ts";
+import { Container } from "../../../components/Container.ts";
 import { CONTAINER_TYPE } from "../../../components/container/scene.ts";
 import { NETWORK_TYPE } from "../../../components/declareNetwork.ts";
 import { hostAddress } from "../../../components/lib/cidr.ts";
@@ -142,6 +144,32 @@ describe("the take-over", function () {
       await rig.unchanged(component({ gateway: hostAddress(subnet, 1) }));
       assert.equal(await networkId(), id);
       assert.deepEqual((await rig.preview(component({ gateway: hostAddress(subnet, 9) }))).steps, ["replace net"]);
+    });
+
+    it("leaves a new network to be replaced together with the resource that supplies its subnet", async () => {
+      const supplied = (block: string): Program => ({
+        instead: ({ containerName, image }) => {
+          const supplier = new local.Command(
+            "subnet",
+            { create: `echo ${block}`, triggers: [block] },
+            { deleteBeforeReplace: true },
+          );
+          const network = new BridgeNetwork("net", { networkName: rig.name, subnet: supplier.stdout }).networkName;
+          new Container("it", { containerName, image, network, stayUpSec: 0 });
+        },
+      });
+      const other = workshop().subnet;
+      await rig.begin(supplied(subnet));
+      await rig.up(supplied(other));
+      const pool = await rig.docker(
+        "network",
+        "inspect",
+        "--format",
+        "{{range .IPAM.Config}}{{.Gateway}}{{end}}",
+        rig.name,
+      );
+      assert.equal(pool, hostAddress(other, 1));
+      await rig.hasData();
     });
 
     it("of the plain provider works with its options, and is refused with other settings", async () => {
