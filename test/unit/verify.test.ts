@@ -84,8 +84,9 @@ describe("probes", () => {
       hits += hits === 6 ? 2 : 1;
       response.end(`seen ${hits} times`);
     });
+    // With one foreign hit between any two visits, the numbers would look like those of a counter that counts twice.
     const others = setInterval(() => {
-      hits += 1;
+      hits += 2;
     }, 1);
     const found = await probe(counting(port)).finally(() => clearInterval(others));
     assert.match(found.actual, /^50 .* other visitors$/);
