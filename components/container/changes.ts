@@ -51,6 +51,10 @@ export function digestsOf(values: Values): URLSearchParams {
   ]);
 }
 
+/** The digests in a container's label; undefined for a foreign container, and for a container of a 0.1.0 release. */
+export const labelledDigests = (container: Scene["old"]): string | undefined =>
+  container?.labels?.find(({ label }) => label === DIGESTS_LABEL)?.value;
+
 export interface Changes {
   /** The value of the label, for a new container. */
   readonly digests: pulumi.Output<string>;
@@ -71,7 +75,7 @@ export async function findChanges(
   const entries = await Promise.all(TRACKED.map((key) => valueIfKnown([key, inputs[key]] as const)));
   const values: Values = Object.fromEntries(entries.filter((entry) => entry !== undefined));
   const wanted = digestsOf(values);
-  const labelled = old?.labels?.find(({ label }) => label === DIGESTS_LABEL)?.value;
+  const labelled = labelledDigests(old);
   const unlabelled = labelled === undefined ? await formerDigests(scene, values) : undefined;
   const had = new URLSearchParams(labelled ?? unlabelled ?? wanted);
 

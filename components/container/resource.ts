@@ -5,7 +5,7 @@ import { DIGESTS_LABEL } from "../lib/digest.ts";
 import { connection, lateList, transformedLast } from "../lib/sdk.ts";
 import { veto } from "../lib/veto.ts";
 import { replacementProblem, warnIfLacksKill } from "./adoption.ts";
-import { type Changes, findChanges, MISREAD } from "./changes.ts";
+import { type Changes, findChanges, labelledDigests, MISREAD } from "./changes.ts";
 import { type Scene, warnIfRenamed } from "./scene.ts";
 import { recordedStep } from "./steps.ts";
 import {
@@ -36,10 +36,7 @@ export interface Declared {
 export async function declareContainer(scene: Scene, volumes: KeptVolumes): Promise<Declared> {
   const { component, name, inputs, opts, old, urns } = scene;
   const takeOver = await takeOverOf(scene);
-  const isUpgrade =
-    old !== undefined &&
-    !old.labels?.some(({ label }) => label === DIGESTS_LABEL) &&
-    !(await recordedStep(scene, "ready"));
+  const isUpgrade = old !== undefined && labelledDigests(old) === undefined && !(await recordedStep(scene, "ready"));
   if (!takeOver) await warnIfLacksKill(scene);
   const refusal = veto(`${urns[0]}`, volumes.problem ?? (await creationProblem(scene, takeOver)));
   const options = pulumi.mergeOptions(containerOptions(component, opts), {

@@ -1,10 +1,9 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { DIGESTS_LABEL } from "../lib/digest.ts";
 import { recordedUnderAlias } from "../lib/plainAliases.ts";
 import { valueIfKnown } from "../lib/sdk.ts";
 import { nameIn, parentUrn, typeIn } from "../lib/urn.ts";
-import type { Changes } from "./changes.ts";
+import { type Changes, labelledDigests } from "./changes.ts";
 import { anonymous, isCovered, type Mounts, mounted, mountsOf, normal } from "./mounts.ts";
 import {
   COMPONENT_TYPES,
@@ -33,7 +32,7 @@ export type TakeOver = "record" | "replace" | undefined;
 
 export async function takeOverOf(scene: Scene): Promise<TakeOver> {
   const { old, urns, inputs } = scene;
-  if (!old || hasDigests(old)) return undefined;
+  if (!old || labelledDigests(old) !== undefined) return undefined;
   const ready = await recordedStep(scene, "ready");
   if (ready?.environment?.DIGESTS === FOREIGN_DIGESTS) {
     // An update that has excluded the container has left its state as it was.
@@ -44,8 +43,6 @@ export async function takeOverOf(scene: Scene): Promise<TakeOver> {
   const wasOtherComponent = !ready && urns.some((urn) => !COMPONENT_TYPES.includes(typeIn(urn)));
   return isPlain(old) || isImported(old) || wasOtherComponent ? "record" : undefined;
 }
-
-const hasDigests = ({ labels = [] }: RecordedContainer): boolean => labels.some(({ label }) => label === DIGESTS_LABEL);
 
 const isPlain = ({ urn }: RecordedContainer): boolean => !COMPONENT_TYPES.includes(typeIn(parentUrn(urn)));
 
