@@ -39,7 +39,7 @@ describe("a container on a user-defined network keeps running", function () {
   });
 
   for (const madeBy of ["this code", "c1602aba"]) {
-    it(`when its dependency fails in an up with --continue-on-error, after ${madeBy} has made both`, async () => {
+    it(`when its dependency fails in an up with --continue-on-error, after ${madeBy} has made both and a plain up has followed`, async () => {
       const withDatabase = (image: string, VERSION: string, Kind = Container): Program => ({
         network,
         instead: (defaults) => {
@@ -50,6 +50,7 @@ describe("a container on a user-defined network keeps running", function () {
       const components = madeBy === "this code" ? undefined : await released(madeBy);
       await rig.begin({ ...withDatabase(IMAGES[0], "1", components?.Container), components });
       await rig.untouched(async () => {
+        await rig.up(withDatabase(IMAGES[0], "1"));
         const mistyped = withDatabase("NO SUCH IMAGE", "2");
         await assert.rejects(rig.up(mistyped, { continueOnError: true }), /NO SUCH IMAGE/);
         await rig.up(withDatabase(IMAGES[0], "1"));
