@@ -218,9 +218,10 @@ describe("the take-over", function () {
       assert.notEqual(await shell(`docker inspect --format '{{.Id}}' ${name}-db`), containerId);
       assert.equal(await shell(`docker exec ${name}-db cat /data/file`), "kept");
       await conclusive(() => shell("pulumi preview --expect-no-changes"));
+      await shell("pulumi destroy --yes --skip-preview");
+      assert.deepEqual(await leftOf(name), []);
     } finally {
-      await shell(`pulumi destroy --yes --skip-preview; docker volume rm ${volume}`);
+      await shell(`docker rm --force ${name}-db; docker network rm ${name} || :; docker volume rm ${volume}`);
     }
-    assert.deepEqual(await leftOf(name), []);
   });
 });
