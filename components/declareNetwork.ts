@@ -7,7 +7,7 @@ import { type NetworkSettings, spelledOutDefaults } from "./lib/networkDefaults.
 import { recordedUnderAlias } from "./lib/plainAliases.ts";
 import { type Recorded, recordedChild } from "./lib/recorded.ts";
 import { declaredLater, possibleUrns, valueIfKnown } from "./lib/sdk.ts";
-import { veto } from "./lib/veto.ts";
+import { refuseInPreviewIfReplaced, veto } from "./lib/veto.ts";
 
 export const NETWORK_TYPE = "docker:index/network:Network";
 
@@ -30,14 +30,17 @@ export function declareNetwork(
     const plain = own
       ? undefined
       : await recordedUnderAlias<NetworkSettings>(NETWORK_TYPE, opts?.aliases, { name, parent: opts?.parent });
-    const problem = plain ? mismatch(plain) : own && (await replacementProblem(component));
+    const problem = own && (await replacementProblem(component));
     const options = childOptions<pulumi.CustomResourceOptions>(opts, {
       parent: component,
-      deleteBeforeReplace: true,
+      // Without a preview, the replacement of a plain network fails on its name, before anything is deleted.
+      deleteBeforeReplace: !plain,
       ignoreChanges: [...ignoreChanges, ...NEVER_COMPARED, ...(await ignoredForImport(own ?? plain, args))],
       aliases: plain && [plain.urn],
     });
-    return new docker.Network(name, args, { ...options, ...veto(`${(own ?? plain)?.urn}`, problem) });
+    const declared = new docker.Network(name, args, { ...options, ...veto(`${own?.urn}`, problem) });
+    if (plain) await refuseInPreviewIfReplaced(declared, mismatch(plain));
+    return declared;
   });
   return pulumi.output(network);
 }

@@ -11,10 +11,10 @@ import { recordedStep } from "./steps.ts";
 import {
   announceTakeOver,
   arrivingContainer,
-  earlyReplacement,
   forgottenMount,
   leftAsItIs,
   plainPredecessor,
+  refuseEarlyReplacement,
   type TakeOver,
   takeOverOf,
 } from "./takeOver.ts";
@@ -42,6 +42,8 @@ export async function declareContainer(scene: Scene, volumes: KeptVolumes): Prom
   const options = pulumi.mergeOptions(containerOptions(component, opts), {
     dependsOn: volumes.record,
     replaceOnChanges: [...MISREAD],
+    // Without a preview, an early replacement then fails on the container's name, before anything is deleted.
+    ...(takeOver === "record" && { deleteBeforeReplace: false }),
     // Pulumi passes on neither the alias of a plain container, nor any alias once a failed update has put this component in the state.
     ...(old && opts?.aliases && { aliases: [old.urn] }),
     ...(inputs.attach && { additionalSecretOutputs: ["containerLogs"] }),
@@ -77,12 +79,13 @@ export async function declareContainer(scene: Scene, volumes: KeptVolumes): Prom
   };
   const container = transformedLast(component, complete, () => new docker.Container(name, inputs, options));
   const unlabelled = (await changes)?.unlabelled;
+  if (takeOver === "record") await refuseEarlyReplacement(scene, container);
   return { container, unlabelled, isUpgrade, isTakenOver };
 }
 
 /** Why Pulumi must not create or replace the container in this update. */
 async function creationProblem(scene: Scene, takeOver: TakeOver): Promise<string | undefined> {
-  if (takeOver === "record") return earlyReplacement(scene);
+  if (takeOver === "record") return undefined;
   const lostData = takeOver === "replace" ? await forgottenMount(scene) : await plainPredecessor(scene);
   if (lostData !== undefined) return lostData;
   await warnIfRenamed(scene);

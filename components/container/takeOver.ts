@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { recordedUnderAlias } from "../lib/plainAliases.ts";
 import { valueIfKnown } from "../lib/sdk.ts";
 import { nameIn, parentUrn, typeIn } from "../lib/urn.ts";
+import { refuseInPreviewIfReplaced } from "../lib/veto.ts";
 import { type Changes, labelledDigests } from "./changes.ts";
 import { anonymous, isCovered, type Mounts, mounted, mountsOf, normal } from "./mounts.ts";
 import {
@@ -79,10 +80,17 @@ export const announceTakeOver = ({ component }: Scene): Promise<void> =>
     component,
   );
 
-/** Why the first update of a take-over must not replace the container. Only the replacement of a dependency leads to that. */
-export const earlyReplacement = ({ old }: Scene): string =>
-  `this update would replace the container ${old?.name} before the state protects its data. Keep the container's network, image and ` +
-  `provider as they are until pulumi up has taken the container over (${GUIDE})`;
+/** The first update of a take-over must not replace the container. Only the replacement of a dependency leads to that. */
+export async function refuseEarlyReplacement({ engine, old }: Scene, container: docker.Container): Promise<void> {
+  // A preview with a refresh creates a container that is gone, which loses nothing.
+  const isGone = engine && old && (await survey(engine, old.id)) === undefined;
+  if (isGone) return;
+  await refuseInPreviewIfReplaced(
+    container,
+    `this update would replace the container ${old?.name} before the state protects its data. Keep the container's network, image and ` +
+      `provider as they are until pulumi up has taken the container over (${GUIDE})`,
+  );
+}
 
 /** Why the replacement of a foreign container would lack data: the state does not know the mounts of an imported container. */
 export async function forgottenMount({ engine, old, inputs }: Scene): Promise<string | undefined> {

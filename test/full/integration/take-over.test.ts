@@ -180,7 +180,9 @@ describe("the take-over", function () {
       });
       const id = await networkId();
       const opts = { aliases: [{ type: NETWORK_TYPE }] };
-      await assert.rejects(rig.up(component({ options, internal: true }, opts)), naming(rig.name, GUIDE));
+      const differing = component({ options, internal: true }, opts);
+      await assert.rejects(rig.preview(differing), naming(rig.name, GUIDE));
+      await assert.rejects(rig.up(differing), /already exists/);
       await rig.up(component({ options }, opts));
       await rig.unchanged(component({ options }), true);
       assert.equal(await networkId(), id);
