@@ -211,7 +211,8 @@ func (c container) update(ctx context.Context, d *schema.ResourceData, meta any)
 func (c container) delete(ctx context.Context, d *schema.ResourceData, meta any) diag.Diagnostics {
 	diags := c.upstreamDelete(ctx, d, meta)
 	for _, one := range diags {
-		if strings.Contains(one.Summary, "No such container") {
+		// Podman writes this in lower case.
+		if strings.Contains(strings.ToLower(one.Summary), "no such container") {
 			d.SetId("")
 			return nil
 		}
