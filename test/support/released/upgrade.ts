@@ -108,8 +108,10 @@ export function describeUpgrade({ commit, keeps, backs, swarms, hasEtcdOnVolume,
       assert.match(printed, /^[1-9]\d* passed, 0 failed$/m);
       const made = [...printed.matchAll(/^ \+- \S+:(\w+ \S+) replaced/gm)].map(([, each]) => each);
       const label = ({ urn }: Step) => `${/(\w+)::[^:]+$/.exec(urn)?.[1]} ${nameIn(urn)}`;
-      // Only the build tells whether an image with other sources gets another id.
-      const certain = announced.filter(({ replaceReasons }) => !isForNewImage(replaceReasons));
+      // Only the build tells whether an image with other sources gets another id. The step ready follows its container.
+      const forNewImage = announced.filter(({ replaceReasons }) => isForNewImage(replaceReasons));
+      const uncertain = forNewImage.flatMap((step) => [label(step), `Command ${nameIn(step.urn)}-ready`]);
+      const certain = announced.filter((step) => !uncertain.includes(label(step)));
       assert.deepEqual(
         {
           unannounced: made.filter((each) => !announced.some((step) => label(step) === each)),
