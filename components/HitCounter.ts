@@ -34,10 +34,17 @@ export interface HitCounterArgs {
    */
   readonly addresses?: { readonly redis?: string; readonly web?: string };
   /**
-   * Labels and options of the web container in place of the component's, to put it on another engine.
+   * Puts the web container on another engine than redis.
    * @internal
    */
-  readonly web?: { readonly labels: Record<string, string>; readonly options: pulumi.ComponentResourceOptions };
+  readonly acrossHosts?: {
+    /** A dependency of the redis container, but not of its volume. */
+    readonly redisAfter: pulumi.Resource | undefined;
+    /** Labels of the web container, in place of `labels`. */
+    readonly webLabels: Record<string, string>;
+    /** Options of the web container, in place of the component's options. */
+    readonly webOptions: pulumi.ComponentResourceOptions;
+  };
   /** @internal */
   readonly after?: After;
 }
@@ -74,7 +81,7 @@ export class HitCounter extends pulumi.ComponentResource {
   constructor(name: string, args: HitCounterArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:HitCounter", name, {}, componentOptions(opts));
     opts = withAfter(opts, args.after);
-    const { network, labels } = args;
+    const { network, labels, acrossHosts } = args;
 
     const hits = dataVolume(
       this,
@@ -97,7 +104,7 @@ export class HitCounter extends pulumi.ComponentResource {
         labels,
         ...IN_A_LAB,
       },
-      childOptions(opts, { parent: this }),
+      childOptions(opts, { parent: this, dependsOn: acrossHosts?.redisAfter }),
     );
     this.web = new Container(
       name,
@@ -110,11 +117,11 @@ export class HitCounter extends pulumi.ComponentResource {
         publish: args.publish && { ...args.publish, containerPort: WEB.port },
         healthcheck: WEB.healthcheck,
         environment: WEB.environment,
-        labels: args.web?.labels ?? labels,
+        labels: acrossHosts?.webLabels ?? labels,
         ...IN_A_LAB,
       },
-      args.web
-        ? pulumi.mergeOptions(args.web.options, { parent: this, dependsOn: onceReady(this.redis) })
+      acrossHosts
+        ? pulumi.mergeOptions(acrossHosts.webOptions, { parent: this, dependsOn: onceReady(this.redis) })
         : childOptions(opts, { parent: this, dependsOn: this.redis }),
     );
 

@@ -1,5 +1,6 @@
 import { evenSizeWarning } from "../../components/lib/etcd.ts";
 import type { Config } from "../../stacks/settings/config.ts";
+import { overlayOf } from "../../stacks/settings/placement.ts";
 import { engineInfo } from "../observe/engineInfo.ts";
 import { type Facts, readFacts, shellScript } from "../observe/facts.ts";
 import { type Finding, ok, problem, skipped, warning } from "../observe/finding.ts";
@@ -9,7 +10,6 @@ import { HOST_PORTS, isClusterLab } from "../observe/hostPorts.ts";
 import { enter } from "./access.ts";
 import { found } from "./finding.ts";
 import type { Looked } from "./host.ts";
-import { overlayOf } from "./needs.ts";
 
 /** A host whose SSH login succeeded. */
 type Known = Looked & { readonly facts: Facts };

@@ -7,6 +7,7 @@ import type { LabName } from "../../stacks/labs/index.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
 import type { Config } from "../../stacks/settings/config.ts";
 import { hostEngine, peersOf } from "../../stacks/settings/hostNeeds.ts";
+import { type OverlayLab, overlayOf } from "../../stacks/settings/placement.ts";
 import { SETTINGS_FACTS } from "../observe/engineSettings.ts";
 import { CERTIFICATE_FACTS, certificatesOf, judgeCertificates } from "../observe/etcd/certificates.ts";
 import { type FactScript, type Facts, HOST_FACTS, readFacts, SYSTEM_FACTS, shellScript } from "../observe/facts.ts";
@@ -21,7 +22,7 @@ import { judgeEngine } from "./engine.ts";
 import { judgeSettings } from "./engineSettings.ts";
 import { found } from "./finding.ts";
 import { judgeFirewall } from "./firewall.ts";
-import { clusterSettings, needEngine, overlayOf } from "./needs.ts";
+import { clusterSettings, needEngine } from "./needs.ts";
 import { judgeSshLimit } from "./sshLimit.ts";
 import { judgeProxies, judgeSystem } from "./system.ts";
 
@@ -232,7 +233,7 @@ function judgeNoise({ user, address }: HostAccess, noise: string): Finding[] {
   return [problem("login-shell", what, { why, fix })];
 }
 
-const judgeOverlaySubnet = (obstacles: Facts, config: Config, lab: "overlay" | "swarm"): Finding[] =>
+const judgeOverlaySubnet = (obstacles: Facts, config: Config, lab: OverlayLab): Finding[] =>
   obstacles.all(`subnet/${config.settings[lab].network}`).map((what) =>
     problem(`${lab}-subnet`, what, {
       why: "containers on the overlay could not reach those addresses, or the overlay would not come up",

@@ -38,7 +38,3 @@ export function clusterSettings({ labs, settings }: Config): LabSettings["etcd"]
   const lab = (["etcd", "overlay"] as const).find((each) => labs.includes(each));
   return lab && settings[lab];
 }
-
-/** The lab whose network the hosts share, if there is one. */
-export const overlayOf = (labs: readonly LabName[]) =>
-  (["overlay", "swarm"] as const).find((lab) => labs.includes(lab));

@@ -38,10 +38,15 @@ export interface Network {
   readonly by?: ContainerPart["by"];
 }
 
-/** A network across all hosts. */
+/** The network across all hosts, which the lab `overlay` or `swarm` supplies. */
 export interface Overlay extends Network {
-  /** Addresses, counted from 0, that neither the engines nor its own lab use. */
-  readonly spareAddress: (index: number) => string;
+  /**
+   * Fixed addresses for other labs, counted from 0. Neither the engines nor the supplying lab use them.
+   * @default - containers need no fixed address on this network
+   */
+  readonly spareAddress?: (index: number) => string;
+  /** The container on a host that a newcomer must depend on, so that a destroy does not remove both at once. */
+  readonly lastJoinedOn: (host: string) => Container | undefined;
 }
 
 /** The names of all networks that a container on this one is attached to. */
@@ -109,7 +114,7 @@ export class Lab extends pulumi.ComponentResource {
   /** Where its networks and containers are. */
   readonly site: Site;
   protected readonly ground: Ground;
-  /** The last container that has joined each user-defined network, by `HOST/NETWORK`. */
+  /** The last container that has joined each user-defined network, by {@link networkOnHost}. */
   private readonly lastJoined = new Map<string, Container>();
 
   /** `lab` goes into the labels of its objects; `type` is the Pulumi type token. */
@@ -155,6 +160,12 @@ export class Lab extends pulumi.ComponentResource {
     return { name: own, networkName };
   }
 
+  /** Offers a network of this lab to the containers of other labs. */
+  offer(network: Network, spareAddress?: Overlay["spareAddress"]): Overlay {
+    const lastJoinedOn = (host: string) => this.lastJoined.get(networkOnHost(network, host));
+    return { ...network, spareAddress, lastJoinedOn };
+  }
+
   /** Creates the container that the tutorial calls `base`. A lab across hosts says where, and the name is then used unchanged. */
   container(base: string, settings: ContainerSettings, remote?: ContainerHost): Made {
     const { image, network, address, publish, listens = publish?.port, ...args } = settings;
@@ -163,8 +174,7 @@ export class Lab extends pulumi.ComponentResource {
     const options = remote ? { parent: this, ...remote.options } : this.onEngine();
     // Engines up to 28.0 can miscount a network's endpoints if two containers leave at once, and then refuse to remove the network.
     // Each container therefore depends on the previous container of its network, and a destroy removes them one by one.
-    const networkOnHost = `${on ?? ""}/${network.name}`;
-    const previous = this.lastJoined.get(networkOnHost);
+    const previous = this.lastJoined.get(networkOnHost(network, on));
     const container = new Container(
       base,
       {
@@ -181,13 +191,15 @@ export class Lab extends pulumi.ComponentResource {
       },
       pulumi.mergeOptions(options, { dependsOn: previous }),
     );
-    if (!isEngineNetwork(network.name)) this.lastJoined.set(networkOnHost, container);
+    if (!isEngineNetwork(network.name)) this.lastJoined.set(networkOnHost(network, on), container);
     const connected = { networks: attachedNames(network), by: network.by, ...(address !== undefined && { address }) };
     this.record(containerPart({ name, image, ...connected, listens, on }));
     if (publish) this.record(publishPart(publish.address, publish.port, name, listens ?? publish.port, on));
     return { base, name, container };
   }
 }
+
+const networkOnHost = ({ name }: Network, host = ""): string => `${host}/${name}`;
 
 /** Adds aliases for states of the first release, where a lab's resources are direct children of the stack. */
 const formerlyOutside: pulumi.ResourceTransformation = ({ props, opts }) =>

@@ -18,7 +18,7 @@ export interface Shared extends Ground, Pick<Config, "publishAddress" | "secret"
   readonly siteOf: (on: On) => Site;
   /** How the user opens the page of a service that a host publishes on a port. */
   readonly directionsTo: (service: string, on: On, port: number) => Directions;
-  /** The network of the lab `overlay`, if that is built. */
+  /** The network across the hosts, if a lab supplies one. */
   readonly overlay?: Overlay;
   /** Topology parts of the hosts created so far. */
   readonly parts: () => readonly TopologyPart[];

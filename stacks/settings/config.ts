@@ -7,6 +7,7 @@ import { LOOPBACK } from "../../components/lib/ranges.ts";
 import type { ImageOrigin } from "../environment/images.ts";
 import { describedLab, LAB_NAMES, type LabName, type LabSettings } from "../labs/index.ts";
 import { EVERY_ADDRESS, type HostSettings } from "./fields.ts";
+import { twoCountersProblems, withOneHitCounter } from "./hitCounters.ts";
 import type { HostImageSettings } from "./hostImages.ts";
 import { type OwnHost, ownHost } from "./hosts.ts";
 import { hostsOf, placementProblems } from "./placement.ts";
@@ -64,7 +65,7 @@ export function parseConfig(
   }
 
   const { labs, publishAddress, hostImages } = result.data;
-  const settings = resolved(identity, result.data);
+  const settings = withOneHitCounter({ labs, settings: resolved(identity, result.data) });
   const found = result.data.hosts.map(attemptHost);
   const hosts = found.flatMap((each, number) => ("host" in each ? { ...each.host, number } : []));
   const nodes = practiceNodes(labs, settings);
@@ -93,6 +94,7 @@ export function parseConfig(
     ),
     ...(labs.includes("overlay") && labs.includes("swarm") ? [TWO_GENERATIONS] : []),
     ...(labs.includes("overlay") && labs.includes("etcd") ? [TWO_CLUSTERS] : []),
+    ...twoCountersProblems(config),
     ...reservationProblems(config),
   ];
   if (problems.length > 0) throw refusal(identity, problems);

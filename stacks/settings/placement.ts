@@ -3,7 +3,11 @@ import type { On } from "../topology/parts.ts";
 import type { Config } from "./config.ts";
 import { EVERY_ADDRESS, LOCAL } from "./fields.ts";
 
-type Labs = Pick<Config, "labs" | "settings">;
+/** The labs that can supply the network across the hosts. An environment has at most one of them. */
+const OVERLAY_LABS = ["overlay", "swarm"] as const;
+export type OverlayLab = (typeof OVERLAY_LABS)[number];
+
+export type Labs = Pick<Config, "labs" | "settings">;
 
 /** The hosts of a lab; undefined if it is on the host that runs Pulumi. */
 export const hostsOf = ({ settings }: Labs, lab: LabName): "all" | readonly string[] | undefined =>
@@ -21,6 +25,10 @@ export const labsOn = (config: Labs, on: On): LabName[] =>
     const hosts = hostsOf(config, lab);
     return on === undefined ? hosts === undefined : hosts === "all" || hosts?.includes(on);
   });
+
+/** The lab that supplies the network across the hosts; undefined if none of these labs does. */
+export const overlayOf = (labs: readonly LabName[]): OverlayLab | undefined =>
+  OVERLAY_LABS.find((lab) => labs.includes(lab));
 
 /** Whether any lab needs the user's hosts, or practice nodes. */
 export const usesHosts = (config: Labs): boolean => config.labs.some((lab) => hostsOf(config, lab) !== undefined);
@@ -52,11 +60,13 @@ export function machineOf({ hosts }: Config, host: string): string {
 export const isLost = (config: Config, lab: LabName): boolean =>
   describedLab(lab).needs.engine && config.hosts.some(({ name, gone }) => gone && name === homeOf(config, lab));
 
+interface NamedHost {
+  readonly name: string;
+  readonly gone?: boolean;
+}
+
 /** What is wrong with the hosts that labs name, as `SETTING: message`. */
-export function placementProblems(
-  { labs, settings }: Labs,
-  hosts: readonly { readonly name: string; readonly gone?: boolean }[],
-): string[] {
+export function placementProblems({ labs, settings }: Labs, hosts: readonly NamedHost[]): string[] {
   const names = hosts.map(({ name }) => name);
   const unknown = labs.flatMap((lab) => {
     const home = homeOf({ labs, settings }, lab);
@@ -64,21 +74,30 @@ export function placementProblems(
       ? []
       : `${lab}.host: expected ${[LOCAL, ...names].join(", ")}, got ${home.slice(0, 63)}`;
   });
-  const { host, redisHost } = settings.counter;
-  if (!labs.includes("counter") || redisHost === host) return unknown;
+  return [...unknown, ...redisHostProblems({ labs, settings }, hosts)];
+}
 
-  if (!labs.includes("overlay") || host === LOCAL) {
+/** Whether the lab `counter` has redis on another host than flask, and so needs the network across the hosts. */
+export const isCounterAcrossHosts = ({ labs, settings: { counter } }: Labs): boolean =>
+  labs.includes("counter") && counter.redisHost !== counter.host;
+
+function redisHostProblems(config: Labs, hosts: readonly NamedHost[]): string[] {
+  if (!isCounterAcrossHosts(config)) return [];
+  const { host, redisHost } = config.settings.counter;
+  const names = hosts.map(({ name }) => name);
+  if (!names.includes(redisHost)) {
+    return [`counter.redisHost: expected ${names.join(", ")}, got ${redisHost.slice(0, 63)}`];
+  }
+  const oneHost = `set counter.host: ${redisHost} to run flask beside redis`;
+  if (host === LOCAL) return [`counter.redisHost: flask on this workstation cannot reach redis on a host; ${oneHost}`];
+  if (overlayOf(config.labs) === undefined) {
     return [
-      ...unknown,
-      "counter.redisHost: expected the same as counter.host, unless both are hosts of the lab overlay",
+      `counter.redisHost: flask and redis on two hosts need a network across them; add swarm to labs, or ${oneHost}`,
     ];
   }
-  if (!names.includes(redisHost))
-    return [...unknown, `counter.redisHost: expected ${names.join(", ")}, got ${redisHost.slice(0, 63)}`];
-  const gone = Object.entries({ host, redisHost }).filter(([, on]) =>
-    hosts.some(({ name, gone }) => gone && name === on),
-  );
-  // Leaving the lab out would also delete the half that still exists.
-  const halved = gone.length === 1 ? gone : [];
-  return [...unknown, ...halved.map(([setting, on]) => `counter.${setting}: ${on} is gone; choose another host`)];
+  const goneNames = hosts.filter(({ gone }) => gone).map(({ name }) => name);
+  const onGoneHosts = Object.entries({ host, redisHost }).filter(([, name]) => goneNames.includes(name));
+  // If both hosts are gone, the lab is left out. With one host gone, that would also delete the half that still exists.
+  if (onGoneHosts.length !== 1) return [];
+  return onGoneHosts.map(([setting, name]) => `counter.${setting}: ${name} is gone; choose another host`);
 }

@@ -1,3 +1,4 @@
+import * as pulumi from "@pulumi/pulumi";
 import { HitCounter } from "../../../components/HitCounter.ts";
 import { REDIS, WEB } from "../../../components/lib/hitCounter.ts";
 import { counts, GREETING } from "../../checks/hitCounter.ts";
@@ -17,16 +18,20 @@ export function buildCounter(lab: Lab, settings: LabSettings["counter"], shared:
   const overlay = redisHost === host ? undefined : shared.overlay;
   const [front, back] = [lab.site, overlay ? shared.siteOf(redisHost) : lab.site];
   const network = overlay ?? lab.network("counter", "counter-net", settings);
-  const addresses = { redis: overlay?.spareAddress(0), web: overlay?.spareAddress(1) };
+  const addresses = { redis: overlay?.spareAddress?.(0), web: overlay?.spareAddress?.(1) };
 
   const names = { redis: lab.named("redis"), web: lab.named("flask-redis"), volume: lab.named("redis-hits") };
   const publish = { address: front.publishAddress, port };
   const images = { redis: back.image("redis"), web: front.image("web") };
   const labels = { ...lab.labels, ...back.labels };
-  const web = overlay && { labels: lab.labels, options: front.engine() };
+  const acrossHosts = overlay && {
+    redisAfter: overlay.lastJoinedOn(redisHost),
+    webLabels: lab.labels,
+    webOptions: pulumi.mergeOptions(front.engine(), { dependsOn: overlay.lastJoinedOn(host) }),
+  };
   new HitCounter(
     "hit-counter",
-    { network: network.networkName, images, names, publish, labels, addresses, web },
+    { network: network.networkName, images, names, publish, labels, addresses, acrossHosts },
     { parent: lab, ...back.engine() },
   );
   const networks = attachedNames(network);

@@ -10,7 +10,7 @@ export const counter = describeSingleHostLab({
     redisHost: text("the name of a host")
       .optional()
       .describe(
-        "Host of redis; by default `host`. On another one, both containers join the network of the lab `overlay`",
+        "Host of redis; by default `host`. On another host, both containers join the network of the lab `swarm` or `overlay`",
       ),
   }),
   resolve: (own, share) => ({

@@ -69,7 +69,7 @@ export function buildOverlay(lab: Lab, settings: LabSettings["overlay"], shared:
   lab.record(...etcdClusterParts(members), ...overlayNetworkParts(DEMO, subnet, alive));
   return {
     urls: {},
-    overlay: { ...network, spareAddress: (index) => addressAt(MOST_HOSTS + index) },
+    overlay: lab.offer(network, (index) => addressAt(MOST_HOSTS + index)),
     checks: overlayChecks(members, containers, OUTSIDER),
     quorum: etcd.quorum,
   };

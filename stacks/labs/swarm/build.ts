@@ -54,6 +54,7 @@ export function buildSwarm(lab: Lab, settings: Settings, shared: Shared): LabOut
   lab.record(...overlayNetworkParts(DEMO, settings.network, alive));
   return {
     ...(settings.services && isPublished ? shared.directionsTo("counter", first.name, settings.port) : { urls: {} }),
+    overlay: lab.offer(network),
     checks: alive.length > 0 ? swarmChecks(settings, alive, containers, OUTSIDER, isPublished) : [],
   };
 }

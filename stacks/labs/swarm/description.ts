@@ -22,7 +22,12 @@ const settings = z.strictObject({
   mtu,
   engine: engineArchive.optional(),
   pool: block(8, 24).default("10.20.0.0/16").describe("Address pool for networks that set no subnet"),
-  services: z.boolean().default(true).describe("Whether the hit counter runs"),
+  services: z
+    .boolean()
+    .optional()
+    .describe(
+      "Whether the swarm runs a hit counter as services; by default it does, unless `counter.redisHost` uses its network",
+    ),
   environment: z
     .record(z.string(), z.string(expected("a string")))
     .default({})
@@ -40,7 +45,14 @@ export const swarm = describeLab({
   row: 11,
   settings,
   /** `subnet` is the practice nodes' LAN, `network` is the overlay's subnet, and `port` is published on each host. */
-  resolve: (own, share) => ({ ...own, subnet: own.subnet ?? share.subnet, port: own.port ?? 5000 }),
+  resolve: (own, share) => ({
+    ...own,
+    subnet: own.subnet ?? share.subnet,
+    port: own.port ?? 5000,
+    // The default also depends on the lab `counter`: see stacks/settings/hitCounters.ts.
+    services: own.services ?? true,
+    isServicesExplicit: own.services !== undefined,
+  }),
   uses: ({ network, pool }) => ({ network: [network], pool: [pool] }),
   problems: ({ managers, pool, engine: archive }, hosts) => [
     ...[engineSourceProblem({ archive })].flatMap((each) => (each ? `engine: ${each}` : [])),

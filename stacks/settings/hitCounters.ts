@@ -1,0 +1,42 @@
+import { REDIS } from "../../components/lib/hitCounter.ts";
+import { nameIn } from "../../components/lib/urn.ts";
+import type { LabSettings } from "../labs/index.ts";
+import { HITS } from "../labs/swarm/description.ts";
+import type { Existing } from "./displaced.ts";
+import { isCounterAcrossHosts, type Labs } from "./placement.ts";
+
+// The lab `swarm` has a hit counter of its own, and the lab `counter` can join the swarm's network. Only one of the two counters
+// may be on that network: the name `redis` would resolve to both databases.
+
+const isCounterOnSwarm = (config: Labs): boolean => config.labs.includes("swarm") && isCounterAcrossHosts(config);
+
+/** Turns the swarm's own counter off if the lab `counter` takes its place, unless `swarm.services` is set. */
+export function withOneHitCounter(config: Labs): LabSettings {
+  const { settings } = config;
+  if (!isCounterOnSwarm(config) || settings.swarm.isServicesExplicit) return settings;
+  return { ...settings, swarm: { ...settings.swarm, services: false } };
+}
+
+/** Refuses settings that ask for both counters, as `SETTING: message`. */
+export function twoCountersProblems(config: Labs): string[] {
+  if (!isCounterOnSwarm(config) || !config.settings.swarm.services) return [];
+  return [
+    "swarm.services: the swarm's own hit counter and the lab counter cannot share a network, because both have a redis; " +
+      "set swarm.services: false, or remove counter.redisHost",
+  ];
+}
+
+/** An error message if the swarm's own counter is running, and only a default would delete its volume. */
+export function swarmCounterProblem(config: Labs, state: readonly Existing[]): string | undefined {
+  if (!isCounterOnSwarm(config) || config.settings.swarm.isServicesExplicit) return undefined;
+  if (!state.some(isOfSwarmCounter)) return undefined;
+  return (
+    `swarm.services: the lab counter would replace the swarm's own hit counter, and the volume ${HITS} would be deleted. ` +
+    "Set swarm.services: false to delete that counter, or remove counter.redisHost to keep it"
+  );
+}
+
+function isOfSwarmCounter({ type, urn }: Existing): boolean {
+  if (type === "docker:index/volume:Volume") return nameIn(urn) === HITS;
+  return type === "dockernet:index:SwarmService" && nameIn(urn) === REDIS.host;
+}
