@@ -2,10 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { recordedState } from "../../components/lib/recorded.ts";
 import type { Config } from "../settings/config.ts";
 import { displacementProblem, type StackConfig } from "../settings/displaced.ts";
-import { downgradeProblem } from "../settings/downgrade.ts";
-import { withRecordedImages } from "../settings/hostImages.ts";
-import { withKnownHosts } from "../settings/knownHosts.ts";
-import { redisMoveProblem } from "../settings/redisHome.ts";
+import { fitToState } from "../settings/fitToState.ts";
 import { renameProblem } from "../settings/renamed.ts";
 
 /**
@@ -17,10 +14,7 @@ export async function withState(given: StackConfig): Promise<Config> {
   const renamed = renameProblem(given.identity, state);
   refuse(renamed && `${renamed.what}: ${renamed.fix}`);
   refuse(displacementProblem(given, state));
-  const config = await withKnownHosts(withRecordedImages(given, state));
-  refuse(downgradeProblem(config, state));
-  refuse(redisMoveProblem(config, state));
-  return config;
+  return fitToState(given, state);
 }
 
 function refuse(problem: string | undefined): void {

@@ -1,9 +1,9 @@
-import * as pulumi from "@pulumi/pulumi";
+import { RunError } from "@pulumi/pulumi/errors.js";
 import * as z from "zod";
-import { recordedState } from "../../components/lib/recorded.ts";
 import { hostId } from "../topology/nodeId.ts";
 import { HostAccess } from "./access.ts";
 import type { Config, NumberedHost } from "./config.ts";
+import type { Existing } from "./displaced.ts";
 import { firstHostProblem, inRecordedOrder, withGoneLast } from "./hostOrder.ts";
 import { lastOutputs } from "./lastOutputs.ts";
 import { usesHosts } from "./placement.ts";
@@ -26,13 +26,13 @@ const Last = z.object({
 export type Last = z.infer<typeof Last>;
 
 /** Adds what the last `up` recorded about the hosts. Rejects settings that would replace practice nodes and lose their data. */
-export async function withKnownHosts(config: Config): Promise<Config> {
+export function withKnownHosts(config: Config, state: readonly Existing[]): Config {
   if (!usesHosts(config)) return config;
-  const last = Last.safeParse(lastOutputs(await recordedState()));
+  const last = Last.safeParse(lastOutputs(state));
   if (!last.success) return withGoneLast(config);
   const problem =
     config.hosts.length === 0 ? nodesProblem(config.nodes, last.data) : firstHostProblem(config, last.data);
-  if (problem !== undefined) throw new pulumi.RunError(problem);
+  if (problem !== undefined) throw new RunError(problem);
   return withGoneLast({ ...config, hosts: inRecordedOrder(knownHosts(config, last.data), last.data) });
 }
 
@@ -64,7 +64,7 @@ export const knownHosts = ({ labs, hosts }: Pick<Config, "labs" | "hosts">, last
     const hasMoved = known.address !== host.ssh.address;
     if (hasMoved && keyOf(known.hostKey) !== keyOf(host.hostKey)) return host;
     if (hasMoved && labs.includes("swarm")) {
-      throw new pulumi.RunError(
+      throw new RunError(
         `hosts: the nodes of a swarm know ${host.name} by its old address: change it back to ${known.address}`,
       );
     }

@@ -1,0 +1,20 @@
+import { RunError } from "@pulumi/pulumi/errors.js";
+import type { Config } from "./config.ts";
+import type { Existing } from "./displaced.ts";
+import { downgradeProblem } from "./downgrade.ts";
+import { swarmCounterProblem } from "./hitCounters.ts";
+import { withRecordedImages } from "./hostImages.ts";
+import { withKnownHosts } from "./knownHosts.ts";
+import { redisMoveProblem } from "./redisHome.ts";
+
+/**
+ * Completes the settings with what the state knows, and throws a RunError for a change that would lose data. The program and the
+ * doctor both call this function, so the doctor refuses what `up` would refuse.
+ */
+export function fitToState(given: Config, state: readonly Existing[]): Config {
+  const config = withKnownHosts(withRecordedImages(given, state), state);
+  const problem =
+    downgradeProblem(config, state) ?? redisMoveProblem(config, state) ?? swarmCounterProblem(config, state);
+  if (problem !== undefined) throw new RunError(problem);
+  return config;
+}
