@@ -31,10 +31,11 @@ import { lookAtHost, type PlannedHost } from "./host.ts";
 import { clusterSettings, labsHere, labsOfUser, needEngine, onContainers, onVms } from "./needs.ts";
 import { judgePlacement } from "./placement.ts";
 import { judgeQuorum, standingsOf } from "./quorum.ts";
-import { readDeployment } from "./state.ts";
+import { readDeployment, type State } from "./state.ts";
 import { judgeStoredKeys } from "./storedKeys.ts";
 import { judgeProxies, judgeRoot, judgeSystem } from "./system.ts";
 import { judgeMachines, judgeVms, VM_FACTS } from "./vms.ts";
+import { runsClusterStore } from "./wayToSwarm.ts";
 
 const TIMEOUT_MS = 20_000;
 
@@ -71,7 +72,7 @@ export async function runDoctor(
   const [here, addresses, there] = await Promise.all([
     usesThisHost(config) || usesLocalEngine(config) ? lookHere(config, vms) : [],
     usesThisHost(config) ? lookAtAddresses(config) : [],
-    lookThere(config, hosts, Object.keys(state.hosts).length > 0),
+    lookThere(config, hosts, state),
   ]);
   const isInUse = ({ on = "" }: Finding) => Object.hasOwn(state.hosts, on);
   const size = own ? config.hosts.length : config.nodes.count;
@@ -162,7 +163,9 @@ async function judgeRegistry(): Promise<Finding[]> {
   return [problem(id, "no image registry answers, and DOCKERNET_IMAGES is not set", { why, fix })];
 }
 
-async function lookThere(config: Config, hosts: readonly PlannedHost[], up: boolean): Promise<Finding[]> {
+async function lookThere(config: Config, hosts: readonly PlannedHost[], state: State): Promise<Finding[]> {
+  const up = Object.keys(state.hosts).length > 0;
+  const isOverlayRunning = runsClusterStore(state.resources);
   const asked = up && clusterSettings(config) ? hosts : [];
   const standings = await standingsOf(asked.map(({ name, access }) => [name, access]));
   const refused = [...standings].flatMap(([name, each]) =>
@@ -171,7 +174,7 @@ async function lookThere(config: Config, hosts: readonly PlannedHost[], up: bool
   const lost = judgeQuorum(config.identity.stack, standings);
   const answering = hosts.filter(({ name }) => !refused.some(({ on }) => on === name));
   const hangs = lost !== undefined && config.labs.includes("overlay");
-  const looked = await Promise.all(answering.map((host) => lookAtHost(config, host, { up, hangs })));
+  const looked = await Promise.all(answering.map((host) => lookAtHost(config, host, { up, hangs, isOverlayRunning })));
   return [
     ...found(answering[0]?.name ?? HERE, lost ? [lost] : []),
     ...refused,

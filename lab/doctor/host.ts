@@ -25,6 +25,7 @@ import { judgeFirewall } from "./firewall.ts";
 import { clusterSettings, needEngine } from "./needs.ts";
 import { judgeSshLimit } from "./sshLimit.ts";
 import { judgeProxies, judgeSystem } from "./system.ts";
+import { lacksClusterStores, wayToSwarm } from "./wayToSwarm.ts";
 
 /** A host that SSH reaches, and what an environment does on it. */
 export interface PlannedHost {
@@ -52,10 +53,13 @@ interface Circumstances {
   readonly up: boolean;
   /** Whether its engine would not answer, because its cluster store has no quorum. */
   readonly hangs?: boolean;
+  /** Whether the lab `overlay` has already connected an engine to etcd. */
+  readonly isOverlayRunning?: boolean;
 }
 
 /** Inspects a host over one connection. */
-export async function lookAtHost(config: Config, host: PlannedHost, { up, hangs }: Circumstances): Promise<Looked> {
+export async function lookAtHost(config: Config, host: PlannedHost, circumstances: Circumstances): Promise<Looked> {
+  const { up, hangs, isOverlayRunning = false } = circumstances;
   const began = now();
   const scripts = [
     ...(hangs ? [SYSTEM_FACTS] : engineScripts(config, host)),
@@ -68,11 +72,12 @@ export async function lookAtHost(config: Config, host: PlannedHost, { up, hangs 
   const facts = readFacts(entered.printed);
   const overlay = overlayOf(host.labs);
   const usesEngine = needEngine(host.labs);
+  const storeEngineFix = lacksClusterStores(facts) ? wayToSwarm(config, isOverlayRunning) : ON_THE_HOST;
   const findings = [
     ok("ssh", letsIn(host.access)),
     ...(await judgeSshLimit(host.name, host.access, facts)),
     ...(hangs ? [skipped("engine", "engine not checked: it waits for a quorum of etcd")] : judgeHost(facts, host.labs)),
-    ...checkedLabs(host.labs).flatMap((lab) => judgeChecks(facts, lab)),
+    ...checkedLabs(host.labs).flatMap((lab) => judgeChecks(facts, lab, storeEngineFix)),
     ...(overlay ? judgeOverlaySubnet(obstaclesOf(facts), config, overlay) : []),
     ...judgeDirectRouting(facts, config, host.name),
     // On a bare host, `up` checks them once the engine is installed.
@@ -182,9 +187,10 @@ function checkedLabs(labs: readonly LabName[]): LabName[] {
   return [...labs.filter(isClusterLab), ...installing];
 }
 
+const ON_THE_HOST = "do that on the host, then try again";
 const ADDRESS_FIX = "set its address to one that ip address shows there; behind NAT, sshConfig has the other one";
 /** How to fix what a check of a component refuses, by the check's name. */
-const fixesIn = (lab: LabName): Readonly<Record<Part, Readonly<Record<string, string>>>> => ({
+const fixesIn = (lab: LabName, storeEngineFix: string): Readonly<Record<Part, Readonly<Record<string, string>>>> => ({
   install: {
     install: "do that on the host, or install Docker there yourself",
     peers: "do that on the host, then restart its engine",
@@ -200,16 +206,15 @@ const fixesIn = (lab: LabName): Readonly<Record<Part, Readonly<Record<string, st
     data: "log in to the backend that has its state; remove the data only if nobody needs it",
   },
   store: {
-    engine:
-      "set dockernet:labs to [etcd, swarm] (with a running overlay, to [etcd] first), which gives the cluster and an overlay on a current engine; or use hosts without Docker",
+    engine: storeEngineFix,
     settings: "apt-get install python3; or correct /etc/docker/daemon.json, then systemctl restart docker",
   },
-  swarm: { engine: "do that on the host, then try again", address: ADDRESS_FIX },
+  swarm: { engine: ON_THE_HOST, address: ADDRESS_FIX },
 });
 
-export const judgeChecks = (facts: Facts, lab: LabName): Finding[] =>
+export const judgeChecks = (facts: Facts, lab: LabName, storeEngineFix = ON_THE_HOST): Finding[] =>
   (isClusterLab(lab) ? PARTS[lab] : (["install"] as const)).flatMap((part) =>
-    Object.entries(fixesIn(lab)[part]).flatMap(([name, fix]): Finding[] => {
+    Object.entries(fixesIn(lab, storeEngineFix)[part]).flatMap(([name, fix]): Finding[] => {
       if (name === "engine" && isBare(facts)) return [];
       // Their fixes would harm the environment that owns them.
       if (["ports", "data"].includes(name) && facts.get("check.member.owner")) return [];
