@@ -9,6 +9,7 @@ import { accessToOwn } from "../../stacks/settings/hosts.ts";
 import { labsOn, usesThisHost } from "../../stacks/settings/placement.ts";
 import { nodeNames } from "../../stacks/settings/practiceNodes.ts";
 import { publicAddresses } from "../../stacks/settings/publicAddresses.ts";
+import { unusedSettings } from "../../stacks/settings/unused.ts";
 import { imageOrigin } from "../../toolchain/baseImage.ts";
 import { LabError } from "../cli/errors.ts";
 import { SETTINGS_FACTS } from "../observe/engineSettings.ts";
@@ -82,6 +83,10 @@ export async function runDoctor(
     ...found(
       "settings",
       publicAddresses(config).map((what) => warning("public", what)),
+    ),
+    ...found(
+      "settings",
+      unusedSettings(given).map((what) => warning("unused-setting", what)),
     ),
     ...found("settings", judgePlacement(config)),
     ...found("settings", judgeStoredKeys(config.hosts)),
