@@ -4,14 +4,18 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { participantsOf } from "../../lab/checks/kinds.ts";
 import { judgePlacement } from "../../lab/doctor/placement.ts";
+import { runsClusterStore, wayToSwarm } from "../../lab/doctor/wayToSwarm.ts";
 import { settingsOf } from "../../lab/state/environments.ts";
 import { needsNoEngineHere } from "../../lab/state/labelled.ts";
 import { Check } from "../../stacks/checks/kinds.ts";
 import { directionsTo } from "../../stacks/environment/directions.ts";
 import { parseConfig } from "../../stacks/settings/config.ts";
+import { fitToState } from "../../stacks/settings/fitToState.ts";
 import { firstHostProblem, inRecordedOrder } from "../../stacks/settings/hostOrder.ts";
 import { redisMoveProblem } from "../../stacks/settings/redisHome.ts";
+import { unusedSettings } from "../../stacks/settings/unused.ts";
 import { hostOf } from "../../stacks/topology/nodeId.ts";
+import { settingsAfter } from "../support/advice.ts";
 import { naming } from "../support/assertions.ts";
 import { scratchFolder, uniqueName } from "../support/workshop.ts";
 import { built } from "./built.ts";
@@ -33,6 +37,18 @@ describe("labs on hosts", () => {
     );
   const configOf = (settings: object) => parseConfig({ project: "dockernet", stack: "vms" }, raw(settings));
   const ACROSS = { labs: ["overlay", "counter"], counter: { host: "node1", redisHost: "node2" } };
+  const ON_SWARM = { ...ACROSS, labs: ["etcd", "swarm", "counter"] };
+
+  /** The state that an `up` with these settings leaves, as far as the guards against data loss read it. */
+  const stateAfter = async (settings: object) => {
+    const { seen, requests } = await built("vms", raw(settings));
+    const typeOf = (parent: string) => parent.split("::")[2] ?? "";
+    return requests.map((request) => {
+      const [type, name] = [request.getType(), request.getName()];
+      const urn = `urn:pulumi:vms::dockernet::${typeOf(request.getParent())}$${type}::${name}`;
+      return { type, urn, outputs: seen.find((each) => each.type === type && each.name === name)?.inputs };
+    });
+  };
 
   it("does without the local engine's answer only if no lab can be there", () => {
     const name = uniqueName("placed");
@@ -70,7 +86,7 @@ describe("labs on hosts", () => {
     for (const [settings, setting] of [
       [{ labs: ["ports"], ports: { host: "node3" } }, "ports.host"],
       [{ ...ACROSS, labs: ["counter"] }, "counter.redisHost"],
-      [{ ...ACROSS, labs: ["swarm", "counter"] }, "counter.redisHost"],
+      [{ ...ON_SWARM, swarm: { services: true } }, "swarm.services"],
       [{ ...ACROSS, counter: { redisHost: "node2" } }, "counter.redisHost"],
       [{ ...ACROSS, counter: { host: "node1", redisHost: "local" } }, "counter.redisHost"],
       [{ ...ACROSS, hosts: [host(1, { gone: true }), host(2)] }, "counter.host"],
@@ -113,6 +129,71 @@ describe("labs on hosts", () => {
     const refused = await refusalsAfter(ACROSS);
     assert.deepEqual(refused(local, { ...ACROSS, hosts: [host(1), host(3, { name: "node2" })] }), [true, true]);
     assert.deepEqual(refused({ ...local, counter: { host: "node2" } }, { labs: ["overlay"] }), [false, false]);
+  });
+
+  for (const settings of [ACROSS, ON_SWARM]) {
+    it(`has one hit counter on the network of ${settings.labs}, whose containers leave it one by one`, async () => {
+      const { seen, requests, urls } = await built("vms", raw({ ...settings, publishAddress: "0.0.0.0" }));
+      const named = (type: string) => seen.filter((each) => each.type === type).map(({ name }) => name);
+      assert.deepEqual(named("dockernet:index:SwarmService"), []);
+      assert.deepEqual(named("docker:index/volume:Volume"), ["hit-counter-hits"]);
+      assert.match(urls.counter ?? "", /^http:\/\/10\.0\.8\.1:/);
+
+      const followedBy = (type: string, name: string) => {
+        const request = requests.find((each) => each.getType() === type && each.getName() === name);
+        const dependencies = request?.getDependenciesList() ?? assert.fail(name);
+        return dependencies.flatMap((urn) => /container:Container::(test\d+)$/.exec(urn)?.[1] ?? []);
+      };
+      assert.deepEqual(followedBy("docker:index/container:Container", "hit-counter"), ["test12"]);
+      assert.deepEqual(followedBy("docker:index/container:Container", "hit-counter-redis"), ["test13"]);
+      assert.deepEqual(followedBy("docker:index/volume:Volume", "hit-counter-hits"), []);
+    });
+  }
+
+  it("keeps the swarm's own counter beside a counter on one host", () => {
+    for (const counter of [{ host: "node1" }, { host: "node1", redisHost: "node1" }]) {
+      assert.equal(configOf({ ...ON_SWARM, counter }).settings.swarm.services, true);
+    }
+  });
+
+  it("deletes a swarm's running counter only with swarm.services: false", async () => {
+    const withOwnCounter = await stateAfter({ labs: ["swarm"] });
+    assert.throws(() => fitToState(configOf(ON_SWARM), withOwnCounter), naming("hits", "swarm.services: false"));
+    fitToState(configOf({ ...ON_SWARM, swarm: { services: false } }), withOwnCounter);
+    fitToState(configOf(ON_SWARM), await stateAfter(ON_SWARM));
+  });
+
+  it("advises one update to a swarm if no overlay runs, and keeps the other labs", async () => {
+    const refused = { ...ACROSS, labs: ["overlay", "counter", "ports"] };
+    const state = await stateAfter(ON_SWARM);
+    const updates = settingsAfter(wayToSwarm(configOf(refused), runsClusterStore(state)), refused);
+    assert.deepEqual(updates, [{ ...ACROSS, labs: ["etcd", "swarm", "counter", "ports"] }]);
+  });
+
+  it("advises updates from a running overlay to a swarm that all keep redis's volume", async () => {
+    let state = await stateAfter(ACROSS);
+    const updates = settingsAfter(wayToSwarm(configOf(ACROSS), runsClusterStore(state)), ACROSS);
+    assert.deepEqual(
+      updates.map(({ labs }) => labs),
+      [["etcd", "counter"], ON_SWARM.labs],
+    );
+    for (const update of updates) {
+      fitToState(configOf(update), state);
+      state = await stateAfter(update);
+    }
+    assert.deepEqual(updates.at(-1), ON_SWARM);
+  });
+
+  it("warns of the settings of a lab that is not built, but not of those that practice nodes use", () => {
+    const unused = (settings: object) =>
+      unusedSettings({ ...configOf(settings), given: Object.keys(settings) }).map((warning) => warning.split(" ")[0]);
+    assert.deepEqual(unused({ ...ON_SWARM, labs: ["etcd", "swarm"], ports: {} }), [
+      "dockernet:ports",
+      "dockernet:counter",
+    ]);
+    assert.deepEqual(unused(ON_SWARM), []);
+    assert.deepEqual(unused({ labs: ["etcd"], overlay: { nodes: 3 } }), ["dockernet:overlay"]);
+    assert.deepEqual(unused({ labs: ["etcd"], overlay: { nodes: 3 }, hosts: [] }), []);
   });
 
   for (const lab of ["overlay", "swarm"]) {

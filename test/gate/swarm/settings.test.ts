@@ -57,6 +57,15 @@ describe("a running environment keeps its data", function () {
   it("if the settings would downgrade the Docker of its nodes", async () => {
     lab.settle({ labs: ["swarm"], swarm: { debian: 12 } });
     await assert.rejects(lab.stack.up(), /swarm\.debian.* 26\.1 /);
+    assert.deepEqual(await problems(), ["settings"]);
+    lab.settle({ labs: ["swarm"], swarm: { debian: 13 } });
+    assert.deepEqual(await problems(), []);
+  });
+
+  it("if the lab counter would take the place of its hit counter", async () => {
+    lab.settle({ labs: ["swarm", "counter"], counter: { host: "docker-node1", redisHost: "docker-node2" } });
+    await assert.rejects(lab.stack.up(), /swarm\.services: false/);
+    assert.deepEqual(await problems(), ["settings"]);
   });
 
   it("if the user at a terminal declines an update that would delete it", async () => {
