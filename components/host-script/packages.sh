@@ -120,8 +120,14 @@ finish_packages() {
   DEBIAN_FRONTEND=noninteractive dpkg --configure --pending >/dev/null 2>&1 </dev/null || :
   fetch_lists
   apt_get install --fix-broken --no-install-recommends --no-remove
-  # shellcheck disable=SC2046 # one word a package
-  install_packages $(cat "$LEDGER/unfinished")
+  # A step that was undone no longer needs its packages, and has removed its precautions, such as the mask of etcd.service.
+  still_needed=$(tr ' ' '\n' <"$LEDGER/unfinished" | grep -Fx -e "$(cat "$LEDGER"/needs.*)") || [ $? = 1 ]
+  if [ -z "$still_needed" ]; then
+    rm "$LEDGER/unfinished"
+    return
+  fi
+  # shellcheck disable=SC2086 # one word a package
+  install_packages $still_needed
 }
 
 # release_packages USER [PACKAGE...]: the user needs these no longer, or none at all. Removes what was installed here and nobody needs.

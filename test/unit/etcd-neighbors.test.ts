@@ -140,3 +140,22 @@ describe("an etcd member", () => {
     }
   });
 });
+
+describe("an installation of etcd's package that did not finish", () => {
+  /** What is installed when the next run asks only for programs that the host has. */
+  function installedNext(files: Files): string {
+    const fakeApt = 'dpkg() { :; }; fetch_lists() { :; }; apt_get() { :; }; install_packages() { echo "$*"; }';
+    const { run } = host({ unfinished: "etcd-server etcd-client", "needs.engine": "docker.io", ...files });
+    const { status, stdout, stderr } = run(`${fakeApt}; need_programs etcd sh:dash`);
+    assert.equal(status, 0, stderr);
+    return stdout.trim();
+  }
+
+  it("is continued if the run was cut off, and the unit is still masked", () => {
+    assert.equal(installedNext({ "needs.etcd": "etcd-server\netcd-client" }), "etcd-server etcd-client");
+  });
+
+  it("is not continued if the run failed and was undone, because the unmasked unit would take the member's port", () => {
+    assert.equal(installedNext({}), "");
+  });
+});
