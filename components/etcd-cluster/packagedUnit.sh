@@ -33,7 +33,8 @@ lacks_mask() {
 
 mask_packaged() {
   : >"$MASK_RECORD"
-  systemctl mask --quiet etcd.service
+  # Before the package is installed, systemctl remarks that there is no such unit, even with --quiet.
+  said=$(systemctl mask --quiet etcd.service 2>&1) || refuse "etcd.service could not be masked: $said"
 }
 
 unmask_packaged() {
