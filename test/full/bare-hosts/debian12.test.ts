@@ -7,7 +7,8 @@ describe("two hosts of Debian 12 with only systemd, sshd and sudo", function () 
   this.timeout(1_200_000);
   const pair = freshPair("bookworm");
 
-  describe("the README's example", () => itRunsTheReadme(pair.hosts));
+  describe("the README's example with the tutorial's overlay", () =>
+    itRunsTheReadme(pair.hosts, { labs: ["overlay", "counter", "ports"] }));
 
   describe("a host that is lost", () => {
     const settings = { labs: ["overlay", "ports"], ports: { host: "h1" } };

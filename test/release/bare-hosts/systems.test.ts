@@ -3,10 +3,9 @@ import { readFileSync } from "node:fs";
 import { recovers } from "../../support/environment/environment.ts";
 import { freshPair, itComesUp, itLeavesBare } from "../../support/hosts/freshPair.ts";
 import { ALL_IMAGES, itSharesImages } from "../../support/hosts/imageOwners.ts";
+import { INSTALL_DOCKER_26 } from "../../support/hosts/ownEngines.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 
-const OWN_ENGINE = `apt-get update; apt-get install -y --no-install-recommends docker.io docker-cli curl iproute2
-  usermod --append --groups docker admin; systemctl start docker`;
 /** The root of a host that is a container cannot hold another overlay file system. */
 const CONTAINERD_STORE = `mkdir -p /etc/docker /var/lib/containerd /var/lib/docker/store
   mount --bind /var/lib/docker/store /var/lib/containerd
@@ -50,7 +49,7 @@ describe("two hosts with only systemd, sshd and sudo", function () {
 
       before(async () => {
         await hosts().on("h2", CONTAINERD_STORE);
-        await onBoth(OWN_ENGINE);
+        await onBoth(INSTALL_DOCKER_26);
       });
 
       itSharesImages(() => {

@@ -6,7 +6,7 @@ import { PROJECT } from "../../../toolchain/environment.ts";
 import { eventually, naming } from "../assertions.ts";
 import { uniqueName } from "../workshop.ts";
 import { type BareHosts, isAsItWas } from "./bareHosts.ts";
-import { admitting, type Colleague, makeColleague, makeTeam } from "./colleague.ts";
+import { admitting, type Colleague, makeColleague, makeTeam, type Team } from "./colleague.ts";
 
 /** Programs of Linux that a workstation may lack. */
 const LINUX = ["ip", "ss", "iptables", "nft", "nsenter", "systemctl", "apt-get", "ping", "tcpdump"];
@@ -27,28 +27,55 @@ export async function visit(url: string | undefined): Promise<number> {
 
 const urlIn = (printed: string, service: string) => new RegExp(`^${service} +(http\\S+)$`, "m").exec(printed)?.[1];
 
-/** The README's example on two bare hosts, by two users without root and Docker. It leaves the hosts bare. */
-export function itRunsTheReadme(hosts: () => BareHosts): void {
+const BOTH = ["h1", "h2"];
+
+/** A user without root and Docker who may log in to the hosts. */
+export async function makeUser(name: string, team: Team, hosts: BareHosts): Promise<Colleague> {
+  const user = await makeColleague(name, team, LINUX);
+  for (const host of BOTH) await hosts.on(host, admitting(user));
+  return user;
+}
+
+/** The README's settings, for these hosts. */
+export const readmeSettings = (hosts: BareHosts) => ({
+  ...settingsOn("README.md"),
+  hostImages: hosts.registry.hostImages,
+  hosts: hosts.settings.map(({ keyFile: _, ...host }, index) => ({ ...host, name: `node${index + 1}` })),
+});
+
+/** Brings a new environment up with one command, and visits both printed URLs. Returns the counter's URL; its count is 2. */
+export async function startAndVisit(user: Colleague, environment: string): Promise<string | undefined> {
+  const printed = await user.runs(`npm start -- ${environment}`);
+  if (process.env.SHOW) console.log(printed);
+  const url = urlIn(printed, "counter");
+  assert.deepEqual([await visit(url), await visit(url)], [1, 2]);
+  assert.equal((await fetch(urlIn(printed, "web") ?? "")).status, 200);
+  return url;
+}
+
+export async function rebootAndVerify(hosts: BareHosts, user: Colleague, environment: string): Promise<void> {
+  await Promise.all(BOTH.map(hosts.stop));
+  await Promise.all(BOTH.map(hosts.start));
+  await eventually(() => user.runs(`npx lab verify ${environment}`), 600_000, 2_000);
+}
+
+/** The README's example on two bare hosts, by two users. `changes` replace settings of the README. It leaves the hosts bare. */
+export function itRunsTheReadme(hosts: () => BareHosts, changes: object = {}): void {
   const name = uniqueName("readme");
-  const both = ["h1", "h2"];
   let first: Colleague;
   let second: Colleague;
   let bare: string[][];
   let url: string | undefined;
 
-  const settings = () => ({
-    ...settingsOn("README.md"),
-    hostImages: hosts().registry.hostImages,
-    hosts: hosts().settings.map(({ keyFile: _, ...host }, index) => ({ ...host, name: `node${index + 1}` })),
-  });
+  const settings = () => ({ ...readmeSettings(hosts()), ...changes });
   const previewsNothing = `npx pulumi preview -s ${name} --expect-no-changes --config dockernet:probes=strict`;
   const swapped = () => ({ ...settings(), hosts: settings().hosts.toReversed() });
 
   before(async () => {
     const team = makeTeam();
-    [first, second] = [await makeColleague("first", team, LINUX), await makeColleague("second", team, LINUX)];
-    for (const host of both) await hosts().on(host, admitting(first, second));
-    bare = await Promise.all(both.map(hosts().contents));
+    first = await makeUser("first", team, hosts());
+    second = await makeUser("second", team, hosts());
+    bare = await Promise.all(BOTH.map(hosts().contents));
   });
   after(() => {
     for (const user of [first, second]) user?.remove();
@@ -56,18 +83,13 @@ export function itRunsTheReadme(hosts: () => BareHosts): void {
 
   it("comes up with one command, and counts visits at the printed URL", async () => {
     first.settle(name, settings());
-    const printed = await first.runs(`npm start -- ${name}`);
-    url = urlIn(printed, "counter");
-    assert.deepEqual([await visit(url), await visit(url)], [1, 2]);
-    assert.equal((await fetch(urlIn(printed, "web") ?? "")).status, 200);
-    const volumes = await Promise.all(both.map((host) => hosts().on(host, "docker volume ls --quiet")));
+    url = await startAndVisit(first, name);
+    const volumes = await Promise.all(BOTH.map((host) => hosts().on(host, "docker volume ls --quiet")));
     assert.deepEqual(volumes, ["", `dockernet-${name}-redis-hits`]);
   });
 
   it("keeps the count when both hosts reboot", async () => {
-    await Promise.all(both.map(hosts().stop));
-    await Promise.all(both.map(hosts().start));
-    await eventually(() => first.runs(`npx lab verify ${name}`), 600_000, 2_000);
+    await rebootAndVerify(hosts(), first, name);
     assert.equal(await visit(url), 3);
   });
 
@@ -100,6 +122,6 @@ export function itRunsTheReadme(hosts: () => BareHosts): void {
 
   it("is destroyed by the second user, which leaves the hosts as they were", async () => {
     await second.runs(`npx pulumi destroy -s ${name} --yes`);
-    for (const [index, host] of both.entries()) await isAsItWas(hosts(), host, bare[index] ?? []);
+    for (const [index, host] of BOTH.entries()) await isAsItWas(hosts(), host, bare[index] ?? []);
   });
 }

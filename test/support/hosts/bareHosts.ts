@@ -150,7 +150,12 @@ export async function makeBareHosts(release: Release, mtu = 1500) {
 
 /** Asserts that a host has the contents that it had. */
 export async function isAsItWas(hosts: BareHosts, name: string, before: readonly string[]): Promise<void> {
-  const [was, is] = [new Set(before), new Set(await hosts.contents(name))];
+  assertSameContents(await hosts.contents(name), before);
+}
+
+/** Asserts that two lists have the same lines, and shows only the differences. */
+export function assertSameContents(now: readonly string[], before: readonly string[]): void {
+  const [was, is] = [new Set(before), new Set(now)];
   const only = (some: Set<string>, others: Set<string>) => [...some].filter((line) => !others.has(line));
   assert.deepEqual({ added: only(is, was), removed: only(was, is) }, { added: [], removed: [] });
 }
