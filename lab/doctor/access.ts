@@ -1,11 +1,13 @@
 import { createHash } from "node:crypto";
 import { LoginShellError, textOf } from "../../components/host-script/hostShell.ts";
+import { counted } from "../../components/lib/lists.ts";
 import { word } from "../../components/lib/quote.ts";
 import { errorTail, run, TimeoutError } from "../../components/lib/run.ts";
 import { jumpCommand } from "../../components/lib/sshOptions.ts";
 import type { HostAccess, JumpAccess } from "../../stacks/settings/access.ts";
 import { keyFileProblem } from "../../stacks/settings/keyFile.ts";
-import { agentProblem } from "../../stacks/settings/userKey.ts";
+import type { LoginStep } from "../../stacks/settings/loginAdvice.ts";
+import { agentKeys, agentProblem } from "../../stacks/settings/userKey.ts";
 import { runOrUndefined } from "../../toolchain/run.ts";
 import { type Finding, problem } from "../observe/finding.ts";
 import { askOverSsh, inCheckout } from "../observe/overSsh.ts";
@@ -31,7 +33,20 @@ export interface Refusal {
   readonly refused: Finding;
   /** Nothing answers at the host's own address. */
   readonly isOff?: boolean;
+  /** Where the login failed; undefined if other login settings would not help. */
+  readonly failure?: LoginFailure;
 }
+
+export interface LoginFailure {
+  /** True if the jump host failed, false if the host did. */
+  readonly isJump: boolean;
+  readonly user: string;
+  readonly step: LoginStep;
+  /** True if the server was offered every key and accepted none. */
+  readonly rejectsAllKeys?: boolean;
+}
+
+const JUMP_LABEL = "jump host ";
 
 /** Runs a script on a host, as root where its settings say so, and diagnoses a failed login. */
 export async function enter(access: HostAccess, script: string): Promise<Entered> {
@@ -43,10 +58,13 @@ export async function enter(access: HostAccess, script: string): Promise<Entered
     const answer = await askOverSsh(access, script, { timeoutMs }, ownOptions(access));
     return { printed: textOf(answer), noise: answer.noise };
   } catch (error) {
-    if (error instanceof LoginShellError) return { refused: ended(error) };
+    if (error instanceof LoginShellError) {
+      // Cloud images answer a login as root with a forced command that names the right user.
+      return { refused: ended(error), failure: { isJump: false, user: access.user, step: "authentication" } };
+    }
     if (error instanceof TimeoutError) return { refused: late(access, timeoutMs) };
     const said = errorTail((error as Error).cause ?? error, 3);
-    return (await unreached(access, said)) ?? { refused: await refusal(access, said) };
+    return (await unreached(access, said)) ?? (await refusal(access, said));
   }
 }
 
@@ -66,6 +84,7 @@ const late = ({ user, address }: HostAccess, timeoutMs: number): Finding =>
 const NO_LOGIN =
   /connect to host|resolve hostname|kex_exchange_identification|banner exchange|Connection (closed|reset) by/;
 const REJECTED = /Permission denied|Too many authentication failures/i;
+const TOO_MANY_KEYS = /Too many authentication failures/i;
 
 /**
  * Why a host or its jump host sends no SSH banner; undefined if ssh's own error explains the failure.
@@ -74,26 +93,31 @@ const REJECTED = /Permission denied|Too many authentication failures/i;
 async function unreached(access: HostAccess, said: string): Promise<Refusal | undefined> {
   const { jump } = access;
   if (!NO_LOGIN.test(said)) return undefined;
-  if (REJECTED.test(said)) return jump && { refused: await refusal({ ...jump, sudo: false }, said, "jump host ") };
+  if (REJECTED.test(said)) return jump && (await refusal({ ...jump, sudo: false }, said, JUMP_LABEL));
   const first = jump ?? access;
   const banner = await readSshBanner(first.address, first.port, jump ? BANNER_SEC : bannerSec(access));
-  if (!isServer(banner))
-    return jump ? { refused: noServer(jump, "jump host ", banner) } : hostRefusal(access, "", banner);
+  if (!isServer(banner)) return jump ? jumpRefusal(jump, banner) : hostRefusal(access, "", banner);
   if (!jump) return undefined;
   const there = await readBannerThrough(jump, access);
-  if (!("kind" in there)) return { refused: there };
+  if ("refused" in there) return there;
   return isServer(there) ? undefined : hostRefusal(access, `through jump host ${jump.address}, `, there);
 }
 
 const hostRefusal = (access: HostAccess, label: string, banner: SshBanner): Refusal => ({
   refused: noServer(access, label, banner),
   isOff: banner.kind === "silent" || banner.kind === "unreachable",
+  failure: { isJump: false, user: access.user, step: "connection" },
+});
+
+const jumpRefusal = (jump: JumpAccess, banner: SshBanner): Refusal => ({
+  refused: noServer(jump, JUMP_LABEL, banner),
+  failure: { isJump: true, user: jump.user, step: "connection" },
 });
 
 const isServer = (banner: SshBanner): boolean => banner.kind === "banner" && banner.line.startsWith("SSH-");
 
-/** Reads a host's banner through its jump host; returns a finding if the jump host refuses. */
-async function readBannerThrough(jump: JumpAccess, access: HostAccess): Promise<SshBanner | Finding> {
+/** Reads a host's banner through its jump host; returns a refusal if the jump host refuses. */
+async function readBannerThrough(jump: JumpAccess, access: HostAccess): Promise<SshBanner | Refusal> {
   const { address, port } = access;
   const [ssh = "", ...args] = jumpCommand(inCheckout(jump), `${address}:${port}`);
   try {
@@ -106,12 +130,14 @@ async function readBannerThrough(jump: JumpAccess, access: HostAccess): Promise<
     if (/connect failed: Connection refused/i.test(said)) return { kind: "refused" };
     if (/connect failed: /i.test(said)) return { kind: "unreachable" };
     if (/administratively prohibited/.test(said)) {
-      return problem("jump", `jump host ${jump.address} accepts ${jump.user}, but does not forward connections`, {
+      const what = `jump host ${jump.address} accepts ${jump.user}, but does not forward connections`;
+      const refused = problem("jump", what, {
         why: "the host is reached through it",
         fix: "allow it in its sshd_config: AllowTcpForwarding yes, and PermitOpen; then systemctl reload ssh",
       });
+      return { refused };
     }
-    return await refusal({ ...jump, sudo: false }, said, "jump host ");
+    return await refusal({ ...jump, sudo: false }, said, JUMP_LABEL);
   }
 }
 
@@ -177,18 +203,51 @@ function noServer(host: Pick<HostAccess, "address" | "port" | "slowness">, label
 const ASKS_FOR_PASSWORD = /sudo(-rs)?: .*(password|askpass|terminal|interactive authentication)/i;
 
 /** Why ssh or sudo did not run a script, from their error output. */
-async function refusal(access: HostAccess, said: string, label = ""): Promise<Finding> {
-  const { address, user, keyFile, port, jump } = inCheckout(access);
-  const through = jump ? ["-o", `ProxyJump=${jump.user}@${jump.address}:${jump.port}`] : [];
-  const login = [...through, "-p", String(port), `${user}@${address}`].map(word).join(" ");
-  const wrong = (id: string, what: string, why: string, fix: string) => problem(id, `${label}${what}`, { why, fix });
-  if (/Host key verification failed|no matching host key type/i.test(said)) return wrongHostKey(access, label);
-  if (REJECTED.test(said)) {
-    const [key, option] =
-      keyFile === undefined ? ["every key of the ssh agent", ""] : [`the key ${keyFile}`, `-i ${word(keyFile)} `];
-    const fix = `ssh-copy-id ${option}${login}`;
-    return wrong("ssh-key", `${user}@${address} rejects ${key}`, "required for SSH login", fix);
+async function refusal(access: HostAccess, said: string, label = ""): Promise<Refusal> {
+  const login = { isJump: label === JUMP_LABEL, user: access.user };
+  if (/Host key verification failed|no matching host key type/i.test(said)) {
+    return { refused: await wrongHostKey(access, label), failure: { ...login, step: "connection" } };
   }
+  if (TOO_MANY_KEYS.test(said) && access.keyFile === undefined) {
+    return { refused: tooManyKeys(access, label), failure: { ...login, step: "authentication" } };
+  }
+  if (REJECTED.test(said)) {
+    return { refused: rejectedKey(access, label), failure: { ...login, step: "authentication", rejectsAllKeys: true } };
+  }
+  return { refused: otherRefusal(access, said, label) };
+}
+
+/** The arguments with which a user's own ssh reaches a host. */
+function loginArguments({ address, user, port, jump }: HostAccess): string {
+  const through = jump ? ["-o", `ProxyJump=${jump.user}@${jump.address}:${jump.port}`] : [];
+  return [...through, "-p", String(port), `${user}@${address}`].map(word).join(" ");
+}
+
+function rejectedKey(access: HostAccess, label: string): Finding {
+  const { address, user, keyFile } = inCheckout(access);
+  const key = keyFile === undefined ? "every key of the ssh agent" : `the key ${keyFile}`;
+  const option = keyFile === undefined ? "" : `-i ${word(keyFile)} `;
+  const fix = `ssh-copy-id ${option}${loginArguments(access)}`;
+  return problem("ssh-key", `${label}${user}@${address} rejects ${key}`, { why: "required for SSH login", fix });
+}
+
+/** Pulumi's command provider has no IdentitiesOnly, so only another agent or a key file limits the keys that it offers. */
+function tooManyKeys({ address, user }: HostAccess, label: string): Finding {
+  const loaded = counted(agentKeys().length, "key");
+  const setting = label === JUMP_LABEL ? "jump.keyFile" : "keyFile";
+  return problem(
+    "ssh-key",
+    `${label}${user}@${address} ends the login after too many keys: the ssh agent has ${loaded}`,
+    {
+      why: "the agent's keys are tried in order, and sshd allows 6 attempts by default (MaxAuthTries)",
+      fix: `start an agent with only the keys of these hosts: eval "$(ssh-agent)" && ssh-add FILE; or set ${setting}`,
+    },
+  );
+}
+
+function otherRefusal(access: HostAccess, said: string, label: string): Finding {
+  const { address, user } = access;
+  const wrong = (id: string, what: string, why: string, fix: string) => problem(id, `${label}${what}`, { why, fix });
   if (ASKS_FOR_PASSWORD.test(said)) {
     // sudo skips a file whose name has a dot.
     const file = `/etc/sudoers.d/${user.replaceAll(".", "_")}`;
@@ -203,7 +262,7 @@ async function refusal(access: HostAccess, said: string, label = ""): Promise<Fi
     return wrong("sudo", `sudo refuses ${user}: ${said}`, "the labs need root", "see sudoers(5)");
   }
   const what = `SSH login as ${user}@${address} failed: ${said}`;
-  return wrong("ssh", what, "all scripts run over SSH", `ssh -v ${login}`);
+  return wrong("ssh", what, "all scripts run over SSH", `ssh -v ${loginArguments(access)}`);
 }
 
 /** The fingerprint of a public key, as `ssh-keygen -l` shows it. */

@@ -1,9 +1,11 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { JumpHost } from "../../components/host-script/HostScript.ts";
 import { withoutKey } from "../../components/lib/sshOptions.ts";
+import { printable } from "../../toolchain/printable.ts";
 import type { HostAccess } from "./access.ts";
 import { expectedHostKey, type HostSettings } from "./fields.ts";
 import { knownHostKey, USUAL_FILES } from "./hostKeys.ts";
+import { hostLoginAdvice, type LoginStep } from "./loginAdvice.ts";
 import { inHome, namedJump, readJumpConfig, readSshConfig, refuseUnsupported, type SshConfig } from "./sshConfig.ts";
 import { configuredKey, keyFileOf, keyOfAgent, keyOfFile, type UserKey } from "./userKey.ts";
 
@@ -45,14 +47,14 @@ export function ownHost(settings: HostSettings): OwnHost {
     user: settings.user ?? config?.user?.[0] ?? "root",
     port: settings.port ?? Number(config?.port?.[0] ?? 22),
   };
-  const hostKey =
-    settings.hostKey?.replace(/[ \t]+/, " ") ?? knownHostKey(config ?? USUAL_FILES, ssh.address, ssh.port, "hostKey");
+  const lookUpHostKey = () => knownHostKey(config ?? USUAL_FILES, ssh.address, ssh.port, "hostKey");
+  const hostKey = settings.hostKey?.replace(/[ \t]+/, " ") ?? withAdvice(settings, "hostKeyLookup", lookUpHostKey);
   const own = { name, address, hostKey, sudo, slowness, gone };
   if (gone) {
     const keyFile = keyFileOf(settings.keyFile, config);
     return { ...own, ssh: { ...ssh, ...(keyFile && { keyFile }) }, privateKey: "" };
   }
-  const key = userKey(settings.keyFile, config, name);
+  const key = withAdvice(settings, "authentication", () => userKey(settings.keyFile, config, name));
   const { keyFile, privateKey } = key;
   const jump = jumpHost(settings, config, key);
   return {
@@ -61,6 +63,18 @@ export function ownHost(settings: HostSettings): OwnHost {
     ...(privateKey !== undefined && { privateKey }),
     ...(jump && { jump }),
   };
+}
+
+/** Runs a step, and adds to its error the settings that the user's SSH configuration suggests. */
+function withAdvice<T>(settings: HostSettings, step: LoginStep, run: () => T): T {
+  try {
+    return run();
+  } catch (error) {
+    const advice = hostLoginAdvice(settings, step);
+    if (!advice) throw error;
+    const suggestion = printable(`${advice.cause}: ${advice.fix}`);
+    throw new Error(`${(error as Error).message}\n    ${suggestion}`);
+  }
 }
 
 /** How the lab command logs in to the host. */

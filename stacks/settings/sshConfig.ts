@@ -33,21 +33,28 @@ const UNSUPPORTED: readonly (readonly [keywords: readonly string[], is: string, 
 export function readSshConfig(file: string, name: string): SshConfig {
   try {
     readUserFile(file);
-    const printed = execFileSync("ssh", ["-G", "-F", file, "--", name], {
-      encoding: "utf8",
-      stdio: ["ignore", "pipe", "pipe"],
-      timeout: SSH_MS,
-    });
-    const config: Record<string, string[]> = {};
-    for (const [, keyword = "", value = ""] of printed.matchAll(/^(\S+) (.*)$/gm)) {
-      config[keyword] = [...(config[keyword] ?? []), value];
-    }
-    return config;
+    return evaluate(file, name);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const late = `ssh -G -F ${file} takes too long; remove any Include of a pipe or slow Match exec`;
     throw new Error(`sshConfig: ${code === "ETIMEDOUT" ? late : message.split("\n").slice(0, 2).join(" ")}`);
   }
+}
+
+/** What ssh uses for a host without any configuration. */
+export const sshDefaults = (name: string): SshConfig => evaluate("/dev/null", name);
+
+function evaluate(file: string, name: string): SshConfig {
+  const printed = execFileSync("ssh", ["-G", "-F", file, "--", name], {
+    encoding: "utf8",
+    stdio: ["ignore", "pipe", "pipe"],
+    timeout: SSH_MS,
+  });
+  const config: Record<string, string[]> = {};
+  for (const [, keyword = "", value = ""] of printed.matchAll(/^(\S+) (.*)$/gm)) {
+    config[keyword] = [...(config[keyword] ?? []), value];
+  }
+  return config;
 }
 
 /** Throws for a keyword that Pulumi's command provider does not support. `who` is the host, for the message. */

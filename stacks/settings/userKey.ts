@@ -53,10 +53,24 @@ export function keyOfAgent(who: string, config?: SshConfig): UserKey {
 
 /** Why the ssh agent cannot be used, as printed by ssh-add(1); undefined if it holds a key. */
 export function agentProblem(): string | undefined {
-  const { status, stdout, stderr, error } = spawnSync("ssh-add", ["-l"], { encoding: "utf8", timeout: SSH_MS });
+  const { status, stdout, stderr, error } = listAgentKeys();
   if (status === 0) return undefined;
   const said = error?.message ?? (stderr.trim() || stdout.trim());
   return said.replace(/\.$/, "");
+}
+
+const listAgentKeys = () => spawnSync("ssh-add", ["-l"], { encoding: "utf8", timeout: SSH_MS });
+
+const fingerprintsIn = (printed: string | null): string[] => printed?.match(/(?<=^\d+ )SHA256:\S+/gm) ?? [];
+
+/** The fingerprints of the ssh agent's keys, in the order in which they are offered to a host. */
+export const agentKeys = (): string[] => fingerprintsIn(listAgentKeys().stdout);
+
+/** True if the ssh agent has the key that is in this file. */
+export function isInAgent(file: string): boolean {
+  const { stdout } = spawnSync("ssh-keygen", ["-l", "-f", file], { encoding: "utf8", timeout: SSH_MS });
+  const [fingerprint] = fingerprintsIn(stdout);
+  return fingerprint !== undefined && agentKeys().includes(fingerprint);
 }
 
 /** Key file of a host that is gone; not read. The file in the settings, else the first existing one of sshConfig. */

@@ -4,14 +4,14 @@ import { join } from "node:path";
 import { scratchFolder } from "../workshop.ts";
 
 /** Runs a function while an SSH agent has these keys. */
-export const withAgent = async <T>(keys: readonly string[], act: () => T): Promise<T> => {
+export const withAgent = async <T>(keys: readonly string[], act: () => T | Promise<T>): Promise<T> => {
   const socket = join(scratchFolder(), "agent");
   const agent = spawn("ssh-agent", ["-D", "-a", socket], { stdio: ["ignore", "pipe", "ignore"] });
   try {
     await once(agent.stdout, "data");
     process.env.SSH_AUTH_SOCK = socket;
     if (keys.length > 0) execFileSync("ssh-add", ["-q", ...keys], { stdio: "ignore" });
-    return act();
+    return await act();
   } finally {
     delete process.env.SSH_AUTH_SOCK;
     agent.kill();

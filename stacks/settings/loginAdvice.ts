@@ -1,0 +1,189 @@
+import { existsSync } from "node:fs";
+import type { HostSettings } from "./fields.ts";
+import { keyFileProblem } from "./keyFile.ts";
+import { inHome, pathOf, readSshConfig, sshDefaults } from "./sshConfig.ts";
+import { readUserFile } from "./userFile.ts";
+import { isInAgent } from "./userKey.ts";
+
+// dockernet reads an SSH configuration only if `sshConfig` names the file, and only under the host's `name`. So the user's own ssh may
+// log in where dockernet fails. After such a failure, this file finds the settings that are missing.
+
+const USER_CONFIG = "~/.ssh/config";
+
+const KEYWORDS = [
+  "HostName",
+  "Port",
+  "User",
+  "IdentityFile",
+  "ProxyJump",
+  "ProxyCommand",
+  "HostKeyAlias",
+  "UserKnownHostsFile",
+] as const;
+type Keyword = (typeof KEYWORDS)[number];
+type Values = Partial<Record<Keyword, string>>;
+
+/** The step of a login that has failed. */
+export type LoginStep = "hostKeyLookup" | "connection" | "authentication";
+
+/** The keywords that can explain the failure of each step. */
+const CAUSES: Readonly<Record<LoginStep, readonly Keyword[]>> = {
+  hostKeyLookup: ["HostName", "Port", "HostKeyAlias", "UserKnownHostsFile"],
+  connection: ["HostName", "Port", "ProxyJump", "ProxyCommand"],
+  authentication: ["User", "IdentityFile"],
+};
+
+/** The settings that can stand in for a keyword. */
+const HOST_SETTINGS = { Port: "port", User: "user", IdentityFile: "keyFile" } as const;
+const JUMP_SETTINGS = { HostName: "address", ...HOST_SETTINGS } as const;
+
+export interface LoginAdvice {
+  /** What the SSH configuration has and the settings lack. */
+  readonly cause: string;
+  readonly fix: string;
+}
+
+/** What ssh would use for `ssh HOST`, without its built-in defaults. */
+interface Entry {
+  readonly host: string;
+  readonly values: Values;
+}
+
+/** Advice for a host whose login has failed; undefined if the SSH configuration does not explain the failure. */
+export function hostLoginAdvice(settings: HostSettings, step: LoginStep): LoginAdvice | undefined {
+  const { name, address, sshConfig } = settings;
+  const file = sshConfig ?? USER_CONFIG;
+  const entries = readEntries(file, [name, address]);
+  const entry = fullest(entries);
+  if (!entry) return undefined;
+  const underName = entries[0]?.values ?? {};
+
+  const applied = [...keywordsSetIn(settings), ...(sshConfig === undefined ? [] : keywordsOf(underName))];
+  if (settings.jump) applied.push("ProxyJump", "ProxyCommand");
+  if (settings.hostKey !== undefined) applied.push("HostKeyAlias", "UserKnownHostsFile");
+  if (sshConfig === undefined && entry.values.HostName === address) applied.push("HostName");
+  const missing = without(entry.values, applied);
+
+  // With an sshConfig that has no HostName for the host, ssh connects to the host's name instead of its address.
+  const hostName = underName.HostName === undefined ? { HostName: address } : {};
+  const dialsName = sshConfig !== undefined && hostName.HostName !== undefined;
+  const isExplained = CAUSES[step].some((keyword) => keyword in missing);
+  if (!isExplained && !(dialsName && step !== "authentication")) return undefined;
+
+  // The connection works if only the authentication fails.
+  const needed = step === "authentication" ? only(missing, CAUSES.authentication) : missing;
+  const cause = isExplained ? unusedEntry(file, entry.host, needed) : `${file} has no HostName for ${name}`;
+  const where = `for ${name} in dockernet:hosts`;
+  if (needed.ProxyCommand !== undefined) {
+    return { cause, fix: `set jump ${where}: Pulumi can use a jump host, but no ProxyCommand` };
+  }
+
+  const user = needed.User;
+  const sudo = user !== undefined && user !== "root" && !settings.sudo ? ["sudo: true"] : [];
+  const hasSettings = keywordsOf(needed).every((keyword) => keyword in HOST_SETTINGS);
+  if (step === "authentication" || (hasSettings && !dialsName)) {
+    return { cause, fix: `set {${[...asSettings(needed, HOST_SETTINGS), ...sudo].join(", ")}} ${where}` };
+  }
+
+  const steps: string[] = [];
+  const lines = asLines({ ...hostName, ...without(needed, keywordsOf(underName)) });
+  if (lines.length > 0) steps.push(`add the entry "Host ${name}" to ${file}, with ${lines.join(", ")}`);
+  const added = [...(sshConfig === undefined ? [`sshConfig: ${USER_CONFIG}`] : []), ...sudo];
+  if (added.length > 0) steps.push(`set {${added.join(", ")}} ${where}`);
+  return { cause, fix: steps.join("; then ") };
+}
+
+/** The same for the setting `jump` with an address. The entry of a `ProxyJump` in `sshConfig` is in use already. */
+export function jumpLoginAdvice({ name, jump, sshConfig }: HostSettings, step: LoginStep): LoginAdvice | undefined {
+  if (jump?.address === undefined) return undefined;
+  const file = sshConfig ?? USER_CONFIG;
+  const entry = fullest(readEntries(file, [jump.address]));
+  if (!entry) return undefined;
+
+  const applied = keywordsSetIn(jump);
+  if (step === "authentication") applied.push("HostName", "Port");
+  if (entry.values.HostName === jump.address) applied.push("HostName");
+  const needed = only(without(entry.values, applied), keywordsOf(JUMP_SETTINGS));
+  if (!CAUSES[step].some((keyword) => keyword in needed)) return undefined;
+  return {
+    cause: unusedEntry(file, entry.host, needed),
+    fix: `set {${asSettings(needed, JUMP_SETTINGS).join(", ")}} in the jump of ${name} in dockernet:hosts`,
+  };
+}
+
+const unusedEntry = (file: string, host: string, values: Values): string =>
+  `${file} has ${asLines(values).join(", ")} for ${host}, which these settings do not use`;
+
+/** The entries of these hosts in their order, then those of aliases that have one of the hosts as their HostName. */
+function readEntries(file: string, hosts: readonly string[]): Entry[] {
+  const path = inHome(file);
+  try {
+    const aliases = aliasesOf(hosts, readUserFile(path).toString());
+    return [...new Set([...hosts, ...aliases])].map((host) => readEntry(path, host));
+  } catch {
+    // The caller reports the failed login, which a missing or invalid file must not hide.
+    return [];
+  }
+}
+
+function aliasesOf(hosts: readonly string[], text: string): string[] {
+  const blocks = text.split(/^(?=[ \t]*(?:Host|Match)[ \t=])/im);
+  return blocks.flatMap((block) => {
+    const [, patterns = ""] = /^[ \t]*Host[ \t=]+(.*)/i.exec(block) ?? [];
+    const [, hostName = ""] = /^[ \t]*HostName[ \t=]+"?([^\s"]+)/im.exec(block) ?? [];
+    const alias = patterns.split(/\s+/).find((pattern) => /^\w[\w.-]*$/.test(pattern));
+    return alias !== undefined && hosts.includes(hostName) ? [alias] : [];
+  });
+}
+
+function readEntry(path: string, host: string): Entry {
+  const config = readSshConfig(path, host);
+  const defaults = sshDefaults(host);
+  const values: Values = {};
+  for (const keyword of KEYWORDS) {
+    const found = config[keyword.toLowerCase()] ?? [];
+    if (found.join() === (defaults[keyword.toLowerCase()] ?? []).join()) continue;
+    const value = keyword === "IdentityFile" ? unloadedKey(found.map((file) => pathOf(config, file))) : found[0];
+    if (value !== undefined) values[keyword] = value;
+  }
+  return { host, values };
+}
+
+/** The first file that could be a `keyFile`. A key that the agent has is in use already, and need not be stored in the state. */
+function unloadedKey(files: readonly string[]): string | undefined {
+  const file = files.find((each) => existsSync(each) && keyFileProblem(each) === undefined);
+  return file === undefined || isInAgent(file) ? undefined : file;
+}
+
+/** `Host *` matches every name, so the entry with the most values is the one that was written for the host. */
+const fullest = (entries: readonly Entry[]): Entry | undefined =>
+  entries.toSorted((a, b) => keywordsOf(b.values).length - keywordsOf(a.values).length)[0];
+
+const keywordsOf = (values: Values): Keyword[] => KEYWORDS.filter((keyword) => keyword in values);
+
+/** The keywords that settings override. */
+function keywordsSetIn(settings: Pick<HostSettings, "port" | "user" | "keyFile">): Keyword[] {
+  const overridden = Object.entries(HOST_SETTINGS).filter(([, setting]) => settings[setting] !== undefined);
+  return keywordsOf(Object.fromEntries(overridden));
+}
+
+const only = (values: Values, keywords: readonly Keyword[]): Values =>
+  Object.fromEntries(Object.entries(values).filter(([keyword]) => keywords.includes(keyword as Keyword)));
+
+function without(values: Values, keywords: readonly Keyword[]): Values {
+  const others = KEYWORDS.filter((keyword) => !keywords.includes(keyword));
+  return only(values, others);
+}
+
+const asLines = (values: Values): string[] =>
+  keywordsOf(values).map((keyword) => {
+    const value = values[keyword] ?? "";
+    const isList = keyword === "UserKnownHostsFile" || keyword === "ProxyCommand";
+    return `${keyword} ${isList ? value : quoted(value)}`;
+  });
+
+const asSettings = (values: Values, names: Values): string[] =>
+  keywordsOf(values).map((keyword) => `${names[keyword]}: ${quoted(values[keyword] ?? "")}`);
+
+/** YAML and ssh_config(5) both accept double quotes. */
+const quoted = (value: string): string => (/^[\w/][\w./@-]*$/.test(value) ? value : JSON.stringify(value));
