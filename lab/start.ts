@@ -6,7 +6,7 @@ import { LabError } from "./cli/errors.ts";
 import { verifyInSight } from "./cli/progress.ts";
 import { conclusion, labSummary, resultTable } from "./cli/results.ts";
 import { runDoctor } from "./doctor/doctor.ts";
-import { hasProblem, report } from "./doctor/report.ts";
+import { findingsBeforeUp, hasProblem, report, withoutRepeats } from "./doctor/report.ts";
 import { directions } from "./inspect/directions.ts";
 import { containerTable, inspect } from "./inspect/inspect.ts";
 import { useBackendOf } from "./state/chooseBackend.ts";
@@ -42,14 +42,14 @@ await main(async () => {
   // The doctor would take a drill for a problem of the host.
   if (readJournal(environment)) await requireEngine(environment).then(() => endDrill(environment));
   const findings = await runDoctor(environment, {}, { quick: true });
-  console.log(`\n${report(findings)}\n`);
+  console.log(`\n${report(findingsBeforeUp(findings))}\n`);
   if (hasProblem(findings)) return 1;
   if (!(await hasStack(environment))) await makeStack(environment);
   if (isAtTerminal() && !words.includes(YES)) await confirmDataLoss(environment);
   const code = await up(environment);
   if (code !== 0) {
     const causes = await runDoctor(environment);
-    if (hasProblem(causes)) console.log(`\n${report(causes)}`);
+    if (hasProblem(causes)) console.log(`\n${report(withoutRepeats(causes, findings))}`);
     console.log(`\npulumi up failed; its errors are above. Fix them, then run npm start -- ${environment} again`);
     return code;
   }
