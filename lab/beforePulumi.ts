@@ -1,5 +1,6 @@
 import { keepCopies } from "../toolchain/copies.ts";
 import { main } from "../toolchain/main.ts";
+import { refuseDeniedEngines } from "./doctor/engineAccess.ts";
 import { warnOfSshLimits } from "./doctor/sshLimit.ts";
 import { prepareFor, refused, secondStateIfVisible } from "./state/engineIdentity.ts";
 import { environments, isOtherProject } from "./state/environments.ts";
@@ -19,6 +20,7 @@ const CHANGE_STATE = words("up update destroy down dn refresh import cancel stat
 const USE_ENGINE = words("up update destroy down dn refresh import watch");
 const SET = words("set set-all");
 const PREVIEW = words("preview pre");
+const UPDATE = words("up update watch");
 const DESTROY = words("destroy down dn");
 /** Commands that go to each host at the address in the state. */
 const USE_ADDRESSES = words("destroy down dn refresh");
@@ -76,5 +78,6 @@ await main(async () => {
     if (!previews) await adoptLogins(stack, own.some((each) => DESTROY.has(each)) ? "destroy" : "refresh");
   }
   if (stack !== undefined && uses !== undefined && !previews) await warnOfSshLimits(name);
+  if (stack !== undefined && uses !== undefined && UPDATE.has(uses)) await refuseDeniedEngines(name);
   return 0;
 });

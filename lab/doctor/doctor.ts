@@ -2,8 +2,9 @@ import { ownerOf } from "../../components/lib/identity.ts";
 import { errorTail, run } from "../../components/lib/run.ts";
 import { vmName } from "../../stacks/environment/unlabelled.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
-import type { Config } from "../../stacks/settings/config.ts";
+import { type Config, parseHosts } from "../../stacks/settings/config.ts";
 import { displacementProblem } from "../../stacks/settings/displaced.ts";
+import type { HostSettings } from "../../stacks/settings/fields.ts";
 import { usesLocalEngine } from "../../stacks/settings/hostNeeds.ts";
 import { accessToOwn } from "../../stacks/settings/hosts.ts";
 import { labsOn, usesThisHost } from "../../stacks/settings/placement.ts";
@@ -29,6 +30,8 @@ import { judgeBuilds, judgeSettings } from "./engineSettings.ts";
 import { fixedBy, found, HERE } from "./finding.ts";
 import { judgeFirewall } from "./firewall.ts";
 import { lookAtHost, type PlannedHost } from "./host.ts";
+import { allowForPendingPing } from "./installation.ts";
+import { explainRefusal } from "./loginSettings.ts";
 import { clusterSettings, labsHere, labsOfUser, needEngine, onContainers, onVms } from "./needs.ts";
 import { judgePlacement } from "./placement.ts";
 import { judgeQuorum, standingsOf } from "./quorum.ts";
@@ -68,7 +71,7 @@ export async function runDoctor(
   const { config } = fitted;
   const own = config.hosts.length > 0;
   const skipsNodes = quick && !onVms(config) && !clusterSettings(config)?.tls;
-  const hosts = own ? ownHosts(config) : practiceNodes(config, skipsNodes ? {} : state.hosts);
+  const hosts = own ? ownHosts(config, parseHosts(values.hosts)) : practiceNodes(config, skipsNodes ? {} : state.hosts);
   const vms = onVms(config) ? hosts.map(({ name }) => name) : [];
   const [here, addresses, there] = await Promise.all([
     usesThisHost(config) || usesLocalEngine(config) ? lookHere(config, vms) : [],
@@ -173,9 +176,10 @@ async function lookThere(config: Config, hosts: readonly PlannedHost[], state: S
   const isOverlayRunning = runsClusterStore(state.resources);
   const asked = up && clusterSettings(config) ? hosts : [];
   const standings = await standingsOf(asked.map(({ name, access }) => [name, access]));
-  const refused = [...standings].flatMap(([name, each]) =>
-    typeof each === "string" ? [] : found(name, [each.refused]),
-  );
+  const refused = asked.flatMap(({ name, settings }) => {
+    const standing = standings.get(name);
+    return typeof standing === "object" ? found(name, [explainRefusal(standing, settings)]) : [];
+  });
   const lost = judgeQuorum(config.identity.stack, standings);
   const answering = hosts.filter(({ name }) => !refused.some(({ on }) => on === name));
   const hangs = lost !== undefined && config.labs.includes("overlay");
@@ -184,16 +188,17 @@ async function lookThere(config: Config, hosts: readonly PlannedHost[], state: S
     ...found(answering[0]?.name ?? HERE, lost ? [lost] : []),
     ...refused,
     ...looked.flatMap(({ findings }) => findings),
-    ...(await lookBetween(looked, config)),
+    ...allowForPendingPing(await lookBetween(looked, config), looked),
   ];
 }
 
 /** The user's hosts that a lab is on. One that is gone is not dialled. */
-const ownHosts = (config: Config): PlannedHost[] =>
+const ownHosts = (config: Config, listed: readonly HostSettings[]): PlannedHost[] =>
   config.hosts
     .map((host) => {
       const { name, address, gone } = host;
-      return { name, address, access: accessToOwn(host), labs: gone ? [] : labsOn(config, name) };
+      const settings = listed.find((each) => each.name === name);
+      return { name, address, settings, access: accessToOwn(host), labs: gone ? [] : labsOn(config, name) };
     })
     .filter(({ labs }) => labs.length > 0);
 

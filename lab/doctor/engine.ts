@@ -4,6 +4,7 @@ import { pulumiHome } from "../../toolchain/plugins.ts";
 import { type EngineInfo, engineApi, engineErrors, engineInfo, otherEngine } from "../observe/engineInfo.ts";
 import type { Facts } from "../observe/facts.ts";
 import { type Finding, ok, problem, skipped, warning } from "../observe/finding.ts";
+import { inTurn, type Shell, sh } from "../observe/shell.ts";
 import { needEngine, needsOf } from "./needs.ts";
 
 /**
@@ -11,10 +12,7 @@ import { needEngine, needsOf } from "./needs.ts";
  */
 export function judgeEngine(facts: Facts, labs: readonly LabName[], built = hasBuiltProvider()): Finding[] {
   if (!needEngine(labs)) return [];
-  if (facts.get("engine.missing") !== undefined) {
-    const fix = "apt-get install docker.io, or the package docker-ce-cli";
-    return [problem("engine", "the command docker is missing", { why: "the labs use it to inspect the engine", fix })];
-  }
+  if (facts.get("engine.missing") !== undefined) return [commandMissing(facts)];
   const [info, other] = [engineInfo(facts), otherEngine(facts)];
   if (other !== undefined) return [notDockers([other, info?.ServerVersion].join(" ").trim())];
   if (!info) return [noAnswer(facts)];
@@ -26,6 +24,35 @@ export function judgeEngine(facts: Facts, labs: readonly LabName[], built = hasB
     ...limits(info),
   ];
 }
+
+/** Debian 13 and Docker's own repository have the command in a package of its own. */
+function commandMissing(facts: Facts): Finding {
+  const missing = (fix: Shell | string) =>
+    problem("engine", "the command docker is missing", {
+      why: "the labs use it to reach the engine",
+      fix: String(fix),
+    });
+  const owner = facts.get("engine.commandPackage");
+  if (owner !== undefined) return missing(aptInstall("--reinstall", owner));
+  const packages = facts.all("engine.package");
+  if (packages.includes("docker-ce installed")) return missing(aptInstall("docker-ce-cli"));
+  if (packages.includes("docker.io installed")) return missing(aptInstall("docker-cli"));
+  return missing(
+    "install the package docker-cli (Debian 13), docker.io (Debian 12, Ubuntu) or docker-ce-cli (Docker's own)",
+  );
+}
+
+/** For a host that has the command or the unit of an engine, but not its daemon. */
+export function engineGone(facts: Facts): Finding {
+  const wasDockers = facts.all("engine.package").some((line) => /^docker-ce(-cli)? (?!not-installed)/.test(line));
+  return problem("engine", "the engine is gone: the program dockerd is not installed", {
+    why: "its command or its unit is left, and up installs no engine over those",
+    fix: String(inTurn([aptInstall(wasDockers ? "docker-ce" : "docker.io"), sh`systemctl restart docker`])),
+  });
+}
+
+/** A machine's image may have no package lists, or outdated ones. */
+const aptInstall = (...words: readonly string[]): Shell => sh`apt-get update && apt-get install ${words}`;
 
 const notDockers = (name: string): Finding =>
   problem("engine-kind", `the engine is ${name}, and the labs need Docker's`, {
@@ -64,6 +91,9 @@ function noAnswer(facts: Facts): Finding {
     const what = `user ${facts.get("user")?.split(" ")[1]} may not use the engine: permission denied on its socket`;
     return problem("engine", what, "sudo usermod -aG docker $USER, then log in again; or run this as root");
   }
+  // Another address may lead to an engine in a virtual machine or on another host.
+  const isDefaultSocket = /unix:\/\/(\/var)?\/run\/docker\.sock|%2Frun%2Fdocker\.sock/.test(said ?? "");
+  if (isDefaultSocket && facts.get("engine.daemonMissing") !== undefined) return engineGone(facts);
   const fix = "systemctl start docker; on this host npm run setup installs and starts one";
   return problem("engine", `no engine answers: ${said ?? "timeout"}`, fix);
 }

@@ -5,13 +5,15 @@ export const HERE = "this host";
 /** Sets the location of findings. */
 export const found = (on: string, findings: readonly Finding[]): Finding[] => findings.map((each) => ({ ...each, on }));
 
-/**
- * Lowers problems of a host that an `up` repairs to warnings, except the output of a login shell: it still makes `up`
- * fail.
- */
+/** Problems that `up` cannot repair, and that make it fail with a misleading error. */
+const BLOCKING = ["login-shell", "engine-access"];
+
+/** Lowers the problems of a host that an `up` repairs to warnings. */
 export const fixedBy = (findings: readonly Finding[], fix?: string): Finding[] =>
   findings.map((each) =>
-    each.level === "problem" && each.id !== "login-shell" ? { ...each, level: "warning", fix: fix ?? each.fix } : each,
+    each.level === "problem" && !BLOCKING.includes(each.id)
+      ? { ...each, level: "warning", fix: fix ?? each.fix }
+      : each,
   );
 
 const KIB_PER_MIB = 1024;

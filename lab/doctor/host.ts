@@ -6,22 +6,27 @@ import { PORTS } from "../../components/lib/ports.ts";
 import type { LabName } from "../../stacks/labs/index.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
 import type { Config } from "../../stacks/settings/config.ts";
+import type { HostSettings } from "../../stacks/settings/fields.ts";
 import { hostEngine, peersOf } from "../../stacks/settings/hostNeeds.ts";
 import { type OverlayLab, overlayOf } from "../../stacks/settings/placement.ts";
+import { engineInfo } from "../observe/engineInfo.ts";
 import { SETTINGS_FACTS } from "../observe/engineSettings.ts";
 import { CERTIFICATE_FACTS, certificatesOf, judgeCertificates } from "../observe/etcd/certificates.ts";
 import { type FactScript, type Facts, HOST_FACTS, readFacts, SYSTEM_FACTS, shellScript } from "../observe/facts.ts";
-import { type Finding, ok, problem, skipped } from "../observe/finding.ts";
+import { type Finding, ok, problem, skipped, warning } from "../observe/finding.ts";
 import { FIREWALL_FACTS } from "../observe/firewall/read.ts";
 import { type ClusterLab, isClusterLab } from "../observe/hostPorts.ts";
 import { sh } from "../observe/shell.ts";
 import { enter } from "./access.ts";
 import { judgeAddresses, LOOK_SEC, obstaclesOf, reservationFacts } from "./addresses.ts";
 import { judgeDirectRouting } from "./directRouting.ts";
-import { judgeEngine } from "./engine.ts";
+import { engineGone, judgeEngine } from "./engine.ts";
+import { lookAtEngineAccess } from "./engineAccess.ts";
 import { judgeSettings } from "./engineSettings.ts";
 import { found } from "./finding.ts";
 import { judgeFirewall } from "./firewall.ts";
+import { installationFacts, isRepairPending } from "./installation.ts";
+import { explainRefusal } from "./loginSettings.ts";
 import { clusterSettings, needEngine } from "./needs.ts";
 import { judgeSshLimit } from "./sshLimit.ts";
 import { judgeProxies, judgeSystem } from "./system.ts";
@@ -34,6 +39,8 @@ export interface PlannedHost {
   readonly address: string;
   readonly access: HostAccess;
   readonly labs: readonly LabName[];
+  /** The host's entry in `dockernet:hosts`; undefined for a practice node. */
+  readonly settings?: HostSettings | undefined;
 }
 
 /** A host that was inspected; without facts the SSH login failed. */
@@ -68,15 +75,19 @@ export async function lookAtHost(config: Config, host: PlannedHost, circumstance
   ];
   const entered = await enter(host.access, shellScript(scripts));
   const between = [began, now()] as const;
-  if ("refused" in entered) return { host, between, findings: found(host.name, [entered.refused]) };
+  if ("refused" in entered)
+    return { host, between, findings: found(host.name, [explainRefusal(entered, host.settings)]) };
   const facts = readFacts(entered.printed);
   const overlay = overlayOf(host.labs);
   const usesEngine = needEngine(host.labs);
   const storeEngineFix = lacksClusterStores(facts) ? wayToSwarm(config, isOverlayRunning) : ON_THE_HOST;
+  // An installation by `up` also gives the user access.
+  const hasEngine = usesEngine && engineInfo(facts) !== undefined && !isRepairPending(facts);
   const findings = [
     ok("ssh", letsIn(host.access)),
     ...(await judgeSshLimit(host.name, host.access, facts)),
     ...(hangs ? [skipped("engine", "engine not checked: it waits for a quorum of etcd")] : judgeHost(facts, host.labs)),
+    ...(hasEngine ? await lookAtEngineAccess(config, host.name, host.access) : []),
     ...checkedLabs(host.labs).flatMap((lab) => judgeChecks(facts, lab, storeEngineFix)),
     ...(overlay ? judgeOverlaySubnet(obstaclesOf(facts), config, overlay) : []),
     ...judgeDirectRouting(facts, config, host.name),
@@ -112,6 +123,7 @@ function engineScripts(config: Config, { name, address, labs, access }: PlannedH
   return [
     HOST_FACTS,
     SETTINGS_FACTS,
+    installationFacts(config),
     checksOf("install", "docker-engine/engine.sh", "install peers", {
       OWNER,
       ...engineVariables(source),
@@ -160,16 +172,25 @@ export function judgeHost(facts: Facts, labs: readonly LabName[]): Finding[] {
       fix: String(sh`mount -o remount,rw ${folder}; dmesg shows the cause`),
     }),
   );
-  const engine = isBare(facts)
-    ? [ok("engine", needEngine(labs) ? "it has no engine yet; up installs one" : "it has no engine, and needs none")]
-    : [...judgeEngine(facts, labs), ...judgeSettings(facts, labs), ...judgeFirewall(facts)];
   return [
     root,
     ...(isRoot ? unwritable : []),
-    ...engine,
+    ...judgeHostEngine(facts, labs),
     ...judgeSystem(facts, labs, isBare(facts)),
     ...judgeProxies(facts),
   ];
+}
+
+function judgeHostEngine(facts: Facts, labs: readonly LabName[]): Finding[] {
+  if (isRepairPending(facts)) {
+    const what = "the engine that this environment installed is gone or incomplete";
+    return [warning("engine", what, "run npm start for this environment, which installs the engine again")];
+  }
+  if (!isBare(facts)) return [...judgeEngine(facts, labs), ...judgeSettings(facts, labs), ...judgeFirewall(facts)];
+  if (!needEngine(labs)) return [ok("engine", "it has no engine, and needs none")];
+  // `up` installs no engine over the unit that a removed one has left.
+  if (facts.get("installation") === "none") return [engineGone(facts)];
+  return [ok("engine", "it has no engine yet; up installs one")];
 }
 
 /** A component that checks a host before a change. */
@@ -212,6 +233,9 @@ const fixesIn = (lab: LabName, storeEngineFix: string): Readonly<Record<Part, Re
   swarm: { engine: ON_THE_HOST, address: ADDRESS_FIX },
 });
 
+/** True for the checks that have no answer only until `up` has fetched apt's lists and installed iproute2. It runs them then. */
+const awaitsPackage = (part: Part, name: string): boolean => part === "member" && ["package", "ports"].includes(name);
+
 export const judgeChecks = (facts: Facts, lab: LabName, storeEngineFix = ON_THE_HOST): Finding[] =>
   (isClusterLab(lab) ? PARTS[lab] : (["install"] as const)).flatMap((part) =>
     Object.entries(fixesIn(lab, storeEngineFix)[part]).flatMap(([name, fix]): Finding[] => {
@@ -220,6 +244,7 @@ export const judgeChecks = (facts: Facts, lab: LabName, storeEngineFix = ON_THE_
       if (["ports", "data"].includes(name) && facts.get("check.member.owner")) return [];
       const id = `${lab}-${name}`;
       const unseen = facts.get(`unseen.${part}.${name}`);
+      if (unseen !== undefined && awaitsPackage(part, name)) return [ok(id, `lab ${lab}, check ${name}: left to up`)];
       if (unseen !== undefined) return [skipped(id, unseen)];
       const said = facts.get(`check.${part}.${name}`);
       if (said === undefined) return [];

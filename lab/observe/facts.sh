@@ -13,11 +13,25 @@
 # Its first part is the engine itself, by its own name.
 VERSION='engine.speaks {{.Server.APIVersion}} {{.Server.MinAPIVersion}}{{range .Server.Components}}{{"\n"}}engine.part {{.Name}}{{end}}'
 
+# The packages that an engine and its command came from, so that advice can name the missing one.
+engine_packages() {
+  has_program dpkg-query || return 0
+  # shellcheck disable=SC2016 # fields of dpkg-query
+  dpkg-query -W -f 'engine.package ${Package} ${db:Status-Status}\n' docker.io docker-ce docker-ce-cli 2>/dev/null
+  dpkg-query -S /usr/bin/docker 2>/dev/null | sed -n 's|^\([a-z0-9.+-]*\): /usr/bin/docker$|engine.commandPackage \1|p'
+}
+
 engine() {
   if ! command -v docker >/dev/null; then
     echo "engine.missing docker"
     has_program dockerd || echo "engine.absent yes"
+    engine_packages
     return
+  fi
+  # A snap has its daemon inside.
+  if ! has_program dockerd && [ ! -e /snap/bin/docker ]; then
+    echo "engine.daemonMissing yes"
+    engine_packages
   fi
   [ -z "${DOCKER_API_VERSION:-}" ] || echo "engine.api $DOCKER_API_VERSION"
   said=$(timeout "$((8 * ${SLOWNESS:-1}))" docker info --format 'engine {{json .}}' 2>&1) || echo "engine.failed $?"

@@ -13,6 +13,7 @@ import { KEPT_SEC, type SshTarget, sshOptions } from "../../components/lib/sshOp
 import type { HostAccess } from "../../stacks/settings/access.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { accountHome } from "../../toolchain/home.ts";
+import { runOrUndefined } from "../../toolchain/run.ts";
 
 /** The shell on a host, as root if its settings say so. `first` are ssh options that take precedence. */
 export function shellOn(access: HostAccess, first: readonly string[] = []): HostShell {
@@ -66,6 +67,16 @@ async function opened({ interpreter: [ssh = "", ...login] }: HostShell, options:
     if (error.code === SSH_FAILED || (error instanceof TimeoutError && !isShared)) throw error;
   });
 }
+
+/** Makes later commands log in again, also those of other processes. Commands that use the shared connection now go on. */
+export async function stopSharing(access: HostAccess): Promise<void> {
+  const [ssh = "", ...login] = shellOn(access).interpreter;
+  openings.delete(login.join(" "));
+  // This fails if no connection is shared, which is the goal.
+  await runOrUndefined(ssh, ["-O", "stop", ...login], { timeoutMs: STOP_MS });
+}
+
+const STOP_MS = 5_000;
 
 /** Makes the path of a host's key file absolute: it may be relative to the checkout, or to the home. */
 export const inCheckout = <T extends Pick<SshTarget, "keyFile">>(host: T): T =>

@@ -275,9 +275,10 @@ describe("lab doctor judges", () => {
       "check.member.ports": "",
       "check.store.engine": "it is version 28.0.0",
       "unseen.member.package": "no lists",
+      "unseen.store.settings": "no answer",
     });
-    assert.deepEqual(bad(judgeChecks(said, "overlay")), ["skipped overlay-package", "problem overlay-engine"]);
-    assert.equal(judgeChecks(said, "overlay").length, 3);
+    assert.deepEqual(bad(judgeChecks(said, "overlay")), ["problem overlay-engine", "skipped overlay-settings"]);
+    assert.equal(judgeChecks(said, "overlay").length, 4);
   });
 
   it("a host without write access", () => {

@@ -397,10 +397,10 @@ describe("lab doctor on a user's hosts", function () {
       /^problem overlay-supervisor: .* node1: .*systemd$/m,
       /^problem overlay-engine: .* 28\.2\.2\b.* 23\.0.* etcd and swarm/m,
       /^problem overlay-data: .*\bcluster other\b/m,
-      /^skipped overlay-package: .* node1: .*apt /m,
     ]) {
       assert.match(said, expected);
     }
+    assert.doesNotMatch(said, /overlay-package/);
   });
 
   it("checks hosts against each other: ports, full-size packets, names, clocks", async () => {
