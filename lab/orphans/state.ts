@@ -98,9 +98,12 @@ function resourcesOf(environment: string, printed: unknown): readonly Resource[]
   }
 }
 
+/** An id of the engine, or of a swarm's managers. */
+const PRINTED_ID = /\b(?:[0-9a-f]{64}|[0-9a-z]{25})\b/g;
+
 /** The id of a Docker object, or the ids that a script printed, as `docker run` and `docker network create` do. */
 export const idsOf = ({ type, id, outputs }: Resource): string[] =>
-  type.startsWith("docker:") ? [id ?? ""] : (String(outputs?.stdout ?? "").match(/\b[0-9a-f]{64}\b/g) ?? []);
+  type.startsWith("docker:") ? [id ?? ""] : (String(outputs?.stdout ?? "").match(PRINTED_ID) ?? []);
 
 const Triggers = z.array(z.string());
 

@@ -192,6 +192,11 @@ describe("lab sweep reads from a state", () => {
     assert.deepEqual([...state.ids], ["hits", id]);
   });
 
+  it("the id of a swarm's network, which has another format", () => {
+    const swarmId = "uentkoniolgt0123456789xyz";
+    assert.deepEqual([...known(script("SwarmNetwork", "remote", "demo@node1", { stdout: swarmId })).ids], [swarmId]);
+  });
+
   it("nothing that a component still outputs when its script is gone", () => {
     const type = "dockernet:index:LinkedContainer";
     assert.deepEqual([...known({ urn: urn(type, "test8"), type, outputs: { stdout: id } }).ids], []);
