@@ -3,14 +3,13 @@ import type { Config } from "../../stacks/settings/config.ts";
 import { EVERY_ADDRESS } from "../../stacks/settings/fields.ts";
 import { labsOn, publishAddressOn } from "../../stacks/settings/placement.ts";
 import type { On } from "../../stacks/topology/parts.ts";
-import { engineInfo, otherEngine } from "../observe/engineInfo.ts";
+import { engineInfo, majorOf, otherEngine } from "../observe/engineInfo.ts";
 import { readEngineSettings, settingOf } from "../observe/engineSettings.ts";
 import type { Facts } from "../observe/facts.ts";
 import { type Finding, ok, skipped, warning } from "../observe/finding.ts";
 import { isEngines } from "../observe/firewall/foreignRules.ts";
 import { readFirewall } from "../observe/firewall/read.ts";
 import type { Firewall } from "../observe/firewall/rules.ts";
-import { majorOf } from "./engine.ts";
 
 const id = "direct-routing";
 /** The first engine that drops packets that other machines send to a container's own address. */

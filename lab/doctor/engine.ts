@@ -1,7 +1,7 @@
 import type { LabName } from "../../stacks/labs/index.ts";
 import { engineRefusal } from "../../toolchain/engineRefusal.ts";
 import { pulumiHome } from "../../toolchain/plugins.ts";
-import { type EngineInfo, engineApi, engineErrors, engineInfo, otherEngine } from "../observe/engineInfo.ts";
+import { type EngineInfo, engineApi, engineErrors, engineInfo, majorOf, otherEngine } from "../observe/engineInfo.ts";
 import type { Facts } from "../observe/facts.ts";
 import { type Finding, ok, problem, skipped, warning } from "../observe/finding.ts";
 import { inTurn, type Shell, sh } from "../observe/shell.ts";
@@ -96,12 +96,6 @@ function noAnswer(facts: Facts): Finding {
   if (isDefaultSocket && facts.get("engine.daemonMissing") !== undefined) return engineGone(facts);
   const fix = "systemctl start docker; on this host npm run setup installs and starts one";
   return problem("engine", `no engine answers: ${said ?? "timeout"}`, fix);
-}
-
-/** The major version; undefined if the version is not a number, as in a build without version. */
-export function majorOf(version: string): number | undefined {
-  const major = Number(/^v?(\d+)\./.exec(version)?.[1] ?? 0);
-  return major === 0 ? undefined : major;
 }
 
 function versions(version: string, labs: readonly LabName[]): Finding[] {

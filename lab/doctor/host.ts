@@ -9,7 +9,7 @@ import type { Config } from "../../stacks/settings/config.ts";
 import type { HostSettings } from "../../stacks/settings/fields.ts";
 import { hostEngine, peersOf } from "../../stacks/settings/hostNeeds.ts";
 import { type OverlayLab, overlayOf } from "../../stacks/settings/placement.ts";
-import { engineInfo } from "../observe/engineInfo.ts";
+import { engineInfo, lacksClusterStores } from "../observe/engineInfo.ts";
 import { SETTINGS_FACTS } from "../observe/engineSettings.ts";
 import { CERTIFICATE_FACTS, certificatesOf, judgeCertificates } from "../observe/etcd/certificates.ts";
 import { type FactScript, type Facts, HOST_FACTS, readFacts, SYSTEM_FACTS, shellScript } from "../observe/facts.ts";
@@ -30,7 +30,7 @@ import { explainRefusal } from "./loginSettings.ts";
 import { clusterSettings, needEngine } from "./needs.ts";
 import { judgeSshLimit } from "./sshLimit.ts";
 import { judgeProxies, judgeSystem } from "./system.ts";
-import { lacksClusterStores, wayToSwarm } from "./wayToSwarm.ts";
+import { wayToSwarm } from "./wayToSwarm.ts";
 
 /** A host that SSH reaches, and what an environment does on it. */
 export interface PlannedHost {
@@ -80,7 +80,8 @@ export async function lookAtHost(config: Config, host: PlannedHost, circumstance
   const facts = readFacts(entered.printed);
   const overlay = overlayOf(host.labs);
   const usesEngine = needEngine(host.labs);
-  const storeEngineFix = lacksClusterStores(facts) ? wayToSwarm(config, isOverlayRunning) : ON_THE_HOST;
+  const isTooNew = lacksClusterStores(engineInfo(facts)?.ServerVersion);
+  const storeEngineFix = isTooNew ? wayToSwarm(config, isOverlayRunning) : ON_THE_HOST;
   // An installation by `up` also gives the user access.
   const hasEngine = usesEngine && engineInfo(facts) !== undefined && !isRepairPending(facts);
   const findings = [

@@ -1,19 +1,7 @@
 import type { LabName } from "../../stacks/labs/index.ts";
 import type { Config } from "../../stacks/settings/config.ts";
 import { isCounterAcrossHosts } from "../../stacks/settings/placement.ts";
-import { engineInfo } from "../observe/engineInfo.ts";
-import type { Facts } from "../observe/facts.ts";
 import type { Resource } from "../state/stackExport.ts";
-import { majorOf } from "./engine.ts";
-
-/** The first major version of Docker without cluster stores. */
-const FIRST_WITHOUT_STORES = 23;
-
-/** Whether a host's engine is too new for the lab `overlay`. */
-export function lacksClusterStores(facts: Facts): boolean {
-  const major = majorOf(engineInfo(facts)?.ServerVersion ?? "");
-  return major !== undefined && major >= FIRST_WITHOUT_STORES;
-}
 
 /** Whether an earlier `up` has connected an engine to etcd. */
 export const runsClusterStore = (state: readonly Resource[]): boolean =>

@@ -45,6 +45,21 @@ export function engineApi(facts: Facts): { readonly newest: string; readonly old
 export const engineVersion = (session: HostSession): Promise<string | undefined> =>
   session.readOrUndefined(["docker", "version", "--format", "{{.Server.Version}}"]);
 
+/** The major version; undefined if the version is not a number, as in a build without version. */
+export function majorOf(version: string): number | undefined {
+  const major = Number(/^v?(\d+)\./.exec(version)?.[1] ?? 0);
+  return major === 0 ? undefined : major;
+}
+
+/** The first major version of Docker without cluster stores. */
+const FIRST_WITHOUT_STORES = 23;
+
+/** Whether an engine of this version is known to be too new for a cluster store. */
+export function lacksClusterStores(version = ""): boolean {
+  const major = majorOf(version);
+  return major !== undefined && major >= FIRST_WITHOUT_STORES;
+}
+
 /** The cluster store of an engine, and the address by which other engines find it; empty without one. */
 export interface ClusterStore {
   readonly url: string;
@@ -59,8 +74,12 @@ const SHOWN_STORE: FactScript = {
 /** Undefined if the engine does not answer. */
 export async function clusterStore(session: HostSession): Promise<ClusterStore | undefined> {
   const printed = await session.readOrUndefined(["sh", "-c", shellScript([SHOWN_STORE])]);
-  const [url = "", advertise = ""] = printed?.split(" ") ?? [];
-  return printed === undefined ? undefined : { url, advertise };
+  if (printed === undefined) {
+    // Newer engines cancel the script's request when its input ends, so the script fails although the engine is well.
+    return lacksClusterStores(await engineVersion(session)) ? { url: "", advertise: "" } : undefined;
+  }
+  const [url = "", advertise = ""] = printed.split(" ");
+  return { url, advertise };
 }
 
 const NO_ENGINE = "command -v docker || command -v dockerd || echo none";
