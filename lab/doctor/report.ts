@@ -26,7 +26,7 @@ export function report(findings: readonly Finding[], all = false): string {
 export const hasProblem = (findings: readonly Finding[]): boolean => findings.some(({ level }) => level === "problem");
 
 /** The warnings that the program prints itself, so that a plain `pulumi up` shows them too. */
-const PRINTED_BY_PROGRAM = ["public", "cluster-size"];
+const PRINTED_BY_PROGRAM = ["public", "cluster-size", "unused-setting"];
 
 /** The findings to show before an `up`. With a problem there is no `up` to print the program's warnings. */
 export function findingsBeforeUp(findings: readonly Finding[]): readonly Finding[] {

@@ -153,7 +153,9 @@ export const host = z.strictObject({
   hostKey: hostKey("host")
     .optional()
     .describe("Its ed25519 host key: `ssh-ed25519 AAAA…`; by default the one in your `known_hosts`"),
-  user: user.optional().describe("User to log in as; by default `root`"),
+  user: user
+    .optional()
+    .describe("User to log in as; by default `root`, or with `sshConfig` the user that ssh would take"),
   port: port.describe("Port of its SSH server; by default 22"),
   keyFile: keyFile
     .optional()

@@ -46,7 +46,9 @@ export const readmeSettings = (hosts: BareHosts) => ({
 /** Brings a new environment up with one command, and visits both printed URLs. Returns the counter's URL; its count is 2. */
 export async function startAndVisit(user: Colleague, environment: string): Promise<string | undefined> {
   const printed = await user.runs(`npm start -- ${environment}`);
-  if (process.env.SHOW) console.log(printed);
+  // The only warning is about the two members of etcd.
+  assert.equal(printed.match(/^warning |warning: /gm)?.length, 1, printed);
+  assert.doesNotMatch(printed, /^skipped /m);
   const url = urlIn(printed, "counter");
   assert.deepEqual([await visit(url), await visit(url)], [1, 2]);
   assert.equal((await fetch(urlIn(printed, "web") ?? "")).status, 200);
@@ -101,7 +103,10 @@ export function itRunsTheReadme(hosts: () => BareHosts, changes: object = {}): v
   });
 
   it("is inspected, drawn and swept from that workstation", async () => {
-    await second.runs(["inspect", "sweep", "graph --live"].map((verb) => `npx lab ${verb} ${name}`).join("\n"));
+    const printed = await second.runs(
+      ["inspect", "sweep", "graph --live"].map((verb) => `npx lab ${verb} ${name}`).join("\n"),
+    );
+    assert.doesNotMatch(printed, /no answer/);
     assert.match(await second.runs(`npx lab explain ${name} flask-redis redis`), /demo@node2 vxlan0/);
   });
 
