@@ -27,6 +27,7 @@ import { recordedAs, recordedOfType } from "../lib/recorded.ts";
 import { urlVariable } from "../lib/urlVariable.ts";
 import { certificatesProblem, issueCertificates } from "./certificates.ts";
 import { EtcdMember, type EtcdMemberPlace, type EtcdSettings } from "./EtcdMember.ts";
+import { readHostClocks } from "./hostClocks.ts";
 import { keepRoster } from "./roster.ts";
 
 /** A member and its host. */
@@ -66,7 +67,8 @@ export interface EtcdClusterArgs extends EtcdSettings {
   /**
    * Whether members and clients talk TLS only, with certificates of the cluster's own CA, which openssl makes on the host
    * that runs Pulumi. Clients need the outputs `caCertificate`, `clientCertificate` and `clientKey`. TLS cannot be turned on or off in
-   * a running cluster: the update fails before it changes a host.
+   * a running cluster: the update fails before it changes a host. No certificate is issued while a host would reject it because of
+   * its clock, and certificates that are not valid yet by any clock are replaced.
    * @default true
    */
   readonly tls?: boolean;
@@ -151,7 +153,13 @@ export class EtcdCluster extends pulumi.ComponentResource {
     const certificates = tls
       ? issueCertificates(
           `${name}-certificates`,
-          { members: known, token, rotation: validity.rotation, days: validity.days },
+          {
+            members: known,
+            token,
+            rotation: validity.rotation,
+            days: validity.days,
+            readClocks: () => readHostClocks(members, this),
+          },
           own,
         )
       : undefined;

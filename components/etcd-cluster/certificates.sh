@@ -10,7 +10,8 @@
 # Everything trusts all three CAs. So a rotation needs one pass over the members and engines: those that have their new
 # certificate and those that still have the old one trust each other.
 # Variables: MEMBERS, a line of name and address each; ROTATION, a word, another one renews everything, may be empty; DAYS, how long certificates
-# are valid; TOKEN of the cluster; PULUMI_COMMAND_STDOUT, what up printed the last time, of which everything is kept that still fits.
+# are valid; TOKEN of the cluster; DISCARDED, serial numbers of certificates to replace, may be empty;
+# PULUMI_COMMAND_STDOUT, what up printed the last time, of which everything is kept that still fits.
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/etcd-cluster/names.sh
@@ -19,7 +20,7 @@
 SUBJECT="certificates of the etcd cluster"
 # A CA outlives every certificate that it signs, also as the next one.
 CA_DAYS=7300
-# Certificates are valid from an hour ago, since the hosts' clocks may be behind.
+# Certificates are valid from an hour ago, since the hosts' clocks may be behind (BACKDATED_SEC in lib/clocks.ts).
 EARLIER_SEC=3600
 
 check() { require_program openssl openssl; }
@@ -95,12 +96,16 @@ leaf() {
   pair
 }
 
-# Prints the last output without the certificates whose curve is spelled out, which etcd rejects. The genpkey of LibreSSL
-# writes such keys, and earlier releases used it.
+# Prints the last output without the certificates that etcd rejects: the discarded ones, and those whose curve is spelled out. The
+# genpkey of LibreSSL writes such keys, and earlier releases used it.
 usable() {
   printf '%s\n' "${PULUMI_COMMAND_STDOUT:-}" | while read -r line; do
     certificate=$(echo "$line" | awk '{ print ($1 == "member" ? $4 : $2) }')
-    { from_base64 "$certificate" | openssl x509 -noout -text; } 2>/dev/null | grep -q 'Field Type:' || echo "$line"
+    described=$({ from_base64 "$certificate" | openssl x509 -noout -text -serial; } 2>/dev/null) || :
+    serial=$(printf '%s\n' "$described" | sed -n 's/^serial=//p')
+    case $described in *'Field Type:'*) continue ;; esac
+    case " ${DISCARDED-} " in *" ${serial:-none} "*) continue ;; esac
+    echo "$line"
   done
 }
 

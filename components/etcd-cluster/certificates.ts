@@ -1,13 +1,22 @@
 import * as pulumi from "@pulumi/pulumi";
 import { HostScript } from "../host-script/HostScript.ts";
-import { type KeyPair, readCertificates } from "../lib/certificates.ts";
+import { lastRunOf, unchanged, type Variables } from "../host-script/lastRun.ts";
+import { assignedIn } from "../host-script/scriptText.ts";
+import { type KeyPair, readCertificates, serialsNotValidYet } from "../lib/certificates.ts";
+import { CLOCK_FIX, nowSec, offsetText, rejectsNewCertificates } from "../lib/clocks.ts";
 import type { MemberIdentity } from "../lib/etcd.ts";
+import { unframed } from "../lib/frame.ts";
+import { reportDrift } from "../lib/probing.ts";
+import { valueIfKnown } from "../lib/sdk.ts";
+import type { HostClock } from "./hostClocks.ts";
 
 export interface CertificatesArgs {
   readonly members: pulumi.Input<readonly MemberIdentity[]>;
   readonly token: pulumi.Input<string>;
   readonly rotation: pulumi.Input<string>;
   readonly days: pulumi.Input<number>;
+  /** Costs an SSH login on each host, so it is called only if certificates are to be issued or seem not to be valid yet. */
+  readonly readClocks: () => Promise<readonly HostClock[]>;
 }
 
 /** A certificate with its key, and the CAs that its owner trusts, in PEM. */
@@ -21,23 +30,24 @@ export interface Issued {
 /** The certificates of an etcd cluster, made by openssl on the host that runs Pulumi and kept in the state as secrets. */
 export function issueCertificates(
   name: string,
-  { members, token, rotation, days }: CertificatesArgs,
-  opts?: pulumi.CustomResourceOptions,
+  { members, token, rotation, days, readClocks }: CertificatesArgs,
+  opts: pulumi.CustomResourceOptions,
 ): { readonly client: Issued; readonly memberOf: (memberName: pulumi.Input<string>) => Issued } {
+  const settings = {
+    MEMBERS: pulumi
+      .output(members)
+      .apply((all) => all.map(({ memberName, address }) => `${memberName} ${address}`).join("\n")),
+    TOKEN: token,
+    ROTATION: rotation,
+    DAYS: pulumi.output(days).apply(String),
+  };
   const { stdout } = new HostScript(
     name,
     {
       script: new URL("certificates.sh", import.meta.url),
-      variables: {
-        MEMBERS: pulumi
-          .output(members)
-          .apply((all) => all.map(({ memberName, address }) => `${memberName} ${address}`).join("\n")),
-        TOKEN: token,
-        ROTATION: rotation,
-        DAYS: pulumi.output(days).apply(String),
-      },
+      variables: { ...settings, DISCARDED: checkClocks(name, settings, readClocks, opts.parent) },
       identity: ["TOKEN"],
-      determinedBy: ["MEMBERS", "ROTATION", "DAYS"],
+      determinedBy: ["MEMBERS", "ROTATION", "DAYS", "DISCARDED"],
       expected: "(settings|former|ca|next|client|member)( [A-Za-z0-9+/=._-]+)+",
       secretOutput: true,
       previousOutput: true,
@@ -55,6 +65,54 @@ export function issueCertificates(
     client: issued(all.apply(({ client }) => client)),
     memberOf: (memberName) => issued(pulumi.all([all, memberName]).apply(([{ members: own }, each]) => own[each])),
   };
+}
+
+/**
+ * Throws before certificates are issued that a host would reject because of its clock. Returns the variable DISCARDED: the serial
+ * numbers of recorded certificates that were issued by a clock that was ahead.
+ */
+async function checkClocks(
+  name: string,
+  settings: Variables,
+  readClocks: CertificatesArgs["readClocks"],
+  cluster: pulumi.Resource | undefined,
+): Promise<string> {
+  const last = await lastRunOf(name, { kind: "local" }, cluster);
+  const printed = unframed(last?.stdout) ?? "";
+  // The variable keeps its value after a replacement, or the next update would run the script again.
+  const discardedBefore = assignedIn(last?.stdin ?? "").DISCARDED ?? "";
+  const hasSameSettings = last !== undefined && (await unchanged(last, Object.keys(settings), settings));
+  if (hasSameSettings && serialsNotValidYet(printed, nowSec(), []).length === 0) return discardedBefore;
+
+  const clocks = await readClocks();
+  const offsets = clocks.map(({ offsetSec }) => offsetSec);
+  const serials = serialsNotValidYet(printed, nowSec(), offsets);
+  if (hasSameSettings && serials.length === 0) return discardedBefore;
+
+  const problem = clocksProblem(clocks, Number(await valueIfKnown(settings.DAYS)));
+  if (problem) throw withFixedMessage(new pulumi.ResourceError(problem, cluster, true));
+  if (serials.length === 0) return discardedBefore;
+  await reportDrift(
+    "etcd's certificates are not valid yet, because a wrong clock issued them; up replaces them",
+    cluster,
+  );
+  return serials.join(" ");
+}
+
+/** The SDK would prefix the message with "error serializing property", once for every resource that waits for the certificates. */
+function withFixedMessage(error: Error): Error {
+  const { message } = error;
+  return Object.defineProperty(error, "message", { get: () => message, set: () => undefined });
+}
+
+/** An error message if a host would reject certificates that this machine issues now; undefined otherwise. */
+export function clocksProblem(clocks: readonly HostClock[], validDays: number): string | undefined {
+  const wrong = clocks.flatMap(({ hostName, offsetSec }) => {
+    if (offsetSec === undefined || !rejectsNewCertificates(offsetSec, validDays)) return [];
+    return `the clock of ${hostName} is ${offsetText(offsetSec)} this machine's`;
+  });
+  if (wrong.length === 0) return undefined;
+  return `etcd would reject new certificates, so none was issued: ${wrong.join(", and ")}.\nFix: ${CLOCK_FIX}`;
 }
 
 /** An error message if the settings of certificates are invalid; undefined otherwise. */

@@ -26,7 +26,11 @@ export const lastRunOf = (name: string, host: Host, parent?: pulumi.Resource): P
   recordedAs<Outputs>(`command:${host.kind === "local" ? "local" : "remote"}:Command`, name, parent);
 
 /** Whether these variables have the values of the last run. A value that is unknown in a preview counts as changed. */
-async function unchanged({ stdin = "" }: LastRun, names: readonly string[], variables: Variables): Promise<boolean> {
+export async function unchanged(
+  { stdin = "" }: LastRun,
+  names: readonly string[],
+  variables: Variables,
+): Promise<boolean> {
   const each = names.map(async (name) => {
     const value = variables[name] === undefined ? "" : await valueIfKnown(variables[name]);
     // An earlier release may not have had the variable.

@@ -30,6 +30,24 @@ export function readCertificates(printed: string): EtcdCertificates {
   };
 }
 
+/**
+ * Serial numbers of the certificates in the output of certificates.sh that are not valid yet by any clock: neither at `nowSec` nor
+ * on a host with one of these offsets. None if an offset is unknown, because then this machine's clock may be the wrong one.
+ */
+export function serialsNotValidYet(
+  printed: string,
+  nowSec: number,
+  offsetsSec: readonly (number | undefined)[],
+): string[] {
+  const known = offsetsSec.filter((offset) => offset !== undefined);
+  if (known.length < offsetsSec.length) return [];
+  const latestMs = (nowSec + Math.max(0, ...known)) * 1_000;
+  const { ca, client, members } = readCertificates(printed);
+  const leaves = [client, ...Object.values(members)].map(({ certificate }) => certificate);
+  const all = certificatesIn([ca, ...leaves].join("\n")) ?? [];
+  return all.filter(({ validFrom }) => Date.parse(validFrom) > latestMs).map(({ serialNumber }) => serialNumber);
+}
+
 /** The certificates in a text in PEM; undefined if it has none or one that is damaged. */
 export function certificatesIn(text: string): X509Certificate[] | undefined {
   try {

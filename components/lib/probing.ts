@@ -28,7 +28,7 @@ export function noteChange(): void {
 }
 
 /** Says why a preview or an update has a step that the program does not explain. */
-export const reportDrift = (reason: string, resource: pulumi.Resource): Promise<void> =>
+export const reportDrift = (reason: string, resource: pulumi.Resource | undefined): Promise<void> =>
   pulumi.log.warn(`drift: ${reason}`, resource);
 
 const STRICT_FAILURE = "a probe cannot tell, and dockernet:probes is strict";

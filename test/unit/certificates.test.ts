@@ -1,11 +1,19 @@
 import assert from "node:assert/strict";
 import { type SpawnSyncReturns, spawnSync } from "node:child_process";
 import { X509Certificate } from "node:crypto";
+import { clocksProblem } from "../../components/etcd-cluster/certificates.ts";
 import { assignments, readScript, withVerbs } from "../../components/host-script/scriptText.ts";
-import { certificatesIn, credentialsProblem, readCertificates } from "../../components/lib/certificates.ts";
+import {
+  certificatesIn,
+  credentialsProblem,
+  readCertificates,
+  serialsNotValidYet,
+} from "../../components/lib/certificates.ts";
+import { BACKDATED_SEC, nowSec } from "../../components/lib/clocks.ts";
 import { unframed } from "../../components/lib/frame.ts";
 import { certificatesOf, type HostCertificate, judgeCertificates } from "../../lab/observe/etcd/certificates.ts";
 import { readFacts } from "../../lab/observe/facts.ts";
+import { shiftedDate } from "../support/hosts/wrongClock.ts";
 import { fakePrograms } from "./fakes.ts";
 
 const SCRIPT = new URL("../../components/etcd-cluster/certificates.sh", import.meta.url);
@@ -94,6 +102,81 @@ describe("the certificates of an etcd cluster", () => {
       const three = { MEMBERS: `${BOTH}\nnode3 10.0.0.3` };
       const mended = printed(three, madeWith("ecparam", "-param_enc explicit", three, first));
       assert.deepEqual([named(mended), mended.startsWith(`${first}\nmember node3 `)], [[true], true]);
+    });
+  });
+
+  describe("with a wrong clock", () => {
+    const TWO_HOURS = 7_200;
+    const { program, PATH } = fakePrograms();
+    const issuedAhead = (variables = {}, last = "") => {
+      program("date", shiftedDate(TWO_HOURS));
+      return printed({ ...variables, PATH }, last);
+    };
+    const early = (text: string) => serialsNotValidYet(text, nowSec(), [0, 0]);
+    const replaced = (last: string, variables = {}) =>
+      printed({ ...variables, DISCARDED: early(last).join(" ") }, last);
+
+    it("are valid for a host whose clock is behind by as much as the refusal allows", () => {
+      const { client } = readCertificates(printed());
+      assert.ok(Number(new X509Certificate(client.certificate).validFromDate) / 1_000 <= nowSec() - BACKDATED_SEC);
+    });
+
+    it("are refused for a host that is more than an hour behind, or ahead by their whole validity", () => {
+      const isRefused = (offsetSec: number | undefined) =>
+        clocksProblem([{ hostName: "a", offsetSec }], 1) !== undefined;
+      assert.deepEqual([-3_601, 86_400].map(isRefused), [true, true]);
+      assert.deepEqual([-3_600, 0, 86_399, undefined].filter(isRefused), []);
+    });
+
+    it("are all replaced if the CA is not valid yet, and only once", () => {
+      const future = issuedAhead();
+      assert.equal(early(future).length, 5);
+      const healed = replaced(future);
+      assert.deepEqual(early(healed), []);
+      const { ca, client } = readCertificates(healed);
+      assert.equal(credentialsProblem({ caCertificate: ca, ...client }), undefined);
+      assert.equal(printed({ DISCARDED: early(future).join(" ") }, healed), healed);
+    });
+
+    it("are replaced after a rotation to a CA that is not valid yet", () => {
+      const rotation = { ROTATION: "2027" };
+      const healed = replaced(printed(rotation, issuedAhead()), rotation);
+      assert.deepEqual(early(healed), []);
+      const { ca, client } = readCertificates(healed);
+      assert.equal(credentialsProblem({ caCertificate: ca, ...client }), undefined);
+    });
+
+    it("keep their valid CAs after a rotation with a clock that was ahead", () => {
+      const rotation = { ROTATION: "2027" };
+      const healed = replaced(issuedAhead(rotation, first), rotation);
+      assert.deepEqual(early(healed), []);
+      const trusted = subjects(readCertificates(healed).ca);
+      assert.deepEqual(
+        subjects(made.ca)?.filter((subject) => !trusted?.includes(subject)),
+        [],
+      );
+    });
+
+    it("are kept if they are valid by the clock of one host, or if a clock is unknown", () => {
+      const behind = nowSec() - TWO_HOURS;
+      assert.equal(serialsNotValidYet(first, behind, [0, 0]).length, 5);
+      assert.deepEqual(serialsNotValidYet(first, behind, [0, TWO_HOURS]), []);
+      assert.deepEqual(serialsNotValidYet(first, behind, [0, undefined]), []);
+    });
+
+    it("are a problem on a host if only their CA is not valid yet", () => {
+      const { ca, client } = readCertificates(printed({ ROTATION: "2027" }, issuedAhead()));
+      const [finding] = judgeCertificates([{ whose: "engine", certificate: client.certificate, ca }]);
+      assert.equal(finding?.level, "problem");
+      assert.match(finding?.fix ?? "", /timedatectl/);
+    });
+
+    it("are judged by the clock of their host", () => {
+      const levelAt = (hostSec: number) => {
+        const line = `certificate engine ${btoa(made.client.certificate)} ${btoa(made.ca)} ${Math.floor(hostSec)}`;
+        return judgeCertificates(certificatesOf(readFacts(line)))[0]?.level;
+      };
+      assert.deepEqual([nowSec(), nowSec() - TWO_HOURS].map(levelAt), ["ok", "problem"]);
     });
   });
 

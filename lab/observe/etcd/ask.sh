@@ -3,7 +3,7 @@
 #   ask_member SEC URL   prints the answer; a URL that begins with a slash is that of the host's own member
 #   standing             prints whether the member NAME has a quorum, only data, or is empty; nothing if only root could tell
 #   certificates         prints a fact for each certificate that etcd or the engine uses: whose it is, the certificate and the CAs
-#                  that it comes with, in base64
+#                  that it comes with, in base64, and the host's time
 # shellcheck source=components/etcd-cluster/etcdctl.sh
 . ../../../components/etcd-cluster/etcdctl.sh
 # shellcheck source=components/etcd-cluster/http.sh
@@ -35,6 +35,6 @@ certificates() {
   for folder in /var/lib/dockernet-etcd-*/tls /var/lib/dockernet-cluster-store/certificates/now; do
     [ -e "$folder/cert.pem" ] || continue
     case $folder in */tls) whose=etcd ;; *) whose=engine ;; esac
-    echo "certificate $whose $(base64 -w 0 "$folder/cert.pem") $(base64 -w 0 "$folder/ca.pem")"
+    echo "certificate $whose $(base64 -w 0 "$folder/cert.pem") $(base64 -w 0 "$folder/ca.pem") $(date +%s)"
   done
 }

@@ -1,4 +1,5 @@
 import { certificatesIn } from "../../../components/lib/certificates.ts";
+import { CLOCK_FIX } from "../../../components/lib/clocks.ts";
 import { type FactScript, type Facts, factsOn } from "../facts.ts";
 import { type Finding, problem } from "../finding.ts";
 import type { HostSession } from "../session.ts";
@@ -12,10 +13,13 @@ export interface HostCertificate {
   readonly whose: "etcd" | "engine";
   readonly certificate: string;
   readonly ca: string;
+  /** The time on the host, whose clock decides whether etcd accepts the certificate. */
+  readonly hostTime?: Date;
 }
 
 const RENEW =
   "set {certificates: {rotation: WORD}} to a new word in dockernet:etcd or dockernet:overlay, then npx pulumi up";
+const CORRECT_CLOCKS = `${CLOCK_FIX}; then npx pulumi up replaces certificates that are not valid yet`;
 
 /** Reads the certificates of a host; their facts are `certificate`. */
 export const CERTIFICATE_FACTS: FactScript = { script: new URL("ask.sh", import.meta.url), call: "certificates" };
@@ -28,19 +32,25 @@ export async function hostCertificates(session: HostSession): Promise<HostCertif
 
 export const certificatesOf = ({ all }: Facts): HostCertificate[] =>
   all("certificate").flatMap((line) => {
-    const [whose, certificate = "", ca = ""] = line.split(" ");
-    return whose === "etcd" || whose === "engine" ? [{ whose, certificate: text(certificate), ca: text(ca) }] : [];
+    const [whose, certificate = "", ca = "", hostSec] = line.split(" ");
+    if (whose !== "etcd" && whose !== "engine") return [];
+    const hostTime = hostSec ? new Date(Number(hostSec) * 1_000) : undefined;
+    return [{ whose, certificate: text(certificate), ca: text(ca), hostTime }];
   });
 
 const text = (base64: string): string => Buffer.from(base64, "base64").toString("utf8");
 const day = (date: Date): string => date.toISOString().slice(0, 10);
 
 /** The problems of a host's certificates, or else when the first one expires. `address` is where the others reach the host. */
-export function judgeCertificates(found: readonly HostCertificate[], address?: string, now = new Date()): Finding[] {
+export function judgeCertificates(
+  found: readonly HostCertificate[],
+  address?: string,
+  now = found[0]?.hostTime ?? new Date(),
+): Finding[] {
   if (found.length === 0) return [];
   const id = "certificates";
   const problems = found.flatMap((each) => certificateProblem(each, address, now) ?? []);
-  if (problems.length > 0) return problems.map((what) => problem(id, what, RENEW));
+  if (problems.length > 0) return problems;
   const first = Math.min(...found.map(({ certificate }) => Number(certificatesIn(certificate)?.[0]?.validToDate)));
   const days = Math.floor((first - Number(now)) / DAY_MS);
   const what = `its certificates for etcd are valid until ${day(new Date(first))}, ${days} days`;
@@ -48,18 +58,22 @@ export function judgeCertificates(found: readonly HostCertificate[], address?: s
   return [{ id, level: "warning", what, why: "etcd and the engines refuse each other afterwards", fix: RENEW }];
 }
 
-function certificateProblem({ whose, certificate, ca }: HostCertificate, address: string | undefined, now: Date) {
+function certificateProblem(
+  { whose, certificate, ca }: HostCertificate,
+  address: string | undefined,
+  now: Date,
+): Finding | undefined {
   const name = whose === "etcd" ? "the certificate of etcd" : "the engine's certificate for etcd";
+  const invalid = (reason: string, fix = RENEW) => problem("certificates", `${name} ${reason}`, fix);
   const [own] = certificatesIn(certificate) ?? [];
-  const trusted = certificatesIn(ca) ?? [];
-  if (!own) return `${name} is damaged`;
-  if (own.validToDate < now) return `${name} expired on ${day(own.validToDate)}`;
-  if (own.validFromDate > now) return `${name} is not valid before ${own.validFrom}, by the clock of this host`;
-  if (!trusted.some((each) => own.checkIssued(each) && own.verify(each.publicKey))) {
-    return `${name} was not issued by the cluster's CA`;
-  }
+  if (!own) return invalid("is damaged");
+  if (own.validToDate < now) return invalid(`expired on ${day(own.validToDate)}`);
+  const issuer = certificatesIn(ca)?.find((each) => own.checkIssued(each) && own.verify(each.publicKey));
+  const early = [own, issuer].find((each) => each !== undefined && each.validFromDate > now);
+  if (early) return invalid(`is not valid before ${early.validFrom}, by the clock of its host`, CORRECT_CLOCKS);
+  if (!issuer) return invalid("was not issued by the cluster's CA");
   if (whose === "etcd" && address !== undefined && own.checkIP(address) === undefined) {
-    return `${name} is valid for ${addressesOf(own.subjectAltName)}, not ${address}`;
+    return invalid(`is valid for ${addressesOf(own.subjectAltName)}, not ${address}`);
   }
   return undefined;
 }

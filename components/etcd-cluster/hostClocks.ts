@@ -1,0 +1,61 @@
+import * as pulumi from "@pulumi/pulumi";
+import { type Host, isGone, type SshHost } from "../host-script/host.ts";
+import { runScript, textOf } from "../host-script/hostShell.ts";
+import type { Login } from "../host-script/lastRun.ts";
+import { withLogin } from "../host-script/login.ts";
+import { printable } from "../host-script/probe.ts";
+import { clockOffset, nowSec } from "../lib/clocks.ts";
+import { probesOn } from "../lib/probing.ts";
+import { errorTail } from "../lib/run.ts";
+import { connection, valueIfKnown } from "../lib/sdk.ts";
+
+/** Longer than a preview waits for drift, because a busy host's clock would go unchecked. ssh gives up earlier on a host that is off. */
+const READ_MS = 30_000;
+
+export interface HostClock {
+  readonly hostName: string;
+  /** Seconds by which the clock is ahead of this machine's; undefined if it was not read. */
+  readonly offsetSec: number | undefined;
+}
+
+/** Reads the clocks of the members' hosts. A host that does not answer causes a warning on `cluster`. */
+export function readHostClocks(
+  members: readonly { readonly memberName: string; readonly host: Host }[],
+  cluster: pulumi.Resource | undefined,
+): Promise<HostClock[]> {
+  const clocks = members
+    .filter(({ host }) => !isGone(host))
+    .map(async ({ memberName, host }) => {
+      if (host.kind === "local") return { hostName: memberName, offsetSec: 0 };
+      const hostName = host.name ?? memberName;
+      try {
+        return { hostName, offsetSec: await readOffset(host) };
+      } catch (error) {
+        await pulumi.log.warn(`cannot read the clock of ${hostName}: ${printable(errorTail(error, 1))}`, cluster);
+        return { hostName, offsetSec: undefined };
+      }
+    });
+  return Promise.all(clocks);
+}
+
+/** Undefined with Pulumi's mocks, with probes turned off, and in the preview of a host that does not exist yet. */
+async function readOffset(host: SshHost): Promise<number | undefined> {
+  if (!connection() || !probesOn()) return undefined;
+  const login = await loginOf(host);
+  if (!login) return undefined;
+  const slowness = (await valueIfKnown(host.slowness)) ?? 1;
+  const askedSec = nowSec();
+  const printed = await withLogin(login, slowness, (shell) =>
+    runScript(shell, "date +%s", { timeoutMs: READ_MS * slowness }),
+  );
+  const time = textOf(printed);
+  if (!/^\d+$/.test(time)) throw new Error(`date +%s printed ${JSON.stringify(time)}`);
+  return clockOffset(Number(time), [askedSec, nowSec()]);
+}
+
+async function loginOf(host: SshHost): Promise<Login | undefined> {
+  const known = await valueIfKnown({ login: host.connection, jump: host.jump });
+  if (!known) return undefined;
+  const { login, jump } = known;
+  return jump ? { ...login, proxy: { ...jump, host: jump.address } } : login;
+}
