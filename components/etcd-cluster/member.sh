@@ -23,6 +23,8 @@
 . ./ports.sh
 # shellcheck source=components/etcd-cluster/cluster.sh
 . ./cluster.sh
+# shellcheck source=components/etcd-cluster/cause.sh
+. ./cause.sh
 # shellcheck source=components/etcd-cluster/turn.sh
 . ./turn.sh
 # shellcheck source=components/etcd-cluster/membership.sh

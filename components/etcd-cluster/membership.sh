@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # How the member NAME of an etcd cluster comes into it, stays in it and leaves it. A member's script includes this file
-# (member.sh) after process.sh and turn.sh. Variables: MEMBERS, as in --initial-cluster, of the settings; EXISTS, whether the
+# (member.sh) after process.sh, cause.sh and turn.sh. Variables: MEMBERS, as in --initial-cluster, of the settings; EXISTS, whether the
 # cluster was alive when its members or hosts last changed (yes, no or lost: lib/etcdRoster.ts).
 
 # The member's URLs, after TLS is set.
@@ -153,8 +153,8 @@ await_health() {
   end=$(($(date +%s) + HEALTH_SEC))
   until [ -n "$(healthy "$OWN" 2)" ]; do
     if [ "$(date +%s)" -ge "$end" ]; then
-      echo "etcd member $NAME: it has no quorum after $HEALTH_SEC s; its last lines:" >&2
-      last_lines >&2
+      echo "etcd member $NAME: no quorum after $HEALTH_SEC s" >&2
+      explain_no_quorum >&2
       roll_back
       return 1
     fi
@@ -169,7 +169,7 @@ holds_quorum() {
   end=$(($(date +%s) + ELECTION_SEC))
   until has_leader; do
     [ "$(date +%s)" -lt "$end" ] ||
-      drifted "it has no quorum: start the other members, and open TCP port $PEER_PORT between their hosts"
+      drifted "it has no quorum with its peers on TCP port $PEER_PORT; up waits for the quorum, or shows the cause"
     sleep 0.5
   done
 }
@@ -194,8 +194,8 @@ catch_up() {
   until [ "$(standing)" = voter ]; do
     said=$(ctl "$CLUSTER" 3 member promote "$(member_id)") || :
     if [ "$(date +%s)" -ge "$end" ]; then
-      echo "etcd member $NAME: it has not caught up with its cluster after $CATCH_UP_SEC s ($(reason "$said")); its last lines:" >&2
-      last_lines >&2
+      echo "etcd member $NAME: it has not caught up with its cluster after $CATCH_UP_SEC s ($(reason "$said"))" >&2
+      explain_no_quorum >&2
       return 1
     fi
     renew

@@ -9,6 +9,8 @@
 . ./common.sh
 # shellcheck source=components/etcd-cluster/cluster.sh
 . ./cluster.sh
+# shellcheck source=components/etcd-cluster/cause.sh
+. ./cause.sh
 # shellcheck source=components/etcd-cluster/http.sh
 . ./http.sh
 
@@ -28,6 +30,12 @@ all_listen() { [ "$(listening "$(client_urls)" 3 | tr , '\n' | grep -c .)" = "$(
 
 said_of() { { [ -z "${WHY-}" ] || tls_problem "$(etcdctl_path)" "$1"; } | grep . || printf '%s\n' "$said" | sed -n "s|^$1 is unhealthy: *||p" | grep . || echo "no answer"; }
 
+# Continuing from one member can lose writes, so it is not advised while the peers run, or while any member has a quorum.
+may_have_lost_data() {
+  case $cause in "" | *"dial tcp "*) ;; *) return 1 ;; esac
+  [ -z "$(healthy "$(client_urls)" 3)" ]
+}
+
 await_all() {
   end=$(($(date +%s) + ${TIMEOUT:?}))
   while
@@ -37,9 +45,9 @@ await_all() {
     if [ "$(date +%s)" -ge "$end" ]; then
       unhealthy=$(WHY=yes silent)
       [ -n "$unhealthy" ] || return 0
-      echo "etcd: no quorum after $TIMEOUT s from $(echo "$unhealthy" | paste -sd , - | sed 's/,/, /g'); $NAME's last lines:" >&2
-      last_lines >&2
-      [ -n "$(healthy "$(client_urls)" 3)" ] || echo "etcd: start the members that are off; $(continuing "$NAME")" >&2
+      echo "etcd: no quorum after $TIMEOUT s from $(echo "$unhealthy" | paste -sd , - | sed 's/,/, /g')" >&2
+      explain_no_quorum >&2
+      if may_have_lost_data; then echo "etcd: $(continuing "$NAME")" >&2; fi
       return 1
     fi
     sleep 0.3

@@ -37,7 +37,10 @@ export function judgeQuorum(environment: string, standings: Standings): Finding 
     return `${name} ${standing.isOff ? "is off" : "cannot be reached over SSH"}`;
   });
   const continuing = `npx lab recover ${environment} --from ${survivor}`;
-  if (reasons.length === 0) return problem("etcd-quorum", "etcd has no quorum", `npm start -- ${environment}`);
+  if (reasons.length === 0) {
+    const fix = `fix any other problem first; then npm start -- ${environment} starts the members, or shows the cause from etcd's log`;
+    return problem("etcd-quorum", "etcd has no quorum", fix);
+  }
   return problem("etcd-quorum", `etcd has no quorum: ${reasons.join(", ")}`, {
     why: "most members must run with their data; until then engines with a cluster store hang",
     fix:

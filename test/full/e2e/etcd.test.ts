@@ -283,7 +283,8 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
   it("names the members that do not answer if there is no quorum, and a second up succeeds after the fix", async () => {
     await on(2, "iptables", "--insert", "INPUT", ...PEERS);
     const said = await failure({ until: "cluster", quorumTimeoutSec: 5 });
-    assert.match(said, /quorum .*5 s .*docker-node1 \(http:.*docker-node2 \(http:.*last lines:/);
+    assert.match(said, /quorum .*5 s .*docker-node1 \(http:.*docker-node2 \(http:/);
+    assert.match(said, /Cause.*dial tcp [\d.]+:2380.*Fix: .*docker-node2.* 2380/s);
     await on(2, "iptables", "--delete", "INPUT", ...PEERS);
     await up({ until: "cluster" });
   });
