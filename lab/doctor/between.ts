@@ -1,3 +1,4 @@
+import { CLOCK_FIX, clockOffset, offsetText, rejectsNewCertificates } from "../../components/lib/clocks.ts";
 import { evenSizeWarning } from "../../components/lib/etcd.ts";
 import type { Config } from "../../stacks/settings/config.ts";
 import { overlayOf } from "../../stacks/settings/placement.ts";
@@ -10,6 +11,8 @@ import { HOST_PORTS, isClusterLab } from "../observe/hostPorts.ts";
 import { enter } from "./access.ts";
 import { found } from "./finding.ts";
 import type { Looked } from "./host.ts";
+import { clusterSettings } from "./needs.ts";
+import { judgeSourceAddress, sourceAddressTo } from "./sourceAddress.ts";
 
 /** A host whose SSH login succeeded. */
 type Known = Looked & { readonly facts: Facts };
@@ -26,19 +29,27 @@ export interface PathNeeds {
   readonly ports: Readonly<Record<string, string>>;
   /** The lab with an overlay network, and the size of the packets that this sends; undefined without one. */
   readonly overlay?: { readonly lab: string; readonly mtu: number } | undefined;
+  /** True if etcd uses TLS, with which it accepts a peer only from the address in the peer's certificate. */
+  readonly checksSource?: boolean;
 }
 
-/** Compares the hosts of a cluster: names, clocks, ports and MTU. */
-export async function lookBetween(looked: readonly Looked[], { labs, settings }: Config): Promise<Finding[]> {
+/** Compares the hosts of a cluster: names, clocks, source addresses, ports and MTU. */
+export async function lookBetween(looked: readonly Looked[], config: Config): Promise<Finding[]> {
+  const { labs, settings } = config;
+  const etcd = clusterSettings(config);
+  // TLS is on by default on the user's own hosts.
+  const hasTls = etcd !== undefined && (etcd.tls ?? config.hosts.length > 0);
+  const certificateDays = hasTls ? etcd.certificates.days : undefined;
   const known = looked.filter((each): each is Known => each.facts !== undefined && each.host.labs.some(isClusterLab));
   const lab = overlayOf(labs);
   const followed = Math.min(ETHERNET, ...known.map(({ facts, host }) => ownMtu(facts, host.address)));
   const needs = {
     ports: Object.assign({}, ...labs.filter(isClusterLab).map((each) => HOST_PORTS[each])),
     overlay: lab && { lab, mtu: settings[lab].mtu ?? followed },
+    checksSource: hasTls,
   };
   const reached = await Promise.all(known.map((each) => lookAtPeers(each, known, needs)));
-  return [...alike(known), ...clocks(known), ...reached.flat()];
+  return [...alike(known), ...clocks(known, certificateDays), ...reached.flat()];
 }
 
 /** Warns about an etcd cluster of an even size. */
@@ -70,18 +81,24 @@ export function alike(known: readonly Known[]): Finding[] {
   );
 }
 
-/** Compares each host's clock with this one's, allowing for the round trip. */
-export function clocks(known: readonly Known[]): Finding[] {
-  return known.map(({ host, facts, between: [asked, answered] }): Finding => {
-    const time = Number(facts.get("time"));
-    const [behind, ahead] = [asked - time, time - answered];
-    const id = "clock";
-    const off = Math.floor(Math.max(behind, ahead));
-    if (off <= CLOCK_SEC) return { on: host.name, ...ok(id, "its clock agrees with this host's") };
-    const what = `its clock is ${off} s ${behind > ahead ? "behind" : "ahead of"} this host's`;
-    const why = "etcd warns about clock drift, and the hosts' logs cannot be compared";
-    return { on: host.name, ...warning(id, what, { why, fix: "timedatectl set-ntp true, on both" }) };
-  });
+/** Compares each host's clock with this one's. `certificateDays` is undefined unless this host issues certificates for etcd. */
+export function clocks(known: readonly Known[], certificateDays?: number): Finding[] {
+  return known.flatMap(({ host, facts, between }) =>
+    found(host.name, [judgeClock(Number(facts.get("time")), between, certificateDays)]),
+  );
+}
+
+function judgeClock(hostSec: number, between: Looked["between"], certificateDays: number | undefined): Finding {
+  const id = "clock";
+  if (Number.isNaN(hostSec)) return skipped(id, "its clock could not be read");
+  const offsetSec = clockOffset(hostSec, between);
+  if (Math.abs(offsetSec) <= CLOCK_SEC) return ok(id, "its clock agrees with this host's");
+  const what = `its clock is ${offsetText(offsetSec)} this host's`;
+  if (certificateDays !== undefined && rejectsNewCertificates(offsetSec, certificateDays)) {
+    return problem(id, what, { why: "etcd would reject the certificates that this host issues", fix: CLOCK_FIX });
+  }
+  const why = "etcd warns about clock drift, and the hosts' logs cannot be compared";
+  return warning(id, what, { why, fix: CLOCK_FIX });
 }
 
 async function lookAtPeers(from: Known, all: readonly Known[], needs: PathNeeds): Promise<Finding[]> {
@@ -96,10 +113,11 @@ async function lookAtPeers(from: Known, all: readonly Known[], needs: PathNeeds)
   const entered = await enter(host.access, shellScript([{ script: PEERS, variables, call: "peers" }]));
   if ("refused" in entered) return found(host.name, [entered.refused]);
   const answers = readFacts(entered.printed);
-  return found(
-    host.name,
-    others.flatMap((other) => judgePeer(answers, from, other, needs)),
-  );
+  const peers = others.map((other) => other.host);
+  return found(host.name, [
+    ...(needs.checksSource ? judgeSourceAddress(answers, from, peers) : []),
+    ...others.flatMap((other) => judgePeer(answers, from, other, needs)),
+  ]);
 }
 
 /** The MTU of the interface with an address; Ethernet's where that is not known. */
@@ -114,7 +132,9 @@ const ownMtu = (facts: Facts, address: string): number =>
 /** How a host reaches another one. */
 export function judgePeer(answers: Facts, from: Known, to: Known, { ports, overlay }: PathNeeds): Finding[] {
   const said = new Map(answers.all(to.host.address).map((line) => line.split(" ") as [string, string]));
-  return [judgeWhole(from, to.host.name, said.get("whole"), overlay), ...judgePorts(from, to, said, ports)];
+  // A firewall sees the source address, which may be another one than the host's address in the settings.
+  const sources = new Set([from.host.address, sourceAddressTo(answers, to.host) ?? from.host.address]);
+  return [judgeWhole(from, to.host.name, said.get("whole"), overlay), ...judgePorts([...sources], to, said, ports)];
 }
 
 function judgeWhole(
@@ -146,7 +166,7 @@ function judgeWhole(
 }
 
 function judgePorts(
-  from: Known,
+  sources: readonly string[],
   { host: { name }, facts }: Known,
   said: ReadonlyMap<string, string>,
   ports: PathNeeds["ports"],
@@ -167,7 +187,7 @@ function judgePorts(
     if (!isTcp && inUse) return ok(id, `${is} is in use; lab verify proves that packets get there`);
     return (isTcp ? problem : warning)(id, `${is} is silent: ${manager ?? "a firewall"} drops or rejects its traffic`, {
       why: `the hosts must reach each other on this port${manager ? "" : "; an iptables rule lasts until the next boot, and cloud providers have their own firewalls"}`,
-      fix: `on ${name}: ${opening(manager, port, [from.host.address])}`,
+      fix: `on ${name}: ${opening(manager, port, sources)}`,
     });
   });
 }

@@ -32,10 +32,23 @@ whole() {
   echo "$1 whole 0"
 }
 
+# The address from which this host connects to a peer. A bare host may lack the program ip, so this asks the kernel by connecting a UDP
+# socket, which sends nothing. /proc/net/udp has the address in hex, on amd64 and arm64 with its last byte first.
+source_address() {
+  # shellcheck disable=SC2016 # variables of the shell that is started
+  bash --norc -c '
+    exec 3<>"/dev/udp/$0/2380" || exit
+    socket=$(readlink /proc/self/fd/3)
+    while read -r _ hex _ _ _ _ _ _ _ inode _; do
+      [ "$socket" != "socket:[$inode]" ] || printf "%s source %d.%d.%d.%d\n" "$0" "0x${hex:6:2}" "0x${hex:4:2}" "0x${hex:2:2}" "0x${hex:0:2}"
+    done <<<"$(cat /proc/net/udp)"' "$1" 2>/dev/null
+}
+
 peers() {
   for peer in ${PEERS-}; do
     whole "$peer" &
     if command -v bash >/dev/null; then
+      source_address "$peer" &
       for port in ${PORTS-}; do "${port%/*}" "$peer" "${port#*/}" & done
     fi
   done

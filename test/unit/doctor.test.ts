@@ -12,6 +12,7 @@ import { judgeChecks, judgeHost, type PlannedHost } from "../../lab/doctor/host.
 import { imagesOf, labsHere, labsOfUser, modulesOf } from "../../lab/doctor/needs.ts";
 import { judgePassphrase } from "../../lab/doctor/passphrase.ts";
 import { hasProblem, report } from "../../lab/doctor/report.ts";
+import { judgeSourceAddress } from "../../lab/doctor/sourceAddress.ts";
 import { passphrase } from "../../lab/doctor/state.ts";
 import { judgeWritable } from "../../lab/doctor/writable.ts";
 import { readFacts } from "../../lab/observe/facts.ts";
@@ -308,6 +309,46 @@ describe("lab doctor judges", () => {
       assert.equal(at(1012), "warning clock");
     });
 
+    it("a clock is a problem only if etcd would reject new certificates", () => {
+      const at = (offset: number, days?: number) =>
+        bad(clocks([known("a", { time: String(1000 + offset) })], days)).join();
+      assert.deepEqual([at(-7_200, 365), at(2 * 86_400, 1)], ["problem clock", "problem clock"]);
+      for (const found of [at(-1_800, 365), at(7_200, 365), at(-7_200)]) assert.equal(found, "warning clock");
+      assert.deepEqual(bad(clocks([known("a", { time: undefined })], 365)), ["skipped clock"]);
+    });
+
+    describe("the source address of 10.0.0.2", () => {
+      const peers = ["a", "ccc"].map((name) => known(name, {}).host);
+      const judgeSources = (sources: readonly string[], facets: Facets = {}) => {
+        const answers = readFacts(
+          sources.map((source, index) => `${peers[index]?.address} source ${source}`).join("\n"),
+        );
+        return judgeSourceAddress(answers, known("bb", facets), peers);
+      };
+      const routedPeers = ([finding]: readonly Finding[]) => finding?.fix?.match(/(?<=route get )\S+/g);
+
+      it("passes if it is the host's address, and is skipped if it is unknown", () => {
+        assert.deepEqual(bad(judgeSources(["10.0.0.2", "10.0.0.2"])), []);
+        assert.deepEqual(bad(judgeSources(["10.0.0.2"])), ["skipped source-address"]);
+      });
+
+      it("is advised as the address of a host without a member", () => {
+        const found = judgeSources(["10.0.0.9", "10.0.0.9"]);
+        assert.deepEqual(bad(found), ["problem source-address"]);
+        assert.match(found[0]?.fix ?? "", /dockernet:hosts.* 10\.0\.0\.9$/);
+      });
+
+      it("is corrected by routes if the host has a member, or if its peers see different addresses", () => {
+        const withMember = judgeSources(["10.0.0.9", "10.0.0.9"], { certificate: "etcd" });
+        assert.deepEqual(routedPeers(withMember), ["10.0.0.1", "10.0.0.3"]);
+        assert.deepEqual(routedPeers(judgeSources(["10.0.0.2", "10.0.0.9"])), ["10.0.0.3"]);
+      });
+
+      it("is not reported for a host that does not have its address", () => {
+        assert.deepEqual(judgeSources(["10.0.0.9", "10.0.0.9"], { "check.member.address": "no interface" }), []);
+      });
+    });
+
     const other = known("a", engine("20.10.24"));
     const quiet = ["tcp/2379 refused", "tcp/2380 open", "tcp/7946 refused", "udp/7946 refused", "udp/4789 refused"];
     const judge = (mtu: number, seen: readonly string[], to = other) => bad(judged(mtu, seen, to));
@@ -341,6 +382,11 @@ describe("lab doctor judges", () => {
     it("a closed port, which the fix opens for the other host alone", () => {
       const [, closed] = judged(1500, ["whole 1500", "tcp/2379 silent"]);
       assert.equal(closed?.fix, "on a: iptables -I INPUT -s 10.0.0.2 -p tcp --dport 2379 -j ACCEPT");
+    });
+
+    it("a closed port, which the fix also opens for another source address", () => {
+      const [, closed] = judged(1500, ["whole 1500", "tcp/2379 silent", "source 10.0.0.9"]);
+      assert.deepEqual(closed?.fix?.match(/(?<=-s )\S+/g), ["10.0.0.2", "10.0.0.9"]);
     });
 
     it("their number", () => {
