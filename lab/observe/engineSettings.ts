@@ -75,10 +75,9 @@ export function settingOf({ daemon, command = [] }: EngineSettings, name: string
 /** Whether containers keep running while their engine restarts. */
 export const isLive = (settings: EngineSettings): boolean => settingOf(settings, "live-restore") === "true";
 
-const straysInWords = (host: string, { strayThreads }: EngineSettings): string =>
-  `the engine of ${host} has ${strayThreads === 1 ? "a thread" : `${strayThreads} threads`} in a network namespace that is gone, ` +
-  "and sometimes cannot reach etcd or the other engines; this happens to engines before 23.0 when the last container of " +
-  "an overlay network on their host stops";
+const straysInWords = (host: string): string =>
+  `the engine of ${host} needs a restart, or it may fail to reach etcd and the other engines; ` +
+  "Docker before 23.0 has this bug after the last container of an overlay network stops";
 
 /** The address that an engine tells the others in its cluster store. */
 const advertisedBy = (settings: EngineSettings): string | undefined =>
@@ -112,7 +111,7 @@ export function hindrances(engines: ReadonlyMap<string, EngineSettings>): Readon
     [...engines].map(([host, settings]) => [
       host,
       [
-        ...(settings.strayThreads > 0 ? [straysInWords(host, settings)] : []),
+        ...(settings.strayThreads > 0 ? [straysInWords(host)] : []),
         ...(apart.includes(host) ? [apartInWords(host)] : []),
       ],
     ]),
