@@ -2,9 +2,22 @@ import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { runDoctor } from "../../../lab/doctor/doctor.ts";
 import { backupsFolder } from "../../../lab/etcd/backupFile.ts";
+import type { Finding } from "../../../lab/observe/finding.ts";
+import { messageOf, naming } from "../../support/assertions.ts";
 import { makeEnvironment, recovers } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
 import { etcdctl, freshPair } from "../../support/hosts/freshPair.ts";
+import { shiftedDate, withWrongClock } from "../../support/hosts/wrongClock.ts";
+import { unchanged } from "../../support/stacks/previews.ts";
+
+const HOUR_SEC = 3_600;
+
+/** The address 10.0.0.111 for 10.0.0.11. */
+const otherAddress = (address: string): string => address.replace(/\d+$/, (last) => `1${last}`);
+const placesAndIds = (findings: readonly Finding[]): string[] => findings.map(({ on, id }) => `${on} ${id}`);
+/** The error of an `up`, without the progress lines that Pulumi prints before. */
+const diagnostics = async (up: Promise<unknown>): Promise<string> =>
+  (await messageOf(up)).split("Diagnostics:").at(-1) ?? "";
 
 describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
   this.timeout(1_200_000);
@@ -12,6 +25,48 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
   const { hosts, lab } = pair;
   const install = (packages: string) =>
     hosts().on("h2", `apt-get -qq update; apt-get -qq install --no-install-recommends ${packages}`);
+  const keptKey = () => hosts().on("h2", etcdctl("h2", "get --print-value-only kept"));
+  const certificateOfH1 = () => hosts().on("h1", "cat /etc/dockernet-etcd-h1/now/cert.pem");
+
+  it("reports a workstation's clock that is two hours ahead, and up issues no certificate", async () => {
+    pair.settle(["etcd"]);
+    await withWrongClock(lab(), 2 * HOUR_SEC, async (ahead) => {
+      const findings: Finding[] = JSON.parse((await labCommand(ahead, "doctor", "--json")).stdout);
+      assert.deepEqual(placesAndIds(findings.filter(({ level }) => level === "problem")), ["h1 clock", "h2 clock"]);
+      await assert.rejects(ahead.stack.up(), naming("clock of h1", "clock of h2", "timedatectl"));
+    });
+    const { deployment } = await lab().stack.exportStack();
+    assert.doesNotMatch(JSON.stringify(deployment), /Command::etcd-(certificates|h1|h2)/);
+  });
+
+  it("names only the host whose clock is two hours behind", async () => {
+    const date = "/usr/local/bin/date";
+    await hosts().on("h2", `cat >${date} <<'END'\n#!/bin/sh\n${shiftedDate(-2 * HOUR_SEC)}\nEND\nchmod +x ${date}`);
+    try {
+      assert.deepEqual(placesAndIds(await pair.problems()), ["h2 clock"]);
+      const refusal = await messageOf(lab().stack.preview());
+      assert.deepEqual([...new Set(refusal.match(/clock of h\d/g))], ["clock of h2"]);
+      assert.doesNotMatch(refusal, /serializing/);
+    } finally {
+      await hosts().on("h2", `rm ${date}`);
+    }
+  });
+
+  it("names the source address of hosts whose address is their second one, and passes the doctor with that address", async () => {
+    const { settings } = hosts();
+    for (const { name, address } of settings) await hosts().setAddresses(name, [address, otherAddress(address)]);
+    const second = settings.map((host) => ({ ...host, address: otherAddress(host.address) }));
+    lab().settle({ labs: ["etcd"], hosts: second });
+    const problems = await pair.problems();
+    assert.deepEqual(placesAndIds(problems), ["h1 source-address", "h2 source-address"]);
+    assert.deepEqual(
+      problems.map(({ fix }) => fix?.split(" ").at(-1)),
+      settings.map(({ address }) => address),
+    );
+    // The next test brings the cluster up with the advised addresses.
+    pair.settle(["etcd"]);
+    assert.deepEqual(await pair.problems(), []);
+  });
 
   it("passes its checks, and installs no engine", async () => {
     pair.settle(["etcd"]);
@@ -21,6 +76,58 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
   });
 
   it("restores a backup", () => pair.restoresBackup());
+
+  it("keeps its certificates when the workstation's clock is so far behind that they seem not to be valid yet", () =>
+    withWrongClock(lab(), -2 * HOUR_SEC, async (behind) => {
+      await unchanged(behind);
+      assert.equal((await labCommand(behind, "doctor")).code, 0);
+    }));
+
+  it("refuses a rotation with a clock that is two hours ahead, and rotates 30 minutes ahead or two hours behind", async () => {
+    const first = await certificateOfH1();
+    lab().settle({ labs: ["etcd"], hosts: hosts().settings, etcd: { certificates: { rotation: "second" } } });
+    await withWrongClock(lab(), 2 * HOUR_SEC, ({ stack }) => assert.rejects(stack.up(), naming("clock of h1")));
+    assert.equal(await certificateOfH1(), first);
+    await withWrongClock(lab(), HOUR_SEC / 2, ({ stack }) => stack.up());
+    const second = await certificateOfH1();
+    pair.settle(["etcd"]);
+    await withWrongClock(lab(), -2 * HOUR_SEC, ({ stack }) => stack.up());
+    assert.equal(new Set([first, second, await certificateOfH1()]).size, 3);
+    assert.equal(await keptKey(), "yes");
+  });
+
+  it("shows etcd's log line for a CA that is not valid yet, and replaces the CA with the right clock, keeping the keys", async () => {
+    // Without probes nothing compares the clocks.
+    await lab().stack.setConfig("dockernet:probes", { value: "false" });
+    const said = await withWrongClock(lab(), 2 * HOUR_SEC, ({ stack }) =>
+      diagnostics(stack.up({ replace: ["**Command::etcd-certificates"] })),
+    );
+    assert.equal(said.match(/x509: .*not yet valid/g)?.length, 1, said);
+    assert.match(said, /Fix: .*timedatectl/);
+    assert.doesNotMatch(said, /lab recover/);
+    pair.settle(["etcd"]);
+    assert.deepEqual(placesAndIds(await pair.problems()), ["h1 etcd-quorum", "h1 certificates", "h2 certificates"]);
+    await pair.comesUp(7);
+    assert.equal(await keptKey(), "yes");
+  });
+
+  it("shows etcd's log line for a wrong source address, and has a quorum with the routes that up and the doctor advise", async () => {
+    for (const { name, address } of hosts().settings) {
+      await hosts().setAddresses(name, [otherAddress(address), address]);
+      await hosts().on(name, `systemctl restart --no-block dockernet-etcd-${name}`);
+    }
+    const said = await diagnostics(lab().stack.up());
+    const source = otherAddress(hosts().settings[1]?.address ?? "");
+    assert.deepEqual(said.match(/(?<=x509: certificate is valid for .* not )[\d.]+/g), [source], said);
+    await hosts().on("h2", /ip route replace .*/.exec(said)?.[0] ?? assert.fail(said));
+
+    const remaining = (await pair.problems()).filter(({ id }) => id === "source-address");
+    assert.deepEqual(placesAndIds(remaining), ["h1 source-address"]);
+    await hosts().on("h1", remaining[0]?.fix?.replace("on h1: ", "") ?? "");
+    await pair.comesUp(7);
+    assert.deepEqual(await pair.problems(), []);
+    for (const { name, address } of hosts().settings) await hosts().setAddresses(name, [address]);
+  });
 
   it("keeps Debian's own unit off in an update of its package, and takes the port back if that unit was not masked", async () => {
     await install("--reinstall etcd-server");
@@ -69,7 +176,7 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
     const { stdout, stderr } = await labCommand(lab(), "recover", "--from", "h1", "--yes");
     rmSync(backupsFolder(lab().name), { recursive: true, force: true });
     assert.match(stdout, / recovered: 7 passed/, stdout + stderr);
-    assert.equal(await hosts().on("h2", etcdctl("h2", "get --print-value-only kept")), "yes");
+    assert.equal(await keptKey(), "yes");
   });
 
   it("names ufw, and its commands open the ports for the other host alone", async () => {
@@ -117,7 +224,7 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
     await hosts().start("h1");
     await interrupted;
     await pair.comesUp(21);
-    assert.equal(await hosts().on("h2", etcdctl("h2", "get --print-value-only kept")), "yes");
+    assert.equal(await keptKey(), "yes");
     await lab().stack.destroy();
     await pair.isBare("h1");
   });

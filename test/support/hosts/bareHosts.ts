@@ -129,6 +129,16 @@ export async function makeBareHosts(release: Release, mtu = 1500) {
     start,
     stop: (name: string) => run("docker", ["stop", container(name)]),
     cutPower: (name: string) => run("docker", ["kill", container(name)]),
+    /** Gives a host's interface these addresses until its next start; connections come from the first. A bare host has no `ip`. */
+    async setAddresses(name: string, addresses: readonly string[]) {
+      const pid = await run("docker", ["inspect", "--format", "{{.State.Pid}}", container(name)]);
+      const commands = [
+        "address flush dev eth0",
+        ...addresses.map((address) => `address add ${address}/24 dev eth0`),
+        `route add default via ${gateway}`,
+      ];
+      await run("nsenter", ["--target", pid, "--net", "ip", "-batch", "-"], { input: `${commands.join("\n")}\n` });
+    },
     /** Replaces a host with one that has an empty disk and another host key. */
     async rebuild(name: string) {
       await discard(name);
