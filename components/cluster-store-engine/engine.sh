@@ -258,7 +258,7 @@ meet_others() {
       sleep 0.5
     done
     if [ "$round" = last ] || ! moves "$left"; then return 0; fi
-    echo "it has not met the engines of $(echo "$left" | paste -sd ' ' -); it is restarted to join one of them" >&2
+    echo "restarting Docker, because it has not connected to the engines at $(echo "$left" | paste -sd ' ' -)" >&2
     restart && await_joined || return
   done
 }
@@ -267,7 +267,7 @@ meet_others() {
 reclaim_name() {
   may_name_be_taken || { await_gossip && sleep 2; } || :
   may_name_be_taken || return 0
-  echo "the other engines may still know this one at its old address; it is restarted once they have forgotten that" >&2
+  echo "restarting Docker in 40 s, when the other engines have dropped this host's old address" >&2
   sleep 40
   restart && await_joined
 }
@@ -317,7 +317,7 @@ holds() {
   *ActiveState=inactive* | *ActiveState=failed*) drifted "the engine does not run" ;;
   *) drifted "the engine has not finished starting" ;;
   esac
-  [ ! -e "$UNRESTORED_MARK" ] || drifted "the engine could not restore its overlay endpoints"
+  [ ! -e "$UNRESTORED_MARK" ] || drifted "Docker could not reconnect its containers to their overlay networks"
   command=$(tr '\0' ' ' <"/proc/$(echo "$unit" | sed -n 's/^MainPID=//p')/cmdline")
   case $command in *" --cluster-store=$(store_url) "*) ;; *) drifted "the engine was started without it" ;; esac
 }

@@ -29,6 +29,6 @@ await_gossip() {
     if [ -n "$sockets" ]; then return; fi
     sleep 0.5
   done
-  echo "it does not listen for gossip on port 7946 after 60 s" >&2
+  echo "Docker does not listen for the other engines on port 7946 after 60 s" >&2
   return 1
 }

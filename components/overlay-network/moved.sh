@@ -19,7 +19,7 @@ follow_moves() {
   attached=$(timeout 20 docker ps --quiet --filter "network=${NAME:?}")
   [ -n "$attached" ] || return 0
   if forwards_to_lost "$1"; then
-    echo "the engine looks for containers at an address that no host has; it is restarted, with its containers on $NAME" >&2
+    echo "restarting Docker and its containers on $NAME, because another host's address has changed" >&2
     # shellcheck disable=SC2086 # one word a container
     timeout 120 docker stop $attached >/dev/null
     # The next run would not know which containers this one has stopped.

@@ -14,12 +14,12 @@ is_unsettled() {
     users=$(timeout 20 docker ps --quiet --filter "network=${NAME:?}") && [ -z "$users" ]
 }
 
-STRAY="the engine has a thread in a network namespace that is gone"
-
-settled_holds() { if is_unsettled; then drifted "$STRAY, and may fail to connect containers"; fi; }
+settled_holds() {
+  if is_unsettled; then drifted "Docker needs a restart before containers join the network again (a bug before version 23.0)"; fi
+}
 
 settle() {
   is_unsettled || return 0
-  echo "$STRAY; it is restarted" >&2
+  echo "restarting Docker, so that containers can join the network $NAME again" >&2
   restart
 }
