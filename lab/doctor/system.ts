@@ -17,8 +17,16 @@ export const judgeSystem = (facts: Facts, labs: readonly LabName[], isBare = fal
     ),
   ),
   ...(needEngine(labs) && !isBare ? [judgeForwarding(facts), ...judgeAppArmor(facts.get("apparmor"))] : []),
+  ...(needEngine(labs) && !isBare ? judgePing(facts) : []),
   ...judgeRoom(facts),
 ];
+
+/** `up` installs ping only together with an engine, so a host that already has Docker may lack the program. */
+function judgePing(facts: Facts): Finding[] {
+  if (facts.get("ping") !== "missing") return [];
+  const why = "the checks that ping from this host will fail, and so will lab capture --ping";
+  return [warning("ping", "ping is not installed", { why, fix: "apt-get install iputils-ping" })];
+}
 
 /** `without` is the finding if the kernel does not have it. */
 function judgeModule(facts: Facts, name: string, without: Finding): Finding {

@@ -88,6 +88,7 @@ system() {
   ip -o -4 address show 2>/dev/null | while read -r _ device _ address _; do
     echo "address ${address%/*} $(cat "/sys/class/net/${device%%@*}/mtu")"
   done
+  has_program ping || echo "ping missing"
   proxies
   apparmor
 }

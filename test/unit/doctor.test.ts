@@ -112,6 +112,7 @@ const HOSTS: readonly (readonly [what: string, Facets, ...expected: string[]])[]
   ["a kernel without veth", { "module.veth": "missing" }, "problem kernel-module"],
   ["a kernel without br_netfilter", { "module.br_netfilter": "missing" }, "warning kernel-module"],
   ["a kernel that cannot be asked", { "module.vxlan": undefined }, "skipped kernel-module"],
+  ["an engine, but no ping", { ping: "missing" }, "warning ping"],
   ["forwarding off", { forward: "0" }, "problem ip-forward"],
   ["a small disk and little memory", { disk: "1048575 /", memory: "524287" }, "problem disk", "warning memory"],
   ["just enough room", { disk: "1048576 /", memory: "524288" }],

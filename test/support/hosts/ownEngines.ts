@@ -24,13 +24,13 @@ const INSTALL_DOCKER_28 = `apt-get -qq update
   usermod --append --groups docker admin
   systemctl start docker`;
 
-/** The engine's objects, its swarm state and its firewall rules. */
+/** The engine's objects, its swarm state and its firewall rules, without the DNS rules that a host has because it is a container. */
 const ENGINE_CONTENTS = `docker ps --all --format '{{.ID}} {{.Names}} {{.State}}'
   docker images --all --digests --format '{{.ID}} {{.Repository}} {{.Tag}}' | sort
   docker network ls --format '{{.Name}} {{.Driver}}'
   docker volume ls --quiet
   docker info --format '{{.ServerVersion}} {{.Swarm.LocalNodeState}}'
-  iptables-save | grep '^-A' | sort`;
+  iptables-save | grep '^-A' | grep -vF 127.0.0.11 | sort`;
 
 /** Changes if the engine or the owner's container restarts. */
 const RUNNING_SINCE = "pidof dockerd; docker inspect --format '{{.State.StartedAt}}' theirs";
@@ -61,18 +61,33 @@ export function itRunsBesideOwnEngines(hosts: () => BareHosts): void {
     );
     await onBoth(`${INSTALL} tcpdump`);
     user = await makeUser("owner", makeTeam(), hosts());
-    contentsBefore = await Promise.all(["h1", "h2"].map(contentsOf));
   });
   after(() => user?.remove());
 
+  const doctor = async (): Promise<Finding[]> => {
+    const { printed } = await user.tries(`npx lab doctor ${name} --json 2>/dev/null`);
+    return JSON.parse(printed);
+  };
+
+  it("warns that the checks lack ping, with a command that installs it", async () => {
+    user.settle(name, readmeSettings(hosts()));
+    await user.runs(`npm run setup -- ${name}`);
+    const aboutPing = async () => (await doctor()).filter(({ id }) => id === "ping");
+    const warnings = await aboutPing();
+    assert.deepEqual(
+      warnings.map(({ on }) => on),
+      ["node1", "node2"],
+    );
+    await onBoth(`${warnings[0]?.fix} -qq`);
+    assert.deepEqual(await aboutPing(), []);
+  });
+
   it("refuses the lab overlay with the README's settings as the fix, which leave engines and containers running", async () => {
+    contentsBefore = await Promise.all(["h1", "h2"].map(contentsOf));
     const runningSince = await onBoth(RUNNING_SINCE);
     const withOverlay = { ...readmeSettings(hosts()), labs: ["overlay", "counter", "ports"] };
     user.settle(name, withOverlay);
-    await user.runs(`npm run setup -- ${name}`);
-    const { printed } = await user.tries(`npx lab doctor ${name} --json 2>/dev/null`);
-    const findings: Finding[] = JSON.parse(printed);
-    const problems = findings.filter(({ level }) => level === "problem");
+    const problems = (await doctor()).filter(({ level }) => level === "problem");
     assert.deepEqual(
       problems.map(({ id, on }) => `${id} ${on}`),
       ["overlay-engine node1", "overlay-engine node2"],
