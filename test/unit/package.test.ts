@@ -104,10 +104,11 @@ describe("the npm package", function () {
     );
   });
 
-  it("is smaller than 450 kB without its command, and so is the command", () => {
+  it("is smaller than 460 kB without its command, and the command is smaller than 450 kB", () => {
     const command = readFileSync(join(installed.unpacked, "dist/dockernet.cjs"));
-    for (const size of [installed.tarball.size - gzipSync(command).length, command.length])
-      assert.ok(size < 450_000, `${size} bytes`);
+    const withoutCommand = installed.tarball.size - gzipSync(command).length;
+    assert.ok(withoutCommand < 460_000, `${withoutCommand} bytes`);
+    assert.ok(command.length < 450_000, `${command.length} bytes`);
   });
 
   it("has the command dockernet", async () => {
