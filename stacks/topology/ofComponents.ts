@@ -75,7 +75,7 @@ export const practiceNodeParts = (
   hostPart(name, address, { container }),
 ];
 
-/** An etcd cluster in a topology. Each member is on the host of its name, whose engine keeps its networks there. */
+/** An etcd cluster in a topology. Each member is on the host of its name. */
 export const etcdClusterParts = (members: readonly MemberIdentity[]): TopologyPart[] => [
   ...members.map(memberPart),
   meshPart(
@@ -88,10 +88,18 @@ export const etcdClusterParts = (members: readonly MemberIdentity[]): TopologyPa
 
 function memberPart(member: MemberIdentity): TopologyPart {
   const { memberName: name } = member;
-  const client = clientUrl(member);
-  const own = node("member", name, name, { client, peer: peerUrl(member) });
-  return { nodes: [own], links: [{ kind: "store", from: hostId(name), to: own.id, facts: { url: client } }] };
+  return { nodes: [node("member", name, name, { client: clientUrl(member), peer: peerUrl(member) })] };
 }
+
+/** The cluster stores in a topology: the engine of each host keeps its networks in the member on that host. */
+export const clusterStorePart = (members: readonly MemberIdentity[]): TopologyPart => ({
+  links: members.map((member) => ({
+    kind: "store",
+    from: hostId(member.memberName),
+    to: nodeId("member", member.memberName, member.memberName),
+    facts: { url: clientUrl(member) },
+  })),
+});
 
 /** An overlay network in a topology: a bridge on each host, and the tunnels between them. */
 export const overlayNetworkParts = (

@@ -10,7 +10,7 @@ import { ENGINE, type Lab, TINY } from "../../environment/lab.ts";
 import { containerHost, isAlive } from "../../environment/labHosts.ts";
 import type { Shared } from "../../environment/shared.ts";
 import { MOST_HOSTS } from "../../settings/fields.ts";
-import { etcdClusterParts, overlayNetworkParts } from "../../topology/ofComponents.ts";
+import { clusterStorePart, etcdClusterParts, overlayNetworkParts } from "../../topology/ofComponents.ts";
 import { clusterOf } from "../etcd/build.ts";
 import type { LabSettings } from "../index.ts";
 import { overlayChecks } from "./checks.ts";
@@ -66,7 +66,7 @@ export function buildOverlay(lab: Lab, settings: LabSettings["overlay"], shared:
   for (const { ssh } of hosts) takeTurn(engineOf(ssh), demo);
 
   const alive = hosts.filter(isAlive);
-  lab.record(...etcdClusterParts(members), ...overlayNetworkParts(DEMO, subnet, alive));
+  lab.record(...etcdClusterParts(members), clusterStorePart(members), ...overlayNetworkParts(DEMO, subnet, alive));
   return {
     urls: {},
     overlay: lab.offer(network, (index) => addressAt(MOST_HOSTS + index)),
