@@ -58,11 +58,6 @@ stale_endpoints() {
   look_for_stale "$1" | grep -Fx "$seen_before" | cut -d ' ' -f 2- || :
 }
 
-# Whether the running engine is too new for its store. shown_store is not reliable on such an engine.
-is_upgraded() {
-  timeout 20 docker version --format '{{.Server.Version}}' 2>/dev/null </dev/null | awk -F . '$1 + 0 > 20' | grep -q .
-}
-
 # disown_endpoints NETWORK_ID: makes them look like those of a lost host, which the other engines release. Deleting their keys would
 # leave the network's count of endpoints too high.
 disown_endpoints() {
@@ -75,7 +70,7 @@ disown_endpoints() {
 
 # release_endpoints NETWORK_ID. The engine removes an endpoint by force only of a container that it does not know.
 release_endpoints() {
-  if [ -n "${ADDRESS:-}" ] && is_upgraded; then
+  if [ -n "${ADDRESS:-}" ] && is_too_new_for_stores 20; then
     disown_endpoints "$1"
     return
   fi

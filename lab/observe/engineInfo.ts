@@ -74,10 +74,7 @@ const SHOWN_STORE: FactScript = {
 /** Undefined if the engine does not answer. */
 export async function clusterStore(session: HostSession): Promise<ClusterStore | undefined> {
   const printed = await session.readOrUndefined(["sh", "-c", shellScript([SHOWN_STORE])]);
-  if (printed === undefined) {
-    // Newer engines cancel the script's request when its input ends, so the script fails although the engine is well.
-    return lacksClusterStores(await engineVersion(session)) ? { url: "", advertise: "" } : undefined;
-  }
+  if (printed === undefined) return undefined;
   const [url = "", advertise = ""] = printed.split(" ");
   return { url, advertise };
 }

@@ -154,8 +154,11 @@ check_unknown() { echo "no lists" >&2; exit 3; }
   });
 
   it("has the cluster store from the engine itself, whatever the docker command shows", () => {
-    const shown = (answer: string) => {
-      program("docker", `[ "$*" = "system dial-stdio" ] && grep -q "GET /info" && printf '%s' '${answer}'`);
+    const shown = (answer: string, version = "20.10.24") => {
+      program(
+        "docker",
+        `if [ "$1" = version ]; then echo ${version}; else grep -q "GET /info" && printf '%s' '${answer}'; fi`,
+      );
       const { status, stdout } = run(urlOf("components/cluster-store-engine/shown.sh"), "shown_store");
       return status === 0 ? stdout : undefined;
     };
@@ -163,6 +166,8 @@ check_unknown() { echo "no lists" >&2; exit 3; }
     assert.equal(shown(`HTTP/1.0 200 OK\r\n\r\n{"ServerVersion":"20.10.24",${store}"Labels":[]}`), "etcd://a:1 b:2\n");
     assert.equal(shown('{"ServerVersion":"20.10.24","Labels":["\\"ClusterStore\\":"]}'), "");
     assert.equal(shown('{"message":"it is shutting down"}'), undefined);
+    assert.equal(shown('{"message":"context canceled"}', "26.1.5+dfsg1"), "");
+    assert.equal(shown("", ""), undefined);
   });
 
   it("refuses an engine without cluster stores, which it asks with the time limit of a look", () => {
