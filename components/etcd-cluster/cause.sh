@@ -16,15 +16,15 @@ watch_log() {
     sleep "$WATCH_SEC"
     journalctl -u "$UNIT" --since "@$watched_since" -o cat --no-pager 2>/dev/null
   else
-    old_bytes=$(wc -c <"$LOG")
+    old_bytes=$(wc -c <"$LOG") || return
     sleep "$WATCH_SEC"
     tail -c "+$((old_bytes + 1))" "$LOG"
   fi
 }
 
-# Prints the newest line that names a cause; nothing if the member logs none.
+# Prints the newest line that names a cause; nothing if the member logs none. Fails if the log cannot be read.
 logged_cause() {
-  recent_log=$(watch_log) || return 0
+  recent_log=$(watch_log) || return
   for cause_pattern in "$CAUSES" "$REJECTIONS"; do
     if printf '%s\n' "$recent_log" | grep -E "$cause_pattern" | tail -n 1 | printable | cut -c 1-600 | grep .; then return; fi
   done
@@ -75,9 +75,13 @@ fix_for() {
   esac
 }
 
-# Prints the cause and its fix, or the end of the log if no line names a cause. Sets cause to that line.
+# Prints the cause and its fix, or the end of the log if no line names a cause. Sets cause to that line, or to "unknown".
 explain_no_quorum() {
-  cause=$(logged_cause)
+  if ! cause=$(logged_cause); then
+    cause=unknown
+    echo "The log of $NAME cannot be read, so the cause is unknown."
+    return
+  fi
   if [ -z "$cause" ]; then
     echo "$NAME's last lines:"
     last_lines

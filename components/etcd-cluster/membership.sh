@@ -90,7 +90,7 @@ enter() {
   end=$(($(date +%s) + ANSWER_SEC))
   until [ -n "${CLUSTER:-}" ] || find_cluster 3; do
     [ "$(date +%s)" -lt "$end" ] ||
-      refuse "it has no data, and no member of its cluster answers with a quorum ($(client_urls | sed 's/,/, /g')), so it cannot join. Start the members that are off; $(continuing "$(other_member)"). If none has it, restore a backup, or replace the cluster's token (the resource that ends in -creation) for an empty one"
+      refuse "it has no data, and no member of its cluster answers with a quorum ($(client_urls | sed 's/,/, /g')), so it cannot join. The other members must run, and this host must reach them at these URLs; $(continuing "$(other_member)"). If none has it, restore a backup, or replace the cluster's token (the resource that ends in -creation) for an empty one"
     sleep 1
   done
   end=$(($(date +%s) + CATCH_UP_SEC))

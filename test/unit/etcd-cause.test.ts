@@ -20,14 +20,15 @@ const REFUSED = peerError("dial tcp 10.0.0.3:2380: connect: connection refused")
 const WRONG_SOURCE = "x509: certificate is valid for 10.0.0.2, 127.0.0.1, not 10.0.0.22";
 
 /** The error of a cluster without a quorum, whose member node1 has logged `earlier`, and logs `lines` while the script watches. */
-function failure(lines: readonly string[], earlier: readonly string[] = []): string {
+function failure(lines: readonly string[], earlier: readonly string[] = [], supervisor = "nohup"): string {
   const { folder, program, sh } = fakePrograms();
   const log = join(folder, "log");
   writeFileSync(log, earlier.map((line) => `${line}\n`).join(""));
   writeFileSync(join(folder, "lines"), lines.map((line) => `${line}\n`).join(""));
   program("sleep", `cat ${folder}/lines >>${log}`);
+  program("journalctl", "exit 1");
   const noQuorum = `LOG=${log}; silent() { echo node1; }; healthy() { :; }; await_all`;
-  const variables = { NAME: "node1", PEERS, SUPERVISOR: "nohup", TIMEOUT: "0", OWNER: "dockernet/vms" };
+  const variables = { NAME: "node1", PEERS, SUPERVISOR: supervisor, TIMEOUT: "0", OWNER: "dockernet/vms" };
   const { status, stderr } = sh(etcdText(QUORUM, noQuorum, variables));
   assert.equal(status, 1, stderr);
   return stderr;
@@ -74,5 +75,9 @@ describe("the error of an etcd cluster without a quorum", () => {
     const message = failure([ELECTION], [REFUSED]);
     naming(ELECTION)({ message });
     assert.doesNotMatch(message, /Fix:/);
+  });
+
+  it("does not advise continuing from one member if the log cannot be read", () => {
+    assert.doesNotMatch(failure([], [], "systemd"), /lab recover/);
   });
 });
