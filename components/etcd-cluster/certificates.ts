@@ -7,7 +7,7 @@ import { CLOCK_FIX, nowSec, offsetText, rejectsNewCertificates } from "../lib/cl
 import type { MemberIdentity } from "../lib/etcd.ts";
 import { unframed } from "../lib/frame.ts";
 import { reportDrift } from "../lib/probing.ts";
-import { valueIfKnown } from "../lib/sdk.ts";
+import { valueIfKnown, withFixedMessage } from "../lib/sdk.ts";
 import type { HostClock } from "./hostClocks.ts";
 
 export interface CertificatesArgs {
@@ -97,12 +97,6 @@ async function checkClocks(
     cluster,
   );
   return serials.join(" ");
-}
-
-/** The SDK would prefix the message with "error serializing property", once for every resource that waits for the certificates. */
-function withFixedMessage(error: Error): Error {
-  const { message } = error;
-  return Object.defineProperty(error, "message", { get: () => message, set: () => undefined });
 }
 
 /** An error message if a host would reject certificates that this machine issues now; undefined otherwise. */

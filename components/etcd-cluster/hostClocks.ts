@@ -18,7 +18,10 @@ export interface HostClock {
   readonly offsetSec: number | undefined;
 }
 
-/** Reads the clocks of the members' hosts. A host that does not answer causes a warning on `cluster`. */
+/**
+ * Reads the clocks of the members' hosts. A host that does not answer causes only a warning on `cluster`: a new VM may still be booting,
+ * and a later update replaces certificates that turn out not to be valid yet.
+ */
 export function readHostClocks(
   members: readonly { readonly memberName: string; readonly host: Host }[],
   cluster: pulumi.Resource | undefined,

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { perRun } from "./sdk.ts";
+import { perRun, withFixedMessage } from "./sdk.ts";
 
 // What the probes of scripts and of containers share.
 
@@ -34,7 +34,10 @@ export const reportDrift = (reason: string, resource: pulumi.Resource | undefine
 const STRICT_FAILURE = "a probe cannot tell, and dockernet:probes is strict";
 
 /** Pulumi prints an error's `stack`, and only once, however often it is thrown. */
-const strictFailure = perRun(() => Object.assign(new pulumi.RunError(STRICT_FAILURE), { stack: STRICT_FAILURE }));
+const strictFailure = perRun(() => {
+  const error = withFixedMessage(new pulumi.RunError(STRICT_FAILURE));
+  return Object.assign(error, { stack: STRICT_FAILURE });
+});
 
 /**
  * Says that a probe has no answer. All resources on a host that is off have the same reason, which is shown once. If probes are strict it

@@ -51,6 +51,12 @@ export async function valueIfKnown<T>(input: T): Promise<pulumi.Unwrap<T> | unde
   return isKnown ? value : undefined;
 }
 
+/** For an error that is thrown in an output. The SDK would add "error serializing property" to the message, once for each dependent. */
+export function withFixedMessage(error: Error): Error {
+  const { message } = error;
+  return Object.defineProperty(error, "message", { get: () => message, set: () => undefined });
+}
+
 /** gRPC's state of an open connection. */
 const READY = 2;
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { EngineEvent, PreviewOptions } from "@pulumi/pulumi/automation/index.js";
 import { run } from "../../../components/lib/run.ts";
 import { nameIn } from "../../../components/lib/urn.ts";
-import { eventually } from "../assertions.ts";
+import { eventually, messageOf } from "../assertions.ts";
 import { conclusive, unchanged } from "../stacks/previews.ts";
 import type { TestStack } from "../stacks/stack.ts";
 
@@ -154,7 +154,9 @@ export function itLeavesSilentHost(scene: () => Scene): void {
         /docker-node2/,
       );
       await stack.setConfig("dockernet:probes", { value: "strict" });
-      await assert.rejects(stack.preview(), /error: .*docker-node2/);
+      const refusal = await messageOf(stack.preview());
+      assert.match(refusal, /error: .*docker-node2/);
+      assert.doesNotMatch(refusal, /serializing/);
     } finally {
       await shell(scene(), "on 2 'iptables --delete INPUT ! --in-interface lo --jump DROP'");
       await stack.removeConfig("dockernet:probes");
