@@ -11,7 +11,7 @@ import { HOST_PORTS, isClusterLab } from "../observe/hostPorts.ts";
 import { enter } from "./access.ts";
 import { found } from "./finding.ts";
 import type { Looked } from "./host.ts";
-import { clusterSettings } from "./needs.ts";
+import { clusterSettings, needEngine } from "./needs.ts";
 import { judgeSourceAddress, sourceAddressTo } from "./sourceAddress.ts";
 
 /** A host whose SSH login succeeded. */
@@ -145,6 +145,8 @@ function judgeWhole(
 ): Finding {
   const id = "mtu";
   if (said === "no-ping") {
+    // Up installs ping with the engine. If the host has an engine already, judgePing has warned.
+    if (needEngine(host.labs)) return ok(id, `the path MTU to ${name} can be measured once ping is installed`);
     const what = `ping is not installed on ${host.name}, so the path MTU to ${name} is unknown`;
     return skipped(id, what, "apt-get install iputils-ping");
   }

@@ -30,11 +30,10 @@ import { judgeBuilds, judgeSettings } from "./engineSettings.ts";
 import { fixedBy, found, HERE } from "./finding.ts";
 import { judgeFirewall } from "./firewall.ts";
 import { lookAtHost, type PlannedHost } from "./host.ts";
-import { allowForPendingPing } from "./installation.ts";
 import { explainRefusal } from "./loginSettings.ts";
 import { clusterSettings, labsHere, labsOfUser, needEngine, onContainers, onVms } from "./needs.ts";
 import { judgePlacement } from "./placement.ts";
-import { judgeQuorum, standingsOf } from "./quorum.ts";
+import { hasHadQuorum, judgeQuorum, standingsOf } from "./quorum.ts";
 import { readDeployment, type State } from "./state.ts";
 import { judgeStoredKeys } from "./storedKeys.ts";
 import { judgeProxies, judgeRoot, judgeSystem } from "./system.ts";
@@ -174,7 +173,7 @@ async function judgeRegistry(): Promise<Finding[]> {
 async function lookThere(config: Config, hosts: readonly PlannedHost[], state: State): Promise<Finding[]> {
   const up = Object.keys(state.hosts).length > 0;
   const isOverlayRunning = runsClusterStore(state.resources);
-  const asked = up && clusterSettings(config) ? hosts : [];
+  const asked = up && clusterSettings(config) && hasHadQuorum(state.resources) ? hosts : [];
   const standings = await standingsOf(asked.map(({ name, access }) => [name, access]));
   const refused = asked.flatMap(({ name, settings }) => {
     const standing = standings.get(name);
@@ -188,7 +187,7 @@ async function lookThere(config: Config, hosts: readonly PlannedHost[], state: S
     ...found(answering[0]?.name ?? HERE, lost ? [lost] : []),
     ...refused,
     ...looked.flatMap(({ findings }) => findings),
-    ...allowForPendingPing(await lookBetween(looked, config), looked),
+    ...(await lookBetween(looked, config)),
   ];
 }
 

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Verb: installation. Prints what the next `up` does about the Docker engine of a host, a line `KEY VALUE` for each fact. Changes nothing,
+# Verb: installation. Prints what the next `up` does about the Docker engine of a host: repair, none or new. Changes nothing,
 # and needs no root. Variable: OWNER (project/stack).
 
 # shellcheck source=components/docker-engine/engine.sh
@@ -10,9 +10,7 @@ installation() {
     echo "installation repair"
   elif has_engine; then
     echo "installation none"
-    return
   else
     echo "installation new"
   fi
-  for pair in $(engine_programs); do has_program "${pair%:*}" || echo "installation.program ${pair%:*}"; done
 }

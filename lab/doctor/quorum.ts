@@ -1,6 +1,7 @@
 import type { HostAccess } from "../../stacks/settings/access.ts";
 import { readFacts, shellScript } from "../observe/facts.ts";
 import { type Finding, problem } from "../observe/finding.ts";
+import type { Resource } from "../state/stackExport.ts";
 import { enter, type Refusal } from "./access.ts";
 
 const ASK = new URL("../observe/etcd/ask.sh", import.meta.url);
@@ -10,6 +11,10 @@ export type Standing = "quorum" | "data" | "empty" | "unknown" | Refusal;
 
 /** By the name of the member. */
 export type Standings = ReadonlyMap<string, Standing>;
+
+/** False after a first `up` that failed before the quorum. The next `up` completes such a cluster, so there is nothing to recover. */
+export const hasHadQuorum = (state: readonly Resource[]): boolean =>
+  state.some(({ urn }) => /:EtcdCluster\$command:\w+:Command::etcd-quorum(@|$)/.test(urn));
 
 /** Asks the hosts of members, and not their engines, which hang while their cluster store has no quorum. */
 export const standingsOf = async (

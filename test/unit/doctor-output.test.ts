@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
-import { allowForPendingPing } from "../../lab/doctor/installation.ts";
 import { findingsBeforeUp, withoutRepeats } from "../../lab/doctor/report.ts";
-import { readFacts } from "../../lab/observe/facts.ts";
-import { type Finding, problem, skipped, warning } from "../../lab/observe/finding.ts";
+import { type Finding, problem, warning } from "../../lab/observe/finding.ts";
 
 const ids = (findings: readonly Finding[]) => findings.map(({ id }) => id);
 
@@ -18,15 +16,5 @@ describe("the doctor's report in npm start", () => {
   it("has only problems and new warnings after a failed up", () => {
     const later = [...warnings, blocker, warning("clock", "behind")];
     assert.deepEqual(ids(withoutRepeats(later, warnings)), ["ssh", "clock"]);
-  });
-
-  it("has a note about the path MTU only for a host that does not get ping", () => {
-    const looked = [
-      { host: { name: "bare" }, facts: readFacts("installation.program ping") },
-      { host: { name: "used" }, facts: readFacts("installation none") },
-    ];
-    const notes = ["bare", "used"].map((on) => ({ ...skipped("mtu", "unknown"), on }));
-    const levels = allowForPendingPing(notes, looked).map(({ level }) => level);
-    assert.deepEqual(levels, ["ok", "skipped"]);
   });
 });

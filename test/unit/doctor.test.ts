@@ -11,6 +11,7 @@ import { judgeFirewall } from "../../lab/doctor/firewall.ts";
 import { judgeChecks, judgeHost, type PlannedHost } from "../../lab/doctor/host.ts";
 import { imagesOf, labsHere, labsOfUser, modulesOf } from "../../lab/doctor/needs.ts";
 import { judgePassphrase } from "../../lab/doctor/passphrase.ts";
+import { hasHadQuorum } from "../../lab/doctor/quorum.ts";
 import { hasProblem, report } from "../../lab/doctor/report.ts";
 import { judgeSourceAddress } from "../../lab/doctor/sourceAddress.ts";
 import { passphrase } from "../../lab/doctor/state.ts";
@@ -357,6 +358,23 @@ describe("lab doctor judges", () => {
       const needs = { ports: HOST_PORTS.overlay, overlay: { lab: "overlay", mtu: Math.min(mtu, 1500) } };
       return judgePeer(facts({ "10.0.0.1": seen }), known("bb", { address: `10.0.0.2 ${mtu}` }), to, needs);
     };
+
+    it("a host without ping, which gets a note about the path MTU only if no lab needs an engine there", () => {
+      const from = known("bb", {});
+      const levelWith = (labs: PlannedHost["labs"]) => {
+        const answers = facts({ "10.0.0.1": ["whole no-ping"] });
+        return judgePeer(answers, { ...from, host: { ...from.host, labs } }, other, { ports: {} })[0]?.level;
+      };
+      assert.deepEqual([levelWith(["etcd", "swarm"]), levelWith(["etcd"])], ["ok", "skipped"]);
+    });
+
+    it("a cluster whose first up failed before the quorum has nothing to recover", () => {
+      const inCluster =
+        "urn:pulumi:a::dockernet::dockernet:index:Lab$dockernet:index:EtcdCluster$command:remote:Command";
+      const stateWith = (...names: string[]) => names.map((name) => ({ urn: `${inCluster}::${name}` }));
+      assert.equal(hasHadQuorum(stateWith("etcd-node1@node1")), false);
+      assert.equal(hasHadQuorum(stateWith("etcd-node1@node1", "etcd-quorum@node1")), true);
+    });
 
     it("full-size packets", () => {
       assert.deepEqual(judge(1500, ["whole 1500", ...quiet]), []);
