@@ -183,7 +183,14 @@ const asLines = (values: Values): string[] =>
   });
 
 const asSettings = (values: Values, names: Values): string[] =>
-  keywordsOf(values).map((keyword) => `${names[keyword]}: ${quoted(values[keyword] ?? "")}`);
+  keywordsOf(values).map((keyword) => {
+    const value = values[keyword] ?? "";
+    return `${names[keyword]}: ${keyword === "Port" ? value : asYamlString(value)}`;
+  });
+
+/** Also quotes a plain word that YAML would read as another type, such as the user `1000`. */
+const asYamlString = (value: string): string =>
+  /^(\d|(true|false|null)$)/i.test(value) ? JSON.stringify(value) : quoted(value);
 
 /** YAML and ssh_config(5) both accept double quotes. */
 const quoted = (value: string): string => (/^[\w/][\w./@-]*$/.test(value) ? value : JSON.stringify(value));

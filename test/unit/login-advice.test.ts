@@ -44,6 +44,11 @@ describe("advice for a failed login", () => {
     return ownHost(changed);
   }
 
+  it("leads to a user whose name YAML would read as a number", () => {
+    configure("Host a", "User 1000");
+    assert.equal(followed(base, "authentication").ssh.user, "1000");
+  });
+
   const entries = {
     name: ["Host a", `HostName ${address}`],
     address: [`Host ${address}`],
