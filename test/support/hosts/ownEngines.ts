@@ -53,6 +53,9 @@ export function itRunsBesideOwnEngines(hosts: () => BareHosts): void {
   let url: string | undefined;
 
   before(async () => {
+    // A removed engine leaves the chain DOCKER-USER until the next boot, and a test below reboots.
+    await Promise.all(["h1", "h2"].map(hosts().stop));
+    await Promise.all(["h1", "h2"].map(hosts().start));
     await Promise.all([hosts().on("h1", INSTALL_DOCKER_26), hosts().on("h2", INSTALL_DOCKER_28)]);
     const versions = await onBoth("docker info --format '{{.ServerVersion}}' | cut -d . -f 1");
     assert.deepEqual(versions, ["26", "28"]);
