@@ -13,7 +13,7 @@ export type Standing = "quorum" | "data" | "empty" | "unknown" | Refusal;
 export type Standings = ReadonlyMap<string, Standing>;
 
 /** False after a first `up` that failed before the quorum. The next `up` completes such a cluster, so there is nothing to recover. */
-export const hasHadQuorum = (state: readonly Resource[]): boolean =>
+export const hasHadQuorum = (state: readonly Pick<Resource, "urn">[]): boolean =>
   state.some(({ urn }) => /:EtcdCluster\$command:\w+:Command::etcd-quorum(@|$)/.test(urn));
 
 /** Asks the hosts of members, and not their engines, which hang while their cluster store has no quorum. */
