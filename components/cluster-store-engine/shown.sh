@@ -3,6 +3,7 @@
 # engine's own answer, since docker commands from 24.0 on leave both out. Fails if the engine does not answer.
 shown_store() {
   told_within=${LOOK_SEC:-$((20 * ${SLOWNESS:-1}))}
+  # Exit code 124 is a timeout. An engine that hangs is not asked for its version as well.
   told=$(printf 'GET /info HTTP/1.0\r\n\r\n' | timeout "$told_within" docker system dial-stdio 2>/dev/null) || [ $? -ne 124 ] || return
   case $told in
   *'"ServerVersion":'*) echo "$told" | sed -n 's/.*"ClusterStore":"\([^"]*\)","ClusterAdvertise":"\([^"]*\)".*/\1 \2/p' ;;

@@ -43,7 +43,7 @@ check_engine() {
   require_program docker docker.io
   require_program curl curl
   state=$(node_state) || refuse "it does not answer; start it first" 3
-  # Without an answer, the engine's own refusal of Swarm mode beside a store is enough.
+  # A failed query is safe to ignore: an engine with a cluster store refuses Swarm mode by itself.
   store=$(shown_store || :)
   [ -z "$store" ] ||
     refuse "it keeps its networks in the cluster store $store, which excludes Swarm mode; destroy the environment that set it first"

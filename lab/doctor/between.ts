@@ -145,7 +145,7 @@ function judgeWhole(
 ): Finding {
   const id = "mtu";
   if (said === "no-ping") {
-    // Up installs ping with the engine. If the host has an engine already, judgePing has warned.
+    // A bare host gets ping together with its engine. A host that has an engine gets a warning from judgePing.
     if (needEngine(host.labs)) return ok(id, `the path MTU to ${name} can be measured once ping is installed`);
     const what = `ping is not installed on ${host.name}, so the path MTU to ${name} is unknown`;
     return skipped(id, what, "apt-get install iputils-ping");

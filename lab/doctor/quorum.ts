@@ -14,7 +14,7 @@ export type Standings = ReadonlyMap<string, Standing>;
 
 /** False after a first `up` that failed before the quorum. The next `up` completes such a cluster, so there is nothing to recover. */
 export const hasHadQuorum = (state: readonly Pick<Resource, "urn">[]): boolean =>
-  state.some(({ urn }) => /:EtcdCluster\$command:\w+:Command::etcd-quorum(@|$)/.test(urn));
+  state.some(({ urn }) => /:EtcdCluster\$.*:Command::etcd-quorum(@|$)/.test(urn));
 
 /** Asks the hosts of members, and not their engines, which hang while their cluster store has no quorum. */
 export const standingsOf = async (

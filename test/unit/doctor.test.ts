@@ -374,6 +374,8 @@ describe("lab doctor judges", () => {
       const stateWith = (...names: string[]) => names.map((name) => ({ urn: `${inCluster}::${name}` }));
       assert.equal(hasHadQuorum(stateWith("etcd-node1@node1")), false);
       assert.equal(hasHadQuorum(stateWith("etcd-node1@node1", "etcd-quorum@node1")), true);
+      const inFirstRelease = inCluster.replace("$command", () => "$dockernet:index:HostScript$command");
+      assert.equal(hasHadQuorum([{ urn: `${inFirstRelease}::etcd-quorum@node1` }]), true);
     });
 
     it("full-size packets", () => {

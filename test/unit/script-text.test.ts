@@ -157,7 +157,7 @@ check_unknown() { echo "no lists" >&2; exit 3; }
     const shown = (answer: string, version = "20.10.24") => {
       program(
         "docker",
-        `if [ "$1" = version ]; then echo ${version}; else grep -q "GET /info" && printf '%s' '${answer}'; fi`,
+        `if [ "$1" = version ]; then echo ${version}; else [ "$*" = "system dial-stdio" ] && grep -q "GET /info" && printf '%s' '${answer}'; fi`,
       );
       const { status, stdout } = run(urlOf("components/cluster-store-engine/shown.sh"), "shown_store");
       return status === 0 ? stdout : undefined;

@@ -53,7 +53,7 @@ export function itRunsBesideOwnEngines(hosts: () => BareHosts): void {
   let url: string | undefined;
 
   before(async () => {
-    // A removed engine leaves the chain DOCKER-USER until the next boot, and a test below reboots.
+    // The previous suite's engine has left the chain DOCKER-USER in the kernel. The rules are compared across a reboot, which drops that chain.
     await Promise.all(["h1", "h2"].map(hosts().stop));
     await Promise.all(["h1", "h2"].map(hosts().start));
     await Promise.all([hosts().on("h1", INSTALL_DOCKER_26), hosts().on("h2", INSTALL_DOCKER_28)]);
