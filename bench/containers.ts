@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { subBlock } from "../components/lib/cidr.ts";
-import { errorTail, run } from "../components/lib/run.ts";
+import { errorTail, run } from "../components/lib/util/run.ts";
 import { build, type GoProgram } from "../offline/build.ts";
 import { type ImageOrigin, imageSource } from "../stacks/environment/images.ts";
 import { runOrUndefined } from "../toolchain/run.ts";

@@ -1,8 +1,8 @@
 import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { contentHash } from "../components/lib/contentHash.ts";
-import { run } from "../components/lib/run.ts";
+import { run } from "../components/lib/util/run.ts";
+import { contentHash } from "../components/service-image/contentHash.ts";
 import { type ImageOrigin, imageSource, type ServiceName } from "../stacks/environment/images.ts";
 import { type Environment, failures, makeEnvironment } from "../test/support/environment/environment.ts";
 import { SetupError } from "../toolchain/step.ts";

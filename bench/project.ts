@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { run } from "../components/lib/run.ts";
+import { run } from "../components/lib/util/run.ts";
 
 /** A Pulumi project of a benchmark, run by the CLI; its state and its settings are in a scratch folder. */
 export interface Project {

@@ -1,4 +1,4 @@
-import { run } from "../components/lib/run.ts";
+import { run } from "../components/lib/util/run.ts";
 import { LAB_NAMES } from "../stacks/labs/index.ts";
 import { makeEnvironment } from "../test/support/environment/environment.ts";
 import { PROJECT } from "../toolchain/environment.ts";

@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
-import { declareNetwork, NETWORK_TYPE } from "./declareNetwork.ts";
-import { checked } from "./lib/checked.ts";
-import { componentOptions } from "./lib/childOptions.ts";
-import { type After, withAfter } from "./lib/firstRelease.ts";
-import { labelInputs, withFingerprint } from "./lib/labels.ts";
-import { networkOutputs } from "./lib/networkOutputs.ts";
-import { poolProblem, poolsOf } from "./lib/networkPools.ts";
+import { type After, withAfter } from "./compat/firstRelease.ts";
+import { checked } from "./lib/pulumi/checked.ts";
+import { componentOptions } from "./lib/pulumi/childOptions.ts";
+import { labelInputs, withFingerprint } from "./lib/pulumi/labels.ts";
+import { declareNetwork, NETWORK_TYPE } from "./network/declareNetwork.ts";
+import { networkOutputs } from "./network/outputs.ts";
+import { poolProblem, poolsOf } from "./network/pools.ts";
 
 export interface BridgeNetworkArgs {
   /** The network's name on the engine, as `docker network ls` shows it. */

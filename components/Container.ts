@@ -6,17 +6,17 @@ import { containerInputs } from "./container/inputs.ts";
 import { refuseMissing, warnIfPruned } from "./container/missing.ts";
 import { reconnect } from "./container/networks.ts";
 import { addressOf, hostPortsOf } from "./container/outputs.ts";
+import type { Publish } from "./container/parts.ts";
 import { becomeReady } from "./container/ready.ts";
 import { lastLines } from "./container/report.ts";
 import { declareContainer } from "./container/resource.ts";
 import { CONTAINER_TYPE, FORMER_TYPES, sceneOf } from "./container/scene.ts";
 import { keepVolumes, pullImage } from "./container/volumes.ts";
-import { componentOptions } from "./lib/childOptions.ts";
-import { ensureCommandProvider } from "./lib/commandProvider.ts";
-import type { Publish } from "./lib/containerParts.ts";
-import { gated } from "./lib/gated.ts";
-import { quote } from "./lib/quote.ts";
-import { declaredLater } from "./lib/sdk.ts";
+import { componentOptions } from "./lib/pulumi/childOptions.ts";
+import { ensureCommandProvider } from "./lib/pulumi/commandProvider.ts";
+import { gated } from "./lib/pulumi/gated.ts";
+import { declaredLater } from "./lib/pulumi/sdk.ts";
+import { quote } from "./lib/util/quote.ts";
 
 export type { ContainerArgs, Publish };
 

@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { Container, type Publish } from "./Container.ts";
+import { type After, withAfter } from "./compat/firstRelease.ts";
+import { IN_A_LAB } from "./container/labDefaults.ts";
 import { dataVolume } from "./data-volume/dataVolume.ts";
-import { childOptions, componentOptions } from "./lib/childOptions.ts";
-import { type After, withAfter } from "./lib/firstRelease.ts";
-import { REDIS, WEB } from "./lib/hitCounter.ts";
-import { IN_A_LAB } from "./lib/labContainers.ts";
-import { valueIfKnown } from "./lib/sdk.ts";
+import { REDIS, WEB } from "./hit-counter/services.ts";
+import { childOptions, componentOptions } from "./lib/pulumi/childOptions.ts";
+import { valueIfKnown } from "./lib/pulumi/sdk.ts";
 
 export interface HitCounterArgs {
   /** Name of the user-defined network for both containers. */

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { Container, type ContainerArgs } from "./Container.ts";
-import { type After, withAfter } from "./lib/firstRelease.ts";
+import { type After, withAfter } from "./compat/firstRelease.ts";
 import type { RemoteEngine } from "./RemoteEngine.ts";
 
 export type NetworkChoice = "bridge" | "none" | "host" | { readonly network: pulumi.Input<string> };

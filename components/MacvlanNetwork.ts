@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
-import { declareNetwork, NETWORK_TYPE } from "./declareNetwork.ts";
-import { checked } from "./lib/checked.ts";
-import { componentOptions } from "./lib/childOptions.ts";
-import { interfaceNameProblem } from "./lib/kernelNames.ts";
-import { labelInputs } from "./lib/labels.ts";
-import { networkOutputs } from "./lib/networkOutputs.ts";
-import { poolProblem, poolsOf } from "./lib/networkPools.ts";
+import { checked } from "./lib/pulumi/checked.ts";
+import { componentOptions } from "./lib/pulumi/childOptions.ts";
+import { labelInputs } from "./lib/pulumi/labels.ts";
+import { interfaceNameProblem } from "./lib/util/kernelNames.ts";
+import { declareNetwork, NETWORK_TYPE } from "./network/declareNetwork.ts";
+import { networkOutputs } from "./network/outputs.ts";
+import { poolProblem, poolsOf } from "./network/pools.ts";
 
 /** Modes of the network's interfaces (ip-link(8), macvlan). */
 const MODES = ["bridge", "private", "vepa"] as const;

@@ -1,13 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
 import { Container } from "./Container.ts";
-import { checked } from "./lib/checked.ts";
-import { childOptions, componentOptions } from "./lib/childOptions.ts";
+import { type After, withAfter } from "./compat/firstRelease.ts";
+import { IN_A_LAB } from "./container/labDefaults.ts";
 import { hostAddress, hostProblem, parseCidr } from "./lib/cidr.ts";
-import { type After, withAfter } from "./lib/firstRelease.ts";
-import { gated } from "./lib/gated.ts";
-import { interfaceNameProblem } from "./lib/kernelNames.ts";
-import { IN_A_LAB } from "./lib/labContainers.ts";
-import { reservedProblem } from "./lib/ranges.ts";
+import { checked } from "./lib/pulumi/checked.ts";
+import { childOptions, componentOptions } from "./lib/pulumi/childOptions.ts";
+import { gated } from "./lib/pulumi/gated.ts";
+import { interfaceNameProblem } from "./lib/util/kernelNames.ts";
+import { reservedProblem } from "./lib/util/ranges.ts";
 
 export interface OutsideHostArgs {
   /** Name on the engine of the container that keeps the namespace. */

@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { Container, type ContainerArgs, type Publish } from "./Container.ts";
-import { type After, withAfter } from "./lib/firstRelease.ts";
+import { type After, withAfter } from "./compat/firstRelease.ts";
 
 export type { Publish };
 

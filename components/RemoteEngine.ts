@@ -2,9 +2,9 @@ import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import type { SshHost } from "./host-script/HostScript.ts";
 import { sshOptionsOf } from "./host-script/sshOptionsOf.ts";
-import { childOptions, componentOptions } from "./lib/childOptions.ts";
-import { providerHosts } from "./lib/engineShell.ts";
-import { engineOf, previousAt } from "./lib/turns.ts";
+import { childOptions, componentOptions } from "./lib/pulumi/childOptions.ts";
+import { providerHosts } from "./lib/pulumi/engineShell.ts";
+import { engineOf, previousAt } from "./lib/pulumi/turns.ts";
 
 export interface RemoteEngineArgs {
   /**

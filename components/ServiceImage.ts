@@ -1,9 +1,9 @@
 import * as docker from "@pulumi/docker";
 import { getVersion } from "@pulumi/docker/utilities.js";
 import * as pulumi from "@pulumi/pulumi";
-import { type BuiltImage, tagOf } from "./lib/builtImage.ts";
-import { childOptions, componentOptions } from "./lib/childOptions.ts";
-import { asImageId } from "./lib/imageIds.ts";
+import { childOptions, componentOptions } from "./lib/pulumi/childOptions.ts";
+import { asImageId } from "./lib/pulumi/imageIds.ts";
+import { type BuiltImage, tagOf } from "./service-image/builtImage.ts";
 
 /** An image from a registry. */
 export interface RegistryImage {

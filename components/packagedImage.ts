@@ -1,5 +1,5 @@
 import { fileURLToPath } from "node:url";
-import type { BuiltImage } from "./lib/builtImage.ts";
+import type { BuiltImage } from "./service-image/builtImage.ts";
 
 /** Debian's official image, by tag and digest: the base of the images that only this project has. */
 export const DEBIAN = "debian:bookworm-slim@sha256:96e378d7e6531ac9a15ad505478fcc2e69f371b10f5cdf87857c4b8188404716";

@@ -3,7 +3,7 @@ import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, renameSync,
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { errorTail, run } from "../components/lib/run.ts";
+import { errorTail, run } from "../components/lib/util/run.ts";
 import { cacheFolder } from "../toolchain/cache.ts";
 import { which } from "../toolchain/run.ts";
 import { SetupError } from "../toolchain/step.ts";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
-import { errorTail, run } from "../components/lib/run.ts";
+import { errorTail, run } from "../components/lib/util/run.ts";
 import { runOrUndefined, which } from "./run.ts";
 import { SetupError, say } from "./step.ts";
 

@@ -5,7 +5,7 @@ import { delimiter } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout } from "node:timers/promises";
 import search from "which";
-import { type RunOptions, run } from "../components/lib/run.ts";
+import { type RunOptions, run } from "../components/lib/util/run.ts";
 
 /** Like {@link run}, but returns undefined if the command fails or does not exist. */
 export const runOrUndefined = (

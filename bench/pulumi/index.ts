@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { BridgeNetwork } from "../../components/BridgeNetwork.ts";
 import { Container } from "../../components/Container.ts";
 import { EndpointRelease } from "../../components/endpoint-release/EndpointRelease.ts";
-import { labelList } from "../../components/lib/labels.ts";
+import { labelList } from "../../components/lib/pulumi/labels.ts";
 import { BENCH_LABEL, COMMAND } from "../sleeper.ts";
 
 const config = new pulumi.Config();

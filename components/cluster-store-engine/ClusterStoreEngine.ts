@@ -1,15 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
+import { type Credentials, credentialsProblem } from "../etcd-cluster/certificateText.ts";
+import { endpointProblem } from "../etcd-cluster/settings.ts";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { readScript } from "../host-script/scriptText.ts";
-import { type Credentials, credentialsProblem } from "../lib/certificates.ts";
-import { checked } from "../lib/checked.ts";
-import { childOptions, componentOptions } from "../lib/childOptions.ts";
 import { isAddress } from "../lib/cidr.ts";
-import { socketProblem } from "../lib/dockerNames.ts";
-import { endpointProblem } from "../lib/etcd.ts";
-import { ownerOf } from "../lib/identity.ts";
-import { ownIdentity } from "../lib/ownLabels.ts";
-import { engineOf, takeTurn } from "../lib/turns.ts";
+import { checked } from "../lib/pulumi/checked.ts";
+import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
+import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
+import { engineOf, takeTurn } from "../lib/pulumi/turns.ts";
+import { socketProblem } from "../lib/util/dockerNames.ts";
+import { ownerOf } from "../lib/util/identity.ts";
 
 export interface ClusterStoreEngineArgs {
   /**

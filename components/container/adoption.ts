@@ -1,14 +1,14 @@
 import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
-import { needsKill } from "../lib/containerParts.ts";
-import type { Engine } from "../lib/engine.ts";
-import { LAB_LABEL } from "../lib/identity.ts";
-import type { Inspected } from "../lib/inspected.ts";
-import { quote } from "../lib/quote.ts";
-import { recordedOfType } from "../lib/recorded.ts";
-import { perRun, valueIfKnown } from "../lib/sdk.ts";
-import { childUrn, nameIn, parentUrn, typeIn } from "../lib/urn.ts";
+import type { Engine } from "../lib/pulumi/engine.ts";
+import { recordedOfType } from "../lib/pulumi/recorded.ts";
+import { perRun, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { LAB_LABEL } from "../lib/util/identity.ts";
+import type { Inspected } from "../lib/util/inspected.ts";
+import { quote } from "../lib/util/quote.ts";
+import { childUrn, nameIn, parentUrn, typeIn } from "../lib/util/urn.ts";
 import { anonymous, declared, isCovered, type Mounts, mountsOf, normal, type Volume } from "./mounts.ts";
+import { needsKill } from "./parts.ts";
 import {
   COMPONENT_TYPE,
   COMPONENT_TYPES,

@@ -1,14 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type {
-  Healthcheck,
-  Limits,
-  Logging,
-  Mount,
-  NetworkPlace,
-  Publish,
-  SecretFile,
-  Ulimit,
-} from "../lib/containerParts.ts";
+import type { Healthcheck, Limits, Logging, Mount, NetworkPlace, Publish, SecretFile, Ulimit } from "./parts.ts";
 
 export interface ContainerArgs extends Limits {
   /** The container's name on the engine. */

@@ -1,8 +1,8 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { covers, isEmpty } from "../lib/covers.ts";
-import { DIGESTS_LABEL, digest } from "../lib/digest.ts";
-import { unknown, valueIfKnown } from "../lib/sdk.ts";
+import { unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { covers, isEmpty } from "../lib/util/covers.ts";
+import { DIGESTS_LABEL, digest } from "../lib/util/digest.ts";
 import { outdatedInputs } from "./outdated.ts";
 import type { Scene } from "./scene.ts";
 import { recordedStep } from "./steps.ts";

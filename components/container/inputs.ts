@@ -2,7 +2,15 @@ import { homedir } from "node:os";
 import { resolve } from "node:path";
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { checked } from "../lib/checked.ts";
+import { checked } from "../lib/pulumi/checked.ts";
+import { engineShellOf } from "../lib/pulumi/engineShell.ts";
+import { labelInputs } from "../lib/pulumi/labels.ts";
+import { isEngineNetwork } from "../lib/util/dockerNames.ts";
+import { listed } from "../lib/util/lists.ts";
+import type { ContainerArgs } from "./args.ts";
+import { readEnvFile } from "./envFile.ts";
+import { healthcheckProblem, healthProbe } from "./healthProbes.ts";
+import { normal } from "./mounts.ts";
 import {
   capabilitySet,
   type Mount,
@@ -12,15 +20,7 @@ import {
   publishProblem,
   secretProblem,
   stopGraceProblem,
-} from "../lib/containerParts.ts";
-import { isEngineNetwork } from "../lib/dockerNames.ts";
-import { engineShellOf } from "../lib/engineShell.ts";
-import { readEnvFile } from "../lib/envFile.ts";
-import { healthcheckProblem, healthProbe } from "../lib/healthProbes.ts";
-import { labelInputs } from "../lib/labels.ts";
-import { listed } from "../lib/lists.ts";
-import type { ContainerArgs } from "./args.ts";
-import { normal } from "./mounts.ts";
+} from "./parts.ts";
 
 /** Time to stop, in seconds, as with `docker stop`. The provider's own default is none. */
 const STOP_GRACE_SEC = 10;

@@ -1,9 +1,9 @@
 import { local } from "@pulumi/command";
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { probesOn, reportDrift } from "../lib/probing.ts";
-import { valueIfKnown } from "../lib/sdk.ts";
-import { veto } from "../lib/veto.ts";
+import { probesOn, reportDrift } from "../lib/pulumi/probing.ts";
+import { valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { veto } from "../lib/pulumi/veto.ts";
 import { type Scene, survey } from "./scene.ts";
 import { step } from "./steps.ts";
 

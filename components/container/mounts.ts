@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
-import type { Inspected } from "../lib/inspected.ts";
+import type { Inspected } from "../lib/util/inspected.ts";
 
 /** An anonymous volume. */
 export interface Volume {

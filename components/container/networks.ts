@@ -1,10 +1,10 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import type { Engine } from "../lib/engine.ts";
-import type { Inspected } from "../lib/inspected.ts";
-import { probesOn, reportDrift, reportUnknown } from "../lib/probing.ts";
-import { word } from "../lib/quote.ts";
-import { valueIfKnown } from "../lib/sdk.ts";
+import type { Engine } from "../lib/pulumi/engine.ts";
+import { probesOn, reportDrift, reportUnknown } from "../lib/pulumi/probing.ts";
+import { valueIfKnown } from "../lib/pulumi/sdk.ts";
+import type { Inspected } from "../lib/util/inspected.ts";
+import { word } from "../lib/util/quote.ts";
 import { type RecordedContainer, type Scene, survey } from "./scene.ts";
 import { repair } from "./steps.ts";
 

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
 import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
-import { covers, isEmpty, sameItems } from "../lib/covers.ts";
-import { probedCommand, secondsOf } from "../lib/healthProbes.ts";
-import { reportUnknown } from "../lib/probing.ts";
+import { reportUnknown } from "../lib/pulumi/probing.ts";
+import { covers, isEmpty, sameItems } from "../lib/util/covers.ts";
+import { probedCommand, secondsOf } from "./healthProbes.ts";
 import { normal } from "./mounts.ts";
 import { type Scene, survey } from "./scene.ts";
 

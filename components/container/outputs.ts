@@ -1,6 +1,6 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import type { Inspected } from "../lib/inspected.ts";
+import type { Inspected } from "../lib/util/inspected.ts";
 import type { Scene } from "./scene.ts";
 
 // The provider reads nothing back after it has started a container again, and knows nothing of repairs. Then the engine is asked.

@@ -1,8 +1,8 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { quote } from "../lib/quote.ts";
-import { valueIfKnown } from "../lib/sdk.ts";
-import { veto } from "../lib/veto.ts";
+import { valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { veto } from "../lib/pulumi/veto.ts";
+import { quote } from "../lib/util/quote.ts";
 import type { ContainerArgs } from "./args.ts";
 import type { Declared } from "./resource.ts";
 import type { Scene } from "./scene.ts";

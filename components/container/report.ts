@@ -1,4 +1,4 @@
-import type { Inspected } from "../lib/inspected.ts";
+import type { Inspected } from "../lib/util/inspected.ts";
 import type { ContainerArgs } from "./args.ts";
 
 /** Number of lines of a container's output in a message. */

@@ -1,11 +1,11 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { containerOptions } from "../lib/containerOptions.ts";
-import { DIGESTS_LABEL } from "../lib/digest.ts";
-import { connection, lateList, transformedLast } from "../lib/sdk.ts";
-import { veto } from "../lib/veto.ts";
+import { connection, lateList, transformedLast } from "../lib/pulumi/sdk.ts";
+import { veto } from "../lib/pulumi/veto.ts";
+import { DIGESTS_LABEL } from "../lib/util/digest.ts";
 import { replacementProblem, warnIfLacksKill } from "./adoption.ts";
 import { type Changes, findChanges, labelledDigests, MISREAD } from "./changes.ts";
+import { containerOptions } from "./options.ts";
 import { type Scene, warnIfRenamed } from "./scene.ts";
 import { recordedStep } from "./steps.ts";
 import {

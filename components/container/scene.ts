@@ -1,12 +1,12 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { type Engine, engineOf } from "../lib/engine.ts";
-import type { Inspected } from "../lib/inspected.ts";
-import { recordedUnderAlias } from "../lib/plainAliases.ts";
-import { progress } from "../lib/probing.ts";
-import { type Recorded, recordedChild, recordedOfType } from "../lib/recorded.ts";
-import { perRun, possibleUrns, valueIfKnown } from "../lib/sdk.ts";
-import { nameIn } from "../lib/urn.ts";
+import { type Engine, engineOf } from "../lib/pulumi/engine.ts";
+import { recordedUnderAlias } from "../lib/pulumi/plainAliases.ts";
+import { progress } from "../lib/pulumi/probing.ts";
+import { type Recorded, recordedChild, recordedOfType } from "../lib/pulumi/recorded.ts";
+import { perRun, possibleUrns, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import type { Inspected } from "../lib/util/inspected.ts";
+import { nameIn } from "../lib/util/urn.ts";
 
 export const CONTAINER_TYPE = "docker:index/container:Container";
 export const COMPONENT_TYPE = "dockernet:index:Container";

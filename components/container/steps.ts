@@ -1,9 +1,9 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { bareScript } from "../host-script/scriptText.ts";
-import { commandOptions } from "../lib/commandProvider.ts";
-import { recordedChild } from "../lib/recorded.ts";
-import { transformedLast, valueIfKnown } from "../lib/sdk.ts";
+import { commandOptions } from "../lib/pulumi/commandProvider.ts";
+import { recordedChild } from "../lib/pulumi/recorded.ts";
+import { transformedLast, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import type { Scene } from "./scene.ts";
 
 // The steps before and after a container's own. Each is named after the component, with a suffix.

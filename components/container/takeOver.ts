@@ -1,9 +1,9 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { recordedUnderAlias } from "../lib/plainAliases.ts";
-import { valueIfKnown } from "../lib/sdk.ts";
-import { nameIn, parentUrn, typeIn } from "../lib/urn.ts";
-import { refuseInPreviewIfReplaced } from "../lib/veto.ts";
+import { recordedUnderAlias } from "../lib/pulumi/plainAliases.ts";
+import { valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { refuseInPreviewIfReplaced } from "../lib/pulumi/veto.ts";
+import { nameIn, parentUrn, typeIn } from "../lib/util/urn.ts";
 import { type Changes, labelledDigests } from "./changes.ts";
 import { anonymous, isCovered, type Mounts, mounted, mountsOf, normal } from "./mounts.ts";
 import {

@@ -1,9 +1,9 @@
 import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import { retryTimeSec } from "../lib/healthProbes.ts";
-import type { Inspected } from "../lib/inspected.ts";
-import { connection, valueIfKnown } from "../lib/sdk.ts";
+import { connection, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import type { Inspected } from "../lib/util/inspected.ts";
 import type { ContainerArgs } from "./args.ts";
+import { retryTimeSec } from "./healthProbes.ts";
 import { LINES, startReport } from "./report.ts";
 import type { Scene } from "./scene.ts";
 

@@ -3,12 +3,12 @@ import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { HostScript } from "../host-script/HostScript.ts";
 import { assignments, bareScript, LOCAL_PREAMBLE } from "../host-script/scriptText.ts";
-import { childOptions } from "../lib/childOptions.ts";
-import { commandOptions, ensureCommandProvider } from "../lib/commandProvider.ts";
-import { engineOf } from "../lib/engine.ts";
-import { labelList } from "../lib/labels.ts";
-import { isOnOtherEngine } from "../lib/otherEngine.ts";
-import { ownLabels } from "../lib/ownLabels.ts";
+import { childOptions } from "../lib/pulumi/childOptions.ts";
+import { commandOptions, ensureCommandProvider } from "../lib/pulumi/commandProvider.ts";
+import { engineOf } from "../lib/pulumi/engine.ts";
+import { labelList } from "../lib/pulumi/labels.ts";
+import { ownLabels } from "../lib/pulumi/ownLabels.ts";
+import { isOnOtherEngine } from "./otherEngine.ts";
 
 const FREE = new URL("free.sh", import.meta.url);
 

@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
-import { childOptions, componentOptions } from "../lib/childOptions.ts";
-import { type DockerArchive, engineSourceProblem, engineVariables } from "../lib/engineSource.ts";
-import { ownerOf } from "../lib/identity.ts";
-import { ownIdentity } from "../lib/ownLabels.ts";
-import { peersProblem, peerVariables } from "../lib/peers.ts";
-import { urlVariable } from "../lib/urlVariable.ts";
+import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
+import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
+import { urlVariable } from "../lib/pulumi/urlVariable.ts";
+import { ownerOf } from "../lib/util/identity.ts";
+import { peersProblem, peerVariables } from "./peers.ts";
+import { type DockerArchive, engineSourceProblem, engineVariables } from "./source.ts";
 
 export interface DockerEngineArgs {
   /** The host. To install an engine it needs systemd, and the script needs root. With `sudo`, its user joins the group `docker`. */

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
-import { childOptions, componentOptions } from "../lib/childOptions.ts";
+import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 
 export interface EndpointReleaseArgs {
   /**

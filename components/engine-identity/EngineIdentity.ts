@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { HostScript } from "../host-script/HostScript.ts";
-import { childOptions, componentOptions } from "../lib/childOptions.ts";
-import { type Identity, ownerOf } from "../lib/identity.ts";
+import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
+import { type Identity, ownerOf } from "../lib/util/identity.ts";
 
 export interface EngineIdentityArgs {
   /** Name of the environment in messages. */

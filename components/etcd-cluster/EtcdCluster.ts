@@ -1,9 +1,19 @@
 import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
+import { type After, formerToken, withAfter } from "../compat/firstRelease.ts";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { isGone } from "../host-script/host.ts";
-import { checked } from "../lib/checked.ts";
-import { childOptions, componentOptions } from "../lib/childOptions.ts";
+import { checked } from "../lib/pulumi/checked.ts";
+import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
+import { foreseen } from "../lib/pulumi/gated.ts";
+import { recordedAs, recordedOfType } from "../lib/pulumi/recorded.ts";
+import { urlVariable } from "../lib/pulumi/urlVariable.ts";
+import { PORTS } from "../lib/util/ports.ts";
+import { certificatesProblem, issueCertificates } from "./certificates.ts";
+import { EtcdMember, type EtcdMemberPlace, type EtcdSettings } from "./EtcdMember.ts";
+import { readHostClocks } from "./hostClocks.ts";
+import { keepRoster } from "./roster.ts";
+import { type RosterMember, readRoster } from "./rosterRules.ts";
 import {
   clientUrl,
   evenSizeWarning,
@@ -18,17 +28,7 @@ import {
   sourceProblem,
   sourceVariables,
   timingFlags,
-} from "../lib/etcd.ts";
-import { type RosterMember, readRoster } from "../lib/etcdRoster.ts";
-import { type After, formerToken, withAfter } from "../lib/firstRelease.ts";
-import { foreseen } from "../lib/gated.ts";
-import { PORTS } from "../lib/ports.ts";
-import { recordedAs, recordedOfType } from "../lib/recorded.ts";
-import { urlVariable } from "../lib/urlVariable.ts";
-import { certificatesProblem, issueCertificates } from "./certificates.ts";
-import { EtcdMember, type EtcdMemberPlace, type EtcdSettings } from "./EtcdMember.ts";
-import { readHostClocks } from "./hostClocks.ts";
-import { keepRoster } from "./roster.ts";
+} from "./settings.ts";
 
 /** A member and its host. */
 export interface EtcdClusterMember extends EtcdMemberPlace {

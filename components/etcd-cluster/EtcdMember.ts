@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
-import { childOptions, componentOptions } from "../lib/childOptions.ts";
-import { type EtcdArchive, type EtcdPackage, flagList, type MemberIdentity, memberLine } from "../lib/etcd.ts";
-import type { Roster } from "../lib/etcdRoster.ts";
+import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import type { Issued } from "./certificates.ts";
+import type { Roster } from "./rosterRules.ts";
+import { type EtcdArchive, type EtcdPackage, flagList, type MemberIdentity, memberLine } from "./settings.ts";
 
 /** Settings of a member that do not identify its cluster. */
 export interface EtcdSettings {

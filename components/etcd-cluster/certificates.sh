@@ -20,7 +20,7 @@
 SUBJECT="certificates of the etcd cluster"
 # A CA outlives every certificate that it signs, also as the next one.
 CA_DAYS=7300
-# Certificates are valid from an hour ago, since the hosts' clocks may be behind (BACKDATED_SEC in lib/clocks.ts).
+# Certificates are valid from an hour ago, since the hosts' clocks may be behind (BACKDATED_SEC in etcd-cluster/clocks.ts).
 EARLIER_SEC=3600
 
 check() { require_program openssl openssl; }

@@ -1,14 +1,14 @@
 import * as pulumi from "@pulumi/pulumi";
+import { unframed } from "../host-script/frame.ts";
 import { HostScript } from "../host-script/HostScript.ts";
 import { lastRunOf, unchanged, type Variables } from "../host-script/lastRun.ts";
 import { assignedIn } from "../host-script/scriptText.ts";
-import { type KeyPair, readCertificates, serialsNotValidYet } from "../lib/certificates.ts";
-import { CLOCK_FIX, nowSec, offsetText, rejectsNewCertificates } from "../lib/clocks.ts";
-import type { MemberIdentity } from "../lib/etcd.ts";
-import { unframed } from "../lib/frame.ts";
-import { reportDrift } from "../lib/probing.ts";
-import { valueIfKnown, withFixedMessage } from "../lib/sdk.ts";
+import { reportDrift } from "../lib/pulumi/probing.ts";
+import { valueIfKnown, withFixedMessage } from "../lib/pulumi/sdk.ts";
+import { type KeyPair, readCertificates, serialsNotValidYet } from "./certificateText.ts";
+import { CLOCK_FIX, nowSec, offsetText, rejectsNewCertificates } from "./clocks.ts";
 import type { HostClock } from "./hostClocks.ts";
+import type { MemberIdentity } from "./settings.ts";
 
 export interface CertificatesArgs {
   readonly members: pulumi.Input<readonly MemberIdentity[]>;

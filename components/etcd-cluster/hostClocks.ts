@@ -4,10 +4,10 @@ import { runScript, textOf } from "../host-script/hostShell.ts";
 import type { Login } from "../host-script/lastRun.ts";
 import { withLogin } from "../host-script/login.ts";
 import { printable } from "../host-script/probe.ts";
-import { clockOffset, nowSec } from "../lib/clocks.ts";
-import { probesOn } from "../lib/probing.ts";
-import { errorTail } from "../lib/run.ts";
-import { connection, valueIfKnown } from "../lib/sdk.ts";
+import { probesOn } from "../lib/pulumi/probing.ts";
+import { connection, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { errorTail } from "../lib/util/run.ts";
+import { clockOffset, nowSec } from "./clocks.ts";
 
 /** Longer than a preview waits for drift, because a busy host's clock would go unchecked. ssh gives up earlier on a host that is off. */
 const READ_MS = 30_000;

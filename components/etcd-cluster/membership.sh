@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # How the member NAME of an etcd cluster comes into it, stays in it and leaves it. A member's script includes this file
 # (member.sh) after process.sh, cause.sh and turn.sh. Variables: MEMBERS, as in --initial-cluster, of the settings; EXISTS, whether the
-# cluster was alive when its members or hosts last changed (yes, no or lost: lib/etcdRoster.ts).
+# cluster was alive when its members or hosts last changed (yes, no or lost: etcd-cluster/rosterRules.ts).
 
 # The member's URLs, after TLS is set.
 own_urls() {

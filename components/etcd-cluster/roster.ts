@@ -1,17 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
+import { unframed } from "../host-script/frame.ts";
 import { HostScript } from "../host-script/HostScript.ts";
 import { assignedIn } from "../host-script/scriptText.ts";
-import {
-  lossWarning,
-  nextRoster,
-  type Roster,
-  type RosterSettings,
-  readRoster,
-  rosterText,
-} from "../lib/etcdRoster.ts";
-import { unframed } from "../lib/frame.ts";
-import { recordedOfType } from "../lib/recorded.ts";
-import { unknown } from "../lib/sdk.ts";
+import { recordedOfType } from "../lib/pulumi/recorded.ts";
+import { unknown } from "../lib/pulumi/sdk.ts";
+import { lossWarning, nextRoster, type Roster, type RosterSettings, readRoster, rosterText } from "./rosterRules.ts";
 
 /** Keeps the roster of a cluster in the state. Its text is known once it is recorded, so no member acts on a decision that is not. */
 export function keepRoster(

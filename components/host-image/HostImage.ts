@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { HostScript, type SshHost } from "../host-script/HostScript.ts";
-import { childOptions, componentOptions } from "../lib/childOptions.ts";
-import { gated } from "../lib/gated.ts";
-import { ownerOf } from "../lib/identity.ts";
-import { asImageId } from "../lib/imageIds.ts";
-import { ownIdentity } from "../lib/ownLabels.ts";
-import { engineOf, previousAt } from "../lib/turns.ts";
+import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
+import { gated } from "../lib/pulumi/gated.ts";
+import { asImageId } from "../lib/pulumi/imageIds.ts";
+import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
+import { engineOf, previousAt } from "../lib/pulumi/turns.ts";
+import { ownerOf } from "../lib/util/identity.ts";
 import { ownName } from "./ownName.ts";
 
 export interface HostImageArgs {

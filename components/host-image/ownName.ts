@@ -1,5 +1,5 @@
-import { digest } from "../lib/digest.ts";
-import { ownIdentity } from "../lib/ownLabels.ts";
+import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
+import { digest } from "../lib/util/digest.ts";
 
 /**
  * A name of an image that only this stack uses; its tag stands for `content`. Its registry is `localhost`, because a swarm's nodes try to

@@ -1,20 +1,20 @@
 import { createHash } from "node:crypto";
 import { local, remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { dialLimits } from "../lib/dialLimits.ts";
-import { type After, formerParent, withAfter } from "../lib/firstRelease.ts";
-import { unframed } from "../lib/frame.ts";
-import { foreseen } from "../lib/gated.ts";
-import { noteChange } from "../lib/probing.ts";
-import { quote } from "../lib/quote.ts";
-import { valueIfKnown } from "../lib/sdk.ts";
-import { loginProblem } from "../lib/sshOptions.ts";
+import { type After, formerParent, withAfter } from "../compat/firstRelease.ts";
+import { foreseen } from "../lib/pulumi/gated.ts";
+import { noteChange } from "../lib/pulumi/probing.ts";
+import { valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { quote } from "../lib/util/quote.ts";
+import { dialLimits } from "./dialLimits.ts";
 import { assess, hasProbe, isDrift, reportAssessment } from "./drift.ts";
+import { unframed } from "./frame.ts";
 import type { Host, JumpHost, PinnedConnection, SshHost } from "./host.ts";
 import { isGone } from "./host.ts";
 import { foreseenOutput, keptTriggers, type LastRun, lastRunOf } from "./lastRun.ts";
 import { secretsOf } from "./masking.ts";
 import { assignments, LOCAL_PREAMBLE, readScript, withVerbs } from "./scriptText.ts";
+import { loginProblem } from "./sshOptions.ts";
 
 export type { Host, JumpHost, PinnedConnection, SshHost };
 

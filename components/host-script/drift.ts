@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { probesOn, progress, reportDrift, reportUnknown } from "../lib/probing.ts";
-import { valueIfKnown } from "../lib/sdk.ts";
+import { probesOn, progress, reportDrift, reportUnknown } from "../lib/pulumi/probing.ts";
+import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import type { Host, SshHost } from "./host.ts";
 import type { LastRun } from "./lastRun.ts";
 import { masked } from "./masking.ts";

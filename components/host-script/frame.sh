@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Prints output between two marks, because a login shell may print text before and after it. components/lib/frame.ts has
+# Prints output between two marks, because a login shell may print text before and after it. components/host-script/frame.ts has
 # the same marks and removes them.
 FRAME_BEGIN='<dockernet:1>'
 FRAME_END='</dockernet:1>'

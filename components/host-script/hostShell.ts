@@ -1,7 +1,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
-import { noiseBefore, unframed, unframedBytes } from "../lib/frame.ts";
-import { quote } from "../lib/quote.ts";
-import { errorTail, type Failure, type RunOptions, run, runForBytes } from "../lib/run.ts";
+import { quote } from "../lib/util/quote.ts";
+import { errorTail, type Failure, type RunOptions, run, runForBytes } from "../lib/util/run.ts";
+import { noiseBefore, unframed, unframedBytes } from "./frame.ts";
 import { readScript } from "./scriptText.ts";
 
 // How a program and the lab command run something on a host. Only Pulumi's steps go another way, through the command provider.

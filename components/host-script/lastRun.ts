@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import { unframed } from "../lib/frame.ts";
-import { type Recorded, recordedAs } from "../lib/recorded.ts";
-import { valueIfKnown } from "../lib/sdk.ts";
+import { type Recorded, recordedAs } from "../lib/pulumi/recorded.ts";
+import { valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { unframed } from "./frame.ts";
 import type { Host, PinnedConnection } from "./host.ts";
 import { assignments } from "./scriptText.ts";
 

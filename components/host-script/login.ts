@@ -1,9 +1,9 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { loginProblem, type SshJump, sshOptions } from "../lib/sshOptions.ts";
 import { type HostShell, sshShell } from "./hostShell.ts";
 import type { Login } from "./lastRun.ts";
 import { privateFolder } from "./privateFolder.ts";
+import { loginProblem, type SshJump, sshOptions } from "./sshOptions.ts";
 
 /**
  * Calls `use` with the shell for a connection of the command provider. The provider runs

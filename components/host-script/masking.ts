@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { unframed } from "../lib/frame.ts";
-import { valueIfKnown } from "../lib/sdk.ts";
+import { valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { unframed } from "./frame.ts";
 import type { LastRun, Variables } from "./lastRun.ts";
 import { printable } from "./probe.ts";
 import { assignedIn } from "./scriptText.ts";

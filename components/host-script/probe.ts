@@ -1,9 +1,9 @@
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import * as pulumi from "@pulumi/pulumi";
-import { ANSWER_MS, progress } from "../lib/probing.ts";
-import { quote } from "../lib/quote.ts";
-import { perRun } from "../lib/sdk.ts";
+import { ANSWER_MS, progress } from "../lib/pulumi/probing.ts";
+import { perRun } from "../lib/pulumi/sdk.ts";
+import { quote } from "../lib/util/quote.ts";
 import { type HostShell, LOCAL_SHELL, openShell } from "./hostShell.ts";
 import type { Login } from "./lastRun.ts";
 import { withLogin } from "./login.ts";

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { quote } from "../lib/quote.ts";
+import { quote } from "../lib/util/quote.ts";
 
 /** A line that includes another file, with the preceding shellcheck directive for its path. */
 const INCLUDE = /^(?:# shellcheck source=\S+\n)?\. (\.{1,2}\/\S+)$/gm;

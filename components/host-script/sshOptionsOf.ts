@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { loginProblem, sshOptions, withoutKey } from "../lib/sshOptions.ts";
 import type { SshHost } from "./HostScript.ts";
+import { loginProblem, sshOptions, withoutKey } from "./sshOptions.ts";
 
 /** Arguments of ssh for a host (see {@link sshOptions}), without private keys. */
 export function sshOptionsOf({ connection, keyFile, jump, slowness }: SshHost): pulumi.Output<string[]> {

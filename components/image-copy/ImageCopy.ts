@@ -2,11 +2,11 @@ import * as pulumi from "@pulumi/pulumi";
 import { ownName } from "../host-image/ownName.ts";
 import { HostScript, type SshHost } from "../host-script/HostScript.ts";
 import { sshOptionsOf } from "../host-script/sshOptionsOf.ts";
-import { childOptions, componentOptions } from "../lib/childOptions.ts";
-import { gated } from "../lib/gated.ts";
-import { ownerOf } from "../lib/identity.ts";
-import { asImageId } from "../lib/imageIds.ts";
-import { ownIdentity } from "../lib/ownLabels.ts";
+import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
+import { gated } from "../lib/pulumi/gated.ts";
+import { asImageId } from "../lib/pulumi/imageIds.ts";
+import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
+import { ownerOf } from "../lib/util/identity.ts";
 
 export interface ImageCopyArgs {
   /** Id of the image on the engine that this host's `docker` command talks to. */

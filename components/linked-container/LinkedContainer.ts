@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
-import { childOptions, componentOptions } from "../lib/childOptions.ts";
-import { gated } from "../lib/gated.ts";
-import { labelLines } from "../lib/labels.ts";
-import { ownLabels } from "../lib/ownLabels.ts";
+import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
+import { gated } from "../lib/pulumi/gated.ts";
+import { labelLines } from "../lib/pulumi/labels.ts";
+import { ownLabels } from "../lib/pulumi/ownLabels.ts";
 
 export interface LinkedContainerArgs {
   /**

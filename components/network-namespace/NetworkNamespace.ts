@@ -1,12 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
+import { type After, withAfter } from "../compat/firstRelease.ts";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
-import { checked } from "../lib/checked.ts";
-import { childOptions, componentOptions } from "../lib/childOptions.ts";
-import { type After, withAfter } from "../lib/firstRelease.ts";
-import { gated } from "../lib/gated.ts";
-import { ownerOf } from "../lib/identity.ts";
-import { namespaceNameProblem } from "../lib/kernelNames.ts";
-import { ownIdentity } from "../lib/ownLabels.ts";
+import { checked } from "../lib/pulumi/checked.ts";
+import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
+import { gated } from "../lib/pulumi/gated.ts";
+import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
+import { ownerOf } from "../lib/util/identity.ts";
+import { namespaceNameProblem } from "../lib/util/kernelNames.ts";
 
 export interface NetworkNamespaceArgs {
   /**

@@ -1,15 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { isGone } from "../host-script/host.ts";
-import { checked } from "../lib/checked.ts";
-import { childOptions, componentOptions } from "../lib/childOptions.ts";
-import { networkNameProblem } from "../lib/dockerNames.ts";
-import { foreseen, gated } from "../lib/gated.ts";
-import { labelLines, labelLinesProblem } from "../lib/labels.ts";
-import { ownLabels } from "../lib/ownLabels.ts";
-import { reservedProblem } from "../lib/ranges.ts";
-import { recordedOfType } from "../lib/recorded.ts";
-import { childUrn, nameIn } from "../lib/urn.ts";
+import { checked } from "../lib/pulumi/checked.ts";
+import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
+import { foreseen, gated } from "../lib/pulumi/gated.ts";
+import { labelLines, labelLinesProblem } from "../lib/pulumi/labels.ts";
+import { ownLabels } from "../lib/pulumi/ownLabels.ts";
+import { recordedOfType } from "../lib/pulumi/recorded.ts";
+import { networkNameProblem } from "../lib/util/dockerNames.ts";
+import { reservedProblem } from "../lib/util/ranges.ts";
+import { childUrn, nameIn } from "../lib/util/urn.ts";
 import { mtuProblem, mtuVariables } from "./mtu.ts";
 
 /** An engine with a cluster store. */

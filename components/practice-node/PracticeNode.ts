@@ -1,17 +1,17 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { type After, withAfter } from "../compat/firstRelease.ts";
 import { reconnect } from "../container/networks.ts";
+import { containerOptions } from "../container/options.ts";
 import { sceneOf } from "../container/scene.ts";
 import { dataVolume } from "../data-volume/dataVolume.ts";
 import { HostScript, type SshHost } from "../host-script/HostScript.ts";
 import { readScript } from "../host-script/scriptText.ts";
-import { checked } from "../lib/checked.ts";
-import { childOptions, componentOptions } from "../lib/childOptions.ts";
-import { containerOptions } from "../lib/containerOptions.ts";
-import { type After, withAfter } from "../lib/firstRelease.ts";
-import { gated } from "../lib/gated.ts";
-import { labelList } from "../lib/labels.ts";
-import { previousAt, takeTurn } from "../lib/turns.ts";
+import { checked } from "../lib/pulumi/checked.ts";
+import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
+import { gated } from "../lib/pulumi/gated.ts";
+import { labelList } from "../lib/pulumi/labels.ts";
+import { previousAt, takeTurn } from "../lib/pulumi/turns.ts";
 import { SshKey } from "../ssh-key/SshKey.ts";
 import { nodeHosts } from "./nodeHosts.ts";
 

@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { SshHost } from "../host-script/HostScript.ts";
-import { gated } from "../lib/gated.ts";
+import { gated } from "../lib/pulumi/gated.ts";
 import type { SshKey } from "../ssh-key/SshKey.ts";
 
 /** Access data of a practice node. */

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { HostScript, type SshHost } from "../host-script/HostScript.ts";
-import { childOptions, componentOptions } from "../lib/childOptions.ts";
+import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { nodeHosts } from "../practice-node/nodeHosts.ts";
 import { SshKey } from "../ssh-key/SshKey.ts";
 import { EMULATED_SLOWNESS, READY_MARGIN_SEC, VM_DEFAULTS } from "./defaults.ts";

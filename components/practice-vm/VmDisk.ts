@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { HostScript } from "../host-script/HostScript.ts";
-import { childOptions, componentOptions } from "../lib/childOptions.ts";
+import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 
 export interface VmDiskArgs {
   /** Id of the image built from `images/vm`: {@link ServiceImage.imageId}. */

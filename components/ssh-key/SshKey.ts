@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { HostScript } from "../host-script/HostScript.ts";
-import { childOptions, componentOptions } from "../lib/childOptions.ts";
-import { gated } from "../lib/gated.ts";
+import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
+import { gated } from "../lib/pulumi/gated.ts";
 
 export interface SshKeyArgs {
   /**

@@ -1,20 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
+import { peerVariables } from "../docker-engine/peers.ts";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { isGone } from "../host-script/host.ts";
 import { readScript } from "../host-script/scriptText.ts";
-import { checked } from "../lib/checked.ts";
-import { childOptions, componentOptions } from "../lib/childOptions.ts";
-import { foreseen, gated } from "../lib/gated.ts";
-import { peerVariables } from "../lib/peers.ts";
-import { PORTS } from "../lib/ports.ts";
-import {
-  dataPortProblem,
-  managersWarning,
-  nodeLine,
-  poolsProblem,
-  type SwarmPlace,
-  swarmProblem,
-} from "../lib/swarm.ts";
+import { checked } from "../lib/pulumi/checked.ts";
+import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
+import { foreseen, gated } from "../lib/pulumi/gated.ts";
+import { PORTS } from "../lib/util/ports.ts";
+import { dataPortProblem, managersWarning, nodeLine, poolsProblem, type SwarmPlace, swarmProblem } from "./settings.ts";
 
 /** A node of a swarm and its host. */
 export interface SwarmNode extends SwarmPlace {

@@ -1,12 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
-import { checked } from "../lib/checked.ts";
-import { childOptions, componentOptions } from "../lib/childOptions.ts";
-import { networkNameProblem } from "../lib/dockerNames.ts";
-import { foreseen, gated } from "../lib/gated.ts";
-import { labelLines, labelLinesProblem } from "../lib/labels.ts";
-import { ownLabels } from "../lib/ownLabels.ts";
-import { reservedProblem } from "../lib/ranges.ts";
+import { checked } from "../lib/pulumi/checked.ts";
+import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
+import { foreseen, gated } from "../lib/pulumi/gated.ts";
+import { labelLines, labelLinesProblem } from "../lib/pulumi/labels.ts";
+import { ownLabels } from "../lib/pulumi/ownLabels.ts";
+import { networkNameProblem } from "../lib/util/dockerNames.ts";
+import { reservedProblem } from "../lib/util/ranges.ts";
 import { mtuProblem, mtuVariables } from "../overlay-network/mtu.ts";
 
 /** A node whose containers are to join a network. */

@@ -1,12 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import { HostScript } from "../host-script/HostScript.ts";
-import { checked } from "../lib/checked.ts";
-import { childOptions, componentOptions } from "../lib/childOptions.ts";
-import { gated } from "../lib/gated.ts";
-import { ownerOf, stackLabels } from "../lib/identity.ts";
-import { ownIdentity } from "../lib/ownLabels.ts";
-import type { ServiceFile, SwarmServiceArgs } from "../lib/serviceArgs.ts";
-import { type ServiceShape, serviceParts, serviceProblem, updateDelaySec } from "../lib/serviceSpec.ts";
+import { checked } from "../lib/pulumi/checked.ts";
+import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
+import { gated } from "../lib/pulumi/gated.ts";
+import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
+import { ownerOf, stackLabels } from "../lib/util/identity.ts";
+import type { ServiceFile, SwarmServiceArgs } from "./args.ts";
+import { type ServiceShape, serviceParts, serviceProblem, updateDelaySec } from "./spec.ts";
 
 export type { ServiceFile, SwarmServiceArgs };
 

@@ -1,12 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
-import { checked } from "../lib/checked.ts";
-import { childOptions, componentOptions } from "../lib/childOptions.ts";
 import { cableProblem, networkOf, withoutPrefix } from "../lib/cidr.ts";
-import { ownerOf } from "../lib/identity.ts";
-import { interfaceNameProblem } from "../lib/kernelNames.ts";
-import { ownIdentity } from "../lib/ownLabels.ts";
-import { reservedProblem } from "../lib/ranges.ts";
+import { checked } from "../lib/pulumi/checked.ts";
+import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
+import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
+import { ownerOf } from "../lib/util/identity.ts";
+import { interfaceNameProblem } from "../lib/util/kernelNames.ts";
+import { reservedProblem } from "../lib/util/ranges.ts";
 
 /** One end of a veth pair. */
 export interface VethEnd {

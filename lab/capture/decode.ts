@@ -1,4 +1,4 @@
-import { PORTS } from "../../components/lib/ports.ts";
+import { PORTS } from "../../components/lib/util/ports.ts";
 
 /** An IPv4 address, with the port for TCP and UDP. */
 export interface End {

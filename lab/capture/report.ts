@@ -1,4 +1,4 @@
-import { PORTS } from "../../components/lib/ports.ts";
+import { PORTS } from "../../components/lib/util/ports.ts";
 import { table } from "../cli/table.ts";
 import type { End, Packet } from "./decode.ts";
 import type { Journey } from "./journeys.ts";

@@ -1,5 +1,5 @@
 import { withoutPrefix } from "../../components/lib/cidr.ts";
-import { PORTS } from "../../components/lib/ports.ts";
+import { PORTS } from "../../components/lib/util/ports.ts";
 import { hostOf, parseNodeId } from "../../stacks/topology/nodeId.ts";
 import type { TopologyNode } from "../../stacks/topology/topology.ts";
 import { networkOf, running } from "../checks/from.ts";

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { setTimeout } from "node:timers/promises";
 import { LOCAL_SHELL, openShell } from "../../components/host-script/hostShell.ts";
 import { readScript } from "../../components/host-script/scriptText.ts";
-import { quote } from "../../components/lib/quote.ts";
+import { quote } from "../../components/lib/util/quote.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
 import { LabError } from "../cli/errors.ts";
 import { shellOn } from "../observe/overSsh.ts";

@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import { LoginShellError, textOf } from "../../components/host-script/hostShell.ts";
-import { counted } from "../../components/lib/lists.ts";
-import { word } from "../../components/lib/quote.ts";
-import { errorTail, run, TimeoutError } from "../../components/lib/run.ts";
-import { jumpCommand } from "../../components/lib/sshOptions.ts";
+import { jumpCommand } from "../../components/host-script/sshOptions.ts";
+import { counted } from "../../components/lib/util/lists.ts";
+import { word } from "../../components/lib/util/quote.ts";
+import { errorTail, run, TimeoutError } from "../../components/lib/util/run.ts";
 import type { HostAccess, JumpAccess } from "../../stacks/settings/access.ts";
 import { keyFileProblem } from "../../stacks/settings/keyFile.ts";
 import type { LoginStep } from "../../stacks/settings/loginAdvice.ts";

@@ -1,5 +1,5 @@
 import { overlap } from "../../components/lib/cidr.ts";
-import { type Identity, ownerOf } from "../../components/lib/identity.ts";
+import { type Identity, ownerOf } from "../../components/lib/util/identity.ts";
 import { hostInterfaces } from "../../stacks/environment/unlabelled.ts";
 import type { Config } from "../../stacks/settings/config.ts";
 import { publishAddressOn } from "../../stacks/settings/placement.ts";

@@ -1,5 +1,5 @@
-import { CLOCK_FIX, clockOffset, offsetText, rejectsNewCertificates } from "../../components/lib/clocks.ts";
-import { evenSizeWarning } from "../../components/lib/etcd.ts";
+import { CLOCK_FIX, clockOffset, offsetText, rejectsNewCertificates } from "../../components/etcd-cluster/clocks.ts";
+import { evenSizeWarning } from "../../components/etcd-cluster/settings.ts";
 import type { Config } from "../../stacks/settings/config.ts";
 import { overlayOf } from "../../stacks/settings/placement.ts";
 import { engineInfo } from "../observe/engineInfo.ts";

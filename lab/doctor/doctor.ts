@@ -1,5 +1,5 @@
-import { ownerOf } from "../../components/lib/identity.ts";
-import { errorTail, run } from "../../components/lib/run.ts";
+import { ownerOf } from "../../components/lib/util/identity.ts";
+import { errorTail, run } from "../../components/lib/util/run.ts";
 import { vmName } from "../../stacks/environment/unlabelled.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
 import { type Config, parseHosts } from "../../stacks/settings/config.ts";

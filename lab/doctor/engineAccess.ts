@@ -1,4 +1,4 @@
-import { errorTail } from "../../components/lib/run.ts";
+import { errorTail } from "../../components/lib/util/run.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
 import type { Config } from "../../stacks/settings/config.ts";
 import { hostEngine } from "../../stacks/settings/hostNeeds.ts";

@@ -1,8 +1,8 @@
-import { engineVariables } from "../../components/lib/engineSource.ts";
-import { sourceVariables } from "../../components/lib/etcd.ts";
-import { ownerOf } from "../../components/lib/identity.ts";
-import { peerVariables } from "../../components/lib/peers.ts";
-import { PORTS } from "../../components/lib/ports.ts";
+import { peerVariables } from "../../components/docker-engine/peers.ts";
+import { engineVariables } from "../../components/docker-engine/source.ts";
+import { sourceVariables } from "../../components/etcd-cluster/settings.ts";
+import { ownerOf } from "../../components/lib/util/identity.ts";
+import { PORTS } from "../../components/lib/util/ports.ts";
 import type { LabName } from "../../stacks/labs/index.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
 import type { Config } from "../../stacks/settings/config.ts";

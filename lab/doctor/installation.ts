@@ -1,4 +1,4 @@
-import { ownerOf } from "../../components/lib/identity.ts";
+import { ownerOf } from "../../components/lib/util/identity.ts";
 import type { Config } from "../../stacks/settings/config.ts";
 import type { FactScript, Facts } from "../observe/facts.ts";
 

@@ -1,4 +1,4 @@
-import { listed } from "../../components/lib/lists.ts";
+import { listed } from "../../components/lib/util/lists.ts";
 import type { Config } from "../../stacks/settings/config.ts";
 import { hostsOf, isLost } from "../../stacks/settings/placement.ts";
 import { type Finding, ok, warning } from "../observe/finding.ts";

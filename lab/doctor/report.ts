@@ -1,4 +1,4 @@
-import { counted } from "../../components/lib/lists.ts";
+import { counted } from "../../components/lib/util/lists.ts";
 import { table } from "../cli/table.ts";
 import type { Finding, Level } from "../observe/finding.ts";
 

@@ -1,5 +1,5 @@
 import { isIPv4 } from "node:net";
-import { errorTail } from "../../components/lib/run.ts";
+import { errorTail } from "../../components/lib/util/run.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
 import { accessToOwn } from "../../stacks/settings/hosts.ts";
 import { type Facts, readFacts, shellScript } from "../observe/facts.ts";

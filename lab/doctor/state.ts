@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { dirname, join } from "node:path";
-import { DEFAULT_ENGINE } from "../../components/lib/dockerNames.ts";
-import { errorTail, run } from "../../components/lib/run.ts";
+import { DEFAULT_ENGINE } from "../../components/lib/util/dockerNames.ts";
+import { errorTail, run } from "../../components/lib/util/run.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
 import { engineSettingProblem } from "../../stacks/settings/engineSetting.ts";
 import { PROJECT } from "../../toolchain/environment.ts";

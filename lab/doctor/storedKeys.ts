@@ -1,4 +1,4 @@
-import { word } from "../../components/lib/quote.ts";
+import { word } from "../../components/lib/util/quote.ts";
 import type { OwnHost } from "../../stacks/settings/hosts.ts";
 import { type Finding, warning } from "../observe/finding.ts";
 

@@ -1,4 +1,4 @@
-import { PORTS } from "../../components/lib/ports.ts";
+import { PORTS } from "../../components/lib/util/ports.ts";
 import { hostOf } from "../../stacks/topology/nodeId.ts";
 import type { Context } from "../findings/context.ts";
 import {

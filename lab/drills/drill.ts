@@ -1,5 +1,5 @@
 import { readScript } from "../../components/host-script/scriptText.ts";
-import { errorTail } from "../../components/lib/run.ts";
+import { errorTail } from "../../components/lib/util/run.ts";
 import { hostId } from "../../stacks/topology/nodeId.ts";
 import { select } from "../checks/select.ts";
 import { type Result, verify } from "../checks/verify.ts";

@@ -1,4 +1,4 @@
-import { counted } from "../../components/lib/lists.ts";
+import { counted } from "../../components/lib/util/lists.ts";
 import { LabError } from "../cli/errors.ts";
 import { type Context, environmentHost } from "../findings/context.ts";
 import { membersOf } from "../findings/host.ts";

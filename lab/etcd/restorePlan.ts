@@ -1,5 +1,5 @@
-import { unframed } from "../../components/lib/frame.ts";
-import { counted } from "../../components/lib/lists.ts";
+import { unframed } from "../../components/host-script/frame.ts";
+import { counted } from "../../components/lib/util/lists.ts";
 import { changes, digestOf, type EtcdKey, inKeys, readableKey } from "../observe/etcd/keys.ts";
 import { megabytes } from "../observe/etcd/room.ts";
 import type { Resource } from "../state/stackExport.ts";

@@ -1,4 +1,4 @@
-import { GWBRIDGE } from "../../components/lib/dockerNames.ts";
+import { GWBRIDGE } from "../../components/lib/util/dockerNames.ts";
 import type { Container } from "../observe/containers.ts";
 import { type Finding, onHost, problem, warning } from "../observe/finding.ts";
 import { observe } from "../observe/observe.ts";

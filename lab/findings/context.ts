@@ -1,4 +1,4 @@
-import { objectName } from "../../components/lib/identity.ts";
+import { objectName } from "../../components/lib/util/identity.ts";
 import type { Finding } from "../observe/finding.ts";
 import { expectedMachines, machineNames, readMachines } from "../observe/machines.ts";
 import type { ObservedHost } from "../observe/session.ts";

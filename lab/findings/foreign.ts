@@ -1,4 +1,4 @@
-import { isEngineNetwork } from "../../components/lib/dockerNames.ts";
+import { isEngineNetwork } from "../../components/lib/util/dockerNames.ts";
 import { hostOfSource } from "../../stacks/checks/fields.ts";
 import { hostOf } from "../../stacks/topology/nodeId.ts";
 import type { Result } from "../checks/verify.ts";

@@ -1,4 +1,4 @@
-import { failureTolerance } from "../../components/lib/etcd.ts";
+import { failureTolerance } from "../../components/etcd-cluster/settings.ts";
 import { hostOf } from "../../stacks/topology/nodeId.ts";
 import { clusterStore, lacksEngine } from "../observe/engineInfo.ts";
 import { enginesOf, hindrances, restartOf } from "../observe/engineSettings.ts";

@@ -1,4 +1,4 @@
-import { stackLabels } from "../../components/lib/identity.ts";
+import { stackLabels } from "../../components/lib/util/identity.ts";
 import { hostId, nodeId } from "../../stacks/topology/nodeId.ts";
 import type { Topology, TopologyNode } from "../../stacks/topology/topology.ts";
 import { type Container, ownContainers } from "../observe/containers.ts";

@@ -1,4 +1,4 @@
-import { ownerOf, stackLabels } from "../../components/lib/identity.ts";
+import { ownerOf, stackLabels } from "../../components/lib/util/identity.ts";
 import { hostId } from "../../stacks/topology/nodeId.ts";
 import { isListed, markedNamespaces, presenceOf, unexpectedOn } from "../findings/presence.ts";
 import { type Container, ownContainers } from "../observe/containers.ts";

@@ -1,4 +1,4 @@
-import { PORTS } from "../../components/lib/ports.ts";
+import { PORTS } from "../../components/lib/util/ports.ts";
 import { storeKeys } from "../observe/etcd.ts";
 import { problem } from "../observe/finding.ts";
 import { portsInWords } from "../observe/hostPorts.ts";

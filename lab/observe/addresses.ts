@@ -1,5 +1,5 @@
 import { isInside } from "../../components/lib/cidr.ts";
-import { PRIVATE } from "../../components/lib/ranges.ts";
+import { PRIVATE } from "../../components/lib/util/ranges.ts";
 
 /** Returns the private range of an address; undefined if the address is not private. */
 export const privateRange = (address: string): string | undefined => PRIVATE.find((range) => isInside(range, address));

@@ -8,8 +8,8 @@ import {
   sshShell,
   textOf,
 } from "../../components/host-script/hostShell.ts";
-import { type Failure, run, TimeoutError } from "../../components/lib/run.ts";
-import { KEPT_SEC, type SshTarget, sshOptions } from "../../components/lib/sshOptions.ts";
+import { KEPT_SEC, type SshTarget, sshOptions } from "../../components/host-script/sshOptions.ts";
+import { type Failure, run, TimeoutError } from "../../components/lib/util/run.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { accountHome } from "../../toolchain/home.ts";

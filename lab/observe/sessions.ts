@@ -1,7 +1,7 @@
 import { scriptOf } from "../../components/host-script/hostShell.ts";
 import { isInside, withoutPrefix } from "../../components/lib/cidr.ts";
-import { inspectObjects, type ObjectKind } from "../../components/lib/inspectObjects.ts";
-import { errorTail, run } from "../../components/lib/run.ts";
+import { inspectObjects, type ObjectKind } from "../../components/lib/util/inspectObjects.ts";
+import { errorTail, run } from "../../components/lib/util/run.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
 import { runOrUndefined } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";

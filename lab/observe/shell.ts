@@ -1,4 +1,4 @@
-import { word } from "../../components/lib/quote.ts";
+import { word } from "../../components/lib/util/quote.ts";
 
 /** Text that is safe to paste into a shell. Only this file makes one, so a string cannot pass for it. */
 class Shell {

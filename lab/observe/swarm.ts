@@ -1,7 +1,7 @@
 import * as z from "zod";
-import { failureTolerance } from "../../components/lib/etcd.ts";
-import { inspectObjects } from "../../components/lib/inspectObjects.ts";
-import { errorTail } from "../../components/lib/run.ts";
+import { failureTolerance } from "../../components/etcd-cluster/settings.ts";
+import { inspectObjects } from "../../components/lib/util/inspectObjects.ts";
+import { errorTail } from "../../components/lib/util/run.ts";
 import { ProbeError } from "./probeError.ts";
 import { readJson } from "./readJson.ts";
 import type { HostSession, HostSessions } from "./session.ts";

@@ -1,5 +1,5 @@
 import { join, relative } from "node:path";
-import type { Identity } from "../../components/lib/identity.ts";
+import type { Identity } from "../../components/lib/util/identity.ts";
 import {
   CABLE_ENDS,
   hostInterfaces,

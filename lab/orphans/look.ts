@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import * as z from "zod";
-import { errorTail } from "../../components/lib/run.ts";
+import { errorTail } from "../../components/lib/util/run.ts";
 import { userKeyFile } from "../../stacks/environment/unlabelled.ts";
 import { PROJECT, PROJECT_NAME } from "../../toolchain/environment.ts";
 import { SERVICE_LABEL } from "../observe/containers.ts";

@@ -1,4 +1,4 @@
-import { LAB_LABEL } from "../../components/lib/identity.ts";
+import { LAB_LABEL } from "../../components/lib/util/identity.ts";
 import type { Container } from "../observe/containers.ts";
 import { identityOf } from "../state/environments.ts";
 import { environmentOf, type Marked } from "../state/ours.ts";

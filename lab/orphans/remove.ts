@@ -1,5 +1,5 @@
 import { assignments, readScript, withVerbs } from "../../components/host-script/scriptText.ts";
-import { errorTail } from "../../components/lib/run.ts";
+import { errorTail } from "../../components/lib/util/run.ts";
 import { markOf } from "../state/ours.ts";
 import { KINDS, type SweptKind } from "./kinds.ts";
 import type { Leftover } from "./survey.ts";

@@ -1,4 +1,4 @@
-import { errorTail } from "../../components/lib/run.ts";
+import { errorTail } from "../../components/lib/util/run.ts";
 import { vmName } from "../../stacks/environment/unlabelled.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
 import { backendFolder } from "../../toolchain/fileBackend.ts";

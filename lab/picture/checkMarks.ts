@@ -1,4 +1,4 @@
-import { objectName } from "../../components/lib/identity.ts";
+import { objectName } from "../../components/lib/util/identity.ts";
 import type { Source, Target } from "../../stacks/checks/fields.ts";
 import { hostOfSource, isHost } from "../../stacks/checks/fields.ts";
 import type { Check } from "../../stacks/checks/kinds.ts";

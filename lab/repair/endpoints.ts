@@ -1,4 +1,4 @@
-import { errorTail } from "../../components/lib/run.ts";
+import { errorTail } from "../../components/lib/util/run.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
 import { LabError } from "../cli/errors.ts";
 import { type FactScript, readFacts, shellScript } from "../observe/facts.ts";

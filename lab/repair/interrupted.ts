@@ -1,5 +1,5 @@
 import { rmSync } from "node:fs";
-import { DIGESTS_LABEL } from "../../components/lib/digest.ts";
+import { DIGESTS_LABEL } from "../../components/lib/util/digest.ts";
 import { LabError } from "../cli/errors.ts";
 import type { Finding } from "../observe/finding.ts";
 import { end, type Process } from "../observe/processes.ts";

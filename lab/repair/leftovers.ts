@@ -1,4 +1,4 @@
-import { LAB_LABEL } from "../../components/lib/identity.ts";
+import { LAB_LABEL } from "../../components/lib/util/identity.ts";
 import { accessToOwn } from "../../stacks/settings/hosts.ts";
 import type { Topology } from "../../stacks/topology/topology.ts";
 import { LabError } from "../cli/errors.ts";

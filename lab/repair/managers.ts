@@ -1,5 +1,5 @@
-import { failureTolerance } from "../../components/lib/etcd.ts";
-import { errorTail } from "../../components/lib/run.ts";
+import { failureTolerance } from "../../components/etcd-cluster/settings.ts";
+import { errorTail } from "../../components/lib/util/run.ts";
 import { LabError } from "../cli/errors.ts";
 import { type Facts, readFacts, shellScript } from "../observe/facts.ts";
 import type { Finding } from "../observe/finding.ts";

@@ -1,4 +1,4 @@
-import { failureTolerance } from "../../components/lib/etcd.ts";
+import { failureTolerance } from "../../components/etcd-cluster/settings.ts";
 import { LabError } from "../cli/errors.ts";
 import { having, judgeQuorum, standingsOf } from "../doctor/quorum.ts";
 import { saveBackup } from "../etcd/backup.ts";

@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises";
-import { failureTolerance } from "../../components/lib/etcd.ts";
-import { objectName } from "../../components/lib/identity.ts";
+import { failureTolerance } from "../../components/etcd-cluster/settings.ts";
+import { objectName } from "../../components/lib/util/identity.ts";
 import { hostId, parseNodeId } from "../../stacks/topology/nodeId.ts";
 import { slowest } from "../checks/probe.ts";
 import { type Context, contextOf, environmentHost } from "../findings/context.ts";

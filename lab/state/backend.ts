@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { errorTail, run } from "../../components/lib/run.ts";
+import { errorTail, run } from "../../components/lib/util/run.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { LabError } from "../cli/errors.ts";
 import { sh } from "../observe/shell.ts";

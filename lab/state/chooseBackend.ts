@@ -1,6 +1,6 @@
 // A user with a login has two backends: the login's and the checkout's. A stack is in the login's backend, unless only
 // the checkout has a stack of that name. PULUMI_BACKEND_URL overrides this, and is always set if there is no login.
-import { errorTail, run, TimeoutError } from "../../components/lib/run.ts";
+import { errorTail, run, TimeoutError } from "../../components/lib/util/run.ts";
 import { enter, PROJECT } from "../../toolchain/environment.ts";
 import { backendFolder, CHECKOUT_BACKEND, CHECKOUT_URL, filesIn, stacksFolder } from "../../toolchain/fileBackend.ts";
 import { LabError } from "../cli/errors.ts";

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { errorTail, run } from "../../components/lib/run.ts";
+import { errorTail, run } from "../../components/lib/util/run.ts";
 import { parsed } from "../observe/readJson.ts";
 import { nameOf, recordedResources } from "./stackExport.ts";
 

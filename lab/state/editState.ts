@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { errorTail, run } from "../../components/lib/run.ts";
+import { errorTail, run } from "../../components/lib/util/run.ts";
 import { keepCopies } from "../../toolchain/copies.ts";
 import { LabError } from "../cli/errors.ts";
 import { NO_STACK } from "./stackExport.ts";

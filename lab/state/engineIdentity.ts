@@ -1,7 +1,7 @@
+import { unframed } from "../../components/host-script/frame.ts";
 import { assignments, readScript } from "../../components/host-script/scriptText.ts";
-import { DEFAULT_ENGINE } from "../../components/lib/dockerNames.ts";
-import { unframed } from "../../components/lib/frame.ts";
-import { errorTail, run } from "../../components/lib/run.ts";
+import { DEFAULT_ENGINE } from "../../components/lib/util/dockerNames.ts";
+import { errorTail, run } from "../../components/lib/util/run.ts";
 import { renameProblem } from "../../stacks/settings/renamed.ts";
 import { backendFolder } from "../../toolchain/fileBackend.ts";
 import { runOrUndefined } from "../../toolchain/run.ts";

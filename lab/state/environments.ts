@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseDocument } from "yaml";
-import type { Identity } from "../../components/lib/identity.ts";
+import type { Identity } from "../../components/lib/util/identity.ts";
 import { PRESETS } from "../../stacks/settings/presets.ts";
 import { PROJECT, PROJECT_NAME } from "../../toolchain/environment.ts";
 import { LabError } from "../cli/errors.ts";

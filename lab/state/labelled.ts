@@ -1,5 +1,5 @@
-import { stackLabels } from "../../components/lib/identity.ts";
-import { errorTail } from "../../components/lib/run.ts";
+import { stackLabels } from "../../components/lib/util/identity.ts";
+import { errorTail } from "../../components/lib/util/run.ts";
 import { usesLocalEngine } from "../../stacks/settings/hostNeeds.ts";
 import { LabError } from "../cli/errors.ts";
 import { lacksEngine } from "../observe/engineInfo.ts";

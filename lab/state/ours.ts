@@ -1,4 +1,4 @@
-import { ownerOf } from "../../components/lib/identity.ts";
+import { ownerOf } from "../../components/lib/util/identity.ts";
 import { PROJECT_NAME } from "../../toolchain/environment.ts";
 import { identityOf } from "./environments.ts";
 

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { errorTail, run } from "../../components/lib/run.ts";
+import { errorTail, run } from "../../components/lib/util/run.ts";
 import { Check } from "../../stacks/checks/kinds.ts";
 import { HostAccess } from "../../stacks/settings/access.ts";
 import { lastOutputs } from "../../stacks/settings/lastOutputs.ts";

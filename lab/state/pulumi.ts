@@ -1,4 +1,4 @@
-import { errorTail, run } from "../../components/lib/run.ts";
+import { errorTail, run } from "../../components/lib/util/run.ts";
 import { keepCopies } from "../../toolchain/copies.ts";
 import { stream } from "../../toolchain/run.ts";
 import { LabError } from "../cli/errors.ts";

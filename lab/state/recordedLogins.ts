@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { dialLimits } from "../../components/lib/dialLimits.ts";
-import { sshOptions } from "../../components/lib/sshOptions.ts";
+import { dialLimits } from "../../components/host-script/dialLimits.ts";
+import { sshOptions } from "../../components/host-script/sshOptions.ts";
 import { accessToOwn, type OwnHost } from "../../stacks/settings/hosts.ts";
 import { editState } from "./editState.ts";
 import { hostsOfSettings } from "./logins.ts";

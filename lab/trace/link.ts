@@ -1,4 +1,4 @@
-import { PORTS } from "../../components/lib/ports.ts";
+import { PORTS } from "../../components/lib/util/ports.ts";
 import type { Interface } from "../observe/interfaces.ts";
 import type { Netns } from "../observe/netns.ts";
 import { hasAddress } from "../observe/observe.ts";

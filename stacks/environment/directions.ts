@@ -1,6 +1,6 @@
 import { isAddress, isInside } from "../../components/lib/cidr.ts";
-import { word } from "../../components/lib/quote.ts";
-import { LOOPBACK } from "../../components/lib/ranges.ts";
+import { word } from "../../components/lib/util/quote.ts";
+import { LOOPBACK } from "../../components/lib/util/ranges.ts";
 import { type Config, reachableAddress } from "../settings/config.ts";
 import { EVERY_ADDRESS } from "../settings/fields.ts";
 import type { OwnHost } from "../settings/hosts.ts";

@@ -2,9 +2,9 @@ import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { HostImageArgs } from "../../components/host-image/HostImage.ts";
-import { type BuiltImage, tagOf } from "../../components/lib/builtImage.ts";
-import { contentHash } from "../../components/lib/contentHash.ts";
 import { DEBIAN } from "../../components/packagedImage.ts";
+import { type BuiltImage, tagOf } from "../../components/service-image/builtImage.ts";
+import { contentHash } from "../../components/service-image/contentHash.ts";
 
 /** The services whose images the labs need. */
 export type ServiceName = "nginx" | "redis" | "web" | "box" | "node" | "node13" | "vm" | "vm13" | "tiny";

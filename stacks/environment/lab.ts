@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { BridgeNetwork, type BridgeNetworkArgs } from "../../components/BridgeNetwork.ts";
 import { Container, type ContainerArgs } from "../../components/Container.ts";
-import { isEngineNetwork } from "../../components/lib/dockerNames.ts";
-import { type Identity, objectName, ownerLabels } from "../../components/lib/identity.ts";
-import { IN_A_LAB } from "../../components/lib/labContainers.ts";
+import { IN_A_LAB } from "../../components/container/labDefaults.ts";
+import { isEngineNetwork } from "../../components/lib/util/dockerNames.ts";
+import { type Identity, objectName, ownerLabels } from "../../components/lib/util/identity.ts";
 import type { RemoteEngine } from "../../components/RemoteEngine.ts";
 import { LAB_TYPE, type LabName } from "../labs/index.ts";
 import { type ContainerPart, containerPart, networkPart, publishPart, type TopologyPart } from "../topology/parts.ts";

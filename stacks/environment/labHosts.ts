@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { SshHost } from "../../components/host-script/HostScript.ts";
+import { withoutKey } from "../../components/host-script/sshOptions.ts";
 import { hostAddress } from "../../components/lib/cidr.ts";
-import { gated } from "../../components/lib/gated.ts";
-import { type Identity, ownerOf } from "../../components/lib/identity.ts";
-import { withoutKey } from "../../components/lib/sshOptions.ts";
+import { gated } from "../../components/lib/pulumi/gated.ts";
+import { type Identity, ownerOf } from "../../components/lib/util/identity.ts";
 import { PracticeNode } from "../../components/practice-node/PracticeNode.ts";
 import { PracticeVm } from "../../components/practice-vm/PracticeVm.ts";
 import { VmDisk } from "../../components/practice-vm/VmDisk.ts";

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { recordedState } from "../../components/lib/recorded.ts";
-import { unknown, valueIfKnown } from "../../components/lib/sdk.ts";
+import { recordedState } from "../../components/lib/pulumi/recorded.ts";
+import { unknown, valueIfKnown } from "../../components/lib/pulumi/sdk.ts";
 import { RECORD_TYPE, stackOutputs } from "../settings/lastOutputs.ts";
 import type { Outputs } from "./buildLabs.ts";
 

@@ -2,7 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { AddressReservation } from "../../components/address-reservation/AddressReservation.ts";
 import { DockerEngine } from "../../components/docker-engine/DockerEngine.ts";
 import type { Host } from "../../components/host-script/HostScript.ts";
-import { ownerOf } from "../../components/lib/identity.ts";
+import { ownerOf } from "../../components/lib/util/identity.ts";
 import type { Config } from "../settings/config.ts";
 import { hostEngine, peersOf } from "../settings/hostNeeds.ts";
 import { publishAddressOn, usesThisHost } from "../settings/placement.ts";

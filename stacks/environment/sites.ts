@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { Host } from "../../components/host-script/HostScript.ts";
-import { engineOf, previousAt } from "../../components/lib/turns.ts";
+import { engineOf, previousAt } from "../../components/lib/pulumi/turns.ts";
 import type { RemoteEngine } from "../../components/RemoteEngine.ts";
 import type { Config } from "../settings/config.ts";
 import { MACHINE_LABEL, machineOf, publishAddressOn } from "../settings/placement.ts";

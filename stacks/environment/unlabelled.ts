@@ -1,4 +1,4 @@
-import { type Identity, interfaceName, objectName } from "../../components/lib/identity.ts";
+import { type Identity, interfaceName, objectName } from "../../components/lib/util/identity.ts";
 import { describedLab, LAB_NAMES } from "../labs/index.ts";
 
 // Objects of labs that cannot have labels. `lab sweep` identifies them by exactly these names and an owner mark.

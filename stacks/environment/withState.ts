@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { recordedState } from "../../components/lib/recorded.ts";
+import { recordedState } from "../../components/lib/pulumi/recorded.ts";
 import type { Config } from "../settings/config.ts";
 import { displacementProblem, type StackConfig } from "../settings/displaced.ts";
 import { fitToState } from "../settings/fitToState.ts";

@@ -1,6 +1,6 @@
 import type * as z from "zod";
-import type { EngineSource } from "../../components/lib/engineSource.ts";
-import type { Identity } from "../../components/lib/identity.ts";
+import type { EngineSource } from "../../components/docker-engine/source.ts";
+import type { Identity } from "../../components/lib/util/identity.ts";
 import type { ServiceName } from "../environment/images.ts";
 import { LOCAL, text } from "../settings/fields.ts";
 

@@ -1,9 +1,9 @@
 import { RunError } from "@pulumi/pulumi/errors.js";
 import type * as z from "zod";
 import { isInside } from "../../components/lib/cidr.ts";
-import { DEFAULT_ENGINE } from "../../components/lib/dockerNames.ts";
-import { defaultPort, defaultSubnet, type Identity } from "../../components/lib/identity.ts";
-import { LOOPBACK } from "../../components/lib/ranges.ts";
+import { DEFAULT_ENGINE } from "../../components/lib/util/dockerNames.ts";
+import { defaultPort, defaultSubnet, type Identity } from "../../components/lib/util/identity.ts";
+import { LOOPBACK } from "../../components/lib/util/ranges.ts";
 import type { ImageOrigin } from "../environment/images.ts";
 import { describedLab, LAB_NAMES, type LabName, type LabSettings } from "../labs/index.ts";
 import { EVERY_ADDRESS, type HostSettings } from "./fields.ts";

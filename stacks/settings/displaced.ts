@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { nameIn } from "../../components/lib/urn.ts";
+import { nameIn } from "../../components/lib/util/urn.ts";
 import { LAB_TYPE } from "../labs/index.ts";
 import type { Config } from "./config.ts";
 import { lastOutputs } from "./lastOutputs.ts";

@@ -1,5 +1,5 @@
-import { unframed } from "../../components/lib/frame.ts";
-import { nameIn } from "../../components/lib/urn.ts";
+import { unframed } from "../../components/host-script/frame.ts";
+import { nameIn } from "../../components/lib/util/urn.ts";
 import type { Config } from "./config.ts";
 import type { Existing } from "./displaced.ts";
 

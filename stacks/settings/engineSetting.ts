@@ -1,5 +1,5 @@
 import { existsSync, realpathSync } from "node:fs";
-import { word } from "../../components/lib/quote.ts";
+import { word } from "../../components/lib/util/quote.ts";
 
 /**
  * Returns an error message if the docker provider's settings select a different engine from `engine`, which scripts and

@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { isHostKey, isUser } from "../../components/host-script/sshOptions.ts";
 import {
   cableProblem,
   hostAddress,
@@ -8,8 +9,7 @@ import {
   parseCidr,
   withoutPrefix,
 } from "../../components/lib/cidr.ts";
-import { LOOPBACK, reservedProblem } from "../../components/lib/ranges.ts";
-import { isHostKey, isUser } from "../../components/lib/sshOptions.ts";
+import { LOOPBACK, reservedProblem } from "../../components/lib/util/ranges.ts";
 import { expected } from "./words.ts";
 
 /** Maximum number of practice nodes or user's hosts. */

@@ -1,5 +1,5 @@
-import { REDIS } from "../../components/lib/hitCounter.ts";
-import { nameIn } from "../../components/lib/urn.ts";
+import { REDIS } from "../../components/hit-counter/services.ts";
+import { nameIn } from "../../components/lib/util/urn.ts";
 import type { LabSettings } from "../labs/index.ts";
 import { HITS } from "../labs/swarm/description.ts";
 import type { Existing } from "./displaced.ts";

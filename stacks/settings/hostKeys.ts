@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { word } from "../../components/lib/quote.ts";
+import { word } from "../../components/lib/util/quote.ts";
 import { pathOf, SSH_MS, type SshConfig } from "./sshConfig.ts";
 import { fileProblem, isRegular } from "./userFile.ts";
 

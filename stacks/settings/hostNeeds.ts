@@ -1,4 +1,4 @@
-import type { EngineSource } from "../../components/lib/engineSource.ts";
+import type { EngineSource } from "../../components/docker-engine/source.ts";
 import { describedLab } from "../labs/index.ts";
 import type { Config } from "./config.ts";
 import { hasPracticeNodes, hostsOf, labsOn } from "./placement.ts";

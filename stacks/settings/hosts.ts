@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { JumpHost } from "../../components/host-script/HostScript.ts";
-import { withoutKey } from "../../components/lib/sshOptions.ts";
+import { withoutKey } from "../../components/host-script/sshOptions.ts";
 import { printable } from "../../toolchain/printable.ts";
 import type { HostAccess } from "./access.ts";
 import { expectedHostKey, type HostSettings } from "./fields.ts";

@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { word } from "../../components/lib/quote.ts";
+import { word } from "../../components/lib/util/quote.ts";
 import { readUserFile } from "./userFile.ts";
 
 /** Why ssh cannot use a key file non-interactively; undefined if it can. */

@@ -1,4 +1,4 @@
-import { isPublic, PRIVATE } from "../../components/lib/ranges.ts";
+import { isPublic, PRIVATE } from "../../components/lib/util/ranges.ts";
 import { describedLab } from "../labs/index.ts";
 import type { Config } from "./config.ts";
 import { EVERY_ADDRESS } from "./fields.ts";

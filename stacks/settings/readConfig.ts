@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { DEFAULT_ENGINE } from "../../components/lib/dockerNames.ts";
-import { ownIdentity } from "../../components/lib/ownLabels.ts";
+import { ownIdentity } from "../../components/lib/pulumi/ownLabels.ts";
+import { DEFAULT_ENGINE } from "../../components/lib/util/dockerNames.ts";
 import { chosenOrigin } from "../../toolchain/environment.ts";
 import { parseConfig } from "./config.ts";
 import type { StackConfig } from "./displaced.ts";

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { nameIn } from "../../components/lib/urn.ts";
+import { nameIn } from "../../components/lib/util/urn.ts";
 import type { Config } from "./config.ts";
 import type { Existing } from "./displaced.ts";
 import { LOCAL } from "./fields.ts";

@@ -1,5 +1,5 @@
 import { overlap } from "../../components/lib/cidr.ts";
-import { type Identity, interfaceName, objectName } from "../../components/lib/identity.ts";
+import { type Identity, interfaceName, objectName } from "../../components/lib/util/identity.ts";
 import type { HostObjects } from "../labs/describe.ts";
 import { describedLab, LAB_NAMES, type LabName } from "../labs/index.ts";
 import type { On } from "../topology/parts.ts";

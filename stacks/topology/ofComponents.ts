@@ -1,6 +1,6 @@
+import { clientUrl, type MemberIdentity, peerUrl } from "../../components/etcd-cluster/settings.ts";
 import { hostAddress, parseCidr } from "../../components/lib/cidr.ts";
-import { clientUrl, type MemberIdentity, peerUrl } from "../../components/lib/etcd.ts";
-import { PORTS } from "../../components/lib/ports.ts";
+import { PORTS } from "../../components/lib/util/ports.ts";
 import { hostId, nodeId } from "./nodeId.ts";
 import {
   type CableEnd,

@@ -1,4 +1,4 @@
-import { GWBRIDGE } from "../../components/lib/dockerNames.ts";
+import { GWBRIDGE } from "../../components/lib/util/dockerNames.ts";
 import { hostId, nodeId } from "./nodeId.ts";
 
 /** Described in stacks/topology/topology.ts. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { createServer, type Server } from "node:net";
-import { run } from "../../components/lib/run.ts";
+import { run } from "../../components/lib/util/run.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { refused } from "../support/badSettings.ts";
 import { NPX_PULUMI } from "../support/environment/begin.ts";

@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, delimiter, dirname, join } from "node:path";
-import { run } from "../../components/lib/run.ts";
+import { run } from "../../components/lib/util/run.ts";
 import { presentCli } from "../../toolchain/cli.ts";
 import { type Archive, cliArchive, providerArchive } from "../../toolchain/downloads.ts";
 import { pulumiHome } from "../../toolchain/plugins.ts";

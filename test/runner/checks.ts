@@ -1,7 +1,7 @@
 import { globSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import pMap from "p-map";
-import { errorTail } from "../../components/lib/run.ts";
+import { errorTail } from "../../components/lib/util/run.ts";
 import { go, goProgramNamed } from "../../offline/build.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { stream, which } from "../../toolchain/run.ts";

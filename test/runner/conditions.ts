@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../../components/lib/run.ts";
+import { run } from "../../components/lib/util/run.ts";
 
 /** What a result holds for. */
 export interface Conditions {

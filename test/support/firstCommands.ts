@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../../components/lib/run.ts";
+import { run } from "../../components/lib/util/run.ts";
 import manifest from "../../package.json" with { type: "json" };
 import { copyCheckout } from "./clone.ts";
 import { installStock, pathWith, type Stock } from "./stock.ts";

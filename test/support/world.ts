@@ -2,8 +2,8 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { DEFAULT_ENGINE } from "../../components/lib/dockerNames.ts";
-import { run } from "../../components/lib/run.ts";
+import { DEFAULT_ENGINE } from "../../components/lib/util/dockerNames.ts";
+import { run } from "../../components/lib/util/run.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { which } from "../../toolchain/run.ts";
 

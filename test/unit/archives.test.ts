@@ -7,7 +7,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { assignments, readScript } from "../../components/host-script/scriptText.ts";
-import { run } from "../../components/lib/run.ts";
+import { run } from "../../components/lib/util/run.ts";
 import { scratchFolder } from "../support/workshop.ts";
 import { fakePrograms } from "./fakes.ts";
 

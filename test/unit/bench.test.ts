@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { median, report } from "../../bench/compare.ts";
 import { stackFile } from "../../bench/swarm/workload.ts";
-import { type ServiceShape, serviceParts } from "../../components/lib/serviceSpec.ts";
+import { type ServiceShape, serviceParts } from "../../components/swarm-service/spec.ts";
 
 describe("the report of a benchmark", () => {
   it("has medians, of an even number of values too", () => {

@@ -2,15 +2,15 @@ import assert from "node:assert/strict";
 import { type SpawnSyncReturns, spawnSync } from "node:child_process";
 import { X509Certificate } from "node:crypto";
 import { clocksProblem } from "../../components/etcd-cluster/certificates.ts";
-import { assignments, readScript, withVerbs } from "../../components/host-script/scriptText.ts";
 import {
   certificatesIn,
   credentialsProblem,
   readCertificates,
   serialsNotValidYet,
-} from "../../components/lib/certificates.ts";
-import { BACKDATED_SEC, nowSec } from "../../components/lib/clocks.ts";
-import { unframed } from "../../components/lib/frame.ts";
+} from "../../components/etcd-cluster/certificateText.ts";
+import { BACKDATED_SEC, nowSec } from "../../components/etcd-cluster/clocks.ts";
+import { unframed } from "../../components/host-script/frame.ts";
+import { assignments, readScript, withVerbs } from "../../components/host-script/scriptText.ts";
 import { certificatesOf, type HostCertificate, judgeCertificates } from "../../lab/observe/etcd/certificates.ts";
 import { readFacts } from "../../lab/observe/facts.ts";
 import { shiftedDate } from "../support/hosts/wrongClock.ts";

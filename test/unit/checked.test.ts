@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { BridgeNetwork } from "../../components/BridgeNetwork.ts";
-import { checked } from "../../components/lib/checked.ts";
+import { checked } from "../../components/lib/pulumi/checked.ts";
 import { inputsOf, type Registered, recordResources, resolved } from "./mocks.ts";
 
 const NETWORK = "docker:index/network:Network";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { engineSourceProblem, engineVariables } from "../../components/docker-engine/source.ts";
+import { sourceVariables } from "../../components/etcd-cluster/settings.ts";
 import { assignments, readScript } from "../../components/host-script/scriptText.ts";
-import { engineSourceProblem, engineVariables } from "../../components/lib/engineSource.ts";
-import { sourceVariables } from "../../components/lib/etcd.ts";
 import { scratchFolder } from "../support/workshop.ts";
 import { fakePrograms } from "./fakes.ts";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { run } from "../../components/lib/run.ts";
+import { run } from "../../components/lib/util/run.ts";
 import quorum from "../../lab/checks/kinds/quorum.ts";
 import { openSession } from "../../lab/observe/sessions.ts";
 import type { Check } from "../../stacks/checks/kinds.ts";

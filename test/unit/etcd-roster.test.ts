@@ -9,7 +9,7 @@ import {
   readRoster,
   rosterLine,
   rosterText,
-} from "../../components/lib/etcdRoster.ts";
+} from "../../components/etcd-cluster/rosterRules.ts";
 
 const RELEASED = new URL("../support/etcd/releasedRoster.sh", import.meta.url);
 

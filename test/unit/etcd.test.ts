@@ -6,8 +6,13 @@ import {
   type ClusterStoreEngineArgs,
 } from "../../components/cluster-store-engine/ClusterStoreEngine.ts";
 import { EtcdCluster, type EtcdClusterArgs } from "../../components/etcd-cluster/EtcdCluster.ts";
+import {
+  etcdArchive,
+  evenSizeWarning,
+  failureTolerance,
+  sourceProblem,
+} from "../../components/etcd-cluster/settings.ts";
 import type { Host } from "../../components/host-script/HostScript.ts";
-import { etcdArchive, evenSizeWarning, failureTolerance, sourceProblem } from "../../components/lib/etcd.ts";
 import { OverlayNetwork } from "../../components/overlay-network/OverlayNetwork.ts";
 import { inputsOf, type Registered, recordResources, resolved, settled, textOf } from "./mocks.ts";
 

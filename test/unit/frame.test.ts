@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { tmpdir } from "node:os";
+import { unframed, unframedBytes } from "../../components/host-script/frame.ts";
 import { withVerbs } from "../../components/host-script/scriptText.ts";
-import { unframed, unframedBytes } from "../../components/lib/frame.ts";
-import { quote } from "../../components/lib/quote.ts";
+import { quote } from "../../components/lib/util/quote.ts";
 
 /** Runs a verb of a script with these commands as its `up`, like HostScript. */
 function runVerb(up: string, { verb = "up", before = "", after = "", expected = "", previous = "" } = {}) {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { dirname } from "node:path";
+import { unframed } from "../../components/host-script/frame.ts";
 import { assignments, readScript, withVerbs } from "../../components/host-script/scriptText.ts";
-import { unframed } from "../../components/lib/frame.ts";
 import { shellScript } from "../../lab/observe/facts.ts";
 import { runOverSsh } from "../../lab/observe/overSsh.ts";
 import { scratchFolder } from "../support/workshop.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { readScript } from "../../components/host-script/scriptText.ts";
-import { run } from "../../components/lib/run.ts";
+import { run } from "../../components/lib/util/run.ts";
 import { scratchFolder } from "../support/workshop.ts";
 
 const SCRIPT = new URL("../../components/image-copy/send.sh", import.meta.url);

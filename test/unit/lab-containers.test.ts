@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { AddressReservation } from "../../components/address-reservation/AddressReservation.ts";
 import { Container } from "../../components/Container.ts";
-import { interfaceName } from "../../components/lib/identity.ts";
+import { interfaceName } from "../../components/lib/util/identity.ts";
 import { LinkedContainer } from "../../components/linked-container/LinkedContainer.ts";
 import { OutsideHost } from "../../components/OutsideHost.ts";
 import { privateRange } from "../../lab/observe/addresses.ts";

@@ -3,6 +3,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { chmodSync, existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
+import { healthProbe } from "../../components/container/healthProbes.ts";
 import {
   cableProblem,
   hostAddress,
@@ -13,12 +14,11 @@ import {
   parseCidr,
   subBlock,
 } from "../../components/lib/cidr.ts";
-import { contentHash } from "../../components/lib/contentHash.ts";
-import { healthProbe } from "../../components/lib/healthProbes.ts";
-import { defaultPort, defaultSubnet, objectName, ownerLabels } from "../../components/lib/identity.ts";
-import { interfaceNameProblem, namespaceNameProblem } from "../../components/lib/kernelNames.ts";
-import { labelList } from "../../components/lib/labels.ts";
-import { quote } from "../../components/lib/quote.ts";
+import { labelList } from "../../components/lib/pulumi/labels.ts";
+import { defaultPort, defaultSubnet, objectName, ownerLabels } from "../../components/lib/util/identity.ts";
+import { interfaceNameProblem, namespaceNameProblem } from "../../components/lib/util/kernelNames.ts";
+import { quote } from "../../components/lib/util/quote.ts";
+import { contentHash } from "../../components/service-image/contentHash.ts";
 import { scratchFolder } from "../support/workshop.ts";
 
 describe("cidr", () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { interfaceNameProblem, namespaceNameProblem } from "../../components/lib/kernelNames.ts";
+import { interfaceNameProblem, namespaceNameProblem } from "../../components/lib/util/kernelNames.ts";
 import { hostId, hostOf, nodeId, parseNodeId } from "../../stacks/topology/nodeId.ts";
 
 describe("the id of a node", () => {

@@ -5,7 +5,7 @@ import { BridgeNetwork } from "../../components/BridgeNetwork.ts";
 import { Container } from "../../components/Container.ts";
 import { HitCounter } from "../../components/HitCounter.ts";
 import { HostScript } from "../../components/host-script/HostScript.ts";
-import { childOptions, componentOptions } from "../../components/lib/childOptions.ts";
+import { childOptions, componentOptions } from "../../components/lib/pulumi/childOptions.ts";
 import { LinkedContainer } from "../../components/linked-container/LinkedContainer.ts";
 import { NetworkNamespace } from "../../components/network-namespace/NetworkNamespace.ts";
 import { RemoteEngine } from "../../components/RemoteEngine.ts";

@@ -5,7 +5,7 @@ import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
 import { publint } from "publint";
 import { satisfies } from "semver";
-import { errorTail, run } from "../../components/lib/run.ts";
+import { errorTail, run } from "../../components/lib/util/run.ts";
 import { componentsOf, type PublicApi, publicApi, typesOf } from "../../docgen/api.ts";
 import { NOT_OFFERED, schemaText } from "../../docgen/providerSchema.ts";
 import { referencePages } from "../../docgen/referencePages.ts";

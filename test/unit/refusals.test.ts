@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
+import { readCertificates } from "../../components/etcd-cluster/certificateText.ts";
 import * as components from "../../components/index.ts";
-import { readCertificates } from "../../components/lib/certificates.ts";
 import { issuedCertificates, recordResources, settled } from "./mocks.ts";
 
 const host = { kind: "ssh", connection: { host: "10.0.0.1", privateKey: "k", hostKey: "ssh-ed25519 AAAA" } };

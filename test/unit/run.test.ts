@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { run, TimeoutError } from "../../components/lib/run.ts";
+import { run, TimeoutError } from "../../components/lib/util/run.ts";
 import { runOrUndefined, which } from "../../toolchain/run.ts";
 import { scratchFolder } from "../support/workshop.ts";
 

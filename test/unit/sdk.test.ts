@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
 import * as pulumi from "@pulumi/pulumi";
-import * as sdk from "../../components/lib/sdk.ts";
+import * as sdk from "../../components/lib/pulumi/sdk.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { recordResources } from "./mocks.ts";
 
@@ -19,7 +19,7 @@ describe("the SDK's internals", function () {
     );
     assert.deepEqual(
       files.map((file) => file.replace(/.*\/components\//, "")),
-      ["lib/sdk.ts"],
+      ["lib/pulumi/sdk.ts"],
     );
   });
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { filesProblem, type KnownFile, nameInSwarm } from "../../components/lib/serviceFiles.ts";
+import { filesProblem, type KnownFile, nameInSwarm } from "../../components/swarm-service/files.ts";
 import { SwarmService, type SwarmServiceArgs } from "../../components/swarm-service/SwarmService.ts";
 import { inputsOf, type Registered, recordResources, refusalOf, resolved, settled, textOf } from "./mocks.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import * as fc from "fast-check";
-import { interfaceName, objectName } from "../../components/lib/identity.ts";
+import { interfaceName, objectName } from "../../components/lib/util/identity.ts";
 import { SWEPT_KINDS, type SweptKind } from "../../lab/orphans/kinds.ts";
 import { keeper, type SweptObject, strays } from "../../lab/orphans/ours.ts";
 import { type Inventory, NOTHING, parseInventory } from "../../lab/orphans/state.ts";

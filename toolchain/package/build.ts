@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { errorTail, run } from "../../components/lib/run.ts";
+import { errorTail, run } from "../../components/lib/util/run.ts";
 import { OWN, PROJECT } from "../environment.ts";
 import { SetupError } from "../step.ts";
 

@@ -1,5 +1,5 @@
-import { failureTolerance } from "../../../components/lib/etcd.ts";
-import { counted } from "../../../components/lib/lists.ts";
+import { failureTolerance } from "../../../components/etcd-cluster/settings.ts";
+import { counted } from "../../../components/lib/util/lists.ts";
 import { etcdRoom, roomProblems } from "../../observe/etcd/room.ts";
 import { etcdHealthy, etcdMembers, etcdVersion } from "../../observe/etcd.ts";
 import { checkKind } from "../kind.ts";

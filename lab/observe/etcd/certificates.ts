@@ -1,5 +1,5 @@
-import { certificatesIn } from "../../../components/lib/certificates.ts";
-import { CLOCK_FIX } from "../../../components/lib/clocks.ts";
+import { certificatesIn } from "../../../components/etcd-cluster/certificateText.ts";
+import { CLOCK_FIX } from "../../../components/etcd-cluster/clocks.ts";
 import { type FactScript, type Facts, factsOn } from "../facts.ts";
 import { type Finding, problem } from "../finding.ts";
 import type { HostSession } from "../session.ts";

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import * as z from "zod";
-import { counted } from "../../../components/lib/lists.ts";
+import { counted } from "../../../components/lib/util/lists.ts";
 import { parsed } from "../readJson.ts";
 
 /** An index, a revision or a lease of etcd: 64 bits. Those that JavaScript's numbers cannot hold are strings of digits. */

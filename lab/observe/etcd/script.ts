@@ -1,6 +1,6 @@
 import { scriptOf } from "../../../components/host-script/hostShell.ts";
 import { assignments, readScript } from "../../../components/host-script/scriptText.ts";
-import { errorTail } from "../../../components/lib/run.ts";
+import { errorTail } from "../../../components/lib/util/run.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { LabError } from "../../cli/errors.ts";
 import { type Facts, readFacts } from "../facts.ts";

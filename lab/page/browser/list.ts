@@ -1,4 +1,4 @@
-import { counted } from "../../../components/lib/lists.ts";
+import { counted } from "../../../components/lib/util/lists.ts";
 import type { ModelNode } from "../../picture/model.ts";
 import { byId, h, sign } from "./dom.ts";
 import { mark } from "./parts.ts";

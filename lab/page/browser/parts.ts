@@ -1,4 +1,4 @@
-import { word } from "../../../components/lib/quote.ts";
+import { word } from "../../../components/lib/util/quote.ts";
 import type { ModelCheck, ModelNode } from "../../picture/model.ts";
 import { h, sign } from "./dom.ts";
 import type { State } from "./state.ts";

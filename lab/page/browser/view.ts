@@ -1,4 +1,4 @@
-import { counted } from "../../../components/lib/lists.ts";
+import { counted } from "../../../components/lib/util/lists.ts";
 import type { LivePaths, Model, ModelCheck, ModelLink, ModelNode } from "../../picture/model.ts";
 import { kindWords } from "./words.ts";
 

@@ -1,5 +1,5 @@
 import { hostAddress } from "../../../components/lib/cidr.ts";
-import { interfaceName, ownerOf } from "../../../components/lib/identity.ts";
+import { interfaceName, ownerOf } from "../../../components/lib/util/identity.ts";
 import { OutsideHost } from "../../../components/OutsideHost.ts";
 import { attached, driver, interfaces, knows, knowsNot, page, ping, silence, stack, tcp } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { subBlock } from "../../../components/lib/cidr.ts";
-import { defaultSubnet } from "../../../components/lib/identity.ts";
+import { defaultSubnet } from "../../../components/lib/util/identity.ts";
 import { block, network, networkProblems, withNetwork } from "../../settings/fields.ts";
 import { BRIDGED, describeSingleHostLab } from "../describe.ts";
 

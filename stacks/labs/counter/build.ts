@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { HitCounter } from "../../../components/HitCounter.ts";
-import { REDIS, WEB } from "../../../components/lib/hitCounter.ts";
+import { REDIS, WEB } from "../../../components/hit-counter/services.ts";
 import { counts, GREETING } from "../../checks/hitCounter.ts";
 import { knows, page, ping, published, tcp } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";

@@ -1,5 +1,5 @@
 import { parseCidr } from "../../../components/lib/cidr.ts";
-import { interfaceName, ownerOf } from "../../../components/lib/identity.ts";
+import { interfaceName, ownerOf } from "../../../components/lib/util/identity.ts";
 import { MacvlanNetwork } from "../../../components/MacvlanNetwork.ts";
 import { OutsideHost } from "../../../components/OutsideHost.ts";
 import { driver, knows, page, ping, published, silence, up } from "../../checks/lines.ts";

@@ -1,5 +1,5 @@
 import { withoutPrefix } from "../../../components/lib/cidr.ts";
-import { ownerOf } from "../../../components/lib/identity.ts";
+import { ownerOf } from "../../../components/lib/util/identity.ts";
 import { NetworkNamespace } from "../../../components/network-namespace/NetworkNamespace.ts";
 import { VethPair } from "../../../components/veth-pair/VethPair.ts";
 import { absent, ping, up } from "../../checks/lines.ts";

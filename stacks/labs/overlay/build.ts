@@ -1,8 +1,8 @@
 import { ClusterStoreEngine } from "../../../components/cluster-store-engine/ClusterStoreEngine.ts";
 import { lastHostAddress } from "../../../components/lib/cidr.ts";
-import { GWBRIDGE } from "../../../components/lib/dockerNames.ts";
-import { ownerOf } from "../../../components/lib/identity.ts";
-import { engineOf, takeTurn } from "../../../components/lib/turns.ts";
+import { engineOf, takeTurn } from "../../../components/lib/pulumi/turns.ts";
+import { GWBRIDGE } from "../../../components/lib/util/dockerNames.ts";
+import { ownerOf } from "../../../components/lib/util/identity.ts";
 import { OverlayNetwork } from "../../../components/overlay-network/OverlayNetwork.ts";
 import { DEMO, OUTSIDER, overlayContainer } from "../../checks/overlay.ts";
 import type { LabOutputs } from "../../checks/schema.ts";

@@ -1,5 +1,5 @@
-import type { MemberIdentity } from "../../../components/lib/etcd.ts";
-import { PORTS } from "../../../components/lib/ports.ts";
+import type { MemberIdentity } from "../../../components/etcd-cluster/settings.ts";
+import { PORTS } from "../../../components/lib/util/ports.ts";
 import { DEMO, overlayNetworkChecks, type Placed } from "../../checks/overlay.ts";
 import type { LabCheck } from "../../checks/schema.ts";
 import { etcdChecks } from "../etcd/checks.ts";

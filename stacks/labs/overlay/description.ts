@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { engineSourceProblem } from "../../../components/lib/engineSource.ts";
+import { engineSourceProblem } from "../../../components/docker-engine/source.ts";
 import { block, engineArchive, MOST_HOSTS, mtu, nodeSlowness, text } from "../../settings/fields.ts";
 import { expected } from "../../settings/words.ts";
 import { BRIDGED, describeLab } from "../describe.ts";

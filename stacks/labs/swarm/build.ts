@@ -1,9 +1,9 @@
 import * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
-import { GWBRIDGE } from "../../../components/lib/dockerNames.ts";
-import { REDIS, WEB } from "../../../components/lib/hitCounter.ts";
-import { ownerOf } from "../../../components/lib/identity.ts";
-import { labelList } from "../../../components/lib/labels.ts";
+import { REDIS, WEB } from "../../../components/hit-counter/services.ts";
+import { labelList } from "../../../components/lib/pulumi/labels.ts";
+import { GWBRIDGE } from "../../../components/lib/util/dockerNames.ts";
+import { ownerOf } from "../../../components/lib/util/identity.ts";
 import { SwarmCluster } from "../../../components/swarm-cluster/SwarmCluster.ts";
 import { SwarmNetwork } from "../../../components/swarm-network/SwarmNetwork.ts";
 import { SwarmService } from "../../../components/swarm-service/SwarmService.ts";

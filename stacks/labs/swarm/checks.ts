@@ -1,4 +1,4 @@
-import { REDIS, WEB } from "../../../components/lib/hitCounter.ts";
+import { REDIS, WEB } from "../../../components/hit-counter/services.ts";
 import { counts, GREETING } from "../../checks/hitCounter.ts";
 import { knows, page } from "../../checks/lines.ts";
 import { DEMO, overlayNetworkChecks, type Placed } from "../../checks/overlay.ts";

@@ -1,6 +1,6 @@
 import * as z from "zod";
-import { engineSourceProblem } from "../../../components/lib/engineSource.ts";
-import { poolsProblem } from "../../../components/lib/swarm.ts";
+import { engineSourceProblem } from "../../../components/docker-engine/source.ts";
+import { poolsProblem } from "../../../components/swarm-cluster/settings.ts";
 import { overlayObjects } from "../../checks/overlayNames.ts";
 import { block, engineArchive, MOST_HOSTS, mtu, nodeSlowness, port } from "../../settings/fields.ts";
 import { expected } from "../../settings/words.ts";

@@ -11,7 +11,7 @@ import { EtcdCluster } from "../../../components/etcd-cluster/EtcdCluster.ts";
 import type { EtcdSettings } from "../../../components/etcd-cluster/EtcdMember.ts";
 import { HostScript } from "../../../components/host-script/HostScript.ts";
 import { hostAddress } from "../../../components/lib/cidr.ts";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { OverlayNetwork } from "../../../components/overlay-network/OverlayNetwork.ts";
 import { PracticeNode } from "../../../components/practice-node/PracticeNode.ts";
 import { ServiceImage } from "../../../components/ServiceImage.ts";

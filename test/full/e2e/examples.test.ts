@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { builtImage } from "../../../stacks/environment/images.ts";
 import { imagesFrom } from "../../support/images/origin.ts";
 import { sourceHere } from "../../support/package/examples.ts";

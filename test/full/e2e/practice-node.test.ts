@@ -9,7 +9,7 @@ import { BridgeNetwork } from "../../../components/BridgeNetwork.ts";
 import { Container, type ContainerArgs } from "../../../components/Container.ts";
 import { HostScript } from "../../../components/host-script/HostScript.ts";
 import { hostAddress } from "../../../components/lib/cidr.ts";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { PracticeNode } from "../../../components/practice-node/PracticeNode.ts";
 import { RemoteEngine } from "../../../components/RemoteEngine.ts";
 import { ServiceImage } from "../../../components/ServiceImage.ts";

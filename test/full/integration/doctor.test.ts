@@ -3,7 +3,7 @@ import { randomBytes, randomInt } from "node:crypto";
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import { delimiter, join } from "node:path";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { fingerprint } from "../../../lab/doctor/access.ts";
 import { lookBetween } from "../../../lab/doctor/between.ts";
 import { runDoctor } from "../../../lab/doctor/doctor.ts";

@@ -8,7 +8,7 @@ import { secret } from "@pulumi/pulumi";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { type Host, HostScript } from "../../../components/host-script/HostScript.ts";
 import { scriptOf } from "../../../components/host-script/hostShell.ts";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { runOverSsh } from "../../../lab/observe/overSsh.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import { messageOf } from "../../support/assertions.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import { scratchFolder } from "../../support/workshop.ts";

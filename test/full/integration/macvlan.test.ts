@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { interfaceName, ownerOf } from "../../../components/lib/identity.ts";
-import { run } from "../../../components/lib/run.ts";
+import { interfaceName, ownerOf } from "../../../components/lib/util/identity.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { explain, explainWay } from "../../../lab/commands/explain/explain.ts";
 import type { Outputs } from "../../../lab/state/outputs.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";

@@ -5,7 +5,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { BridgeNetwork } from "../../../components/BridgeNetwork.ts";
 import { Container } from "../../../components/Container.ts";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { debianImage } from "../../../stacks/environment/images.ts";
 import { eventually } from "../../support/assertions.ts";
 import { imagesFrom } from "../../support/images/origin.ts";

@@ -4,8 +4,8 @@ import { copyFileSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync,
 import { hostname } from "node:os";
 import { delimiter, join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { DEFAULT_ENGINE } from "../../../components/lib/dockerNames.ts";
-import { run } from "../../../components/lib/run.ts";
+import { DEFAULT_ENGINE } from "../../../components/lib/util/dockerNames.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { labelled } from "../../../lab/observe/labels.ts";
 import { orphans, processes } from "../../../lab/observe/processes.ts";
 import { here } from "../../../lab/observe/sessions.ts";

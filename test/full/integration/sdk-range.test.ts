@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { VERSIONS } from "../../../toolchain/versions.ts";
 import { copyCheckout } from "../../support/clone.ts";
@@ -12,7 +12,7 @@ const range: string = manifest.peerDependencies["@pulumi/pulumi"];
 /** The components of a release, which one test loads from the Git history, look for their packages only beside the SDK. */
 const LIBRARIES = Object.keys(manifest.dependencies).map((name) => `${name}@${manifest.devDependencies[name]}`);
 
-/** Together they use everything in components/lib/sdk.ts. */
+/** Together they use everything in components/lib/pulumi/sdk.ts. */
 const TESTS = {
   "test/unit/sdk.test.ts": ".",
   "test/gate/container-data.test.ts":

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { settingsOf } from "../../../lab/state/environments.ts";
 import { parseSettingsFile, readSettingsFile } from "../../../lab/state/settingsFile.ts";
 import { configOf, parseStackConfig } from "../../../lab/state/stackConfig.ts";

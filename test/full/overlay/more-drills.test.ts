@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout } from "node:timers/promises";
 import fc from "fast-check";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { DRILLS } from "../../../lab/drills/catalogue.ts";
 import { changeOf, start } from "../../../lab/drills/drill.ts";
 import { contextOf } from "../../../lab/findings/context.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
-import { KEPT_SEC } from "../../../components/lib/sshOptions.ts";
+import { KEPT_SEC } from "../../../components/host-script/sshOptions.ts";
 import { noticesEachCutOff } from "../../support/environment/cutOff.ts";
 import { says } from "../../support/environment/drills.ts";
 import type { Environment } from "../../support/environment/environment.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { objectName } from "../../../components/lib/identity.ts";
-import { run } from "../../../components/lib/run.ts";
+import { objectName } from "../../../components/lib/util/identity.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { findLeftovers } from "../../../lab/orphans/survey.ts";
 import { identityOf } from "../../../lab/state/environments.ts";
 import { naming } from "../../support/assertions.ts";

@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { BridgeNetwork } from "../../../components/BridgeNetwork.ts";
 import { HostScript, type SshHost } from "../../../components/host-script/HostScript.ts";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { RemoteEngine } from "../../../components/RemoteEngine.ts";
 import { runDoctor } from "../../../lab/doctor/doctor.ts";
 import type { Finding } from "../../../lab/observe/finding.ts";

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { hostAddress } from "../../../components/lib/cidr.ts";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { explain } from "../../../lab/commands/explain/explain.ts";
 import { runDoctor } from "../../../lab/doctor/doctor.ts";
 import { lookAtHost } from "../../../lab/doctor/host.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { here } from "../../../lab/observe/sessions.ts";
 import { liveModel } from "../../../lab/picture/liveModel.ts";
 import type { Model } from "../../../lab/picture/model.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { type Environment, failures } from "../../support/environment/environment.ts";
 import { labCommand, type Outcome, planned } from "../../support/environment/labCommand.ts";
 import { mutationsOf } from "../../support/environment/mutations.ts";

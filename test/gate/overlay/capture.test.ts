@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import type { Report } from "../../../lab/capture/report.ts";
 import { processes } from "../../../lab/observe/processes.ts";
 import { eventually } from "../../support/assertions.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { explain } from "../../../lab/commands/explain/explain.ts";
 import { runDoctor } from "../../../lab/doctor/doctor.ts";
 import { inspect, inspectTables } from "../../../lab/inspect/inspect.ts";

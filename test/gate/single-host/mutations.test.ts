@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { verify } from "../../../lab/checks/verify.ts";
 import { explain, explainWay } from "../../../lab/commands/explain/explain.ts";
 import type { Outputs } from "../../../lab/state/outputs.ts";

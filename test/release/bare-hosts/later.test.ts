@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { backupsFolder, readBackup } from "../../../lab/etcd/backupFile.ts";
 import { readableKey } from "../../../lab/observe/etcd/keys.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";

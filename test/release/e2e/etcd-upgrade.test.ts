@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { EtcdCluster, type EtcdClusterArgs } from "../../../components/etcd-cluster/EtcdCluster.ts";
+import type { EtcdArchive, EtcdPackage } from "../../../components/etcd-cluster/settings.ts";
 import type { Host } from "../../../components/host-script/HostScript.ts";
 import { hostAddress } from "../../../components/lib/cidr.ts";
-import type { EtcdArchive, EtcdPackage } from "../../../components/lib/etcd.ts";
 import { messageOf } from "../../support/assertions.ts";
 import { type PackedEtcd, packEtcd, serveArchives } from "../../support/etcd/archive.ts";
 import {

@@ -5,7 +5,7 @@ import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { BridgeNetwork } from "../../../components/BridgeNetwork.ts";
 import { HostScript } from "../../../components/host-script/HostScript.ts";
 import { hostAddress } from "../../../components/lib/cidr.ts";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { PracticeVm } from "../../../components/practice-vm/PracticeVm.ts";
 import { VmDisk } from "../../../components/practice-vm/VmDisk.ts";
 import { ServiceImage } from "../../../components/ServiceImage.ts";

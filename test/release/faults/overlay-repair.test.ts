@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { basename } from "node:path";
-import { defaultSubnet } from "../../../components/lib/identity.ts";
-import { run } from "../../../components/lib/run.ts";
+import { defaultSubnet } from "../../../components/lib/util/identity.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import type { Result } from "../../../lab/checks/verify.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { beginPulumi } from "../../support/environment/begin.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import fc from "fast-check";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { end, processes } from "../../../lab/observe/processes.ts";
 import { isMade, parseExport, urnsOf } from "../../../lab/state/stackExport.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { realpathSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { CAPABILITIES } from "../../../components/practice-node/PracticeNode.ts";
 import { goProgramNamed, isBuilt } from "../../../offline/build.ts";
 import { debianImage } from "../../../stacks/environment/images.ts";

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import type { SshHost } from "../../../components/host-script/HostScript.ts";
 import { ImageCopy } from "../../../components/image-copy/ImageCopy.ts";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { EMULATED_SLOWNESS } from "../../../components/practice-vm/defaults.ts";
 import { ServiceImage } from "../../../components/ServiceImage.ts";
 import { SwarmCluster } from "../../../components/swarm-cluster/SwarmCluster.ts";

@@ -5,7 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { Container } from "../../../components/Container.ts";
 import { CONTAINER_TYPE } from "../../../components/container/scene.ts";
 import { dataVolume } from "../../../components/data-volume/dataVolume.ts";
-import { defaultPort } from "../../../components/lib/identity.ts";
+import { defaultPort } from "../../../components/lib/util/identity.ts";
 import { MISSING_STEPS } from "../../../lab/state/pulumi.ts";
 import { naming } from "../assertions.ts";
 import { scratchFolder, workshop } from "../workshop.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { explain } from "../../../lab/commands/explain/explain.ts";
 import type { Explanation } from "../../../lab/commands/explain/format.ts";
 import type { Drill } from "../../../lab/drills/catalogue.ts";

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { type Result, verify } from "../../../lab/checks/verify.ts";
 import { explain } from "../../../lab/commands/explain/explain.ts";
 import type { Explanation } from "../../../lab/commands/explain/format.ts";

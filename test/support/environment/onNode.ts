@@ -1,4 +1,4 @@
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import type { Environment } from "./environment.ts";
 
 // Nodes are counted from 1, as in their names.

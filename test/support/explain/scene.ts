@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import type { World } from "../world.ts";
 

@@ -1,7 +1,7 @@
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { BridgeNetwork } from "../../../components/BridgeNetwork.ts";
 import { hostAddress } from "../../../components/lib/cidr.ts";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { PracticeNode } from "../../../components/practice-node/PracticeNode.ts";
 import { ServiceImage } from "../../../components/ServiceImage.ts";
 import { SshKey } from "../../../components/ssh-key/SshKey.ts";

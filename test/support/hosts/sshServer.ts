@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 import { debianImage } from "../../../stacks/environment/images.ts";
 import { eventually } from "../assertions.ts";
 import { imagesFrom } from "../images/origin.ts";

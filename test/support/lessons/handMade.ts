@@ -1,4 +1,4 @@
-import { run } from "../../../components/lib/run.ts";
+import { run } from "../../../components/lib/util/run.ts";
 
 /** Lessons give what they make by hand a name that begins with `hand-`. Prints the command that removes each. */
 const LIST = String.raw`

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { defaultPort, defaultSubnet, type Identity, objectName } from "../../../components/lib/identity.ts";
-import { quote } from "../../../components/lib/quote.ts";
+import { defaultPort, defaultSubnet, type Identity, objectName } from "../../../components/lib/util/identity.ts";
+import { quote } from "../../../components/lib/util/quote.ts";
 import { type LESSONS, retell } from "../../../docgen/lessons.ts";
 import { withTerminal } from "../../../docgen/terminal.ts";
 import { here } from "../../../lab/observe/sessions.ts";

@@ -1,4 +1,4 @@
-import { defaultPort, defaultSubnet, type Identity, objectName } from "../../../components/lib/identity.ts";
+import { defaultPort, defaultSubnet, type Identity, objectName } from "../../../components/lib/util/identity.ts";
 import { hostInterfaces } from "../../../stacks/environment/unlabelled.ts";
 
 /** Properties of an environment on a host that the lessons' commands and their output depend on. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { defaultPort, defaultSubnet, type Identity, interfaceName } from "../../../components/lib/identity.ts";
+import { defaultPort, defaultSubnet, type Identity, interfaceName } from "../../../components/lib/util/identity.ts";
 import { componentsOf, publicApi } from "../../../docgen/api.ts";
 import { imageSource, type ServiceName } from "../../../stacks/environment/images.ts";
 import { imageOrigin } from "../../../toolchain/baseImage.ts";

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { errorTail, run } from "../../../components/lib/run.ts";
+import { errorTail, run } from "../../../components/lib/util/run.ts";
 import { COMPILER } from "../../../offline/build.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { pulumiHome } from "../../../toolchain/plugins.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { defaultPort, defaultSubnet } from "../../../components/lib/identity.ts";
-import { nameIn } from "../../../components/lib/urn.ts";
+import { defaultPort, defaultSubnet } from "../../../components/lib/util/identity.ts";
+import { nameIn } from "../../../components/lib/util/urn.ts";
 import { conclusive } from "../stacks/previews.ts";
 import { type Checkout, checkOut } from "./checkout.ts";
 import { jsonKeys } from "./jsonKeys.ts";

@@ -1,4 +1,4 @@
-import { LAB_LABEL } from "../../../../components/lib/identity.ts";
+import { LAB_LABEL } from "../../../../components/lib/util/identity.ts";
 import { nodeId } from "../../../../stacks/topology/nodeId.ts";
 import { labelled } from "../../../cli/table.ts";
 import { merged } from "../../../diagnosis/reach.ts";

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { errorTail, run } from "../../../../components/lib/run.ts";
+import { errorTail, run } from "../../../../components/lib/util/run.ts";
 import { build, go, goProgramNamed } from "../../../../offline/build.ts";
 import { aptInstall, canUseApt } from "../../../../toolchain/apt.ts";
 import { cacheFolder } from "../../../../toolchain/cache.ts";

@@ -1,0 +1,78 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { type Archive, archiveProblem, archiveVariables, type Checksums } from "../lib/util/archives.ts";
+
+/** A static archive of Docker, unpacked to `/usr/local/dockernet-engine`. */
+export interface DockerArchive {
+  /**
+   * Version of Docker in the archive.
+   * @default - 28.5.2; for a cluster store 20.10.24
+   */
+  readonly version?: string;
+  /**
+   * SHA-256 of the archive for each architecture. A host of another architecture is refused.
+   * @default - the release's own, known for 20.10.24 and 28.5.2
+   */
+  readonly sha256?: Checksums;
+  /**
+   * URL of the archive: https, http or file. `{arch}` is replaced with the host's architecture, `x86_64` or `aarch64`.
+   * It may be a secret; one with a login or a query is always treated as a secret.
+   * @default - Docker's download site
+   */
+  readonly url?: pulumi.Input<string>;
+}
+
+/** What an engine is for, and where it comes from if no package fits. */
+export interface EngineSource {
+  readonly clusterStore?: boolean | undefined;
+  readonly anyVersion?: boolean | undefined;
+  readonly archive?: pulumi.Unwrap<DockerArchive> | undefined;
+}
+
+/** Major versions that fit. Cluster stores were removed after 20.10, and versions before 25 get no security fixes. */
+const GENERATIONS = {
+  clusterStore: { oldest: 20, newest: 20, version: "20.10.24" },
+  current: { oldest: 25, newest: 999, version: "28.5.2" },
+} as const;
+
+/** Docker publishes no checksums. docs/guides/own-hosts.md says where these are from. */
+const RELEASES: Readonly<Record<string, Checksums>> = {
+  "20.10.24": {
+    amd64: "ab91092320a87691a1eaf0225b48585db9c69cff0ed4b0f569f744ff765515e3",
+    arm64: "aa73e8b07a6086d05a14729eb02c9b0810c81c1924c1908034e8de807a0d2fe7",
+  },
+  "28.5.2": {
+    amd64: "ea90cfd12e1eeb12aa1c971741adb8bd4ed88e2a574eaac13f5029a1dbc6300d",
+    arm64: "9e4f82996ab790724094475ebed33a736434bfe5d45231b676fef22ffb80044d",
+  },
+};
+
+const generationOf = ({ clusterStore }: EngineSource) => GENERATIONS[clusterStore ? "clusterStore" : "current"];
+
+function archiveOf(source: EngineSource): Archive {
+  const { version = generationOf(source).version, url, sha256 } = source.archive ?? {};
+  return {
+    program: "Docker",
+    version,
+    url: url ?? `https://download.docker.com/linux/static/stable/{arch}/docker-${version}.tgz`,
+    sha256: sha256 ?? RELEASES[version] ?? {},
+  };
+}
+
+/** An error message if no engine can be installed from there; undefined otherwise. */
+export function engineSourceProblem(source: EngineSource): string | undefined {
+  const archive = archiveOf(source);
+  const [, major] = /^(\d+)\.\d+\.\d+$/.exec(archive.version) ?? [];
+  const got = `got ${JSON.stringify(archive.version)}`;
+  if (major === undefined) return `expected a version of Docker such as ${generationOf(source).version}, ${got}`;
+  if (source.clusterStore && Number(major) > GENERATIONS.clusterStore.newest) {
+    return `expected Docker 20.10 or older, since later versions have no cluster store; ${got}`;
+  }
+  return archiveProblem(archive);
+}
+
+/** The variables of source.sh. */
+export function engineVariables(source: EngineSource): Record<string, string> {
+  const { newest } = generationOf(source);
+  const { oldest } = source.anyVersion ? GENERATIONS.clusterStore : generationOf(source);
+  return { OLDEST: String(oldest), NEWEST: String(newest), ...archiveVariables(archiveOf(source)) };
+}

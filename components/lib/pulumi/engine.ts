@@ -1,0 +1,100 @@
+import { setImmediate } from "node:timers/promises";
+import * as pulumi from "@pulumi/pulumi";
+import { runCommand } from "../../host-script/hostShell.ts";
+import type { Config, Inspected } from "../util/inspected.ts";
+import { inspectObjects } from "../util/inspectObjects.ts";
+import { quote } from "../util/quote.ts";
+import { type Failure, TimeoutError } from "../util/run.ts";
+import { type EngineShell, engineShellOf, providerEnvironment } from "./engineShell.ts";
+import { ANSWER_MS, progress } from "./probing.ts";
+import { connection, perRun } from "./sdk.ts";
+
+const TIMEOUT_MS = 60_000;
+
+/** Reads from the engine of a Docker provider what the provider does not tell. It changes nothing: that is for steps. */
+export class Engine {
+  readonly shell: EngineShell;
+  private readonly environment: NodeJS.ProcessEnv;
+  private readonly images = new Map<string, Promise<Config | undefined>>();
+  private batch?: { readonly names: Set<string>; readonly found: Promise<readonly Inspected[]> };
+  private busy: Promise<unknown> = Promise.resolve();
+
+  constructor(shell: EngineShell, environment: NodeJS.ProcessEnv) {
+    this.shell = shell;
+    this.environment = { ...environment, ...shell.environment };
+  }
+
+  /** A container by its name or full id; undefined if the engine says that there is none. Calls that overlap share one command. */
+  async inspect(container: string): Promise<Inspected | undefined> {
+    if (!this.batch) {
+      const names = new Set<string>();
+      const found = Promise.allSettled([this.busy, setImmediate()]).then(() => {
+        this.batch = undefined;
+        return this.inspectAll([...names]);
+      });
+      this.batch = { names, found };
+      this.busy = found;
+    }
+    this.batch.names.add(container);
+    return (await this.batch.found).find(({ Id, Name }) => Id === container || Name === `/${container}`);
+  }
+
+  /** Those of these containers that the engine has. */
+  inspectAll(names: readonly string[]): Promise<readonly Inspected[]> {
+    return this.existing("container", names);
+  }
+
+  /** The defaults of an image; undefined if the engine does not have it yet. */
+  async image(name: string): Promise<Config | undefined> {
+    const found =
+      this.images.get(name) ??
+      this.existing<{ Config?: Config }>("image", [name]).then(([image]) => image && (image.Config ?? {}));
+    this.images.set(name, found);
+    if (!(await found.catch(() => undefined))) this.images.delete(name);
+    return found;
+  }
+
+  async networks(): Promise<readonly { readonly Name: string; readonly ID: string; readonly Scope: string }[]> {
+    const printed = await this.read(["docker", "network", "ls", "--no-trunc", "--format", "{{json .}}"]);
+    return printed.split("\n").map((line) => JSON.parse(line));
+  }
+
+  /** The last lines of both of a container's streams. The provider's `getLogs` fails on lines of certain lengths. */
+  logs(id: string, lines: number): Promise<string> {
+    return this.read(["sh", "-c", `docker logs --tail ${lines} ${quote(id)} 2>&1`]);
+  }
+
+  private async existing<T>(kind: "container" | "image", names: readonly string[]): Promise<readonly T[]> {
+    return JSON.parse(await inspectObjects((command) => this.read(command), kind, names));
+  }
+
+  private async read(words: readonly string[]): Promise<string> {
+    const silence = progress().silent.get(this.shell.sshHost ?? "");
+    if (silence !== undefined) throw new Error(silence);
+    const timeoutMs = Math.ceil((pulumi.runtime.isDryRun() ? ANSWER_MS : TIMEOUT_MS) * (this.shell.slowness ?? 1));
+    return runCommand({ ...this.shell, environment: this.environment }, words, { timeoutMs }).catch(
+      (error: Failure) => {
+        // Its own message begins with the whole command.
+        const lastLine = error.stderr?.trim().split("\n").at(-1);
+        const said = error instanceof TimeoutError ? `no answer within ${timeoutMs / 1000} s` : lastLine;
+        throw Object.assign(error, said ? { message: said.replace(/\p{Cc}/gu, "") } : {});
+      },
+    );
+  }
+}
+
+const engines = perRun(() => new Map<unknown, Promise<Engine | undefined>>());
+
+/** The engine of a component's provider. Undefined with mocks, if its host is gone, or if a preview does not know the host. */
+export async function engineOf(component: pulumi.Resource): Promise<Engine | undefined> {
+  if (!connection()) return undefined;
+  const provider = component.getProvider("docker:index/container:Container");
+  if (!engines().has(provider)) {
+    const both = Promise.all([engineShellOf(component), providerEnvironment(component)]);
+    engines().set(
+      provider,
+      both.then(([shell, environment]) => shell && new Engine(shell, environment)),
+    );
+  }
+  return engines().get(provider);
+}

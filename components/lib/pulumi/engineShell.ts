@@ -1,0 +1,124 @@
+import { existsSync } from "node:fs";
+import { local } from "@pulumi/command";
+import * as pulumi from "@pulumi/pulumi";
+import { type HostShell, LOCAL_SHELL, sshShell } from "../../host-script/hostShell.ts";
+import { DEFAULT_ENGINE } from "../util/dockerNames.ts";
+import { commandOptions } from "./commandProvider.ts";
+import { connection, isSecretSetting, isUnknown, perRun, providerSetting, valueIfKnown } from "./sdk.ts";
+
+/** A shell in which the docker command reaches the engine of a Docker provider. */
+export interface EngineShell extends HostShell {
+  readonly environment: Readonly<Record<string, string>>;
+  /** Whether these two contain a secret. */
+  readonly isSecret: boolean;
+  /** Whether the engine may be on another host. */
+  readonly isRemote: boolean;
+  /** `ADDRESS:PORT`, if the shell runs on that host. */
+  readonly sshHost?: string;
+}
+
+/** The settings of a Docker provider that select its engine, and the variables that have their defaults. */
+const SETTINGS = {
+  host: "DOCKER_HOST",
+  context: "DOCKER_CONTEXT",
+  sshOpts: "DOCKER_SSH_OPTS",
+  certPath: "DOCKER_CERT_PATH",
+  caMaterial: "DOCKER_CA_MATERIAL",
+  certMaterial: "DOCKER_CERT_MATERIAL",
+  keyMaterial: "DOCKER_KEY_MATERIAL",
+} as const;
+type Settings = Readonly<Partial<Record<keyof typeof SETTINGS, string>>>;
+
+const VARIABLES = [...Object.values(SETTINGS), "DOCKER_CONFIG", "HOME", "PATH", "SSH_AUTH_SOCK"];
+const SEPARATOR = "\u001e";
+const asked = perRun((): { variables?: Promise<NodeJS.ProcessEnv> } => ({}));
+
+/** The environment of Pulumi's providers. An inline program has another: it does not get the variables of its workspace. */
+export function providerEnvironment(parent: pulumi.Resource): Promise<NodeJS.ProcessEnv> {
+  const run = asked();
+  if (run.variables) return run.variables;
+  const options = commandOptions(parent);
+  if (!connection() || !options) return Promise.resolve(process.env);
+  const command = `printf '%s${SEPARATOR}' ${VARIABLES.map((name) => `"$${name}"`).join(" ")}`;
+  run.variables = local.run({ command, logging: "none" }, { ...options, parent }).then(({ stdout }) => {
+    const values = stdout.split(SEPARATOR);
+    return {
+      ...process.env,
+      ...Object.fromEntries(VARIABLES.map((name, index) => [name, values[index] || undefined])),
+    };
+  });
+  return run.variables;
+}
+
+/** What the settings of a provider do not say about its host. */
+export const providerHosts = new WeakMap<
+  object,
+  { readonly gone?: boolean; readonly slowness?: pulumi.Input<number> }
+>();
+
+/** The shell for a component's provider; undefined if its host is gone, or a preview does not know the provider's settings. */
+export async function engineShellOf(component: pulumi.Resource): Promise<EngineShell | undefined> {
+  // A provider has an output for each of its inputs, also for those that its class does not declare.
+  const provider = component.getProvider("docker:index/container:Container");
+  const host = provider && providerHosts.get(provider);
+  if (host?.gone) return undefined;
+  const names = Object.keys(SETTINGS) as (keyof Settings)[];
+  const config = new pulumi.Config("docker");
+  const inputs = names.map((name) => (provider ? (provider as Settings)[name] : config.get(name)));
+  const [defaults, given] = await Promise.all([
+    providerEnvironment(component),
+    Promise.all(inputs.map(providerSetting)),
+  ]);
+  if (given.some(isUnknown)) return undefined;
+  const settings: Settings = Object.fromEntries(
+    names.map((name, index) => [name, (given[index] as string | undefined) || defaults[SETTINGS[name]]]),
+  );
+  const isSecret = provider
+    ? await pulumi.isSecret(pulumi.all(inputs))
+    : names.some((name) => isSecretSetting(`docker:${name}`));
+  return {
+    ...shellFor(settings),
+    isSecret: isSecret || Boolean(settings.keyMaterial),
+    slowness: await valueIfKnown(host?.slowness),
+  };
+}
+
+/** The docker command reads certificates only from files. */
+const WITH_CERTIFICATES = `DOCKER_CERT_PATH=$(mktemp -d) || exit
+trap 'rm -r "$DOCKER_CERT_PATH"' EXIT
+trap 'exit 1' HUP INT TERM
+save() { [ -z "$2" ] || printf '%s\\n' "$2" >"$DOCKER_CERT_PATH/$1.pem"; }
+save ca "$CA" && save cert "$CERT" && save key "$KEY" && export DOCKER_CERT_PATH && (eval "$1")`;
+
+function shellFor(settings: Settings): Omit<EngineShell, "isSecret"> {
+  const { host, context, sshOpts = "[]", certPath, caMaterial = "", certMaterial = "", keyMaterial } = settings;
+  const { interpreter } = LOCAL_SHELL;
+  const isRemote = host !== undefined && !host.startsWith("unix:");
+  if (context) return { interpreter, isRemote, environment: { DOCKER_CONTEXT: context, DOCKER_HOST: "" } };
+  if (host?.startsWith("ssh://")) {
+    // The docker command takes no options for ssh, so it runs on that host.
+    const { username, port, hostname } = new URL(host);
+    const address = hostname.replace(/^\[|\]$/g, "");
+    const options: string[] = sshOpts.startsWith("[") ? JSON.parse(sshOpts) : sshOpts.trim().split(/\s+/);
+    const shell = sshShell({ address, user: decodeURIComponent(username), port }, options);
+    const sshHost = `${address}:${port || 22}`;
+    return { ...shell, isRemote, environment: {}, sshHost };
+  }
+  // Unlike the docker command, the provider prefers the default socket to the current context.
+  const DOCKER_HOST = host ?? (existsSync(new URL(DEFAULT_ENGINE).pathname) ? DEFAULT_ENGINE : "");
+  if (keyMaterial) {
+    const tls = {
+      CA: caMaterial,
+      CERT: certMaterial,
+      KEY: keyMaterial,
+      DOCKER_TLS: "1",
+      DOCKER_TLS_VERIFY: caMaterial && "1",
+    };
+    return { interpreter: [...interpreter, WITH_CERTIFICATES, "sh"], isRemote, environment: { DOCKER_HOST, ...tls } };
+  }
+  return {
+    interpreter,
+    isRemote,
+    environment: { DOCKER_HOST, ...(certPath && { DOCKER_CERT_PATH: certPath, DOCKER_TLS_VERIFY: "1" }) },
+  };
+}

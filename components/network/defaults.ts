@@ -1,0 +1,43 @@
+import type * as docker from "@pulumi/docker";
+import type * as pulumi from "@pulumi/pulumi";
+import { hostAddress, withoutPrefix } from "../lib/cidr.ts";
+import { FINGERPRINT } from "../lib/pulumi/labels.ts";
+import { covers, sameItems } from "../lib/util/covers.ts";
+import { firstIpv6Host, type Pool } from "./pools.ts";
+
+// The components spell out defaults that `docker network create` leaves to the engine. The provider takes each such default for a
+// difference from an imported network, and would replace the network.
+
+export type NetworkSettings = Partial<pulumi.Unwrap<Pick<docker.NetworkArgs, "ipamConfigs" | "options" | "labels">>>;
+
+const DEFAULT_OPTIONS = { "com.docker.network.enable_ipv6": "false", macvlan_mode: "bridge" };
+
+/**
+ * The inputs that differ from an existing network only in what the components add. An input that does not differ at all is not listed:
+ * ignoring it would keep Pulumi from replacing the network together with the resource that supplies the input.
+ */
+export function spelledOutDefaults(existing: NetworkSettings, wanted: NetworkSettings): string[] {
+  const inputs: string[] = [];
+  const hasOptions = covers({ ...DEFAULT_OPTIONS, ...existing.options }, wanted.options);
+  if (hasOptions && !covers(existing.options, wanted.options)) inputs.push("options");
+
+  const givenLabels = wanted.labels?.filter(({ label }) => label !== FINGERPRINT);
+  const wantsFingerprint = givenLabels?.length !== wanted.labels?.length;
+  if (hasOptions && wantsFingerprint && sameItems(existing.labels, givenLabels)) inputs.push("labels");
+
+  const pools = existing.ipamConfigs ?? [];
+  const lacksGateway = pools.some(({ gateway }) => !gateway);
+  if (lacksGateway && sameItems(pools.map(withGateway), wanted.ipamConfigs)) inputs.push("ipamConfigs");
+  return inputs;
+}
+
+/** Without a gateway, the engine gives the bridge the first address that it may allocate. */
+function withGateway({ subnet = "", ipRange, gateway }: Pool): Pool {
+  return { subnet, ipRange, gateway: gateway || firstAddress(subnet, ipRange || subnet) };
+}
+
+function firstAddress(subnet: string, range: string): string {
+  if (subnet.includes(":")) return firstIpv6Host(subnet);
+  const start = withoutPrefix(range);
+  return start === withoutPrefix(subnet) ? hostAddress(subnet, 1) : start;
+}

@@ -1,0 +1,53 @@
+import { Address6 } from "ip-address";
+import { hostAddress, hostProblem, isInside, isPartOf } from "../lib/cidr.ts";
+import { reservedProblem } from "../lib/util/ranges.ts";
+
+/** The subnets of a network, and what its engine does with their addresses. */
+export interface Blocks {
+  readonly subnet?: string | undefined;
+  readonly gateway?: string | undefined;
+  readonly ipRange?: string | undefined;
+  readonly ipv6?: string | undefined;
+}
+
+/** A subnet in the Docker provider's form. */
+export interface Pool {
+  readonly subnet?: string;
+  readonly gateway?: string;
+  readonly ipRange?: string;
+}
+
+/** An error message if no network can have these subnets; undefined otherwise. */
+export function poolProblem({ subnet, gateway, ipRange, ipv6 }: Blocks): string | undefined {
+  if (subnet === undefined) {
+    const [alone] = Object.entries({ gateway, ipRange, ipv6 }).find(([, value]) => value !== undefined) ?? [];
+    return alone && `${alone} needs a subnet`;
+  }
+  const problem = reservedProblem(subnet) ?? (gateway === undefined ? hostProblem(subnet, 1) : undefined);
+  if (problem !== undefined) return problem;
+  if (gateway !== undefined && !isInside(subnet, gateway))
+    return `expected a host address in ${subnet}, got ${gateway}`;
+  if (ipRange !== undefined && !isPartOf(subnet, ipRange)) return `expected a range within ${subnet}, got ${ipRange}`;
+  return ipv6 === undefined ? undefined : ipv6Problem(ipv6);
+}
+
+function ipv6Problem(text: string): string | undefined {
+  if (!text.includes("/") || !Address6.isValid(text)) {
+    return `expected an IPv6 subnet such as fd00:1::/64, got ${JSON.stringify(text)}`;
+  }
+  const block = new Address6(text);
+  const shown = `${block.startAddress().correctForm()}${block.subnet}`;
+  return shown === text ? undefined : `expected the IPv6 subnet written as ${shown}, got ${text}`;
+}
+
+/** The pools of a network; undefined if the engine chooses. */
+export const poolsOf = ({ subnet, gateway, ipRange, ipv6 }: Blocks): Pool[] | undefined =>
+  subnet === undefined
+    ? undefined
+    : [
+        { subnet, gateway: gateway ?? hostAddress(subnet, 1), ...(ipRange !== undefined && { ipRange }) },
+        ...(ipv6 === undefined ? [] : [{ subnet: ipv6, gateway: firstIpv6Host(ipv6) }]),
+      ];
+
+export const firstIpv6Host = (block: string): string =>
+  Address6.fromBigInt(new Address6(block).startAddress().bigInt() + 1n).correctForm();

@@ -1,0 +1,186 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { healthcheckProblem, healthProbe, secondsOf } from "../container/healthProbes.ts";
+import { capabilitySet, type Mount, mountProblem, publishProblem, stopGraceProblem } from "../container/parts.ts";
+import { listed } from "../lib/util/lists.ts";
+import type { ServicePolicy, SwarmServiceArgs } from "./args.ts";
+import { fileLine, fileReference, filesProblem, type KnownFile, nameInSwarm, type ServiceFileKind } from "./files.ts";
+
+/** What a service is made of: its arguments, once they are known. */
+export type ServiceShape = pulumi.Unwrap<Omit<SwarmServiceArgs, "manager" | "clusterId" | "healthTimeoutSec">>;
+
+const NANOSECONDS = 1_000_000_000;
+const MEBIBYTE = 2 ** 20;
+/** Time for which nginx avoids a host that failed, in seconds: its `fail_timeout`. */
+const AVOIDED_SEC = 10;
+/** Time limit of a health check that is given as a command. Another value would restart the tasks of existing services. */
+const PROBE_LIMIT_SEC = 5;
+
+/** Time after each task of an update, in seconds. */
+export const updateDelaySec = ({
+  update = {},
+  publish = [],
+  replicas,
+}: Pick<ServiceShape, "update" | "publish" | "replicas">): number =>
+  update.delaySec ?? (replicas !== 1 && publish.some(({ mode = "host" }) => mode === "host") ? AVOIDED_SEC : 0);
+
+/** An error message if a service cannot be made; undefined otherwise. */
+export function serviceProblem(shape: ServiceShape): string | undefined {
+  const { serviceName, publish = [], secrets = [], configs = [] } = shape;
+  if (!/^[A-Za-z0-9][A-Za-z0-9_-]{0,62}$/.test(serviceName)) {
+    return `expected a service name of 1 to 63 letters, digits, hyphens and underscores, got ${JSON.stringify(serviceName)}`;
+  }
+  const problem =
+    settingsProblem(shape) ??
+    stopGraceProblem(shape.stopGraceSec) ??
+    healthcheckProblem(shape.healthcheck) ??
+    publishProblem(publish) ??
+    mountProblem(mountsOf(shape)) ??
+    filesProblem("secret", secrets) ??
+    filesProblem("config", configs);
+  return problem && `service ${serviceName}: ${problem}`;
+}
+
+function settingsProblem({
+  replicas,
+  publish = [],
+  endpointMode = "dnsrr",
+  constraints = [],
+  rollback = {},
+  job,
+  restart,
+  healthcheck,
+}: ServiceShape): string | undefined {
+  if (replicas !== undefined && !(Number.isInteger(replicas) && replicas >= 1)) {
+    return `expected 1 replica or more, got ${replicas}`;
+  }
+  if (endpointMode === "dnsrr" && publish.some(({ mode }) => mode === "ingress")) {
+    return "a port in mode ingress needs the endpoint mode vip, got dnsrr";
+  }
+  if (rollback.failureAction === "rollback") {
+    return "expected pause or continue after a failed rollback, got rollback";
+  }
+  if (job && (restart ?? healthcheck) !== undefined) return "a job runs to completion: omit restart and healthcheck";
+  const constraint = constraints.find((each) => !/^[\w.-]+\s*(==|!=)\s*\S+$/.test(each));
+  return constraint && `expected a constraint such as node.labels.disk==ssd, got ${JSON.stringify(constraint)}`;
+}
+
+const mountsOf = ({ volume, mounts = [] }: ServiceShape): readonly pulumi.Unwrap<Mount>[] => [
+  ...(volume ? [{ source: volume.name, target: volume.path }] : []),
+  ...mounts,
+];
+
+/** A service as the engine's API takes it (ServiceSpec), in JSON, and a line for each of its secrets and configs. */
+export function serviceParts(
+  shape: ServiceShape,
+  clusterId: string,
+): { readonly spec: string; readonly files: string } {
+  const holder = { serviceName: shape.serviceName, labels: shape.labels ?? {}, clusterId };
+  const filesOf = (kind: ServiceFileKind, files: readonly KnownFile[] = []) =>
+    files.map((file) => {
+      const name = nameInSwarm(kind, file, holder);
+      return { reference: fileReference(kind, file, name), line: fileLine(kind, file, name, holder) };
+    });
+  const [secrets, configs] = [filesOf("secret", shape.secrets), filesOf("config", shape.configs)];
+  const references = (files: typeof secrets) => listed(files.map(({ reference }) => reference));
+  return {
+    spec: JSON.stringify(serviceSpec(shape, { Secrets: references(secrets), Configs: references(configs) })),
+    files: [...secrets, ...configs].map(({ line }) => line).join("\n"),
+  };
+}
+
+/** Keys without a value are left out of the JSON. Key order matters: an unchanged service must serialize identically. */
+const serviceSpec = (shape: ServiceShape, files: object) => ({
+  Name: shape.serviceName,
+  Labels: shape.labels ?? {},
+  TaskTemplate: {
+    ContainerSpec: {
+      Image: shape.image,
+      Command: shape.entrypoint,
+      Args: listed(shape.command),
+      Dir: shape.workingDir,
+      User: shape.user,
+      Env: Object.entries(shape.environment ?? {})
+        .map(([key, value]) => `${key}=${value}`)
+        .sort(),
+      Healthcheck: shape.healthcheck === undefined ? undefined : healthOf(shape.healthcheck),
+      Init: shape.init ?? true,
+      StopSignal: shape.stopSignal,
+      StopGracePeriod: shape.stopGraceSec === undefined ? undefined : shape.stopGraceSec * NANOSECONDS,
+      ...capabilitiesOf(shape),
+      ReadOnly: shape.readOnly,
+      Hosts: shape.extraHosts && Object.entries(shape.extraHosts).map(([host, address]) => `${address} ${host}`),
+      DNSConfig: shape.dns && { Nameservers: shape.dns },
+      Mounts: listed(
+        mountsOf(shape).map(({ type = "volume", source, target, readOnly }) => ({
+          Type: type,
+          Source: source,
+          Target: target,
+          ReadOnly: readOnly,
+          VolumeOptions:
+            target === shape.volume?.path && shape.volume.labels ? { Labels: shape.volume.labels } : undefined,
+        })),
+      ),
+      ...files,
+      Labels: shape.labels ?? {},
+    },
+    Resources: resourcesOf(shape),
+    LogDriver: shape.logging && { Name: shape.logging.driver, Options: shape.logging.options },
+    Networks: (shape.networks ?? []).map((Target) => ({ Target, Aliases: shape.aliases })),
+    Placement: { Constraints: shape.constraints ?? [], MaxReplicas: shape.maxPerNode || undefined },
+    // Not the mode replicated-job: when its service is removed, engines keep its containers (moby#44312).
+    RestartPolicy: { Condition: CONDITIONS[shape.job ? "no" : (shape.restart ?? "always")], Delay: NANOSECONDS },
+  },
+  Mode: modeOf(shape),
+  UpdateConfig: policyOf({ failureAction: "rollback", ...shape.update, delaySec: updateDelaySec(shape) }),
+  RollbackConfig: policyOf(shape.rollback ?? {}),
+  EndpointSpec: {
+    Mode: shape.endpointMode ?? "dnsrr",
+    Ports: (shape.publish ?? []).flatMap(({ port, containerPort, lastPort = port, protocol = "tcp", mode = "host" }) =>
+      Array.from({ length: lastPort - port + 1 }, (_, index) => ({
+        Protocol: protocol,
+        TargetPort: containerPort + index,
+        PublishedPort: port + index,
+        PublishMode: mode,
+      })),
+    ),
+  },
+});
+
+const modeOf = ({ job, replicas = job ? 1 : undefined }: ServiceShape) =>
+  replicas === undefined ? { Global: {} } : { Replicated: { Replicas: replicas } };
+
+const CONDITIONS = { no: "none", "on-failure": "on-failure", always: "any" } as const;
+
+function resourcesOf({ memory, cpus, reservation }: ServiceShape) {
+  if ([memory, cpus, reservation].every((each) => each === undefined)) return undefined;
+  const amounts = (of: ServiceShape["reservation"]) => ({
+    MemoryBytes: of?.memory && of.memory * MEBIBYTE,
+    NanoCPUs: of?.cpus && Math.round(of.cpus * NANOSECONDS),
+  });
+  return { Limits: amounts({ memory, cpus }), Reservations: amounts(reservation) };
+}
+
+function capabilitiesOf({ capabilities, dropCapabilities, init }: ServiceShape) {
+  const { drops, adds } = capabilitySet(capabilities, dropCapabilities, init);
+  return { CapabilityDrop: drops, CapabilityAdd: adds };
+}
+
+function healthOf(check: NonNullable<ServiceShape["healthcheck"]>) {
+  const { tests, interval, timeout, retries, startPeriod }: Exclude<typeof check, string> =
+    typeof check === "string" ? healthProbe(check, PROBE_LIMIT_SEC) : check;
+  const time = (duration: string | undefined) => duration && Math.round(secondsOf(duration) * NANOSECONDS);
+  return {
+    Test: tests,
+    Interval: time(interval),
+    Timeout: time(timeout),
+    Retries: retries,
+    StartPeriod: time(startPeriod),
+  };
+}
+
+const policyOf = ({ parallelism = 1, delaySec = 0, failureAction = "pause", order = "stop-first" }: ServicePolicy) => ({
+  Parallelism: parallelism,
+  Delay: delaySec * NANOSECONDS,
+  FailureAction: failureAction,
+  Order: order,
+});
