@@ -6,7 +6,7 @@ import { setTimeout } from "node:timers/promises";
 import pMap from "p-map";
 import { readingInput } from "../components/host-script/hostShell.ts";
 import { run } from "../components/lib/util/run.ts";
-import { shellOn } from "../lab/observe/overSsh.ts";
+import { shellOn } from "../lab/hosts/overSsh.ts";
 import { type Environment, makeEnvironment } from "../test/support/environment/environment.ts";
 import { labCommand } from "../test/support/environment/labCommand.ts";
 import { SetupError } from "../toolchain/step.ts";

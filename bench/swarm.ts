@@ -1,7 +1,7 @@
 import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { assignments, readScript } from "../components/host-script/scriptText.ts";
-import { runOverSsh } from "../lab/observe/overSsh.ts";
+import { runOverSsh } from "../lab/hosts/overSsh.ts";
 import { compare, type Run, report, type Subject } from "./compare.ts";
 import { makeNodes } from "./nodes.ts";
 import { project } from "./project.ts";

@@ -1,6 +1,6 @@
 import { main } from "../toolchain/main.ts";
-import { checkoutStacks, isInCheckout, isSelectedInCheckout, unselectInLogin } from "./state/chooseBackend.ts";
-import { parsePulumiArguments, words } from "./state/pulumiArguments.ts";
+import { checkoutStacks, isInCheckout, isSelectedInCheckout, unselectInLogin } from "./operate/state/chooseBackend.ts";
+import { parsePulumiArguments, words } from "./operate/state/pulumiArguments.ts";
 
 /** Commands that work on a stack. All others, such as `whoami` and `org`, use the login. */
 const USE_STACK = words(

@@ -1,16 +1,16 @@
 import { keepCopies } from "../toolchain/copies.ts";
 import { main } from "../toolchain/main.ts";
-import { refuseDeniedEngines } from "./doctor/engineAccess.ts";
-import { warnOfSshLimits } from "./doctor/sshLimit.ts";
-import { prepareFor, refused, secondStateIfVisible } from "./state/engineIdentity.ts";
-import { environments, isOtherProject } from "./state/environments.ts";
-import { refuseMoved } from "./state/logins.ts";
-import { refuseDamaged } from "./state/lost.ts";
-import { forgetGoneEngines, hasStack, makeStack } from "./state/pulumi.ts";
-import { parsePulumiArguments, words } from "./state/pulumiArguments.ts";
-import { adoptLogins } from "./state/recordedLogins.ts";
-import { refuseBrokenSettings } from "./state/settingsFile.ts";
-import { hostsIn, isMade, recordedResources } from "./state/stackExport.ts";
+import { refuseDeniedEngines } from "./operate/doctor/engineAccess.ts";
+import { warnOfSshLimits } from "./operate/doctor/sshLimit.ts";
+import { prepareFor, refused, secondStateIfVisible } from "./operate/state/engineIdentity.ts";
+import { environments, isOtherProject } from "./operate/state/environments.ts";
+import { refuseMoved } from "./operate/state/logins.ts";
+import { refuseDamaged } from "./operate/state/lost.ts";
+import { forgetGoneEngines, hasStack, makeStack } from "./operate/state/pulumi.ts";
+import { parsePulumiArguments, words } from "./operate/state/pulumiArguments.ts";
+import { adoptLogins } from "./operate/state/recordedLogins.ts";
+import { refuseBrokenSettings } from "./operate/state/settingsFile.ts";
+import { hostsIn, isMade, recordedResources } from "./operate/state/stackExport.ts";
 
 /** Commands that read a stack's settings file. Pulumi's own errors do not name the file. */
 const READ_SETTINGS = words("preview pre up update destroy down dn refresh watch config");

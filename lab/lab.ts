@@ -1,4 +1,4 @@
-import { type Commands, runProgram } from "./cli/program.ts";
+import { type Commands, runProgram } from "./commands/terminal/program.ts";
 
 const COMMANDS: Commands = {
   doctor: async () => (await import("./commands/doctor/command.ts")).doctorCommand,
@@ -17,7 +17,7 @@ const COMMANDS: Commands = {
 /** The first argument of every verb is the environment. */
 async function chooseBackend([environment]: readonly string[]): Promise<void> {
   if (environment === undefined) return;
-  const { useBackendOf } = await import("./state/chooseBackend.ts");
+  const { useBackendOf } = await import("./operate/state/chooseBackend.ts");
   await useBackendOf(environment);
 }
 

@@ -1,8 +1,8 @@
 import { setUp } from "../toolchain/machine.ts";
 import { main } from "../toolchain/main.ts";
-import { LabError } from "./cli/errors.ts";
-import { environments } from "./state/environments.ts";
-import { refuseBrokenSettings } from "./state/settingsFile.ts";
+import { LabError } from "./hosts/errors.ts";
+import { environments } from "./operate/state/environments.ts";
+import { refuseBrokenSettings } from "./operate/state/settingsFile.ts";
 import { setUpFor } from "./workstation.ts";
 
 /** Sets this host up for one environment, or else for labs on its own engine. */

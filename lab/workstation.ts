@@ -5,12 +5,12 @@ import { usesThisHost } from "../stacks/settings/placement.ts";
 import { setUp, setUpClient } from "../toolchain/machine.ts";
 import { say } from "../toolchain/step.ts";
 import { VM_TOOLS } from "../toolchain/tools.ts";
-import { LabError } from "./cli/errors.ts";
-import { onVms } from "./doctor/needs.ts";
-import { checkSettings } from "./state/checkSettings.ts";
-import { useBackendOf } from "./state/chooseBackend.ts";
-import { readSettingsFile } from "./state/settingsFile.ts";
-import { recordedResources } from "./state/stackExport.ts";
+import { LabError } from "./hosts/errors.ts";
+import { onVms } from "./operate/doctor/needs.ts";
+import { checkSettings } from "./operate/state/checkSettings.ts";
+import { useBackendOf } from "./operate/state/chooseBackend.ts";
+import { readSettingsFile } from "./operate/state/settingsFile.ts";
+import { recordedResources } from "./operate/state/stackExport.ts";
 
 const needsMoreThanSsh = (config: Config): boolean => usesThisHost(config) || usesLocalEngine(config);
 

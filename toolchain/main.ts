@@ -1,8 +1,8 @@
 import { format } from "node:util";
+import { UserError } from "../components/lib/util/userError.ts";
 import { packagesProblem } from "./packages.js";
 import { printable } from "./printable.ts";
 import { systemProblem } from "./systemProblem.ts";
-import { UserError } from "./userError.ts";
 
 /** Sanitizes all output, because it includes text from hosts, files and other programs. */
 for (const name of ["log", "error", "warn"] as const) {

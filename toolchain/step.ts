@@ -1,4 +1,4 @@
-import { UserError } from "./userError.ts";
+import { UserError } from "../components/lib/util/userError.ts";
 
 /** Whether a requirement is present or must be installed. */
 export type StepState =

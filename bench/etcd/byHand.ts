@@ -1,5 +1,5 @@
 import { assignments, readScript } from "../../components/host-script/scriptText.ts";
-import { runOverSsh } from "../../lab/observe/overSsh.ts";
+import { runOverSsh } from "../../lab/hosts/overSsh.ts";
 
 /** A host of a member. */
 export interface EtcdHost {

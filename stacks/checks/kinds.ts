@@ -17,7 +17,7 @@ const kind = <K extends string, F extends z.ZodRawShape>(name: K, fields: F) =>
 
 const Placed = z.strictObject({ container: z.string(), on: z.string() });
 
-/** A fact about a running environment that `lab verify` can prove from outside, or find broken. Each kind has a probe in lab/checks/kinds. */
+/** A fact about a running environment that `lab verify` can prove from outside, or find broken. Each kind has a probe in lab/verify/checks/kinds. */
 export const Check = z.discriminatedUnion("kind", [
   kind("attached", {
     container: z.string(),

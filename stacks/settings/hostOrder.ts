@@ -1,5 +1,5 @@
+import { hostOf, nodeId, parseNodeId } from "../../components/lib/util/nodeId.ts";
 import { OUTSIDER, overlayContainer } from "../checks/overlayNames.ts";
-import { hostOf, nodeId, parseNodeId } from "../topology/nodeId.ts";
 import type { Config, NumberedHost } from "./config.ts";
 import { MOST_HOSTS } from "./fields.ts";
 import type { Last } from "./knownHosts.ts";

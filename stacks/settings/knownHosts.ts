@@ -1,6 +1,6 @@
 import { RunError } from "@pulumi/pulumi/errors.js";
 import * as z from "zod";
-import { hostId } from "../topology/nodeId.ts";
+import { hostId } from "../../components/lib/util/nodeId.ts";
 import { HostAccess } from "./access.ts";
 import type { Config, NumberedHost } from "./config.ts";
 import type { Existing } from "./displaced.ts";

@@ -1,7 +1,7 @@
 import { clientUrl, type MemberIdentity, peerUrl } from "../../components/etcd-cluster/settings.ts";
 import { hostAddress, parseCidr } from "../../components/lib/cidr.ts";
+import { hostId, nodeId } from "../../components/lib/util/nodeId.ts";
 import { PORTS } from "../../components/lib/util/ports.ts";
-import { hostId, nodeId } from "./nodeId.ts";
 import {
   type CableEnd,
   cable,

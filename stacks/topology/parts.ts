@@ -1,5 +1,5 @@
 import { GWBRIDGE } from "../../components/lib/util/dockerNames.ts";
-import { hostId, nodeId } from "./nodeId.ts";
+import { hostId, nodeId } from "../../components/lib/util/nodeId.ts";
 
 /** Described in stacks/topology/topology.ts. */
 export const NODE_KINDS = ["host", "container", "namespace", "network", "port", "member"] as const;

@@ -38,7 +38,7 @@ const Facts = z.record(z.string(), z.string());
  * the LAN, and `host:docker-node1`, which is `in` that container.
  */
 export const TopologyNode = z.strictObject({
-  /** Unique in the environment: `KIND:NAME`, followed by `@HOST` if it is on a host (stacks/topology/nodeId.ts). */
+  /** Unique in the environment: `KIND:NAME`, followed by `@HOST` if it is on a host (components/lib/util/nodeId.ts). */
   id: z.string(),
   kind: z.enum(NODE_KINDS),
   /** Its name on the engine or in the kernel. */

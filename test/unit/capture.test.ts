@@ -4,11 +4,11 @@ import { once } from "node:events";
 import { Readable } from "node:stream";
 import fc from "fast-check";
 import { readScript } from "../../components/host-script/scriptText.ts";
-import { decode, ETHERNET } from "../../lab/capture/decode.ts";
-import { Journeys, type Waypoint } from "../../lab/capture/journeys.ts";
-import { framesIn } from "../../lab/capture/pcap.ts";
-import { pcapngWriter, readPcapng } from "../../lab/capture/pcapng.ts";
-import { reportOf } from "../../lab/capture/report.ts";
+import { reportOf } from "../../lab/commands/capture/report.ts";
+import { decode, ETHERNET } from "../../lab/network/capture/decode.ts";
+import { Journeys, type Waypoint } from "../../lab/network/capture/journeys.ts";
+import { framesIn } from "../../lab/network/capture/pcap.ts";
+import { pcapngWriter, readPcapng } from "../../lab/network/capture/pcapng.ts";
 
 const SEEDED = { seed: 4789 };
 const hex = (text: string) => Buffer.from(text.replaceAll(" ", ""), "hex");
@@ -87,7 +87,7 @@ describe("a capture", () => {
   it("ends on its host when the connection falls silent", async () => {
     const shell = spawn("sh", ["-s"]);
     shell.stdin.write(
-      `SILENCE_SEC=0.2\n${readScript(new URL("../../lab/capture/tcpdump.sh", import.meta.url))}\ncapture sleep 600\n`,
+      `SILENCE_SEC=0.2\n${readScript(new URL("../../lab/network/capture/tcpdump.sh", import.meta.url))}\ncapture sleep 600\n`,
     );
     assert.deepEqual(await once(shell, "exit"), [143, null]);
   });

@@ -11,8 +11,8 @@ import {
 import { BACKDATED_SEC, nowSec } from "../../components/etcd-cluster/clocks.ts";
 import { unframed } from "../../components/host-script/frame.ts";
 import { assignments, readScript, withVerbs } from "../../components/host-script/scriptText.ts";
-import { certificatesOf, type HostCertificate, judgeCertificates } from "../../lab/observe/etcd/certificates.ts";
-import { readFacts } from "../../lab/observe/facts.ts";
+import { certificatesOf, type HostCertificate, judgeCertificates } from "../../lab/hosts/etcd/certificates.ts";
+import { readFacts } from "../../lab/hosts/facts.ts";
 import { shiftedDate } from "../support/hosts/wrongClock.ts";
 import { fakePrograms } from "./fakes.ts";
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { globSync } from "node:fs";
 import { basename, join } from "node:path";
-import tcp from "../../lab/checks/kinds/tcp.ts";
-import { KINDS } from "../../lab/checks/kinds.ts";
-import { ProbeError } from "../../lab/observe/probeError.ts";
+import { ProbeError } from "../../lab/hosts/probeError.ts";
+import tcp from "../../lab/verify/checks/kinds/tcp.ts";
+import { KINDS } from "../../lab/verify/checks/kinds.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 
 describe("the kinds of checks", () => {

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { judgeEngine } from "../../lab/doctor/engine.ts";
-import { judgeEngineAccess } from "../../lab/doctor/engineAccess.ts";
-import { fixedBy } from "../../lab/doctor/finding.ts";
-import { judgeHost } from "../../lab/doctor/host.ts";
-import { readFacts } from "../../lab/observe/facts.ts";
+import { readFacts } from "../../lab/hosts/facts.ts";
+import { judgeEngine } from "../../lab/operate/doctor/engine.ts";
+import { judgeEngineAccess } from "../../lab/operate/doctor/engineAccess.ts";
+import { fixedBy } from "../../lab/operate/doctor/finding.ts";
+import { judgeHost } from "../../lab/operate/doctor/host.ts";
 
 const facts = (...lines: string[]) => readFacts(lines.join("\n"));
 

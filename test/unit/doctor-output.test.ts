@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { findingsBeforeUp, withoutRepeats } from "../../lab/doctor/report.ts";
-import { type Finding, problem, warning } from "../../lab/observe/finding.ts";
+import { type Finding, problem, warning } from "../../lab/hosts/finding.ts";
+import { findingsBeforeUp, withoutRepeats } from "../../lab/operate/doctor/report.ts";
 
 const ids = (findings: readonly Finding[]) => findings.map(({ id }) => id);
 

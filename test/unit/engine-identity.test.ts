@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { engineProblem, type Question } from "../../lab/state/engineIdentity.ts";
-import { type Resource, recordedResources } from "../../lab/state/stackExport.ts";
+import { engineProblem, type Question } from "../../lab/operate/state/engineIdentity.ts";
+import { type Resource, recordedResources } from "../../lab/operate/state/stackExport.ts";
 import { engineSettingProblem } from "../../stacks/settings/engineSetting.ts";
 import { fakeProgramsHere } from "./fakes.ts";
 

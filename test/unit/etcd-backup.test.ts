@@ -3,7 +3,12 @@ import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { packArchive, unpackArchive, unpackedLength } from "../../lab/etcd/archive.ts";
+import { copyProblem, digestOf, type EtcdKey, readKeys } from "../../lab/hosts/etcd/keys.ts";
+import { readRoom, roomProblems } from "../../lab/hosts/etcd/room.ts";
+import { etcdText } from "../../lab/hosts/etcd/script.ts";
+import { readFacts } from "../../lab/hosts/facts.ts";
+import { openSession } from "../../lab/hosts/sessions.ts";
+import { packArchive, unpackArchive, unpackedLength } from "../../lab/operate/backup/archive.ts";
 import {
   backupName,
   packBackup,
@@ -12,14 +17,16 @@ import {
   unpackBackup,
   unpackedBytes,
   writeBackup,
-} from "../../lab/etcd/backupFile.ts";
-import { restore } from "../../lab/etcd/restore.ts";
-import { cautions, isOther, type MemberLook, refusals, stateOf, stepsOf } from "../../lab/etcd/restorePlan.ts";
-import { copyProblem, digestOf, type EtcdKey, readKeys } from "../../lab/observe/etcd/keys.ts";
-import { readRoom, roomProblems } from "../../lab/observe/etcd/room.ts";
-import { etcdText } from "../../lab/observe/etcd/script.ts";
-import { readFacts } from "../../lab/observe/facts.ts";
-import { openSession } from "../../lab/observe/sessions.ts";
+} from "../../lab/operate/backup/backupFile.ts";
+import { restore } from "../../lab/operate/backup/restore.ts";
+import {
+  cautions,
+  isOther,
+  type MemberLook,
+  refusals,
+  stateOf,
+  stepsOf,
+} from "../../lab/operate/backup/restorePlan.ts";
 import { runOrUndefined } from "../../toolchain/run.ts";
 import { scratchFolder } from "../support/workshop.ts";
 
@@ -172,7 +179,7 @@ describe("the keys of a cluster", () => {
     assert.equal(readKeys("{}", JSON.stringify(v3)), undefined);
   });
   it("are the same from protobuf as from JSON, and unknown if the answer is cut short", () => {
-    const client = new URL("../../lab/observe/etcd/client.sh", import.meta.url);
+    const client = new URL("../../lab/hosts/etcd/client.sh", import.meta.url);
     const read = (input: Buffer, call = "digested_range") => {
       const { stdout } = spawnSync("sh", ["-c", etcdText(client, call, { NAME: "a" })], { input });
       return readKeys('{"node":{"dir":true}}', String(stdout));

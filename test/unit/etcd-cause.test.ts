@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { etcdText } from "../../lab/observe/etcd/script.ts";
+import { etcdText } from "../../lab/hosts/etcd/script.ts";
 import { naming } from "../support/assertions.ts";
 import { fakePrograms } from "./fakes.ts";
 

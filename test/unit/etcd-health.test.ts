@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { run } from "../../components/lib/util/run.ts";
-import quorum from "../../lab/checks/kinds/quorum.ts";
-import { openSession } from "../../lab/observe/sessions.ts";
+import { openSession } from "../../lab/hosts/sessions.ts";
+import quorum from "../../lab/verify/checks/kinds/quorum.ts";
 import type { Check } from "../../stacks/checks/kinds.ts";
 
 const SCRIPT = new URL("../../components/etcd-cluster/etcdctl.sh", import.meta.url);

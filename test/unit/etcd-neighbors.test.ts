@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { etcdText } from "../../lab/observe/etcd/script.ts";
+import { etcdText } from "../../lab/hosts/etcd/script.ts";
 import { fakePrograms } from "./fakes.ts";
 
 const MEMBER = new URL("../../components/etcd-cluster/member.sh", import.meta.url);

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { etcdText } from "../../lab/observe/etcd/script.ts";
+import { etcdText } from "../../lab/hosts/etcd/script.ts";
 import { scratchFolder } from "../support/workshop.ts";
 import { fakePrograms } from "./fakes.ts";
 
 const MEMBER = new URL("../../components/etcd-cluster/member.sh", import.meta.url);
-const RESTORE = new URL("../../lab/etcd/restore.sh", import.meta.url);
+const RESTORE = new URL("../../lab/operate/backup/restore.sh", import.meta.url);
 
 /** A member with data in a folder, on a host whose programs are these. */
 function member(script: URL, programs: Readonly<Record<string, string>>) {

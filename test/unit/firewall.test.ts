@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { readEngineSettings } from "../../lab/observe/engineSettings.ts";
-import { readFacts } from "../../lab/observe/facts.ts";
-import { dropping, foreignRules } from "../../lab/observe/firewall/foreignRules.ts";
+import { readEngineSettings } from "../../lab/hosts/engineSettings.ts";
+import { readFacts } from "../../lab/hosts/facts.ts";
+import { dropping, foreignRules } from "../../lab/hosts/firewall/foreignRules.ts";
 import {
   isolation,
   isolationOf,
@@ -10,8 +10,8 @@ import {
   lostInWords,
   masquerade,
   publishing,
-} from "../../lab/observe/firewall/needed.ts";
-import { between, mayHold, waysIn } from "../../lab/observe/firewall/ways.ts";
+} from "../../lab/hosts/firewall/needed.ts";
+import { between, mayHold, waysIn } from "../../lab/hosts/firewall/ways.ts";
 import { bridgeNetwork, ENGINES, firewall, firewallIn, NETWORKS, recorded } from "./firewall/samples.ts";
 
 const PACKETS = between(["10.1.0.2", "10.2.0.2"], ["br-1", "br-2"]);

@@ -3,8 +3,8 @@ import { readdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { unframed } from "../../components/host-script/frame.ts";
 import { assignments, readScript, withVerbs } from "../../components/host-script/scriptText.ts";
-import { shellScript } from "../../lab/observe/facts.ts";
-import { runOverSsh } from "../../lab/observe/overSsh.ts";
+import { shellScript } from "../../lab/hosts/facts.ts";
+import { runOverSsh } from "../../lab/hosts/overSsh.ts";
 import { scratchFolder } from "../support/workshop.ts";
 import { fakePrograms, fakeProgramsHere } from "./fakes.ts";
 
@@ -35,7 +35,7 @@ describe("on a host whose sudo leaves /usr/local out of PATH", () => {
   it("the commands, facts and captures of lab have it", async () => {
     const access = { address: "127.0.0.1", port: 22, user: "ann", hostKey: "ssh-ed25519 AAAA", sudo: true };
     assert.match(await runOverSsh(access, TELL), COMPLETE);
-    for (const path of ["lab/observe/facts.sh", "lab/capture/tcpdump.sh"])
+    for (const path of ["lab/hosts/facts.sh", "lab/network/capture/tcpdump.sh"])
       assert.match(sh(shellScript([{ script: urlOf(path), call: TELL }]), { env }).stdout, COMPLETE);
   });
 });

@@ -5,7 +5,7 @@ import { Container } from "../../components/Container.ts";
 import { interfaceName } from "../../components/lib/util/identity.ts";
 import { LinkedContainer } from "../../components/linked-container/LinkedContainer.ts";
 import { OutsideHost } from "../../components/OutsideHost.ts";
-import { privateRange } from "../../lab/observe/addresses.ts";
+import { privateRange } from "../../lab/hosts/addresses.ts";
 import { inputsOf, type Registered, recordResources, resolved, settled } from "./mocks.ts";
 
 const COMMAND = "command:local:Command";

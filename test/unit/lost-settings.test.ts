@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { deletedBy } from "../../lab/state/dataLoss.ts";
+import { deletedBy } from "../../lab/operate/state/dataLoss.ts";
 import { parseConfig } from "../../stacks/settings/config.ts";
 import { displacementProblem, type Existing } from "../../stacks/settings/displaced.ts";
 import { withPreset } from "../../stacks/settings/presets.ts";

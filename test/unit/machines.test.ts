@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { judgeMachines } from "../../lab/doctor/vms.ts";
-import { machineFaults } from "../../lab/findings/machine.ts";
-import { readFacts } from "../../lab/observe/facts.ts";
-import { expectedMachines, type HostMachine, machineNames, parseMachines } from "../../lab/observe/machines.ts";
-import { machineOf, machineSteps } from "../../lab/repair/machines.ts";
+import { readFacts } from "../../lab/hosts/facts.ts";
+import { expectedMachines, type HostMachine, machineNames, parseMachines } from "../../lab/hosts/machines.ts";
+import { judgeMachines } from "../../lab/operate/doctor/vms.ts";
+import { machineOf, machineSteps } from "../../lab/operate/repair/machines.ts";
+import { machineFaults } from "../../lab/verify/findings/machine.ts";
 
 const OWNER = "dockernet/x";
 const machine = (state: HostMachine["state"], what = ""): HostMachine => ({

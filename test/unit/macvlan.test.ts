@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import macvlan from "../../lab/checks/kinds/macvlan.ts";
-import { driverOf } from "../../lab/networks/drivers.ts";
-import type { Container } from "../../lab/observe/containers.ts";
-import { parseInterfaces } from "../../lab/observe/interfaces.ts";
-import type { Network } from "../../lab/observe/networks.ts";
-import type { HostSession } from "../../lab/observe/session.ts";
-import { pathBetween } from "../../lab/topology/paths.ts";
+import type { Container } from "../../lab/hosts/containers.ts";
+import { parseInterfaces } from "../../lab/hosts/interfaces.ts";
+import type { Network } from "../../lab/hosts/networks.ts";
+import type { HostSession } from "../../lab/hosts/session.ts";
+import { driverOf } from "../../lab/network/drivers/drivers.ts";
+import macvlan from "../../lab/verify/checks/kinds/macvlan.ts";
+import { pathBetween } from "../../lab/verify/topology/paths.ts";
 import { built } from "./built.ts";
 
 const UP = ["UP", "LOWER_UP"];

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { cableFaults } from "../../lab/findings/cable.ts";
-import { driverOf } from "../../lab/networks/drivers.ts";
-import type { Container } from "../../lab/observe/containers.ts";
-import { parseInterfaces } from "../../lab/observe/interfaces.ts";
-import type { Network } from "../../lab/observe/networks.ts";
-import type { HostSession } from "../../lab/observe/session.ts";
-import { pathBetween } from "../../lab/topology/paths.ts";
+import type { Container } from "../../lab/hosts/containers.ts";
+import { parseInterfaces } from "../../lab/hosts/interfaces.ts";
+import type { Network } from "../../lab/hosts/networks.ts";
+import type { HostSession } from "../../lab/hosts/session.ts";
+import { driverOf } from "../../lab/network/drivers/drivers.ts";
+import { cableFaults } from "../../lab/network/faults/cable.ts";
+import { pathBetween } from "../../lab/verify/topology/paths.ts";
 
 describe("a network of the driver ipvlan", () => {
   const flags = ["UP", "LOWER_UP"];

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { interfaceNameProblem, namespaceNameProblem } from "../../components/lib/util/kernelNames.ts";
-import { hostId, hostOf, nodeId, parseNodeId } from "../../stacks/topology/nodeId.ts";
+import { hostId, hostOf, nodeId, parseNodeId } from "../../components/lib/util/nodeId.ts";
 
 describe("the id of a node", () => {
   const cases: readonly (readonly [id: string, kind: string, name: string, on: string | undefined])[] = [

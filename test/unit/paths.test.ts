@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { pathBetween } from "../../lab/topology/paths.ts";
+import { hostId, nodeId, parseNodeId } from "../../components/lib/util/nodeId.ts";
+import { pathBetween } from "../../lab/verify/topology/paths.ts";
 import type { Check } from "../../stacks/checks/kinds.ts";
-import { hostId, nodeId, parseNodeId } from "../../stacks/topology/nodeId.ts";
 import type { Topology, TopologyLink, TopologyNode } from "../../stacks/topology/topology.ts";
 import { naming } from "../support/assertions.ts";
 import { built, EVERYTHING } from "./built.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import fc from "fast-check";
-import { table } from "../../lab/cli/table.ts";
+import { table } from "../../lab/commands/terminal/table.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { printable } from "../../toolchain/printable.ts";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { output, runtime } from "@pulumi/pulumi";
-import { imagesOf } from "../../lab/doctor/needs.ts";
+import { imagesOf } from "../../lab/operate/doctor/needs.ts";
 import { Check } from "../../stacks/checks/kinds.ts";
 import { buildLabs } from "../../stacks/environment/buildLabs.ts";
 import { LAB_NAMES } from "../../stacks/labs/index.ts";

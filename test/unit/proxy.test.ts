@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { judgeProxies } from "../../lab/doctor/system.ts";
-import { readFacts } from "../../lab/observe/facts.ts";
+import { readFacts } from "../../lab/hosts/facts.ts";
+import { judgeProxies } from "../../lab/operate/doctor/system.ts";
 import { statusOf } from "../../toolchain/network.ts";
 
 const NAMES = ["http_proxy", "https_proxy", "all_proxy", "no_proxy"].flatMap((name) => [name, name.toUpperCase()]);

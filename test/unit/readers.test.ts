@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { readContainers } from "../../lab/observe/containers.ts";
-import { isUp, parseInterfaces, readInterfaces } from "../../lab/observe/interfaces.ts";
-import { readNetworks } from "../../lab/observe/networks.ts";
+import { readContainers } from "../../lab/hosts/containers.ts";
+import { isUp, parseInterfaces, readInterfaces } from "../../lab/hosts/interfaces.ts";
+import { readNetworks } from "../../lab/hosts/networks.ts";
 
 /** The fields of docker inspect's output that are read; `more` overrides them. */
 const inspected = (more: object = {}) => ({

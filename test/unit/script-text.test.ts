@@ -4,7 +4,7 @@ import { existsSync, lstatSync, readdirSync, readFileSync, rmSync, symlinkSync, 
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { assignments, readScript, withVerbs } from "../../components/host-script/scriptText.ts";
-import { shellScript } from "../../lab/observe/facts.ts";
+import { shellScript } from "../../lab/hosts/facts.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { fakePrograms } from "./fakes.ts";
 
@@ -190,13 +190,13 @@ check_unknown() { echo "no lists" >&2; exit 3; }
     const taps = `cat <<'END'\n${line("vm-a", "dockernet/mine").replace("@if2", "")}\nEND`;
     program("ip", `case "$*" in *veth) ${veths}\n;; *tun) ${taps}\n;; esac`);
     assert.equal(
-      run(urlOf("lab/orphans/interface.sh"), "owned").stdout,
+      run(urlOf("lab/operate/orphans/interface.sh"), "owned").stdout,
       "interface\tveth-a\tdockernet/mine\ninterface\tveth-b\tdockernet/mine \ninterface\tvm-a\tdockernet/mine\n",
     );
     const own = { NAME: "veth-a", OWNER: "dockernet/mine" };
     program("ip", `cat <<'END'\n${line("veth-a", "dockernet/mine")}\nEND`);
-    assert.equal(run(urlOf("lab/orphans/interface.sh"), "ours", own).status, 0);
-    assert.equal(run(urlOf("lab/orphans/interface.sh"), "ours", { ...own, OWNER: "dockernet/min" }).status, 1);
+    assert.equal(run(urlOf("lab/operate/orphans/interface.sh"), "ours", own).status, 0);
+    assert.equal(run(urlOf("lab/operate/orphans/interface.sh"), "ours", { ...own, OWNER: "dockernet/min" }).status, 1);
   });
 
   it("prints no single owner for an object whose parts have different marks", () => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { bridgeFaults } from "../../lab/networks/bridge.ts";
-import { parseInterfaces } from "../../lab/observe/interfaces.ts";
-import { inspected, openSession } from "../../lab/observe/sessions.ts";
+import { parseInterfaces } from "../../lab/hosts/interfaces.ts";
+import { inspected, openSession } from "../../lab/hosts/sessions.ts";
+import { bridgeFaults } from "../../lab/network/drivers/bridge.ts";
 
 describe("docker inspect's output for several objects", () => {
   const told = (stderr: string, stdout = "[1]") =>

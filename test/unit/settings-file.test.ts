@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { parseSettingsFile } from "../../lab/state/settingsFile.ts";
+import { parseSettingsFile } from "../../lab/operate/state/settingsFile.ts";
 
 const parse = (text: string | Buffer) => parseSettingsFile("stacks/Pulumi.mine.yaml", Buffer.from(text as string));
 

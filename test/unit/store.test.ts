@@ -7,8 +7,8 @@ import {
   meaningOf,
   storedNetwork,
   storeKeys,
-} from "../../lab/observe/etcd.ts";
-import { openSession } from "../../lab/observe/sessions.ts";
+} from "../../lab/hosts/etcd.ts";
+import { openSession } from "../../lab/hosts/sessions.ts";
 
 /** A host on which curl returns these answers, by URL path, and fails for all others. */
 const answering = (answers: Readonly<Record<string, unknown>>) =>

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
-import type { ProbeResult } from "../../lab/checks/from.ts";
-import namesake from "../../lab/checks/kinds/namesake.ts";
-import swarmNetwork from "../../lab/checks/kinds/swarmNetwork.ts";
-import swarmNodes from "../../lab/checks/kinds/swarmNodes.ts";
-import swarmService from "../../lab/checks/kinds/swarmService.ts";
-import { type Container, containersByName } from "../../lab/observe/containers.ts";
-import { ProbeError } from "../../lab/observe/probeError.ts";
-import type { HostSession } from "../../lab/observe/session.ts";
-import { nodesOfAny, swarmReplicas } from "../../lab/observe/swarm.ts";
+import { type Container, containersByName } from "../../lab/hosts/containers.ts";
+import { ProbeError } from "../../lab/hosts/probeError.ts";
+import type { HostSession } from "../../lab/hosts/session.ts";
+import { nodesOfAny, swarmReplicas } from "../../lab/hosts/swarm.ts";
+import type { ProbeResult } from "../../lab/verify/checks/from.ts";
+import namesake from "../../lab/verify/checks/kinds/namesake.ts";
+import swarmNetwork from "../../lab/verify/checks/kinds/swarmNetwork.ts";
+import swarmNodes from "../../lab/verify/checks/kinds/swarmNodes.ts";
+import swarmService from "../../lab/verify/checks/kinds/swarmService.ts";
 
 describe("containers of services", () => {
   const container = (name: string, running: boolean, service?: string) =>

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import type { Context } from "../../lab/findings/context.ts";
-import { serviceFaults, swarmNodeFaults } from "../../lab/findings/swarm.ts";
-import type { HostSession } from "../../lab/observe/session.ts";
+import type { HostSession } from "../../lab/hosts/session.ts";
+import type { Context } from "../../lab/verify/findings/context.ts";
+import { serviceFaults, swarmNodeFaults } from "../../lab/verify/findings/swarm.ts";
 import type { Check } from "../../stacks/checks/kinds.ts";
 
 describe("what is wrong with a swarm", () => {

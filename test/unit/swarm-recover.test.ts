@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { lossSteps } from "../../lab/repair/managers.ts";
-import { type FoundNode, type FoundSwarm, losesQuorum, type NodeState } from "../../lab/repair/swarmNodes.ts";
+import { lossSteps } from "../../lab/operate/repair/managers.ts";
+import { type FoundNode, type FoundSwarm, losesQuorum, type NodeState } from "../../lab/operate/repair/swarmNodes.ts";
 
 describe("lab recover of a swarm that has lost nodes", () => {
   // The states of the managers a, b and c and of the worker d, whether they have a quorum, and the findings.

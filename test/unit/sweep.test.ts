@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import * as fc from "fast-check";
 import { interfaceName, objectName } from "../../components/lib/util/identity.ts";
-import { SWEPT_KINDS, type SweptKind } from "../../lab/orphans/kinds.ts";
-import { keeper, type SweptObject, strays } from "../../lab/orphans/ours.ts";
-import { type Inventory, NOTHING, parseInventory } from "../../lab/orphans/state.ts";
+import { SWEPT_KINDS, type SweptKind } from "../../lab/operate/orphans/kinds.ts";
+import { keeper, type SweptObject, strays } from "../../lab/operate/orphans/ours.ts";
+import { type Inventory, NOTHING, parseInventory } from "../../lab/operate/orphans/state.ts";
 import { userKeyFile } from "../../stacks/environment/unlabelled.ts";
 import { PROJECT as CHECKOUT } from "../../toolchain/environment.ts";
 

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { parseTarget, targetInWords } from "../../lab/commands/explain/target.ts";
-import { readDnsReply } from "../../lab/diagnosis/probes.ts";
-import { readIptables } from "../../lab/observe/firewall/iptables.ts";
-import { accepts, socketsIn } from "../../lab/observe/listeners.ts";
-import { ProbeError } from "../../lab/observe/probeError.ts";
-import { lookUpRoute } from "../../lab/observe/routeLookup.ts";
-import { openSession } from "../../lab/observe/sessions.ts";
-import { packetsOf, translationAt } from "../../lab/trace/nat.ts";
+import { readIptables } from "../../lab/hosts/firewall/iptables.ts";
+import { accepts, socketsIn } from "../../lab/hosts/listeners.ts";
+import { ProbeError } from "../../lab/hosts/probeError.ts";
+import { lookUpRoute } from "../../lab/hosts/routeLookup.ts";
+import { openSession } from "../../lab/hosts/sessions.ts";
+import { readDnsReply } from "../../lab/network/diagnosis/probes.ts";
+import { packetsOf, translationAt } from "../../lab/network/trace/nat.ts";
 
 const printing = (...lines: string[]) => openSession("host", async () => lines.join("\n"));
 

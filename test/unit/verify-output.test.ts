@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { XMLParser, XMLValidator } from "fast-xml-parser";
 import { Parser } from "tap-parser";
-import { select } from "../../lab/checks/select.ts";
-import { resultJunit } from "../../lab/cli/junit.ts";
-import { countProgress } from "../../lab/cli/progress.ts";
-import { conclusion } from "../../lab/cli/results.ts";
-import { resultTap } from "../../lab/cli/tap.ts";
+import { resultJunit } from "../../lab/commands/terminal/junit.ts";
+import { countProgress } from "../../lab/commands/terminal/progress.ts";
+import { conclusion } from "../../lab/commands/terminal/results.ts";
+import { resultTap } from "../../lab/commands/terminal/tap.ts";
 import { matrixTable, type Pair } from "../../lab/commands/verify/matrix.ts";
+import { select } from "../../lab/verify/checks/select.ts";
 import type { Check } from "../../stacks/checks/kinds.ts";
 
 const HOSTILE = 'it # is \\ "so" <b>&amp; \u0000\u001b[31m\nand more';

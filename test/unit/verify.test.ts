@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { createServer, type RequestListener, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { PAGE_SEC } from "../../lab/checks/fetchPages.ts";
-import { probe as probeOn, TIMEOUT_SEC } from "../../lab/checks/probe.ts";
-import { verify } from "../../lab/checks/verify.ts";
-import { resultJson, resultTable } from "../../lab/cli/results.ts";
-import { hostSessions } from "../../lab/observe/sessions.ts";
+import { resultJson, resultTable } from "../../lab/commands/terminal/results.ts";
+import { hostSessions } from "../../lab/hosts/sessions.ts";
+import { PAGE_SEC } from "../../lab/verify/checks/fetchPages.ts";
+import { probe as probeOn, TIMEOUT_SEC } from "../../lab/verify/checks/probe.ts";
+import { verify } from "../../lab/verify/checks/verify.ts";
 import type { Check } from "../../stacks/checks/kinds.ts";
 import type { LabCheck } from "../../stacks/checks/schema.ts";
 import { fakeProgramsHere } from "./fakes.ts";

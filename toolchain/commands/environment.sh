@@ -107,7 +107,7 @@ use_checkout_backend() {
   fi
 }
 
-# With a login the backend depends on the environment, so PULUMI_BACKEND_URL stays unset until lab/state/chooseBackend.ts decides.
+# With a login the backend depends on the environment, so PULUMI_BACKEND_URL stays unset until lab/operate/state/chooseBackend.ts decides.
 if [ "${PULUMI_BACKEND_URL:-}" = "$checkout_url" ]; then
   use_checkout_backend
 elif [ -z "${PULUMI_BACKEND_URL:-}" ] && [ "${changes_login:-}" != true ] && ! may_be_logged_in; then

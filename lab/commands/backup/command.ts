@@ -1,12 +1,12 @@
 import { resolve } from "node:path";
 import { Command } from "commander";
-import { LabError } from "../../cli/errors.ts";
-import { wholeNumber } from "../../cli/numbers.ts";
-import { saveBackup } from "../../etcd/backup.ts";
-import { backupsFolder, prune, refuseExisting } from "../../etcd/backupFile.ts";
-import { digestOf } from "../../observe/etcd/keys.ts";
-import { requireEngine } from "../../state/engineIdentity.ts";
-import { readOutputs } from "../../state/outputs.ts";
+import { LabError } from "../../hosts/errors.ts";
+import { digestOf } from "../../hosts/etcd/keys.ts";
+import { saveBackup } from "../../operate/backup/backup.ts";
+import { backupsFolder, prune, refuseExisting } from "../../operate/backup/backupFile.ts";
+import { requireEngine } from "../../operate/state/engineIdentity.ts";
+import { readOutputs } from "../../operate/state/outputs.ts";
+import { wholeNumber } from "../terminal/numbers.ts";
 
 interface Options {
   readonly keep?: number;

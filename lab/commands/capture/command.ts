@@ -1,11 +1,11 @@
 import type { Command } from "commander";
-import { LabError } from "../../cli/errors.ts";
-import { bareContext, contextOf } from "../../findings/context.ts";
-import { ifSeen } from "../../observe/probeError.ts";
-import { requireEngine } from "../../state/engineIdentity.ts";
-import { environments } from "../../state/environments.ts";
-import { readOutputs } from "../../state/outputs.ts";
-import { findNamed } from "../../trace/named.ts";
+import { LabError } from "../../hosts/errors.ts";
+import { ifSeen } from "../../hosts/probeError.ts";
+import { findNamed } from "../../network/trace/named.ts";
+import { requireEngine } from "../../operate/state/engineIdentity.ts";
+import { environments } from "../../operate/state/environments.ts";
+import { readOutputs } from "../../operate/state/outputs.ts";
+import { bareContext, contextOf } from "../../verify/findings/context.ts";
 import { findNode } from "../explain/explain.ts";
 import { type Options, run, withOptions } from "./run.ts";
 import { captureStandalone } from "./standalone.ts";

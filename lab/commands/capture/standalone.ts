@@ -1,9 +1,9 @@
 import type { Command } from "commander";
-import { hostId, parseNodeId } from "../../../stacks/topology/nodeId.ts";
+import { hostId, parseNodeId } from "../../../components/lib/util/nodeId.ts";
 import type { TopologyNode } from "../../../stacks/topology/topology.ts";
-import { LabError } from "../../cli/errors.ts";
-import { bareContext, type Context } from "../../findings/context.ts";
-import { findNamed } from "../../trace/named.ts";
+import { LabError } from "../../hosts/errors.ts";
+import { findNamed } from "../../network/trace/named.ts";
+import { bareContext, type Context } from "../../verify/findings/context.ts";
 import { type Options, run, withOptions } from "./run.ts";
 
 /** The command of the npm package, which knows no environments. */

@@ -1,7 +1,7 @@
 import { Command } from "commander";
-import { jsonOf } from "../../cli/json.ts";
-import { runDoctor } from "../../doctor/doctor.ts";
-import { hasProblem, report } from "../../doctor/report.ts";
+import { runDoctor } from "../../operate/doctor/doctor.ts";
+import { hasProblem, report } from "../../operate/doctor/report.ts";
+import { jsonOf } from "../terminal/json.ts";
 
 export const doctorCommand = (): Command =>
   new Command("doctor")

@@ -1,15 +1,15 @@
 import { createHash, randomInt } from "node:crypto";
 import { Command, Option } from "commander";
 import { LAB_NAMES } from "../../../stacks/labs/index.ts";
-import { LabError } from "../../cli/errors.ts";
-import { wholeNumber } from "../../cli/numbers.ts";
-import { labelled, table } from "../../cli/table.ts";
-import { DRILLS, type Drill } from "../../drills/catalogue.ts";
-import { causes, drillsOf, failing, start } from "../../drills/drill.ts";
-import { type Context, contextOf } from "../../findings/context.ts";
-import { requireEngine } from "../../state/engineIdentity.ts";
-import { type Journal, readJournal, undoDrill, updateJournal } from "../../state/journal.ts";
-import { readOutputs } from "../../state/outputs.ts";
+import { LabError } from "../../hosts/errors.ts";
+import { requireEngine } from "../../operate/state/engineIdentity.ts";
+import { type Journal, readJournal, undoDrill, updateJournal } from "../../operate/state/journal.ts";
+import { readOutputs } from "../../operate/state/outputs.ts";
+import { DRILLS, type Drill } from "../../teach/drills/catalogue.ts";
+import { causes, drillsOf, failing, start } from "../../teach/drills/drill.ts";
+import { type Context, contextOf } from "../../verify/findings/context.ts";
+import { wholeNumber } from "../terminal/numbers.ts";
+import { labelled, table } from "../terminal/table.ts";
 
 const ACTIONS = ["list", "start", "hint", "check", "solve", "stop"] as const;
 type Action = (typeof ACTIONS)[number];

@@ -1,9 +1,9 @@
 import { Command } from "commander";
-import { LabError } from "../../cli/errors.ts";
-import { wholeNumber } from "../../cli/numbers.ts";
-import { requireEngine } from "../../state/engineIdentity.ts";
-import { environments } from "../../state/environments.ts";
-import { readOutputs } from "../../state/outputs.ts";
+import { LabError } from "../../hosts/errors.ts";
+import { requireEngine } from "../../operate/state/engineIdentity.ts";
+import { environments } from "../../operate/state/environments.ts";
+import { readOutputs } from "../../operate/state/outputs.ts";
+import { wholeNumber } from "../terminal/numbers.ts";
 import { explain, explainWay } from "./explain.ts";
 import { type Explanation, print } from "./format.ts";
 import { explainStandalone, FROM, TO } from "./standalone.ts";

@@ -1,10 +1,10 @@
 import { distance } from "fastest-levenshtein";
-import { hostId, hostOf, parseNodeId } from "../../../stacks/topology/nodeId.ts";
+import { hostId, hostOf, parseNodeId } from "../../../components/lib/util/nodeId.ts";
 import { NODE_KINDS } from "../../../stacks/topology/parts.ts";
 import type { TopologyNode } from "../../../stacks/topology/topology.ts";
-import { LabError } from "../../cli/errors.ts";
-import { type Context, contextOf, namesOf } from "../../findings/context.ts";
-import type { Outputs } from "../../state/outputs.ts";
+import { LabError } from "../../hosts/errors.ts";
+import type { Outputs } from "../../operate/state/outputs.ts";
+import { type Context, contextOf, namesOf } from "../../verify/findings/context.ts";
 import type { Finder, Found } from "./finder.ts";
 import type { Explanation } from "./format.ts";
 import { findAddress } from "./kinds/address.ts";

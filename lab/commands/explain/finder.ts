@@ -1,9 +1,9 @@
-import { hostOf } from "../../../stacks/topology/nodeId.ts";
+import { hostOf } from "../../../components/lib/util/nodeId.ts";
 import type { TopologyNode } from "../../../stacks/topology/topology.ts";
-import { labelled } from "../../cli/table.ts";
-import { type Context, type EnvironmentHost, namesOf } from "../../findings/context.ts";
-import { objectFaults } from "../../findings/object.ts";
-import { ifSeen } from "../../observe/probeError.ts";
+import { ifSeen } from "../../hosts/probeError.ts";
+import { type Context, type EnvironmentHost, namesOf } from "../../verify/findings/context.ts";
+import { objectFaults } from "../../verify/findings/object.ts";
+import { labelled } from "../terminal/table.ts";
 import { type Explanation, explanation, faultRows } from "./format.ts";
 
 /** An object that the user named. */

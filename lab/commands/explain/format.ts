@@ -1,5 +1,5 @@
-import { table } from "../../cli/table.ts";
-import { distinct, type Finding } from "../../observe/finding.ts";
+import { distinct, type Finding } from "../../hosts/finding.ts";
+import { table } from "../terminal/table.ts";
 
 export interface Explanation {
   readonly text: string;

@@ -1,9 +1,9 @@
-import { type Diagnosis, notProbed, reach } from "../../diagnosis/reach.ts";
-import type { Context } from "../../findings/context.ts";
-import { needsRoot } from "../../observe/netnsExec.ts";
-import { observe } from "../../observe/observe.ts";
-import { atlasOf } from "../../trace/atlas.ts";
-import { endAt } from "../../trace/ends.ts";
+import { needsRoot } from "../../hosts/netnsExec.ts";
+import { observe } from "../../hosts/observe.ts";
+import { type Diagnosis, notProbed, reach } from "../../network/diagnosis/reach.ts";
+import { atlasOf } from "../../network/trace/atlas.ts";
+import { endAt } from "../../network/trace/ends.ts";
+import type { Context } from "../../verify/findings/context.ts";
 
 /** Probes an address from this host; `owner` is the id of the object that has it. */
 export function fromHere(

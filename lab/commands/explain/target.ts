@@ -1,7 +1,7 @@
 import { isIPv6 } from "node:net";
-import { LabError } from "../../cli/errors.ts";
-import type { Service } from "../../diagnosis/service.ts";
-import { bracketed } from "../../observe/listeners.ts";
+import { LabError } from "../../hosts/errors.ts";
+import { bracketed } from "../../hosts/listeners.ts";
+import type { Service } from "../../network/diagnosis/service.ts";
 
 const PORTS = new Map(
   Object.entries({

@@ -1,9 +1,9 @@
 import { readFileSync, statSync } from "node:fs";
-import { readPcapng } from "../../capture/pcapng.ts";
-import { hopText, reportOf } from "../../capture/report.ts";
-import { LabError } from "../../cli/errors.ts";
-import type { PlayedHop } from "../../page/browser/view.ts";
-import type { Model } from "../../picture/model.ts";
+import { LabError } from "../../hosts/errors.ts";
+import { readPcapng } from "../../network/capture/pcapng.ts";
+import type { PlayedHop } from "../../teach/page/browser/view.ts";
+import type { Model } from "../../teach/picture/model.ts";
+import { hopText, reportOf } from "../capture/report.ts";
 
 /** Enough for hours of playback. */
 const MAX_MIB = 16;

@@ -1,8 +1,8 @@
 import { Command } from "commander";
-import { jsonOf } from "../../cli/json.ts";
-import { inspect, inspectCode, inspectTables } from "../../inspect/inspect.ts";
-import { requireEngine } from "../../state/engineIdentity.ts";
-import { readOutputs } from "../../state/outputs.ts";
+import { requireEngine } from "../../operate/state/engineIdentity.ts";
+import { readOutputs } from "../../operate/state/outputs.ts";
+import { inspect, inspectCode, inspectTables } from "../../verify/inspect/inspect.ts";
+import { jsonOf } from "../terminal/json.ts";
 
 export const inspectCommand = (): Command =>
   new Command("inspect")

@@ -1,21 +1,29 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { Command, Option } from "commander";
-import { verify } from "../../checks/verify.ts";
-import { agreed } from "../../cli/confirm.ts";
-import { LabError } from "../../cli/errors.ts";
-import { resultTable, tally } from "../../cli/results.ts";
-import { type Backup, backups, backupsFolder, readBackup, unpackedBytes } from "../../etcd/backupFile.ts";
-import { lookAt, restore, targetsOf } from "../../etcd/restore.ts";
-import { cautions, hasNetworks, isOther, type MemberLook, refusals, stateOf, stepsOf } from "../../etcd/restorePlan.ts";
-import { contextOf } from "../../findings/context.ts";
-import { inKeys } from "../../observe/etcd/keys.ts";
-import { releaseEndpoints } from "../../repair/endpoints.ts";
-import { rebuild } from "../../repair/rebuild.ts";
-import { recover } from "../../repair/recover.ts";
-import { requireEngine } from "../../state/engineIdentity.ts";
-import { hasStore, readOutputs } from "../../state/outputs.ts";
-import { readExport } from "../../state/stackExport.ts";
+import { LabError } from "../../hosts/errors.ts";
+import { inKeys } from "../../hosts/etcd/keys.ts";
+import { type Backup, backups, backupsFolder, readBackup, unpackedBytes } from "../../operate/backup/backupFile.ts";
+import { lookAt, restore, targetsOf } from "../../operate/backup/restore.ts";
+import {
+  cautions,
+  hasNetworks,
+  isOther,
+  type MemberLook,
+  refusals,
+  stateOf,
+  stepsOf,
+} from "../../operate/backup/restorePlan.ts";
+import { releaseEndpoints } from "../../operate/repair/endpoints.ts";
+import { rebuild } from "../../operate/repair/rebuild.ts";
+import { recover } from "../../operate/repair/recover.ts";
+import { requireEngine } from "../../operate/state/engineIdentity.ts";
+import { hasStore, readOutputs } from "../../operate/state/outputs.ts";
+import { readExport } from "../../operate/state/stackExport.ts";
+import { verify } from "../../verify/checks/verify.ts";
+import { contextOf } from "../../verify/findings/context.ts";
+import { agreed } from "../terminal/confirm.ts";
+import { resultTable, tally } from "../terminal/results.ts";
 
 /** The lab whose engines keep their networks in etcd. */
 const ETCD_LAB = "overlay";

@@ -1,14 +1,14 @@
 import { Command, InvalidArgumentError, Option } from "commander";
-import { TIMEOUT_SEC } from "../../checks/probe.ts";
-import { select } from "../../checks/select.ts";
-import type { Result } from "../../checks/verify.ts";
-import { LabError } from "../../cli/errors.ts";
-import { resultJunit } from "../../cli/junit.ts";
-import { verifyInSight } from "../../cli/progress.ts";
-import { conclusion, resultJson, resultTable } from "../../cli/results.ts";
-import { resultTap } from "../../cli/tap.ts";
-import { requireEngine } from "../../state/engineIdentity.ts";
-import { readOutputs } from "../../state/outputs.ts";
+import { LabError } from "../../hosts/errors.ts";
+import { requireEngine } from "../../operate/state/engineIdentity.ts";
+import { readOutputs } from "../../operate/state/outputs.ts";
+import { TIMEOUT_SEC } from "../../verify/checks/probe.ts";
+import { select } from "../../verify/checks/select.ts";
+import type { Result } from "../../verify/checks/verify.ts";
+import { resultJunit } from "../terminal/junit.ts";
+import { verifyInSight } from "../terminal/progress.ts";
+import { conclusion, resultJson, resultTable } from "../terminal/results.ts";
+import { resultTap } from "../terminal/tap.ts";
 import { isAsExpected, matrixTable, reachMatrix } from "./matrix.ts";
 import { watch } from "./watch.ts";
 

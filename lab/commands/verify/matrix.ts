@@ -1,16 +1,16 @@
 import pMap from "p-map";
-import { hostId, parseNodeId } from "../../../stacks/topology/nodeId.ts";
+import { hostId, parseNodeId } from "../../../components/lib/util/nodeId.ts";
 import type { Topology, TopologyNode } from "../../../stacks/topology/topology.ts";
-import { sayFrom } from "../../checks/from.ts";
-import { addressOn, sourceOf } from "../../checks/nodes.ts";
-import { LabError } from "../../cli/errors.ts";
-import { table } from "../../cli/table.ts";
-import { ProbeError } from "../../observe/probeError.ts";
-import type { HostSessions } from "../../observe/session.ts";
-import { hostSessions } from "../../observe/sessions.ts";
-import type { Outputs } from "../../state/outputs.ts";
-import { adjacencyOf } from "../../topology/adjacency.ts";
-import { type Path, pathBetween } from "../../topology/paths.ts";
+import { LabError } from "../../hosts/errors.ts";
+import { ProbeError } from "../../hosts/probeError.ts";
+import type { HostSessions } from "../../hosts/session.ts";
+import { hostSessions } from "../../hosts/sessions.ts";
+import type { Outputs } from "../../operate/state/outputs.ts";
+import { sayFrom } from "../../verify/checks/from.ts";
+import { addressOn, sourceOf } from "../../verify/checks/nodes.ts";
+import { adjacencyOf } from "../../verify/topology/adjacency.ts";
+import { type Path, pathBetween } from "../../verify/topology/paths.ts";
+import { table } from "../terminal/table.ts";
 
 /** The expected and actual reachability of one path. */
 export interface Pair {

@@ -1,9 +1,9 @@
 import { createLogUpdate } from "log-update";
+import { UserError } from "../../../components/lib/util/userError.ts";
 import { printable } from "../../../toolchain/printable.ts";
-import { UserError } from "../../../toolchain/userError.ts";
-import { type Environment, type Result, type VerifyOptions, verify } from "../../checks/verify.ts";
-import { tally } from "../../cli/results.ts";
-import { table } from "../../cli/table.ts";
+import { type Environment, type Result, type VerifyOptions, verify } from "../../verify/checks/verify.ts";
+import { tally } from "../terminal/results.ts";
+import { table } from "../terminal/table.ts";
 
 const REMEMBERED = 8;
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
-import { runDoctor } from "../../../lab/doctor/doctor.ts";
-import { backupsFolder } from "../../../lab/etcd/backupFile.ts";
-import type { Finding } from "../../../lab/observe/finding.ts";
+import type { Finding } from "../../../lab/hosts/finding.ts";
+import { backupsFolder } from "../../../lab/operate/backup/backupFile.ts";
+import { runDoctor } from "../../../lab/operate/doctor/doctor.ts";
 import { messageOf, naming } from "../../support/assertions.ts";
 import { makeEnvironment, recovers } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";

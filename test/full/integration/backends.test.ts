@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Failure, run } from "../../../components/lib/util/run.ts";
-import type { Finding } from "../../../lab/observe/finding.ts";
+import type { Finding } from "../../../lab/hosts/finding.ts";
 import { OWN } from "../../../toolchain/environment.ts";
 import { stateFile } from "../../../toolchain/fileBackend.ts";
 import { naming } from "../../support/assertions.ts";

@@ -4,11 +4,11 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { createServer, type Server } from "node:net";
 import { delimiter, join } from "node:path";
 import { run } from "../../../components/lib/util/run.ts";
-import { fingerprint } from "../../../lab/doctor/access.ts";
-import { lookBetween } from "../../../lab/doctor/between.ts";
-import { runDoctor } from "../../../lab/doctor/doctor.ts";
-import { lookAtHost } from "../../../lab/doctor/host.ts";
-import type { Finding } from "../../../lab/observe/finding.ts";
+import type { Finding } from "../../../lab/hosts/finding.ts";
+import { fingerprint } from "../../../lab/operate/doctor/access.ts";
+import { lookBetween } from "../../../lab/operate/doctor/between.ts";
+import { runDoctor } from "../../../lab/operate/doctor/doctor.ts";
+import { lookAtHost } from "../../../lab/operate/doctor/host.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { chmodSync, copyFileSync } from "node:fs";
 import { join } from "node:path";
-import { readFacts } from "../../../lab/observe/facts.ts";
-import { dropping } from "../../../lab/observe/firewall/foreignRules.ts";
-import { readFirewall } from "../../../lab/observe/firewall/read.ts";
+import { readFacts } from "../../../lab/hosts/facts.ts";
+import { dropping } from "../../../lab/hosts/firewall/foreignRules.ts";
+import { readFirewall } from "../../../lab/hosts/firewall/read.ts";
 import { bundle } from "../../../toolchain/package/bundle.js";
 import { NO_TABLE, nft } from "../../support/explain/causes.ts";
 import { itMends } from "../../support/explain/mending.ts";
@@ -39,10 +39,7 @@ describe("the command dockernet, copied to a server as one file", function () {
 
   it("has a fix for the doctor that lets containers out through a policy, and nobody in", async () => {
     const policies = async () =>
-      dropping(
-        readFirewall(readFacts(await scene.sh(". lab/observe/firewall/read.sh; firewall"))) ?? assert.fail(),
-        {},
-      );
+      dropping(readFirewall(readFacts(await scene.sh(". lab/hosts/firewall/read.sh; firewall"))) ?? assert.fail(), {});
     await scene.sh(`start one back -; ${nft("forward", "counter", "drop")}`);
     try {
       await assert.rejects(scene.sh("connects one 203.0.113.9:80"));

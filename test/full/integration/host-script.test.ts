@@ -9,7 +9,7 @@ import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { type Host, HostScript } from "../../../components/host-script/HostScript.ts";
 import { scriptOf } from "../../../components/host-script/hostShell.ts";
 import { run } from "../../../components/lib/util/run.ts";
-import { runOverSsh } from "../../../lab/observe/overSsh.ts";
+import { runOverSsh } from "../../../lab/hosts/overSsh.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import { messageOf } from "../../support/assertions.ts";
 import { previewed } from "../../support/environment/drift.ts";

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../../../components/lib/util/run.ts";
-import { settingsOf } from "../../../lab/state/environments.ts";
-import { parseSettingsFile, readSettingsFile } from "../../../lab/state/settingsFile.ts";
-import { configOf, parseStackConfig } from "../../../lab/state/stackConfig.ts";
+import { settingsOf } from "../../../lab/operate/state/environments.ts";
+import { parseSettingsFile, readSettingsFile } from "../../../lab/operate/state/settingsFile.ts";
+import { configOf, parseStackConfig } from "../../../lab/operate/state/stackConfig.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { scratchFolder, uniqueName } from "../../support/workshop.ts";
 

@@ -4,10 +4,10 @@ import { once } from "node:events";
 import { setTimeout } from "node:timers/promises";
 import fc from "fast-check";
 import { run } from "../../../components/lib/util/run.ts";
-import { DRILLS } from "../../../lab/drills/catalogue.ts";
-import { changeOf, start } from "../../../lab/drills/drill.ts";
-import { contextOf } from "../../../lab/findings/context.ts";
-import { readJournal } from "../../../lab/state/journal.ts";
+import { readJournal } from "../../../lab/operate/state/journal.ts";
+import { DRILLS } from "../../../lab/teach/drills/catalogue.ts";
+import { changeOf, start } from "../../../lab/teach/drills/drill.ts";
+import { contextOf } from "../../../lab/verify/findings/context.ts";
 import {
   describeDrills,
   inProcess,

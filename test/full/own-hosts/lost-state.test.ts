@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { removeLeftovers } from "../../../lab/orphans/remove.ts";
-import { findLeftovers } from "../../../lab/orphans/survey.ts";
+import { removeLeftovers } from "../../../lab/operate/orphans/remove.ts";
+import { findLeftovers } from "../../../lab/operate/orphans/survey.ts";
 import { type Environment, makeEnvironment } from "../../support/environment/environment.ts";
 import { NAMES, sharedHosts, shop, TRACES } from "../../support/hosts/ownHosts.ts";
 import type { PracticeNodes } from "../../support/hosts/practiceNodes.ts";

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { hostAddress } from "../../../components/lib/cidr.ts";
 import { run } from "../../../components/lib/util/run.ts";
-import type { Finding } from "../../../lab/observe/finding.ts";
+import type { Finding } from "../../../lab/hosts/finding.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { naming } from "../../support/assertions.ts";
 import { admitting, type Colleague, makeColleague, makeTeam } from "../../support/hosts/colleague.ts";

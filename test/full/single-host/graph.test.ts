@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { run } from "../../../components/lib/util/run.ts";
-import { here } from "../../../lab/observe/sessions.ts";
-import { liveModel } from "../../../lab/picture/liveModel.ts";
-import type { Model } from "../../../lab/picture/model.ts";
+import { here } from "../../../lab/hosts/sessions.ts";
+import { liveModel } from "../../../lab/teach/picture/liveModel.ts";
+import type { Model } from "../../../lab/teach/picture/model.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import type { Environment } from "../../support/environment/environment.ts";
 import { sharedEnvironment } from "../../support/environment/singleHost.ts";

@@ -7,8 +7,8 @@ import { defaultPort, defaultSubnet } from "../../../components/lib/util/identit
 import { run } from "../../../components/lib/util/run.ts";
 import { explain } from "../../../lab/commands/explain/explain.ts";
 import { findAddress } from "../../../lab/commands/explain/kinds/address.ts";
-import { contextOf } from "../../../lab/findings/context.ts";
-import { here } from "../../../lab/observe/sessions.ts";
+import { here } from "../../../lab/hosts/sessions.ts";
+import { contextOf } from "../../../lab/verify/findings/context.ts";
 import { keysAt } from "../../../stacks/settings/schema.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { naming } from "../../support/assertions.ts";

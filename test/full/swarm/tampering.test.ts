@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { run } from "../../../components/lib/util/run.ts";
-import { verify } from "../../../lab/checks/verify.ts";
+import { verify } from "../../../lab/verify/checks/verify.ts";
 import { eventually } from "../../support/assertions.ts";
 import { noticesEachCutOff } from "../../support/environment/cutOff.ts";
 import { repairedByUp } from "../../support/environment/drift.ts";

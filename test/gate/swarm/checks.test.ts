@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { runDoctor } from "../../../lab/doctor/doctor.ts";
-import { inspect, inspectTables } from "../../../lab/inspect/inspect.ts";
-import { liveModel } from "../../../lab/picture/liveModel.ts";
+import { runDoctor } from "../../../lab/operate/doctor/doctor.ts";
+import { liveModel } from "../../../lab/teach/picture/liveModel.ts";
+import { inspect, inspectTables } from "../../../lab/verify/inspect/inspect.ts";
 import { accusations } from "../../support/environment/accusations.ts";
 import { type Environment, failures } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";

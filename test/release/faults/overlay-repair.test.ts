@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { basename } from "node:path";
 import { defaultSubnet } from "../../../components/lib/util/identity.ts";
 import { run } from "../../../components/lib/util/run.ts";
-import type { Result } from "../../../lab/checks/verify.ts";
+import type { Result } from "../../../lab/verify/checks/verify.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { beginPulumi } from "../../support/environment/begin.ts";
 import {

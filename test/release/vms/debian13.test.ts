@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { EMULATED_SLOWNESS } from "../../../components/practice-vm/defaults.ts";
-import { runDoctor } from "../../../lab/doctor/doctor.ts";
-import { runOverSsh } from "../../../lab/observe/overSsh.ts";
+import { runOverSsh } from "../../../lab/hosts/overSsh.ts";
+import { runDoctor } from "../../../lab/operate/doctor/doctor.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
 import { makePracticeVms, type PracticeVmHost, type PracticeVms } from "../../support/hosts/practiceVms.ts";

@@ -10,7 +10,7 @@ import { ServiceImage } from "../../../components/ServiceImage.ts";
 import { SwarmCluster } from "../../../components/swarm-cluster/SwarmCluster.ts";
 import { SwarmNetwork } from "../../../components/swarm-network/SwarmNetwork.ts";
 import { SwarmService } from "../../../components/swarm-service/SwarmService.ts";
-import { runOverSsh } from "../../../lab/observe/overSsh.ts";
+import { runOverSsh } from "../../../lab/hosts/overSsh.ts";
 import { imageSource } from "../../../stacks/environment/images.ts";
 import { makePracticeVms, type PracticeVmHost, type PracticeVms } from "../../support/hosts/practiceVms.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";

@@ -6,7 +6,7 @@ import { Container } from "../../../components/Container.ts";
 import { CONTAINER_TYPE } from "../../../components/container/scene.ts";
 import { dataVolume } from "../../../components/data-volume/dataVolume.ts";
 import { defaultPort } from "../../../components/lib/util/identity.ts";
-import { MISSING_STEPS } from "../../../lab/state/pulumi.ts";
+import { MISSING_STEPS } from "../../../lab/operate/state/pulumi.ts";
 import { naming } from "../assertions.ts";
 import { scratchFolder, workshop } from "../workshop.ts";
 import { type EngineKind, IMAGES, makeRig, type Program, type Rig } from "./rig.ts";

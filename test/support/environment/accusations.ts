@@ -1,13 +1,13 @@
 import pMap from "p-map";
-import { causesOf } from "../../../lab/diagnosis/failedCheck.ts";
-import { type Context, contextOf, environmentHost } from "../../../lab/findings/context.ts";
-import { memberFaults } from "../../../lab/findings/host.ts";
-import { objectFaults } from "../../../lab/findings/object.ts";
-import { portFaults } from "../../../lab/findings/port.ts";
-import { distinct, type Finding } from "../../../lab/observe/finding.ts";
-import type { Outputs } from "../../../lab/state/outputs.ts";
+import { hostOf } from "../../../components/lib/util/nodeId.ts";
+import { distinct, type Finding } from "../../../lab/hosts/finding.ts";
+import type { Outputs } from "../../../lab/operate/state/outputs.ts";
+import { type Context, contextOf, environmentHost } from "../../../lab/verify/findings/context.ts";
+import { causesOf } from "../../../lab/verify/findings/failedCheck.ts";
+import { memberFaults } from "../../../lab/verify/findings/host.ts";
+import { objectFaults } from "../../../lab/verify/findings/object.ts";
+import { portFaults } from "../../../lab/verify/findings/port.ts";
 import type { Check } from "../../../stacks/checks/kinds.ts";
-import { hostOf } from "../../../stacks/topology/nodeId.ts";
 import type { TopologyNode } from "../../../stacks/topology/topology.ts";
 
 /** Number of objects that are explained in parallel. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { verify } from "../../../lab/checks/verify.ts";
-import { atlasOf } from "../../../lab/trace/atlas.ts";
-import { endAt } from "../../../lab/trace/ends.ts";
+import { atlasOf } from "../../../lab/network/trace/atlas.ts";
+import { endAt } from "../../../lab/network/trace/ends.ts";
+import { verify } from "../../../lab/verify/checks/verify.ts";
 import { eventually } from "../assertions.ts";
 import { contextIn, type Environment, failures, recovers } from "./environment.ts";
 

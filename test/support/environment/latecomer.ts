@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { probe } from "../../../lab/checks/probe.ts";
-import { hostSessions } from "../../../lab/observe/sessions.ts";
+import { hostSessions } from "../../../lab/hosts/sessions.ts";
+import { probe } from "../../../lab/verify/checks/probe.ts";
 import type { Environment } from "./environment.ts";
 import { on } from "./onNode.ts";
 

@@ -9,8 +9,8 @@ import {
   nameRemoved,
   rule,
   unplugged,
-} from "../../../lab/drills/breaks.ts";
-import { changeOf } from "../../../lab/drills/drill.ts";
+} from "../../../lab/teach/drills/breaks.ts";
+import { changeOf } from "../../../lab/teach/drills/drill.ts";
 import { contextIn, type Environment } from "./environment.ts";
 
 /** One way to break an environment, how to undo it, and exactly the checks that must fail. */

@@ -1,4 +1,4 @@
-import { DRILLS } from "../../../lab/drills/catalogue.ts";
+import { DRILLS } from "../../../lab/teach/drills/catalogue.ts";
 import { shareEnvironment } from "./environment.ts";
 
 export const SHARED_LABS = [...new Set(DRILLS.map(({ lab }) => lab))];

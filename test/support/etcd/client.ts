@@ -10,7 +10,7 @@ import { Agent as TlsAgent, request as tlsRequest } from "node:https";
 import { performance } from "node:perf_hooks";
 import { setTimeout } from "node:timers/promises";
 import * as z from "zod";
-import { parsed } from "../../../lab/observe/readJson.ts";
+import { parsed } from "../../../lab/hosts/readJson.ts";
 
 /** A client of an etcd cluster: its connections, and the API with which it reads and writes. */
 export interface EtcdClient {

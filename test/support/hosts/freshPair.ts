@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { runDoctor } from "../../../lab/doctor/doctor.ts";
+import { runDoctor } from "../../../lab/operate/doctor/doctor.ts";
 import { type Environment, failures, makeEnvironment, recovers } from "../environment/environment.ts";
 import { labCommand } from "../environment/labCommand.ts";
 import { unchanged } from "../stacks/previews.ts";

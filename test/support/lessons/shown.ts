@@ -5,7 +5,7 @@ import { defaultPort, defaultSubnet, type Identity, objectName } from "../../../
 import { quote } from "../../../components/lib/util/quote.ts";
 import { type LESSONS, retell } from "../../../docgen/lessons.ts";
 import { withTerminal } from "../../../docgen/terminal.ts";
-import { here } from "../../../lab/observe/sessions.ts";
+import { here } from "../../../lab/hosts/sessions.ts";
 import { LAB_NAMES } from "../../../stacks/labs/index.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import type { Environment } from "../environment/environment.ts";

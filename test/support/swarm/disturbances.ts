@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { verify } from "../../../lab/checks/verify.ts";
+import { verify } from "../../../lab/verify/checks/verify.ts";
 import { eventually } from "../assertions.ts";
 import { type Environment, failures } from "../environment/environment.ts";
 import { NODES, runOn } from "../environment/onNode.ts";

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
-import { type Facts, readFacts } from "../../../lab/observe/facts.ts";
-import type { Manager } from "../../../lab/observe/firewall/managers.ts";
-import { readFirewall } from "../../../lab/observe/firewall/read.ts";
-import type { Firewall } from "../../../lab/observe/firewall/rules.ts";
-import type { Network } from "../../../lab/observe/networks.ts";
+import { type Facts, readFacts } from "../../../lab/hosts/facts.ts";
+import type { Manager } from "../../../lab/hosts/firewall/managers.ts";
+import { readFirewall } from "../../../lab/hosts/firewall/read.ts";
+import type { Firewall } from "../../../lab/hosts/firewall/rules.ts";
+import type { Network } from "../../../lab/hosts/networks.ts";
 
 /** Engines whose rules were recorded: docker0, br-1 with 10.1.0.2 published at 127.0.0.1:8080, and br-2. */
 export const ENGINES = ["20.10", "29", "29-nftables"] as const;

@@ -1,11 +1,11 @@
 import type { Check } from "../../../../stacks/checks/kinds.ts";
-import { kindOf } from "../../../checks/kinds.ts";
-import { probe, timeLimit } from "../../../checks/probe.ts";
-import { labelled } from "../../../cli/table.ts";
-import { causesOf } from "../../../diagnosis/failedCheck.ts";
-import { diagnoseCheck } from "../../../diagnosis/traffic.ts";
-import type { Context } from "../../../findings/context.ts";
-import { hostSessions } from "../../../observe/sessions.ts";
+import { hostSessions } from "../../../hosts/sessions.ts";
+import { kindOf } from "../../../verify/checks/kinds.ts";
+import { probe, timeLimit } from "../../../verify/checks/probe.ts";
+import type { Context } from "../../../verify/findings/context.ts";
+import { causesOf } from "../../../verify/findings/failedCheck.ts";
+import { diagnoseCheck } from "../../../verify/findings/traffic.ts";
+import { labelled } from "../../terminal/table.ts";
 import type { Finder } from "../finder.ts";
 import { type Explanation, explanation, faultRows, together } from "../format.ts";
 import { unseenRows } from "../probe.ts";

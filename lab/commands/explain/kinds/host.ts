@@ -1,15 +1,15 @@
-import { hostId } from "../../../../stacks/topology/nodeId.ts";
-import { labelled } from "../../../cli/table.ts";
-import { withTrafficFaults } from "../../../diagnosis/traffic.ts";
-import type { Context, EnvironmentHost } from "../../../findings/context.ts";
-import { hostFaults, memberFaults } from "../../../findings/host.ts";
-import { clusterStore, engineVersion } from "../../../observe/engineInfo.ts";
-import { etcdSelf } from "../../../observe/etcd.ts";
-import { inWords } from "../../../observe/interfaces.ts";
-import { machineNames } from "../../../observe/machines.ts";
-import { observe } from "../../../observe/observe.ts";
-import { routesOf } from "../../../observe/routes.ts";
-import { swarmRole } from "../../../observe/swarm.ts";
+import { hostId } from "../../../../components/lib/util/nodeId.ts";
+import { clusterStore, engineVersion } from "../../../hosts/engineInfo.ts";
+import { etcdSelf } from "../../../hosts/etcd.ts";
+import { inWords } from "../../../hosts/interfaces.ts";
+import { machineNames } from "../../../hosts/machines.ts";
+import { observe } from "../../../hosts/observe.ts";
+import { routesOf } from "../../../hosts/routes.ts";
+import { swarmRole } from "../../../hosts/swarm.ts";
+import type { Context, EnvironmentHost } from "../../../verify/findings/context.ts";
+import { hostFaults, memberFaults } from "../../../verify/findings/host.ts";
+import { withTrafficFaults } from "../../../verify/findings/traffic.ts";
+import { labelled } from "../../terminal/table.ts";
 import type { Finder } from "../finder.ts";
 import { type Explanation, explanation, faultRows } from "../format.ts";
 

@@ -1,8 +1,8 @@
-import { labelled } from "../../../cli/table.ts";
-import type { Context, EnvironmentHost } from "../../../findings/context.ts";
-import { type Interface, inWords } from "../../../observe/interfaces.ts";
-import { observe } from "../../../observe/observe.ts";
-import { ifSeen } from "../../../observe/probeError.ts";
+import { type Interface, inWords } from "../../../hosts/interfaces.ts";
+import { observe } from "../../../hosts/observe.ts";
+import { ifSeen } from "../../../hosts/probeError.ts";
+import type { Context, EnvironmentHost } from "../../../verify/findings/context.ts";
+import { labelled } from "../../terminal/table.ts";
 import type { Finder } from "../finder.ts";
 import { explanation, sections } from "../format.ts";
 

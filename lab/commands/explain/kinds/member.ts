@@ -1,10 +1,10 @@
-import { nodeId } from "../../../../stacks/topology/nodeId.ts";
-import { labelled } from "../../../cli/table.ts";
-import { type Context, environmentHost } from "../../../findings/context.ts";
-import { arithmetic, memberFaults, membersOf } from "../../../findings/host.ts";
-import { hostCertificates, judgeCertificates } from "../../../observe/etcd/certificates.ts";
-import { etcdHealthy, etcdMembers, etcdSelf, etcdVersion, storeKeys } from "../../../observe/etcd.ts";
-import { ifSeen } from "../../../observe/probeError.ts";
+import { nodeId } from "../../../../components/lib/util/nodeId.ts";
+import { hostCertificates, judgeCertificates } from "../../../hosts/etcd/certificates.ts";
+import { etcdHealthy, etcdMembers, etcdSelf, etcdVersion, storeKeys } from "../../../hosts/etcd.ts";
+import { ifSeen } from "../../../hosts/probeError.ts";
+import { type Context, environmentHost } from "../../../verify/findings/context.ts";
+import { arithmetic, memberFaults, membersOf } from "../../../verify/findings/host.ts";
+import { labelled } from "../../terminal/table.ts";
 import type { Finder } from "../finder.ts";
 import { type Explanation, explanation, faultRows } from "../format.ts";
 

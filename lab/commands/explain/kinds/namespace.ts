@@ -1,14 +1,14 @@
-import { nodeId } from "../../../../stacks/topology/nodeId.ts";
-import { labelled } from "../../../cli/table.ts";
-import { withTrafficFaults } from "../../../diagnosis/traffic.ts";
-import type { Context, EnvironmentHost } from "../../../findings/context.ts";
-import { endsOf } from "../../../findings/expected.ts";
-import { namespaceFaults } from "../../../findings/namespace.ts";
-import { farNamespaces, stateInWords } from "../../../observe/interfaces.ts";
-import { netnsExec } from "../../../observe/netnsExec.ts";
-import { observe } from "../../../observe/observe.ts";
-import { ifSeen } from "../../../observe/probeError.ts";
-import { routesOf } from "../../../observe/routes.ts";
+import { nodeId } from "../../../../components/lib/util/nodeId.ts";
+import { farNamespaces, stateInWords } from "../../../hosts/interfaces.ts";
+import { netnsExec } from "../../../hosts/netnsExec.ts";
+import { observe } from "../../../hosts/observe.ts";
+import { ifSeen } from "../../../hosts/probeError.ts";
+import { routesOf } from "../../../hosts/routes.ts";
+import type { Context, EnvironmentHost } from "../../../verify/findings/context.ts";
+import { endsOf } from "../../../verify/findings/expected.ts";
+import { namespaceFaults } from "../../../verify/findings/namespace.ts";
+import { withTrafficFaults } from "../../../verify/findings/traffic.ts";
+import { labelled } from "../../terminal/table.ts";
 import { onHosts } from "../finder.ts";
 import { type Explanation, explanation, faultRows } from "../format.ts";
 

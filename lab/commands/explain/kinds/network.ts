@@ -1,11 +1,11 @@
-import { nodeId } from "../../../../stacks/topology/nodeId.ts";
-import { labelled } from "../../../cli/table.ts";
-import { withTrafficFaults } from "../../../diagnosis/traffic.ts";
-import type { Context, EnvironmentHost } from "../../../findings/context.ts";
-import { networkFaults } from "../../../findings/network.ts";
-import { driverOf } from "../../../networks/drivers.ts";
-import type { Network } from "../../../observe/networks.ts";
-import { observe } from "../../../observe/observe.ts";
+import { nodeId } from "../../../../components/lib/util/nodeId.ts";
+import type { Network } from "../../../hosts/networks.ts";
+import { observe } from "../../../hosts/observe.ts";
+import { driverOf } from "../../../network/drivers/drivers.ts";
+import type { Context, EnvironmentHost } from "../../../verify/findings/context.ts";
+import { networkFaults } from "../../../verify/findings/network.ts";
+import { withTrafficFaults } from "../../../verify/findings/traffic.ts";
+import { labelled } from "../../terminal/table.ts";
 import { onHosts } from "../finder.ts";
 import { type Explanation, explanation, faultRows } from "../format.ts";
 

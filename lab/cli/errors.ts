@@ -1,3 +1,0 @@
-import { UserError } from "../../toolchain/userError.ts";
-
-export class LabError extends UserError {}

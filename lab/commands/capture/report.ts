@@ -1,0 +1,49 @@
+import { PORTS } from "../../../components/lib/util/ports.ts";
+import type { End, Packet } from "../../network/capture/decode.ts";
+import type { Journey } from "../../network/capture/journeys.ts";
+import { table } from "../terminal/table.ts";
+
+/** A journey as `lab capture --json` prints it. */
+export interface Report {
+  readonly number: number;
+  readonly protocol: Packet["protocol"];
+  readonly summary: string;
+  readonly hops: readonly ReportedHop[];
+}
+
+export interface ReportedHop {
+  readonly at: string;
+  readonly node: string;
+  /** Seconds since the epoch, by the clock of its host. */
+  readonly time: number;
+  readonly source: string;
+  readonly destination: string;
+  /** Whether an address differs from that at the previous hop. */
+  readonly nat: boolean;
+  readonly tunnel: Packet["tunnel"];
+}
+
+const written = ({ address, port }: End): string => (port === undefined ? address : `${address}:${port}`);
+const endsOf = ({ source, destination }: Packet): string => `${written(source)} ${written(destination)}`;
+
+export function reportOf({ number, sightings }: Journey): Report {
+  const { protocol = "other", summary = "" } = sightings[0]?.packet ?? {};
+  const hops = sightings.map(({ place, frame, packet }, index) => ({
+    at: place.name,
+    node: place.node,
+    time: frame.time / 1e6,
+    source: written(packet.source),
+    destination: written(packet.destination),
+    nat: endsOf(packet) !== endsOf(sightings[index - 1]?.packet ?? packet),
+    tunnel: packet.tunnel,
+  }));
+  return { number, protocol, summary, hops };
+}
+
+export function hopText({ source, destination, nat, tunnel }: ReportedHop): string {
+  const outer = tunnel && `in UDP ${tunnel.source} > ${tunnel.destination}:${PORTS.vxlan}, VXLAN ${tunnel.vni}`;
+  return [`${source} > ${destination}`, nat && "NAT", outer].filter(Boolean).join("  ");
+}
+
+export const reportText = ({ number, summary, hops }: Report): string =>
+  `${number}. ${summary}\n${table(hops.map((hop) => [`   ${hop.at}`, hopText(hop)]))}`;

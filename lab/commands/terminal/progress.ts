@@ -1,0 +1,51 @@
+import { createLogUpdate } from "log-update";
+import type { Check } from "../../../stacks/checks/kinds.ts";
+import { printable } from "../../../toolchain/printable.ts";
+import { elapsed } from "../../../toolchain/step.ts";
+import { type Environment, type Observer, type Result, verify } from "../../verify/checks/verify.ts";
+
+const INTERVAL_MS = 200;
+
+/** An observer that shows the progress of checks on a terminal; `stop` clears the line. */
+interface Progress extends Observer {
+  readonly stop: () => void;
+}
+
+export function verifyInSight(environment: Environment, timeoutSec?: number): Promise<Result[]> {
+  const progress = showProgress(environment.checks.length);
+  return verify(environment, { timeoutSec, observer: progress }).finally(progress?.stop);
+}
+
+/** Shows progress on standard error; undefined if that is not a terminal. */
+function showProgress(total: number): Progress | undefined {
+  if (!process.stderr.isTTY) return undefined;
+  const draw = createLogUpdate(process.stderr);
+  const counted = countProgress(total);
+  const timer = setInterval(() => draw(printable(counted.line())), INTERVAL_MS);
+  const stop = () => {
+    clearInterval(timer);
+    draw.clear();
+    draw.done();
+  };
+  return { ...counted, stop };
+}
+
+/** Counts checks. `line` returns how many are done, how many have failed, and which has been running longest. */
+export function countProgress(total: number): Observer & { readonly line: () => string } {
+  let [done, failed] = [0, 0];
+  // In the order in which they started.
+  const running = new Map<Check, number>();
+  return {
+    begins: (check) => running.set(check, performance.now()),
+    ends: ({ check, passed }) => {
+      running.delete(check);
+      done += 1;
+      failed += passed ? 0 : 1;
+    },
+    line: () => {
+      const [longest] = running;
+      const now = longest ? `, ${longest[0].id} for ${elapsed(longest[1])}` : "";
+      return `${done} of ${total} checks, ${failed} failed${now}`;
+    },
+  };
+}

@@ -1,0 +1,46 @@
+import type { Result } from "../../verify/checks/verify.ts";
+import { jsonOf } from "./json.ts";
+import { table } from "./table.ts";
+
+export const resultTable = (results: readonly Result[]): string =>
+  table([
+    ["ROW", "RESULT", "CHECK", "ACTUAL"],
+    ...results.map(({ check, passed, actual }) => [check.row, passed ? "passed" : "FAILED", check.title, actual]),
+  ]);
+
+/** A line for each lab, and a table of the failed checks. */
+export function labSummary(results: readonly Result[]): string {
+  const labs = [...new Set(results.map(({ check }) => check.lab))];
+  const of = (lab: string) => results.filter(({ check }) => check.lab === lab);
+  const lines = table(labs.map((lab) => [lab, tally(of(lab)).replace(/, 0 failed$/, "")]));
+  const failed = results.filter(({ passed }) => !passed);
+  return failed.length === 0 ? lines : `${lines}\n\n${resultTable(failed)}`;
+}
+
+export const resultJson = (results: readonly Result[]): string =>
+  jsonOf(
+    results.map(({ check: { id, row, lab, title }, passed, actual, ms }) => ({
+      id,
+      row,
+      lab,
+      title,
+      passed,
+      actual,
+      ms,
+    })),
+    "title",
+    "actual",
+  );
+
+export const tally = (results: readonly Result[]): string => {
+  const failed = results.filter(({ passed }) => !passed).length;
+  return `${results.length - failed} passed, ${failed} failed`;
+};
+
+/** Returns the tally and, after failures, the commands to run next. */
+export function conclusion(environment: string, results: readonly Result[]): string {
+  const failed = results.filter(({ passed }) => !passed);
+  if (failed.length === 0) return tally(results);
+  const hints = failed.map(({ check }) => `hint: npx lab explain ${environment} ${check.id}`);
+  return [...hints, "", `${tally(results)}; to repair: npx lab recover ${environment}`].join("\n");
+}

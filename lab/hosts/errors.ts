@@ -1,0 +1,3 @@
+import { UserError } from "../../components/lib/util/userError.ts";
+
+export class LabError extends UserError {}

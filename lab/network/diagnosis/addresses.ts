@@ -1,0 +1,109 @@
+import { isIPv4 } from "node:net";
+import pMap from "p-map";
+import type { Container } from "../../hosts/containers.ts";
+import { onHost, problem } from "../../hosts/finding.ts";
+import type { Netns } from "../../hosts/netns.ts";
+import { ifSeen } from "../../hosts/probeError.ts";
+import type { ObservedHost } from "../../hosts/session.ts";
+import { sh } from "../../hosts/shell.ts";
+import { pausedFaults } from "../../verify/findings/container.ts";
+import type { Atlas } from "../trace/atlas.ts";
+import type { End } from "../trace/ends.ts";
+import { trace } from "../trace/trace.ts";
+import { ambiguousName } from "./causes/names.ts";
+import { reachIpv6, routedIpv6, withoutIpv6 } from "./ipv6.ts";
+import { type Diagnosis, merged, reach, type Target } from "./reach.ts";
+import { flowOf, type Service } from "./service.ts";
+import { judgePath } from "./unsent.ts";
+
+/** Of each family. */
+const MAX_ADDRESSES = 16;
+
+/** Probes every address of a name, since a client may get any of them. */
+export async function reachAddresses(
+  atlas: Atlas,
+  from: End,
+  name: string,
+  addresses: readonly string[],
+  service: Service,
+): Promise<Diagnosis> {
+  const { host } = from.netns;
+  const four = addresses.filter((each) => isIPv4(each));
+  const six = service.protocol === "udp" && four.length > 0 ? [] : await routedIpv6(from.netns, addresses);
+  if (four.length + six.length === 0) return withoutIpv6(from.netns, name);
+  const owners = await containersAt(host, addresses);
+  const ambiguous = ambiguousName(from, name, owners);
+  if (ambiguous.length > 0) return merged({ faults: ambiguous });
+
+  const probe = async (address: string): Promise<Diagnosis> => {
+    const [owner] = await containersAt(host, [address]);
+    const netns = owner && (await ifSeen(atlas.ofContainer(host, owner)));
+    // The kernel takes 0.0.0.0 for the loopback.
+    if (isIPv4(address))
+      return reachTarget(atlas, from.netns, {
+        address: address.replace(/^0\.0\.0\.0$/, "127.0.0.1"),
+        netns,
+        ...service,
+      });
+    return merged(
+      await reachIpv6(atlas, from.netns, address, address === "::1" ? from.netns : netns, service),
+      pausedIn(netns),
+    );
+  };
+  const [byFour, bySix] = await Promise.all([probeAll(four, probe), probeAll(six, probe)]);
+  const found =
+    four.length > 0 && six.length > 0 ? ofBothFamilies(from, name, byFour, bySix, service) : merged(byFour, bySix);
+  const restarted = owners.find(({ details }) => from.container && details.started > from.container.details.started);
+  const cached =
+    restarted && !addresses.includes(name)
+      ? [`an old address that ${from.name} has cached, as nginx does: ${restarted.name} started after it`]
+      : [];
+  return merged({ untested: cached }, found);
+}
+
+export async function reachTarget(atlas: Atlas, from: Netns, target: Target): Promise<Diagnosis> {
+  const found =
+    target.protocol === "udp"
+      ? judgePath(atlas, from, await trace(atlas, from, flowOf(target.address, target)))
+      : reach(atlas, from, target);
+  return merged(await found, pausedIn(target.netns));
+}
+
+async function probeAll(
+  addresses: readonly string[],
+  probe: (address: string) => Promise<Diagnosis>,
+): Promise<Diagnosis> {
+  const all = await pMap(addresses.slice(0, MAX_ADDRESSES), probe, { concurrency: 4 });
+  const shown = all.find(({ faults }) => faults.length > 0) ?? all[0];
+  const untested = addresses.length > MAX_ADDRESSES ? [`${addresses.length - MAX_ADDRESSES} further addresses`] : [];
+  return { ...merged(...all, { untested }), paths: shown?.paths ?? [] };
+}
+
+/** Clients try IPv6 first, and only some go on to IPv4. */
+function ofBothFamilies({ netns }: End, name: string, four: Diagnosis, six: Diagnosis, { port }: Service): Diagnosis {
+  const [[ofFour], [ofSix]] = [four.faults, six.faults];
+  if (ofFour && !ofSix)
+    return merged(six, { untested: [`clients that use only IPv4, which would fail: ${ofFour.what}`] });
+  const both = merged({ rows: six.rows }, four);
+  if (ofFour || !ofSix) return both;
+  // The clients on a host are mostly browsers and curl, and Docker often publishes for IPv4 alone.
+  if (netns.kind === "host")
+    return merged({ untested: [`clients that try only IPv6, which would fail: ${ofSix.what}`] }, both);
+  const what = `${name} is an IPv6 address first, and not every client goes on to IPv4, which works: ${ofSix.what}`;
+  return merged(both, {
+    faults: [problem("ipv6-first", what, name === "localhost" && port ? sh`connect to 127.0.0.1:${port}` : ofSix.fix)],
+  });
+}
+
+export async function containersAt({ session }: ObservedHost, wanted: readonly string[]): Promise<Container[]> {
+  const all = [...((await ifSeen(session.containers()))?.values() ?? [])];
+  return all.filter(
+    ({ addresses, details, running }) =>
+      running && [...Object.values(addresses), ...details.ipv6].some((each) => wanted.includes(each)),
+  );
+}
+
+/** The kernel answers probes for a paused container. */
+export const pausedIn = (netns: Netns | undefined): Partial<Diagnosis> => ({
+  faults: netns?.kind === "container" ? onHost(netns.host.on, netns.containers.flatMap(pausedFaults)) : [],
+});

@@ -1,0 +1,25 @@
+import { type Container, hasJoined, networkOwner } from "../../../hosts/containers.ts";
+import { type Finding, onHost, problem } from "../../../hosts/finding.ts";
+import type { ObservedHost } from "../../../hosts/session.ts";
+import { type Shell, sh } from "../../../hosts/shell.ts";
+
+/** A container with `--network container:OWNER` stays in the owner's old namespace, which has lost its interfaces. */
+export async function leftBehind({ on, session }: ObservedHost, container: Container): Promise<Finding[]> {
+  if (!hasJoined(container)) return [];
+  const { name, running, details } = container;
+  const owner = networkOwner(container, [...(await session.containers()).values()]);
+  const fault = (whose: string, fix: Shell) =>
+    onHost(on, [problem("network-stale", `${name} has the network of ${whose}`, fix)]);
+  if (!owner) return fault("a container that was removed", sh`create ${name} again`);
+  const restart = sh`docker restart ${name}`;
+  if (!owner.running) return fault(`${owner.name}, which is not running`, sh`docker start ${owner.name} && ${restart}`);
+  const isStale = running && owner.details.started > details.started && owner.details.networkMode !== "host";
+  return isStale ? fault(`${owner.name} from before its restart`, restart) : [];
+}
+
+/** The same for all that have joined this container. */
+export async function leftBehindBy(host: ObservedHost, owner: Container): Promise<Finding[]> {
+  const all = [...(await host.session.containers()).values()];
+  const joined = all.filter((each) => networkOwner(each, all) === owner);
+  return (await Promise.all(joined.map((each) => leftBehind(host, each)))).flat();
+}

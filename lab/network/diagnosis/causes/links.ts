@@ -1,0 +1,141 @@
+import { type Finding, problem } from "../../../hosts/finding.ts";
+import { reachIn } from "../../../hosts/firewall/reach.ts";
+import { firewallIn } from "../../../hosts/firewall/read.ts";
+import { commandIn, readIn, sysctlIn } from "../../../hosts/netns.ts";
+import { VXLAN_BYTES } from "../../../hosts/overlayFacts.ts";
+import { ifSeen } from "../../../hosts/probeError.ts";
+import { type Shell, sh } from "../../../hosts/shell.ts";
+import { bridgePortsIn, fdbIn, neighboursIn } from "../../../hosts/tables.ts";
+import type { Atlas } from "../../trace/atlas.ts";
+import { packetsAt, passagesOf } from "../../trace/firewall.ts";
+import { type Hop, nameOf, type Path } from "../../trace/path.ts";
+
+// What keeps frames from passing an interface.
+
+const set = ({ netns, device }: Hop, setting: Shell): Shell =>
+  commandIn(netns, sh`ip link set dev ${device.name} ${setting}`);
+
+export const downLinks = (hops: readonly Hop[]): Finding[] =>
+  hops
+    .filter(({ device }) => device.state === "down")
+    .map((hop) => problem("interface-down", `${nameOf(hop)} is down`, set(hop, sh`up`)));
+
+const mtuOf = (hop: Hop): number =>
+  (hop.device.link.mtu ?? Number.POSITIVE_INFINITY) - (hop.isTunnelled ? VXLAN_BYTES : 0);
+
+/** The hops of each link, from a route lookup to the next. A tunnel is part of the link that it carries. */
+function linksOf(hops: readonly Hop[]): Hop[][] {
+  const starts = hops.flatMap(({ route, isTunnelled }, index) => (route && !isTunnelled ? index : []));
+  return starts.map((start, index) => hops.slice(start, starts[index + 1]));
+}
+
+/** The sender's largest packet. On a direct link no router reports a smaller MTU, so all its interfaces count. */
+export function fullSize({ hops }: Path): number {
+  const counted = linksOf(hops).length === 1 ? hops.filter(({ isTunnelled }) => !isTunnelled) : hops.slice(0, 1);
+  return Math.max(...counted.map(mtuOf));
+}
+
+/** The smallest MTU on a routed path, if neither end has it. The ends then agree on packets that do not fit, and depend on ICMP to learn that. */
+export function bottleneckOf(path: Path): number | undefined {
+  const plain = path.hops.filter(({ isTunnelled }) => !isTunnelled);
+  const routed = linksOf(plain).slice(1).flat();
+  const ends = [fullSize(path), ...(path.ending === "delivered" ? plain.slice(-1).map(mtuOf) : [])];
+  const smallest = Math.min(...routed.map(mtuOf));
+  return smallest < Math.min(...ends) ? smallest : undefined;
+}
+
+/** A bottleneck is harmless if a rule on the path lowers the size that TCP announces. */
+export async function bottleneckFaults(atlas: Atlas, path: Path): Promise<Finding[]> {
+  const [sender] = path.hops;
+  if (!sender || bottleneckOf(path) === undefined) return [];
+  for (const passage of passagesOf(path)) {
+    const firewall = await firewallIn(passage.netns);
+    if (!firewall) return [];
+    const reached = firewall.chains
+      .filter(({ hook = "" }) => passage.hooks.includes(hook))
+      .flatMap((base) => [...reachIn(firewall, base, { ...packetsAt(base, passage), protocol: ["tcp"] }).rules]);
+    if (reached.some(({ target, text }) => target === "TCPMSS" || text.includes("maxseg size set"))) return [];
+  }
+  const found = await narrowLinks(atlas, path.hops, sender, fullSize(path));
+  return found.map((each) => ({
+    ...each,
+    what: `${each.what}; downloads hang unless the router beyond it reports that with ICMP`,
+  }));
+}
+
+/** The narrowest interface, if packets of this size do not fit it. A bridge only follows its ports. */
+export async function narrowLinks(atlas: Atlas, hops: readonly Hop[], sender: Hop, size: number): Promise<Finding[]> {
+  const rank = (hop: Hop) => mtuOf(hop) + (hop.device.kind === "bridge" ? 0.5 : 0);
+  const [hop] = hops.filter((each) => mtuOf(each) < size).sort((a, b) => rank(a) - rank(b));
+  if (!hop) return [];
+  const needed = size + (hop.isTunnelled ? VXLAN_BYTES : 0);
+  const what = `${nameOf(hop)} has the MTU ${hop.device.link.mtu}, too small for packets of ${needed} bytes`;
+  const peer = await atlas.peerOf(hop);
+  if (hop.device.kind === "bridge" || (peer?.device.link.mtu ?? 0) >= needed)
+    return [problem("mtu", what, set(hop, sh`mtu ${needed}`))];
+  // The link itself carries no more, so the sender must send less.
+  const lasting = sh`# to keep it, create its network with --opt com.docker.network.driver.mtu=${mtuOf(hop)}`;
+  return [problem("mtu", what, sh`${set(sender, sh`mtu ${mtuOf(hop)}`)} ${lasting}`)];
+}
+
+/** ARP and FDB entries that send frames elsewhere than to the owner of the address. */
+export async function wrongEntries(hops: readonly Hop[]): Promise<Finding[]> {
+  const found = linksOf(hops).map(async (link): Promise<Finding[]> => {
+    const [first, owner] = [link[0], link.at(-1)];
+    if (!first || owner?.direction !== "in" || owner.device.master !== undefined) return [];
+    const { netns, device, nextHop } = first;
+    const { mac } = owner.device.link;
+    const entry = (await neighboursIn(netns)).find(({ dst, dev }) => dst === nextHop && dev === device.name);
+    if (entry?.lladdr === undefined || entry.lladdr === mac)
+      return (await Promise.all(link.map((hop) => wrongPort(hop, mac)))).flat();
+    const what = `${netns.name} has an ARP entry that sends to ${entry.lladdr}, but ${nextHop} is ${mac}`;
+    const id = entry.state.includes("PERMANENT") ? "neighbour-fixed" : "neighbour-wrong";
+    return [problem(id, what, commandIn(netns, sh`ip neigh del ${entry.dst} dev ${device.name}`))];
+  });
+  return (await Promise.all(found)).flat();
+}
+
+async function wrongPort({ netns, device, direction, isTunnelled }: Hop, wanted: string): Promise<Finding[]> {
+  if (direction !== "out" || device.master === undefined || isTunnelled) return [];
+  const entry = (await ifSeen(fdbIn(netns)))?.find(({ mac, master }) => mac === wanted && master === device.master);
+  if (entry?.ifname === undefined || entry.ifname === device.name) return [];
+  const what = `${device.master} sends frames for ${wanted} to its port ${entry.ifname}, but that address is behind ${device.name}`;
+  return [problem("bridge-entry", what, commandIn(netns, sh`bridge fdb del ${wanted} dev ${entry.ifname} master`))];
+}
+
+/** Settings of an interface that drop frames. */
+export async function blockingSettings(hop: Hop): Promise<Finding[]> {
+  const { netns, device } = hop;
+  const dev = sh`dev ${device.name}`;
+  const port =
+    device.master === undefined
+      ? undefined
+      : (await ifSeen(bridgePortsIn(netns)))?.find(({ ifname }) => ifname === device.name);
+  const queues = (await readIn(netns, "tc", "-s", "qdisc", "show", "dev", device.name)) ?? "";
+  const [, queue] = /^qdisc (\S+) (?!0:).*\n.*\(dropped [1-9]/m.exec(queues) ?? [];
+  const fault = (id: string, what: string, fix: Shell) => [
+    problem(id, `${nameOf(hop)} ${what}`, commandIn(netns, fix)),
+  ];
+  if (port?.state !== undefined && port.state !== "forwarding")
+    return fault("bridge-port", `is a bridge port in the state ${port.state}`, sh`bridge link set ${dev} state 3`);
+  if (port?.isolated)
+    return fault("bridge-port", "is an isolated bridge port", sh`bridge link set ${dev} isolated off`);
+  if (queue === undefined) return [];
+  return fault(
+    "queue-drops",
+    `has a ${queue} queue that drops packets`,
+    sh`tc qdisc del ${dev} ${["ingress", "clsact"].includes(queue) ? queue : "root"}`,
+  );
+}
+
+export async function ignoredPings({ at, ending, flow }: Path): Promise<Finding[]> {
+  if (ending !== "delivered" || flow.protocol !== "icmp" || (await sysctlIn(at, "icmp_echo_ignore_all")) !== "1")
+    return [];
+  return [
+    problem(
+      "ping-ignored",
+      `${at.name} is set to ignore pings`,
+      commandIn(at, sh`sysctl -w net.ipv4.icmp_echo_ignore_all=0`),
+    ),
+  ];
+}

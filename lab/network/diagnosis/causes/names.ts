@@ -1,0 +1,147 @@
+import { distance } from "fastest-levenshtein";
+import {
+  COMPOSE_PROJECT,
+  COMPOSE_SERVICE,
+  type Container,
+  hasJoined,
+  nameInTopology,
+  serviceName,
+} from "../../../hosts/containers.ts";
+import { changeMount, type EtcFile } from "../../../hosts/etc/read.ts";
+import { deliberate, type Finding, onHost, problem } from "../../../hosts/finding.ts";
+import { EMBEDDED_DNS, type Resolver } from "../../../hosts/resolver.ts";
+import { operands, sh } from "../../../hosts/shell.ts";
+import { stoppedFault } from "../../../verify/findings/container.ts";
+import type { Atlas } from "../../trace/atlas.ts";
+import { type End, nearestAddress, sharedNetworks } from "../../trace/ends.ts";
+import { leftBehind } from "./joined.ts";
+import { joining, keptApart } from "./networks.ts";
+
+export const HOST_NAME = "host.docker.internal";
+
+/** The names that somebody might use for a container, whether or not a name server knows them. */
+const namesFor = (container: Container): string[] => [
+  container.name,
+  nameInTopology(container),
+  container.labels[COMPOSE_SERVICE] ?? container.name,
+  container.details.hostname,
+  ...Object.values(container.details.aliases).flat(),
+];
+
+/** The container that a name is most likely meant for. Several Compose projects may each have a `db`. */
+export async function containerMeant({ netns, container }: End, name: string): Promise<Container | undefined> {
+  const all = [...(await netns.host.session.containers()).values()];
+  const rank = (each: Container) =>
+    [each.labels[COMPOSE_PROJECT] === container?.labels[COMPOSE_PROJECT], each.name === name, each.running].reduce(
+      (sum, is) => 2 * sum + Number(is),
+      0,
+    );
+  return all.filter((each) => namesFor(each).includes(name)).sort((a, b) => rank(b) - rank(a))[0];
+}
+
+/** Whether Docker has given a container its name server. */
+export const hasEmbeddedDns = ({ netns }: End): boolean =>
+  netns.kind === "container" &&
+  Object.keys(netns.containers[0]?.addresses ?? {}).some((network) => !["bridge", "none"].includes(network));
+
+export function wrongServer(from: End, { servers, settings }: Resolver): Finding[] {
+  if (!from.container || !hasEmbeddedDns(from) || servers[0] === EMBEDDED_DNS) return [];
+  const what = `/etc/resolv.conf in ${from.name} names ${servers.join(", ") || "no server"}, and only Docker's ${EMBEDDED_DNS} knows containers`;
+  const line = sh`nameserver ${EMBEDDED_DNS}`;
+  const exposure = `with Docker's server, all lookups of ${from.name} go to the name servers of its host, past any VPN or filter`;
+  // A server on its loopback is a part of the container, as in a VPN client.
+  if (
+    servers[0]?.startsWith("127.") ||
+    from.netns.interfaces.some(({ kind }) => kind === "tun" || kind === "wireguard")
+  )
+    return [
+      deliberate(
+        problem("name-server", what, sh`use an address, or let that server forward container names to ${EMBEDDED_DNS}`),
+        exposure,
+      ),
+    ];
+  const fix =
+    settings.copy === undefined
+      ? changeMount(settings, from.container, sh`remove it, or use a file that has ${line}`)
+      : sh`echo ${line} >${settings.copy}`;
+  return onHost(from.netns.host.on, [deliberate(problem("name-server", what, fix), exposure)]);
+}
+
+export async function hostNameMissing(
+  atlas: Atlas,
+  { name, netns }: End,
+  container: Container,
+  hosts: EtcFile | undefined,
+): Promise<Finding[]> {
+  const gateway = await nearestAddress(atlas, netns, (await atlas.census(netns.host)).root);
+  const what = `${name} does not know ${HOST_NAME}: on Linux, Docker adds that name only on request`;
+  if (gateway === undefined) return [problem("name-host", what)];
+  if (!hosts)
+    return [problem("name-host", what, sh`create ${container.name} again with --add-host ${HOST_NAME}:host-gateway`)];
+  const line = sh`${gateway} ${HOST_NAME}`;
+  const fix =
+    hosts.copy === undefined
+      ? changeMount(hosts, container, sh`use a file that has ${line}`)
+      : sh`echo ${line} >>${hosts.copy} # to keep it: --add-host ${HOST_NAME}:host-gateway`;
+  return onHost(netns.host.on, [problem("name-host", what, fix)]);
+}
+
+/** Why Docker does not resolve a name for this container; nothing if it should. */
+export async function unknownContainer(atlas: Atlas, from: End, name: string, meant: Container): Promise<Finding[]> {
+  const { host } = from.netns;
+  if (!meant.running) return onHost(host.on, [stoppedFault(meant)]);
+  const stale = await leftBehind(host, meant);
+  if (stale.length > 0) return stale;
+  const to = await atlas.ofContainer(host, meant);
+  const [owner] = to.containers;
+  if (hasJoined(meant) && owner && to.kind === "container") {
+    const what = `${meant.name} has the network of ${owner.name}, and so no name of its own`;
+    return [problem("name-unknown", what, sh`connect to ${to === from.netns ? "127.0.0.1" : serviceName(owner)}`)];
+  }
+  if (from.netns.kind === "host" || to.kind === "host") {
+    const what = `${from.netns.kind === "host" ? from.name : meant.name} is on the network host, which has no container names`;
+    const address = await nearestAddress(atlas, from.netns, to);
+    return [problem("name-unknown", what, address && sh`connect to ${address}`)];
+  }
+  const shared = await sharedNetworks(atlas, from.netns, to);
+  if (shared.length === 0) return keptApart(atlas, from.netns, to);
+  const network = shared.find((each) => each !== "bridge");
+  if (network === undefined) {
+    const what = `${from.name} and ${meant.name} share only the default bridge, which has no names`;
+    return [problem("name-default-bridge", what, await joining(atlas, from.netns, to))];
+  }
+  const aliases = (meant.details.aliases[network] ?? []).filter((each) => !meant.id.startsWith(each) || each === name);
+  if ([nameInTopology(meant), meant.name, ...aliases].includes(name)) return [];
+  const what = `on the network ${network}, ${meant.name} does not have the name ${name}`;
+  const options = [...aliases, name].map((each) => sh`--alias ${each}`);
+  const both = operands(network, meant.name);
+  return onHost(host.on, [
+    problem("container-name", what, sh`docker network disconnect ${both} && docker network connect ${options} ${both}`),
+  ]);
+}
+
+/** A name that nobody has, with the most similar one on the sender's networks. */
+export async function unknownName({ name: sender, netns }: End, name: string): Promise<Finding> {
+  const networks = Object.keys(netns.containers[0]?.addresses ?? {}).filter((each) => each !== "bridge");
+  const all = networks.length > 0 ? [...(await netns.host.session.containers()).values()] : [];
+  const known = all.flatMap((each) =>
+    networks.flatMap((network) =>
+      each.addresses[network] ? [...(each.details.aliases[network] ?? []), each.name] : [],
+    ),
+  );
+  const [near] = known
+    .filter((each) => each !== name && distance(each, name) <= Math.ceil(name.length / 3))
+    .sort((a, b) => distance(a, name) - distance(b, name));
+  return problem("name-unknown", `${sender} does not know the name ${name}`, near && sh`connect to ${near}`);
+}
+
+/** A name that Docker gives to services of several Compose projects. Replicas of one service are meant to share theirs. */
+export function ambiguousName({ container }: End, name: string, owners: readonly Container[]): Finding[] {
+  const projects = new Set(owners.flatMap(({ labels }) => labels[COMPOSE_PROJECT] ?? []));
+  if (projects.size < 2 || !owners.some(({ labels }) => labels[COMPOSE_SERVICE] === name)) return [];
+  const own = owners.find(({ labels }) => labels[COMPOSE_PROJECT] === container?.labels[COMPOSE_PROJECT]);
+  const what = `${name} is the name of ${owners.map((each) => each.name).join(" and ")}, of different projects, and clients get any of them`;
+  return [
+    problem("name-ambiguous", what, own ? sh`connect to ${own.name}` : sh`use the name of one of these containers`),
+  ];
+}

@@ -1,0 +1,177 @@
+import { isInside, networkOf } from "../../../../components/lib/cidr.ts";
+import { type Finding, problem } from "../../../hosts/finding.ts";
+import { commandIn, type Netns, sysctlIn } from "../../../hosts/netns.ts";
+import type { Route } from "../../../hosts/routeLookup.ts";
+import { operands, type Shell, sh } from "../../../hosts/shell.ts";
+import { routesCovering } from "../../../hosts/tables.ts";
+import { isLab } from "../../../verify/findings/context.ts";
+import type { Atlas } from "../../trace/atlas.ts";
+import { nearestAddress } from "../../trace/ends.ts";
+import { endingOf, type Path } from "../../trace/path.ts";
+import { ownAddressFor } from "../../trace/trace.ts";
+
+const DISCARDING = ["blackhole", "unreachable", "prohibit"];
+
+function written({ type, dst, gateway, dev, table }: Route): Shell {
+  const options = Object.entries({ via: gateway, dev, table }).flatMap(([key, value]) => (value ? [key, value] : []));
+  return sh`${type === "unicast" ? [] : type} ${dst} ${options}`;
+}
+
+const attachedTo = ({ interfaces }: Netns, address: string) =>
+  interfaces.filter(({ addresses }) => addresses.some((own) => isInside(networkOf(own), address)));
+
+export async function forwardingOff({ ending, at, hops }: Path): Promise<Finding[]> {
+  const name = hops.at(-1)?.device.name;
+  if (ending !== "no-route" || name === undefined || (await sysctlIn(at, `conf/${name}/forwarding`)) !== "0") return [];
+  const setting =
+    (await sysctlIn(at, "ip_forward")) === "0" ? "net.ipv4.ip_forward" : `net/ipv4/conf/${name}/forwarding`;
+  return [
+    problem(
+      "ip-forward",
+      `${at.name} does not forward packets: ${setting} is 0`,
+      commandIn(at, sh`sysctl -w ${setting}=1`),
+    ),
+  ];
+}
+
+/** Routes that take a packet away from the link that has its destination, or discard it. */
+export async function wrongRoutes(atlas: Atlas, path: Path): Promise<Finding[]> {
+  for (const hop of path.hops) {
+    const { netns, device, route, flow } = hop;
+    const { destination } = flow;
+    if (!route || route.type === "local") continue;
+    const others = (await routesCovering(netns, destination)).filter(
+      ({ dst, type }) => dst !== "default" && type === "unicast",
+    );
+    const network = await atlas.networkOf(hop);
+    const hidden = others.find(({ dev }) => dev !== device.name);
+    if (network && hidden && path.ending === "no-neighbour") return [await overlap(netns, network.name, hidden)];
+    const attached = attachedTo(netns, destination);
+    const [link] = attached;
+    if (!link || (attached.includes(device) && route.gateway === undefined)) continue;
+    const taken = others.find(({ dev, gateway }) => dev === device.name && gateway === route.gateway);
+    const what = `${destination} is on ${link.name} of ${netns.name}, but the route ${written(taken ?? route)} takes its packets`;
+    const direct = written({ type: "unicast", dst: destination, dev: link.name, table: route.table });
+    return [problem("route-wrong", what, commandIn(netns, sh`ip route replace ${direct}`))];
+  }
+  const { at, flow, ending } = path;
+  if (ending === "no-route") {
+    const discarding = (await routesCovering(at, flow.destination))
+      .filter(({ type }) => DISCARDING.includes(type))
+      .map(written);
+    return discarding.map((route) =>
+      problem(
+        "route-wrong",
+        `${at.name} discards the packet by its route ${route}`,
+        commandIn(at, sh`ip route del ${route}`),
+      ),
+    );
+  }
+  return ending === "no-neighbour" ? hiddenByOwnNetwork(atlas, path) : [];
+}
+
+/** A container looks for an address on its own network, and its host has a route that leads elsewhere. */
+async function hiddenByOwnNetwork(atlas: Atlas, { hops, flow }: Path): Promise<Finding[]> {
+  const last = hops.at(-1);
+  const network = last?.nextHop === flow.destination ? await atlas.networkOf(last) : undefined;
+  if (!last || network?.driver !== "bridge") return [];
+  const routes = await routesCovering(last.netns, flow.destination);
+  const hidden = routes.find(({ dst, type, dev }) => dst !== "default" && type === "unicast" && dev !== network.bridge);
+  return hidden ? [await overlap(last.netns, network.name, hidden)] : [];
+}
+
+async function overlap(root: Netns, network: string, hidden: Route): Promise<Finding> {
+  const isUsed =
+    network === "bridge" ||
+    [...(await root.host.session.containers()).values()].some(({ addresses }) => network in addresses);
+  const advice =
+    network === "bridge"
+      ? sh`set bip in /etc/docker/daemon.json to a subnet`
+      : sh`create ${network} again with a --subnet`;
+  const what = `the subnet of the Docker network ${network} overlaps the route ${written(hidden)} of ${root.name}`;
+  return problem(
+    "subnet-overlap",
+    what,
+    isUsed ? sh`${advice} outside ${hidden.dst}` : commandIn(root, sh`docker network rm ${operands(network)}`),
+  );
+}
+
+/** NAT gives a container's packets another address than the host uses for its own. */
+export async function otherNatSource({ translations, hops }: Path): Promise<Finding[]> {
+  const made = translations.find(({ netns, before, after }) => netns.kind === "host" && before.source !== after.source);
+  const exit = hops.find(({ netns, route }) => netns === made?.netns && route);
+  const own = made && (await ownAddressFor(made.netns, made.after.destination));
+  if (!made?.before.source || !exit || own === undefined || own === made.after.source) return [];
+  const what = `${made.netns.name} sends its own packets from ${own}, but NAT gives this one the source ${made.after.source}, which gets no reply`;
+  const fix = sh`iptables -t nat -I POSTROUTING -s ${made.before.source} -o ${exit.device.name} -j SNAT --to-source ${own}`;
+  return [
+    {
+      ...problem("nat-source", what, commandIn(made.netns, fix)),
+      caution: `with the fix, others take the container for ${own}`,
+    },
+  ];
+}
+
+/** Says where a path ends early. `router` is a neighbour that is known to have the rest of it. */
+export async function deadEnd(atlas: Atlas, path: Path, router?: Netns): Promise<Finding[]> {
+  const { ending, at, flow } = path;
+  const what = endingOf(path) ?? `${flow.destination} is also an address of ${at.name}, which gets the packet`;
+  const last = path.hops.at(-1);
+  const network =
+    ending === "no-neighbour" &&
+    last?.nextHop === flow.destination &&
+    !isLab(atlas.context) &&
+    (await atlas.networkOf(last));
+  if (network) {
+    const claimed = `${flow.destination} is in the subnet ${network.subnets.join(", ")} of the Docker network ${network.name}, and no container has it`;
+    return [
+      problem(
+        "neighbour-missing",
+        claimed,
+        sh`for a container, use its name; for another machine, give ${network.name} another subnet`,
+      ),
+    ];
+  }
+  if (ending !== "no-route") {
+    const ids = {
+      delivered: "address-twice",
+      leaves: "route-missing",
+      loop: "route-loop",
+      "no-neighbour": "neighbour-missing",
+    };
+    return [problem(ids[ending], what)];
+  }
+  const [link] = attachedTo(at, flow.destination);
+  if (link?.state === "down")
+    return [
+      problem(
+        "interface-down",
+        `${link.name} of ${at.name} is down`,
+        commandIn(at, sh`ip link set dev ${link.name} up`),
+      ),
+    ];
+  // With a route there, the kernel objects to something else, such as the source address.
+  if ((await routesCovering(at, flow.destination)).length > 0)
+    return [
+      problem(
+        "route-refused",
+        `${at.name} refuses to route from ${flow.source ?? "itself"} to ${flow.destination} (${path.error}); see ip rule and rp_filter there`,
+      ),
+    ];
+  const neighbour = router ?? (await onlyNeighbour(atlas, at));
+  const isBackward = path.hops.some(({ netns }) => netns === neighbour);
+  const gateway = neighbour && !isBackward && (await nearestAddress(atlas, at, neighbour));
+  const next = link ? sh`dev ${link.name}` : gateway && attachedTo(at, gateway).length > 0 && sh`via ${gateway}`;
+  return [
+    problem("route-missing", what, next ? commandIn(at, sh`ip route add ${flow.destination} ${next}`) : undefined),
+  ];
+}
+
+/** The namespace at the other end of the only veth pair, if it has further links. */
+async function onlyNeighbour(atlas: Atlas, netns: Netns): Promise<Netns | undefined> {
+  const [device, ...more] = netns.interfaces.filter(({ kind }) => kind === "veth");
+  const far = device && more.length === 0 ? (await atlas.peerOf({ netns, device }))?.netns : undefined;
+  return far && far.interfaces.filter(({ addresses, name }) => name !== "lo" && addresses.length > 0).length > 1
+    ? far
+    : undefined;
+}

@@ -1,0 +1,148 @@
+import { deliberate, type Finding, problem } from "../../../hosts/finding.ts";
+import { admitting, admittingReplies, isAimed } from "../../../hosts/firewall/admit.ts";
+import { foreignRules, isEngines, rulesThat } from "../../../hosts/firewall/foreignRules.ts";
+import { managerOf, managerOfRule } from "../../../hosts/firewall/managers.ts";
+import { reachIn } from "../../../hosts/firewall/reach.ts";
+import { firewallIn } from "../../../hosts/firewall/read.ts";
+import type { Chain, Firewall, Rule } from "../../../hosts/firewall/rules.ts";
+import { commandIn, type Netns } from "../../../hosts/netns.ts";
+import { isLab } from "../../../verify/findings/context.ts";
+import type { Atlas } from "../../trace/atlas.ts";
+import { flowAt, type Obstacle, type Passage, packetsAt, passagesOf, stops } from "../../trace/firewall.ts";
+import type { Flow, Path } from "../../trace/path.ts";
+import type { Experiment } from "../experiment.ts";
+import type { Loss } from "../loss.ts";
+
+/** A capture sees a packet before the firewall on its way in, and after the firewall on its way out. */
+const isLostIn = ({ hops }: Passage, { last, next }: Loss): boolean =>
+  hops.some(
+    (hop) =>
+      hop.device.name === "lo" || (hop === last && hop.direction === "in") || (hop === next && hop.direction === "out"),
+  );
+
+/** What has dropped a probe. */
+export interface Drop {
+  readonly finding: Finding;
+  /** Docker's own rules are not to be removed: they follow from a setting. */
+  readonly isEngines: boolean;
+  readonly rule: string;
+}
+
+/** The rules and policies where a probe was lost that match it, and whose counter has moved if they have one. */
+export function dropsIn(atlas: Atlas, { request, reply, loss, firewalls }: Experiment): Drop[] {
+  const passages = [...passagesOf(request), ...passagesOf(reply, true)].filter(
+    (each) => !loss || (!loss.isArp && isLostIn(each, loss)),
+  );
+  const found = passages.flatMap((passage) => {
+    const { before, after } = firewalls.get(passage.netns) ?? {};
+    if (!before || !after) return [];
+    const bases = after.chains.filter(({ hook = "" }) => passage.hooks.includes(hook));
+    return bases.flatMap((base) => {
+      const { rules, isOpenEnded } = reachIn(after, base, packetsAt(base, passage));
+      const stopping = [...rules].filter(stops);
+      const drops = stopping.flatMap((rule) => {
+        const earlier = before.rules.find(
+          ({ text, removal }) => text === rule.text && String(removal) === String(rule.removal),
+        );
+        return ifCounted(earlier, rule, dropBy(atlas, { passage, firewall: after, base, rule }), rule.isExact);
+      });
+      const earlier = before.chains.find(
+        ({ backend, table, name }) => backend === base.backend && table === base.table && name === base.name,
+      );
+      return isOpenEnded && base.policy === "DROP"
+        ? [...drops, ...ifCounted(earlier, base, dropBy(atlas, { passage, firewall: after, base }), true)]
+        : drops;
+    });
+  });
+  const best = Math.max(...found.map(({ certainty }) => certainty));
+  return found.flatMap(({ drop, certainty }) => (certainty === best ? drop : []));
+}
+
+/** A counter that has moved beats a match without a counter, and that beats a match that could not be evaluated in full. */
+function ifCounted(before: Rule | Chain | undefined, { packets }: Rule | Chain, drop: Drop, isExact: boolean) {
+  if (packets === undefined) return [{ drop, certainty: isExact ? 1 : 0 }];
+  return packets > (before?.packets ?? 0) ? [{ drop, certainty: 2 }] : [];
+}
+
+export function dropBy({ context }: Atlas, obstacle: Obstacle): Drop {
+  const {
+    passage: { netns, flow, isReply },
+    firewall,
+    base,
+    rule,
+  } = obstacle;
+  if (!rule || isPolicy(firewall, rule)) {
+    const what = `${managerOf(firewall) ?? "the firewall"} of ${netns.name} blocks ${inWords(flow)}: no rule of ${base.table} ${base.name} accepts it`;
+    return { finding: withException("firewall-port", what, obstacle), isEngines: false, rule: base.name };
+  }
+  const what = `a rule of ${netns.name} in the table ${rule.table} drops the ${isReply ? "reply" : "packet"}: ${rule.text}`;
+  if (isEngines(rule))
+    return { finding: problem("engine-isolation", `${what} (Docker's own)`), isEngines: true, rule: rule.text };
+  // Only of a lab is it known that its machines are meant to be reached.
+  const finding =
+    isLab(context) && isAimed(rule, base)
+      ? problem("firewall-rule", what, commandIn(netns, rule.removal))
+      : withException("firewall-rule", what, obstacle);
+  return { finding, isEngines: false, rule: rule.text };
+}
+
+/** A manager's rule, or a last rule that drops the rest. */
+function isPolicy({ rules }: Firewall, rule: Rule): boolean {
+  const isLast = rules.findLast(({ table, chain }) => table === rule.table && chain === rule.chain) === rule;
+  return (
+    managerOfRule(rule) !== undefined || (isLast && rule.isExact && rule.conditions.length === 0 && !isEngines(rule))
+  );
+}
+
+const inWords = ({ protocol, port, source, destination }: Flow): string =>
+  `${protocol}${port ? `/${port}` : ""} from ${source} to ${destination}`;
+
+/** A finding whose fix leaves the obstacle in place. */
+function withException(id: string, what: string, { passage, firewall, base, rule }: Obstacle): Finding {
+  const { netns, hops, isReply } = passage;
+  const isManaged = !rule || managerOfRule(rule) !== undefined;
+  const [chain, flow] = [isManaged ? base : { ...base, name: rule.chain }, flowAt(base, passage)];
+  if (isReply) {
+    // A rule against strangers on an uplink hits the replies to all containers. One that names a destination may mean to.
+    const isGeneral =
+      base.hook === "forward" &&
+      hops[0]?.device.master === undefined &&
+      !rule?.conditions.some(({ of }) => of === "destination");
+    return problem(
+      id,
+      what,
+      commandIn(netns, admittingReplies(chain, flow, isGeneral ? hops[0]?.device.name : undefined)),
+    );
+  }
+  const fix = commandIn(netns, admitting(isManaged ? managerOf(firewall) : undefined, chain, flow));
+  return deliberate(
+    problem(id, what, fix),
+    netns.kind === "container" && base.hook === "output"
+      ? `if it is a VPN's kill switch, check the tunnel first; with the fix, ${inWords(flow)} leaves by ${hops.at(-1)?.device.name} without it`
+      : `the fix admits ${inWords(flow)}, and nothing else`,
+  );
+}
+
+const inNetns = (netns: Netns, firewall: Firewall): Firewall => ({
+  ...firewall,
+  rules: firewall.rules.map((rule) => ({ ...rule, removal: commandIn(netns, rule.removal) })),
+});
+
+/** Non-Docker rules that rewrite a packet's addresses on a host, or stop Docker's rules from doing so. */
+export async function rewritingRules(path: Path): Promise<Finding[]> {
+  const found = passagesOf(path).map(async ({ netns, packets, hooks }) => {
+    const firewall = netns.kind === "host" ? await firewallIn(netns) : undefined;
+    return firewall ? rulesThat(inNetns(netns, firewall), packets, ["changes"], hooks) : [];
+  });
+  return (await Promise.all(found)).flat();
+}
+
+/** Rules that let a packet pass from one Docker network to another. */
+export async function bypassingRules(atlas: Atlas, path: Path): Promise<Finding[]> {
+  const found = passagesOf(path).map(async ({ netns, packets, hops }) => {
+    const networks = new Set((await Promise.all(hops.map((hop) => atlas.networkOf(hop)))).filter(Boolean));
+    const firewall = networks.size > 1 ? await firewallIn(netns) : undefined;
+    return firewall ? foreignRules(inNetns(netns, firewall), packets, "arrived") : [];
+  });
+  return (await Promise.all(found)).flat();
+}

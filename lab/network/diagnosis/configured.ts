@@ -1,0 +1,90 @@
+import { isIP } from "node:net";
+import type { Container } from "../../hosts/containers.ts";
+import type { Finding } from "../../hosts/finding.ts";
+import type { Netns } from "../../hosts/netns.ts";
+import { hasAddress } from "../../hosts/observe.ts";
+import { pausedFaults, stoppedFault } from "../../verify/findings/container.ts";
+import type { Context } from "../../verify/findings/context.ts";
+import type { Atlas } from "../trace/atlas.ts";
+import { type End, nearestAddress } from "../trace/ends.ts";
+import type { Named } from "../trace/named.ts";
+import { RecordedAtlas } from "../trace/recordedAtlas.ts";
+import { proxiedFlow } from "../trace/trace.ts";
+import { containersAt } from "./addresses.ts";
+import { containerMeant, HOST_NAME, hostNameMissing, unknownContainer, unknownName } from "./causes/names.ts";
+import { keptApart } from "./causes/networks.ts";
+import { isLoopback, socketCauses } from "./causes/sockets.ts";
+import { firstOf } from "./firstOf.ts";
+import { flowOf, type Service } from "./service.ts";
+
+/**
+ * The causes that the engine's records and /proc show, for a container that does not run or a user without root. Finding none proves
+ * nothing.
+ */
+export async function configuredFaults(
+  context: Context,
+  { id, container }: Named,
+  name: string,
+  service: Service,
+): Promise<Finding[]> {
+  const atlas = new RecordedAtlas(context);
+  const { root } = await atlas.census(context.here);
+  const netns = container ? await atlas.ofContainer(root.host, container) : root;
+  const from: End = { id, name: container?.name ?? root.name, netns, container };
+  const owner = netns.kind === "container" ? netns.containers[0] : container;
+  const target = (owner && listedAs(owner, name)) ?? name;
+  const arrive = (to: Netns, address?: string) => arrivalFaults(atlas, netns, to, address, service);
+
+  if (target === "localhost") {
+    const found = await arrive(netns, "127.0.0.1");
+    return found.length > 0 && (await arrive(netns, "::1")).length > 0 ? found : [];
+  }
+  if (isLoopback(target)) return arrive(netns, target);
+  if (target === "host") return arrive(root);
+  if (target === "host-gateway") return arrive(root, (await root.host.session.networks()).get("bridge")?.gateway);
+  if (root.interfaces.some((each) => hasAddress(each, target))) return arrive(root, target);
+  if (isIP(target)) {
+    const [holder] = await containersAt(root.host, [target]);
+    return holder ? arrive(await atlas.ofContainer(root.host, holder), target) : keptApart(atlas, netns, undefined);
+  }
+  // A file of the user's may have any name.
+  if (container?.details.mounts.some((path) => /^\/etc(\/hosts|\/resolv\.conf)?$/.test(path))) return [];
+  if (container && target === HOST_NAME) return hostNameMissing(atlas, from, container, undefined);
+
+  const linked = owner?.details.links.get(target);
+  const meant = await containerMeant(from, linked ?? target);
+  if (meant && !meant.running) return [stoppedFault(meant)];
+  if (meant) {
+    return firstOf(
+      () => (container && !linked && meant !== container ? unknownContainer(atlas, from, target, meant) : []),
+      async () => arrive(await atlas.ofContainer(root.host, meant)),
+    );
+  }
+  // Other name servers may know it, so only a likely misspelling counts.
+  const unknown = await unknownName(from, target);
+  return unknown.fix && !target.includes(".") ? [unknown] : keptApart(atlas, netns, undefined);
+}
+
+/** The address that `--add-host` gives to a name. */
+const listedAs = ({ details }: Container, name: string): string | undefined =>
+  details.extraHosts.find((entry) => entry.split(/[:=]/)[0] === name)?.slice(name.length + 1);
+
+async function arrivalFaults(
+  atlas: Atlas,
+  from: Netns,
+  at: Netns,
+  given: string | undefined,
+  service: Service,
+): Promise<Finding[]> {
+  const apart = await keptApart(atlas, from, at);
+  const address = given ?? (await nearestAddress(atlas, from, at));
+  if (apart.length > 0 || !address || service.port === undefined) return apart;
+  const flow = flowOf(address, service);
+  const proxied = await proxiedFlow({ ending: "delivered", at, flow });
+  if (proxied)
+    return socketCauses(atlas, at, { at: await atlas.ofContainer(at.host, proxied.container), flow: proxied.flow });
+  return firstOf(
+    () => (at.kind === "container" ? at.containers.flatMap(pausedFaults) : []),
+    () => socketCauses(atlas, from, { at, flow }),
+  );
+}

@@ -1,0 +1,50 @@
+import { isIPv6 } from "node:net";
+import { problem } from "../../hosts/finding.ts";
+import { type Netns, readIn } from "../../hosts/netns.ts";
+import { ProbeError } from "../../hosts/probeError.ts";
+import { sh } from "../../hosts/shell.ts";
+import type { Atlas } from "../trace/atlas.ts";
+import { socketCauses } from "./causes/sockets.ts";
+import { patienceOf } from "./experiment.ts";
+import { firstOf } from "./firstOf.ts";
+import { pingProbe, tcpProbe } from "./probes.ts";
+import { type Diagnosis, merged, resultRow } from "./reach.ts";
+import type { Service } from "./service.ts";
+
+/** The IPv6 addresses that a sender has a route to. Programs try those before IPv4, and the others last. */
+export async function routedIpv6(from: Netns, addresses: readonly string[]): Promise<string[]> {
+  const routed = addresses
+    .filter((each) => isIPv6(each))
+    .map(async (each) =>
+      / src (?!fe80)/.test((await readIn(from, "ip", "-6", "route", "get", each)) ?? "") ? [each] : [],
+    );
+  return (await Promise.all(routed)).flat();
+}
+
+export function withoutIpv6({ name, kind }: Netns, target: string): Diagnosis {
+  const fix = kind === "container" ? sh`give ${name} a network with --ipv6, or use a target that has IPv4` : undefined;
+  return merged({ faults: [problem("ipv6-route", `${target} has only IPv6, and ${name} has no route to it`, fix)] });
+}
+
+/** Connects over IPv6, and looks at the listeners if that is refused. Its hops are not traced. */
+export async function reachIpv6(
+  atlas: Atlas,
+  from: Netns,
+  address: string,
+  at: Netns | undefined,
+  { port, protocol }: Service,
+): Promise<Diagnosis> {
+  if (protocol === "udp") throw new ProbeError("UDP over IPv6 cannot be judged");
+  const probe = port === undefined ? pingProbe(address) : tcpProbe(address, port);
+  const first = await probe.send(from, patienceOf(atlas));
+  const answer = first.result === "silence" ? await probe.send(from, 2 * patienceOf(atlas)) : first;
+  const rows = [resultRow(probe, answer)];
+  if (answer.ok) return merged({ rows, untested: ["large packets over IPv6"] });
+  const faults = await firstOf(
+    () => (at && answer.result === "refused" ? socketCauses(atlas, from, { at, flow: probe.flow }) : []),
+    () => [
+      problem("packet-lost", `${probe.label} to ${address} fails (${answer.result}); the hops of IPv6 are not traced`),
+    ],
+  );
+  return merged({ rows, faults });
+}

@@ -1,0 +1,65 @@
+import { isIPv4 } from "node:net";
+import { publishedPorts } from "../../hosts/containers.ts";
+import { LabError } from "../../hosts/errors.ts";
+import { problem } from "../../hosts/finding.ts";
+import { hasAddress } from "../../hosts/observe.ts";
+import { lookUpRoute } from "../../hosts/routeLookup.ts";
+import { sh } from "../../hosts/shell.ts";
+import { stoppedFault } from "../../verify/findings/container.ts";
+import { type Atlas, nicNamed } from "../trace/atlas.ts";
+import { findNamed } from "../trace/named.ts";
+import { traceArrival } from "../trace/trace.ts";
+import { isLoopback } from "./causes/sockets.ts";
+import { type Diagnosis, merged } from "./reach.ts";
+import { flowOf, type Service } from "./service.ts";
+import { judgePath } from "./unsent.ts";
+
+/** Does a client on another machine reach a port of this host, or the published port of a container? Sends nothing. */
+export async function reachFromOutside(
+  atlas: Atlas,
+  source: string,
+  name: string,
+  service: Service,
+): Promise<Diagnosis> {
+  const { root } = await atlas.census(atlas.context.here);
+  const route = await lookUpRoute(root, source);
+  if ("error" in route)
+    return merged({
+      faults: [problem("route-missing", `${root.name} has no route back to ${source} (${route.error})`)],
+    });
+  const back = nicNamed(root, route.dev);
+  if (route.type !== "unicast" || !back || !route.prefsrc)
+    throw new LabError(`${source} is not another machine; to ask from this one, write host`);
+  const network = await atlas.networkOf(back);
+  if (network) {
+    const what = `${source} is in the subnet of the Docker network ${network.name}, so replies to it never leave ${root.name}`;
+    const fix =
+      network.name === "bridge"
+        ? sh`set bip in /etc/docker/daemon.json to another subnet`
+        : sh`create ${network.name} again with another --subnet`;
+    return merged({ faults: [problem("subnet-overlap", what, fix)] });
+  }
+
+  const isOwn = isIPv4(name) && !isLoopback(name) && root.interfaces.some((each) => hasAddress(each, name));
+  const container = isOwn ? undefined : (await findNamed(root.host, name))?.container;
+  if (!isOwn && !container && name !== "host")
+    throw new LabError(
+      `from another machine the target is host, an address of its interfaces, or a container; got ${name}`,
+    );
+  if (container && !container.running) return merged({ faults: [stoppedFault(container)] });
+  const published = container && !isIPv4(name) ? publishedPorts(container, service.protocol) : [];
+  const port = published.find(({ inside }) => inside === (service.port ?? inside))?.port ?? service.port;
+  const path = await traceArrival(atlas, back, {
+    ...flowOf(isIPv4(name) ? name : route.prefsrc, { ...service, port }),
+    source,
+  });
+  const found = await judgePath(atlas, undefined, path);
+  const end = found.paths.at(-1)?.at;
+  if (container && found.faults.length === 0 && !end?.containers.includes(container))
+    return merged(found, {
+      faults: [
+        problem("port-unpublished", `${container.name} does not publish that port; the packet goes to ${end?.name}`),
+      ],
+    });
+  return merged(found, { untested: ["routers and firewalls before this host, such as a cloud's security group"] });
+}

@@ -1,0 +1,104 @@
+import { isIP } from "node:net";
+import { nodeId } from "../../../components/lib/util/nodeId.ts";
+import { nameInTopology, SERVICE_LABEL } from "../../hosts/containers.ts";
+import type { Finding } from "../../hosts/finding.ts";
+import { problem } from "../../hosts/finding.ts";
+import { ifSeen } from "../../hosts/probeError.ts";
+import { sh } from "../../hosts/shell.ts";
+import { stoppedFault } from "../../verify/findings/container.ts";
+import { isLab } from "../../verify/findings/context.ts";
+import type { Atlas } from "../trace/atlas.ts";
+import { aimAt, type End, endAt, sharedNetworks } from "../trace/ends.ts";
+import { containersAt, pausedIn, reachAddresses, reachTarget } from "./addresses.ts";
+import { containerMeant, unknownContainer } from "./causes/names.ts";
+import { keptApart } from "./causes/networks.ts";
+import { isLoopback } from "./causes/sockets.ts";
+import { firstOf } from "./firstOf.ts";
+import { lookUp } from "./lookup.ts";
+import { proxyOf } from "./proxy.ts";
+import { type Diagnosis, merged } from "./reach.ts";
+import type { Service } from "./service.ts";
+
+/** Does one object reach another? */
+export async function reachObject(atlas: Atlas, from: End, to: End, service: Service): Promise<Diagnosis> {
+  const { address, port: published } = await aimAt(atlas, from, to);
+  if (address === undefined) {
+    const faults = await firstOf(
+      () => keptApart(atlas, from.netns, to.netns),
+      () => [problem("address-missing", `${to.name} has no address`)],
+    );
+    return merged({ faults });
+  }
+  const { root } = await atlas.census(to.netns.host);
+  const target =
+    published === undefined ? { address, netns: to.netns, ...service } : { address, netns: root, port: published };
+  return merged(await reachTarget(atlas, from.netns, target), pausedIn(to.netns));
+}
+
+/** Does a container know another by name? Asks only where Docker provides one. */
+export async function knowsObject(atlas: Atlas, from: End, { netns, container }: End): Promise<Diagnosis> {
+  if (!container) return merged();
+  const network = (await sharedNetworks(atlas, from.netns, netns)).find((each) => each !== "bridge");
+  const [linked] = [...(from.container?.details.links ?? [])].find(([, target]) => target === container.name) ?? [];
+  const name = network === undefined ? linked : (container.labels[SERVICE_LABEL] ?? container.name);
+  return name === undefined ? merged() : lookUp(atlas, from, name);
+}
+
+/** Does an object reach a name or an address, as one of its programs would? */
+export async function reachName(atlas: Atlas, from: End, name: string, service: Service): Promise<Diagnosis> {
+  if (isIP(name)) return reachAddresses(atlas, from, name, [name], service);
+  // Only containers resolve container names. For other senders, the name stands for the container's address.
+  const meant = from.container || name === "localhost" ? undefined : await ifSeen(containerMeant(from, name));
+  if (meant && !meant.running) return merged({ faults: [stoppedFault(meant)] });
+  if (meant)
+    return reachObject(
+      atlas,
+      from,
+      await endAt(atlas, nodeId("container", nameInTopology(meant), from.netns.host.on)),
+      service,
+    );
+  const found = await lookUp(atlas, from, name);
+  if (found.addresses.length === 0) return found;
+  const reached = merged(found, await reachAddresses(atlas, from, name, found.addresses, service));
+  const shadowed =
+    reached.faults.length > 0 && !isLab(atlas.context) ? await shadowedName(atlas, from, name, found.addresses) : [];
+  return shadowed.length > 0 ? { ...reached, faults: shadowed } : reached;
+}
+
+/** A container's name that leads elsewhere, by a hosts file or an outside name server. */
+async function shadowedName(atlas: Atlas, from: End, name: string, addresses: readonly string[]): Promise<Finding[]> {
+  const meant = from.container && (await containerMeant(from, name));
+  if (!meant?.running || meant === from.container || meant.details.networkMode === "host") return [];
+  if ((await containersAt(from.netns.host, addresses)).length > 0) return [];
+  const what = `in ${from.name}, ${name} is ${addresses.join(", ")}, which is not the container ${meant.name}`;
+  return firstOf(
+    () => unknownContainer(atlas, from, name, meant),
+    () => [
+      problem("name-shadowed", what, sh`create ${from.name} again without its --add-host or extra_hosts for ${name}`),
+    ],
+  );
+}
+
+/** The same as {@link reachName}, but for a URL it goes to the proxy that the sender's variables name. */
+export async function reachAsClient(atlas: Atlas, from: End, name: string, service: Service): Promise<Diagnosis> {
+  const { scheme = service.port === 443 ? "https" : "http" } = service;
+  const proxy = from.container && /^https?$/.test(scheme) ? proxyOf(from.container, scheme, name) : undefined;
+  if (!proxy) return reachName(atlas, from, name, service);
+  const detour = `${from.name} sends HTTP for ${name} to the proxy ${proxy.name}:${proxy.port}`;
+  if (service.scheme === undefined)
+    return merged({ untested: [`the proxy: ${detour} (ask with a URL)`] }, await reachName(atlas, from, name, service));
+  const isInside =
+    name === "localhost" ||
+    isLoopback(name) ||
+    ((await containerMeant(from, name)) && !(await containerMeant(from, proxy.name)));
+  if (isInside) {
+    const fix = sh`create ${from.name} again with ${name} in no_proxy and NO_PROXY`;
+    return merged({
+      faults: [problem("proxy-detour", `${detour}, for which that name means something else or nothing`, fix)],
+    });
+  }
+  return merged(
+    { rows: [["proxy", detour]], untested: [`whether the proxy admits and reaches ${name}`] },
+    await reachName(atlas, from, proxy.name, { port: proxy.port }),
+  );
+}

@@ -1,0 +1,143 @@
+import { distinct, type Finding } from "../../hosts/finding.ts";
+import type { Netns } from "../../hosts/netns.ts";
+import { ifSeen, ProbeError } from "../../hosts/probeError.ts";
+import type { Atlas } from "../trace/atlas.ts";
+import { isAstray } from "../trace/ends.ts";
+import type { Path } from "../trace/path.ts";
+import { proxiedFlow, trace } from "../trace/trace.ts";
+import { bottleneckFaults, bottleneckOf, fullSize, narrowLinks } from "./causes/links.ts";
+import { dropsIn } from "./causes/rules.ts";
+import { socketCauses } from "./causes/sockets.ts";
+import { experiment, patienceOf } from "./experiment.ts";
+import { describeLoss, type Loss } from "./loss.ts";
+import { type Answer, type Probe, pingProbe, tcpProbe } from "./probes.ts";
+import type { Service } from "./service.ts";
+import { verdictOn, verdictOnAstray } from "./verdict.ts";
+
+/** What probes have shown. */
+export interface Diagnosis {
+  /** Two if docker-proxy opens a second connection. Of several addresses, only one is shown. */
+  readonly paths: readonly Path[];
+  /** Labels and values. */
+  readonly rows: readonly (readonly string[])[];
+  /** Empty only if every probe that was sent has succeeded. */
+  readonly faults: readonly Finding[];
+  readonly loss?: Loss | undefined;
+  /** Why some probes could not be sent. */
+  readonly unsent?: string | undefined;
+  /** What may still be wrong if there is no fault. */
+  readonly untested: readonly string[];
+}
+
+export const merged = (...parts: readonly Partial<Diagnosis>[]): Diagnosis => ({
+  paths: parts.flatMap(({ paths = [] }) => paths),
+  rows: parts.flatMap(({ rows = [] }) => rows),
+  faults: distinct(parts.flatMap(({ faults = [] }) => faults)),
+  loss: parts.find(({ loss }) => loss)?.loss,
+  unsent: parts.find(({ unsent }) => unsent)?.unsent,
+  untested: [...new Set(parts.flatMap(({ untested = [] }) => untested))],
+});
+
+/** For probes that add to other findings: says why they could not be sent. */
+export function notProbed(error: unknown): Diagnosis {
+  if (error instanceof ProbeError) return merged({ rows: [["not probed", error.message]], unsent: error.message });
+  throw error;
+}
+
+export interface Target extends Service {
+  readonly address: string;
+  /** The intended namespace, if known. Nothing is then sent to any other. */
+  readonly netns?: Netns | undefined;
+}
+
+/** Traces the path to a target, probes it, and finds out why the first probe that fails does so. */
+export async function reach(atlas: Atlas, from: Netns, target: Target): Promise<Diagnosis> {
+  const { address, netns: to, port, answersPing = port === undefined } = target;
+  const ping = pingProbe(address);
+  const main = port === undefined ? ping : tcpProbe(address, port);
+  const path = await trace(atlas, from, main.flow);
+  const proxied = await proxiedFlow(path);
+  if (to && isAstray(path, to)) {
+    const rows = [["not sent", `packets to ${address} would not go to ${to.name}`]];
+    return merged({ paths: [path], rows, faults: await verdictOnAstray(atlas, from, to, path) });
+  }
+  const [sender] = path.hops;
+  // A larger probe would teach the sender the bottleneck, and hide it from its programs for ten minutes.
+  const size = sender && sender.device.name !== "lo" ? (bottleneckOf(path) ?? fullSize(path)) : undefined;
+  const send = (probe: Probe) => probe.send(from, patienceOf(atlas));
+  const pings = [ping, ...(size ? [pingProbe(address, size)] : [])];
+  const [connected, pinged] = await Promise.all([
+    main === ping ? [] : sendAll([main], send),
+    sendAll(pings, send).catch(ifOptional(main !== ping)),
+  ]);
+  const isPinged = pinged[0]?.answer.ok === true;
+  const sent = [...connected, ...pinged.slice(0, isPinged ? undefined : Number(answersPing))];
+  const parts: Partial<Diagnosis>[] = [{ paths: [path] }];
+  for (const { probe, answer } of sent) {
+    const isSettled = answer.ok || merged(...parts).faults.length > 0;
+    parts.push(isSettled ? { rows: [resultRow(probe, answer)] } : await investigate(atlas, from, to, probe, answer));
+  }
+  if (merged(...parts).faults.length > 0) return merged(...parts);
+  if (size && !isPinged && !answersPing) parts.push({ untested: ["large packets (MTU), because it answers no ping"] });
+  else if (path.ending === "leaves") parts.push({ untested: ["a smaller MTU beyond this host"] });
+  if (from.kind === "host" && port !== undefined && path.ending === "delivered")
+    parts.push({ untested: ["clients on other machines, which meet other rules (give the address of one as FROM)"] });
+  parts.push({ faults: await bottleneckFaults(atlas, path) });
+  // A host that has learned the path's MTU fragments a tunnel's packets for some minutes, and a probe then passes.
+  if (sender && size)
+    parts.push({
+      faults: await narrowLinks(
+        atlas,
+        path.hops.filter(({ isTunnelled }) => isTunnelled),
+        sender,
+        size,
+      ),
+    });
+  if (proxied) {
+    const netns = await ifSeen(atlas.ofContainer(path.at.host, proxied.container));
+    parts.push(await reach(atlas, path.at, { address: proxied.flow.destination, port: proxied.flow.port, netns }));
+  }
+  return merged(...parts);
+}
+
+const sendAll = (probes: readonly Probe[], send: (probe: Probe) => Promise<Answer>) =>
+  Promise.all(probes.map(async (probe) => ({ probe, answer: await send(probe) })));
+
+const ifOptional = (isOptional: boolean) => (error: unknown) => {
+  if (isOptional && error instanceof ProbeError) return [];
+  throw error;
+};
+
+export const resultRow = ({ label, flow }: Probe, { result }: Answer): string[] => [
+  label,
+  `${result} ${flow.protocol === "tcp" ? "at" : "from"} ${flow.destination}`,
+];
+
+/** Finds out why a probe has failed. If it succeeds at the second try, nothing is wrong. */
+export async function investigate(
+  atlas: Atlas,
+  from: Netns,
+  meant: Netns | undefined,
+  probe: Probe,
+  answer: Answer,
+): Promise<Diagnosis> {
+  const path = await trace(atlas, from, probe.flow);
+  const isDelivered = path.ending === "delivered";
+  const closed =
+    isDelivered && probe.flow.protocol === "tcp" && answer.result === "refused"
+      ? await socketCauses(atlas, from, path)
+      : [];
+  if (closed.length > 0) return merged({ rows: [resultRow(probe, answer)], faults: closed });
+  const tried = await experiment(atlas, from, probe, path);
+  const { loss, unseen } = tried;
+  const rows = [resultRow(probe, tried.answer)];
+  if (tried.answer.ok) return merged({ rows });
+  if (loss) rows.push(["lost", describeLoss(loss)]);
+  if (unseen) rows.push(["not seen", unseen]);
+  rows.push(...dropsIn(atlas, tried).flatMap(({ isEngines, rule }) => (isEngines ? [["rule", rule]] : [])));
+  return merged({
+    rows,
+    loss,
+    faults: await verdictOn(atlas, from, meant ?? (isDelivered ? path.at : undefined), tried),
+  });
+}

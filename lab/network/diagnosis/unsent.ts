@@ -1,0 +1,69 @@
+import { withoutPrefix } from "../../../components/lib/cidr.ts";
+import { deliberate, type Finding, problem } from "../../hosts/finding.ts";
+import type { Netns } from "../../hosts/netns.ts";
+import { commandIn } from "../../hosts/netns.ts";
+import { ProbeError } from "../../hosts/probeError.ts";
+import { sh } from "../../hosts/shell.ts";
+import type { Atlas } from "../trace/atlas.ts";
+import { obstaclesIn, passagesOf } from "../trace/firewall.ts";
+import { endingOf, nameOf, type Path } from "../trace/path.ts";
+import { proxiedFlow, trace, traceReply } from "../trace/trace.ts";
+import { downLinks } from "./causes/links.ts";
+import { keptApart, lostRules } from "./causes/networks.ts";
+import { deadEnd, forwardingOff, wrongRoutes } from "./causes/routes.ts";
+import { dropBy } from "./causes/rules.ts";
+import { socketCauses } from "./causes/sockets.ts";
+import { firstOf } from "./firstOf.ts";
+import { type Diagnosis, merged } from "./reach.ts";
+
+/**
+ * Judges a path by routes, rules and sockets, where a probe would prove nothing or cannot be sent: for UDP, and for a client on another
+ * machine, which has no `from`.
+ */
+export async function judgePath(atlas: Atlas, from: Netns | undefined, request: Path): Promise<Diagnosis> {
+  if (request.at.inode === undefined) throw new ProbeError("only root can list firewall rules");
+  const to = request.ending === "delivered" ? request.at : undefined;
+  const reply = to && (await traceReply(atlas, request));
+  const paths = reply ? [request, reply] : [request];
+  const obstacles = await obstaclesIn([...passagesOf(request), ...passagesOf(reply, true)]);
+  const obstacle = obstacles.find(({ isCertain }) => isCertain);
+  const isOut = !from && reply?.hops.some(({ device }) => device === request.hops[0]?.device);
+  const broken = (isOut ? [request] : paths).find(({ ending }) => ending !== "delivered" && ending !== "leaves");
+  const faults = await firstOf(
+    () => (from && (obstacle || broken) ? keptApart(atlas, from, to) : []),
+    () => downLinks(request.hops),
+    () => forwardingOff(request),
+    async () =>
+      obstacle?.base.hook === "forward" && !obstacle.rule ? (await lostRules(atlas, request)).slice(0, 1) : [],
+    () => (to && request.flow.port !== undefined ? socketCauses(atlas, from, request) : []),
+    () => (obstacle ? [dropBy(atlas, obstacle).finding] : []),
+    () => (broken ? wrongRoutes(atlas, broken) : []),
+    () => (broken ? deadEnd(atlas, broken) : []),
+    () => (!from && reply && !isOut ? [strayReply(request, reply)] : []),
+  );
+  const untested = [
+    ...obstacles.map(
+      ({ rule, base }) => `whether ${rule?.text ?? `the policy of ${base.table} ${base.name}`} drops it`,
+    ),
+    ...(to ? [] : [`the rest of the way: ${endingOf(request)}`]),
+    "real packets, since none was sent",
+  ];
+  const proxied = faults.length === 0 ? await proxiedFlow(request) : undefined;
+  const rest = proxied ? await judgePath(atlas, request.at, await trace(atlas, request.at, proxied.flow)) : {};
+  return merged({ paths: [request], faults, untested }, rest);
+}
+
+/** A VPN's default route takes the replies, and the client does not know their new source address. */
+function strayReply(request: Path, { hops }: Path): Finding {
+  const exit = hops.find(({ route, device }) => route && !request.hops.some((each) => each.device === device));
+  const what = `replies to ${request.flow.source} do not go back the way that the request came${exit ? `: they leave by ${nameOf(exit)}` : ""}`;
+  const entry = request.hops.findLast(({ route }) => route)?.device.addresses[0];
+  const arrival = request.hops.at(-1);
+  if (!exit || exit.netns !== arrival?.netns || entry === undefined) return problem("route-asymmetric", what);
+  const { destination } = exit.flow;
+  const fix = sh`ip route add ${destination} via ${withoutPrefix(entry)} dev ${arrival.device.name} table ${exit.route?.table ?? "main"}`;
+  return deliberate(
+    problem("route-asymmetric", what, commandIn(exit.netns, fix)),
+    `with the fix, all packets to ${destination} bypass ${exit.device.name}`,
+  );
+}

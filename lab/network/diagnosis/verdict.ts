@@ -1,0 +1,83 @@
+import { type Finding, onHost, problem } from "../../hosts/finding.ts";
+import type { Netns } from "../../hosts/netns.ts";
+import { ifSeen } from "../../hosts/probeError.ts";
+import { namespaceFaults } from "../../verify/findings/namespace.ts";
+import { networkFaults } from "../../verify/findings/network.ts";
+import { cableFaults } from "../faults/cable.ts";
+import type { Atlas } from "../trace/atlas.ts";
+import { endingOf, type Path } from "../trace/path.ts";
+import { blockingSettings, downLinks, ignoredPings, narrowLinks, wrongEntries } from "./causes/links.ts";
+import { keptApart, lostRules } from "./causes/networks.ts";
+import { deadEnd, forwardingOff, otherNatSource, wrongRoutes } from "./causes/routes.ts";
+import { dropsIn, rewritingRules } from "./causes/rules.ts";
+import type { Experiment } from "./experiment.ts";
+import { firstOf } from "./firstOf.ts";
+import { describeLoss } from "./loss.ts";
+
+/** Why a probe has failed. Never empty: without a cause, it says where the packet was lost. */
+export function verdictOn(atlas: Atlas, from: Netns, to: Netns | undefined, tried: Experiment): Promise<Finding[]> {
+  const { request, reply, loss, probe } = tried;
+  const hops = [...request.hops, ...(reply?.hops ?? [])];
+  const [sender] = hops;
+  const drops = dropsIn(atlas, tried);
+  const dropped = (id: string) => drops.flatMap(({ finding }) => (finding.id === id ? finding : []));
+  const paths = reply ? [request, reply] : [request];
+  const broken =
+    paths.find(({ ending }) => ending !== "delivered" && ending !== "leaves") ??
+    (reply && reply.at !== from ? reply : undefined);
+  // Only a packet that leaves Docker's networks depends on their NAT.
+  const needsNat =
+    request.ending === "leaves" || (broken === reply && reply !== undefined) || dropped("firewall-port").length > 0;
+  const router = request.hops.findLast(({ route }) => route)?.netns;
+  return firstOf(
+    () => dropped("firewall-rule"),
+    () => (probe.size && sender ? narrowLinks(atlas, hops, sender, probe.size) : []),
+    () => keptApart(atlas, from, to),
+    async () => {
+      const faults = await wiringFaults(atlas, [from, ...(to ? [to] : []), ...hops.map(({ netns }) => netns)]);
+      // The host routes the packets of a veth end that has left its bridge, and none of the bridge's rules accepts them.
+      return faults.filter(({ id }) => drops.length === 0 || id === "cable-unplugged");
+    },
+    () => downLinks(hops),
+    ...paths.map((path) => () => forwardingOff(path)),
+    () => (needsNat ? lostRules(atlas, request) : []),
+    ...paths.map((path) => () => wrongRoutes(atlas, path)),
+    () => drops.map(({ finding }) => finding),
+    () => (broken ? rewritingRules(request) : []),
+    () => (broken ? deadEnd(atlas, broken, broken === reply && reply.hops.length === 0 ? router : undefined) : []),
+    () => wrongEntries(hops),
+    ...(loss?.around ?? hops).map((hop) => () => blockingSettings(hop)),
+    () => ignoredPings(request),
+    () => (tried.answer.result === "silence" ? otherNatSource(request) : []),
+    () => [problem("packet-lost", whereLost(tried))],
+  );
+}
+
+/** Why packets for an object would go to somebody else. */
+export const verdictOnAstray = (atlas: Atlas, from: Netns, to: Netns, path: Path): Promise<Finding[]> =>
+  firstOf(
+    () => keptApart(atlas, from, to),
+    () => wiringFaults(atlas, [from, to]),
+    () => rewritingRules(path),
+    () => wrongRoutes(atlas, path),
+    () => deadEnd(atlas, path),
+  );
+
+function whereLost({ loss, request, answer, probe }: Experiment): string {
+  if (request.ending === "leaves" && loss && !loss.next)
+    return `${endingOf(request)}, and ${probe.label} fails beyond it (${answer.result})`;
+  return loss
+    ? `${describeLoss(loss)}; the cause is unknown`
+    : `${probe.label} to ${probe.flow.destination} fails (${answer.result}); the cause is unknown`;
+}
+
+/** Where the kernel differs from the records of the engine or the state. These know what is right, and so have the better fix. */
+async function wiringFaults({ context }: Atlas, places: readonly Netns[]): Promise<Finding[]> {
+  const found = [...new Set(places)].map(async ({ kind, host, name, containers: [owner], enter }) => {
+    if (kind === "container" && owner)
+      return onHost(host.on, (await ifSeen(cableFaults(host, owner, undefined))) ?? []);
+    if (kind === "network") return networkFaults(context, host, name);
+    return kind === "namespace" && enter.includes(name) ? namespaceFaults(context, host, name) : [];
+  });
+  return (await Promise.all(found)).flat().filter(({ level, id }) => level === "problem" && id !== "interface-extra");
+}

@@ -1,0 +1,81 @@
+import { aDriver, type PARENT_DRIVERS } from "../../../stacks/topology/parts.ts";
+import { type Finding, problem } from "../../hosts/finding.ts";
+import { type Interface, inWords } from "../../hosts/interfaces.ts";
+import { netnsExecOfProcess } from "../../hosts/netnsExec.ts";
+import type { Network } from "../../hosts/networks.ts";
+import { observe } from "../../hosts/observe.ts";
+import type { ObservedHost } from "../../hosts/session.ts";
+import { sh } from "../../hosts/shell.ts";
+import { addressRows, containerRows, type Driver, type Wired } from "./driver.ts";
+import { interfaceDown } from "./veth.ts";
+
+/** How the drivers with a parent differ. */
+interface Own {
+  /** Mode of the interfaces if the network has none set (docs.docker.com, network drivers). */
+  readonly mode: string;
+  /** The MAC address with which frames leave. */
+  readonly mac: string;
+}
+
+/** A driver whose containers are on the LAN of a parent, an interface of the host. */
+export const onParent = (driver: (typeof PARENT_DRIVERS)[number], { mode, mac }: Own): Driver => ({
+  what: `${aDriver(driver)} network, whose containers are on the LAN of its parent,`,
+  findings: async (host, network) => parentFaults(host, network, await observe(host.session).interfaces()),
+  wiring: (host, wired) => [...interfaceFaults(wired), ...parentFaults(host, wired.network, wired.outside)],
+  async look({ session }, network) {
+    const { containers, interfaces } = observe(session);
+    const { parent = "" } = network.options;
+    const found = (await interfaces()).find((each) => each.name === parent);
+    return [
+      ...addressRows(network),
+      [
+        "parent",
+        found ? `${inWords(found)}; it cannot reach its own ${driver} interfaces` : `${parent} is not visible`,
+      ],
+      ["mode", modeOf(network) ?? mode],
+      ...containerRows(await containers(), network),
+      ["rules", `none: frames leave by the parent with ${mac}, without NAT and without the host's firewall`],
+    ];
+  },
+});
+
+const modeOf = ({ driver, options }: Network): string | undefined => options[`${driver}_mode`];
+
+function interfaceFaults({ container, network, inside }: Wired): Finding[] {
+  const [{ name, pid }, { driver, subnets, name: on }] = [container, network];
+  const address = container.addresses[on];
+  const withPrefix = `${address}/${subnets[0]?.split("/")[1]}`;
+  const own = inside.find(({ kind, addresses }) => kind === driver && addresses.includes(withPrefix));
+  if (!own) {
+    const what = `the container ${name} has no ${driver} interface with its address ${address} on the network ${on}`;
+    return [problem("interface-missing", what, sh`docker restart ${name}`)];
+  }
+  if (own.state === "down") return [interfaceDown(container, own.name)];
+  const [is, mode] = [own.link.mode, modeOf(network)];
+  if (is === undefined || mode === undefined || is === mode) return [];
+  const what = `${own.name} in the container ${name} is in ${driver} mode ${is}, but the network ${on} has mode ${mode}`;
+  const fix = sh`${netnsExecOfProcess(pid)} ip link set dev ${own.name} type ${driver} mode ${mode}`;
+  return [problem(`${driver}-mode`, what, fix)];
+}
+
+function parentFaults(
+  { name: host }: Pick<ObservedHost, "name">,
+  network: Network,
+  outside: readonly Interface[],
+): Finding[] {
+  const { driver, name, options } = network;
+  const { parent = "" } = options;
+  const found = outside.find((each) => each.name === parent);
+  const whose = `${parent}, the parent of the ${driver} network ${name},`;
+  if (!found) return [problem("parent-missing", `${whose} is not on ${host}`)];
+  const up = sh`ip link set dev ${parent} up`;
+  return [
+    ...(found.state === "up" ? [] : [problem("interface-down", `${whose} is ${found.state}`, up)]),
+    ...outside
+      .filter((each) => each.parent === found.index)
+      .map((each) => {
+        const what = `${host} has ${aDriver(driver)} interface ${each.name} of its own on ${parent}, so it may reach containers of the network ${name}: created by hand`;
+        return problem("interface-extra", what, sh`ip link delete ${each.name}`);
+      }),
+  ];
+}

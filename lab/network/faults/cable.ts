@@ -1,0 +1,81 @@
+import { isInside } from "../../../components/lib/cidr.ts";
+import type { Container } from "../../hosts/containers.ts";
+import { distinct, type Finding, problem } from "../../hosts/finding.ts";
+import type { Interface } from "../../hosts/interfaces.ts";
+import { netnsExecOfProcess } from "../../hosts/netnsExec.ts";
+import type { Network } from "../../hosts/networks.ts";
+import { type Cable, hasAddress, observe } from "../../hosts/observe.ts";
+import { inTurn, sh } from "../../hosts/shell.ts";
+import type { EnvironmentHost } from "../../verify/findings/context.ts";
+import type { Expected } from "../../verify/findings/expected.ts";
+import { driverOf } from "../drivers/drivers.ts";
+import { endFaults } from "../drivers/veth.ts";
+import { neighbourFaults, routeFaults } from "./routes.ts";
+
+export async function cableFaults(
+  host: EnvironmentHost,
+  container: Container,
+  expected: Pick<Expected, "interfaces" | "isPracticeNode"> | undefined,
+): Promise<Finding[]> {
+  const { name, pid, addresses, details } = container;
+  if (details.networkMode === "host") return [];
+  const seen = observe(host.session);
+  const [inside, cables, outside, networks] = await Promise.all([
+    seen.inside(container),
+    seen.cables(container),
+    seen.interfaces(),
+    seen.networks(),
+  ]);
+  const enter = netnsExecOfProcess(pid);
+  // An interface on a network that the state does not list is reported with that network instead.
+  const owned = (each: Interface) => Object.values(addresses).some((address) => hasAddress(each, address));
+  const { interfaces, isPracticeNode = false } = expected ?? {};
+  const wanted = isPracticeNode ? undefined : interfaces;
+  const strange = inside.filter((each) => wanted && !wanted.includes(each.name) && !owned(each));
+  const wiring = Object.entries(addresses).flatMap(([on, address]) => {
+    const network = address === "" ? undefined : networks.get(on);
+    return (network && driverOf(network).wiring?.(host, { container, network, cables, inside, outside })) ?? [];
+  });
+  const unaddressed = isPracticeNode ? [] : cables.filter(({ own, network }) => !network && !strange.includes(own));
+  const misaddressed = addressFaults(container, cables, [...networks.values()]);
+  return [
+    ...strange.map((each) => {
+      const what = `the container ${name} has an unexpected interface: ${each.name}, ${each.kind ?? "unknown type"}, ${each.state}`;
+      return problem("interface-extra", what, sh`${enter} ip link delete ${each.name}`);
+    }),
+    ...inside
+      .filter((each) => each.name === "lo" && each.state === "down")
+      .map(() => problem("interface-down", `the loopback of ${name} is down`, sh`${enter} ip link set dev lo up`)),
+    ...distinct(wiring),
+    ...unaddressed.flatMap((cable) => endFaults(host, container, cable)),
+    ...misaddressed,
+    // The kernel has removed the route with the address.
+    ...(misaddressed.length > 0 ? [] : await routeFaults(host, name, netnsExecOfProcess(pid), cables)),
+    ...(await neighbourFaults(host, name, netnsExecOfProcess(pid))),
+  ];
+}
+
+/** Interfaces that lack the address that the engine has given them, or have it with another prefix length. */
+function addressFaults(
+  { name, pid, addresses }: Container,
+  cables: readonly Cable[],
+  networks: readonly Network[],
+): Finding[] {
+  const ip = sh`${netnsExecOfProcess(pid)} ip`;
+  return cables.flatMap(({ own, peer, network = networks.find(({ bridge }) => bridge === peer?.master) }) => {
+    const address = addresses[network?.name ?? ""] ?? "";
+    const subnet = network?.subnets.find((each) => isInside(each, address));
+    const wanted = `${address}/${subnet?.split("/")[1]}`;
+    if (!network || subnet === undefined || own.addresses.includes(wanted)) return [];
+    const dev = sh`dev ${own.name}`;
+    const wrong = own.addresses.find((each) => each.startsWith(`${address}/`));
+    const isOnlyExit = cables.length === 1 && network.driver === "bridge" && !network.internal;
+    const fix = [
+      ...(wrong ? [sh`${ip} address del ${wrong} ${dev}`] : []),
+      sh`${ip} address add ${wanted} ${dev}`,
+      ...(isOnlyExit && network.gateway ? [sh`${ip} route replace default via ${network.gateway}`] : []),
+    ];
+    const what = `${own.name} in ${name} has ${wrong ?? (own.addresses.join(", ") || "no address")}, and the network ${network.name} gives it ${wanted}`;
+    return problem(wrong ? "address-prefix" : "address-missing", what, inTurn(fix));
+  });
+}

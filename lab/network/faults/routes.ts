@@ -1,0 +1,33 @@
+import { type Finding, problem } from "../../hosts/finding.ts";
+import type { Cable } from "../../hosts/observe.ts";
+import type { ObservedHost } from "../../hosts/session.ts";
+import { sh } from "../../hosts/shell.ts";
+
+/** Permanent ARP entries in the namespace that `enter` enters. No lab creates any. */
+export async function neighbourFaults(
+  { session }: ObservedHost,
+  name: string,
+  enter: readonly string[],
+): Promise<Finding[]> {
+  const printed = await session.readOrUndefined([...enter, "ip", "-4", "neigh", "show", "nud", "permanent"]);
+  return [...(printed ?? "").matchAll(/^([\d.]+) dev (\S+) lladdr (\S+)/gm)].map(
+    ([, address = "", device = "", mac]) => {
+      const what = `${name} has a permanent ARP entry: it sends to ${mac}, whoever has ${address}`;
+      return problem("neighbour-fixed", what, sh`${enter} ip neigh del ${address} dev ${device}`);
+    },
+  );
+}
+
+/** A container on a non-internal bridge must have a default route. */
+export async function routeFaults(
+  { session }: ObservedHost,
+  name: string,
+  enter: readonly string[],
+  cables: readonly Cable[],
+): Promise<Finding[]> {
+  const gateway = cables.find(({ network }) => network?.driver === "bridge" && !network.internal)?.network?.gateway;
+  if (gateway === undefined || (await session.readOrUndefined([...enter, "ip", "route", "show", "default"])) !== "")
+    return [];
+  const what = `the container ${name} has no default route, so it reaches only its own subnet`;
+  return [problem("route-missing", what, sh`${enter} ip route add default via ${gateway}`)];
+}

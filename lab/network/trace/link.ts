@@ -1,0 +1,151 @@
+import { PORTS } from "../../../components/lib/util/ports.ts";
+import type { Interface } from "../../hosts/interfaces.ts";
+import type { Netns } from "../../hosts/netns.ts";
+import { hasAddress } from "../../hosts/observe.ts";
+import { ifSeen } from "../../hosts/probeError.ts";
+import { fdbIn, neighboursIn } from "../../hosts/tables.ts";
+import { type Atlas, type Nic, nicNamed, nicsOf } from "./atlas.ts";
+import type { Flow, Hop, Path } from "./path.ts";
+
+/** A frame's hops from one routing namespace to the next. */
+export interface Segment {
+  readonly hops: readonly Hop[];
+  readonly ending: "delivered" | "leaves" | "no-neighbour";
+  /** The path of a tunnel's outer packet, if that is what ends early. */
+  readonly outer?: Path;
+}
+
+const NOBODY: Segment = { hops: [], ending: "no-neighbour" };
+const ANY_MAC = "00:00:00:00:00:00";
+
+const after = (hops: readonly Hop[], rest: Segment): Segment => ({ ...rest, hops: [...hops, ...rest.hops] });
+
+/**
+ * Follows a frame over veth pairs, bridges, parents and tunnels to the owner of an address, as an ARP request spreads. `trace` finds
+ * the path of a tunnel's outer packet.
+ */
+export async function followLink(
+  atlas: Atlas,
+  start: Nic,
+  flow: Flow,
+  nextHop: string,
+  trace: Tracer,
+): Promise<Segment> {
+  const { host } = start.netns;
+  await atlas.readContainers(host, nextHop);
+  const segment = await spread(atlas, start, flow, nextHop, trace);
+  // A container may have an address that the engine has not given it.
+  const mayBeInContainer =
+    segment.ending !== "delivered" && segment.hops.some(({ device }) => device.kind !== undefined);
+  return mayBeInContainer && (await atlas.readContainers(host)) ? spread(atlas, start, flow, nextHop, trace) : segment;
+}
+
+type Tracer = (from: Netns, flow: Flow) => Promise<Path>;
+
+function spread(atlas: Atlas, start: Nic, flow: Flow, nextHop: string, trace: Tracer): Promise<Segment> {
+  const visited = new Set<Interface>();
+  const hop = (nic: Nic, direction: Hop["direction"], ...entries: string[]): Hop => ({
+    ...nic,
+    direction,
+    flow,
+    nextHop,
+    entries,
+  });
+  // Linux answers ARP for the addresses of all its interfaces.
+  const answers = ({ netns }: Nic) => netns.interfaces.some((each) => hasAddress(each, nextHop));
+
+  async function send(nic: Nic): Promise<Segment> {
+    const { device } = nic;
+    if (visited.has(device)) return NOBODY;
+    visited.add(device);
+    if (device.kind === "vxlan") return tunnel(nic);
+    const out = [hop(nic, "out")];
+    if (device.kind === "bridge") return after(out, await flood(nic));
+    if (device.parent !== undefined) return after(out, await throughParent(nic));
+    const peer = await atlas.peerOf(nic);
+    return after(out, peer ? await receive(peer) : await outOfSight(nic));
+  }
+
+  async function receive(nic: Nic): Promise<Segment> {
+    visited.add(nic.device);
+    const bridge = nicNamed(nic.netns, nic.device.master);
+    const arrival = [hop(nic, "in")];
+    if (bridge && hasAddress(bridge.device, nextHop)) return after(arrival, await deliver(bridge));
+    if (bridge) {
+      const switched = await flood(bridge);
+      const isForHost = switched.ending !== "delivered" && answers(bridge);
+      return after(arrival, isForHost ? await deliver(bridge) : after([hop(bridge, "across")], switched));
+    }
+    const child = await childOf(nic);
+    if (child) return after(arrival, await deliver(child));
+    return answers(nic) ? deliver(nic) : after(arrival, NOBODY);
+  }
+
+  async function deliver(nic: Nic): Promise<Segment> {
+    const own = nicNamed(await atlas.asHost(nic.netns), nic.device.name) ?? nic;
+    return { hops: [hop(own, "in")], ending: "delivered" };
+  }
+
+  async function flood({ netns, device }: Nic): Promise<Segment> {
+    const found = await Promise.all(
+      nicsOf(netns)
+        .filter((each) => each.device.master === device.name)
+        .map(send),
+    );
+    const delivered = found.filter(({ ending }) => ending === "delivered");
+    const leaving = found.filter(({ ending }) => ending === "leaves");
+    return (
+      delivered.find(({ hops }) => hops.slice(-1).some((last) => hasAddress(last.device, nextHop))) ??
+      delivered[0] ??
+      found.find(({ hops, outer }) => outer || hops.some(({ isTunnelled }) => isTunnelled)) ??
+      (leaving.length > 1 ? { hops: [], ending: "leaves" } : leaving[0]) ??
+      NOBODY
+    );
+  }
+
+  /** The macvlan or ipvlan interface on a parent that has the address. */
+  async function childOf({ netns, device }: Nic): Promise<Nic | undefined> {
+    if (netns.kind !== "host") return undefined;
+    return (await atlas.nicsOn(netns.host)).find((each) => each.device.parent === device.index && answers(each));
+  }
+
+  /** The parent's own addresses are out of reach this way. */
+  async function throughParent({ netns, device }: Nic): Promise<Segment> {
+    const parent = nicsOf((await atlas.census(netns.host)).root).find((each) => each.device.index === device.parent);
+    if (!parent) return { hops: [], ending: "leaves" };
+    const sibling = await childOf(parent);
+    return sibling ? after([hop(parent, "across")], await deliver(sibling)) : send(parent);
+  }
+
+  /** What lies between two hosts of an environment is unknown, but the path goes on at the second. */
+  async function outOfSight({ netns }: Nic): Promise<Segment> {
+    const far = netns.kind === "host" && netns.inode !== undefined ? await atlas.hostAt(flow.destination) : undefined;
+    const nic = far && nicsOf(far).find(({ device }) => hasAddress(device, flow.destination));
+    return nic ? deliver(nic) : { hops: [], ending: "leaves" };
+  }
+
+  async function tunnel(nic: Nic): Promise<Segment> {
+    const { netns, device } = nic;
+    const [neighbours, fdb = []] = await Promise.all([neighboursIn(netns), ifSeen(fdbIn(netns))]);
+    const mac = neighbours.find(({ dst }) => dst === nextHop)?.lladdr;
+    const behind = (wanted: string | undefined) =>
+      fdb.find((each) => each.ifname === device.name && each.mac === wanted && each.dst)?.dst;
+    const destination = behind(mac) ?? behind(ANY_MAC);
+    if (destination === undefined) return after([hop(nic, "out")], NOBODY);
+    const entry = hop(nic, "out", `VXLAN ${device.link.vni}`, `FDB: ${mac ?? nextHop} is behind ${destination}`);
+    // The engine creates its tunnels in the host's namespace, where their sockets stay.
+    const underlay = netns.kind === "network" ? (await atlas.census(netns.host)).root : netns;
+    const outer = await trace(underlay, { protocol: "udp", destination, port: PORTS.vxlan });
+    const hops = [entry, ...outer.hops.map((each) => ({ ...each, isTunnelled: true }))];
+    if (outer.ending !== "delivered") return { hops, ending: "leaves", outer };
+    const exit = (await atlas.nicsOn(outer.at.host)).find(
+      (each) =>
+        each.device !== device &&
+        each.device.link.vni === device.link.vni &&
+        (each.netns === outer.at || each.netns.kind === "network"),
+    );
+    return after(hops, exit ? await receive(exit) : NOBODY);
+  }
+
+  return send(start);
+}

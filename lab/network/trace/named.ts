@@ -1,0 +1,43 @@
+import { hostId, nodeId } from "../../../components/lib/util/nodeId.ts";
+import { COMPOSE_PROJECT, COMPOSE_SERVICE, type Container } from "../../hosts/containers.ts";
+import { observe } from "../../hosts/observe.ts";
+import { ifSeen, ProbeError } from "../../hosts/probeError.ts";
+import type { ObservedHost } from "../../hosts/session.ts";
+
+export interface Named {
+  /** As in a topology. */
+  readonly id: string;
+  readonly container?: Container;
+}
+
+/** Finds `host`, `[container:]NAME` or `[namespace:]NAME` without an environment; undefined if it does not exist. */
+export async function findNamed({ session }: ObservedHost, text: string): Promise<Named | undefined> {
+  if (text === "host") return { id: hostId(undefined) };
+  const seen = observe(session);
+  const [containers, namespaces] = await Promise.all([
+    ifSeen(seen.containers()),
+    seen.namespaces(),
+    ifSeen(seen.networks()),
+  ]);
+  const [, kind, name = ""] = /^(?:(container|namespace):)?(.*)$/s.exec(text) ?? [];
+  const found = kind !== "namespace" && containers && findContainer(containers, name);
+  if (found) return { id: nodeId("container", found[0], undefined), container: found[1] };
+  if (kind !== "container" && namespaces.includes(name)) return { id: nodeId("namespace", name, undefined) };
+  // An engine that does not answer may have it.
+  await seen.containers();
+  return undefined;
+}
+
+/** By its name, id, address or Compose service. The first replica stands for its service. */
+function findContainer(all: ReadonlyMap<string, Container>, text: string): [string, Container] | undefined {
+  const exact = [...all].find(([key, { name }]) => key === text || name === text);
+  const others = [...all].filter(
+    ([, { id, labels, addresses }]) =>
+      labels[COMPOSE_SERVICE] === text ||
+      (text.length >= 12 && id.startsWith(text)) ||
+      (text !== "" && Object.values(addresses).includes(text)),
+  );
+  const projects = new Set(others.map(([, { id, labels }]) => labels[COMPOSE_PROJECT] ?? id));
+  if (exact || projects.size < 2) return exact ?? others[0];
+  throw new ProbeError(`${text} has several containers; name one of ${others.map(([, { name }]) => name).join(", ")}`);
+}

@@ -1,0 +1,35 @@
+import { reachIn } from "../../hosts/firewall/reach.ts";
+import type { Firewall, Rule } from "../../hosts/firewall/rules.ts";
+import type { Packets } from "../../hosts/firewall/ways.ts";
+import type { Flow } from "./path.ts";
+
+export const packetsOf = ({ protocol, source, destination, port }: Flow): Packets => ({
+  protocol: [protocol],
+  source: source === undefined ? undefined : [source],
+  destination: [destination],
+  port: port === undefined ? undefined : [String(port)],
+});
+
+export interface Translation {
+  readonly rule: Rule;
+  /** Undefined for MASQUERADE and REDIRECT, which take the interface's. */
+  readonly address: string | undefined;
+  readonly port: number | undefined;
+}
+
+const TARGETS = { prerouting: ["DNAT", "REDIRECT"], output: ["DNAT", "REDIRECT"], postrouting: ["MASQUERADE", "SNAT"] };
+
+/** The NAT rule that a packet meets first at a hook. One with conditions that cannot be evaluated is passed over. */
+export function translationAt(
+  firewall: Firewall | undefined,
+  hook: keyof typeof TARGETS,
+  packets: Packets,
+): Translation | undefined {
+  const rule = firewall?.chains
+    .filter((chain) => chain.hook === hook)
+    .flatMap((chain) => [...reachIn(firewall, chain, packets).rules])
+    .find(({ target, isExact }) => isExact && TARGETS[hook].includes(target));
+  if (!rule) return undefined;
+  const [, address, port] = / (?:--to-\w+|[ds]nat to) (\d+\.[\d.]+)?:?(\d+)?/.exec(rule.text) ?? [];
+  return { rule, address, port: port === undefined ? undefined : Number(port) };
+}

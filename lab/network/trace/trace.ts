@@ -1,0 +1,186 @@
+import { isInside, networkOf, withoutPrefix } from "../../../components/lib/cidr.ts";
+import { type Container, publishedPorts } from "../../hosts/containers.ts";
+import { firewallIn } from "../../hosts/firewall/read.ts";
+import type { Netns } from "../../hosts/netns.ts";
+import { ifSeen, ProbeError } from "../../hosts/probeError.ts";
+import { type Lookup, lookUpRoute, type Route } from "../../hosts/routeLookup.ts";
+import { neighboursIn } from "../../hosts/tables.ts";
+import { type Atlas, type Nic, nicNamed } from "./atlas.ts";
+import { followLink } from "./link.ts";
+import { packetsOf, translationAt } from "./nat.ts";
+import type { Flow, Hop, Path } from "./path.ts";
+
+const MAX_NESTED_TUNNELS = 3;
+
+/** Asks each namespace on a packet's path where it sends it. Sends nothing. */
+export const trace = (atlas: Atlas, from: Netns, flow: Flow): Promise<Path> => follow(atlas, from, flow, undefined, 0);
+
+/** The path of a packet from another machine, from the interface by which it arrives. */
+export const traceArrival = (atlas: Atlas, nic: Nic, flow: Flow): Promise<Path> =>
+  follow(atlas, nic.netns, flow, undefined, 0, [
+    { ...nic, direction: "in", flow, nextHop: flow.destination, entries: [] },
+  ]);
+
+/** The path of the reply to a delivered packet. */
+export function traceReply(atlas: Atlas, request: Path): Promise<Path> {
+  const { protocol, source = "", destination } = request.flow;
+  return follow(atlas, request.at, { protocol, source: destination, destination: source }, request, 0);
+}
+
+async function follow(
+  atlas: Atlas,
+  from: Netns,
+  first: Flow,
+  request: Path | undefined,
+  depth: number,
+  passed: readonly Hop[] = [],
+): Promise<Path> {
+  if (depth > MAX_NESTED_TUNNELS) throw new ProbeError(`a tunnel of ${from.name} is routed into itself`);
+  const hops = [...passed];
+  const translations: Path["translations"][number][] = [];
+  let [at, flow] = [from, first];
+  const end = (ending: Path["ending"]): Path => ({ hops, ending, at, flow, translations });
+  for (;;) {
+    const arrival = hops.at(-1);
+    const { route, before, after, entries } = await decide(at, arrival, flow, request);
+    flow = after;
+    if ("error" in route) return { ...end("no-route"), error: route.error };
+    if (entries.length > 0) translations.push({ netns: at, before, after });
+    if (route.type === "local" && arrival) return end("delivered");
+    const out = nicNamed(at, route.dev);
+    if (!out) throw new ProbeError(`the interfaces of ${at.name} have just changed; try again`);
+    const nextHop = route.gateway ?? flow.destination;
+    if (route.type === "local") {
+      hops.push({
+        ...out,
+        direction: "out",
+        flow,
+        nextHop,
+        route,
+        entries: [...entries, `route: ${nextHop} is local`],
+      });
+      return end("delivered");
+    }
+    const [link, arp] = await Promise.all([
+      followLink(atlas, out, flow, nextHop, (netns, outer) => follow(atlas, netns, outer, undefined, depth + 1)),
+      neighbourEntries(out, nextHop),
+    ]);
+    const decided = [...entries, routeEntry(route), ...arp];
+    hops.push(
+      ...link.hops.map((hop, index) => (index > 0 ? hop : { ...hop, route, entries: [...decided, ...hop.entries] })),
+    );
+    if (link.outer) return { ...link.outer, hops, translations };
+    const next = link.hops.at(-1);
+    if (link.ending !== "delivered" || !next) return end(link.ending);
+    at = next.netns;
+    if (hops.some((hop) => hop !== next && hop.direction === "in" && hop.device === next.device)) return end("loop");
+  }
+}
+
+interface Decision {
+  readonly route: Lookup;
+  readonly before: Flow;
+  readonly after: Flow;
+  /** The translations, in words. */
+  readonly entries: readonly string[];
+}
+
+/** What one namespace does with a packet, in the kernel's order: destination NAT, route lookup, source NAT. */
+async function decide(
+  netns: Netns,
+  arrival: Nic | undefined,
+  flow: Flow,
+  request: Path | undefined,
+): Promise<Decision> {
+  const iif = arrival?.device.name;
+  if (request) {
+    const made = request.translations.find(
+      (each) => each.netns === netns && each.after.source === flow.destination,
+    )?.before;
+    const routed = { ...flow, destination: made?.source ?? flow.destination };
+    const after = { ...routed, source: made?.destination ?? flow.source };
+    return { route: await routeOf(netns, routed, iif), before: flow, after, entries: made ? ["NAT is undone"] : [] };
+  }
+  const [firewall, direct] = await Promise.all([firewallIn(netns), routeOf(netns, flow, iif)]);
+  const before = { ...flow, source: flow.source ?? ("error" in direct ? undefined : direct.prefsrc) };
+  const isLocal = "type" in direct && direct.type === "local";
+  const known = { in: [iif ?? ""], destinationType: [isLocal ? "local" : "unicast"] };
+  const dnat = translationAt(firewall, arrival ? "prerouting" : "output", { ...packetsOf(before), ...known });
+  const redirected =
+    dnat?.rule.target === "REDIRECT" ? withoutPrefix(arrival?.device.addresses[0] ?? "127.0.0.1") : undefined;
+  const routed = {
+    ...before,
+    destination: dnat?.address ?? redirected ?? flow.destination,
+    port: dnat?.port ?? flow.port,
+  };
+  const route = dnat ? await routeOf(netns, routed, iif) : direct;
+  const isLeaving = "type" in route && route.type !== "local";
+  const sourceType = [arrival ? "unicast" : "local"];
+  const snat = isLeaving
+    ? translationAt(firewall, "postrouting", { ...packetsOf(routed), in: known.in, out: [route.dev], sourceType })
+    : undefined;
+  const source =
+    snat && isLeaving
+      ? (snat.address ?? masqueradeAddress(netns, route) ?? (await ownAddressFor(netns, routed.destination)))
+      : routed.source;
+  const entries = [dnat, snat].flatMap((each) => (each ? `NAT: ${each.rule.text}` : []));
+  return { route, before, after: { ...routed, source }, entries };
+}
+
+function routeOf(
+  netns: Netns,
+  { protocol, source, destination, port }: Flow,
+  iif: string | undefined,
+): Promise<Lookup> {
+  const query = [
+    destination,
+    source && `from ${source}`,
+    iif && `iif ${iif}`,
+    `ipproto ${PROTOCOLS[protocol]}`,
+    port && `dport ${port}`,
+  ];
+  return lookUpRoute(netns, query.filter(Boolean).join(" "));
+}
+
+/** By number, because a small image has no /etc/protocols. */
+const PROTOCOLS = { icmp: 1, tcp: 6, udp: 17 };
+
+/** MASQUERADE ignores the `src` of a route, and takes the interface's first address, preferably in the next hop's subnet. */
+function masqueradeAddress(netns: Netns, { dev, dst, gateway = dst }: Route): string | undefined {
+  const own = nicNamed(netns, dev)?.device.addresses ?? [];
+  const address = own.find((each) => isInside(networkOf(each), gateway)) ?? own[0];
+  return address && withoutPrefix(address);
+}
+
+/** The source address of a namespace's own packets to a destination. */
+export async function ownAddressFor(netns: Netns, destination: string): Promise<string | undefined> {
+  const route = await lookUpRoute(netns, destination);
+  return "error" in route ? undefined : route.prefsrc;
+}
+
+const routeEntry = ({ dst, gateway, table }: Route): string =>
+  `route: ${dst} ${gateway ? `via ${gateway}` : "is on this link"}${table ? `, table ${table}` : ""}`;
+
+async function neighbourEntries({ netns, device }: Nic, address: string): Promise<string[]> {
+  const mac = (await neighboursIn(netns)).find(({ dst, dev }) => dst === address && dev === device.name)?.lladdr;
+  return mac ? [`ARP: ${address} is ${mac}`] : [];
+}
+
+/** A published port that no NAT rule has translated ends at docker-proxy, which opens a second connection: this one. */
+export async function proxiedFlow({
+  ending,
+  at,
+  flow,
+}: Pick<Path, "ending" | "at" | "flow">): Promise<{ readonly container: Container; readonly flow: Flow } | undefined> {
+  if (ending !== "delivered" || at.kind !== "host") return undefined;
+  for (const container of (await ifSeen(at.host.session.containers()))?.values() ?? []) {
+    const found = publishedPorts(container, flow.protocol).find(
+      ({ address, port }) => port === flow.port && ["0.0.0.0", flow.destination].includes(address),
+    );
+    const networks = found && (await ifSeen(at.host.session.networks()));
+    const [, destination] =
+      Object.entries(container.addresses).find(([name]) => networks?.get(name)?.driver === "bridge") ?? [];
+    if (found && destination) return { container, flow: { protocol: flow.protocol, destination, port: found.inside } };
+  }
+  return undefined;
+}

@@ -1,0 +1,123 @@
+import { counted } from "../../../components/lib/util/lists.ts";
+import { LabError } from "../../hosts/errors.ts";
+import { differences, readableKey, readKeys } from "../../hosts/etcd/keys.ts";
+import { etcdScript, keysIn } from "../../hosts/etcd/script.ts";
+import { engineKeys } from "../../hosts/etcd.ts";
+import type { Facts } from "../../hosts/facts.ts";
+import type { HostSession } from "../../hosts/session.ts";
+import { type Context, environmentHost } from "../../verify/findings/context.ts";
+import { membersOf } from "../../verify/findings/host.ts";
+import type { Backup } from "./backupFile.ts";
+import type { MemberLook } from "./restorePlan.ts";
+
+const SCRIPT = new URL("restore.sh", import.meta.url);
+
+/** An etcd member and its host. */
+export interface Target {
+  readonly name: string;
+  readonly peer: string;
+  readonly session: HostSession;
+}
+
+/** The members of an environment's cluster, each on its host. */
+export const targetsOf = (context: Context): Target[] =>
+  membersOf(context).map(({ name, on, peer }) => ({ name, peer, session: environmentHost(context, on).session }));
+
+/** Length of a part of the copy in a script, in base64; the host's shells hold it in memory. */
+const PART_LENGTH = 2 ** 23;
+
+const on = (target: Target, verb: string, variables: Readonly<Record<string, string>> = {}): Promise<Facts> =>
+  etcdScript(target, SCRIPT, verb, { NAME: target.name, ...variables });
+
+/** Inspects a member; changes nothing. */
+export async function lookAt(target: Target): Promise<MemberLook> {
+  const { get } = await on(target, "look");
+  const written = get("written");
+  return {
+    name: target.name,
+    peer: target.peer,
+    version: get("version") ?? "",
+    token: get("token") ?? "",
+    free: Number(get("free") ?? 0),
+    written: written === undefined ? undefined : new Date(Number(written) * 1_000),
+    complaint: get("complaint") ?? "",
+    running: get("running") === "yes",
+    healthy: get("healthy") === "yes",
+    keys: readKeys(get("own.v2"), get("own.v3")),
+  };
+}
+
+/** Networks of the engines in a restored cluster: those of a living member, or of the backup, or none. */
+export type Networks = Target | "backup" | "none";
+
+/** Restores a backup on all members. On failure, puts the previous data back and throws a LabError. */
+export async function restore(
+  targets: readonly Target[],
+  { keys, data }: Pick<Backup, "keys" | "data">,
+  networks: Networks,
+  report: (line: string) => void,
+): Promise<void> {
+  const [first, ...others] = targets;
+  if (!first) return;
+  const STAMP = new Date().toISOString().replace(/\.\d+/, "").replaceAll(":", "-");
+  report(`sending the backup to ${first.name}`);
+  await send(first, data, STAMP);
+  const STORE = networks === "none" ? "" : networks === "backup" ? undefined : await engineKeys(networks.session);
+  if (typeof networks === "object" && STORE === undefined)
+    throw new LabError(`etcd on ${networks.name} did not list the engines' networks; try again`);
+  const halted: Target[] = [];
+  try {
+    for (const target of targets) {
+      halted.push(target); // also if its answer is lost
+      const aside = (await on(target, "halt", { STAMP })).get("aside");
+      report(`stopped ${target.name}${aside ? `; its data is in ${aside}` : ", which has no data"}`);
+    }
+    const found = keysIn(
+      await on(first, "first", { STAMP, ...(STORE !== undefined && { STORE }) }),
+      "restored",
+      first.name,
+    );
+    const [missing] = [...differences(keys, found), ...differences(found, keys)];
+    if (missing)
+      throw new LabError(`${first.name} started, but the key ${readableKey(missing)} differs from the backup`);
+    report(`${first.name} runs from the backup, with its ${counted(keys.length, "key")}`);
+    for (const target of others) {
+      const INITIAL = (await on(first, "add", { JOINER: target.name, PEER: target.peer })).get("initial") ?? "";
+      await on(target, "join", { STAMP, INITIAL });
+      report(`${target.name} has joined`);
+    }
+    for (const target of targets) await on(target, "finish");
+  } catch (error) {
+    const left = await putBack(halted, STAMP, report);
+    const outcome =
+      left.length === 0
+        ? "the old data was put back"
+        : `the data of ${left.join(", ")} may still be set aside, in data.before-${STAMP}`;
+    throw new LabError(`the restore failed, and ${outcome}: ${(error as Error).message}`);
+  }
+  await on(first, "drop", { STAMP });
+}
+
+async function send(target: Target, data: Buffer, STAMP: string): Promise<void> {
+  const text = data.toString("base64");
+  try {
+    for (let at = 0; at < text.length; at += PART_LENGTH) {
+      await on(target, "part", { STAMP, PART: text.slice(at, at + PART_LENGTH) });
+    }
+  } catch (error) {
+    await on(target, "drop", { STAMP }).catch(() => undefined);
+    throw error;
+  }
+}
+
+/** Returns the names of the members on which that fails. */
+async function putBack(halted: readonly Target[], STAMP: string, report: (line: string) => void): Promise<string[]> {
+  const left: string[] = [];
+  for (const target of halted) {
+    await on(target, "put_back", { STAMP }).catch((error) => {
+      report(`${target.name} could not be put back: ${error.message}`);
+      left.push(target.name);
+    });
+  }
+  return left;
+}

@@ -1,0 +1,69 @@
+import { describedLab } from "../../../stacks/labs/index.ts";
+import type { Config } from "../../../stacks/settings/config.ts";
+import { EVERY_ADDRESS } from "../../../stacks/settings/fields.ts";
+import { labsOn, publishAddressOn } from "../../../stacks/settings/placement.ts";
+import type { On } from "../../../stacks/topology/parts.ts";
+import { engineInfo, majorOf, otherEngine } from "../../hosts/engineInfo.ts";
+import { readEngineSettings, settingOf } from "../../hosts/engineSettings.ts";
+import type { Facts } from "../../hosts/facts.ts";
+import { type Finding, ok, skipped, warning } from "../../hosts/finding.ts";
+import { isEngines } from "../../hosts/firewall/foreignRules.ts";
+import { readFirewall } from "../../hosts/firewall/read.ts";
+import type { Firewall } from "../../hosts/firewall/rules.ts";
+
+const id = "direct-routing";
+/** The first engine that drops packets that other machines send to a container's own address. */
+const FILTERS_FROM = 28;
+
+/** Whether the engine keeps neighbours away from ports that are published on only one address. */
+export function judgeDirectRouting(facts: Facts, config: Config, on?: On): Finding[] {
+  const version = engineInfo(facts)?.ServerVersion;
+  if (version === undefined || otherEngine(facts) !== undefined || !publishesOnOneAddress(config, on)) return [];
+  const reaching = `neighbours from reaching ports published on ${config.publishAddress}`;
+  const major = majorOf(version);
+  if (major === undefined) return [skipped(id, `cannot determine whether engine ${version} stops ${reaching}`)];
+  const gap = gapIn(facts, major);
+  return [
+    gap ? warning(id, `engine ${version} does not stop ${reaching}`, gap) : ok(id, `the engine stops ${reaching}`),
+  ];
+}
+
+/** A lab with a port and no subnet listens in the host's own namespace. */
+const publishesOnOneAddress = (config: Config, on: On): boolean =>
+  publishAddressOn(config, on) !== EVERY_ADDRESS &&
+  labsOn(config, on)
+    .map((lab) => describedLab(lab).reserves?.(config.settings[lab]))
+    .some((own) => own?.ports && own.subnets);
+
+function gapIn(facts: Facts, major: number): Pick<Finding, "why" | "fix"> | undefined {
+  const why = "a machine on the same link can add a route to a container's own address";
+  const firewall = readFirewall(facts);
+  if (major < FILTERS_FROM) {
+    const unpublished = "; the FORWARD policy is ACCEPT, so this also applies to unpublished ports";
+    return {
+      why: firewall && forwardsByDefault(firewall) ? why + unpublished : why,
+      fix: `on an untrusted network, use engine ${FILTERS_FROM} or newer, or filter as in docs/course/ports.md`,
+    };
+  }
+  const settings = readEngineSettings(facts);
+  if (settingOf(settings, "allow-direct-routing") === "true") {
+    return { why, fix: "on an untrusted network, turn off the engine's setting allow-direct-routing" };
+  }
+  if (settingOf(settings, "iptables") === "false" || (firewall && lacksFilter(firewall))) {
+    return {
+      why: `${why}, and the engine's rules against that are missing`,
+      fix: "let the engine manage iptables, including the table raw, and restart it",
+    };
+  }
+  return undefined;
+}
+
+const forwardsByDefault = ({ chains }: Firewall): boolean =>
+  !chains.some(({ hook, policy }) => hook === "forward" && policy === "DROP");
+
+/** Whether a port is published without any of the engine's rules in the table raw, as after a reload of firewalld. */
+function lacksFilter({ rules }: Firewall): boolean {
+  const own = rules.filter(isEngines);
+  const publishes = own.some(({ table, chain, target }) => table === "nat" && chain === "DOCKER" && target === "DNAT");
+  return publishes && !own.some(({ table }) => table === "raw");
+}

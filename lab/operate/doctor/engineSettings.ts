@@ -1,0 +1,45 @@
+import { builtImage } from "../../../stacks/environment/images.ts";
+import type { EngineSetting } from "../../../stacks/labs/describe.ts";
+import type { LabName } from "../../../stacks/labs/index.ts";
+import type { Config } from "../../../stacks/settings/config.ts";
+import { settingsThatSpoil, unfitIn } from "../../hosts/engineVerdicts.ts";
+import type { Facts } from "../../hosts/facts.ts";
+import type { Finding } from "../../hosts/finding.ts";
+import { imagesOf } from "./needs.ts";
+
+/** Whether an engine's settings let the checks of labs pass. */
+export function judgeSettings(facts: Facts, labs: readonly LabName[]): Finding[] {
+  return [...unfitIn(facts)].flatMap(([setting, unfit]): Finding[] => {
+    const concerned = labs.filter((lab) => settingsThatSpoil(lab).includes(setting));
+    if (concerned.length === 0) return [];
+    const what = `${unfit.what}, so ${listed(concerned)} cannot pass`;
+    return [{ ...unfit, id: "engine-settings", what, fix: fixOf(unfit, concerned) }];
+  });
+}
+
+/** Settings that cut containers on docker0, where the steps of a build run, off from the outside. */
+const STOPS_BUILDS: readonly EngineSetting[] = ["bridge", "iptables", "ip-masq"];
+
+/** Whether an engine's settings let it build the lab images that it lacks. */
+export function judgeBuilds(facts: Facts, labs: readonly LabName[], config: Config): Finding[] {
+  const there = new Set(facts.all("image"));
+  const lacking = (lab: LabName) =>
+    imagesOf(config, lab)
+      .flatMap((service) => builtImage(service, config.images) ?? [])
+      .filter((image) => !there.has(image));
+  const concerned = labs.filter((lab) => lacking(lab).length > 0);
+  if (concerned.length === 0) return [];
+  const images = [...new Set(concerned.flatMap(lacking))].map((image) => image.replace(/:.*/, ""));
+  const why = `build steps cannot reach a package mirror, and the engine lacks ${images.join(", ")}`;
+  return [...unfitIn(facts)]
+    .filter(([setting]) => STOPS_BUILDS.includes(setting))
+    .map(([, unfit]) => {
+      const what = `${unfit.what}, so the images of ${listed(concerned)} cannot be built`;
+      return { ...unfit, id: "engine-builds", what, why, fix: fixOf(unfit, concerned) };
+    });
+}
+
+const fixOf = ({ fix }: Finding, labs: readonly LabName[]): string =>
+  `${fix}; or take ${labs.join(", ")} out of dockernet:labs`;
+
+const listed = (labs: readonly LabName[]): string => `the lab${labs.length === 1 ? "" : "s"} ${labs.join(", ")}`;

@@ -1,0 +1,88 @@
+import { engineInfo, otherEngine } from "../../hosts/engineInfo.ts";
+import { type EngineSettings, readEngineSettings, restartOf } from "../../hosts/engineSettings.ts";
+import type { Facts } from "../../hosts/facts.ts";
+import { distinct, type Finding, ok, problem, skipped, warning } from "../../hosts/finding.ts";
+import { ASK_EXPLAIN, dropping, isEngines, rulesThat } from "../../hosts/firewall/foreignRules.ts";
+import { lostByEngine, lostInWords } from "../../hosts/firewall/needed.ts";
+import { readFirewall } from "../../hosts/firewall/read.ts";
+import type { Backend, Firewall } from "../../hosts/firewall/rules.ts";
+import { type Packets, waysIn } from "../../hosts/firewall/ways.ts";
+import type { Network } from "../../hosts/networks.ts";
+
+const id = "firewall";
+
+/** Whether the engine's rules exist and no other rule blocks its packets. Only root can list rules. */
+export function judgeFirewall(facts: Facts): Finding[] {
+  if (otherEngine(facts) !== undefined) return [];
+  const firewall = readFirewall(facts);
+  if (!firewall) return [skipped(id, "firewall not checked: listing its rules needs root")];
+  const info = engineInfo(facts);
+  const native = info?.FirewallBackend?.Driver.startsWith("nftables") ?? false;
+  if (native && !firewall.hasNftables) return [unreadable(facts.get("nft.failed"))];
+  const settings = readEngineSettings(facts);
+  const networks = settings.networks ?? [];
+  const engines = waysIn(firewall).find(({ hook, rule }) => hook === "forward" && isEngines(rule))?.rule.backend;
+  const findings = [
+    ...judgeLost(firewall, settings),
+    ...(engines === undefined && networks.length === 0 && info && !native ? [noRules] : []),
+    ...(engines === undefined ? [] : judgePrograms(firewall, engines, facts.get("iptables") ?? "")),
+    ...judgeForeignRules(firewall, networks),
+  ];
+  return findings.length > 0 ? findings : [ok(id, "no firewall rule blocks container traffic")];
+}
+
+/** Rules that the engine wrote for its networks and that are missing. */
+function judgeLost(firewall: Firewall, settings: EngineSettings): Finding[] {
+  const lost = lostByEngine(firewall, settings);
+  if (lost.length === 0) return [];
+  const what = `firewall rules that the engine wrote for its networks are gone: ${lostInWords(lost)}`;
+  const why = "it writes them only when it starts and when a network is created";
+  return [problem(id, what, { why, fix: `restart the engine: ${restartOf(settings)}` })];
+}
+
+/** Mismatches between the backend of the engine's rules and the commands that list rules. */
+function judgePrograms(firewall: Firewall, engines: Backend, version: string): Finding[] {
+  const used = version.includes("nf_tables") ? "nft" : "legacy";
+  const policies = dropping(firewall, {}).map((policy): Finding => {
+    const what = `${policy.what}, and the engine's rules are in ${engines === "nftables" ? engines : `iptables-${engines}`}`;
+    const why = "a packet has to pass both, so containers cannot reach anything outside their bridge";
+    return { ...policy, id, what, why };
+  });
+  if (engines === "nftables" || used === engines) return policies;
+  const what = `the command iptables is ${used}, and the engine's rules are in iptables-${engines}`;
+  const why = "rules that you add go to the wrong backend";
+  const fix = `update-alternatives --set iptables /usr/sbin/iptables-${engines}`;
+  return [...policies, warning(id, what, { why, fix })];
+}
+
+/** Foreign rules that refuse packets from or to the engine's bridges. */
+function judgeForeignRules(firewall: Firewall, networks: readonly Network[]): Finding[] {
+  const bridges = networks.filter(({ driver }) => driver === "bridge");
+  const [blocks, names] = [bridges.flatMap(({ subnets }) => subnets), bridges.map(({ bridge }) => bridge)];
+  const ways: Packets[] =
+    bridges.length === 0
+      ? [{}]
+      : [
+          { source: blocks, in: names },
+          { destination: blocks, out: names },
+        ];
+  const why = "it applies in addition to the engine's rules, so it may drop lab traffic";
+  const rules = distinct(ways.flatMap((packets) => rulesThat(firewall, packets, ["stops"])));
+  return rules.map((rule) => ({ ...rule, id, level: "warning", why, fix: String(ASK_EXPLAIN) }));
+}
+
+const unreadable = (failed: string | undefined): Finding => {
+  const [why, fix] =
+    failed === undefined
+      ? ["nft is not installed", "apt-get install nftables"]
+      : [
+          `nft fails to list them (exit code ${failed})`,
+          "use an nft that is as new as the engine's own: nft --version",
+        ];
+  return skipped(id, `firewall not checked: the engine's rules are in nftables, and ${why}`, fix);
+};
+
+const noRules = warning(id, "the engine has made no iptables rules", {
+  why: "without them published ports and NAT do not work",
+  fix: 'take "iptables": false out of /etc/docker/daemon.json, or start the engine again after the firewall was reloaded',
+});

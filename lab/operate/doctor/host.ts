@@ -1,0 +1,273 @@
+import { peerVariables } from "../../../components/docker-engine/peers.ts";
+import { engineVariables } from "../../../components/docker-engine/source.ts";
+import { sourceVariables } from "../../../components/etcd-cluster/settings.ts";
+import { ownerOf } from "../../../components/lib/util/identity.ts";
+import { PORTS } from "../../../components/lib/util/ports.ts";
+import type { LabName } from "../../../stacks/labs/index.ts";
+import type { HostAccess } from "../../../stacks/settings/access.ts";
+import type { Config } from "../../../stacks/settings/config.ts";
+import type { HostSettings } from "../../../stacks/settings/fields.ts";
+import { hostEngine, peersOf } from "../../../stacks/settings/hostNeeds.ts";
+import { type OverlayLab, overlayOf } from "../../../stacks/settings/placement.ts";
+import { engineInfo, lacksClusterStores } from "../../hosts/engineInfo.ts";
+import { SETTINGS_FACTS } from "../../hosts/engineSettings.ts";
+import { CERTIFICATE_FACTS, certificatesOf, judgeCertificates } from "../../hosts/etcd/certificates.ts";
+import { type FactScript, type Facts, HOST_FACTS, readFacts, SYSTEM_FACTS, shellScript } from "../../hosts/facts.ts";
+import { type Finding, ok, problem, skipped, warning } from "../../hosts/finding.ts";
+import { FIREWALL_FACTS } from "../../hosts/firewall/read.ts";
+import { type ClusterLab, isClusterLab } from "../../hosts/hostPorts.ts";
+import { sh } from "../../hosts/shell.ts";
+import { enter } from "./access.ts";
+import { judgeAddresses, LOOK_SEC, obstaclesOf, reservationFacts } from "./addresses.ts";
+import { judgeDirectRouting } from "./directRouting.ts";
+import { engineGone, judgeEngine } from "./engine.ts";
+import { lookAtEngineAccess } from "./engineAccess.ts";
+import { judgeSettings } from "./engineSettings.ts";
+import { found } from "./finding.ts";
+import { judgeFirewall } from "./firewall.ts";
+import { installationFacts, isRepairPending } from "./installation.ts";
+import { explainRefusal } from "./loginSettings.ts";
+import { clusterSettings, needEngine } from "./needs.ts";
+import { judgeSshLimit } from "./sshLimit.ts";
+import { judgeProxies, judgeSystem } from "./system.ts";
+import { wayToSwarm } from "./wayToSwarm.ts";
+
+/** A host that SSH reaches, and what an environment does on it. */
+export interface PlannedHost {
+  readonly name: string;
+  /** The address at which the other hosts reach it. */
+  readonly address: string;
+  readonly access: HostAccess;
+  readonly labs: readonly LabName[];
+  /** The host's entry in `dockernet:hosts`; undefined for a practice node. */
+  readonly settings?: HostSettings | undefined;
+}
+
+/** A host that was inspected; without facts the SSH login failed. */
+export interface Looked {
+  readonly host: PlannedHost;
+  readonly facts?: Facts;
+  /** When it was looked at, by the clock of this host, in seconds since 1970. */
+  readonly between: readonly [number, number];
+  readonly findings: readonly Finding[];
+}
+
+const component = (path: string) => new URL(`../../../components/${path}`, import.meta.url);
+const now = () => Date.now() / 1_000;
+
+interface Circumstances {
+  /** Whether the last `pulumi up` left something on it. */
+  readonly up: boolean;
+  /** Whether its engine would not answer, because its cluster store has no quorum. */
+  readonly hangs?: boolean;
+  /** Whether the lab `overlay` has already connected an engine to etcd. */
+  readonly isOverlayRunning?: boolean;
+}
+
+/** Inspects a host over one connection. */
+export async function lookAtHost(config: Config, host: PlannedHost, circumstances: Circumstances): Promise<Looked> {
+  const { up, hangs, isOverlayRunning = false } = circumstances;
+  const began = now();
+  const scripts = [
+    ...(hangs ? [SYSTEM_FACTS] : engineScripts(config, host)),
+    FIREWALL_FACTS,
+    ...memberScripts(config, host, up),
+  ];
+  const entered = await enter(host.access, shellScript(scripts));
+  const between = [began, now()] as const;
+  if ("refused" in entered)
+    return { host, between, findings: found(host.name, [explainRefusal(entered, host.settings)]) };
+  const facts = readFacts(entered.printed);
+  const overlay = overlayOf(host.labs);
+  const usesEngine = needEngine(host.labs);
+  const isTooNew = lacksClusterStores(engineInfo(facts)?.ServerVersion);
+  const storeEngineFix = isTooNew ? wayToSwarm(config, isOverlayRunning) : ON_THE_HOST;
+  // An installation by `up` also gives the user access.
+  const hasEngine = usesEngine && engineInfo(facts) !== undefined && !isRepairPending(facts);
+  const findings = [
+    ok("ssh", letsIn(host.access)),
+    ...(await judgeSshLimit(host.name, host.access, facts)),
+    ...(hangs ? [skipped("engine", "engine not checked: it waits for a quorum of etcd")] : judgeHost(facts, host.labs)),
+    ...(hasEngine ? await lookAtEngineAccess(config, host.name, host.access) : []),
+    ...checkedLabs(host.labs).flatMap((lab) => judgeChecks(facts, lab, storeEngineFix)),
+    ...(overlay ? judgeOverlaySubnet(obstaclesOf(facts), config, overlay) : []),
+    ...judgeDirectRouting(facts, config, host.name),
+    // On a bare host, `up` checks them once the engine is installed.
+    ...(usesEngine && !hangs && !isBare(facts) ? judgeAddresses(config, obstaclesOf(facts), host.name) : []),
+    ...(usesEngine ? judgeNoise(host.access, entered.noise) : []),
+    // The address is not checked: `up` issues a new certificate if it changes.
+    ...judgeCertificates(certificatesOf(facts)),
+  ];
+  return { host, facts, between, findings: found(host.name, findings) };
+}
+
+const isBare = (facts: Facts): boolean => facts.get("engine.absent") !== undefined;
+
+const letsIn = ({ user, address, jump }: HostAccess): string =>
+  `${user}@${address} accepts the SSH login${jump ? `, through jump host ${jump.address}` : ""}`;
+
+const limitOf = ({ slowness = 1 }: HostAccess) => ({ LOOK_SEC: String(Number(LOOK_SEC) * Math.ceil(slowness)) });
+
+/** The checks that a component makes before a change (look.sh). Their facts are `check.PART.NAME`. */
+const checksOf = (part: Part, path: string, names: string, variables: FactScript["variables"]): FactScript => ({
+  script: component(path),
+  variables,
+  call: `look ${names} | sed 's/^[a-z]*\\./&${part}./'`,
+});
+
+/** The doctor's own scripts, and the checks of the components that use the engine. */
+function engineScripts(config: Config, { name, address, labs, access }: PlannedHost): FactScript[] {
+  const [overlay, source, OWNER] = [overlayOf(labs), hostEngine(config, name), ownerOf(config.identity)];
+  if (!source) return [HOST_FACTS, SETTINGS_FACTS];
+  const limit = limitOf(access);
+  const swarm = { ADDRESS: address, DATA_ADDRESS: address, OWNER, ...limit };
+  return [
+    HOST_FACTS,
+    SETTINGS_FACTS,
+    installationFacts(config),
+    checksOf("install", "docker-engine/engine.sh", "install peers", {
+      OWNER,
+      ...engineVariables(source),
+      ...peerVariables(peersOf(config, name)),
+      ...limit,
+    }),
+    ...(overlay === "swarm" ? [checksOf("swarm", "swarm-cluster/node.sh", "engine address", swarm)] : []),
+    ...(overlay === "overlay" ? [checksOf("store", "cluster-store-engine/engine.sh", "engine settings", limit)] : []),
+    reservationFacts(config, name, overlay ? [config.settings[overlay].network] : []),
+  ];
+}
+
+function memberScripts(config: Config, { name, address, access }: PlannedHost, up: boolean): FactScript[] {
+  const cluster = clusterSettings(config);
+  if (!cluster) return [];
+  const { supervisor, archive } = cluster;
+  const member = checksOf(
+    "member",
+    "etcd-cluster/member.sh",
+    `programs supervisor address owner ports $SOURCE${up ? "" : " data"}`,
+    {
+      NAME: name,
+      ADDRESS: address,
+      CLIENT_PORT: String(PORTS.etcdClient),
+      PEER_PORT: String(PORTS.etcdPeer),
+      TOKEN: "",
+      OWNER: ownerOf(config.identity),
+      SUPERVISOR: supervisor,
+      ...sourceVariables(archive && { kind: "archive", ...archive }),
+      ...limitOf(access),
+    },
+  );
+  return [member, CERTIFICATE_FACTS];
+}
+
+/** What a host of the user's must have. */
+export function judgeHost(facts: Facts, labs: readonly LabName[]): Finding[] {
+  const [uid, user] = facts.get("user")?.split(" ") ?? [];
+  const isRoot = uid === "0";
+  const root = isRoot
+    ? ok("root", "scripts run as root")
+    : problem("root", `scripts run as ${user}, but they need root`, "set sudo: true, or user: root");
+  const unwritable = facts.all("unwritable").map((folder) =>
+    problem("read-only", `${folder} is on a file system that is mounted read-only`, {
+      why: "etcd, its data and the engine's settings are written there",
+      fix: String(sh`mount -o remount,rw ${folder}; dmesg shows the cause`),
+    }),
+  );
+  return [
+    root,
+    ...(isRoot ? unwritable : []),
+    ...judgeHostEngine(facts, labs),
+    ...judgeSystem(facts, labs, isBare(facts)),
+    ...judgeProxies(facts),
+  ];
+}
+
+function judgeHostEngine(facts: Facts, labs: readonly LabName[]): Finding[] {
+  if (isRepairPending(facts)) {
+    const what = "the engine that this environment installed is gone or incomplete";
+    return [warning("engine", what, "run npm start for this environment, which installs the engine again")];
+  }
+  if (!isBare(facts)) return [...judgeEngine(facts, labs), ...judgeSettings(facts, labs), ...judgeFirewall(facts)];
+  if (!needEngine(labs)) return [ok("engine", "it has no engine, and needs none")];
+  // `up` installs no engine over the unit that a removed one has left.
+  if (facts.get("installation") === "none") return [engineGone(facts)];
+  return [ok("engine", "it has no engine yet; up installs one")];
+}
+
+/** A component that checks a host before a change. */
+type Part = "install" | "member" | "store" | "swarm";
+
+const PARTS: Readonly<Record<ClusterLab, readonly Part[]>> = {
+  etcd: ["member"],
+  overlay: ["install", "member", "store"],
+  swarm: ["install", "swarm"],
+};
+
+/** The labs whose components check a host. A single-host lab only installs the engine, unless another lab does. */
+function checkedLabs(labs: readonly LabName[]): LabName[] {
+  const installing = overlayOf(labs) ? [] : labs.filter((lab) => needEngine([lab])).slice(0, 1);
+  return [...labs.filter(isClusterLab), ...installing];
+}
+
+const ON_THE_HOST = "do that on the host, then try again";
+const ADDRESS_FIX = "set its address to one that ip address shows there; behind NAT, sshConfig has the other one";
+/** How to fix what a check of a component refuses, by the check's name. */
+const fixesIn = (lab: LabName, storeEngineFix: string): Readonly<Record<Part, Readonly<Record<string, string>>>> => ({
+  install: {
+    install: "do that on the host, or install Docker there yourself",
+    peers: "do that on the host, then restart its engine",
+  },
+  member: {
+    programs: "install iproute2 and util-linux",
+    supervisor: `set dockernet:${lab} supervisor: nohup`,
+    address: ADDRESS_FIX,
+    owner: "set dockernet:hosts to other hosts, or work in that environment",
+    ports: "stop what listens there; for Debian's own etcd: systemctl disable --now etcd",
+    package: `set dockernet:${lab} archive, for example version: 3.5.21`,
+    archive: `install what is missing, or leave out dockernet:${lab} archive for the distribution's package`,
+    data: "log in to the backend that has its state; remove the data only if nobody needs it",
+  },
+  store: {
+    engine: storeEngineFix,
+    settings: "apt-get install python3; or correct /etc/docker/daemon.json, then systemctl restart docker",
+  },
+  swarm: { engine: ON_THE_HOST, address: ADDRESS_FIX },
+});
+
+/** True for the checks that have no answer only until `up` has fetched apt's lists and installed iproute2. It runs them then. */
+const awaitsPackage = (part: Part, name: string): boolean => part === "member" && ["package", "ports"].includes(name);
+
+export const judgeChecks = (facts: Facts, lab: LabName, storeEngineFix = ON_THE_HOST): Finding[] =>
+  (isClusterLab(lab) ? PARTS[lab] : (["install"] as const)).flatMap((part) =>
+    Object.entries(fixesIn(lab, storeEngineFix)[part]).flatMap(([name, fix]): Finding[] => {
+      if (name === "engine" && isBare(facts)) return [];
+      // Their fixes would harm the environment that owns them.
+      if (["ports", "data"].includes(name) && facts.get("check.member.owner")) return [];
+      const id = `${lab}-${name}`;
+      const unseen = facts.get(`unseen.${part}.${name}`);
+      if (unseen !== undefined && awaitsPackage(part, name)) return [ok(id, `lab ${lab}, check ${name}: left to up`)];
+      if (unseen !== undefined) return [skipped(id, unseen)];
+      const said = facts.get(`check.${part}.${name}`);
+      if (said === undefined) return [];
+      return [said === "" ? ok(id, `lab ${lab}, check ${name}: passed`) : problem(id, said, fix)];
+    }),
+  );
+
+/** What a login shell prints before the command that it is given. */
+function judgeNoise({ user, address }: HostAccess, noise: string): Finding[] {
+  if (noise === "") return [];
+  const said = JSON.stringify(noise.slice(0, 60));
+  const why = "Docker reaches the engine through an SSH command, and mistakes this output for the engine's answer";
+  const fix =
+    "print in interactive shells only; add this at the top of ~/.bashrc: case $- in *i*) ;; *) return ;; esac";
+  const what = `the login shell of ${user}@${address} prints ${said} before the output of a command`;
+  return [problem("login-shell", what, { why, fix })];
+}
+
+const judgeOverlaySubnet = (obstacles: Facts, config: Config, lab: OverlayLab): Finding[] =>
+  obstacles.all(`subnet/${config.settings[lab].network}`).map((what) =>
+    problem(`${lab}-subnet`, what, {
+      why: "containers on the overlay could not reach those addresses, or the overlay would not come up",
+      fix: `set another subnet in dockernet:${lab} network`,
+    }),
+  );

@@ -1,0 +1,19 @@
+import { listed } from "../../../components/lib/util/lists.ts";
+import type { Config } from "../../../stacks/settings/config.ts";
+import { hostsOf, isLost } from "../../../stacks/settings/placement.ts";
+import { type Finding, ok, warning } from "../../hosts/finding.ts";
+import { HERE } from "./finding.ts";
+
+const id = "placement";
+
+/** Where each single-host lab runs. A user who lists hosts may expect it there. */
+export const judgePlacement = (config: Config): Finding[] =>
+  config.labs.flatMap((lab) => {
+    const hosts = hostsOf(config, lab);
+    if (hosts === "all") return [];
+    const alive = config.hosts.find(({ gone }) => !gone);
+    const fix = alive && `to run it on a host, set dockernet:${lab}: {host: ${alive.name}}`;
+    if (isLost(config, lab)) return warning(id, `lab ${lab} is left out, because its host is gone`, { fix });
+    const what = `lab ${lab} runs on ${listed(hosts ?? [HERE])}`;
+    return hosts === undefined && alive ? warning(id, what, { fix }) : ok(id, what);
+  });

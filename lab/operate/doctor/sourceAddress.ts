@@ -1,0 +1,47 @@
+import type { Facts } from "../../hosts/facts.ts";
+import { type Finding, ok, problem, skipped } from "../../hosts/finding.ts";
+import { inTurn, runOn, sh } from "../../hosts/shell.ts";
+import type { PlannedHost } from "./host.ts";
+
+type Peer = Pick<PlannedHost, "name" | "address">;
+
+/** The address from which a host connects to a peer, in the output of peers.sh; undefined if the probe did not tell. */
+export const sourceAddressTo = (answers: Facts, peer: Peer): string | undefined =>
+  answers
+    .all(peer.address)
+    .find((line) => line.startsWith("source "))
+    ?.split(" ")[1];
+
+/** Checks that a host connects to its peers from its own `address`. The kernel prefers the first address of an interface. */
+export function judgeSourceAddress(
+  answers: Facts,
+  { host, facts }: { readonly host: Peer; readonly facts: Facts },
+  peers: readonly Peer[],
+): Finding[] {
+  const id = "source-address";
+  // Another finding says that the host does not have the address at all.
+  if (facts.get("check.member.address")) return [];
+  const routes = peers.map((peer) => ({ peer, source: sourceAddressTo(answers, peer) }));
+  const wrong = routes.filter(({ source }) => source !== undefined && source !== host.address);
+  if (wrong.length === 0) {
+    const isKnown = routes.every(({ source }) => source !== undefined);
+    if (!isKnown) return [skipped(id, "cannot determine the address from which it connects to the other hosts")];
+    return [ok(id, `it connects to the other hosts from ${host.address}`)];
+  }
+
+  const sources = [...new Set(wrong.map(({ source }) => source))];
+  const peerNames = wrong.map(({ peer }) => peer.name).join(", ");
+  const what = `it connects to ${peerNames} from ${sources.join(" and ")}, not from its address ${host.address}`;
+  const why = "etcd accepts a peer only from the address in the peer's certificate";
+  // A member that exists can change its address only while its peers answer.
+  const hasMember = facts.get("certificate") !== undefined;
+  if (!hasMember && sources.length === 1 && wrong.length === peers.length) {
+    return [problem(id, what, { why, fix: `set the address of ${host.name} in dockernet:hosts to ${sources[0]}` })];
+  }
+  const commands = wrong.map(
+    ({ peer }) => sh`ip route replace $(ip -o route get ${peer.address} | sed 's/ src .*//') src ${host.address}`,
+  );
+  const lasting =
+    "the routes of the fix last until the next boot, so also add them to the host's network configuration";
+  return [problem(id, what, { why: `${why}; ${lasting}`, fix: String(runOn(host.name, inTurn(commands))) })];
+}

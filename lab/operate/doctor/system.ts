@@ -1,0 +1,100 @@
+import type { LabName } from "../../../stacks/labs/index.ts";
+import type { Facts } from "../../hosts/facts.ts";
+import { type Finding, ok, problem, skipped, warning } from "../../hosts/finding.ts";
+import { room } from "./finding.ts";
+import { modulesOf, needEngine, needsOf } from "./needs.ts";
+
+/** Disk space and memory that the labs' images and containers need. */
+const LEAST_DISK_MIB = 1024;
+const LEAST_MEMORY_MIB = 512;
+
+/** What the labs need of a host beside its engine: kernel, rights, disk, memory. On a bare host, installing the engine sets up the rest. */
+export const judgeSystem = (facts: Facts, labs: readonly LabName[], isBare = false): Finding[] => [
+  ...modulesOf(labs).map((name) => judgeModule(facts, name, withoutModule(name))),
+  ...labs.flatMap((lab) =>
+    Object.entries(needsOf(lab).without ?? {}).map(([name, consequence]) =>
+      judgeModule(facts, name, ok("kernel-feature", `lab ${lab}: the kernel has no ${name}: ${consequence}`)),
+    ),
+  ),
+  ...(needEngine(labs) && !isBare ? [judgeForwarding(facts), ...judgeAppArmor(facts.get("apparmor"))] : []),
+  ...(needEngine(labs) && !isBare ? judgePing(facts) : []),
+  ...judgeRoom(facts),
+];
+
+/** `up` installs ping only together with an engine, so a host that already has Docker may lack the program. */
+function judgePing(facts: Facts): Finding[] {
+  if (facts.get("ping") !== "missing") return [];
+  const why = "the checks that ping from this host will fail, and so will lab capture --ping";
+  return [warning("ping", "ping is not installed", { why, fix: "apt-get install iputils-ping" })];
+}
+
+/** `without` is the finding if the kernel does not have it. */
+function judgeModule(facts: Facts, name: string, without: Finding): Finding {
+  const state = facts.get(`module.${name}`);
+  if (state === "there") return ok(without.id, `the kernel has ${name}`);
+  return state === "missing" ? without : skipped(without.id, `kernel module ${name} not checked`);
+}
+
+function withoutModule(name: string): Finding {
+  // Without it packets between containers of one bridge pass no rules; the labs work all the same.
+  const level = name === "br_netfilter" ? warning : problem;
+  const fix = `install the kernel's full package (Debian: linux-image-amd64), then: modprobe ${name}`;
+  return level("kernel-module", `the kernel has no module ${name}`, fix);
+}
+
+/** Whether the labs whose scripts need root have it. */
+export function judgeRoot(facts: Facts, labs: readonly LabName[]): Finding[] {
+  const [uid, name] = facts.get("user")?.split(" ") ?? [];
+  return labs.flatMap((lab): Finding[] => {
+    const { root } = needsOf(lab);
+    if (root === undefined) return [];
+    if (uid === "0") return [ok("root", `the lab ${lab} has root ${root}`)];
+    const fix = `run this as root, or take ${lab} out of dockernet:labs`;
+    return [problem("root", `user ${name} is not root, which the lab ${lab} needs ${root}`, fix)];
+  });
+}
+
+function judgeForwarding(facts: Facts): Finding {
+  const id = "ip-forward";
+  if (facts.get("forward") === "1") return ok(id, "IPv4 forwarding is on");
+  return problem(id, "IPv4 forwarding is off (net.ipv4.ip_forward is 0)", {
+    why: "containers cannot reach other hosts, and other hosts cannot reach published ports",
+    fix: "sysctl -w net.ipv4.ip_forward=1, then restart the engine",
+  });
+}
+
+/** Debian's engine only recommends the package, so that a host may lack it; a kernel without AppArmor needs none. */
+function judgeAppArmor(state: string | undefined): Finding[] {
+  const id = "apparmor";
+  if (state === "there") return [ok(id, "the engine can load AppArmor profiles")];
+  if (state !== "missing") return [];
+  const why = "the engine needs it to load its profile, and cannot start containers without it";
+  const fix = "apt-get install apparmor, then systemctl restart docker";
+  return [problem(id, "the kernel has AppArmor, and the program apparmor_parser is missing", { why, fix })];
+}
+
+function judgeRoom(facts: Facts): Finding[] {
+  const [free, folder] = facts.get("disk")?.split(" ") ?? [];
+  return [
+    ...room(`free on the disk of ${folder}`, free, LEAST_DISK_MIB, (what) =>
+      problem("disk", what, "docker system df shows what uses the space"),
+    ),
+    ...room("free memory", facts.get("memory"), LEAST_MEMORY_MIB, (what) =>
+      warning("memory", what, "stop something, or give the host more"),
+    ),
+  ];
+}
+
+/** The proxies of a host's programs and of its engine, which downloads go through. */
+export const judgeProxies = (facts: Facts): Finding[] =>
+  facts.all("proxy").map((line): Finding => {
+    const [whose, name, url, state] = line.split(" ");
+    const proxy = `${whose === "engine" ? "the engine's " : ""}${name} is the proxy ${url}`;
+    const id = "proxy";
+    if (state === "open") return ok(id, `${proxy}, for downloads; requests to the labs bypass it`);
+    if (state !== "shut") return skipped(id, `${proxy}; cannot determine whether it answers`);
+    const why = "package and image downloads go through it, and will fail";
+    const where =
+      whose === "engine" ? "systemctl cat docker shows where it is set" : "often /etc/environment or a profile";
+    return warning(id, `${proxy}, which does not accept connections`, { why, fix: `correct or remove it: ${where}` });
+  });

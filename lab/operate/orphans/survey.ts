@@ -1,0 +1,202 @@
+import { errorTail } from "../../../components/lib/util/run.ts";
+import { vmName } from "../../../stacks/environment/unlabelled.ts";
+import type { HostAccess } from "../../../stacks/settings/access.ts";
+import { backendFolder } from "../../../toolchain/fileBackend.ts";
+import { LabError } from "../../hosts/errors.ts";
+import type { HostSession } from "../../hosts/session.ts";
+import { engineAnswers, hostSessions } from "../../hosts/sessions.ts";
+import { markOf } from "../../verify/declared/ours.ts";
+import { backendUrl } from "../state/backend.ts";
+import { identityOf } from "../state/environments.ts";
+import { hostsOfSettings } from "../state/logins.ts";
+import { checkoutFix } from "../state/lost.ts";
+import type { OwnHosts } from "../state/ownHosts.ts";
+import { SWEPT_KINDS } from "./kinds.ts";
+import { type HostSearch, keyFiles, searchHost } from "./look.ts";
+import { keeper, ownerOf, type SweptObject, strays, whyOurs } from "./ours.ts";
+import { hostsInSettings, type Inventory, listStacks, NOTHING, readInventory } from "./state.ts";
+
+/** An orphan: an object of an environment that no state has. */
+export interface Leftover extends SweptObject {
+  readonly environment: string;
+  readonly on: HostSession;
+  /** How its owner was determined, for people. */
+  readonly ours: string;
+  /** Why it is not needed. */
+  readonly unneeded: string;
+  /** Why it cannot be removed nevertheless; undefined if it can. */
+  readonly stays: string | undefined;
+}
+
+/** Orphans, and what was not inspected. */
+export interface Survey {
+  readonly leftovers: readonly Leftover[];
+  /** Environments that are skipped because their objects may be in use. */
+  readonly alone: readonly { readonly environment: string; readonly objects: number; readonly why: string }[];
+  /** Warnings, one sentence each, before removing objects of environments without a state here. */
+  readonly warnings: readonly string[];
+  /** What could not be inspected, and why. */
+  readonly unseen: readonly string[];
+}
+
+/** The environments to inspect: one; all that the backend has; or, with `all`, also those that it does not have. */
+export interface Scope {
+  readonly environment?: string | undefined;
+  readonly all?: boolean | undefined;
+}
+
+interface SweptHost {
+  readonly host: string | undefined;
+  readonly on: HostSession;
+}
+
+async function isOnlyOnHosts({ environment }: Scope, env: NodeJS.ProcessEnv): Promise<boolean> {
+  if (environment === undefined || hostsOfSettings(environment).length === 0) return false;
+  const { made } = await readInventory(environment, env);
+  return !made.some(({ within }) => within.includes("EngineIdentity"));
+}
+
+/**
+ * Finds the orphans of environments on all of their hosts; changes nothing. Throws a LabError if the named environment
+ * is being updated, if a state cannot be read, or if it needs an engine here and none answers.
+ */
+export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise<Survey> {
+  const hasEngine = await engineAnswers();
+  if (!hasEngine && !(await isOnlyOnHosts(scope, env))) {
+    throw new LabError(
+      "no Docker engine answers here, so only an environment on your own hosts can be swept, by its name",
+    );
+  }
+  const here: SweptHost = { host: undefined, on: hostSessions()(undefined) };
+  const backend = backendFolder(await backendUrl(env));
+  const [stacks, look] = await Promise.all([
+    listStacks(backend, env),
+    hasEngine ? lookHere(here.on) : { found: [], unseen: [] },
+  ]);
+  const found = [...look.found, ...keyFiles()];
+  const named = scope.environment !== undefined;
+  const names = new Set(named ? [scope.environment] : [...stacks.keys(), ...found.map(ownerOf)]);
+
+  const leftovers: Omit<Leftover, "stays">[] = [];
+  const alone: Survey["alone"][number][] = [];
+  const warnings: string[] = [];
+  const unseen = look.unseen.map((what) => `this host: ${what}`);
+  for (const environment of [...names].sort()) {
+    if (environment === undefined) continue;
+    const objects = strays(found, environment, NOTHING).length;
+    const leave = (why: string) => objects > 0 && alone.push({ environment, objects, why });
+    const refuse = (problem: string) => {
+      if (named) throw new LabError(problem);
+      leave(problem);
+    };
+    if (stacks.get(environment)) {
+      refuse(
+        `an update of environment ${environment} is in progress, or died and left its lock: wait for it, or npx lab recover ${environment}`,
+      );
+      continue;
+    }
+    const [known, own] = stacks.has(environment)
+      ? await Promise.all([readInventory(environment, env), hostsInSettings(environment, env)])
+      : [];
+    const isStateless = known === undefined || isEmpty(known);
+    // The objects of an environment that stayed in this checkout after a login are not orphans.
+    const inCheckout = isStateless ? checkoutFix(backend, environment, []) : undefined;
+    if (inCheckout !== undefined) {
+      refuse(`environment ${environment} has no state in this backend: ${inCheckout}`);
+      continue;
+    }
+    const mayHaveObjects = objects > 0 || Object.keys(own?.hosts ?? {}).length > 0;
+    if (mayHaveObjects && known?.owner !== markOf(environment)) {
+      const now = await renamedTo(environment, stacks.keys(), env);
+      if (now !== undefined) {
+        refuse(`the stack ${environment} was renamed to ${now}, and its objects are in use`);
+        continue;
+      }
+    }
+    if (!named && !scope.all && isStateless) {
+      leave(`${known ? "its state here is empty" : "it has no state here"}, and another checkout or user may have one`);
+      continue;
+    }
+    if (known === undefined && objects > 0) warnings.push(statelessWarning(environment));
+    const unneeded = known ? `not in the state of ${environment}` : `${environment} has no state here`;
+    const take = (some: readonly SweptObject[], on: HostSession) => {
+      for (const each of strays(some, environment, known ?? NOTHING)) {
+        leftovers.push({ ...each, environment, on, ours: whyOurs(each), unneeded });
+      }
+    };
+    take(found, here.on);
+    unseen.push(...(own?.unseen ?? []));
+    const isMachine = (host: string) =>
+      found.some(
+        (each) =>
+          each.kind === "virtual machine" &&
+          ownerOf(each) === environment &&
+          each.name === vmName(identityOf(environment), host) &&
+          !leftovers.some(({ id }) => id === each.id),
+      );
+    for (const { host, on } of known && own ? await placesOf(known, own, here.on, isMachine, leftovers) : []) {
+      try {
+        const there = await searchHost(on, host);
+        take(there.found, on);
+        unseen.push(...there.unseen.map((what) => `${host}: ${what}`));
+      } catch (error) {
+        unseen.push(`${host}: ${errorTail(error, 1)}`);
+      }
+    }
+  }
+  const sorted = leftovers
+    .map((each) => ({ ...each, stays: keeper(each, leftovers) }))
+    .sort((a, b) => SWEPT_KINDS.indexOf(a.kind) - SWEPT_KINDS.indexOf(b.kind));
+  return { leftovers: sorted, alone, warnings, unseen };
+}
+
+/** The current name of the stack that created the objects of this environment. */
+async function renamedTo(
+  environment: string,
+  stacks: Iterable<string>,
+  env: NodeJS.ProcessEnv,
+): Promise<string | undefined> {
+  for (const stack of stacks) {
+    if (stack !== environment && (await readInventory(stack, env)).owner === markOf(environment)) return stack;
+  }
+  return undefined;
+}
+
+const lookHere = (here: HostSession): Promise<HostSearch> =>
+  searchHost(here, undefined).catch((error) => {
+    throw new LabError(`this host could not be inspected, so nothing can be swept: ${errorTail(error, 1)}`);
+  });
+
+/** Orphans of one environment: see {@link survey}. */
+export const findLeftovers = async (environment: string, env: NodeJS.ProcessEnv = {}): Promise<readonly Leftover[]> =>
+  (await survey({ environment }, env)).leftovers;
+
+const statelessWarning = (environment: string): string =>
+  `environment ${environment} has no state here: another checkout or user may have one, npx lab recover ${environment} restores one ` +
+  "that was lost; the hosts of its settings were not inspected";
+
+const isEmpty = ({ ids, made }: Inventory): boolean => ids.size === 0 && made.length === 0;
+
+/**
+ * The other hosts of an environment to inspect. A practice node that is missing or an orphan is left out: its objects
+ * are removed with it.
+ */
+async function placesOf(
+  known: Inventory,
+  own: OwnHosts,
+  here: HostSession,
+  isMachine: (host: string) => boolean,
+  leftovers: readonly SweptObject[],
+): Promise<SweptHost[]> {
+  const others = Object.entries(known.hosts).filter(([name]) => !(name in own.hosts));
+  const containers = others.length > 0 ? [...(await here.containers()).values()] : [];
+  const isContainer = ({ address }: HostAccess) =>
+    containers.some(
+      ({ id, running, addresses }) =>
+        running && Object.values(addresses).includes(address) && !leftovers.some((each) => each.id === id),
+    );
+  const nodes = others.filter(([name, access]) => isContainer(access) || isMachine(name));
+  const hosts = { ...Object.fromEntries(nodes), ...own.hosts };
+  const all = hostSessions(hosts);
+  return Object.keys(hosts).map((host) => ({ host, on: all(host) }));
+}

@@ -1,0 +1,71 @@
+import { hostOf } from "../../../components/lib/util/nodeId.ts";
+import { etcdRoom, roomProblems } from "../../hosts/etcd/room.ts";
+import { etcdStopped } from "../../hosts/etcd.ts";
+import type { Finding } from "../../hosts/finding.ts";
+import { ifSeen } from "../../hosts/probeError.ts";
+import { NO_IMAGE, swarmSelf, swarmTasks } from "../../hosts/swarm.ts";
+import type { Result } from "../../verify/checks/verify.ts";
+import { lostNetworks } from "../../verify/findings/container.ts";
+import { type Context, contextOf, environmentHost } from "../../verify/findings/context.ts";
+import type { Outputs } from "../state/outputs.ts";
+import { memberSessions } from "./members.ts";
+import { byUpdate } from "./step.ts";
+
+/** Names what the update will repair. It does so also if a host does not tell it now. */
+export async function driftSteps(environment: string, outputs: Outputs, failed: readonly Result[]): Promise<Finding[]> {
+  const context = contextOf(environment, outputs);
+  const said = (...kinds: string[]) =>
+    failed.flatMap(({ check, actual }) => (kinds.includes(check.kind) ? actual : []));
+  const [stopped, detached, left, imageless] = await Promise.all([
+    stoppedMembers(context),
+    detachedContainers(context),
+    nodesThatLeft(context),
+    servicesWithoutImage(context, failed),
+  ]);
+  return [
+    ...byUpdate("member-stopped", "members of etcd that do not run", stopped),
+    ...byUpdate("container-detached", "containers that are no longer on their networks", detached),
+    ...byUpdate("node-left", "nodes that have left the swarm", left),
+    ...byUpdate("swarm-nodes", "nodes of the swarm", said("swarmNodes")),
+    ...byUpdate("image-missing", "services whose image is missing on a node", imageless),
+    ...byUpdate("swarm-parts", "networks and services of the swarm", said("swarmNetwork", "swarmService")),
+  ];
+}
+
+async function stoppedMembers({ environment, outputs }: Context): Promise<string[]> {
+  const looks = memberSessions(environment, outputs).map(async ({ name, client, session }) => {
+    const room = (await etcdStopped(session)) && (await etcdRoom(session, name, [client]));
+    return room && roomProblems(room).length === 0 ? name : [];
+  });
+  return (await Promise.all(looks)).flat();
+}
+
+async function detachedContainers(context: Context): Promise<string[]> {
+  const containers = context.outputs.topology.nodes.filter(({ kind }) => kind === "container");
+  const looks = containers.map(async ({ id, name }) => {
+    const host = environmentHost(context, hostOf(id));
+    const networks = await ifSeen(lostNetworks(context, host, name));
+    return networks?.length ? `${name} on ${host.name} (${networks.join(", ")})` : [];
+  });
+  return (await Promise.all(looks)).flat();
+}
+
+/** Asks the nodes themselves, because the managers notice it late. */
+async function nodesThatLeft(context: Context): Promise<string[]> {
+  const names = new Set(
+    context.outputs.checks.flatMap((check) => (check.kind === "swarmNodes" ? Object.keys(check.expect) : [])),
+  );
+  const looks = [...names].map(async (name) =>
+    (await swarmSelf(environmentHost(context, name).session))?.state === "inactive" ? name : [],
+  );
+  return (await Promise.all(looks)).flat();
+}
+
+async function servicesWithoutImage(context: Context, failed: readonly Result[]): Promise<string[]> {
+  const looks = failed.map(async ({ check }) => {
+    if (check.kind !== "swarmService") return [];
+    const tasks = await ifSeen(swarmTasks(environmentHost(context, check.on).session, check.service));
+    return tasks?.some(({ problem }) => NO_IMAGE.test(problem)) ? check.service : [];
+  });
+  return (await Promise.all(looks)).flat();
+}

@@ -1,0 +1,55 @@
+import { errorTail } from "../../../components/lib/util/run.ts";
+import type { HostAccess } from "../../../stacks/settings/access.ts";
+import { LabError } from "../../hosts/errors.ts";
+import { type FactScript, readFacts, shellScript } from "../../hosts/facts.ts";
+import type { Finding } from "../../hosts/finding.ts";
+import { runOverSsh } from "../../hosts/overSsh.ts";
+import { hasStore, type Outputs } from "../state/outputs.ts";
+import { stepFor } from "./step.ts";
+
+const SCRIPT = new URL("endpoints.sh", import.meta.url);
+/** Time limits of both verbs on a host of usual speed. */
+const LOOK_MS = 60_000;
+const RELEASE_MS = 180_000;
+
+/** Releases what a crash of a host has left in the cluster store, so that containers cannot start. */
+export async function endpointSteps(outputs: Outputs): Promise<Finding[]> {
+  // Unreachable hosts are skipped: the checks report them.
+  const found = await Promise.all(
+    withStore(outputs).map((host) => endpointsOn(host, "stale", LOOK_MS).catch(() => [])),
+  );
+  const stale = found.flat();
+  return stepFor(stale, {
+    id: "endpoint-stale",
+    what: `a crash, or a stop without a quorum of etcd, has left endpoints in the cluster store, so containers cannot reuse their names: ${stale.join(", ")}`,
+    fix:
+      "docker network disconnect --force removes the endpoints, and an engine that cannot attach containers after the crash " +
+      "is restarted; the containers keep their networks",
+    repair: () => release(withStore(outputs).filter((_, index) => found[index]?.length)),
+  });
+}
+
+type StoreHost = readonly [name: string, access: HostAccess];
+
+const withStore = (outputs: Outputs): StoreHost[] =>
+  Object.entries(outputs.hosts).filter(([host]) => hasStore(outputs, host));
+
+export const releaseEndpoints = (outputs: Outputs): Promise<void> => release(withStore(outputs));
+
+async function release(hosts: readonly StoreHost[]): Promise<void> {
+  const left = await Promise.all(hosts.map((host) => endpointsOn(host, "release", RELEASE_MS)));
+  if (left.flat().length === 0) return;
+  throw new LabError(`these endpoints could not be removed: ${left.flat().join(", ")}; check that etcd has a quorum`);
+}
+
+/** Runs a verb of endpoints.sh; returns the endpoints that it prints. */
+async function endpointsOn([name, access]: StoreHost, call: FactScript["call"], limitMs: number): Promise<string[]> {
+  const { slowness = 1 } = access;
+  const script = shellScript([{ script: SCRIPT, call }]);
+  const printed = await runOverSsh(access, script, { timeoutMs: limitMs * slowness }).catch((error) => {
+    throw new LabError(`the endpoints of ${name} could not be removed: ${errorTail(error, 3)}`);
+  });
+  return readFacts(printed)
+    .all("endpoint")
+    .map((line) => `${line.split(" ")[0]} on ${name}`);
+}

@@ -1,0 +1,172 @@
+import { failureTolerance } from "../../../components/etcd-cluster/settings.ts";
+import { errorTail } from "../../../components/lib/util/run.ts";
+import { LabError } from "../../hosts/errors.ts";
+import { type Facts, readFacts, shellScript } from "../../hosts/facts.ts";
+import type { Finding } from "../../hosts/finding.ts";
+import { runOverSsh } from "../../hosts/overSsh.ts";
+import { hostNamed, hostSessions } from "../../hosts/sessions.ts";
+import { managersOf } from "../../hosts/swarm.ts";
+import { markOf } from "../../verify/declared/ours.ts";
+import { type Outputs, readOutputs } from "../state/outputs.ts";
+import { pulumi, replace } from "../state/pulumi.ts";
+import { type Resource, readExport, scriptNameOf, urnsOf } from "../state/stackExport.ts";
+import { stepOn } from "./step.ts";
+import { type FoundSwarm, lanAddress, type NodeState } from "./swarmNodes.ts";
+
+const NODE = new URL("../../../components/swarm-cluster/node.sh", import.meta.url);
+/** Time limit of a verb of that script on a host of usual speed. */
+const NODE_MS = 240_000;
+/** Time for a node to become a manager. */
+const ROLE_MS = 60_000;
+
+/** The steps after which Pulumi can give each node of a swarm its place again, and {@link isHeld} if it must not be recreated. */
+export function lossSteps(environment: string, swarm: FoundSwarm | undefined): Finding[] {
+  if (!swarm) return [];
+  const { managers, states, hasQuorum, off, demoted, gone } = swarm;
+  const first = managers.find((name) => !gone.includes(name));
+  if (first === undefined) return withoutManagers(environment, swarm);
+  const all = [...states.keys()];
+  const are = (names: readonly string[], ...wanted: NodeState[]) =>
+    names.filter((name) => wanted.includes(states.get(name) ?? "silent"));
+  const lost = are(managers, "left", "removed");
+  const [survivor = "", ...others] = are(managers, "there");
+  const goesAlone = !hasQuorum && lost.length > failureTolerance(managers.length) && survivor !== "";
+  // Data without a majority may be the last copy.
+  const excluded = hasQuorum ? are(all, "excluded") : [];
+  const rejoins = survivor !== "" && [...lost, ...excluded].includes(first);
+  const holders =
+    hasQuorum || goesAlone ? are(managers, "apart") : are(managers, "there", "apart", "excluded", "silent");
+  return [
+    ...stepOn(goesAlone ? [survivor] : [], {
+      id: "majority-lost",
+      what: `no quorum of managers: ${lost.join(", ")} lost their data, so a majority cannot be restored`,
+      fix:
+        `copies the managers' data on ${survivor}, then docker swarm init --force-new-cluster there makes it the only manager; ` +
+        "services and networks are kept, and the others join again",
+      repair: () => goOnAlone(environment, survivor, others),
+    }),
+    ...stepOn(rejoins && off.includes(first) ? [first] : [], {
+      id: "node-stopped",
+      what: `the practice node ${first} is gone`,
+      fix: "npx pulumi up --target creates it again",
+      repair: () => recreate(environment, first),
+    }),
+    ...stepOn(excluded, {
+      id: "node-excluded",
+      what: `engines whose swarm node is damaged or unknown to the managers: ${excluded.join(", ")}`,
+      fix: "docker swarm leave --force there, since the others have a quorum and keep everything",
+      repair: () => leave(environment, excluded),
+    }),
+    ...stepOn(rejoins ? [first] : [], {
+      id: "first-manager-left",
+      what: `${first}, which lets the other nodes into the swarm, is not in a swarm itself`,
+      fix: `${first} joins the swarm again through another manager`,
+      repair: () => rejoin(environment, first),
+    }),
+    ...stepOn(demoted.includes(first) ? [first] : [], {
+      id: "first-manager-demoted",
+      what: `${first}, which gives the other nodes their roles, is not a manager`,
+      fix: "docker node promote on another manager",
+      repair: () => promote(environment, first),
+    }),
+    ...stepOn(survivor === "" && holders.length === 0 ? are([first], "left") : [], {
+      id: "swarm-lost",
+      what: "all managers have left the swarm, and its data is gone",
+      fix: "npx pulumi up --replace creates a new swarm, with the lab's networks and services; volumes are kept",
+      repair: async () => replace(environment, urnsOf(nodeScriptsOf(first, (await readExport(environment)).resources))),
+    }),
+    ...heldBy(environment, holders),
+  ];
+}
+
+/** The hosts of all managers are gone. A node that was promoted by hand may still have the swarm's data. */
+function withoutManagers(environment: string, { managers, states, workers }: FoundSwarm): Finding[] {
+  const members = [...states].flatMap(([name, state]) => (state === "left" || state === "removed" ? [] : name));
+  const holders = members.filter((name) => !workers.includes(name));
+  if (holders.length > 0) return heldBy(environment, holders);
+  return stepOn(members, {
+    id: "managers-gone",
+    what: `the swarm's data is gone with its managers: ${managers.join(", ")}`,
+    fix: `docker swarm leave --force on ${members.join(", ")}, so that the update creates a new swarm there; volumes are kept`,
+    repair: () => leave(environment, members),
+  });
+}
+
+const heldBy = (environment: string, holders: readonly string[]): Finding[] =>
+  stepOn(holders, {
+    id: "swarm-held",
+    what: `the swarm is not recreated, because its data may be on ${holders.join(", ")} only`,
+    fix:
+      "start the managers there (docker info says what is wrong), or if nothing is needed, " +
+      `docker swarm leave --force on each, then npx lab recover ${environment}`,
+  });
+
+/** The finding that keeps a swarm from being recreated, but allows other repairs. */
+export const isHeld = ({ id }: Finding): boolean => id === "swarm-held";
+
+async function goOnAlone(environment: string, survivor: string, others: readonly string[]): Promise<void> {
+  const outputs = await readOutputs(environment);
+  const copy = (await onNode(outputs, survivor, "go_alone")).get("copy");
+  console.log(`${survivor} is the only manager of the swarm; the old data is in ${copy} there`);
+  // They know only the old managers.
+  await leave(environment, others);
+}
+
+async function leave(environment: string, names: readonly string[]): Promise<void> {
+  const outputs = await readOutputs(environment);
+  for (const name of names) await onNode(outputs, name, "leave");
+}
+
+async function recreate(environment: string, name: string): Promise<void> {
+  if ((await pulumi(environment, ["up", "--refresh", "--target", "**PracticeNodes$**"])) === 0) return;
+  throw new LabError(`${name} could not be recreated; fix the errors above, then npx lab recover ${environment}`);
+}
+
+/** Runs a command on the first of the other managers on which it succeeds. */
+async function onOtherManager(environment: string, outputs: Outputs, first: string, command: readonly string[]) {
+  const sessions = hostSessions(outputs.hosts);
+  const managers = outputs.checks.flatMap((check) => (check.kind === "swarmNodes" ? managersOf(check) : []));
+  for (const manager of managers.filter((name) => name !== first)) {
+    const printed = await sessions(manager).runOrUndefined(command);
+    if (printed !== undefined) return { manager, printed };
+  }
+  throw new LabError(`no other manager answers for ${first}; start them, then npx lab recover ${environment}`);
+}
+
+/** The token, with which it joins as a manager, is never in an argument. */
+async function rejoin(environment: string, first: string): Promise<void> {
+  const outputs = await readOutputs(environment);
+  const token = ["docker", "swarm", "join-token", "--quiet", "manager"];
+  const { manager, printed: TOKEN } = await onOtherManager(environment, outputs, first, token);
+  await onNode(outputs, first, "rejoin", { TOKEN, JOIN: lanAddress(outputs, manager), OWNER: markOf(environment) });
+}
+
+async function promote(environment: string, first: string): Promise<void> {
+  const outputs = await readOutputs(environment);
+  const session = hostSessions(outputs.hosts)(first);
+  const id = await session.run(["docker", "info", "--format", "{{.Swarm.NodeID}}"]);
+  await onOtherManager(environment, outputs, first, ["docker", "node", "promote", id]);
+  await session.run(["sh", "-c", "until docker node ls --quiet; do sleep 0.5; done"], ROLE_MS);
+}
+
+/** The script that makes a host a node of the swarm, in a state. */
+const nodeScriptsOf = (name: string, resources: readonly Resource[]): Resource[] =>
+  resources.filter((each) => each.urn.includes("SwarmCluster$command:") && scriptNameOf(each) === `swarm-${name}`);
+
+/** Runs a verb of the script of a swarm's node. */
+async function onNode(
+  outputs: Outputs,
+  name: string,
+  verb: "go_alone" | "rejoin" | "leave",
+  variables: Readonly<Record<string, string>> = {},
+): Promise<Facts> {
+  const access = hostNamed(outputs.hosts, name);
+  const address = lanAddress(outputs, name);
+  const all = { ADDRESS: address, DATA_ADDRESS: address, ...variables };
+  const { slowness = 1 } = access;
+  const script = shellScript([{ script: NODE, variables: all, call: `set -e\n${verb}` }]);
+  const printed = await runOverSsh(access, script, { timeoutMs: NODE_MS * slowness }).catch((error) => {
+    throw new LabError(`${name}: ${errorTail(error, 3)}`);
+  });
+  return readFacts(printed);
+}

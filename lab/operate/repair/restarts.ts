@@ -1,0 +1,56 @@
+import { hostId } from "../../../components/lib/util/nodeId.ts";
+import type { TopologyNode } from "../../../stacks/topology/topology.ts";
+import { engineSettingsOf, enginesOf, hindrances, isLive, restartOf } from "../../hosts/engineSettings.ts";
+import type { Finding } from "../../hosts/finding.ts";
+import { lostByEngine, lostInWords } from "../../hosts/firewall/needed.ts";
+import { firewallOf } from "../../hosts/firewall/read.ts";
+import { hostSessions } from "../../hosts/sessions.ts";
+import { environmentOf } from "../../verify/declared/ours.ts";
+import { isWhollyOnHosts, type Outputs } from "../state/outputs.ts";
+import { step } from "./step.ts";
+
+/** How long an engine may take to stop its containers and to start again. */
+const RESTART_MS = 180_000;
+
+/**
+ * Restarts engines that have lost the firewall rules of their networks, or have stray threads. A restart that stops containers of
+ * other owners is left to a person.
+ */
+export async function restartSteps(environment: string, { hosts, topology }: Outputs): Promise<Finding[]> {
+  const all = hostSessions(hosts);
+  const names = Object.keys(hosts);
+  const engines = await enginesOf(names.map((name) => ({ name, session: all(name) })));
+  const hindered = hindrances(engines);
+  const local = isWhollyOnHosts({ hosts, topology }) ? [] : [undefined];
+  const looks = [...local, ...names].map(async (on): Promise<Finding[]> => {
+    const session = all(on);
+    const settings = on === undefined ? await engineSettingsOf(session) : engines.get(on);
+    const firewall = await firewallOf(session);
+    if (!settings) return [];
+    const lost = firewall ? lostByEngine(firewall, settings) : [];
+    const [hindrance] = (on !== undefined && hindered.get(on)) || [];
+    if (lost.length === 0 && hindrance === undefined) return [];
+    const running = [...(await session.containers()).values()].filter((each) => each.running);
+    const isOurs =
+      on === undefined
+        ? running.every((each) => environmentOf(each) === environment)
+        : isPracticeNode(topology.nodes, on);
+    const restart = String(restartOf(settings));
+    const id = lost.length > 0 ? "engine-rules" : "engine-gossip";
+    const what =
+      lost.length > 0
+        ? `the engine of ${on ?? "this host"} has lost firewall rules, which it writes when it starts: ${lostInWords(lost)}`
+        : (hindrance ?? "");
+    if (settings.isUnit && (isOurs || isLive(settings))) {
+      const repair = async () => void (await session.run(["systemctl", "restart", "docker"], RESTART_MS));
+      return [step({ id, what, fix: `restarts it: ${restart}`, repair })];
+    }
+    // A stray thread may have done no harm, which is no reason to stop containers of other owners.
+    return lost.length > 0 ? [step({ id, what, fix: restart })] : [];
+  });
+  return (await Promise.all(looks)).flat();
+}
+
+/** Whether a host is a container of the environment's: everything on it is. */
+const isPracticeNode = (nodes: readonly TopologyNode[], on: string): boolean =>
+  nodes.some(({ id, in: within }) => id === hostId(on) && within !== undefined);

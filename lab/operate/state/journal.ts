@@ -1,0 +1,89 @@
+import { linkSync, mkdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import { dirname, join } from "node:path";
+import * as z from "zod";
+import { errorTail } from "../../../components/lib/util/run.ts";
+import { writeDurably } from "../../../toolchain/copies.ts";
+import { OWN } from "../../../toolchain/environment.ts";
+import { LabError } from "../../hosts/errors.ts";
+import { parsed } from "../../hosts/readJson.ts";
+import type { HostSession } from "../../hosts/session.ts";
+import { hostSessions } from "../../hosts/sessions.ts";
+import { hostsIn, recordedResources } from "./stackExport.ts";
+
+/** A running drill. It has the whole script that undoes it, so any later release can. */
+const Journal = z.object({
+  drill: z.string(),
+  symptom: z.string(),
+  /** Id of the node where the symptom shows. */
+  node: z.string(),
+  /** How many hints were given. */
+  hints: z.int(),
+  on: z.string().optional(),
+  undo: z.string(),
+});
+export type Journal = z.infer<typeof Journal>;
+
+const SCRIPT_MS = 90_000;
+
+const fileOf = (environment: string): string => join(OWN, "drills", `${encodeURIComponent(environment)}.json`);
+
+export function readJournal(environment: string): Journal | undefined {
+  const file = fileOf(environment);
+  if (!statSync(file, { throwIfNoEntry: false })) return undefined;
+  const { data } = Journal.safeParse(parsed(readFileSync(file, "utf8")));
+  if (!data) throw new LabError(`${file} is damaged; remove it, then run npx lab recover ${environment}`);
+  return data;
+}
+
+export const updateJournal = (environment: string, journal: Journal, file = fileOf(environment)): void =>
+  writeDurably(file, Buffer.from(JSON.stringify(journal)));
+
+/** Of two drills that start at once, one is refused. */
+export function beginJournal(environment: string, journal: Journal): void {
+  const file = fileOf(environment);
+  const draft = `${file}.new-${process.pid}`;
+  mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
+  updateJournal(environment, journal, draft);
+  try {
+    linkSync(draft, file);
+  } catch (error) {
+    refuseRunning(environment);
+    throw error;
+  } finally {
+    rmSync(draft);
+  }
+}
+
+export function refuseRunning(environment: string): void {
+  const running = readJournal(environment);
+  if (running) throw new LabError(`the drill ${running.drill} is running; end it: npx lab drill ${environment} --stop`);
+}
+
+/** Runs a script of a drill. The lock makes an undo wait for a change whose command was killed. */
+export const runLocked = (session: HostSession, script: string): Promise<string> =>
+  session.run(["flock", "/run", "sh", "-eus"], SCRIPT_MS, `(\n${script}\n) </dev/null >/dev/null`);
+
+/** Undoes the running drill, and returns its name. If that fails, the journal stays. */
+export async function undoDrill(environment: string): Promise<string | undefined> {
+  const journal = readJournal(environment);
+  if (!journal) return undefined;
+  const { drill, on, undo } = journal;
+  const hosts = on === undefined ? {} : hostsIn(await recordedResources({ stack: environment }));
+  const failed = (why: string) =>
+    new LabError(
+      `the drill ${drill} could not be undone on ${on ?? "this host"}: ${why}; try again, or give it up by removing ${fileOf(environment)}`,
+    );
+  if (on !== undefined && !(on in hosts)) throw failed("the state has no such host");
+  await runLocked(hostSessions(hosts)(on), undo).catch((error) => {
+    throw failed(errorTail(error, 1));
+  });
+  rmSync(fileOf(environment), { force: true });
+  return drill;
+}
+
+/** Undoes a drill before an update or a destroy. A failure does not stop these: they may be what brings its host back. */
+export const endDrill = (environment: string): Promise<void> =>
+  undoDrill(environment).then(
+    (drill) => void (drill && console.error(`The drill ${drill} is undone.`)),
+    (error: Error) => console.error(`warning: ${error.message}`),
+  );

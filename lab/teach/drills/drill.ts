@@ -1,0 +1,62 @@
+import { readScript } from "../../../components/host-script/scriptText.ts";
+import { hostId } from "../../../components/lib/util/nodeId.ts";
+import { errorTail } from "../../../components/lib/util/run.ts";
+import { LabError } from "../../hosts/errors.ts";
+import { distinct, type Finding } from "../../hosts/finding.ts";
+import { beginJournal, refuseRunning, runLocked, undoDrill } from "../../operate/state/journal.ts";
+import { select } from "../../verify/checks/select.ts";
+import { type Result, verify } from "../../verify/checks/verify.ts";
+import { type Context, environmentHost } from "../../verify/findings/context.ts";
+import { causesOf } from "../../verify/findings/failedCheck.ts";
+import type { Change } from "./breaks.ts";
+import { DRILLS, type Drill } from "./catalogue.ts";
+import { nodeNamed } from "./objects.ts";
+
+const FUNCTIONS = readScript(new URL("undo.sh", import.meta.url));
+
+/** The drills for the labs of an environment. */
+export const drillsOf = ({ outputs }: Context): Drill[] =>
+  DRILLS.filter(({ lab }) => outputs.checks.some((check) => check.lab === lab));
+
+/** The whole scripts of a drill. */
+export async function changeOf(context: Context, { breaks }: Pick<Drill, "breaks">): Promise<Change> {
+  const { on, apply, undo } = await breaks(context);
+  return { on, apply: `${FUNCTIONS}\n${apply}`, undo: `${FUNCTIONS}\n${undo}` };
+}
+
+/** Breaks a healthy lab. A drill without effect is undone and refused. */
+export async function start(context: Context, drill: Drill, onOwnHosts: boolean): Promise<void> {
+  const { environment } = context;
+  const { name, lab, symptom, shows } = drill;
+  refuseRunning(environment);
+  const { on, apply, undo } = await changeOf(context, drill);
+  if (isUsersHost(context, on) && !onOwnHosts)
+    throw new LabError(`this drill changes your host ${on}; allow that with --yes-on-my-hosts`);
+  if ((await failing(context, lab)).length > 0)
+    throw new LabError(`the lab ${lab} is already broken; run npx lab recover ${environment}`);
+  beginJournal(environment, { drill: name, symptom, node: nodeNamed(context, shows.at).id, hints: 0, on, undo });
+  try {
+    await runLocked(environmentHost(context, on).session, apply);
+    if ((await failing(context, shows.check)).length === 0) throw new Error("it has no effect on this host");
+  } catch (error) {
+    await undoDrill(environment);
+    throw new LabError(`the drill ${name} did not start: ${errorTail(error, 1)}`);
+  }
+}
+
+function isUsersHost({ outputs }: Context, on: string | undefined): boolean {
+  const node = outputs.topology.nodes.find(({ id }) => id === hostId(on));
+  return on !== undefined && node?.in === undefined && node?.facts.machine === undefined;
+}
+
+/** The failed checks among those of a lab, or with an id. */
+export const failing = async ({ outputs }: Context, which: string): Promise<Result[]> =>
+  (await verify({ ...outputs, checks: select(outputs.checks, [which]) })).filter(({ passed }) => !passed);
+
+/** What is wrong behind a drill's symptom. */
+export async function causes(context: Context, { shows }: Drill): Promise<Finding[]> {
+  const found = await Promise.all(
+    select(context.outputs.checks, [shows.check]).map((check) => causesOf(context, check)),
+  );
+  return distinct(found.flat()).filter(({ level }) => level === "problem");
+}

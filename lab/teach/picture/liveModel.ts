@@ -1,0 +1,79 @@
+import { hostOf, nodeId } from "../../../components/lib/util/nodeId.ts";
+import type { Topology, TopologyLink } from "../../../stacks/topology/topology.ts";
+import { observe } from "../../hosts/observe.ts";
+import { ifSeen } from "../../hosts/probeError.ts";
+import type { ObservedHost } from "../../hosts/session.ts";
+import { readJournal } from "../../operate/state/journal.ts";
+import type { Outputs } from "../../operate/state/outputs.ts";
+import { verify } from "../../verify/checks/verify.ts";
+import { contextOf } from "../../verify/findings/context.ts";
+import { unexpectedOn } from "../../verify/findings/presence.ts";
+import { withMarks } from "./checkMarks.ts";
+import { canBeSeen, type Placed, type Seen, seeLink, seeNode } from "./live.ts";
+import { linkId, type Model, type ModelCheck, offlineModel } from "./model.ts";
+
+/** The topology with its live state and the results of its checks. */
+export async function liveModel(environment: string, outputs: Outputs): Promise<Model> {
+  const { topology } = outputs;
+  const generatedAt = new Date().toISOString().replace(/\.\d+/, "");
+  const { here, hosts } = contextOf(environment, outputs);
+  const reached = (await Promise.all(hosts.map(async (host) => ((await canBeSeen(host)) ? [host] : [])))).flat();
+  const whole = offlineModel(environment, await withUnexpected(environment, topology, reached));
+  const answering = hosts.includes(here) ? reached : [here, ...reached];
+  const places = new Map(
+    whole.nodes.map((node): [string, Placed] => {
+      const on = hostOf(node.id);
+      return [node.id, { node, host: answering.find((host) => host.on === on) }];
+    }),
+  );
+  const placeOf = (id: string) => places.get(id) as Placed;
+  const [nodes, links] = await Promise.all([
+    Promise.all(whole.nodes.map(({ id }) => seeNode(placeOf(id)))),
+    Promise.all(whole.links.map((link) => seeLink(link, placeOf(link.from), placeOf(link.to)))),
+  ]);
+  // Afterwards: checks send packets and briefly run a container.
+  const checks = withMarks(environment, topology, await verify(outputs));
+  const expected = new Set([...topology.nodes.map(({ id }) => id), ...topology.links.map(linkId)]);
+  const failures = checks.filter(({ passed }) => !passed);
+  const drill = readJournal(environment);
+  const seen = <T extends { readonly id: string }>(part: T, found: Seen | undefined) => ({
+    ...part,
+    ...found,
+    ...(drill?.node === part.id && { live: { ...found?.live, symptom: drill.symptom } }),
+    ...(!expected.has(part.id) && { state: "unexpected" as const }),
+    failed: failures.filter((check) => blames(check, part.id)).map(({ id }) => id),
+  });
+  return {
+    ...whole,
+    live: true,
+    generatedAt,
+    nodes: whole.nodes.map((node, index) => seen(node, nodes[index])),
+    links: whole.links.map((link, index) => seen(link, links[index])),
+    checks,
+  };
+}
+
+/** Whether a failed check concerns a part: its links if it is about a path, else its nodes. */
+const blames = ({ nodes, links }: ModelCheck, id: string): boolean => (links.length > 0 ? links : nodes).includes(id);
+
+/** The topology plus objects that carry the environment's labels and are not in it. */
+async function withUnexpected(
+  environment: string,
+  topology: Topology,
+  hosts: readonly ObservedHost[],
+): Promise<Topology> {
+  const nodes = [...topology.nodes];
+  const links = [...topology.links];
+  for (const host of hosts) {
+    const unexpected = (await ifSeen(unexpectedOn(environment, topology, host))) ?? [];
+    nodes.push(...unexpected);
+    const containers = await observe(host.session).containers();
+    for (const { id: from, name } of unexpected.filter(({ kind }) => kind === "container")) {
+      const cables = Object.keys(containers.get(name)?.addresses ?? {}).map(
+        (network): TopologyLink => ({ kind: "veth", from, to: nodeId("network", network, host.on), facts: {} }),
+      );
+      links.push(...cables.filter(({ to }) => nodes.some(({ id }) => id === to)));
+    }
+  }
+  return { nodes, links };
+}

@@ -1,0 +1,54 @@
+import { hostOf } from "../../../components/lib/util/nodeId.ts";
+import { ifSeen } from "../../hosts/probeError.ts";
+import { type Atlas, atlasOf } from "../../network/trace/atlas.ts";
+import { type End, endAt, isAstray, traceBetween } from "../../network/trace/ends.ts";
+import { certainDrop } from "../../network/trace/firewall.ts";
+import { objectOf } from "../../network/trace/objects.ts";
+import { endingOf, nameOf } from "../../network/trace/path.ts";
+import type { Context } from "../../verify/findings/context.ts";
+import type { LivePath, LivePaths, Model } from "./model.ts";
+
+/** The kernels' paths between the hosts, containers and namespaces of a picture, as `lab explain` traces them. Sends nothing. */
+export async function livePaths(context: Context, { nodes }: Model): Promise<LivePaths> {
+  const atlas = atlasOf(context);
+  const isUp = (on: string | undefined) =>
+    nodes.some(({ id, kind, state }) => kind === "host" && hostOf(id) === on && state === "up");
+  const wanted = nodes.filter(({ id, kind }) => ["host", "container", "namespace"].includes(kind) && isUp(hostOf(id)));
+  const found = await Promise.all(wanted.map(({ id }) => ifSeen(endAt(atlas, id))));
+  const ends = found.flatMap((end) => (end?.netns.inode === undefined ? [] : end));
+  const drawn = new Set(nodes.map(({ id }) => id));
+  const pairs = ends.flatMap((from) =>
+    ends.map(async (to) => {
+      const path = from.netns === to.netns ? undefined : await ifSeen(pathOf(atlas, from, to, drawn));
+      return path ? [[`${from.id} ${to.id}`, path] as const] : [];
+    }),
+  );
+  return Object.fromEntries((await Promise.all(pairs)).flat());
+}
+
+async function pathOf(atlas: Atlas, from: End, to: End, drawn: ReadonlySet<string>): Promise<LivePath> {
+  const path = await traceBetween(atlas, from, to);
+  if (!path) return { steps: [], blocked: `${to.name} has no address` };
+  const drop = await certainDrop(path);
+  const down = path.hops.find(({ device }) => device.state === "down");
+  const cut = path.hops.findIndex((hop) => hop === down || hop === drop?.after);
+  const steps: { to: string; by: string }[] = [];
+  let entries: string[] = [];
+  for (const hop of path.hops.slice(0, cut < 0 ? undefined : cut + 1).filter(({ isTunnelled }) => !isTunnelled)) {
+    const id = await objectOf(atlas, hop, path.hops);
+    entries.push([hop.device.name, ...hop.entries].join("; "));
+    if (!drawn.has(id) || id === (steps.at(-1)?.to ?? from.id)) continue;
+    steps.push({ to: id, by: entries.join(" → ") });
+    entries = [];
+  }
+  if (cut >= 0)
+    return {
+      steps,
+      blocked: down && path.hops[cut] === down ? `${nameOf(down)} is down` : `a rule drops it: ${drop?.rule.text}`,
+    };
+  const blocked =
+    endingOf(path) ?? (isAstray(path, to.netns) ? `${path.flow.destination} leads to ${path.at.name}` : undefined);
+  if (blocked === undefined && steps.at(-1)?.to !== to.id)
+    steps.push({ to: to.id, by: entries.join(" → ") || "the same network namespace" });
+  return { steps, blocked };
+}

@@ -1,0 +1,31 @@
+import { failureTolerance } from "../../../../components/etcd-cluster/settings.ts";
+import { counted } from "../../../../components/lib/util/lists.ts";
+import { etcdRoom, roomProblems } from "../../../hosts/etcd/room.ts";
+import { etcdHealthy, etcdMembers, etcdVersion } from "../../../hosts/etcd.ts";
+import { checkKind } from "../kind.ts";
+
+export default checkKind("quorum", {
+  how: "a v2 quorum read is made, which needs a majority; each member is asked for its version, and the local one for alarms, database size and disk space",
+  mayBe: "members that are stopped or cannot reach each other, a full disk, or a database at its quota",
+  async probe({ on, members }, sessions) {
+    const session = sessions(on);
+    const names = Object.keys(members).sort();
+    const [healthy, known = [], room, ...answers] = await Promise.all([
+      etcdHealthy(session),
+      etcdMembers(session),
+      etcdRoom(session, on, Object.values(members)),
+      ...Object.values(members).map((url) => etcdVersion(session, url)),
+    ]);
+    const answering = answers.filter((answer) => answer !== undefined).length;
+    const alive = `${answering} of ${names.length} members answer ${on}`;
+    const problems = (room ? roomProblems(room) : []).map(({ what }) => `; ${what}`).join("");
+    const failed = (actual: string) => ({ passed: false, actual: `${actual}${problems}` });
+    if (!healthy)
+      return failed(
+        `no quorum: ${alive}, and ${names.length} tolerate ${counted(failureTolerance(names.length), "failure")}`,
+      );
+    if (room?.alarms === undefined) return failed(`quorum, ${alive}; its alarms cannot be read`);
+    const isWhole = known.map(({ name }) => name).join() === names.join() && answering === names.length;
+    return problems === "" ? { passed: isWhole, actual: `healthy, ${alive}` } : failed(`quorum, ${alive}`);
+  },
+});

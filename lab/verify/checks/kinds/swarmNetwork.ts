@@ -1,0 +1,31 @@
+import * as z from "zod";
+import { readJson } from "../../../hosts/readJson.ts";
+import { inspected } from "../../../hosts/sessions.ts";
+import { swarmNodes } from "../../../hosts/swarm.ts";
+import { checkKind } from "../kind.ts";
+
+const Inspected = z.array(
+  z.object({
+    Scope: z.string(),
+    Attachable: z.boolean(),
+    IPAM: z.object({ Config: z.array(z.object({ Subnet: z.string() })).nullable() }),
+  }),
+);
+
+export default checkKind("swarmNetwork", {
+  how: "a manager is asked for the network: its scope must be the swarm, and its subnet and settings must match the lab's",
+  mayBe: "a network that was removed by hand, or recreated with different settings",
+  async probe({ on, network, expect }, sessions) {
+    const described = await inspected(on, sessions(on).run, "network", [network]);
+    const [found] = readJson(Inspected, described, "docker network inspect");
+    if (!found) {
+      // An engine that is cut off from the managers says the same; then this throws.
+      await swarmNodes(sessions(on));
+      return { passed: false, actual: `there is no network ${network}` };
+    }
+    const subnet = (found.IPAM.Config ?? []).map(({ Subnet }) => Subnet).join(", ");
+    const passed = found.Scope === "swarm" && found.Attachable === expect.attachable && subnet === expect.subnet;
+    const actual = `scope ${found.Scope}, ${found.Attachable ? "attachable" : "for tasks only"}, subnet ${subnet || "none"}`;
+    return { passed, actual };
+  },
+});

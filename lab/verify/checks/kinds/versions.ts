@@ -1,0 +1,15 @@
+import { etcdVersion } from "../../../hosts/etcd.ts";
+import { checkKind } from "../kind.ts";
+
+export default checkKind("versions", {
+  how: "each host's etcd is asked for its version: all must have the same one, from 3.3 to 3.5",
+  mayBe: "a stopped member, or an upgrade on only one host",
+  async probe({ hosts }, sessions) {
+    const found = await Promise.all(
+      hosts.map(async (host) => (await etcdVersion(sessions(host))) ?? `none on ${host}`),
+    );
+    const distinct = [...new Set(found)];
+    const passed = distinct.length === 1 && /^3\.[345]\./.test(distinct[0] ?? "");
+    return { passed, actual: `etcd ${distinct.join(" and ")}` };
+  },
+});

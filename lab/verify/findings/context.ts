@@ -1,0 +1,64 @@
+import { objectName } from "../../../components/lib/util/identity.ts";
+import type { Finding } from "../../hosts/finding.ts";
+import { expectedMachines, machineNames, readMachines } from "../../hosts/machines.ts";
+import type { ObservedHost } from "../../hosts/session.ts";
+import { hostSessions } from "../../hosts/sessions.ts";
+import { placed, type Shell, sh } from "../../hosts/shell.ts";
+import { identityOf } from "../../operate/state/environments.ts";
+import { isWhollyOnHosts, type Outputs } from "../../operate/state/outputs.ts";
+import { markOf } from "../declared/ours.ts";
+import { machineFaults } from "./machine.ts";
+
+export interface EnvironmentHost extends ObservedHost {
+  /** Returns the faults of its virtual machine; undefined for any other host. */
+  readonly machine?: () => Promise<Finding[]>;
+}
+
+/** An environment as recorded in its state, and the hosts that can be inspected. */
+export interface Context {
+  readonly environment: string;
+  readonly outputs: Outputs;
+  readonly here: EnvironmentHost;
+  /** This host first, unless nothing of the environment is on it. */
+  readonly hosts: readonly EnvironmentHost[];
+}
+
+export function contextOf(environment: string, outputs: Outputs): Context {
+  const all = hostSessions(outputs.hosts);
+  const here = { name: "this host", on: undefined, session: all(undefined) };
+  const machines = machineNames(outputs.topology);
+  const machine = (host: string) => async () => {
+    const seen = await readMachines(here.session);
+    const owner = markOf(environment);
+    const found = expectedMachines(machines, owner, seen)?.find((each) => each.host === host);
+    return found ? machineFaults(found, environment) : [];
+  };
+  const hosts = Object.keys(outputs.hosts).map((on) => ({
+    name: on,
+    on,
+    session: all(on),
+    ...(machines.has(on) && { machine: machine(on) }),
+  }));
+  return { environment, outputs, here, hosts: isWhollyOnHosts(outputs) ? hosts : [here, ...hosts] };
+}
+
+/** This host alone, for questions about containers of no environment. */
+export function bareContext(): Context {
+  const here = { name: "this host", on: undefined, session: hostSessions()(undefined) };
+  const outputs = { urls: {}, hosts: {}, checks: [], topology: { nodes: [], links: [] } };
+  return { environment: "", outputs, here, hosts: [here] };
+}
+
+export const isLab = ({ environment }: Context): boolean => environment !== "";
+
+/** Returns the host of that name; this host if there is none. */
+export const environmentHost = ({ hosts, here }: Context, on: string | undefined): EnvironmentHost =>
+  hosts.find((host) => host.on === on) ?? here;
+
+/** The names that an object named by the user may have. The environment's own is first: `practice` may have the bare one. */
+export const namesOf = ({ environment }: Context, base: string): string[] => [
+  ...new Set([objectName(identityOf(environment), base), base]),
+];
+
+/** Returns the command that makes Pulumi restore everything to what the program declares. */
+export const upAgain = ({ environment }: Context): Shell => placed(sh`npx pulumi up -s ${environment} --refresh`);

@@ -1,0 +1,88 @@
+import { type Finding, onHost, problem } from "../../hosts/finding.ts";
+import type { Interface } from "../../hosts/interfaces.ts";
+import { netnsExec } from "../../hosts/netnsExec.ts";
+import { observe } from "../../hosts/observe.ts";
+import { sh } from "../../hosts/shell.ts";
+import { neighbourFaults } from "../../network/faults/routes.ts";
+import { type Context, type EnvironmentHost, upAgain } from "./context.ts";
+import { type ExpectedEnd, endsOf } from "./expected.ts";
+import { judged } from "./unseen.ts";
+
+const LOOPBACK = { interface: "lo", address: "127.0.0.1/8" };
+
+export const namespaceFaults = (context: Context, host: EnvironmentHost, name: string): Promise<Finding[]> =>
+  judged(host, faultsOf(context, host, name));
+
+async function faultsOf(context: Context, host: EnvironmentHost, name: string): Promise<Finding[]> {
+  const seen = observe(host.session);
+  if (!(await seen.namespaces()).includes(name)) {
+    const what = `there is no network namespace ${name} on ${host.name}: it was deleted, or the host was rebooted`;
+    return [problem("namespace-missing", what, upAgain(context))];
+  }
+  const inside = await seen.inside(name);
+  const ends = endsOf(context.outputs.topology, name, host.on);
+  if (!ends) return [];
+  const strange = inside.filter((each) => each.name !== "lo" && !ends.some((end) => end.interface === each.name));
+  return onHost(host.on, [
+    ...addressFaults(name, inside, LOOPBACK),
+    ...ends.flatMap((end) => [...carrierFaults(inside, end), ...addressFaults(name, inside, end)]),
+    ...strange.map((each) => {
+      const what = `the namespace ${name} has an unexpected interface: ${each.name}`;
+      return problem("interface-extra", what, sh`ip -n ${name} link delete ${each.name}`);
+    }),
+    ...(await neighbourFaults(host, name, netnsExec(name))),
+  ]);
+}
+
+/** Both ends of a veth pair give the same finding, so that it is shown once. */
+function downFault(namespace: string, name: string, peer: string | undefined): Finding {
+  const effect = peer === undefined ? "it passes no traffic" : `its other end, ${peer}, has no carrier`;
+  const what = `${name} in the namespace ${namespace} is down, so ${effect}`;
+  return problem("interface-down", what, sh`ip -n ${namespace} link set ${name} up`);
+}
+
+const carrierFaults = (inside: readonly Interface[], { interface: own, other }: ExpectedEnd): Finding[] =>
+  inside.some((each) => each.name === own && each.state === "unplugged")
+    ? [downFault(other.namespace, other.interface, own)]
+    : [];
+
+/** Returns the faults of an interface that must exist, be up, and have exactly one address. */
+function addressFaults(
+  namespace: string,
+  inside: readonly Interface[],
+  wanted: Omit<ExpectedEnd, "other"> & Partial<ExpectedEnd>,
+): Finding[] {
+  const found = inside.find((each) => each.name === wanted.interface);
+  const is = `${wanted.interface} in the namespace ${namespace}`;
+  if (!found) {
+    const what = `${is} is missing: deleting either end of a veth pair, or its namespace, deletes both ends`;
+    return [problem("interface-missing", what)];
+  }
+  const { state, addresses } = found;
+  const counted =
+    addresses.length > 1
+      ? `there are ${addresses.length} addresses on ${is}, but the lab gives it one`
+      : `${is} has the wrong address`;
+  const ip = sh`ip -n ${namespace}`;
+  return [
+    ...(state === "down" ? [downFault(namespace, wanted.interface, wanted.other?.interface)] : []),
+    ...(addresses.includes(wanted.address)
+      ? []
+      : [
+          problem(
+            "address-missing",
+            `${is} lacks the address ${wanted.address}`,
+            sh`${ip} address add ${wanted.address} dev ${wanted.interface}`,
+          ),
+        ]),
+    ...addresses
+      .filter((each) => each !== wanted.address)
+      .map((each) =>
+        problem(
+          "address-extra",
+          `${counted}: ${each} is not the lab's`,
+          sh`${ip} address del ${each} dev ${wanted.interface}`,
+        ),
+      ),
+  ];
+}
