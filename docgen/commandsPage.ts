@@ -2,8 +2,9 @@ import { readdirSync } from "node:fs";
 import type { Command } from "commander";
 
 const FOLDER = new URL("../lab/commands/", import.meta.url);
+const VERBS = readdirSync(FOLDER).filter((folder) => folder !== "terminal");
 const COMMANDS: readonly Command[] = await Promise.all(
-  readdirSync(FOLDER).map(async (verb) => (await import(`${FOLDER}${verb}/command.ts`))[`${verb}Command`]()),
+  VERBS.map(async (verb) => (await import(`${FOLDER}${verb}/command.ts`))[`${verb}Command`]()),
 );
 
 /** What to run, with the verbs and options of `lab` as in their `--help`. */

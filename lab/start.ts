@@ -1,11 +1,13 @@
 import { PROJECT } from "../toolchain/environment.ts";
 import { main } from "../toolchain/main.ts";
 import { agreed, isAtTerminal } from "./commands/terminal/confirm.ts";
+import { directions } from "./commands/terminal/directions.ts";
+import { findingsBeforeUp, hasProblem, report, withoutRepeats } from "./commands/terminal/findings.ts";
+import { containerTable } from "./commands/terminal/inspectTables.ts";
 import { verifyInSight } from "./commands/terminal/progress.ts";
 import { conclusion, labSummary, resultTable } from "./commands/terminal/results.ts";
 import { LabError } from "./hosts/errors.ts";
 import { runDoctor } from "./operate/doctor/doctor.ts";
-import { findingsBeforeUp, hasProblem, report, withoutRepeats } from "./operate/doctor/report.ts";
 import { useBackendOf } from "./operate/state/chooseBackend.ts";
 import { dataLossWarning } from "./operate/state/dataLoss.ts";
 import { requireEngine } from "./operate/state/engineIdentity.ts";
@@ -17,8 +19,7 @@ import { hasStack, makeStack } from "./operate/state/pulumi.ts";
 import { refuseBrokenSettings } from "./operate/state/settingsFile.ts";
 import { up } from "./operate/state/up.ts";
 import type { Result } from "./verify/checks/verify.ts";
-import { directions } from "./verify/inspect/directions.ts";
-import { containerTable, inspect } from "./verify/inspect/inspect.ts";
+import { inspect } from "./verify/inspect/inspect.ts";
 import { setUpFor } from "./workstation.ts";
 
 const DEFAULT_ENVIRONMENT = "practice";

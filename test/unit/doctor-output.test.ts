@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
+import { findingsBeforeUp, withoutRepeats } from "../../lab/commands/terminal/findings.ts";
 import { type Finding, problem, warning } from "../../lab/hosts/finding.ts";
-import { findingsBeforeUp, withoutRepeats } from "../../lab/operate/doctor/report.ts";
 
 const ids = (findings: readonly Finding[]) => findings.map(({ id }) => id);
 

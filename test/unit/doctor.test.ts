@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { hasProblem, report } from "../../lab/commands/terminal/findings.ts";
 import { readFacts } from "../../lab/hosts/facts.ts";
 import type { Finding } from "../../lab/hosts/finding.ts";
 import { HOST_PORTS } from "../../lab/hosts/hostPorts.ts";
@@ -16,7 +17,6 @@ import { judgeChecks, judgeHost, type PlannedHost } from "../../lab/operate/doct
 import { imagesOf, labsHere, labsOfUser, modulesOf } from "../../lab/operate/doctor/needs.ts";
 import { judgePassphrase } from "../../lab/operate/doctor/passphrase.ts";
 import { hasHadQuorum } from "../../lab/operate/doctor/quorum.ts";
-import { hasProblem, report } from "../../lab/operate/doctor/report.ts";
 import { judgeSourceAddress } from "../../lab/operate/doctor/sourceAddress.ts";
 import { passphrase } from "../../lab/operate/doctor/state.ts";
 import { judgeWritable } from "../../lab/operate/doctor/writable.ts";

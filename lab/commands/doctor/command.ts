@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import { runDoctor } from "../../operate/doctor/doctor.ts";
-import { hasProblem, report } from "../../operate/doctor/report.ts";
+import { hasProblem, report } from "../terminal/findings.ts";
 import { jsonOf } from "../terminal/json.ts";
 
 export const doctorCommand = (): Command =>

@@ -1,7 +1,8 @@
 import { Command } from "commander";
 import { requireEngine } from "../../operate/state/engineIdentity.ts";
 import { readOutputs } from "../../operate/state/outputs.ts";
-import { inspect, inspectCode, inspectTables } from "../../verify/inspect/inspect.ts";
+import { inspect, inspectCode } from "../../verify/inspect/inspect.ts";
+import { inspectTables } from "../terminal/inspectTables.ts";
 import { jsonOf } from "../terminal/json.ts";
 
 export const inspectCommand = (): Command =>

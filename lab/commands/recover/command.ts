@@ -1,11 +1,11 @@
 import { Command, Option } from "commander";
 import type { Finding } from "../../hosts/finding.ts";
 import { type Plan, planFor } from "../../operate/repair/plan.ts";
-import { type Recovered, recover } from "../../operate/repair/recover.ts";
 import { requireSettings } from "../../operate/state/environments.ts";
 import { agreed } from "../terminal/confirm.ts";
 import { jsonOf } from "../terminal/json.ts";
 import { resultTable, tally } from "../terminal/results.ts";
+import { type Recovered, recover } from "./run.ts";
 
 interface Options {
   readonly yes?: true;

@@ -16,12 +16,12 @@ import {
 } from "../../operate/backup/restorePlan.ts";
 import { releaseEndpoints } from "../../operate/repair/endpoints.ts";
 import { rebuild } from "../../operate/repair/rebuild.ts";
-import { recover } from "../../operate/repair/recover.ts";
 import { requireEngine } from "../../operate/state/engineIdentity.ts";
 import { hasStore, readOutputs } from "../../operate/state/outputs.ts";
 import { readExport } from "../../operate/state/stackExport.ts";
 import { verify } from "../../verify/checks/verify.ts";
 import { contextOf } from "../../verify/findings/context.ts";
+import { recover } from "../recover/run.ts";
 import { agreed } from "../terminal/confirm.ts";
 import { resultTable, tally } from "../terminal/results.ts";
 

@@ -1,8 +1,8 @@
 import { Command } from "commander";
 import { LabError } from "../../hosts/errors.ts";
 import { type Removal, removeLeftovers } from "../../operate/orphans/remove.ts";
-import { removalLine, surveyJson, surveyTables } from "../../operate/orphans/report.ts";
 import { survey } from "../../operate/orphans/survey.ts";
+import { removalLine, surveyJson, surveyTables } from "./report.ts";
 
 interface Options {
   readonly all?: true;

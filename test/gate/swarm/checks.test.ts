@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
+import { inspectTables } from "../../../lab/commands/terminal/inspectTables.ts";
 import { runDoctor } from "../../../lab/operate/doctor/doctor.ts";
 import { liveModel } from "../../../lab/teach/picture/liveModel.ts";
-import { inspect, inspectTables } from "../../../lab/verify/inspect/inspect.ts";
+import { inspect } from "../../../lab/verify/inspect/inspect.ts";
 import { accusations } from "../../support/environment/accusations.ts";
 import { type Environment, failures } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";

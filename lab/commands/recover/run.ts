@@ -1,16 +1,16 @@
 import { setTimeout } from "node:timers/promises";
-import { verifyInSight } from "../../commands/terminal/progress.ts";
 import { LabError } from "../../hosts/errors.ts";
 import type { Finding } from "../../hosts/finding.ts";
+import { isHeld, lossSteps } from "../../operate/repair/managers.ts";
+import { lostQuorum } from "../../operate/repair/members.ts";
+import { damageSteps, isAcrossHosts, labsOf, update } from "../../operate/repair/plan.ts";
+import { hasNodes, rebuild, renewNodes } from "../../operate/repair/rebuild.ts";
+import { findSwarm } from "../../operate/repair/swarmNodes.ts";
+import { type Outputs, readOutputs } from "../../operate/state/outputs.ts";
 import { slowest } from "../../verify/checks/probe.ts";
 import type { Result } from "../../verify/checks/verify.ts";
 import { foreigners } from "../../verify/findings/foreign.ts";
-import { type Outputs, readOutputs } from "../state/outputs.ts";
-import { isHeld, lossSteps } from "./managers.ts";
-import { lostQuorum } from "./members.ts";
-import { damageSteps, isAcrossHosts, labsOf, update } from "./plan.ts";
-import { hasNodes, rebuild, renewNodes } from "./rebuild.ts";
-import { findSwarm } from "./swarmNodes.ts";
+import { verifyInSight } from "../terminal/progress.ts";
 
 /** Time between two rounds of the checks that fail, in ms. */
 const AGAIN_MS = 10_000;

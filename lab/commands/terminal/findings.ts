@@ -1,6 +1,6 @@
 import { counted } from "../../../components/lib/util/lists.ts";
-import { table } from "../../commands/terminal/table.ts";
 import type { Finding, Level } from "../../hosts/finding.ts";
+import { table } from "./table.ts";
 
 const ORDER: readonly Level[] = ["problem", "warning", "skipped", "ok"];
 

@@ -1,6 +1,6 @@
-import { table } from "../../commands/terminal/table.ts";
 import { probeTcp } from "../../hosts/probeTcp.ts";
 import type { Outputs } from "../../operate/state/outputs.ts";
+import { table } from "./table.ts";
 
 const PATIENCE_SEC = 3;
 

@@ -1,7 +1,7 @@
-import { jsonOf } from "../../commands/terminal/json.ts";
-import { table } from "../../commands/terminal/table.ts";
-import type { Removal } from "./remove.ts";
-import type { Leftover, Survey } from "./survey.ts";
+import type { Removal } from "../../operate/orphans/remove.ts";
+import type { Leftover, Survey } from "../../operate/orphans/survey.ts";
+import { jsonOf } from "../terminal/json.ts";
+import { table } from "../terminal/table.ts";
 
 const hostName = ({ host }: Leftover): string => host ?? "this host";
 

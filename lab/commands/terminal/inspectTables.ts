@@ -1,0 +1,108 @@
+import { statusOf } from "../../hosts/containers.ts";
+import type { Inspected } from "../../verify/inspect/look.ts";
+import { table } from "./table.ts";
+
+type Rows = readonly (readonly string[])[];
+
+/** The tables, each with its header and what a host adds to it. */
+const TABLES: Readonly<Record<string, readonly [header: string, rows: (found: Inspected) => Rows]>> = {
+  hosts: [
+    "HOST, ADDRESS, ENGINE, CLUSTER STORE, ETCD MEMBER",
+    ({ host, address, engine, store, member, missing }) => {
+      const lost = missing.some(({ kind }) => kind === "member") ? "missing" : "-";
+      const health = member?.healthy ? "healthy" : "without a quorum";
+      return [[host, address, engine, store || "-", member ? `${member.name}, ${member.role}, ${health}` : lost]];
+    },
+  ],
+  machines: [
+    "VIRTUAL MACHINE, HOST, STATE, REASON",
+    ({ machines }) => machines.map(({ name, host, state, what }) => [name, host, state, what || "-"]),
+  ],
+  networks: [
+    "NETWORK, HOST, DRIVER, SUBNET, GATEWAY, BRIDGE, CONTAINERS, ID",
+    (found) => [
+      ...found.networks.map(({ name, driver, subnets, gateway, bridge, count, id }) => [
+        name,
+        found.host,
+        driver + mark(found, "network", name),
+        subnets.join(", "),
+        gateway ?? "-",
+        driver === "bridge" ? bridge : "-",
+        String(count),
+        id.slice(0, 12),
+      ]),
+      ...missingRows(found, "network", 8),
+    ],
+  ],
+  containers: [
+    "CONTAINER, HOST, STATE, ADDRESS, PUBLISHED",
+    (found) => [
+      ...found.containers.map((container) => {
+        const { name, addresses, published } = container;
+        const on = Object.entries(addresses).map(([network, address]) => `${address || "none"} (${network})`);
+        const state = statusOf(container) + mark(found, "container", name);
+        return [name, found.host, state, on.join(", "), published.join(", ") || "-"];
+      }),
+      ...missingRows(found, "container", 5),
+    ],
+  ],
+  namespaces: [
+    "NAMESPACE, HOST, INTERFACE, STATE, ADDRESS",
+    (found) => [
+      ...found.namespaces.flatMap(({ name, interfaces }) =>
+        interfaces.length === 0
+          ? [[name, found.host, "needs root", "-", "-"]]
+          : interfaces.map((each) => {
+              const state = each.state + mark(found, "namespace", name);
+              return [name, found.host, each.name, state, each.addresses.join(", ") || "-"];
+            }),
+      ),
+      ...missingRows(found, "namespace", 5),
+    ],
+  ],
+  volumes: ["VOLUME, HOST", ({ host, volumes }) => volumes.map((name) => [name, host])],
+  overlays: [
+    "OVERLAY, HOST, VXLAN NETWORK, ENTRY, LEADS TO",
+    ({ host, networks }) =>
+      networks.flatMap(({ name, overlay }) => {
+        const row = (entry: string, to: string) => [name, host, `${overlay?.vni}, MTU ${overlay?.mtu}`, entry, to];
+        return [
+          ...(overlay?.neighbours ?? []).map(({ address, mac }) => row(`neighbour ${address}`, mac)),
+          ...(overlay?.fdb ?? []).map((entry) => row(`forwarding ${entry.mac}`, `host ${entry.host}`)),
+        ];
+      }),
+  ],
+  // With shortened ids, as `docker network ls` has them.
+  keys: [
+    "KEY IN ETCD, WHAT IT IS",
+    ({ keys }) => keys.map(({ key, meaning }) => [key.replace(/[0-9a-f]{64}/g, (id) => id.slice(0, 12)), meaning]),
+  ],
+};
+
+const missingRows = ({ host, missing }: Inspected, kind: string, columns: number): Rows =>
+  missing
+    .filter((each) => each.kind === kind)
+    .map(({ name }) => [name, host, "missing", ...Array.from({ length: columns - 3 }, () => "-")]);
+
+const mark = ({ unexpected }: Inspected, kind: string, name: string): string =>
+  unexpected.some((each) => each.kind === kind && each.name === name) ? ", unexpected" : "";
+
+export const containerTable = (found: readonly Inspected[]): string => tables(found, ["containers"]);
+
+/** All tables that have rows. Every host has the same keys. */
+export function inspectTables(found: readonly Inspected[]): string {
+  const first = found.find(({ keys }) => keys.length > 0);
+  return tables(
+    found.map((each) => (each === first ? each : { ...each, keys: [] })),
+    Object.keys(TABLES),
+  );
+}
+
+const tables = (found: readonly Inspected[], names: readonly string[]): string =>
+  names
+    .flatMap((name) => {
+      const [header = "", rowsOf = () => []] = TABLES[name] ?? [];
+      const rows = found.flatMap(rowsOf);
+      return rows.length > 0 ? [table([header.split(", "), ...rows])] : [];
+    })
+    .join("\n\n");
