@@ -14,11 +14,12 @@ import { requireEngine } from "./operate/state/engineIdentity.ts";
 import { environments } from "./operate/state/environments.ts";
 import { endDrill, readJournal } from "./operate/state/journal.ts";
 import { refuseDamaged } from "./operate/state/lost.ts";
-import { type Outputs, readOutputs } from "./operate/state/outputs.ts";
+import { readOutputs } from "./operate/state/outputs.ts";
 import { hasStack, makeStack } from "./operate/state/pulumi.ts";
 import { refuseBrokenSettings } from "./operate/state/settingsFile.ts";
 import { up } from "./operate/state/up.ts";
 import type { Result } from "./verify/checks/verify.ts";
+import type { Outputs } from "./verify/declared/outputs.ts";
 import { inspect } from "./verify/inspect/inspect.ts";
 import { setUpFor } from "./workstation.ts";
 

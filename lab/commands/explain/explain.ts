@@ -3,7 +3,7 @@ import { hostId, hostOf, parseNodeId } from "../../../components/lib/util/nodeId
 import { NODE_KINDS } from "../../../stacks/topology/parts.ts";
 import type { TopologyNode } from "../../../stacks/topology/topology.ts";
 import { LabError } from "../../hosts/errors.ts";
-import type { Outputs } from "../../operate/state/outputs.ts";
+import type { Outputs } from "../../verify/declared/outputs.ts";
 import { type Context, contextOf, namesOf } from "../../verify/findings/context.ts";
 import type { Finder, Found } from "./finder.ts";
 import type { Explanation } from "./format.ts";

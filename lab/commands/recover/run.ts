@@ -6,9 +6,10 @@ import { lostQuorum } from "../../operate/repair/members.ts";
 import { damageSteps, isAcrossHosts, labsOf, update } from "../../operate/repair/plan.ts";
 import { hasNodes, rebuild, renewNodes } from "../../operate/repair/rebuild.ts";
 import { findSwarm } from "../../operate/repair/swarmNodes.ts";
-import { type Outputs, readOutputs } from "../../operate/state/outputs.ts";
+import { readOutputs } from "../../operate/state/outputs.ts";
 import { slowest } from "../../verify/checks/probe.ts";
 import type { Result } from "../../verify/checks/verify.ts";
+import type { Outputs } from "../../verify/declared/outputs.ts";
 import { foreigners } from "../../verify/findings/foreign.ts";
 import { verifyInSight } from "../terminal/progress.ts";
 

@@ -17,9 +17,10 @@ import {
 import { releaseEndpoints } from "../../operate/repair/endpoints.ts";
 import { rebuild } from "../../operate/repair/rebuild.ts";
 import { requireEngine } from "../../operate/state/engineIdentity.ts";
-import { hasStore, readOutputs } from "../../operate/state/outputs.ts";
+import { readOutputs } from "../../operate/state/outputs.ts";
 import { readExport } from "../../operate/state/stackExport.ts";
 import { verify } from "../../verify/checks/verify.ts";
+import { hasStore } from "../../verify/declared/outputs.ts";
 import { contextOf } from "../../verify/findings/context.ts";
 import { recover } from "../recover/run.ts";
 import { agreed } from "../terminal/confirm.ts";

@@ -1,5 +1,5 @@
 import { probeTcp } from "../../hosts/probeTcp.ts";
-import type { Outputs } from "../../operate/state/outputs.ts";
+import type { Outputs } from "../../verify/declared/outputs.ts";
 import { table } from "./table.ts";
 
 const PATIENCE_SEC = 3;

@@ -6,9 +6,9 @@ import { etcdDownload, etcdScript, keysIn } from "../../hosts/etcd/script.ts";
 import { etcdMember } from "../../hosts/etcd.ts";
 import type { Facts } from "../../hosts/facts.ts";
 import { hostNamed } from "../../hosts/sessions.ts";
+import type { Outputs } from "../../verify/declared/outputs.ts";
 import { contextOf, type EnvironmentHost, environmentHost } from "../../verify/findings/context.ts";
 import { membersOf } from "../../verify/findings/host.ts";
-import type { Outputs } from "../state/outputs.ts";
 import { backupName, backupsFolder, packBackup, type Taken, unpackedBytes, writeBackup } from "./backupFile.ts";
 
 const SCRIPT = new URL("backup.sh", import.meta.url);

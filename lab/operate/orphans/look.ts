@@ -11,8 +11,7 @@ import { readNetworks } from "../../hosts/networks.ts";
 import { readJson } from "../../hosts/readJson.ts";
 import type { HostSession } from "../../hosts/session.ts";
 import { inspected } from "../../hosts/sessions.ts";
-import { markOf } from "../../verify/declared/ours.ts";
-import { identityOf } from "../state/environments.ts";
+import { identityOf, markOf } from "../../verify/declared/ours.ts";
 import { KINDS, SWEPT_KINDS } from "./kinds.ts";
 import type { SweptObject } from "./ours.ts";
 

@@ -1,7 +1,6 @@
 import { LAB_LABEL } from "../../../components/lib/util/identity.ts";
 import type { Container } from "../../hosts/containers.ts";
-import { environmentOf, type Marked } from "../../verify/declared/ours.ts";
-import { identityOf } from "../state/environments.ts";
+import { environmentOf, identityOf, type Marked } from "../../verify/declared/ours.ts";
 import { KINDS, SWEPT_KINDS, type SweptKind } from "./kinds.ts";
 import type { Inventory } from "./state.ts";
 

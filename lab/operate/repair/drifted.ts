@@ -5,9 +5,9 @@ import type { Finding } from "../../hosts/finding.ts";
 import { ifSeen } from "../../hosts/probeError.ts";
 import { NO_IMAGE, swarmSelf, swarmTasks } from "../../hosts/swarm.ts";
 import type { Result } from "../../verify/checks/verify.ts";
+import type { Outputs } from "../../verify/declared/outputs.ts";
 import { lostNetworks } from "../../verify/findings/container.ts";
 import { type Context, contextOf, environmentHost } from "../../verify/findings/context.ts";
-import type { Outputs } from "../state/outputs.ts";
 import { memberSessions } from "./members.ts";
 import { byUpdate } from "./step.ts";
 

@@ -4,7 +4,7 @@ import { LabError } from "../../hosts/errors.ts";
 import { type FactScript, readFacts, shellScript } from "../../hosts/facts.ts";
 import type { Finding } from "../../hosts/finding.ts";
 import { runOverSsh } from "../../hosts/overSsh.ts";
-import { hasStore, type Outputs } from "../state/outputs.ts";
+import { hasStore, type Outputs } from "../../verify/declared/outputs.ts";
 import { stepFor } from "./step.ts";
 
 const SCRIPT = new URL("endpoints.sh", import.meta.url);

@@ -2,7 +2,7 @@ import { LabError } from "../../hosts/errors.ts";
 import { etcdRoom, ROOM, roomProblems } from "../../hosts/etcd/room.ts";
 import { etcdScript } from "../../hosts/etcd/script.ts";
 import type { Finding } from "../../hosts/finding.ts";
-import type { Outputs } from "../state/outputs.ts";
+import type { Outputs } from "../../verify/declared/outputs.ts";
 import { memberSessions } from "./members.ts";
 
 /** Makes room in the database of an etcd cluster that is at its quota. Keys keep their values. */

@@ -2,7 +2,7 @@ import { hostOf } from "../../../components/lib/util/nodeId.ts";
 import type { Finding } from "../../hosts/finding.ts";
 import { needsRoot } from "../../hosts/netnsExec.ts";
 import { hostSessions } from "../../hosts/sessions.ts";
-import type { Outputs } from "../state/outputs.ts";
+import type { Outputs } from "../../verify/declared/outputs.ts";
 import { step } from "./step.ts";
 
 /** The engine turns forwarding on when it starts, and does not notice that it is off again. */

@@ -1,9 +1,9 @@
 import { etcdRoom, roomProblems } from "../../hosts/etcd/room.ts";
 import { etcdHealthy } from "../../hosts/etcd.ts";
 import { type Finding, problem } from "../../hosts/finding.ts";
+import type { Outputs } from "../../verify/declared/outputs.ts";
 import { contextOf, environmentHost } from "../../verify/findings/context.ts";
 import { membersOf } from "../../verify/findings/host.ts";
-import type { Outputs } from "../state/outputs.ts";
 import { replace } from "../state/pulumi.ts";
 import { type Resource, readExport, scriptNameOf } from "../state/stackExport.ts";
 import { stepOn } from "./step.ts";

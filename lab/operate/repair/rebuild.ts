@@ -1,7 +1,7 @@
 import { LabError } from "../../hosts/errors.ts";
 import { machineNames } from "../../hosts/machines.ts";
+import type { Outputs } from "../../verify/declared/outputs.ts";
 import { saveBackup } from "../backup/backup.ts";
-import type { Outputs } from "../state/outputs.ts";
 import { forget, pulumi, replace } from "../state/pulumi.ts";
 import { type Resource, readExport, urnsOf } from "../state/stackExport.ts";
 import { removeUnknown } from "./leftovers.ts";

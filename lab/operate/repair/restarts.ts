@@ -6,7 +6,7 @@ import { lostByEngine, lostInWords } from "../../hosts/firewall/needed.ts";
 import { firewallOf } from "../../hosts/firewall/read.ts";
 import { hostSessions } from "../../hosts/sessions.ts";
 import { environmentOf } from "../../verify/declared/ours.ts";
-import { isWhollyOnHosts, type Outputs } from "../state/outputs.ts";
+import { isWhollyOnHosts, type Outputs } from "../../verify/declared/outputs.ts";
 import { step } from "./step.ts";
 
 /** How long an engine may take to stop its containers and to start again. */

@@ -2,12 +2,12 @@ import { failureTolerance } from "../../../components/etcd-cluster/settings.ts";
 import { LabError } from "../../hosts/errors.ts";
 import type { Finding } from "../../hosts/finding.ts";
 import { hostNamed } from "../../hosts/sessions.ts";
+import type { Outputs } from "../../verify/declared/outputs.ts";
 import { contextOf } from "../../verify/findings/context.ts";
 import { membersOf } from "../../verify/findings/host.ts";
 import { saveBackup } from "../backup/backup.ts";
 import { having, judgeQuorum, standingsOf } from "../doctor/quorum.ts";
 import { goneHosts, hostsOfSettings } from "../state/logins.ts";
-import type { Outputs } from "../state/outputs.ts";
 import { pulumi } from "../state/pulumi.ts";
 import { step } from "./step.ts";
 

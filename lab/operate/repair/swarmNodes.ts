@@ -4,10 +4,10 @@ import { objectName } from "../../../components/lib/util/identity.ts";
 import { hostId, parseNodeId } from "../../../components/lib/util/nodeId.ts";
 import { managersOf, nodesOfAny, type SwarmNode, type SwarmSelf, swarmNodes, swarmSelf } from "../../hosts/swarm.ts";
 import { slowest } from "../../verify/checks/probe.ts";
+import { identityOf } from "../../verify/declared/ours.ts";
+import type { Outputs } from "../../verify/declared/outputs.ts";
 import { type Context, contextOf, environmentHost } from "../../verify/findings/context.ts";
-import { identityOf } from "../state/environments.ts";
 import { goneHosts } from "../state/logins.ts";
-import type { Outputs } from "../state/outputs.ts";
 
 /**
  * What is left of a node of a swarm: its engine is in the swarm (`there`), in none (`left`), or manages another one (`apart`), has the

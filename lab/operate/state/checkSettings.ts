@@ -4,7 +4,7 @@ import type { Existing } from "../../../stacks/settings/displaced.ts";
 import { fitToState } from "../../../stacks/settings/fitToState.ts";
 import { withPreset } from "../../../stacks/settings/presets.ts";
 import { type Finding, problem } from "../../hosts/finding.ts";
-import { identityOf } from "./environments.ts";
+import { identityOf } from "../../verify/declared/ours.ts";
 import { SECRET } from "./settingsFile.ts";
 
 /** Valid settings, or the error that a preview would print. */

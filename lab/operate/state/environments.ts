@@ -1,15 +1,11 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseDocument } from "yaml";
-import type { Identity } from "../../../components/lib/util/identity.ts";
 import { PRESETS } from "../../../stacks/settings/presets.ts";
 import { PROJECT, PROJECT_NAME } from "../../../toolchain/environment.ts";
 import { LabError } from "../../hosts/errors.ts";
 
 const FOLDER = join(PROJECT, "stacks");
-
-/** Returns the identity of an environment of this project. */
-export const identityOf = (environment: string): Identity => ({ project: PROJECT_NAME, stack: environment });
 
 /** Returns the path of an environment's settings file, whether or not it exists. */
 export const settingsOf = (environment: string): string => join(FOLDER, `Pulumi.${environment}.yaml`);

@@ -5,8 +5,8 @@ import { lacksEngine } from "../../hosts/engineInfo.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { labelFilters } from "../../hosts/labels.ts";
 import { engineAnswers, hostSessions } from "../../hosts/sessions.ts";
+import { identityOf } from "../../verify/declared/ours.ts";
 import { checkSettings } from "./checkSettings.ts";
-import { identityOf } from "./environments.ts";
 import { type OwnHosts, ownHosts } from "./ownHosts.ts";
 import { readSettingsFile } from "./settingsFile.ts";
 

@@ -1,26 +1,13 @@
-import * as z from "zod";
 import { errorTail, run } from "../../../components/lib/util/run.ts";
-import { Check } from "../../../stacks/checks/kinds.ts";
-import { HostAccess } from "../../../stacks/settings/access.ts";
 import { lastOutputs } from "../../../stacks/settings/lastOutputs.ts";
-import { HERE } from "../../../stacks/topology/parts.ts";
-import { Topology } from "../../../stacks/topology/topology.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { LabError } from "../../hosts/errors.ts";
+import { Outputs } from "../../verify/declared/outputs.ts";
 import { refused, secondState } from "./engineIdentity.ts";
 import { requireSettings } from "./environments.ts";
 import { withLogins } from "./logins.ts";
 import { refuseDamaged } from "./lost.ts";
 import { exportOf, fileResources, NO_STACK, parseExport, type Resource } from "./stackExport.ts";
-
-const Outputs = z.object({
-  urls: z.record(z.string(), z.string()),
-  notes: z.array(z.string()).optional(),
-  hosts: z.record(z.string(), HostAccess),
-  checks: z.array(Check),
-  topology: Topology,
-});
-export type Outputs = z.infer<typeof Outputs>;
 
 /** Reads the outputs of an environment's last `pulumi up` from its state, with the logins of its settings. */
 export async function readOutputs(environment: string, env: NodeJS.ProcessEnv = {}): Promise<Outputs> {
@@ -55,11 +42,3 @@ async function exportedResources(environment: string, env: NodeJS.ProcessEnv): P
 
 const notUp = (environment: string): LabError =>
   new LabError(`environment ${environment} is not up: npm start -- ${environment}`);
-
-/** Whether the engine of a host, or of any, keeps its networks in the environment's etcd cluster. */
-export const hasStore = ({ checks }: Pick<Outputs, "checks">, host?: string): boolean =>
-  checks.some((check) => check.kind === "store" && (host === undefined || check.on === host));
-
-/** Whether nothing of an environment is on this host, which then needs neither Docker nor Linux. */
-export const isWhollyOnHosts = ({ hosts, topology }: Pick<Outputs, "hosts" | "topology">): boolean =>
-  Object.keys(hosts).length > 0 && !topology.nodes.some((node) => node.in === HERE.id);

@@ -5,10 +5,10 @@ import { hostOfSource, isHost } from "../../../stacks/checks/fields.ts";
 import type { Check } from "../../../stacks/checks/kinds.ts";
 import { EVERY_ADDRESS } from "../../../stacks/settings/fields.ts";
 import type { Topology, TopologyNode } from "../../../stacks/topology/topology.ts";
-import { identityOf } from "../../operate/state/environments.ts";
 import { participantsOf } from "../../verify/checks/kinds.ts";
 import type { Named } from "../../verify/checks/participants.ts";
 import type { Result } from "../../verify/checks/verify.ts";
+import { identityOf } from "../../verify/declared/ours.ts";
 import { pathBetween } from "../../verify/topology/paths.ts";
 import { linkId, type ModelCheck } from "./model.ts";
 

@@ -1,6 +1,6 @@
+import type { Identity } from "../../../components/lib/util/identity.ts";
 import { ownerOf } from "../../../components/lib/util/identity.ts";
 import { PROJECT_NAME } from "../../../toolchain/environment.ts";
-import { identityOf } from "../../operate/state/environments.ts";
 
 /** The mark that scripts leave on what they make for an environment, `project/stack`. */
 export const markOf = (environment: string): string => ownerOf(identityOf(environment));
@@ -21,3 +21,6 @@ export function environmentOf({ labels, mark }: Marked): string | undefined {
     : (mark?.split("/") ?? []);
   return project === PROJECT_NAME && more.length === 0 && STACK.test(stack) ? stack : undefined;
 }
+
+/** Returns the identity of an environment of this project. */
+export const identityOf = (environment: string): Identity => ({ project: PROJECT_NAME, stack: environment });

@@ -4,9 +4,8 @@ import { expectedMachines, machineNames, readMachines } from "../../hosts/machin
 import type { ObservedHost } from "../../hosts/session.ts";
 import { hostSessions } from "../../hosts/sessions.ts";
 import { placed, type Shell, sh } from "../../hosts/shell.ts";
-import { identityOf } from "../../operate/state/environments.ts";
-import { isWhollyOnHosts, type Outputs } from "../../operate/state/outputs.ts";
-import { markOf } from "../declared/ours.ts";
+import { identityOf, markOf } from "../declared/ours.ts";
+import { isWhollyOnHosts, type Outputs } from "../declared/outputs.ts";
 import { machineFaults } from "./machine.ts";
 
 export interface EnvironmentHost extends ObservedHost {

@@ -12,9 +12,9 @@ import type { Network } from "../../hosts/networks.ts";
 import { ifSeen } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { operands, sh } from "../../hosts/shell.ts";
-import type { Outputs } from "../../operate/state/outputs.ts";
 import type { Result } from "../checks/verify.ts";
 import { environmentOf } from "../declared/ours.ts";
+import type { Outputs } from "../declared/outputs.ts";
 import { contextOf } from "./context.ts";
 
 type Named = Pick<Container | Network, "name" | "labels">;

@@ -8,7 +8,7 @@ import { etcdHealthy, etcdStopped, etcdVersion, storedNetwork } from "../../host
 import { type Finding, onHost, problem, skipped } from "../../hosts/finding.ts";
 import { ifSeen, ProbeError } from "../../hosts/probeError.ts";
 import { placed, runOn, type Shell, sh } from "../../hosts/shell.ts";
-import { hasStore } from "../../operate/state/outputs.ts";
+import { hasStore } from "../declared/outputs.ts";
 import { type Context, type EnvironmentHost, environmentHost, upAgain } from "./context.ts";
 
 /** Reports an unreachable host. */

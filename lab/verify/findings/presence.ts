@@ -8,8 +8,7 @@ import { needsRoot } from "../../hosts/netnsExec.ts";
 import { observe } from "../../hosts/observe.ts";
 import { ifSeen } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
-import { identityOf } from "../../operate/state/environments.ts";
-import { markOf } from "../declared/ours.ts";
+import { identityOf, markOf } from "../declared/ours.ts";
 
 /**
  * - `up`: it is there, and works

@@ -1,4 +1,4 @@
-import type { Outputs } from "../../operate/state/outputs.ts";
+import type { Outputs } from "../declared/outputs.ts";
 import { contextOf } from "../findings/context.ts";
 import { type Inspected, inspectHost } from "./look.ts";
 

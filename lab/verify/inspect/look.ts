@@ -13,8 +13,8 @@ import type { OverlayFacts } from "../../hosts/overlayFacts.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
 import type { HostSession, ObservedHost } from "../../hosts/session.ts";
 import { swarmRole } from "../../hosts/swarm.ts";
-import { identityOf } from "../../operate/state/environments.ts";
-import { isWhollyOnHosts, type Outputs } from "../../operate/state/outputs.ts";
+import { identityOf } from "../declared/ours.ts";
+import { isWhollyOnHosts, type Outputs } from "../declared/outputs.ts";
 import { isListed, markedNamespaces, presenceOf, unexpectedOn } from "../findings/presence.ts";
 
 export interface Named {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { interfaceName, ownerOf } from "../../../components/lib/util/identity.ts";
 import { run } from "../../../components/lib/util/run.ts";
 import { explain, explainWay } from "../../../lab/commands/explain/explain.ts";
-import type { Outputs } from "../../../lab/operate/state/outputs.ts";
+import type { Outputs } from "../../../lab/verify/declared/outputs.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import { eventually } from "../../support/assertions.ts";
 import { accusations } from "../../support/environment/accusations.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { objectName } from "../../../components/lib/util/identity.ts";
 import { run } from "../../../components/lib/util/run.ts";
 import { findLeftovers } from "../../../lab/operate/orphans/survey.ts";
-import { identityOf } from "../../../lab/operate/state/environments.ts";
+import { identityOf } from "../../../lab/verify/declared/ours.ts";
 import { naming } from "../../support/assertions.ts";
 import { accusations } from "../../support/environment/accusations.ts";
 import { type Environment, explains, failures, recovers } from "../../support/environment/environment.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { run } from "../../../components/lib/util/run.ts";
 import { explain, explainWay } from "../../../lab/commands/explain/explain.ts";
-import type { Outputs } from "../../../lab/operate/state/outputs.ts";
 import { verify } from "../../../lab/verify/checks/verify.ts";
+import type { Outputs } from "../../../lab/verify/declared/outputs.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import { eventually } from "../../support/assertions.ts";
 import { accusations, namesIn } from "../../support/environment/accusations.ts";

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { run } from "../../../components/lib/util/run.ts";
 import { runOverSsh } from "../../../lab/hosts/overSsh.ts";
-import { identityOf } from "../../../lab/operate/state/environments.ts";
+import { identityOf } from "../../../lab/verify/declared/ours.ts";
 import { vmInterface, vmName } from "../../../stacks/environment/unlabelled.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";

@@ -1,7 +1,7 @@
 import pMap from "p-map";
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
 import { distinct, type Finding } from "../../../lab/hosts/finding.ts";
-import type { Outputs } from "../../../lab/operate/state/outputs.ts";
+import type { Outputs } from "../../../lab/verify/declared/outputs.ts";
 import { type Context, contextOf, environmentHost } from "../../../lab/verify/findings/context.ts";
 import { causesOf } from "../../../lab/verify/findings/failedCheck.ts";
 import { memberFaults } from "../../../lab/verify/findings/host.ts";
