@@ -1,5 +1,4 @@
-import type { EngineSetting } from "../../stacks/labs/describe.ts";
-import { describedLab, LAB_NAMES } from "../../stacks/labs/index.ts";
+import type { EngineSetting } from "../../components/lib/util/dockerNames.ts";
 import { privateRange } from "./addresses.ts";
 import { type EngineInfo, engineInfo, otherEngine } from "./engineInfo.ts";
 import { type EngineSettings, readEngineSettings, restartOf, SETTINGS_FACTS, settingOf } from "./engineSettings.ts";
@@ -84,10 +83,6 @@ function fixOf(settings: EngineSettings, name: string, value: string): string {
 /** The settings that break labs, from the facts of a host. Other engines than Docker's do not have its settings. */
 export const unfitIn = (facts: Facts): Map<EngineSetting, Finding> =>
   otherEngine(facts) === undefined ? unfitOf(engineInfo(facts), readEngineSettings(facts)) : new Map();
-
-/** The settings with which checks of a lab fail; none for a lab that this release does not have. */
-export const settingsThatSpoil = (lab: string): EngineSetting[] =>
-  LAB_NAMES.filter((each) => each === lab).flatMap((each) => describedLab(each).needs.spoiledBy ?? []);
 
 /** Returns those of these settings that a host's engine has, each with its effect. */
 export async function unfitOn(session: HostSession, settings: readonly EngineSetting[]): Promise<Finding[]> {

@@ -1,6 +1,4 @@
 import { assignments, readScript } from "../../components/host-script/scriptText.ts";
-import type { Needs } from "../../stacks/labs/describe.ts";
-import { describedLab, LAB_NAMES } from "../../stacks/labs/index.ts";
 import type { HostSession } from "./session.ts";
 
 /** Lines `KEY VALUE`, as scripts print what they have found. */
@@ -45,14 +43,7 @@ export async function factsOn(session: HostSession, ...scripts: readonly FactScr
   return printed === undefined ? undefined : readFacts(printed);
 }
 
-const modulesAskedOf = ({ modules, without = {} }: Needs) => [...modules, ...Object.keys(without)];
-
-const SCRIPT = new URL("facts.sh", import.meta.url);
-const MODULES = [...new Set(LAB_NAMES.flatMap((lab) => modulesAskedOf(describedLab(lab).needs)))].join(" ");
-/** Probes a host, its engine and the kernel modules of all labs; {@link readFacts} reads what it prints. */
-export const HOST_FACTS: FactScript = { script: SCRIPT, variables: { MODULES }, call: "facts" };
-/** The same without its engine. */
-export const SYSTEM_FACTS: FactScript = { ...HOST_FACTS, call: "system" };
-export const IMAGE_FACTS: FactScript = { script: SCRIPT, call: "images" };
+export const FACTS_SCRIPT = new URL("facts.sh", import.meta.url);
+export const IMAGE_FACTS: FactScript = { script: FACTS_SCRIPT, call: "images" };
 /** Probes only the engine. */
-export const ENGINE_FACTS: FactScript = { script: SCRIPT, call: "engine" };
+export const ENGINE_FACTS: FactScript = { script: FACTS_SCRIPT, call: "engine" };

@@ -20,3 +20,6 @@ export const pingCommand = (address: string, patienceSec: number, size?: number)
 /** Returns the result of a ping; undefined if nothing was sent. */
 export const pingAnswer = ({ ok, text }: CommandOutcome): "reply" | "silence" | undefined =>
   ok ? "reply" : TRIED.test(text) ? "silence" : undefined;
+
+/** How long one probe waits for an answer before it calls that silence. */
+export const PATIENCE_SEC = 3;

@@ -1,14 +1,9 @@
-import { scriptOf } from "../../components/host-script/hostShell.ts";
 import { isInside, withoutPrefix } from "../../components/lib/cidr.ts";
 import { inspectObjects, type ObjectKind } from "../../components/lib/util/inspectObjects.ts";
 import { errorTail, run } from "../../components/lib/util/run.ts";
-import type { HostAccess } from "../../stacks/settings/access.ts";
-import { runOrUndefined } from "../../toolchain/run.ts";
 import { containersByName, readContainers, SERVICE_LABEL } from "./containers.ts";
-import { LabError } from "./errors.ts";
 import { parseInterfaces } from "./interfaces.ts";
 import { type Network, readNetworks } from "./networks.ts";
-import { runOverSsh } from "./overSsh.ts";
 import { ProbeError } from "./probeError.ts";
 import type { HostSession, HostSessions } from "./session.ts";
 
@@ -106,9 +101,10 @@ const runHere: Runner = (command, timeoutMs, signal, input) => {
   return run(program, args, { timeoutMs, signal, env: { LC_ALL: "C" }, ...(input !== undefined && { input }) });
 };
 
-export const engineAnswers = async (): Promise<boolean> =>
-  (await runOrUndefined("docker", ["version", "--format", "{{.Server.Version}}"], { timeoutMs: TIMEOUT_MS })) !==
-  undefined;
+export async function engineAnswers(): Promise<boolean> {
+  const version = await here().runOrUndefined(["docker", "version", "--format", "{{.Server.Version}}"]);
+  return version !== undefined;
+}
 
 /** Those of the objects that a host's engine has, as JSON. */
 export function inspected(
@@ -132,31 +128,6 @@ function once<T>(make: () => Promise<T>): () => Promise<T> {
     return made;
   };
 }
-
-/** The hosts of an environment: this one, and the others over SSH. */
-export function hostSessions(
-  hosts: Readonly<Record<string, HostAccess>> = {},
-  options: Pick<LookOptions, "containers"> = {},
-): HostSessions {
-  const own = here(options.containers);
-  const known = Object.fromEntries(
-    Object.entries(hosts).map(([name, access]) => [name, openSession(name, overSsh(access), options)]),
-  );
-  return (name) => (name === undefined ? own : hostNamed(known, name));
-}
-
-export function hostNamed<T>(hosts: Readonly<Record<string, T>>, name: string): T {
-  if (Object.hasOwn(hosts, name)) return hosts[name] as T;
-  throw new LabError(`there is no host ${name} in this environment`);
-}
-
-const overSsh =
-  (access: HostAccess): Runner =>
-  (command, timeoutMs, signal, input) =>
-    runOverSsh(access, scriptOf(command, input), {
-      timeoutMs: timeoutMs === undefined ? undefined : timeoutMs * (access.slowness ?? 1),
-      signal,
-    });
 
 /** The same sessions, whose commands end with the signal. */
 export const bounded =

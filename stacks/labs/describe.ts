@@ -1,5 +1,6 @@
 import type * as z from "zod";
 import type { EngineSource } from "../../components/docker-engine/source.ts";
+import type { EngineSetting } from "../../components/lib/util/dockerNames.ts";
 import type { Identity } from "../../components/lib/util/identity.ts";
 import type { ServiceName } from "../environment/images.ts";
 import { LOCAL, text } from "../settings/fields.ts";
@@ -33,9 +34,6 @@ export interface Needs {
    */
   readonly root?: string;
 }
-
-/** Settings of an engine that may keep labs from working, by their names in daemon.json. */
-export type EngineSetting = "bridge" | "icc" | "bip" | "iptables" | "ip-masq" | "userns-remap";
 
 /** What a lab with a bridge needs. */
 export const BRIDGED = { modules: ["veth", "bridge", "br_netfilter"], engine: true };

@@ -1,12 +1,8 @@
-import { GWBRIDGE } from "../../components/lib/util/dockerNames.ts";
+import { GWBRIDGE, PARENT_DRIVERS } from "../../components/lib/util/dockerNames.ts";
 import { hostId, nodeId } from "../../components/lib/util/nodeId.ts";
 
 /** Described in stacks/topology/topology.ts. */
 export const NODE_KINDS = ["host", "container", "namespace", "network", "port", "member"] as const;
-/** Drivers whose networks have an interface of the host as parent, in place of a bridge. */
-export const PARENT_DRIVERS = ["macvlan", "ipvlan"] as const;
-/** `a macvlan`, `an ipvlan`. */
-export const aDriver = (name: string | undefined): string => `${name === "ipvlan" ? "an" : "a"} ${name}`;
 /** The links that are an interface of the node where they start. */
 export const INTERFACE_LINKS = ["veth", ...PARENT_DRIVERS] as const;
 export const LINK_KINDS = [

@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { createServer, type Server } from "node:net";
 import { join } from "node:path";
 import { ProbeError } from "../../lab/hosts/probeError.ts";
-import { hostSessions } from "../../lab/hosts/sessions.ts";
+import { hostSessions } from "../../lab/hosts/sshSessions.ts";
 import processKind from "../../lab/verify/checks/kinds/process.ts";
 import { probe } from "../../lab/verify/checks/probe.ts";
 import type { Check } from "../../stacks/checks/kinds.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
+import { unseenRows } from "../../lab/commands/explain/diagnosis.ts";
 import { explanation, explanationJson, together } from "../../lab/commands/explain/format.ts";
-import { unseenRows } from "../../lab/commands/explain/probe.ts";
 import { LabError } from "../../lab/hosts/errors.ts";
 import { problem } from "../../lab/hosts/finding.ts";
 import { farNamespaces } from "../../lab/hosts/interfaces.ts";
@@ -88,7 +88,7 @@ describe("an object that cannot be inspected", () => {
       throw new Error(`${program} failed`);
     });
     const host = { name: "node", on: "node", session };
-    const context = { environment: "mine", outputs, here: host, hosts: [host] };
+    const context = { environment: "mine", outputs, here: host, hosts: [host], slowness: 1, sshTo: () => undefined };
     return Promise.all(looks.map(async (faults) => explanation(await faults(context, host, "x"), "")));
   };
 
@@ -195,7 +195,7 @@ describe("an etcd member that does not run", () => {
       throw new Error("no answer");
     });
     const host = { name: "a", on: "a", session };
-    const context = { environment: "mine", outputs, here: host, hosts: [host] };
+    const context = { environment: "mine", outputs, here: host, hosts: [host], slowness: 1, sshTo: () => undefined };
     return (await memberFaults(context, host)).map((fault) => fault.fix);
   };
 

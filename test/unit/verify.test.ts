@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { createServer, type RequestListener, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { resultJson, resultTable } from "../../lab/commands/terminal/results.ts";
-import { hostSessions } from "../../lab/hosts/sessions.ts";
+import { hostSessions } from "../../lab/hosts/sshSessions.ts";
 import { PAGE_SEC } from "../../lab/verify/checks/fetchPages.ts";
 import { probe as probeOn, TIMEOUT_SEC } from "../../lab/verify/checks/probe.ts";
 import { verify } from "../../lab/verify/checks/verify.ts";

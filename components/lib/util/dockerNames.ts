@@ -21,3 +21,12 @@ export const isEngineNetwork = (name: string): boolean => ["bridge", "none", "ho
  * there (enable_icc is false), and docker shows none of their addresses on it.
  */
 export const GWBRIDGE = "docker_gwbridge";
+
+/** Drivers whose networks have an interface of the host as parent, in place of a bridge. */
+export const PARENT_DRIVERS = ["macvlan", "ipvlan"] as const;
+
+/** `a macvlan`, `an ipvlan`. */
+export const aDriver = (name: string | undefined): string => `${name === "ipvlan" ? "an" : "a"} ${name}`;
+
+/** Settings of an engine that may keep labs from working, by their names in daemon.json. */
+export type EngineSetting = "bridge" | "icc" | "bip" | "iptables" | "ip-masq" | "userns-remap";

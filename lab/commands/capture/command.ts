@@ -1,11 +1,14 @@
 import type { Command } from "commander";
 import { LabError } from "../../hosts/errors.ts";
 import { ifSeen } from "../../hosts/probeError.ts";
+import type { CaptureTarget } from "../../network/capture/taps.ts";
+import { localInventory } from "../../network/inventory.ts";
 import { findNamed } from "../../network/trace/named.ts";
 import { requireEngine } from "../../operate/state/engineIdentity.ts";
 import { environments } from "../../operate/state/environments.ts";
 import { readOutputs } from "../../operate/state/outputs.ts";
-import { bareContext, contextOf } from "../../verify/findings/context.ts";
+import { type Context, contextOf } from "../../verify/findings/context.ts";
+import { inventoryOf } from "../../verify/findings/inventory.ts";
 import { findNode } from "../explain/explain.ts";
 import { type Options, run, withOptions } from "./run.ts";
 import { captureStandalone } from "./standalone.ts";
@@ -24,16 +27,19 @@ async function captureNamed(
   options: Options,
 ): Promise<void> {
   const mayBeObject = other === undefined && !environments().includes(first);
-  if (mayBeObject && (object === undefined || (await ifSeen(findNamed(bareContext().here, first)))))
+  if (mayBeObject && (object === undefined || (await ifSeen(findNamed(localInventory().here, first)))))
     return captureStandalone(first, object, options);
   if (object === undefined)
     throw new LabError(`name an object of environment ${first}; npx lab inspect ${first} lists them`);
   const context = contextOf(first, await readOutputs(first));
   await requireEngine(first);
-  await run(
-    context,
-    await findNode(context, object),
-    other === undefined ? undefined : await findNode(context, other),
-    options,
-  );
+  const start = await findTarget(context, object);
+  const end = other === undefined ? undefined : await findTarget(context, other);
+  await run(inventoryOf(context), start, end, options);
+}
+
+async function findTarget(context: Context, text: string): Promise<CaptureTarget> {
+  const { id, kind, name, facts } = await findNode(context, text);
+  const published = context.outputs.topology.links.find((link) => link.kind === "publish" && link.from === id);
+  return { id, kind, name, facts: { ...facts, containerPort: published?.facts.port } };
 }

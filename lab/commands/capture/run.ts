@@ -3,18 +3,16 @@ import { once } from "node:events";
 import { existsSync, openSync, writeFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { Command, Option } from "commander";
-import type { TopologyNode } from "../../../stacks/topology/topology.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { pingAnswer, pingCommand } from "../../hosts/ping.ts";
+import { PATIENCE_SEC, pingAnswer, pingCommand } from "../../hosts/ping.ts";
 import { capture } from "../../network/capture/capture.ts";
 import type { Journey, Way } from "../../network/capture/journeys.ts";
 import { pcapngWriter } from "../../network/capture/pcapng.ts";
-import { type Tap, tapsAlong, tapsAt, tapsBehind } from "../../network/capture/taps.ts";
+import { type CaptureTarget, type Tap, tapsAlong, tapsAt, tapsBehind } from "../../network/capture/taps.ts";
+import type { Inventory } from "../../network/inventory.ts";
 import { atlasOf } from "../../network/trace/atlas.ts";
 import { type End, endAt, isAstray, traceBetween } from "../../network/trace/ends.ts";
 import { endingOf, type Path } from "../../network/trace/path.ts";
-import { PATIENCE_SEC } from "../../verify/checks/from.ts";
-import type { Context } from "../../verify/findings/context.ts";
 import { wholeNumber } from "../terminal/numbers.ts";
 import { reportOf, reportText } from "./report.ts";
 
@@ -45,15 +43,15 @@ export const withOptions = (): Command =>
     .option("--json", "print a line of JSON for each packet");
 
 export async function run(
-  context: Context,
-  start: TopologyNode,
-  end: TopologyNode | undefined,
+  inventory: Inventory,
+  start: CaptureTarget,
+  end: CaptureTarget | undefined,
   options: Options,
 ): Promise<void> {
   const { filter, count = Number.POSITIVE_INFINITY, seconds, pcap, json } = options;
   if (pcap !== undefined && existsSync(pcap)) throw new LabError(`${pcap} already exists; choose another file`);
-  const traced = end && (await traceFor(context, start, end));
-  const way = await tapsFor(context, start, traced?.path);
+  const traced = end && (await traceFor(inventory, start, end));
+  const way = await tapsFor(inventory, start, traced?.path);
   const blocked = traced && endingOf(traced.path);
   if (way.places.length === 0) throw new LabError(`nothing to capture: ${blocked ?? "no interface is up there"}`);
   if (blocked !== undefined) console.error(`Blocked: ${blocked}`);
@@ -84,7 +82,7 @@ export async function run(
     console.log(json ? JSON.stringify(reportOf(journey)) : reportText(reportOf(journey)));
     if (journey.number === count) stop();
   };
-  const dropped = await capture(context, way, { filter, signal, during, show, isLive: !send }).finally(stop);
+  const dropped = await capture(inventory, way, { filter, signal, during, show, isLive: !send }).finally(stop);
   if (isEmpty && (send || options.run !== undefined)) {
     console.error(`No packet passed ${way.places.map(({ name }) => name).join(", ")}`);
     process.exitCode = 1;
@@ -98,8 +96,8 @@ interface Traced {
   readonly path: Path;
 }
 
-async function traceFor(context: Context, start: TopologyNode, end: TopologyNode): Promise<Traced> {
-  const atlas = atlasOf(context);
+async function traceFor(inventory: Inventory, start: CaptureTarget, end: CaptureTarget): Promise<Traced> {
+  const atlas = atlasOf(inventory);
   const [from, to] = await Promise.all([endAt(atlas, start.id), endAt(atlas, end.id)]);
   if ([from, to].some(({ netns }) => netns.inode === undefined))
     throw new LabError("capturing needs root on the engine's machine");
@@ -108,9 +106,9 @@ async function traceFor(context: Context, start: TopologyNode, end: TopologyNode
   return { from, to, path };
 }
 
-function tapsFor(context: Context, start: TopologyNode, path: Path | undefined): Promise<Way<Tap>> {
-  if (!path) return tapsAt(context, start);
-  return start.kind === "port" ? tapsBehind(context, start, path) : tapsAlong(context, path);
+function tapsFor(inventory: Inventory, start: CaptureTarget, path: Path | undefined): Promise<Way<Tap>> {
+  if (!path) return tapsAt(inventory, start);
+  return start.kind === "port" ? tapsBehind(inventory, start, path) : tapsAlong(inventory, path);
 }
 
 /** Sends one ping. A container or namespace first forgets the neighbours that it has learned, so that ARP shows. */

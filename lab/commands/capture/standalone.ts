@@ -1,9 +1,9 @@
 import type { Command } from "commander";
 import { hostId, parseNodeId } from "../../../components/lib/util/nodeId.ts";
-import type { TopologyNode } from "../../../stacks/topology/topology.ts";
 import { LabError } from "../../hosts/errors.ts";
+import type { CaptureTarget } from "../../network/capture/taps.ts";
+import { type Inventory, localInventory } from "../../network/inventory.ts";
 import { findNamed } from "../../network/trace/named.ts";
-import { bareContext, type Context } from "../../verify/findings/context.ts";
 import { type Options, run, withOptions } from "./run.ts";
 
 /** The command of the npm package, which knows no environments. */
@@ -14,16 +14,16 @@ export const standaloneCapture = (): Command =>
     .action(captureStandalone);
 
 export async function captureStandalone(object: string, other: string | undefined, options: Options): Promise<void> {
-  const context = bareContext();
+  const inventory = localInventory();
   await run(
-    context,
-    await nodeOf(context, object),
-    other === undefined ? undefined : await nodeOf(context, other),
+    inventory,
+    await nodeOf(inventory, object),
+    other === undefined ? undefined : await nodeOf(inventory, other),
     options,
   );
 }
 
-async function nodeOf({ here }: Context, text: string): Promise<TopologyNode> {
+async function nodeOf({ here }: Inventory, text: string): Promise<CaptureTarget> {
   const found = await findNamed(here, text);
   if (!found) throw new LabError(`there is no container or namespace ${text}`);
   const { id, container } = found;
@@ -32,7 +32,6 @@ async function nodeOf({ here }: Context, text: string): Promise<TopologyNode> {
     id,
     kind: container ? "container" : "namespace",
     name: parseNodeId(id).name,
-    in: hostId(undefined),
     facts: {},
   };
 }

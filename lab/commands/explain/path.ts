@@ -3,21 +3,19 @@ import { skipped } from "../../hosts/finding.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
 import { bypassingRules } from "../../network/diagnosis/causes/rules.ts";
 import { knowsObject, reachObject } from "../../network/diagnosis/questions.ts";
-import { type Diagnosis, merged } from "../../network/diagnosis/reach.ts";
-import { atlasOf } from "../../network/trace/atlas.ts";
+import { merged } from "../../network/diagnosis/reach.ts";
 import { endAt } from "../../network/trace/ends.ts";
-import { describeHop } from "../../network/trace/objects.ts";
-import { labelOf, type Path } from "../../network/trace/path.ts";
 import type { Context } from "../../verify/findings/context.ts";
+import { environmentAtlas, inventoryOf } from "../../verify/findings/inventory.ts";
 import { objectFaults } from "../../verify/findings/object.ts";
 import { withObserved } from "../../verify/findings/traffic.ts";
-import { labelled } from "../terminal/table.ts";
-import { type Explanation, explanation, faultRows, picture } from "./format.ts";
-import { servedPort, unseenRows } from "./probe.ts";
+import { explainDiagnosis } from "./diagnosis.ts";
+import type { Explanation } from "./format.ts";
+import { servedPort } from "./probe.ts";
 
 /** Follows packets between two objects of an environment, by their ids. Without a port, it probes the one that the second serves. */
 export async function explainPath(context: Context, start: string, end: string, port?: number): Promise<Explanation> {
-  const atlas = atlasOf(context);
+  const atlas = environmentAtlas(context);
   const nodeOf = (id: string) => context.outputs.topology.nodes.find((node) => node.id === id);
   const judged = [start, end].map((id) => {
     const keeper = nodeOf(id)?.facts.keeper;
@@ -48,36 +46,5 @@ export async function explainPath(context: Context, start: string, end: string, 
     }),
   ]);
   const [from = "", to = ""] = [start, end].map((id) => parseNodeId(id).name || context.here.name);
-  return explainDiagnosis(context, from, to, { ...found, faults: withObserved(own, found.faults) });
+  return explainDiagnosis(inventoryOf(context), from, to, { ...found, faults: withObserved(own, found.faults) });
 }
-
-export async function explainDiagnosis(
-  context: Context,
-  from: string,
-  to: string,
-  { paths, rows, faults, loss, untested: doubts }: Diagnosis,
-): Promise<Explanation> {
-  const hops = paths.flatMap((path, index) => [
-    ...(index > 0
-      ? [["docker-proxy", `accepts the connection, and opens one to ${path.flow.destination}:${path.flow.port}`]]
-      : []),
-    ...hopRows(path),
-  ]);
-  const beyond =
-    paths[0]?.flow.protocol === "icmp" ? "any port (ask with :PORT)" : "what the server answers (TLS, login, HTTP)";
-  const untested = faults.length === 0 ? [...doubts, beyond, "loss that is rare or comes later"] : undefined;
-  const all = [
-    ...rows,
-    ...faultRows(faults),
-    ...(untested ? [["not tested", untested.join("; ")]] : []),
-    ...(await unseenRows(context)),
-  ];
-  const lost = loss && {
-    last: loss.last && labelOf(loss.last),
-    next: loss.next && labelOf(loss.next),
-    reply: loss.isReply,
-  };
-  return { ...explanation(faults, `from ${from} to ${to}`, picture(hops), labelled(all)), lost, untested };
-}
-
-export const hopRows = ({ hops }: Path): string[][] => hops.map((hop) => [labelOf(hop), describeHop(hop)]);

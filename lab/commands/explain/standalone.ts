@@ -12,13 +12,13 @@ import { configuredFaults } from "../../network/diagnosis/configured.ts";
 import { reachFromOutside } from "../../network/diagnosis/outside.ts";
 import { reachAsClient, reachObject } from "../../network/diagnosis/questions.ts";
 import { type Diagnosis, merged, notProbed } from "../../network/diagnosis/reach.ts";
+import { stoppedFault } from "../../network/faults/containerState.ts";
+import { type Inventory, localInventory } from "../../network/inventory.ts";
 import { atlasOf } from "../../network/trace/atlas.ts";
 import { endAt } from "../../network/trace/ends.ts";
 import { findNamed, type Named } from "../../network/trace/named.ts";
-import { stoppedFault } from "../../verify/findings/container.ts";
-import { bareContext, type Context } from "../../verify/findings/context.ts";
+import { explainDiagnosis } from "./diagnosis.ts";
 import { type Explanation, print } from "./format.ts";
-import { explainDiagnosis } from "./path.ts";
 import { parseTarget, targetInWords, type Wanted } from "./target.ts";
 
 export const FROM =
@@ -47,33 +47,33 @@ export async function explainStandalone(
   target: string,
   port?: number,
 ): Promise<Explanation | undefined> {
-  const context = bareContext();
-  const from = await findNamed(context.here, sender);
+  const inventory = localInventory();
+  const from = await findNamed(inventory.here, sender);
   if (!from && !isIPv4(sender)) return undefined;
   const wanted = parseTarget(target, port);
   const found = from
-    ? await diagnose(context, from, wanted)
-    : await reachFromOutside(atlasOf(context), sender, wanted.name, wanted).catch(notProbed);
+    ? await diagnose(inventory, from, wanted)
+    : await reachFromOutside(atlasOf(inventory), sender, wanted.name, wanted).catch(notProbed);
 
   // With its full paths, because sudo has its own PATH.
-  const sudo = needsRoot(context.here.session)
+  const sudo = needsRoot(inventory.here.session)
     ? sh`sudo ${process.argv.slice(0, 2)} explain ${sender} ${targetInWords(wanted)}`
     : undefined;
   const isOpen = found.faults.length === 0 && found.unsent !== undefined;
   const rest = isOpen
     ? { faults: [skipped("unseen", "the settings show no cause, and the path could not be inspected", sudo)] }
     : { rows: sudo ? [["to see all", String(sudo)]] : [] };
-  const name = from?.container?.name ?? (sender === "host" ? context.here.name : sender);
-  return explainDiagnosis(context, name, targetInWords(wanted), merged(found, rest));
+  const name = from?.container?.name ?? (sender === "host" ? inventory.here.name : sender);
+  return explainDiagnosis(inventory, name, targetInWords(wanted), merged(found, rest));
 }
 
 /** By probes where they can be sent, and else by the settings. */
-async function diagnose(context: Context, from: Named, wanted: Wanted): Promise<Diagnosis> {
+async function diagnose(inventory: Inventory, from: Named, wanted: Wanted): Promise<Diagnosis> {
   const { container } = from;
-  const stale = container ? await leftBehind(context.here, container) : [];
+  const stale = container ? await leftBehind(inventory.here, container) : [];
   if (stale.length > 0) return merged({ faults: stale });
   const configured = async () =>
-    container || from.id === hostId(undefined) ? configuredFaults(context, from, wanted.name, wanted) : [];
+    container || from.id === hostId(undefined) ? configuredFaults(inventory, from, wanted.name, wanted) : [];
   if (container && !container.running) {
     const [faults, stopped] = [await configured(), stoppedFault(container)];
     if (faults.length > 0) return merged({ rows: [["not probed", stopped.what]], faults });
@@ -84,16 +84,16 @@ async function diagnose(context: Context, from: Named, wanted: Wanted): Promise<
   }
 
   // A container that restarts in a loop may end during a probe.
-  const isReliable = !needsRoot(context.here.session) && !container?.details.restarts;
-  if (isReliable) return probe(context, from, wanted);
-  const probed = await probe(context, from, wanted).catch(notProbed);
+  const isReliable = !needsRoot(inventory.here.session) && !container?.details.restarts;
+  if (isReliable) return probe(inventory, from, wanted);
+  const probed = await probe(inventory, from, wanted).catch(notProbed);
   const isSettled = probed.unsent === undefined && probed.faults.length === 0;
   const faults = isSettled ? [] : await configured();
   return faults.length > 0 ? { ...probed, faults } : probed;
 }
 
-async function probe(context: Context, { id }: Named, { name, ...service }: Wanted): Promise<Diagnosis> {
-  const [atlas, seen] = [atlasOf(context), observe(context.here.session)];
+async function probe(inventory: Inventory, { id }: Named, { name, ...service }: Wanted): Promise<Diagnosis> {
+  const [atlas, seen] = [atlasOf(inventory), observe(inventory.here.session)];
   const [from, namespaces, containers] = await Promise.all([
     endAt(atlas, id),
     seen.namespaces(),

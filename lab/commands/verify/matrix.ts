@@ -4,7 +4,7 @@ import type { Topology, TopologyNode } from "../../../stacks/topology/topology.t
 import { LabError } from "../../hosts/errors.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
 import type { HostSessions } from "../../hosts/session.ts";
-import { hostSessions } from "../../hosts/sessions.ts";
+import { hostSessions } from "../../hosts/sshSessions.ts";
 import { sayFrom } from "../../verify/checks/from.ts";
 import { addressOn, sourceOf } from "../../verify/checks/nodes.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";

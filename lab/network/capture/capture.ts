@@ -1,7 +1,6 @@
 import { once } from "node:events";
 import { setTimeout } from "node:timers/promises";
-import { slowest } from "../../verify/checks/probe.ts";
-import type { Context } from "../../verify/findings/context.ts";
+import type { Inventory } from "../inventory.ts";
 import { decode } from "./decode.ts";
 import { type Journey, Journeys, type Way } from "./journeys.ts";
 import type { Tap } from "./taps.ts";
@@ -23,15 +22,15 @@ export interface CaptureOptions {
 
 /** Captures at all taps at once. Returns the number of packets that kernels dropped. */
 export async function capture(
-  { outputs: { hosts } }: Context,
+  inventory: Inventory,
   way: Way<Tap>,
   { filter, signal, during, show, isLive }: CaptureOptions,
 ): Promise<number> {
   const journeys = new Journeys(way);
-  const gatherMs = GATHER_MS * slowest(hosts);
+  const gatherMs = GATHER_MS * inventory.slowness;
   let isOpen = false;
   const listeners = way.places.map((place) =>
-    listen(place, hosts[place.on ?? ""], filter, (frame) => {
+    listen(place, inventory.sshTo(place.on), filter, (frame) => {
       // Until all listen, a packet would seem lost on its way.
       if (isOpen) journeys.add({ place, frame, packet: decode(frame.bytes, frame.linkType) }, performance.now());
     }),

@@ -1,14 +1,14 @@
 import { withoutPrefix } from "../../../components/lib/cidr.ts";
-import { hostOf, parseNodeId } from "../../../components/lib/util/nodeId.ts";
+import { hostId, hostOf, parseNodeId } from "../../../components/lib/util/nodeId.ts";
 import { PORTS } from "../../../components/lib/util/ports.ts";
-import type { TopologyNode } from "../../../stacks/topology/topology.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { type Interface, interfacesOf } from "../../hosts/interfaces.ts";
 import { needsRoot, netnsExec, netnsExecOfContainer, netnsExecOfProcess } from "../../hosts/netnsExec.ts";
 import { hasAddress } from "../../hosts/observe.ts";
 import { netnsExecOfOverlay } from "../../hosts/overlayFacts.ts";
-import { networkOf, running } from "../../verify/checks/from.ts";
-import { type Context, environmentHost } from "../../verify/findings/context.ts";
+import { networkOf, running } from "../../hosts/required.ts";
+import type { ObservedHost } from "../../hosts/session.ts";
+import { hostIn, type Inventory, type NamespaceBehind } from "../inventory.ts";
 import { atlasOf } from "../trace/atlas.ts";
 import { objectOf } from "../trace/objects.ts";
 import type { Path } from "../trace/path.ts";
@@ -26,30 +26,46 @@ export interface Tap extends Waypoint {
   readonly isBrief?: boolean;
 }
 
+/** An object whose packets are captured. */
+export interface CaptureTarget {
+  /** See `nodeId`. */
+  readonly id: string;
+  readonly kind: "host" | "container" | "namespace" | "network" | "port" | "member";
+  readonly name: string;
+  readonly facts: {
+    /** Of a published port: its address and port on the host, and the port that it leads to. */
+    readonly address?: string;
+    readonly port?: string;
+    readonly containerPort?: string | undefined;
+    /** Of a network: its driver, and its parent interface if it has one. */
+    readonly driver?: string;
+    readonly parent?: string;
+  };
+}
+
 export const TUNNEL = `udp port ${PORTS.vxlan}`;
 
 /** All interfaces of one object. */
-export async function tapsAt(context: Context, node: TopologyNode): Promise<Way<Tap>> {
-  const { topology } = context.outputs;
-  if (!isOutside(node)) return { places: await tapsOf(context, node) };
+export async function tapsAt(inventory: Inventory, node: CaptureTarget): Promise<Way<Tap>> {
+  const outside = outsideNamespaces(inventory).find(({ id }) => id === node.id);
+  if (!outside) return { places: await tapsOf(inventory, node) };
   // The outside is seen at the host's end of its veth pair.
-  const link = topology.links.find(({ kind, to }) => kind === "veth" && to === node.id);
-  const host = topology.nodes.find(({ id }) => id === link?.from);
-  const near = host ? await tapsOf(context, host) : [];
-  return { places: near.filter((tap) => tap.interface.name === link?.facts.fromInterface) };
+  const { host, hostInterface } = outside;
+  const near = await tapsOf(inventory, { id: hostId(host.on), kind: "host", name: host.name, facts: {} });
+  return { places: near.filter((tap) => tap.interface.name === hostInterface) };
 }
 
 /** The interfaces of a path at which a packet looks different, or enters another object: not both ends of each veth pair. */
-export async function tapsAlong(context: Context, { hops, flow }: Path): Promise<Way<Tap>> {
-  const { nodes } = context.outputs.topology;
+export async function tapsAlong(inventory: Inventory, { hops, flow }: Path): Promise<Way<Tap>> {
+  const outside = outsideNamespaces(inventory);
   const shown = hops.filter(({ netns, device, isTunnelled, direction }) => {
     if (netns.kind === "network") return device.kind === "vxlan";
     return device.master === undefined && !(isTunnelled && direction === "across");
   });
   const taps = shown.map(async (hop): Promise<Tap[]> => {
     const { netns, device, isTunnelled } = hop;
-    const node = await objectOf(atlasOf(context), hop, hops);
-    if (device.state === "down" || nodes.some((each) => each.id === node && isOutside(each))) return [];
+    const node = await objectOf(atlasOf(inventory), hop, hops);
+    if (device.state === "down" || outside.some(({ id }) => id === node)) return [];
     const { kind, name, on } = parseNodeId(node);
     const label = kind === "network" && on !== undefined ? `${name}@${on}` : name || netns.name;
     return [
@@ -72,19 +88,24 @@ export async function tapsAlong(context: Context, { hops, flow }: Path): Promise
 }
 
 /** The interfaces from a published port to its container, for the packets of any client. */
-export async function tapsBehind(context: Context, port: TopologyNode, path: Path): Promise<Way<Tap>> {
-  const inside = context.outputs.topology.links.find(({ from }) => from === port.id)?.facts.port ?? "";
+export async function tapsBehind(inventory: Inventory, port: CaptureTarget, path: Path): Promise<Way<Tap>> {
+  const inside = port.facts.containerPort ?? "";
   const filter = `host ${path.flow.destination} and tcp port ${Number.parseInt(inside, 10)}`;
-  const behind = (await tapsAlong(context, path)).places.map((tap) => ({ ...tap, filter }));
-  return { places: [...(await tapsOf(context, port)), ...behind] };
+  const behind = (await tapsAlong(inventory, path)).places.map((tap) => ({ ...tap, filter }));
+  return { places: [...(await tapsOf(inventory, port)), ...behind] };
 }
 
-const isOutside = (node: TopologyNode): boolean => node.kind === "namespace" && node.in === undefined;
+function outsideNamespaces({ hosts, declarations }: Inventory): (NamespaceBehind & { readonly host: ObservedHost })[] {
+  const all = hosts.flatMap((host) =>
+    (declarations?.namespacesBehind(host.on) ?? []).map((each) => ({ ...each, host })),
+  );
+  return all.filter(({ isOutside }) => isOutside);
+}
 
-async function tapsOf(context: Context, node: TopologyNode): Promise<Tap[]> {
+async function tapsOf(inventory: Inventory, node: CaptureTarget): Promise<Tap[]> {
   const { id, kind, name, facts } = node;
-  const { on, session } = environmentHost(context, hostOf(id));
-  const enter = await netnsExecOf(context, node);
+  const { on, session } = hostIn(inventory, hostOf(id));
+  const enter = await netnsExecOf(inventory, node);
   const all = await interfacesOf(session, enter, name);
   const label = kind === "network" && on !== undefined ? `${name}@${on}` : name;
   const taps = (isOwn: (each: Interface) => boolean, filter?: string): Tap[] =>
@@ -106,8 +127,8 @@ async function tapsOf(context: Context, node: TopologyNode): Promise<Tap[]> {
 }
 
 /** The command that enters the network namespace of an object. */
-async function netnsExecOf(context: Context, { id, kind, name, facts }: TopologyNode): Promise<readonly string[]> {
-  const { session } = environmentHost(context, hostOf(id));
+async function netnsExecOf(inventory: Inventory, { id, kind, name, facts }: CaptureTarget): Promise<readonly string[]> {
+  const { session } = hostIn(inventory, hostOf(id));
   if (needsRoot(session)) throw new LabError("capturing on this host needs root");
   if (kind === "namespace") return netnsExec(name);
   if (facts.driver === "overlay") return (await netnsExecOfOverlay(session, (await networkOf(session, name)).id)) ?? [];

@@ -3,9 +3,8 @@ import { setTimeout } from "node:timers/promises";
 import { LOCAL_SHELL, openShell } from "../../../components/host-script/hostShell.ts";
 import { readScript } from "../../../components/host-script/scriptText.ts";
 import { quote } from "../../../components/lib/util/quote.ts";
-import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { shellOn } from "../../hosts/overSsh.ts";
+import type { SshRoute } from "../inventory.ts";
 import { type Frame, framesIn } from "./pcap.ts";
 import { type Tap, TUNNEL } from "./taps.ts";
 
@@ -24,18 +23,18 @@ export interface Listener {
 /** Starts tcpdump at a tap, here or over SSH. */
 export function listen(
   tap: Omit<Tap, "node">,
-  access: HostAccess | undefined,
+  ssh: SshRoute | undefined,
   filter: string | undefined,
   take: (frame: Frame) => void,
 ): Listener {
   // Otherwise the capture would see its own output in a loop. Port 22 may be behind a forwarded port.
-  const ownTraffic = access && !tap.isBrief && `not tcp port 22 and not tcp port ${access.port}`;
+  const ownTraffic = ssh && !tap.isBrief && `not tcp port 22 and not tcp port ${ssh.port}`;
   const filters = tap.filter === TUNNEL ? [TUNNEL] : [tap.filter, filter, ownTraffic].filter(Boolean);
   const options = tap.isBrief ? ["--no-promiscuous-mode", "-s", "256", "-B", "256"] : ["-B", "16384"];
   const tcpdump = ["tcpdump", "--immediate-mode", "-U", ...options, "-w", "-", "-i", tap.interface.name];
   const command = [...tap.enter, ...tcpdump, filters.map((each) => `(${each})`).join(" and ")];
   // Detached, so that Ctrl-C reaches only this process, which still reads the last packets.
-  const child = openShell(access ? shellOn(access) : LOCAL_SHELL, { detached: true });
+  const child = openShell(ssh?.shell ?? LOCAL_SHELL, { detached: true });
   child.stdin.write(`SILENCE_SEC=${SILENCE_SEC}\n${SCRIPT}\ncapture ${command.map(quote).join(" ")}\n`);
   const beat = setInterval(() => child.stdin.write(":\n"), BEAT_MS);
   let [said, isStopped] = ["", false];

@@ -6,7 +6,7 @@ import type { Netns } from "../../hosts/netns.ts";
 import { ifSeen } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { sh } from "../../hosts/shell.ts";
-import { pausedFaults } from "../../verify/findings/container.ts";
+import { pausedFaults } from "../faults/containerState.ts";
 import type { Atlas } from "../trace/atlas.ts";
 import type { End } from "../trace/ends.ts";
 import { trace } from "../trace/trace.ts";

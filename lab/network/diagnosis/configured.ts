@@ -3,8 +3,8 @@ import type { Container } from "../../hosts/containers.ts";
 import type { Finding } from "../../hosts/finding.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { hasAddress } from "../../hosts/observe.ts";
-import { pausedFaults, stoppedFault } from "../../verify/findings/container.ts";
-import type { Context } from "../../verify/findings/context.ts";
+import { pausedFaults, stoppedFault } from "../faults/containerState.ts";
+import type { Inventory } from "../inventory.ts";
 import type { Atlas } from "../trace/atlas.ts";
 import { type End, nearestAddress } from "../trace/ends.ts";
 import type { Named } from "../trace/named.ts";
@@ -22,13 +22,13 @@ import { flowOf, type Service } from "./service.ts";
  * nothing.
  */
 export async function configuredFaults(
-  context: Context,
+  inventory: Inventory,
   { id, container }: Named,
   name: string,
   service: Service,
 ): Promise<Finding[]> {
-  const atlas = new RecordedAtlas(context);
-  const { root } = await atlas.census(context.here);
+  const atlas = new RecordedAtlas(inventory);
+  const { root } = await atlas.census(inventory.here);
   const netns = container ? await atlas.ofContainer(root.host, container) : root;
   const from: End = { id, name: container?.name ?? root.name, netns, container };
   const owner = netns.kind === "container" ? netns.containers[0] : container;

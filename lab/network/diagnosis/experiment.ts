@@ -2,7 +2,6 @@ import { LabError } from "../../hosts/errors.ts";
 import { currentFirewallIn } from "../../hosts/firewall/read.ts";
 import type { Firewall } from "../../hosts/firewall/rules.ts";
 import type { Netns } from "../../hosts/netns.ts";
-import { slowest } from "../../verify/checks/probe.ts";
 import { decode, type Packet } from "../capture/decode.ts";
 import { listen } from "../capture/tcpdump.ts";
 import type { Atlas } from "../trace/atlas.ts";
@@ -24,7 +23,7 @@ export interface Experiment {
   readonly firewalls: ReadonlyMap<Netns, { readonly before: Firewall; readonly after: Firewall }>;
 }
 
-export const patienceOf = ({ context }: Atlas): number => Math.ceil(slowest(context.outputs.hosts));
+export const patienceOf = ({ inventory }: Atlas): number => Math.ceil(inventory.slowness);
 
 export async function experiment(atlas: Atlas, from: Netns, probe: Probe, request: Path): Promise<Experiment> {
   const reply = request.ending === "delivered" ? await traceReply(atlas, request) : undefined;
@@ -64,7 +63,7 @@ async function hasMissedArp({ isArp, next }: Loss): Promise<boolean> {
 /** Longer than an ordinary ping, also in a tunnel, and shorter than any MTU. */
 const SMALL_FRAME = 200;
 
-function startWatching({ context }: Atlas, hops: readonly Hop[], { flow, size }: Probe) {
+function startWatching({ inventory }: Atlas, hops: readonly Hop[], { flow, size }: Probe) {
   const isAllowed = hops.every(({ netns }) => netns.inode !== undefined);
   const watched = hops.filter(
     ({ direction, device }) => isAllowed && direction !== "across" && device.state !== "down",
@@ -76,7 +75,7 @@ function startWatching({ context }: Atlas, hops: readonly Hop[], { flow, size }:
     const { netns, device, isTunnelled } = hop;
     const kind = isTunnelled ? "udp" : flow.protocol === "tcp" ? "tcp[tcpflags] & tcp-syn != 0" : flow.protocol;
     const tap = { name: labelOf(hop), on: netns.host.on, enter: netns.enter, interface: device, isBrief: true };
-    return listen(tap, context.outputs.hosts[tap.on ?? ""], `arp or (${kind})`, ({ bytes, linkType }) => {
+    return listen(tap, inventory.sshTo(tap.on), `arp or (${kind})`, ({ bytes, linkType }) => {
       const packet = decode(bytes, linkType);
       if (isProbe(packet, bytes.length)) sightings.get(device)?.push(packet);
     });

@@ -5,7 +5,7 @@ import { problem } from "../../hosts/finding.ts";
 import { hasAddress } from "../../hosts/observe.ts";
 import { lookUpRoute } from "../../hosts/routeLookup.ts";
 import { sh } from "../../hosts/shell.ts";
-import { stoppedFault } from "../../verify/findings/container.ts";
+import { stoppedFault } from "../faults/containerState.ts";
 import { type Atlas, nicNamed } from "../trace/atlas.ts";
 import { findNamed } from "../trace/named.ts";
 import { traceArrival } from "../trace/trace.ts";
@@ -21,7 +21,7 @@ export async function reachFromOutside(
   name: string,
   service: Service,
 ): Promise<Diagnosis> {
-  const { root } = await atlas.census(atlas.context.here);
+  const { root } = await atlas.census(atlas.inventory.here);
   const route = await lookUpRoute(root, source);
   if ("error" in route)
     return merged({

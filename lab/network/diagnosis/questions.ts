@@ -5,8 +5,7 @@ import type { Finding } from "../../hosts/finding.ts";
 import { problem } from "../../hosts/finding.ts";
 import { ifSeen } from "../../hosts/probeError.ts";
 import { sh } from "../../hosts/shell.ts";
-import { stoppedFault } from "../../verify/findings/container.ts";
-import { isLab } from "../../verify/findings/context.ts";
+import { stoppedFault } from "../faults/containerState.ts";
 import type { Atlas } from "../trace/atlas.ts";
 import { aimAt, type End, endAt, sharedNetworks } from "../trace/ends.ts";
 import { containersAt, pausedIn, reachAddresses, reachTarget } from "./addresses.ts";
@@ -61,7 +60,9 @@ export async function reachName(atlas: Atlas, from: End, name: string, service: 
   if (found.addresses.length === 0) return found;
   const reached = merged(found, await reachAddresses(atlas, from, name, found.addresses, service));
   const shadowed =
-    reached.faults.length > 0 && !isLab(atlas.context) ? await shadowedName(atlas, from, name, found.addresses) : [];
+    reached.faults.length > 0 && !atlas.inventory.declarations
+      ? await shadowedName(atlas, from, name, found.addresses)
+      : [];
   return shadowed.length > 0 ? { ...reached, faults: shadowed } : reached;
 }
 

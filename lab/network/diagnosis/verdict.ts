@@ -1,8 +1,9 @@
 import { type Finding, onHost, problem } from "../../hosts/finding.ts";
 import type { Netns } from "../../hosts/netns.ts";
+import { observe } from "../../hosts/observe.ts";
 import { ifSeen } from "../../hosts/probeError.ts";
-import { namespaceFaults } from "../../verify/findings/namespace.ts";
-import { networkFaults } from "../../verify/findings/network.ts";
+import type { ObservedHost } from "../../hosts/session.ts";
+import { driverOf } from "../drivers/drivers.ts";
 import { cableFaults } from "../faults/cable.ts";
 import type { Atlas } from "../trace/atlas.ts";
 import { endingOf, type Path } from "../trace/path.ts";
@@ -71,13 +72,21 @@ function whereLost({ loss, request, answer, probe }: Experiment): string {
     : `${probe.label} to ${probe.flow.destination} fails (${answer.result}); the cause is unknown`;
 }
 
-/** Where the kernel differs from the records of the engine or the state. These know what is right, and so have the better fix. */
-async function wiringFaults({ context }: Atlas, places: readonly Netns[]): Promise<Finding[]> {
+/** Where the kernel differs from the records of the engine, or from the declarations. These know what is right, and so have the better fix. */
+async function wiringFaults(atlas: Atlas, places: readonly Netns[]): Promise<Finding[]> {
+  const { declarations } = atlas.inventory;
   const found = [...new Set(places)].map(async ({ kind, host, name, containers: [owner], enter }) => {
     if (kind === "container" && owner)
       return onHost(host.on, (await ifSeen(cableFaults(host, owner, undefined))) ?? []);
-    if (kind === "network") return networkFaults(context, host, name);
-    return kind === "namespace" && enter.includes(name) ? namespaceFaults(context, host, name) : [];
+    if (kind === "network") return declarations?.faultsOf(kind, host, name) ?? driverFaults(host, name);
+    const isNamed = kind === "namespace" && enter.includes(name);
+    return isNamed && declarations ? declarations.faultsOf(kind, host, name) : [];
   });
   return (await Promise.all(found)).flat().filter(({ level, id }) => level === "problem" && id !== "interface-extra");
+}
+
+async function driverFaults(host: ObservedHost, name: string): Promise<Finding[]> {
+  const network = (await ifSeen(observe(host.session).networks()))?.get(name);
+  const findings = network && driverOf(network).findings?.(host, network);
+  return (await ifSeen(Promise.resolve(findings))) ?? [];
 }

@@ -1,4 +1,4 @@
-import { aDriver, type PARENT_DRIVERS } from "../../../stacks/topology/parts.ts";
+import { aDriver, type PARENT_DRIVERS } from "../../../components/lib/util/dockerNames.ts";
 import { type Finding, problem } from "../../hosts/finding.ts";
 import { type Interface, inWords } from "../../hosts/interfaces.ts";
 import { netnsExecOfProcess } from "../../hosts/netnsExec.ts";

@@ -5,17 +5,23 @@ import type { Interface } from "../../hosts/interfaces.ts";
 import { netnsExecOfProcess } from "../../hosts/netnsExec.ts";
 import type { Network } from "../../hosts/networks.ts";
 import { type Cable, hasAddress, observe } from "../../hosts/observe.ts";
+import type { ObservedHost } from "../../hosts/session.ts";
 import { inTurn, sh } from "../../hosts/shell.ts";
-import type { EnvironmentHost } from "../../verify/findings/context.ts";
-import type { Expected } from "../../verify/findings/expected.ts";
 import { driverOf } from "../drivers/drivers.ts";
 import { endFaults } from "../drivers/veth.ts";
 import { neighbourFaults, routeFaults } from "./routes.ts";
 
+export interface ExpectedInterfaces {
+  /** Names of the container's interfaces; undefined if it uses its host's. */
+  readonly interfaces: readonly string[] | undefined;
+  /** Whether it is a practice node, which creates its own interfaces for what runs on it. */
+  readonly isPracticeNode: boolean;
+}
+
 export async function cableFaults(
-  host: EnvironmentHost,
+  host: ObservedHost,
   container: Container,
-  expected: Pick<Expected, "interfaces" | "isPracticeNode"> | undefined,
+  expected: ExpectedInterfaces | undefined,
 ): Promise<Finding[]> {
   const { name, pid, addresses, details } = container;
   if (details.networkMode === "host") return [];

@@ -1,5 +1,5 @@
 import pMap from "p-map";
-import { hostId, nodeId } from "../../../components/lib/util/nodeId.ts";
+import { nodeId } from "../../../components/lib/util/nodeId.ts";
 import type { Container } from "../../hosts/containers.ts";
 import { farNamespaces, type Interface, interfacesOf } from "../../hosts/interfaces.ts";
 import { type Census, censusOf, type Netns, netnsByExec, readIn } from "../../hosts/netns.ts";
@@ -7,8 +7,7 @@ import type { Network } from "../../hosts/networks.ts";
 import { hasAddress } from "../../hosts/observe.ts";
 import { ifSeen } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
-import type { Context } from "../../verify/findings/context.ts";
-import { isLab } from "../../verify/findings/context.ts";
+import type { Inventory } from "../inventory.ts";
 
 /** An interface, and the namespace that has it. */
 export interface Nic {
@@ -20,30 +19,31 @@ export const nicsOf = (netns: Netns): Nic[] => netns.interfaces.map((device) => 
 export const nicNamed = (netns: Netns, name: string | undefined): Nic | undefined =>
   nicsOf(netns).find(({ device }) => device.name === name);
 
-const atlases = new WeakMap<Context, Atlas>();
+const atlases = new WeakMap<Inventory, Atlas>();
 
-export function atlasOf(context: Context): Atlas {
-  const atlas = atlases.get(context) ?? new Atlas(context);
-  atlases.set(context, atlas);
+export function atlasOf(inventory: Inventory): Atlas {
+  const atlas = atlases.get(inventory) ?? new Atlas(inventory);
+  atlases.set(inventory, atlas);
   return atlas;
 }
 
 /**
- * The network namespaces of all hosts, and how their interfaces are joined. A host is read when a path first reaches it. The state
- * only supplies logins and names. Outside a lab, where most containers have no part in a question, each is read when it is needed.
+ * The network namespaces of all hosts, and how their interfaces are joined. A host is read when a path first reaches it.
+ * Without declarations, most containers have no part in a question, so each is read only when it is needed.
  */
 export class Atlas {
-  readonly context: Context;
+  readonly inventory: Inventory;
   readonly #censuses = new Map<ObservedHost, Promise<Census>>();
   readonly #entered = new Map<string, Promise<Netns>>();
 
-  constructor(context: Context) {
-    this.context = context;
+  constructor(inventory: Inventory) {
+    this.inventory = inventory;
   }
 
   census(host: ObservedHost): Promise<Census> {
     const census =
-      this.#censuses.get(host) ?? censusOf(host, !isLab(this.context)).then((found) => this.#withOutsideNames(found));
+      this.#censuses.get(host) ??
+      censusOf(host, !this.inventory.declarations).then((found) => this.#withDeclaredNames(found));
     this.#censuses.set(host, census);
     return census;
   }
@@ -69,22 +69,23 @@ export class Atlas {
   /** A practice node is a container from outside, and one of the user's hosts may be; its own session also knows its engine. */
   async asHost(netns: Netns): Promise<Netns> {
     const id = nodeId(netns.kind, netns.name, netns.host.on);
-    const isLocal = netns.host === this.context.here && netns.kind !== "host";
-    const host = this.context.hosts.find((each) => {
-      const node = this.#nodeOf(each);
-      return node?.in === id || (isLocal && netns.interfaces.some((device) => hasAddress(device, node?.facts.address)));
+    const { declarations } = this.inventory;
+    const isLocal = netns.host === this.inventory.here && netns.kind !== "host";
+    const host = this.inventory.hosts.find((each) => {
+      if (declarations?.containerOf(each.on) === id) return true;
+      return isLocal && netns.interfaces.some((device) => hasAddress(device, declarations?.addressOf(each.on)));
     });
     return host ? (await this.census(host)).root : netns;
   }
 
-  /** The namespace of the environment's host with this address. */
+  /** The namespace of the host with this address. */
   async hostAt(address: string): Promise<Netns | undefined> {
-    const host = this.context.hosts.find((each) => this.#nodeOf(each)?.facts.address === address);
+    const host = this.inventory.hosts.find((each) => this.inventory.declarations?.addressOf(each.on) === address);
     return host && (await this.census(host)).root;
   }
 
   async nicsOn(host: ObservedHost): Promise<Nic[]> {
-    const entered = await Promise.allSettled(host === this.context.here ? this.#entered.values() : []);
+    const entered = await Promise.allSettled(host === this.inventory.here ? this.#entered.values() : []);
     const more = entered.flatMap((each) => (each.status === "fulfilled" ? each.value : []));
     return [...(await this.census(host)).all, ...more].flatMap(nicsOf);
   }
@@ -96,8 +97,10 @@ export class Atlas {
       (each) => each.device !== device && arePeers(each.device, device),
     );
     if (found.length > 1) return byNamespace({ netns, device }, found);
-    if (found.length === 1 || netns.kind !== "host" || this.#nodeOf(netns.host)?.in === undefined) return found[0];
-    return nicsOf((await this.census(this.context.here)).root).find((each) => arePeers(each.device, device));
+    const isPracticeNode =
+      netns.kind === "host" && this.inventory.declarations?.containerOf(netns.host.on) !== undefined;
+    if (found.length === 1 || !isPracticeNode) return found[0];
+    return nicsOf((await this.census(this.inventory.here)).root).find((each) => arePeers(each.device, device));
   }
 
   /** The Docker network that an interface is the bridge of, or a port of that bridge. */
@@ -122,20 +125,14 @@ export class Atlas {
     return netns;
   }
 
-  #nodeOf({ on }: ObservedHost) {
-    return this.context.outputs.topology.nodes.find(({ id }) => id === hostId(on));
-  }
-
-  /** The namespace of a lab's outside host has no name in the kernel. */
-  #withOutsideNames(census: Census): Census {
-    const { nodes, links } = this.context.outputs.topology;
-    const own = links.filter(({ kind, from }) => kind === "veth" && from === hostId(census.root.host.on));
+  /** Adds the declared names of namespaces that have none in the kernel. */
+  #withDeclaredNames(census: Census): Census {
+    const declared = this.inventory.declarations?.namespacesBehind(census.root.host.on) ?? [];
     const all = census.all.map((netns) => {
-      const link = own.find(({ facts }) => {
-        const near = nicNamed(census.root, facts.fromInterface);
+      const name = declared.find(({ hostInterface }) => {
+        const near = nicNamed(census.root, hostInterface);
         return near && netns.kind === "namespace" && netns.interfaces.some((each) => arePeers(each, near.device));
-      });
-      const name = nodes.find(({ id }) => id === link?.to)?.name;
+      })?.name;
       return name === undefined ? netns : { ...netns, name };
     });
     return { ...census, all };

@@ -1,11 +1,11 @@
 import { isInside, networkOf, withoutPrefix } from "../../../components/lib/cidr.ts";
-import { hostId, hostOf, parseNodeId } from "../../../components/lib/util/nodeId.ts";
+import { hostOf, parseNodeId } from "../../../components/lib/util/nodeId.ts";
 import { type Container, publishedPorts } from "../../hosts/containers.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { needsRoot } from "../../hosts/netnsExec.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
-import { running } from "../../verify/checks/from.ts";
-import { environmentHost } from "../../verify/findings/context.ts";
+import { running } from "../../hosts/required.ts";
+import { hostIn } from "../inventory.ts";
 import type { Atlas } from "./atlas.ts";
 import type { Flow, Path } from "./path.ts";
 import { proxiedFlow, trace } from "./trace.ts";
@@ -29,7 +29,7 @@ export interface Aim {
 /** Finds the namespace of an object. A network, a port and an etcd member stand for their host. */
 export async function endAt(atlas: Atlas, id: string): Promise<End> {
   const { kind, name } = parseNodeId(id);
-  const host = environmentHost(atlas.context, hostOf(id));
+  const host = hostIn(atlas.inventory, hostOf(id));
   if (kind === "container") {
     const container = await running(host.session, name);
     return { id, name, container, netns: await atlas.ofContainer(host, container) };
@@ -93,8 +93,7 @@ export async function nearestAddress(atlas: Atlas, from: Netns, to: Netns): Prom
   const [shared] = await sharedNetworks(atlas, from, to);
   if (shared !== undefined) return recorded[shared];
   if (to.kind === "container" && from.host !== to.host) return Object.values(recorded).find(Boolean);
-  const known = atlas.context.outputs.topology.nodes.find(({ id }) => to.kind === "host" && id === hostId(to.host.on))
-    ?.facts.address;
+  const known = to.kind === "host" ? atlas.inventory.declarations?.addressOf(to.host.on) : undefined;
   if (known !== undefined) return known;
   const { root, networks } = await atlas.census(from.host);
   if (to === root && from.interfaces.length === 0)

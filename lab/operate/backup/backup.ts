@@ -5,7 +5,7 @@ import { copyProblem, digestOf, inKeys } from "../../hosts/etcd/keys.ts";
 import { etcdDownload, etcdScript, keysIn } from "../../hosts/etcd/script.ts";
 import { etcdMember } from "../../hosts/etcd.ts";
 import type { Facts } from "../../hosts/facts.ts";
-import { hostNamed } from "../../hosts/sessions.ts";
+import { hostNamed } from "../../hosts/sshSessions.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { contextOf, type EnvironmentHost, environmentHost } from "../../verify/findings/context.ts";
 import { membersOf } from "../../verify/findings/host.ts";

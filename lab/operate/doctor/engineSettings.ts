@@ -1,10 +1,11 @@
+import type { EngineSetting } from "../../../components/lib/util/dockerNames.ts";
 import { builtImage } from "../../../stacks/environment/images.ts";
-import type { EngineSetting } from "../../../stacks/labs/describe.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import type { Config } from "../../../stacks/settings/config.ts";
-import { settingsThatSpoil, unfitIn } from "../../hosts/engineVerdicts.ts";
+import { unfitIn } from "../../hosts/engineVerdicts.ts";
 import type { Facts } from "../../hosts/facts.ts";
 import type { Finding } from "../../hosts/finding.ts";
+import { settingsThatSpoil } from "../../verify/declared/labNeeds.ts";
 import { imagesOf } from "./needs.ts";
 
 /** Whether an engine's settings let the checks of labs pass. */

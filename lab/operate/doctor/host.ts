@@ -12,7 +12,7 @@ import { type OverlayLab, overlayOf } from "../../../stacks/settings/placement.t
 import { engineInfo, lacksClusterStores } from "../../hosts/engineInfo.ts";
 import { SETTINGS_FACTS } from "../../hosts/engineSettings.ts";
 import { CERTIFICATE_FACTS, certificatesOf, judgeCertificates } from "../../hosts/etcd/certificates.ts";
-import { type FactScript, type Facts, HOST_FACTS, readFacts, SYSTEM_FACTS, shellScript } from "../../hosts/facts.ts";
+import { type FactScript, type Facts, readFacts, shellScript } from "../../hosts/facts.ts";
 import { type Finding, ok, problem, skipped, warning } from "../../hosts/finding.ts";
 import { FIREWALL_FACTS } from "../../hosts/firewall/read.ts";
 import { type ClusterLab, isClusterLab } from "../../hosts/hostPorts.ts";
@@ -25,6 +25,7 @@ import { lookAtEngineAccess } from "./engineAccess.ts";
 import { judgeSettings } from "./engineSettings.ts";
 import { found } from "./finding.ts";
 import { judgeFirewall } from "./firewall.ts";
+import { HOST_FACTS, SYSTEM_FACTS } from "./hostFacts.ts";
 import { installationFacts, isRepairPending } from "./installation.ts";
 import { explainRefusal } from "./loginSettings.ts";
 import { clusterSettings, needEngine } from "./needs.ts";

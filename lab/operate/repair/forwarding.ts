@@ -1,7 +1,7 @@
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
 import type { Finding } from "../../hosts/finding.ts";
 import { needsRoot } from "../../hosts/netnsExec.ts";
-import { hostSessions } from "../../hosts/sessions.ts";
+import { hostSessions } from "../../hosts/sshSessions.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { step } from "./step.ts";
 

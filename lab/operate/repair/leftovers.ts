@@ -5,7 +5,7 @@ import { LabError } from "../../hosts/errors.ts";
 import type { Finding } from "../../hosts/finding.ts";
 import { isClusterLab } from "../../hosts/hostPorts.ts";
 import { ifSeen } from "../../hosts/probeError.ts";
-import { hostSessions } from "../../hosts/sessions.ts";
+import { hostSessions } from "../../hosts/sshSessions.ts";
 import { environmentOf } from "../../verify/declared/ours.ts";
 import { removeLeftovers } from "../orphans/remove.ts";
 import { idsOf } from "../orphans/state.ts";

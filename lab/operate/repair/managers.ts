@@ -4,7 +4,7 @@ import { LabError } from "../../hosts/errors.ts";
 import { type Facts, readFacts, shellScript } from "../../hosts/facts.ts";
 import type { Finding } from "../../hosts/finding.ts";
 import { runOverSsh } from "../../hosts/overSsh.ts";
-import { hostNamed, hostSessions } from "../../hosts/sessions.ts";
+import { hostNamed, hostSessions } from "../../hosts/sshSessions.ts";
 import { managersOf } from "../../hosts/swarm.ts";
 import { markOf } from "../../verify/declared/ours.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";

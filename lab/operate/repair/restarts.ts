@@ -4,7 +4,7 @@ import { engineSettingsOf, enginesOf, hindrances, isLive, restartOf } from "../.
 import type { Finding } from "../../hosts/finding.ts";
 import { lostByEngine, lostInWords } from "../../hosts/firewall/needed.ts";
 import { firewallOf } from "../../hosts/firewall/read.ts";
-import { hostSessions } from "../../hosts/sessions.ts";
+import { hostSessions } from "../../hosts/sshSessions.ts";
 import { environmentOf } from "../../verify/declared/ours.ts";
 import { isWhollyOnHosts, type Outputs } from "../../verify/declared/outputs.ts";
 import { step } from "./step.ts";

@@ -1,7 +1,7 @@
 import { failureTolerance } from "../../../components/etcd-cluster/settings.ts";
 import { LabError } from "../../hosts/errors.ts";
 import type { Finding } from "../../hosts/finding.ts";
-import { hostNamed } from "../../hosts/sessions.ts";
+import { hostNamed } from "../../hosts/sshSessions.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { contextOf } from "../../verify/findings/context.ts";
 import { membersOf } from "../../verify/findings/host.ts";

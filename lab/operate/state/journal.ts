@@ -7,7 +7,7 @@ import { OWN } from "../../../toolchain/environment.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { parsed } from "../../hosts/readJson.ts";
 import type { HostSession } from "../../hosts/session.ts";
-import { hostSessions } from "../../hosts/sessions.ts";
+import { hostSessions } from "../../hosts/sshSessions.ts";
 import { hostsIn, recordedResources } from "./stackExport.ts";
 
 /** A running drill. It has the whole script that undoes it, so any later release can. */

@@ -1,5 +1,5 @@
 import { INTERRUPTED } from "../../../toolchain/interruption.ts";
-import { hostSessions } from "../../hosts/sessions.ts";
+import { hostSessions } from "../../hosts/sshSessions.ts";
 import { goneHosts, withLogins } from "./logins.ts";
 import { pulumi } from "./pulumi.ts";
 import { hostsIn, isOnEngineOf, type Resource, recordedResources, urnsOf } from "./stackExport.ts";

@@ -5,8 +5,8 @@ import { type Interface, interfacesOf } from "../../hosts/interfaces.ts";
 import { needsRoot, netnsExec, netnsExecOfContainer, netnsExecOfProcess } from "../../hosts/netnsExec.ts";
 import { observe } from "../../hosts/observe.ts";
 import { netnsExecOfOverlay } from "../../hosts/overlayFacts.ts";
+import { networkOf, running } from "../../hosts/required.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
-import { networkOf, running } from "../../verify/checks/from.ts";
 import { environmentOf, type Marked, markOf } from "../../verify/declared/ours.ts";
 import { type Context, environmentHost, namesOf } from "../../verify/findings/context.ts";
 

@@ -1,16 +1,17 @@
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
 import { ifSeen } from "../../hosts/probeError.ts";
-import { type Atlas, atlasOf } from "../../network/trace/atlas.ts";
+import type { Atlas } from "../../network/trace/atlas.ts";
 import { type End, endAt, isAstray, traceBetween } from "../../network/trace/ends.ts";
 import { certainDrop } from "../../network/trace/firewall.ts";
 import { objectOf } from "../../network/trace/objects.ts";
 import { endingOf, nameOf } from "../../network/trace/path.ts";
 import type { Context } from "../../verify/findings/context.ts";
+import { environmentAtlas } from "../../verify/findings/inventory.ts";
 import type { LivePath, LivePaths, Model } from "./model.ts";
 
 /** The kernels' paths between the hosts, containers and namespaces of a picture, as `lab explain` traces them. Sends nothing. */
 export async function livePaths(context: Context, { nodes }: Model): Promise<LivePaths> {
-  const atlas = atlasOf(context);
+  const atlas = environmentAtlas(context);
   const isUp = (on: string | undefined) =>
     nodes.some(({ id, kind, state }) => kind === "host" && hostOf(id) === on && state === "up");
   const wanted = nodes.filter(({ id, kind }) => ["host", "container", "namespace"].includes(kind) && isUp(hostOf(id)));

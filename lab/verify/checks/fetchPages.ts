@@ -1,7 +1,8 @@
 import type { Source } from "../../../stacks/checks/fields.ts";
+import { PATIENCE_SEC } from "../../hosts/ping.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
 import type { HostSessions } from "../../hosts/session.ts";
-import { PATIENCE_SEC, sayFrom } from "./from.ts";
+import { sayFrom } from "./from.ts";
 
 /** Timeout of a request to a page that has to ask its back end first. */
 export const PAGE_SEC = 2 * PATIENCE_SEC;

@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import { hostOfSource, isHost, type Source, type Target } from "../../../stacks/checks/fields.ts";
-import type { Container } from "../../hosts/containers.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { readInterfaces } from "../../hosts/interfaces.ts";
 import { needsRoot, netnsExec, netnsExecOfContainer } from "../../hosts/netnsExec.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
+import { networkOf, running } from "../../hosts/required.ts";
 import type { CommandOutcome, HostSession, HostSessions } from "../../hosts/session.ts";
 
 /** What a probe found: whether the check's title is true, and the fact that decided it. */
@@ -13,24 +13,8 @@ export interface ProbeResult {
   readonly actual: string;
 }
 
-/** How long one probe waits for an answer before it calls that silence. */
-export const PATIENCE_SEC = 3;
-
 /** Exit codes of a shell if a command is not executable or not found. */
 export const NOT_RUN = ["126", "127"];
-
-export async function running(session: HostSession, name: string): Promise<Container> {
-  const container = (await session.containers()).get(name);
-  if (!container) throw new ProbeError(`there is no container ${name}`);
-  if (!container.running) throw new ProbeError(`the container ${name} is not running`);
-  return container;
-}
-
-export async function networkOf(session: HostSession, name: string) {
-  const network = (await session.networks()).get(name);
-  if (!network) throw new ProbeError(`there is no network ${name}`);
-  return network;
-}
 
 /** The address of a target at this moment. */
 export async function addressOf(sessions: HostSessions, target: Target): Promise<string> {

@@ -3,8 +3,8 @@ import { hasAddress, observe } from "../../hosts/observe.ts";
 import { VXLAN_BYTES } from "../../hosts/overlayFacts.ts";
 import { ECHO_BYTES } from "../../hosts/ping.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
+import { running } from "../../hosts/required.ts";
 import type { HostSessions } from "../../hosts/session.ts";
-import { running } from "./from.ts";
 
 /**
  * The size of a ping that fills a packet of a container's overlay network, and whether the hosts carry that. A ping alone cannot tell:

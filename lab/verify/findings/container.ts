@@ -4,6 +4,7 @@ import { type Finding, onHost, problem, warning } from "../../hosts/finding.ts";
 import { observe } from "../../hosts/observe.ts";
 import { operands, sh } from "../../hosts/shell.ts";
 import { cableFaults } from "../../network/faults/cable.ts";
+import { pausedFaults, stoppedFault } from "../../network/faults/containerState.ts";
 import { type Context, type EnvironmentHost, upAgain } from "./context.ts";
 import { type Expected, expectedOf } from "./expected.ts";
 import { foreignObject } from "./foreign.ts";
@@ -38,18 +39,6 @@ async function faultsOf(context: Context, host: EnvironmentHost, name: string): 
     ...healthFaults(container),
   ]);
 }
-
-export function stoppedFault({ name, details }: Container): Finding {
-  if (details.isRestarting) {
-    const what = `the container ${name} restarts in a loop: it ends with exit code ${details.exitCode}`;
-    return problem("container-stopped", what, sh`docker logs --tail 20 ${name}`);
-  }
-  const why = details.error === "" ? `ended with exit code ${details.exitCode}` : `could not start: ${details.error}`;
-  return problem("container-stopped", `the container ${name} is not running: it ${why}`, sh`docker start ${name}`);
-}
-
-export const pausedFaults = ({ name, paused }: Container): Finding[] =>
-  paused ? [problem("container-paused", `the container ${name} is paused`, sh`docker unpause ${name}`)] : [];
 
 const ownerFaults = (context: Context, container: Container): Finding[] =>
   foreignObject(context.environment, "container", container).map((each) => ({

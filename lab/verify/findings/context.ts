@@ -1,9 +1,12 @@
 import { objectName } from "../../../components/lib/util/identity.ts";
 import type { Finding } from "../../hosts/finding.ts";
 import { expectedMachines, machineNames, readMachines } from "../../hosts/machines.ts";
+import { shellOn } from "../../hosts/overSsh.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
-import { hostSessions } from "../../hosts/sessions.ts";
 import { placed, type Shell, sh } from "../../hosts/shell.ts";
+import { hostSessions } from "../../hosts/sshSessions.ts";
+import type { Inventory } from "../../network/inventory.ts";
+import { slowest } from "../checks/probe.ts";
 import { identityOf, markOf } from "../declared/ours.ts";
 import { isWhollyOnHosts, type Outputs } from "../declared/outputs.ts";
 import { machineFaults } from "./machine.ts";
@@ -14,7 +17,7 @@ export interface EnvironmentHost extends ObservedHost {
 }
 
 /** An environment as recorded in its state, and the hosts that can be inspected. */
-export interface Context {
+export interface Context extends Omit<Inventory, "declarations"> {
   readonly environment: string;
   readonly outputs: Outputs;
   readonly here: EnvironmentHost;
@@ -38,17 +41,18 @@ export function contextOf(environment: string, outputs: Outputs): Context {
     session: all(on),
     ...(machines.has(on) && { machine: machine(on) }),
   }));
-  return { environment, outputs, here, hosts: isWhollyOnHosts(outputs) ? hosts : [here, ...hosts] };
+  return {
+    environment,
+    outputs,
+    here,
+    hosts: isWhollyOnHosts(outputs) ? hosts : [here, ...hosts],
+    slowness: slowest(outputs.hosts),
+    sshTo: (on) => {
+      const access = on === undefined ? undefined : outputs.hosts[on];
+      return access && { shell: shellOn(access), port: access.port };
+    },
+  };
 }
-
-/** This host alone, for questions about containers of no environment. */
-export function bareContext(): Context {
-  const here = { name: "this host", on: undefined, session: hostSessions()(undefined) };
-  const outputs = { urls: {}, hosts: {}, checks: [], topology: { nodes: [], links: [] } };
-  return { environment: "", outputs, here, hosts: [here] };
-}
-
-export const isLab = ({ environment }: Context): boolean => environment !== "";
 
 /** Returns the host of that name; this host if there is none. */
 export const environmentHost = ({ hosts, here }: Context, on: string | undefined): EnvironmentHost =>

@@ -1,18 +1,15 @@
 import { nodeId } from "../../../components/lib/util/nodeId.ts";
 import { INTERFACE_LINKS } from "../../../stacks/topology/parts.ts";
 import type { Topology, TopologyLink } from "../../../stacks/topology/topology.ts";
+import type { ExpectedInterfaces } from "../../network/faults/cable.ts";
 
 /** A container as recorded in the state. */
-export interface Expected {
+export interface Expected extends ExpectedInterfaces {
   readonly lab: string | undefined;
   /** Its networks, that of eth0 first. */
   readonly networks: readonly string[];
   /** Its published ports, as `ADDRESS:PORT->PORT/tcp`. */
   readonly published: readonly string[];
-  /** Names of its interfaces; undefined if it uses its host's. */
-  readonly interfaces: readonly string[] | undefined;
-  /** Whether it is a practice node, which creates its own interfaces for what runs on it. */
-  readonly isPracticeNode: boolean;
   /** Aliases of its legacy links. */
   readonly links: readonly string[];
 }

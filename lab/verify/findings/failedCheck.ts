@@ -1,11 +1,12 @@
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
 import { hostOfSource, isHost, type Source } from "../../../stacks/checks/fields.ts";
 import type { Check } from "../../../stacks/checks/kinds.ts";
-import { settingsThatSpoil, unfitOn } from "../../hosts/engineVerdicts.ts";
+import { unfitOn } from "../../hosts/engineVerdicts.ts";
 import { distinct, type Finding } from "../../hosts/finding.ts";
 import { observe } from "../../hosts/observe.ts";
 import type { Diagnosis } from "../../network/diagnosis/reach.ts";
 import { participantsOf } from "../checks/kinds.ts";
+import { settingsThatSpoil } from "../declared/labNeeds.ts";
 import { type Context, environmentHost } from "./context.ts";
 import { foreignInterfaces } from "./foreign.ts";
 import { gossipFaults, memberFaults, storedFaults, withoutWaitingEngines } from "./host.ts";

@@ -8,9 +8,10 @@ import { bypassingRules } from "../../network/diagnosis/causes/rules.ts";
 import { lookUp } from "../../network/diagnosis/lookup.ts";
 import { reachName, reachObject } from "../../network/diagnosis/questions.ts";
 import { type Diagnosis, merged, notProbed, reach } from "../../network/diagnosis/reach.ts";
-import { type Atlas, atlasOf } from "../../network/trace/atlas.ts";
+import type { Atlas } from "../../network/trace/atlas.ts";
 import { endAt, traceBetween } from "../../network/trace/ends.ts";
 import { type Context, namesOf } from "./context.ts";
+import { environmentAtlas } from "./inventory.ts";
 
 // The checks of a lab say which packets must arrive, and so what to probe for a check or an object.
 
@@ -72,7 +73,7 @@ async function probeTraffic(atlas: Atlas, { from: source, to, port, wants }: Tra
 export async function diagnoseCheck(context: Context, check: Check): Promise<Diagnosis> {
   const traffic = trafficOf(check);
   if (!traffic) return merged();
-  return probeTraffic(atlasOf(context), traffic).catch(notProbed);
+  return probeTraffic(environmentAtlas(context), traffic).catch(notProbed);
 }
 
 /** The ids of the objects that traffic concerns: its ends, and their networks and ports. */

@@ -1,6 +1,5 @@
 import { overlap } from "../../../components/lib/cidr.ts";
-import { GWBRIDGE } from "../../../components/lib/util/dockerNames.ts";
-import { aDriver } from "../../../stacks/topology/parts.ts";
+import { aDriver, GWBRIDGE } from "../../../components/lib/util/dockerNames.ts";
 import type { Topology, TopologyNode } from "../../../stacks/topology/topology.ts";
 import { type Adjacency, adjacencyOf, bridgeOf, type Hop, type Neighbour } from "./adjacency.ts";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { hostSessions } from "../../../lab/hosts/sessions.ts";
+import { hostSessions } from "../../../lab/hosts/sshSessions.ts";
 import { probe } from "../../../lab/verify/checks/probe.ts";
 import type { Environment } from "./environment.ts";
 import { on } from "./onNode.ts";

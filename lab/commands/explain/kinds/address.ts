@@ -8,9 +8,10 @@ import { ifSeen } from "../../../hosts/probeError.ts";
 import { routeTo } from "../../../hosts/routes.ts";
 import type { Context, EnvironmentHost } from "../../../verify/findings/context.ts";
 import { labelled } from "../../terminal/table.ts";
+import { unseenRows } from "../diagnosis.ts";
 import type { Finder } from "../finder.ts";
 import { type Explanation, explanation, faultRows } from "../format.ts";
-import { fromHere, servedPort, unseenRows } from "../probe.ts";
+import { fromHere, servedPort } from "../probe.ts";
 
 export const findAddress: Finder = async (context, _, name) => {
   if (!isAddress(name)) return undefined;

@@ -1,14 +1,14 @@
 import type { Check } from "../../../../stacks/checks/kinds.ts";
-import { hostSessions } from "../../../hosts/sessions.ts";
+import { hostSessions } from "../../../hosts/sshSessions.ts";
 import { kindOf } from "../../../verify/checks/kinds.ts";
 import { probe, timeLimit } from "../../../verify/checks/probe.ts";
 import type { Context } from "../../../verify/findings/context.ts";
 import { causesOf } from "../../../verify/findings/failedCheck.ts";
 import { diagnoseCheck } from "../../../verify/findings/traffic.ts";
 import { labelled } from "../../terminal/table.ts";
+import { unseenRows } from "../diagnosis.ts";
 import type { Finder } from "../finder.ts";
 import { type Explanation, explanation, faultRows, together } from "../format.ts";
-import { unseenRows } from "../probe.ts";
 
 /** The check with this id, or those of this row. */
 export const findCheck: Finder = async (context, _, name) => {

@@ -7,17 +7,17 @@ import { observe } from "../../../hosts/observe.ts";
 import { ifSeen } from "../../../hosts/probeError.ts";
 import { EMBEDDED_DNS, readResolvConf } from "../../../hosts/resolver.ts";
 import { merged } from "../../../network/diagnosis/reach.ts";
-import { atlasOf } from "../../../network/trace/atlas.ts";
 import { flowTo } from "../../../network/trace/ends.ts";
 import type { Path } from "../../../network/trace/path.ts";
 import { trace } from "../../../network/trace/trace.ts";
 import { containerFaults } from "../../../verify/findings/container.ts";
 import type { Context, EnvironmentHost } from "../../../verify/findings/context.ts";
+import { environmentAtlas } from "../../../verify/findings/inventory.ts";
 import { withObserved, withTrafficFaults } from "../../../verify/findings/traffic.ts";
 import { labelled } from "../../terminal/table.ts";
+import { hopRows } from "../diagnosis.ts";
 import { onHosts } from "../finder.ts";
 import { type Explanation, explanation, faultRows, picture } from "../format.ts";
-import { hopRows } from "../path.ts";
 import { fromHere, servedPort } from "../probe.ts";
 
 export const findContainer = onHosts("container", async (context, host, names) => {
@@ -94,7 +94,7 @@ const FAR_AWAY = "203.0.113.1";
 
 /** The paths of a container's packets: to the internet, and on each other network to its gateway or to a container of another host. */
 async function waysOut(context: Context, host: EnvironmentHost, container: Container): Promise<Path[]> {
-  const atlas = atlasOf(context);
+  const atlas = environmentAtlas(context);
   const netns = await atlas.ofContainer(host, container);
   const to = (address: string) => ifSeen(trace(atlas, netns, flowTo(address)));
   const outward = await to(FAR_AWAY);

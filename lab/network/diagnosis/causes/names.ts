@@ -11,7 +11,7 @@ import { changeMount, type EtcFile } from "../../../hosts/etc/read.ts";
 import { deliberate, type Finding, onHost, problem } from "../../../hosts/finding.ts";
 import { EMBEDDED_DNS, type Resolver } from "../../../hosts/resolver.ts";
 import { operands, sh } from "../../../hosts/shell.ts";
-import { stoppedFault } from "../../../verify/findings/container.ts";
+import { stoppedFault } from "../../faults/containerState.ts";
 import type { Atlas } from "../../trace/atlas.ts";
 import { type End, nearestAddress, sharedNetworks } from "../../trace/ends.ts";
 import { leftBehind } from "./joined.ts";

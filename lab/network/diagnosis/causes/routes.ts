@@ -4,7 +4,6 @@ import { commandIn, type Netns, sysctlIn } from "../../../hosts/netns.ts";
 import type { Route } from "../../../hosts/routeLookup.ts";
 import { operands, type Shell, sh } from "../../../hosts/shell.ts";
 import { routesCovering } from "../../../hosts/tables.ts";
-import { isLab } from "../../../verify/findings/context.ts";
 import type { Atlas } from "../../trace/atlas.ts";
 import { nearestAddress } from "../../trace/ends.ts";
 import { endingOf, type Path } from "../../trace/path.ts";
@@ -120,7 +119,7 @@ export async function deadEnd(atlas: Atlas, path: Path, router?: Netns): Promise
   const network =
     ending === "no-neighbour" &&
     last?.nextHop === flow.destination &&
-    !isLab(atlas.context) &&
+    !atlas.inventory.declarations &&
     (await atlas.networkOf(last));
   if (network) {
     const claimed = `${flow.destination} is in the subnet ${network.subnets.join(", ")} of the Docker network ${network.name}, and no container has it`;

@@ -6,7 +6,6 @@ import { reachIn } from "../../../hosts/firewall/reach.ts";
 import { firewallIn } from "../../../hosts/firewall/read.ts";
 import type { Chain, Firewall, Rule } from "../../../hosts/firewall/rules.ts";
 import { commandIn, type Netns } from "../../../hosts/netns.ts";
-import { isLab } from "../../../verify/findings/context.ts";
 import type { Atlas } from "../../trace/atlas.ts";
 import { flowAt, type Obstacle, type Passage, packetsAt, passagesOf, stops } from "../../trace/firewall.ts";
 import type { Flow, Path } from "../../trace/path.ts";
@@ -64,7 +63,7 @@ function ifCounted(before: Rule | Chain | undefined, { packets }: Rule | Chain, 
   return packets > (before?.packets ?? 0) ? [{ drop, certainty: 2 }] : [];
 }
 
-export function dropBy({ context }: Atlas, obstacle: Obstacle): Drop {
+export function dropBy({ inventory }: Atlas, obstacle: Obstacle): Drop {
   const {
     passage: { netns, flow, isReply },
     firewall,
@@ -78,9 +77,9 @@ export function dropBy({ context }: Atlas, obstacle: Obstacle): Drop {
   const what = `a rule of ${netns.name} in the table ${rule.table} drops the ${isReply ? "reply" : "packet"}: ${rule.text}`;
   if (isEngines(rule))
     return { finding: problem("engine-isolation", `${what} (Docker's own)`), isEngines: true, rule: rule.text };
-  // Only of a lab is it known that its machines are meant to be reached.
+  // Only declared objects are known to be meant to reach each other. A stranger's rule may be deliberate.
   const finding =
-    isLab(context) && isAimed(rule, base)
+    inventory.declarations && isAimed(rule, base)
       ? problem("firewall-rule", what, commandIn(netns, rule.removal))
       : withException("firewall-rule", what, obstacle);
   return { finding, isEngines: false, rule: rule.text };

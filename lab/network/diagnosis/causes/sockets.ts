@@ -6,7 +6,7 @@ import type { Netns } from "../../../hosts/netns.ts";
 import { ifSeen } from "../../../hosts/probeError.ts";
 import type { ObservedHost } from "../../../hosts/session.ts";
 import { type Shell, sh } from "../../../hosts/shell.ts";
-import { stoppedFault } from "../../../verify/findings/container.ts";
+import { stoppedFault } from "../../faults/containerState.ts";
 import type { Atlas } from "../../trace/atlas.ts";
 import { nearestAddress } from "../../trace/ends.ts";
 import type { Flow, Path } from "../../trace/path.ts";

@@ -1,5 +1,5 @@
 import { hasAddress, observe } from "../../../hosts/observe.ts";
-import { networkOf, running } from "../from.ts";
+import { networkOf, running } from "../../../hosts/required.ts";
 import { checkKind } from "../kind.ts";
 
 export default checkKind("bridged", {

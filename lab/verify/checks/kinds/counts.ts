@@ -1,6 +1,7 @@
 import { setTimeout } from "node:timers/promises";
+import { PATIENCE_SEC } from "../../../hosts/ping.ts";
 import { fetchPages, PAGE_SEC } from "../fetchPages.ts";
-import { addressOf, PATIENCE_SEC } from "../from.ts";
+import { addressOf } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
 /** Timeout of a visit, which may have to queue behind all others. */

@@ -1,5 +1,6 @@
+import { PATIENCE_SEC } from "../../../hosts/ping.ts";
 import { ProbeError } from "../../../hosts/probeError.ts";
-import { addressOf, NOT_RUN, PATIENCE_SEC, runFrom } from "../from.ts";
+import { addressOf, NOT_RUN, runFrom } from "../from.ts";
 import { checkKind } from "../kind.ts";
 import { endOf } from "../participants.ts";
 

@@ -1,4 +1,4 @@
-import { networkOf, running } from "../from.ts";
+import { networkOf, running } from "../../../hosts/required.ts";
 import { checkKind } from "../kind.ts";
 
 export default checkKind("driver", {

@@ -1,8 +1,8 @@
 import { parseCidr } from "../../../../components/lib/cidr.ts";
 import { readContainers } from "../../../hosts/containers.ts";
 import { ProbeError } from "../../../hosts/probeError.ts";
+import { networkOf } from "../../../hosts/required.ts";
 import { inspected } from "../../../hosts/sessions.ts";
-import { networkOf } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
 export default checkKind("duplicate", {

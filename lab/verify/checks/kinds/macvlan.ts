@@ -1,5 +1,5 @@
 import { observe } from "../../../hosts/observe.ts";
-import { running } from "../from.ts";
+import { running } from "../../../hosts/required.ts";
 import { checkKind } from "../kind.ts";
 
 export default checkKind("macvlan", {

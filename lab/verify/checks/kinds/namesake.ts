@@ -1,5 +1,5 @@
 import { ProbeError } from "../../../hosts/probeError.ts";
-import { running } from "../from.ts";
+import { running } from "../../../hosts/required.ts";
 import { checkKind } from "../kind.ts";
 
 /** Time for it to join; an engine may wait for longer, as on a drained node. */

@@ -1,7 +1,7 @@
 import { isIPv4 } from "node:net";
-import { pingAnswer, pingCommand } from "../../../hosts/ping.ts";
+import { PATIENCE_SEC, pingAnswer, pingCommand } from "../../../hosts/ping.ts";
 import { ProbeError } from "../../../hosts/probeError.ts";
-import { addressOf, PATIENCE_SEC, sayFrom } from "../from.ts";
+import { addressOf, sayFrom } from "../from.ts";
 import { checkKind } from "../kind.ts";
 import { overlayFit } from "../mtu.ts";
 

@@ -1,4 +1,4 @@
-import { running } from "../from.ts";
+import { running } from "../../../hosts/required.ts";
 import { checkKind } from "../kind.ts";
 
 export default checkKind("published", {

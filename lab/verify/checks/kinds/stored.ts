@@ -1,5 +1,5 @@
 import { storedNetwork } from "../../../hosts/etcd.ts";
-import { networkOf } from "../from.ts";
+import { networkOf } from "../../../hosts/required.ts";
 import { checkKind } from "../kind.ts";
 
 export default checkKind("stored", {

@@ -1,8 +1,9 @@
 import type { Source } from "../../../../stacks/checks/fields.ts";
+import { PATIENCE_SEC } from "../../../hosts/ping.ts";
 import { ProbeError } from "../../../hosts/probeError.ts";
 import { probeTcp, type TcpAnswer } from "../../../hosts/probeTcp.ts";
 import type { HostSessions } from "../../../hosts/session.ts";
-import { addressOf, NOT_RUN, PATIENCE_SEC, runFrom } from "../from.ts";
+import { addressOf, NOT_RUN, runFrom } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
 export default checkKind("tcp", {

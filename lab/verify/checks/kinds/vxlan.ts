@@ -1,6 +1,7 @@
 import { parseInterfaces } from "../../../hosts/interfaces.ts";
 import { inOverlay } from "../../../hosts/overlayFacts.ts";
-import { addressOf, networkOf, running } from "../from.ts";
+import { networkOf, running } from "../../../hosts/required.ts";
+import { addressOf } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
 /** Packets between these two containers must leave the first one's host as VXLAN. */

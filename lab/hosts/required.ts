@@ -1,0 +1,18 @@
+import type { Container } from "./containers.ts";
+import { ProbeError } from "./probeError.ts";
+import type { HostSession } from "./session.ts";
+
+// Look-ups of objects that must exist. Each throws a ProbeError otherwise.
+
+export async function running(session: HostSession, name: string): Promise<Container> {
+  const container = (await session.containers()).get(name);
+  if (!container) throw new ProbeError(`there is no container ${name}`);
+  if (!container.running) throw new ProbeError(`the container ${name} is not running`);
+  return container;
+}
+
+export async function networkOf(session: HostSession, name: string) {
+  const network = (await session.networks()).get(name);
+  if (!network) throw new ProbeError(`there is no network ${name}`);
+  return network;
+}

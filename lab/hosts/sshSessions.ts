@@ -1,0 +1,31 @@
+import { scriptOf } from "../../components/host-script/hostShell.ts";
+import type { HostAccess } from "../../stacks/settings/access.ts";
+import { LabError } from "./errors.ts";
+import { runOverSsh } from "./overSsh.ts";
+import type { HostSessions } from "./session.ts";
+import { here, type LookOptions, openSession, type Runner } from "./sessions.ts";
+
+/** The hosts of an environment: this one, and the others over SSH. */
+export function hostSessions(
+  hosts: Readonly<Record<string, HostAccess>> = {},
+  options: Pick<LookOptions, "containers"> = {},
+): HostSessions {
+  const own = here(options.containers);
+  const known = Object.fromEntries(
+    Object.entries(hosts).map(([name, access]) => [name, openSession(name, overSsh(access), options)]),
+  );
+  return (name) => (name === undefined ? own : hostNamed(known, name));
+}
+
+export function hostNamed<T>(hosts: Readonly<Record<string, T>>, name: string): T {
+  if (Object.hasOwn(hosts, name)) return hosts[name] as T;
+  throw new LabError(`there is no host ${name} in this environment`);
+}
+
+export const overSsh =
+  (access: HostAccess): Runner =>
+  (command, timeoutMs, signal, input) =>
+    runOverSsh(access, scriptOf(command, input), {
+      timeoutMs: timeoutMs === undefined ? undefined : timeoutMs * (access.slowness ?? 1),
+      signal,
+    });

@@ -1,0 +1,48 @@
+import { hostId } from "../../../components/lib/util/nodeId.ts";
+import type { Topology } from "../../../stacks/topology/topology.ts";
+import type { Inventory, NamespaceBehind } from "../../network/inventory.ts";
+import { type Atlas, atlasOf } from "../../network/trace/atlas.ts";
+import { type Context, environmentHost } from "./context.ts";
+import { namespaceFaults } from "./namespace.ts";
+import { networkFaults } from "./network.ts";
+
+const inventories = new WeakMap<Context, Inventory>();
+
+/** An environment as lab/network takes it. A context has one inventory, so that each host is read once. */
+export function inventoryOf(context: Context): Inventory {
+  const inventory = inventories.get(context) ?? makeInventory(context);
+  inventories.set(context, inventory);
+  return inventory;
+}
+
+export const environmentAtlas = (context: Context): Atlas => atlasOf(inventoryOf(context));
+
+function makeInventory(context: Context): Inventory {
+  const { here, hosts, slowness, sshTo, outputs } = context;
+  const hostNode = (on: string | undefined) => outputs.topology.nodes.find(({ id }) => id === hostId(on));
+  return {
+    here,
+    hosts,
+    slowness,
+    sshTo,
+    declarations: {
+      addressOf: (on) => hostNode(on)?.facts.address,
+      containerOf: (on) => hostNode(on)?.in,
+      namespacesBehind: (on) => namespacesBehind(outputs.topology, on),
+      faultsOf: (kind, { on }, name) => {
+        const faultsOf = kind === "network" ? networkFaults : namespaceFaults;
+        return faultsOf(context, environmentHost(context, on), name);
+      },
+    },
+  };
+}
+
+function namespacesBehind({ nodes, links }: Topology, on: string | undefined): NamespaceBehind[] {
+  const vethPairs = links.filter(({ kind, from }) => kind === "veth" && from === hostId(on));
+  return vethPairs.flatMap(({ to, facts }) => {
+    const far = nodes.find(({ id }) => id === to);
+    if (!far) return [];
+    const isOutside = far.kind === "namespace" && far.in === undefined;
+    return [{ id: far.id, name: far.name, hostInterface: facts.fromInterface, isOutside }];
+  });
+}
