@@ -16,7 +16,7 @@ import { downLinks } from "../../lab/network/diagnosis/causes/links.ts";
 import { joining } from "../../lab/network/diagnosis/causes/networks.ts";
 import { wrongRoutes } from "../../lab/network/diagnosis/causes/routes.ts";
 import { bridgeFaults } from "../../lab/network/drivers/bridge.ts";
-import { interfaceDown } from "../../lab/network/drivers/veth.ts";
+import { interfaceDown } from "../../lab/network/faults/interfaceDown.ts";
 import { foreignInterfaces, foreignObject } from "../../lab/verify/findings/foreign.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { printable } from "../../toolchain/printable.ts";
@@ -101,7 +101,7 @@ const PRODUCERS: Readonly<Record<string, (text: string) => Case | Promise<Case>>
     call("ip link set dev X up", name),
   ],
   "an interface in a container": (name) => [
-    fixOf([interfaceDown({ name: "web", pid: 7 } as never, name)]),
+    fixOf([interfaceDown({ role: "container end", name, container: { name: "web", pid: 7 } })]),
     call("nsenter --net --target 7 ip link set dev X up", name),
   ],
   "an extra interface": (name) => [

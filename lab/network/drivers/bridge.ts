@@ -8,6 +8,7 @@ import type { Network } from "../../hosts/networks.ts";
 import { type Cable, hasAddress, observe } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { sh } from "../../hosts/shell.ts";
+import { interfaceDown } from "../faults/interfaceDown.ts";
 import { addressRows, type Driver, type Wired } from "./driver.ts";
 import { endFaults, missingCable, otherEnd } from "./veth.ts";
 
@@ -79,7 +80,7 @@ export function bridgeFaults({ name, bridge, gateway, subnets }: Network, outsid
   const found = outside.find((each) => each.name === bridge);
   const whose = `${bridge}, the bridge of the network ${name},`;
   if (!found) return [problem("bridge-missing", `${whose} is missing`)];
-  const down = problem("interface-down", `${whose} is down`, sh`ip link set dev ${bridge} up`);
+  const down = interfaceDown({ role: "bridge", name: bridge, network: name });
   const [subnet] = subnets;
   // An engine may report no gateway for docker0: then it is the subnet's first address, unless its settings set another.
   const expected = gateway ?? (name === "bridge" && subnet !== undefined ? hostAddress(subnet, 1) : undefined);

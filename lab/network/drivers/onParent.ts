@@ -6,8 +6,8 @@ import type { Network } from "../../hosts/networks.ts";
 import { observe } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { sh } from "../../hosts/shell.ts";
+import { interfaceDown } from "../faults/interfaceDown.ts";
 import { addressRows, containerRows, type Driver, type Wired } from "./driver.ts";
-import { interfaceDown } from "./veth.ts";
 
 /** How the drivers with a parent differ. */
 interface Own {
@@ -50,7 +50,7 @@ function interfaceFaults({ container, network, inside }: Wired): Finding[] {
     const what = `the container ${name} has no ${driver} interface with its address ${address} on the network ${on}`;
     return [problem("interface-missing", what, sh`docker restart ${name}`)];
   }
-  if (own.state === "down") return [interfaceDown(container, own.name)];
+  if (own.state === "down") return [interfaceDown({ role: "container end", name: own.name, container })];
   const [is, mode] = [own.link.mode, modeOf(network)];
   if (is === undefined || mode === undefined || is === mode) return [];
   const what = `${own.name} in the container ${name} is in ${driver} mode ${is}, but the network ${on} has mode ${mode}`;
@@ -68,9 +68,9 @@ function parentFaults(
   const found = outside.find((each) => each.name === parent);
   const whose = `${parent}, the parent of the ${driver} network ${name},`;
   if (!found) return [problem("parent-missing", `${whose} is not on ${host}`)];
-  const up = sh`ip link set dev ${parent} up`;
+  const { state } = found;
   return [
-    ...(found.state === "up" ? [] : [problem("interface-down", `${whose} is ${found.state}`, up)]),
+    ...(state === "up" ? [] : [interfaceDown({ role: "parent", name: parent, network: name, driver, state })]),
     ...outside
       .filter((each) => each.parent === found.index)
       .map((each) => {

@@ -9,6 +9,7 @@ import type { ObservedHost } from "../../hosts/session.ts";
 import { inTurn, sh } from "../../hosts/shell.ts";
 import { driverOf } from "../drivers/drivers.ts";
 import { endFaults } from "../drivers/veth.ts";
+import { interfaceDown } from "./interfaceDown.ts";
 import { neighbourFaults, routeFaults } from "./routes.ts";
 
 export interface ExpectedInterfaces {
@@ -51,7 +52,7 @@ export async function cableFaults(
     }),
     ...inside
       .filter((each) => each.name === "lo" && each.state === "down")
-      .map(() => problem("interface-down", `the loopback of ${name} is down`, sh`${enter} ip link set dev lo up`)),
+      .map(() => interfaceDown({ role: "container loopback", name: "lo", container })),
     ...distinct(wiring),
     ...unaddressed.flatMap((cable) => endFaults(host, container, cable)),
     ...misaddressed,

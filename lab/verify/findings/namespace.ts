@@ -3,6 +3,7 @@ import type { Interface } from "../../hosts/interfaces.ts";
 import { netnsExec } from "../../hosts/netnsExec.ts";
 import { observe } from "../../hosts/observe.ts";
 import { sh } from "../../hosts/shell.ts";
+import { interfaceDown } from "../../network/faults/interfaceDown.ts";
 import { neighbourFaults } from "../../network/faults/routes.ts";
 import { type Context, type EnvironmentHost, upAgain } from "./context.ts";
 import { type ExpectedEnd, endsOf } from "./expected.ts";
@@ -35,11 +36,8 @@ async function faultsOf(context: Context, host: EnvironmentHost, name: string): 
 }
 
 /** Both ends of a veth pair give the same finding, so that it is shown once. */
-function downFault(namespace: string, name: string, peer: string | undefined): Finding {
-  const effect = peer === undefined ? "it passes no traffic" : `its other end, ${peer}, has no carrier`;
-  const what = `${name} in the namespace ${namespace} is down, so ${effect}`;
-  return problem("interface-down", what, sh`ip -n ${namespace} link set ${name} up`);
-}
+const downFault = (namespace: string, name: string, otherEnd: string | undefined): Finding =>
+  interfaceDown({ role: "in a namespace", name, namespace, otherEnd });
 
 const carrierFaults = (inside: readonly Interface[], { interface: own, other }: ExpectedEnd): Finding[] =>
   inside.some((each) => each.name === own && each.state === "unplugged")

@@ -6,6 +6,7 @@ import { VXLAN_BYTES } from "../../../hosts/overlayFacts.ts";
 import { ifSeen } from "../../../hosts/probeError.ts";
 import { type Shell, sh } from "../../../hosts/shell.ts";
 import { bridgePortsIn, fdbIn, neighboursIn } from "../../../hosts/tables.ts";
+import { interfaceDown } from "../../faults/interfaceDown.ts";
 import type { Atlas } from "../../trace/atlas.ts";
 import { packetsAt, passagesOf } from "../../trace/firewall.ts";
 import { type Hop, nameOf, type Path } from "../../trace/path.ts";
@@ -18,7 +19,7 @@ const set = ({ netns, device }: Hop, setting: Shell): Shell =>
 export const downLinks = (hops: readonly Hop[]): Finding[] =>
   hops
     .filter(({ device }) => device.state === "down")
-    .map((hop) => problem("interface-down", `${nameOf(hop)} is down`, set(hop, sh`up`)));
+    .map((hop) => interfaceDown({ role: "hop", name: hop.device.name, netns: hop.netns, label: nameOf(hop) }));
 
 const mtuOf = (hop: Hop): number =>
   (hop.device.link.mtu ?? Number.POSITIVE_INFINITY) - (hop.isTunnelled ? VXLAN_BYTES : 0);

@@ -4,6 +4,7 @@ import { commandIn, type Netns, sysctlIn } from "../../../hosts/netns.ts";
 import type { Route } from "../../../hosts/routeLookup.ts";
 import { operands, type Shell, sh } from "../../../hosts/shell.ts";
 import { routesCovering } from "../../../hosts/tables.ts";
+import { interfaceDown } from "../../faults/interfaceDown.ts";
 import type { Atlas } from "../../trace/atlas.ts";
 import { nearestAddress } from "../../trace/ends.ts";
 import { endingOf, type Path } from "../../trace/path.ts";
@@ -141,14 +142,7 @@ export async function deadEnd(atlas: Atlas, path: Path, router?: Netns): Promise
     return [problem(ids[ending], what)];
   }
   const [link] = attachedTo(at, flow.destination);
-  if (link?.state === "down")
-    return [
-      problem(
-        "interface-down",
-        `${link.name} of ${at.name} is down`,
-        commandIn(at, sh`ip link set dev ${link.name} up`),
-      ),
-    ];
+  if (link?.state === "down") return [interfaceDown({ role: "way out", name: link.name, netns: at })];
   // With a route there, the kernel objects to something else, such as the source address.
   if ((await routesCovering(at, flow.destination)).length > 0)
     return [
