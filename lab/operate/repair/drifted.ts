@@ -3,7 +3,8 @@ import { etcdRoom, roomProblems } from "../../hosts/etcd/room.ts";
 import { etcdStopped } from "../../hosts/etcd.ts";
 import type { Finding } from "../../hosts/finding.ts";
 import { ifSeen } from "../../hosts/probeError.ts";
-import { NO_IMAGE, swarmSelf, swarmTasks } from "../../hosts/swarm.ts";
+import { NO_IMAGE, swarmTasks } from "../../hosts/swarm.ts";
+import { swarmMembership } from "../../hosts/swarmMembership.ts";
 import type { Result } from "../../verify/checks/verify.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { lostNetworks } from "../../verify/findings/container.ts";
@@ -50,13 +51,12 @@ async function detachedContainers(context: Context): Promise<string[]> {
   return (await Promise.all(looks)).flat();
 }
 
-/** Asks the nodes themselves, because the managers notice it late. */
 async function nodesThatLeft(context: Context): Promise<string[]> {
   const names = new Set(
     context.outputs.checks.flatMap((check) => (check.kind === "swarmNodes" ? Object.keys(check.expect) : [])),
   );
   const looks = [...names].map(async (name) =>
-    (await swarmSelf(environmentHost(context, name).session))?.state === "inactive" ? name : [],
+    (await swarmMembership(environmentHost(context, name).session)).kind === "left" ? name : [],
   );
   return (await Promise.all(looks)).flat();
 }

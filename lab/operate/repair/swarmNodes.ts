@@ -2,7 +2,8 @@ import { setTimeout } from "node:timers/promises";
 import { failureTolerance } from "../../../components/etcd-cluster/settings.ts";
 import { objectName } from "../../../components/lib/util/identity.ts";
 import { hostId, parseNodeId } from "../../../components/lib/util/nodeId.ts";
-import { managersOf, nodesOfAny, type SwarmNode, type SwarmSelf, swarmNodes, swarmSelf } from "../../hosts/swarm.ts";
+import { managersOf, nodesOfAny, type SwarmNode, type SwarmSelf, swarmNodes } from "../../hosts/swarm.ts";
+import { swarmMembership } from "../../hosts/swarmMembership.ts";
 import { slowest } from "../../verify/checks/probe.ts";
 import { identityOf } from "../../verify/declared/ours.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
@@ -129,21 +130,16 @@ async function foundOn(
   nodes: readonly Pick<SwarmNode, "id">[] | undefined,
 ): Promise<FoundNode> {
   const { session } = environmentHost(context, name);
-  const self = await swarmSelf(session);
-  if (!self) return { state: (await isRemoved(context, name)) ? "removed" : "silent" };
-  const { state, nodeId, isManager, managers } = self;
-  if (state === "inactive") return { state: "left" };
-  if (state !== "error" && !isUnlisted(self, nodes))
+  const membership = await swarmMembership(session, nodes);
+  if (membership.kind === "left") return { state: "left" };
+  if (!("self" in membership)) return { state: (await isRemoved(context, name)) ? "removed" : "silent" };
+  const { state, nodeId, isManager, managers } = membership.self;
+  if (membership.kind === "member") {
     return { state: "there", nodeId, managers, isWorker: state === "active" && !isManager };
+  }
   const answers = isManager && (await swarmNodes(session).catch(() => undefined)) !== undefined;
   return { state: answers ? "apart" : "excluded", nodeId };
 }
-
-/** Whether the managers have removed the node whose id the engine still reports. */
-const isUnlisted = (
-  { nodeId }: Pick<SwarmSelf, "nodeId">,
-  nodes: readonly Pick<SwarmNode, "id">[] | undefined,
-): boolean => nodeId !== "" && nodes !== undefined && !nodes.some(({ id }) => id === nodeId);
 
 /** Whether a practice node was removed with its volume, on which the data of its engine was. */
 async function isRemoved(context: Context, name: string): Promise<boolean> {

@@ -10,9 +10,9 @@ import {
   type SwarmTask,
   swarmNodes,
   swarmReplicas,
-  swarmSelf,
   swarmTasks,
 } from "../../hosts/swarm.ts";
+import { swarmMembership } from "../../hosts/swarmMembership.ts";
 import { type Context, type EnvironmentHost, environmentHost } from "./context.ts";
 
 /** The command that reverts manual changes to a swarm. */
@@ -53,13 +53,13 @@ export async function swarmNodeFaults(context: Context, names: readonly string[]
 
 /** Why a node does not answer the managers, as far as its engine tells. */
 async function silentFault(context: Context, name: string): Promise<Finding> {
-  const self = await swarmSelf(environmentHost(context, name).session);
-  if (self?.state === "inactive") {
+  const membership = await swarmMembership(environmentHost(context, name).session);
+  if (membership.kind === "left") {
     const what = `${name} is not in a swarm: its engine has left, or lost the data of the swarm`;
     return problem("swarm-left", what, again(context));
   }
-  if (self?.state === "error") {
-    return problem("swarm-error", `${name} cannot take part in the swarm: ${self.problem}`, again(context));
+  if (membership.kind === "error") {
+    return problem("swarm-error", `${name} cannot take part in the swarm: ${membership.self.problem}`, again(context));
   }
   return warning("swarm-silent", `the engine of ${name} does not answer the managers of the swarm`);
 }
