@@ -1,7 +1,7 @@
-import type { Config } from "../stacks/settings/config.ts";
-import { mayStillCopy, withRecordedImages } from "../stacks/settings/hostImages.ts";
 import { usesLocalEngine } from "../stacks/settings/hostNeeds.ts";
 import { usesThisHost } from "../stacks/settings/placement.ts";
+import { mayStillCopy, withRecordedImages } from "../stacks/settings/recordedImages.ts";
+import type { Config } from "../stacks/settings/resolved.ts";
 import { setUp, setUpClient } from "../toolchain/machine.ts";
 import { say } from "../toolchain/step.ts";
 import { VM_TOOLS } from "../toolchain/tools.ts";

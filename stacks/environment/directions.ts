@@ -1,10 +1,11 @@
 import { isAddress, isInside } from "../../components/lib/cidr.ts";
 import { word } from "../../components/lib/util/quote.ts";
 import { LOOPBACK } from "../../components/lib/util/ranges.ts";
-import { type Config, reachableAddress } from "../settings/config.ts";
+import { reachableAddress } from "../settings/config.ts";
 import { EVERY_ADDRESS } from "../settings/fields.ts";
 import type { OwnHost } from "../settings/hosts.ts";
 import { nodeAddresses } from "../settings/practiceNodes.ts";
+import type { Config } from "../settings/resolved.ts";
 import type { On } from "../topology/parts.ts";
 
 /** How the user gets to a lab's services. */

@@ -2,18 +2,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { HostImage } from "../../components/host-image/HostImage.ts";
 import { ImageCopy } from "../../components/image-copy/ImageCopy.ts";
 import { LAB_TYPE } from "../labs/index.ts";
-import type { Config } from "../settings/config.ts";
+import type { Config } from "../settings/resolved.ts";
+import type { Ground, HostImages, LabHost } from "./ground.ts";
 import { type ServiceName, sourceOnHost } from "./images.ts";
-import type { Ground } from "./lab.ts";
-import type { LabHost } from "./labHosts.ts";
-
-/** Images on the engines of hosts. Each gets to a host once, however many labs use it, so it belongs to no lab. */
-export interface HostImages {
-  /** The id of a service's image on a host. */
-  readonly imageOn: (service: ServiceName, host: LabHost) => pulumi.Output<string>;
-  /** One reference to a service's image that is valid on all these hosts, for a swarm. */
-  readonly imageOnAll: (service: ServiceName, hosts: readonly LabHost[]) => pulumi.Output<string>;
-}
 
 const ADVICE =
   "Hosts need a registry and Debian's package mirror. Name a registry of yours in dockernet:hostImages, " +

@@ -3,22 +3,12 @@ import { BridgeNetwork, type BridgeNetworkArgs } from "../../components/BridgeNe
 import { Container, type ContainerArgs } from "../../components/Container.ts";
 import { IN_A_LAB } from "../../components/container/labDefaults.ts";
 import { isEngineNetwork } from "../../components/lib/util/dockerNames.ts";
-import { type Identity, objectName, ownerLabels } from "../../components/lib/util/identity.ts";
+import { objectName, ownerLabels } from "../../components/lib/util/identity.ts";
 import type { RemoteEngine } from "../../components/RemoteEngine.ts";
 import { LAB_TYPE, type LabName } from "../labs/index.ts";
 import { type ContainerPart, containerPart, networkPart, publishPart, type TopologyPart } from "../topology/parts.ts";
-import type { HostImages } from "./hostImages.ts";
+import type { Ground, Site } from "./ground.ts";
 import type { ServiceName } from "./images.ts";
-import type { Site } from "./sites.ts";
-
-/** What every lab of an environment depends on. */
-export interface Ground extends HostImages {
-  readonly identity: Identity;
-  /** Resources that use a subnet or a host port depend on this. */
-  readonly reservation: pulumi.Resource[];
-  /** The id of a service's image. Each is pulled or built once, however many labs use it. */
-  readonly image: (service: ServiceName) => pulumi.Output<string>;
-}
 
 /** A network that containers of a lab join. */
 export interface Network {

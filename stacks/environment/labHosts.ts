@@ -11,23 +11,14 @@ import { RemoteEngine } from "../../components/RemoteEngine.ts";
 import { SshKey } from "../../components/ssh-key/SshKey.ts";
 import type { LabName } from "../labs/index.ts";
 import type { HostAccess } from "../settings/access.ts";
-import type { Config, NumberedHost } from "../settings/config.ts";
+import type { OwnHost } from "../settings/hosts.ts";
 import { nodeAddresses, nodeVolume } from "../settings/practiceNodes.ts";
+import type { Config } from "../settings/resolved.ts";
 import { practiceNodeParts } from "../topology/ofComponents.ts";
 import { hostPart, type TopologyPart } from "../topology/parts.ts";
-import { type ContainerHost, type Ground, Lab, type Network } from "./lab.ts";
-import type { Site } from "./sites.ts";
+import type { Ground, LabHost, Site } from "./ground.ts";
+import { type ContainerHost, Lab, type Network } from "./lab.ts";
 import { userKeyFile, vmInterface, vmName } from "./unlabelled.ts";
-
-/** A host that labs reach over SSH. Practice nodes and the user's hosts are treated alike. */
-export interface LabHost {
-  readonly name: string;
-  /** Picks the name and the address of its container on an overlay. It never changes. */
-  readonly number: number;
-  /** The address at which the other hosts reach it. */
-  readonly address: string;
-  readonly ssh: SshHost;
-}
 
 /** All hosts of an environment, with their topology parts. */
 export interface LabHosts {
@@ -104,7 +95,7 @@ export const ownLabHost = ({
   sudo,
   slowness,
   gone,
-}: NumberedHost): LabHost => ({
+}: OwnHost): LabHost => ({
   name,
   number,
   address,
@@ -127,7 +118,7 @@ export const ownLabHost = ({
   },
 });
 
-const ownLabHosts = (hosts: readonly NumberedHost[]): LabHosts => ({
+const ownLabHosts = (hosts: readonly OwnHost[]): LabHosts => ({
   hosts: hosts.map(ownLabHost),
   parts: hosts.map(({ name, address }) => hostPart(name, address)),
 });

@@ -3,10 +3,10 @@ import { AddressReservation } from "../../components/address-reservation/Address
 import { DockerEngine } from "../../components/docker-engine/DockerEngine.ts";
 import type { Host } from "../../components/host-script/HostScript.ts";
 import { ownerOf } from "../../components/lib/util/identity.ts";
-import type { Config } from "../settings/config.ts";
 import { hostEngine, peersOf } from "../settings/hostNeeds.ts";
 import { publishAddressOn, usesThisHost } from "../settings/placement.ts";
 import { reservationsOn } from "../settings/reservations.ts";
+import type { Config } from "../settings/resolved.ts";
 import { archiveInput } from "../settings/secrets.ts";
 import type { On } from "../topology/parts.ts";
 import { ownLabHost } from "./labHosts.ts";

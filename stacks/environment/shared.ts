@@ -1,15 +1,16 @@
 import { EngineIdentity } from "../../components/engine-identity/EngineIdentity.ts";
 import { ServiceImage } from "../../components/ServiceImage.ts";
-import type { Config } from "../settings/config.ts";
 import { usesLocalEngine } from "../settings/hostNeeds.ts";
+import type { Config } from "../settings/resolved.ts";
 import type { On, TopologyPart } from "../topology/parts.ts";
 import { type Directions, directionsTo } from "./directions.ts";
+import type { Ground, LabHost, Site } from "./ground.ts";
 import { hostImages } from "./hostImages.ts";
 import { imageSource, type ServiceName } from "./images.ts";
-import type { Ground, Overlay } from "./lab.ts";
-import { type LabHost, type LabHosts, labHosts } from "./labHosts.ts";
+import type { Overlay } from "./lab.ts";
+import { type LabHosts, labHosts } from "./labHosts.ts";
 import { prepare } from "./prepare.ts";
-import { localSite, remoteSite, type Site } from "./sites.ts";
+import { localSite, remoteSite } from "./sites.ts";
 
 /** What the labs of an environment share. */
 export interface Shared extends Ground, Pick<Config, "publishAddress" | "secret" | "continueFrom"> {

@@ -1,27 +1,10 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { Host } from "../../components/host-script/HostScript.ts";
 import { engineOf, previousAt } from "../../components/lib/pulumi/turns.ts";
 import type { RemoteEngine } from "../../components/RemoteEngine.ts";
-import type { Config } from "../settings/config.ts";
 import { MACHINE_LABEL, machineOf, publishAddressOn } from "../settings/placement.ts";
-import type { On } from "../topology/parts.ts";
-import type { ServiceName } from "./images.ts";
-import type { Ground } from "./lab.ts";
-import { type LabHost, remoteEngine } from "./labHosts.ts";
-
-/** Where a single-host lab runs. */
-export interface Site {
-  readonly on: On;
-  /** For its scripts. */
-  readonly host: Host;
-  readonly publishAddress: string;
-  /** Labels of what is on its engine. */
-  readonly labels: Readonly<Record<string, string>>;
-  /** The id of a service's image there. */
-  readonly image: (service: ServiceName) => pulumi.Output<string>;
-  /** Options for what is on its engine. Only a call needs an engine there. */
-  readonly engine: () => Partial<RemoteEngine["options"]> & { readonly dependsOn: pulumi.Resource[] };
-}
+import type { Config } from "../settings/resolved.ts";
+import type { Ground, LabHost, Site } from "./ground.ts";
+import { remoteEngine } from "./labHosts.ts";
 
 export const localSite = ({ publishAddress }: Config, { image, reservation }: Ground): Site => ({
   on: undefined,

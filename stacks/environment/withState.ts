@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { recordedState } from "../../components/lib/pulumi/recorded.ts";
-import type { Config } from "../settings/config.ts";
 import { displacementProblem, type StackConfig } from "../settings/displaced.ts";
 import { fitToState } from "../settings/fitToState.ts";
 import { renameProblem } from "../settings/renamed.ts";
+import type { Config } from "../settings/resolved.ts";
 import { unusedSettings } from "../settings/unused.ts";
 
 /**

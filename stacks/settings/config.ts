@@ -4,46 +4,15 @@ import { isInside } from "../../components/lib/cidr.ts";
 import { DEFAULT_ENGINE } from "../../components/lib/util/dockerNames.ts";
 import { defaultPort, defaultSubnet, type Identity } from "../../components/lib/util/identity.ts";
 import { LOOPBACK } from "../../components/lib/util/ranges.ts";
-import type { ImageOrigin } from "../environment/images.ts";
-import { describedLab, LAB_NAMES, type LabName, type LabSettings } from "../labs/index.ts";
+import { describedLab, LAB_NAMES, type LabSettings } from "../labs/index.ts";
 import { EVERY_ADDRESS, type HostSettings } from "./fields.ts";
 import { twoCountersProblems, withOneHitCounter } from "./hitCounters.ts";
-import type { HostImageSettings } from "./hostImages.ts";
 import { type OwnHost, ownHost } from "./hosts.ts";
 import { hostsOf, placementProblems } from "./placement.ts";
-import { nodeNames, type PracticeNodes, practiceNodes } from "./practiceNodes.ts";
+import { nodeNames, practiceNodes } from "./practiceNodes.ts";
 import { reservationProblems } from "./reservations.ts";
+import type { Config } from "./resolved.ts";
 import { keysAt, parseSettings, type Settings } from "./schema.ts";
-
-/** A stack's settings with every default filled in. */
-export interface Config {
-  readonly identity: Identity;
-  /** The labs that are built. */
-  readonly labs: readonly LabName[];
-  /** Includes the labs that are not built. */
-  readonly settings: LabSettings;
-  readonly publishAddress: string;
-  /**
-   * Whether a setting is a secret. Pulumi does not say which value of a map it is, so all that can be one are then treated as secrets:
-   * the variables of the swarm's front end, and the URLs of archives.
-   */
-  readonly secret?: boolean;
-  /** The member from which the etcd cluster continues in this update: `lab recover --from`. */
-  readonly continueFrom?: string;
-  readonly images: ImageOrigin;
-  readonly hostImages: HostImageSettings;
-  /** Whether hosts get their images from the local engine, as practice nodes always do. See also `withRecordedImages`. */
-  readonly copiesImages: boolean;
-  /** The address of this host's engine, in DOCKER_HOST format. */
-  readonly engine: string;
-  /** The user's hosts; without any, labs that need hosts get practice nodes. */
-  readonly hosts: readonly NumberedHost[];
-  /** Applies only if the environment uses practice nodes. */
-  readonly nodes: PracticeNodes;
-}
-
-/** One of the user's hosts. Its number picks the name and the address of its container, and stays when the list changes (knownHosts.ts). */
-export type NumberedHost = OwnHost & { readonly number: number };
 
 /** Keys whose values are YAML lists, maps or booleans, which reach the program as JSON. */
 const STRUCTURED = new Set<string>(["labs", "hosts", "hostImages", "probes", ...LAB_NAMES]);
@@ -67,7 +36,7 @@ export function parseConfig(
   const { labs, publishAddress, hostImages } = result.data;
   const settings = withOneHitCounter({ labs, settings: resolved(identity, result.data) });
   const found = result.data.hosts.map(attemptHost);
-  const hosts = found.flatMap((each, number) => ("host" in each ? { ...each.host, number } : []));
+  const hosts = found.flatMap((each) => ("host" in each ? each.host : []));
   const nodes = practiceNodes(labs, settings);
   const copiesImages = hosts.length === 0 || hostImages.copy === true;
   const config: Config = {
@@ -138,7 +107,7 @@ function decode([key, value]: [string, string]): [string, unknown] {
 
 function attemptHost(settings: HostSettings, index: number): { host: OwnHost } | { problem: string } {
   try {
-    return { host: ownHost(settings) };
+    return { host: ownHost(settings, index) };
   } catch (error) {
     return { problem: `hosts.${index}.${(error as Error).message}` };
   }

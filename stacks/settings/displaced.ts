@@ -1,21 +1,14 @@
 import * as z from "zod";
 import { nameIn } from "../../components/lib/util/urn.ts";
 import { LAB_TYPE } from "../labs/index.ts";
-import type { Config } from "./config.ts";
-import { lastOutputs } from "./lastOutputs.ts";
+import { type Existing, lastOutputs } from "./lastOutputs.ts";
 import { nodeNames } from "./practiceNodes.ts";
+import type { Config } from "./resolved.ts";
 
 /** A stack's settings, and which of them are its own. */
 export interface StackConfig extends Config {
   /** The top-level settings that come from neither a preset nor a default. */
   readonly given: readonly string[];
-}
-
-/** A resource in the state of an environment. */
-export interface Existing {
-  readonly urn: string;
-  readonly type: string;
-  readonly outputs?: Readonly<Record<string, unknown>> | undefined;
 }
 
 /**

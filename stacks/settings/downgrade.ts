@@ -1,7 +1,7 @@
 import { unframed } from "../../components/host-script/frame.ts";
 import { nameIn } from "../../components/lib/util/urn.ts";
-import type { Config } from "./config.ts";
-import type { Existing } from "./displaced.ts";
+import type { Existing } from "./lastOutputs.ts";
+import type { Config } from "./resolved.ts";
 
 /** The major version of Docker in Debian 12. */
 const DEBIAN_12_ENGINE = 20;

@@ -1,11 +1,11 @@
 import { RunError } from "@pulumi/pulumi/errors.js";
-import type { Config } from "./config.ts";
-import type { Existing } from "./displaced.ts";
 import { downgradeProblem } from "./downgrade.ts";
 import { swarmCounterProblem } from "./hitCounters.ts";
-import { withRecordedImages } from "./hostImages.ts";
 import { withKnownHosts } from "./knownHosts.ts";
+import type { Existing } from "./lastOutputs.ts";
+import { withRecordedImages } from "./recordedImages.ts";
 import { redisMoveProblem } from "./redisHome.ts";
+import type { Config } from "./resolved.ts";
 
 /**
  * Completes the settings with what the state knows, and throws a RunError for a change that would lose data. The program and the

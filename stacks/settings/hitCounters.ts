@@ -2,7 +2,7 @@ import { REDIS } from "../../components/hit-counter/services.ts";
 import { nameIn } from "../../components/lib/util/urn.ts";
 import type { LabSettings } from "../labs/index.ts";
 import { HITS } from "../labs/swarm/description.ts";
-import type { Existing } from "./displaced.ts";
+import type { Existing } from "./lastOutputs.ts";
 import { isCounterAcrossHosts, type Labs } from "./placement.ts";
 
 // The lab `swarm` has a hit counter of its own, and the lab `counter` can join the swarm's network. Only one of the two counters

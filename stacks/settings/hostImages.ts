@@ -1,6 +1,4 @@
 import * as z from "zod";
-import type { Config } from "./config.ts";
-import type { Existing } from "./displaced.ts";
 import { expected } from "./words.ts";
 
 const AN_IMAGE = expected("an image such as registry.example/redis:7");
@@ -28,14 +26,3 @@ export const hostImages = z
   });
 
 export type HostImageSettings = z.output<typeof hostImages>;
-
-/** Whether only the state can tell how the hosts get their images. */
-export const mayStillCopy = ({ hosts, hostImages }: Config): boolean =>
-  hosts.length > 0 && Object.keys(hostImages).length === 0;
-
-/** Hosts that have copied images go on copying until the settings say otherwise, because they may reach no registry. */
-export function withRecordedImages<C extends Config>(config: C, state: readonly Existing[]): C {
-  if (!mayStillCopy(config)) return config;
-  const has = (component: string) => state.some(({ type }) => type === `dockernet:index:${component}`);
-  return { ...config, copiesImages: has("ImageCopy") && !has("PracticeNode") && !has("PracticeVm") };
-}

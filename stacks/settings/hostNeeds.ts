@@ -1,7 +1,7 @@
 import type { EngineSource } from "../../components/docker-engine/source.ts";
 import { describedLab } from "../labs/index.ts";
-import type { Config } from "./config.ts";
 import { hasPracticeNodes, hostsOf, labsOn } from "./placement.ts";
+import type { Config } from "./resolved.ts";
 
 /** The engine that labs install on one of the user's hosts; undefined if they need none there. */
 export function hostEngine(config: Config, host: string): EngineSource | undefined {

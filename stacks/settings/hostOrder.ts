@@ -1,8 +1,9 @@
 import { hostOf, nodeId, parseNodeId } from "../../components/lib/util/nodeId.ts";
 import { OUTSIDER, overlayContainer } from "../checks/overlayNames.ts";
-import type { Config, NumberedHost } from "./config.ts";
 import { MOST_HOSTS } from "./fields.ts";
+import type { OwnHost } from "./hosts.ts";
 import type { Last } from "./knownHosts.ts";
+import type { Config } from "./resolved.ts";
 
 // The order of the setting `hosts` matters only for new hosts. The first creates the overlay network, and the first ones manage a swarm.
 
@@ -12,7 +13,7 @@ const recordedNames = ({ topology }: Last): string[] =>
   topology.nodes.flatMap(({ id }) => (parseNodeId(id).kind === "host" && hostOf(id)) || []);
 
 /** The hosts in the order of the last `up`, with the numbers that they had. New ones follow, with the lowest free numbers. */
-export function inRecordedOrder(hosts: readonly NumberedHost[], last: Last): NumberedHost[] {
+export function inRecordedOrder(hosts: readonly OwnHost[], last: Last): OwnHost[] {
   const order = [...recordedNames(last), ...hosts.map(({ name }) => name)];
   const sorted = hosts.toSorted((a, b) => order.indexOf(a.name) - order.indexOf(b.name));
   const ids = new Set(last.topology.nodes.map(({ id }) => id));

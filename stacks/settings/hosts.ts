@@ -9,9 +9,11 @@ import { hostLoginAdvice, type LoginStep } from "./loginAdvice.ts";
 import { inHome, namedJump, readJumpConfig, readSshConfig, refuseUnsupported, type SshConfig } from "./sshConfig.ts";
 import { configuredKey, keyFileOf, keyOfAgent, keyOfFile, type UserKey } from "./userKey.ts";
 
-/** One of the user's hosts, with everything needed to log in. */
+/** One of the user's hosts, resolved: its settings, completed from its SSH configuration and from the record of the last `up`. */
 export interface OwnHost {
   readonly name: string;
+  /** Picks the name and the address of its container on an overlay. It stays when the list of hosts changes. */
+  readonly number: number;
   /** The address at which the other hosts reach it. */
   readonly address: string;
   /** The SSH login. Its address may differ from the host's, for example with a VM's forwarded port. */
@@ -38,7 +40,7 @@ export interface OwnHost {
 export type OwnJump = pulumi.Unwrap<JumpHost>;
 
 /** Fills in a host's settings from its ssh_config(5) and reads its key. Throws a message for the user. */
-export function ownHost(settings: HostSettings): OwnHost {
+export function ownHost(settings: HostSettings, number = 0): OwnHost {
   const { name, address, sudo, slowness, gone } = settings;
   const config = settings.sshConfig === undefined ? undefined : readSshConfig(inHome(settings.sshConfig), name);
   refuseUnsupported(config ?? {}, name);
@@ -49,7 +51,7 @@ export function ownHost(settings: HostSettings): OwnHost {
   };
   const lookUpHostKey = () => knownHostKey(config ?? USUAL_FILES, ssh.address, ssh.port, "hostKey");
   const hostKey = settings.hostKey?.replace(/[ \t]+/, " ") ?? withAdvice(settings, "hostKeyLookup", lookUpHostKey);
-  const own = { name, address, hostKey, sudo, slowness, gone };
+  const own = { name, number, address, hostKey, sudo, slowness, gone };
   if (gone) {
     const keyFile = keyFileOf(settings.keyFile, config);
     return { ...own, ssh: { ...ssh, ...(keyFile && { keyFile }) }, privateKey: "" };

@@ -2,12 +2,13 @@ import { RunError } from "@pulumi/pulumi/errors.js";
 import * as z from "zod";
 import { hostId } from "../../components/lib/util/nodeId.ts";
 import { HostAccess } from "./access.ts";
-import type { Config, NumberedHost } from "./config.ts";
-import type { Existing } from "./displaced.ts";
 import { firstHostProblem, inRecordedOrder, withGoneLast } from "./hostOrder.ts";
+import type { OwnHost } from "./hosts.ts";
+import type { Existing } from "./lastOutputs.ts";
 import { lastOutputs } from "./lastOutputs.ts";
 import { usesHosts } from "./placement.ts";
 import { nodeAddresses, type PracticeNodes } from "./practiceNodes.ts";
+import type { Config } from "./resolved.ts";
 
 /** The hosts in the outputs of the last `up`. */
 const Last = z.object({
@@ -57,7 +58,7 @@ export function nodesProblem(now: PracticeNodes, { topology: { nodes } }: Pick<L
  * Sets `identity` on hosts whose address has changed. A host with the same host key is the same machine and keeps its
  * resources. If both the key and the address changed, it is a new machine.
  */
-export const knownHosts = ({ labs, hosts }: Pick<Config, "labs" | "hosts">, last: Last): NumberedHost[] =>
+export const knownHosts = ({ labs, hosts }: Pick<Config, "labs" | "hosts">, last: Last): OwnHost[] =>
   hosts.map((host) => {
     const known = last.hosts[host.name];
     if (!known || host.gone) return host;

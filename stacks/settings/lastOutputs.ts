@@ -2,7 +2,7 @@
 export const RECORD_TYPE = "dockernet:index:OutputRecord";
 
 type Outputs = Readonly<Record<string, unknown>>;
-type State = readonly { readonly type: string; readonly outputs?: Outputs | undefined }[];
+type State = readonly Pick<Existing, "type" | "outputs">[];
 
 /** Undefined if the resource is missing, or has no outputs yet. */
 function outputsOf(state: State, type: string): Outputs | undefined {
@@ -15,3 +15,10 @@ export const stackOutputs = (state: State): Outputs | undefined => outputsOf(sta
 
 /** The outputs that the last `up` has declared, even if that `up` failed. The states of older releases have only the stack's outputs. */
 export const lastOutputs = (state: State): Outputs | undefined => outputsOf(state, RECORD_TYPE) ?? stackOutputs(state);
+
+/** A resource in the state of an environment. */
+export interface Existing {
+  readonly urn: string;
+  readonly type: string;
+  readonly outputs?: Readonly<Record<string, unknown>> | undefined;
+}

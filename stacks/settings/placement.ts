@@ -1,7 +1,7 @@
 import { describedLab, type LabName } from "../labs/index.ts";
 import type { On } from "../topology/parts.ts";
-import type { Config } from "./config.ts";
 import { EVERY_ADDRESS, LOCAL } from "./fields.ts";
+import type { Config } from "./resolved.ts";
 
 /** The labs that can supply the network across the hosts. An environment has at most one of them. */
 const OVERLAY_LABS = ["overlay", "swarm"] as const;

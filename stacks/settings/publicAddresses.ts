@@ -1,9 +1,9 @@
 import { isPublic, PRIVATE } from "../../components/lib/util/ranges.ts";
 import { describedLab } from "../labs/index.ts";
-import type { Config } from "./config.ts";
 import { EVERY_ADDRESS } from "./fields.ts";
 import { hostsOf } from "./placement.ts";
 import { allReservations } from "./reservations.ts";
+import type { Config } from "./resolved.ts";
 
 /** Warnings about settings with public addresses, one sentence each. */
 export function publicAddresses(config: Config): string[] {

@@ -1,9 +1,9 @@
 import * as z from "zod";
 import { nameIn } from "../../components/lib/util/urn.ts";
-import type { Config } from "./config.ts";
-import type { Existing } from "./displaced.ts";
 import { LOCAL } from "./fields.ts";
+import type { Existing } from "./lastOutputs.ts";
 import { MACHINE_LABEL, machineOf } from "./placement.ts";
+import type { Config } from "./resolved.ts";
 
 const Labels = z.array(z.object({ label: z.string(), value: z.string() })).nullish();
 

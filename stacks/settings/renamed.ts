@@ -1,7 +1,7 @@
 import { assignedIn } from "../../components/host-script/scriptText.ts";
 import { type Identity, ownerOf } from "../../components/lib/util/identity.ts";
 import { word } from "../../components/lib/util/quote.ts";
-import type { Existing } from "./displaced.ts";
+import type { Existing } from "./lastOutputs.ts";
 
 /** The owner mark of what a state has made, `project/stack`, which a rename of the stack does not change. */
 export const recordedOwner = (state: readonly Existing[]): string | undefined =>

@@ -3,9 +3,9 @@ import { type Identity, interfaceName, objectName } from "../../components/lib/u
 import type { HostObjects } from "../labs/describe.ts";
 import { describedLab, LAB_NAMES, type LabName } from "../labs/index.ts";
 import type { On } from "../topology/parts.ts";
-import type { Config } from "./config.ts";
 import { hasPracticeNodes, homeOf, labsOn } from "./placement.ts";
 import { practiceObjects } from "./practiceNodes.ts";
+import type { Config } from "./resolved.ts";
 
 /** A value and the setting that chooses it, for example `ports.port`. */
 export interface Reservation<T> {

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { Config } from "./config.ts";
+import type { Config } from "./resolved.ts";
 
 type Secrecy = Pick<Config, "secret">;
 

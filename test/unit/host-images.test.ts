@@ -4,8 +4,8 @@ import { chmodSync, cpSync, mkdirSync, readFileSync, writeFileSync } from "node:
 import { join } from "node:path";
 import { filesIn } from "../../stacks/environment/images.ts";
 import { parseConfig } from "../../stacks/settings/config.ts";
-import { withRecordedImages } from "../../stacks/settings/hostImages.ts";
 import { usesLocalEngine } from "../../stacks/settings/hostNeeds.ts";
+import { withRecordedImages } from "../../stacks/settings/recordedImages.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { scratchFolder } from "../support/workshop.ts";
 import { built } from "./built.ts";

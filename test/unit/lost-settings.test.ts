@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { deletedBy } from "../../lab/operate/state/dataLoss.ts";
 import { parseConfig } from "../../stacks/settings/config.ts";
-import { displacementProblem, type Existing } from "../../stacks/settings/displaced.ts";
+import { displacementProblem } from "../../stacks/settings/displaced.ts";
+import type { Existing } from "../../stacks/settings/lastOutputs.ts";
 import { withPreset } from "../../stacks/settings/presets.ts";
 import { RELEASES } from "../support/released/releases.ts";
 import { readStored } from "../support/released/stored.ts";

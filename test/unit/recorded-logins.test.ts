@@ -7,6 +7,7 @@ const HOST = {
   address: "10.0.0.11",
   hostKey: "ssh-ed25519 NEW",
   privateKey: "new",
+  number: 0,
   sudo: true,
   slowness: 1,
   gone: false,

@@ -1,9 +1,9 @@
 import { overlap } from "../../../components/lib/cidr.ts";
 import { type Identity, ownerOf } from "../../../components/lib/util/identity.ts";
 import { hostInterfaces } from "../../../stacks/environment/unlabelled.ts";
-import type { Config } from "../../../stacks/settings/config.ts";
 import { publishAddressOn } from "../../../stacks/settings/placement.ts";
 import { type Reservation, reservationsOn } from "../../../stacks/settings/reservations.ts";
+import type { Config } from "../../../stacks/settings/resolved.ts";
 import type { On } from "../../../stacks/topology/parts.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import { type FactScript, type Facts, readFacts, shellScript } from "../../hosts/facts.ts";

@@ -1,7 +1,7 @@
 import { CLOCK_FIX, clockOffset, offsetText, rejectsNewCertificates } from "../../../components/etcd-cluster/clocks.ts";
 import { evenSizeWarning } from "../../../components/etcd-cluster/settings.ts";
-import type { Config } from "../../../stacks/settings/config.ts";
 import { overlayOf } from "../../../stacks/settings/placement.ts";
+import type { Config } from "../../../stacks/settings/resolved.ts";
 import { engineInfo } from "../../hosts/engineInfo.ts";
 import { type Facts, readFacts, shellScript } from "../../hosts/facts.ts";
 import { type Finding, ok, problem, skipped, warning } from "../../hosts/finding.ts";

@@ -1,7 +1,7 @@
 import { describedLab } from "../../../stacks/labs/index.ts";
-import type { Config } from "../../../stacks/settings/config.ts";
 import { EVERY_ADDRESS } from "../../../stacks/settings/fields.ts";
 import { labsOn, publishAddressOn } from "../../../stacks/settings/placement.ts";
+import type { Config } from "../../../stacks/settings/resolved.ts";
 import type { On } from "../../../stacks/topology/parts.ts";
 import { engineInfo, majorOf, otherEngine } from "../../hosts/engineInfo.ts";
 import { readEngineSettings, settingOf } from "../../hosts/engineSettings.ts";

@@ -1,8 +1,8 @@
 import { errorTail } from "../../../components/lib/util/run.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
-import type { Config } from "../../../stacks/settings/config.ts";
 import { hostEngine } from "../../../stacks/settings/hostNeeds.ts";
 import { accessToOwn } from "../../../stacks/settings/hosts.ts";
+import type { Config } from "../../../stacks/settings/resolved.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { type FactScript, type Facts, readFacts, shellScript } from "../../hosts/facts.ts";
 import { type Finding, ok, onHost, problem, skipped } from "../../hosts/finding.ts";

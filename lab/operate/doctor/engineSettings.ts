@@ -1,7 +1,7 @@
 import type { EngineSetting } from "../../../components/lib/util/dockerNames.ts";
 import { builtImage } from "../../../stacks/environment/images.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
-import type { Config } from "../../../stacks/settings/config.ts";
+import type { Config } from "../../../stacks/settings/resolved.ts";
 import { unfitIn } from "../../hosts/engineVerdicts.ts";
 import type { Facts } from "../../hosts/facts.ts";
 import type { Finding } from "../../hosts/finding.ts";

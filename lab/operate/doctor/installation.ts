@@ -1,5 +1,5 @@
 import { ownerOf } from "../../../components/lib/util/identity.ts";
-import type { Config } from "../../../stacks/settings/config.ts";
+import type { Config } from "../../../stacks/settings/resolved.ts";
 import type { FactScript, Facts } from "../../hosts/facts.ts";
 
 /** Finds out whether the next `up` installs or repairs the engine of a host. */

@@ -1,7 +1,7 @@
 import type { ServiceName } from "../../../stacks/environment/images.ts";
 import { describedLab, type LabName, type LabSettings } from "../../../stacks/labs/index.ts";
-import type { Config } from "../../../stacks/settings/config.ts";
 import { hasPracticeNodes, hostsOf } from "../../../stacks/settings/placement.ts";
+import type { Config } from "../../../stacks/settings/resolved.ts";
 
 export const needsOf = (lab: LabName) => describedLab(lab).needs;
 

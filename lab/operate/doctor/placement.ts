@@ -1,6 +1,6 @@
 import { listed } from "../../../components/lib/util/lists.ts";
-import type { Config } from "../../../stacks/settings/config.ts";
 import { hostsOf, isLost } from "../../../stacks/settings/placement.ts";
+import type { Config } from "../../../stacks/settings/resolved.ts";
 import { type Finding, ok, warning } from "../../hosts/finding.ts";
 import { HERE } from "./finding.ts";
 

@@ -1,6 +1,6 @@
 import type { LabName } from "../../../stacks/labs/index.ts";
-import type { Config } from "../../../stacks/settings/config.ts";
 import { isCounterAcrossHosts } from "../../../stacks/settings/placement.ts";
+import type { Config } from "../../../stacks/settings/resolved.ts";
 import type { Resource } from "../state/stackExport.ts";
 
 /** Whether an earlier `up` has connected an engine to etcd. */

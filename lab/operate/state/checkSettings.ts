@@ -1,8 +1,9 @@
 import { RunError } from "@pulumi/pulumi/errors.js";
-import { type Config, parseConfig } from "../../../stacks/settings/config.ts";
-import type { Existing } from "../../../stacks/settings/displaced.ts";
+import { parseConfig } from "../../../stacks/settings/config.ts";
 import { fitToState } from "../../../stacks/settings/fitToState.ts";
+import type { Existing } from "../../../stacks/settings/lastOutputs.ts";
 import { withPreset } from "../../../stacks/settings/presets.ts";
+import type { Config } from "../../../stacks/settings/resolved.ts";
 import { type Finding, problem } from "../../hosts/finding.ts";
 import { identityOf } from "../../verify/declared/ours.ts";
 import { SECRET } from "./settingsFile.ts";

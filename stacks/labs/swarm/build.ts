@@ -9,8 +9,9 @@ import { SwarmNetwork } from "../../../components/swarm-network/SwarmNetwork.ts"
 import { SwarmService } from "../../../components/swarm-service/SwarmService.ts";
 import { DEMO, OUTSIDER, overlayContainer } from "../../checks/overlay.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
+import type { LabHost } from "../../environment/ground.ts";
 import { type ContainerHost, ENGINE, type Lab, type Network, TINY } from "../../environment/lab.ts";
-import { containerHost, isAlive, type LabHost } from "../../environment/labHosts.ts";
+import { containerHost, isAlive } from "../../environment/labHosts.ts";
 import type { Shared } from "../../environment/shared.ts";
 import { EVERY_ADDRESS } from "../../settings/fields.ts";
 import { isSwarmPublished } from "../../settings/publicAddresses.ts";

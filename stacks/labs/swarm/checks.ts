@@ -3,7 +3,7 @@ import { counts, GREETING } from "../../checks/hitCounter.ts";
 import { knows, page } from "../../checks/lines.ts";
 import { DEMO, overlayNetworkChecks, type Placed } from "../../checks/overlay.ts";
 import type { LabCheck } from "../../checks/schema.ts";
-import type { LabHost } from "../../environment/labHosts.ts";
+import type { LabHost } from "../../environment/ground.ts";
 import type { LabSettings } from "../index.ts";
 
 /** The lab's services. The front end finds redis by its service name. */
