@@ -2,6 +2,7 @@ import { buildLabs } from "./stacks/environment/buildLabs.ts";
 import { collectResources, publishOutputs } from "./stacks/environment/outputs.ts";
 import { showDirections } from "./stacks/environment/showDirections.ts";
 import { withState } from "./stacks/environment/withState.ts";
+import { hostRecordOf } from "./stacks/settings/hostRecord.ts";
 import { hidesOutputs, readConfig } from "./stacks/settings/readConfig.ts";
 
 // The SDK captures a stack trace for every property of every resource: a third of the time of a preview. Node.js's
@@ -13,7 +14,7 @@ export default async () => {
   const config = await withState(readConfig());
   const resources = collectResources();
   const outputs = buildLabs(config);
-  const published = await publishOutputs(outputs, resources);
+  const published = await publishOutputs(outputs, hostRecordOf(config), resources);
   if (hidesOutputs()) showDirections(outputs);
   return published;
 };

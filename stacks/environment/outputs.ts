@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { recordedState } from "../../components/lib/pulumi/recorded.ts";
 import { unknown, valueIfKnown } from "../../components/lib/pulumi/sdk.ts";
+import type { HostRecord } from "../settings/hostRecord.ts";
 import { RECORD_TYPE, stackOutputs } from "../settings/lastOutputs.ts";
 import type { Outputs } from "./buildLabs.ts";
 
@@ -11,18 +12,22 @@ export type ShownOutputs = { readonly [Name in keyof Outputs]: Outputs[Name] | p
 
 /**
  * A copy of the outputs that Pulumi does not print. A failed first `up` leaves the stack without outputs, but the guards against data
- * loss and the lab command must still know its hosts and objects.
+ * loss and the lab command must still know its hosts and objects. The copy also has the record of the hosts.
  */
 class OutputRecord extends pulumi.ComponentResource {
-  constructor(name: string, outputs: Outputs) {
+  constructor(name: string, outputs: Outputs, hostRecord: HostRecord) {
     super(RECORD_TYPE, name);
-    this.registerOutputs(outputs);
+    this.registerOutputs({ ...outputs, hostRecord });
   }
 }
 
 /** Records the outputs, and returns them in a form that keeps Pulumi's display short. */
-export async function publishOutputs(outputs: Outputs, resources: readonly pulumi.Resource[]): Promise<ShownOutputs> {
-  new OutputRecord("outputs", outputs);
+export async function publishOutputs(
+  outputs: Outputs,
+  hostRecord: HostRecord,
+  resources: readonly pulumi.Resource[],
+): Promise<ShownOutputs> {
+  new OutputRecord("outputs", outputs, hostRecord);
   const isFirstUp = stackOutputs(await recordedState()) === undefined;
   if (isFirstUp) await untilReady(resources);
   if (!pulumi.runtime.isDryRun()) return outputs;

@@ -4,10 +4,12 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync }
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { isHostKey } from "../../components/host-script/sshOptions.ts";
+import { InferredHostRecord } from "../../stacks/compat/inferredHosts.ts";
 import type { HostSettings } from "../../stacks/settings/fields.ts";
 import { knownHostKey } from "../../stacks/settings/hostKeys.ts";
+import type { HostRecord } from "../../stacks/settings/hostRecord.ts";
 import { accessToOwn, type OwnHost, ownHost } from "../../stacks/settings/hosts.ts";
-import { knownHosts, type Last, nodesProblem } from "../../stacks/settings/knownHosts.ts";
+import { knownHosts, nodesProblem } from "../../stacks/settings/knownHosts.ts";
 import { naming } from "../support/assertions.ts";
 import { withAgent } from "../support/hosts/sshAgent.ts";
 import { scratchFolder } from "../support/workshop.ts";
@@ -336,15 +338,23 @@ describe("knownHosts", () => {
   const host = (name: string, place: string, key = name): OwnHost => {
     const address = `10.0.0.${place}`;
     const hostKey = `ssh-ed25519 ${key} a comment`;
-    return { name, address, ssh: { address, user: "root", port: 22 }, hostKey, sudo: false, slowness: 1, gone: false };
+    return {
+      name,
+      number: 0,
+      address,
+      ssh: { address, user: "root", port: 22 },
+      hostKey,
+      sudo: false,
+      slowness: 1,
+      gone: false,
+    };
   };
-  /** The outputs of an `up` with this host. */
-  const lastUp = ({ identity, ...each }: OwnHost): Last => ({
-    hosts: { [each.name]: { ...accessToOwn(each), ...(identity && { identity }) } },
-    topology: { nodes: [] },
+  /** The record of an `up` with this host. */
+  const lastUp = ({ name, ssh, hostKey, identity }: OwnHost): HostRecord => ({
+    hosts: [{ name, login: { address: ssh.address, hostKey, identity } }],
   });
-  const identity = (last: Last, now: OwnHost, lab: "overlay" | "swarm" = "overlay") =>
-    knownHosts({ labs: [lab], hosts: [{ ...now, number: 0 }] }, last)[0]?.identity;
+  const identity = (last: HostRecord, now: OwnHost, lab: "overlay" | "swarm" = "overlay") =>
+    knownHosts({ labs: [lab], hosts: [now] }, last)[0]?.identity;
 
   it("gives a machine at another address its first one as identity, and another machine none", () => {
     const first = lastUp(host("a", "1"));
@@ -378,23 +388,25 @@ describe("nodesProblem", () => {
     image: "node",
     slowness: 1,
   } as const;
-  const last = (kind: "container" | "vm", address: string, lab = "overlay") => {
-    const facts = { address, ...(kind === "vm" && { machine: "vm1" }) };
-    const host = { id: "host:docker-node1", kind: "host", name: "docker-node1", facts } as const;
-    const container = { id: "container:c", kind: "container", name: "c", lab, facts: {} } as const;
-    return { topology: { nodes: kind === "vm" ? [host] : [{ ...host, in: "container:c" }, container] } };
-  };
+  const last = (kind: "container" | "vm", address: string, lab = "overlay"): HostRecord => ({
+    hosts: [{ name: "docker-node1", practiceNode: { kind, lab, address } }],
+  });
 
-  it("knows nodes of the first release", () => {
-    const { nodes } = last("container", "10.0.1.141").topology;
-    const renamed = nodes.map((each) => ({ ...each, id: each.id.replace("host:", "machine:") }));
-    assert.match(nodesProblem(now, { topology: { nodes: renamed } }) ?? "", /docker-node1 would be replaced/);
+  it("knows the nodes of older states, which the first release calls machines", () => {
+    for (const id of ["host:docker-node1", "machine:docker-node1"]) {
+      const inferred = (...nodes: object[]) => InferredHostRecord.parse({ hosts: {}, topology: { nodes } });
+      const container = { id: "container:c", lab: "overlay", facts: {} };
+      const at = (address: string) => inferred({ id, in: container.id, facts: { address } }, container);
+      assert.equal(nodesProblem(now, at("10.0.0.141")), undefined);
+      assert.notEqual(nodesProblem(now, at("10.0.1.141")), undefined);
+      assert.notEqual(nodesProblem(now, inferred({ id, facts: { address: "10.0.0.141", machine: "vm1" } })), undefined);
+    }
   });
   it("refuses settings that replace a practice node, and no others", () => {
     const same = last("container", "10.0.0.141");
     assert.equal(nodesProblem(now, same), undefined);
     assert.equal(nodesProblem({ ...now, count: 3 }, same), undefined);
-    assert.equal(nodesProblem(now, { topology: { nodes: [] } }), undefined);
+    assert.equal(nodesProblem(now, { hosts: [] }), undefined);
     for (const other of [
       last("container", "10.0.1.141"),
       last("vm", "10.0.0.141"),

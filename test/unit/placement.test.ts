@@ -9,14 +9,20 @@ import { settingsOf } from "../../lab/operate/state/environments.ts";
 import { needsNoEngineHere } from "../../lab/operate/state/labelled.ts";
 import { participantsOf } from "../../lab/verify/checks/kinds.ts";
 import { Check } from "../../stacks/checks/kinds.ts";
+import { InferredHostRecord } from "../../stacks/compat/inferredHosts.ts";
 import { directionsTo } from "../../stacks/environment/directions.ts";
 import { parseConfig } from "../../stacks/settings/config.ts";
 import { fitToState } from "../../stacks/settings/fitToState.ts";
 import { firstHostProblem, inRecordedOrder } from "../../stacks/settings/hostOrder.ts";
+import { type HostRecord, hostRecordOf } from "../../stacks/settings/hostRecord.ts";
+import { readHostRecord } from "../../stacks/settings/knownHosts.ts";
+import { RECORD_TYPE } from "../../stacks/settings/lastOutputs.ts";
 import { redisMoveProblem } from "../../stacks/settings/redisHome.ts";
 import { unusedSettings } from "../../stacks/settings/unused.ts";
 import { settingsAfter } from "../support/advice.ts";
 import { naming } from "../support/assertions.ts";
+import { RELEASES } from "../support/released/releases.ts";
+import { readStored } from "../support/released/stored.ts";
 import { scratchFolder, uniqueName } from "../support/workshop.ts";
 import { built } from "./built.ts";
 import { inputsOf } from "./mocks.ts";
@@ -199,7 +205,14 @@ describe("labs on hosts", () => {
   for (const lab of ["overlay", "swarm"]) {
     it(`knows the hosts of ${lab} by name, in any order and after others come and go`, async () => {
       const settings = (...all: number[]) => ({ labs: [lab], hosts: all.map((n) => host(n)) });
-      const last = { hosts: {}, topology: (await built("vms", raw(settings(1, 2, 3)))).topology };
+      const { config, topology } = await built("vms", raw(settings(1, 2, 3)));
+      const last = hostRecordOf(config);
+      const inferred = InferredHostRecord.parse({ hosts: {}, topology });
+      const essence = ({ hosts, swarmFirstHost }: HostRecord) => [
+        hosts.map((each) => `${each.name} ${each.number}`),
+        swarmFirstHost,
+      ];
+      assert.deepEqual(essence(inferred), essence(last));
       const numbered = (...all: number[]) =>
         inRecordedOrder(configOf(settings(...all)).hosts, last).map(({ name, number }) => `${name} ${number}`);
       assert.deepEqual(numbered(3, 1, 2), ["node1 0", "node2 1", "node3 2"]);
@@ -208,4 +221,31 @@ describe("labs on hosts", () => {
       assert.equal(firstHostProblem(configOf(settings(2, 3)), last) !== undefined, lab === "swarm");
     });
   }
+
+  it("stops at an unreadable record of the hosts, and at unreadable outputs of an older state", () => {
+    const config = configOf({ labs: ["swarm"], hosts: [host(1), host(2)] });
+    const fitTo = (outputs: Record<string, unknown>) =>
+      fitToState(config, [{ urn: "urn", type: RECORD_TYPE, outputs }]);
+    const older = { hosts: {}, topology: { nodes: [] } };
+    assert.equal(fitTo(older).hosts.length, 2);
+    assert.equal(fitTo({ hostRecord: { ...hostRecordOf(config), addedLater: 1 } }).hosts.length, 2);
+    assert.throws(() => fitTo({ ...older, hostRecord: null }), naming("stack import"));
+    assert.throws(
+      () => fitTo({ ...older, hostRecord: { hosts: [{ name: "a", number: "0" }] } }),
+      naming("hosts.0.number"),
+    );
+    assert.throws(() => fitTo({ ...older, topology: { nodes: [{}] } }), naming("topology.nodes.0.id"));
+  });
+
+  it("infers the hosts from the stored state of every release", () => {
+    for (const { commit } of RELEASES) {
+      const { resources } = JSON.parse(readStored(commit).state).deployment;
+      const nodes = readHostRecord("vms", resources).hosts.filter(({ practiceNode }) => practiceNode);
+      assert.deepEqual(
+        nodes.map(({ name, number }) => `${name} ${number}`),
+        ["docker-node1 0", "docker-node2 1"],
+        commit,
+      );
+    }
+  });
 });
