@@ -1,0 +1,117 @@
+import { local, remote } from "@pulumi/command";
+import * as pulumi from "@pulumi/pulumi";
+import { formerParent } from "../compat/firstRelease.ts";
+import { dialLimits } from "./dialLimits.ts";
+import type { Host, JumpHost, PinnedConnection, SshHost } from "./host.ts";
+import { keptTriggers } from "./lastRun.ts";
+import { LOCAL_PREAMBLE } from "./scriptText.ts";
+import { loginProblem } from "./sshOptions.ts";
+import type { Step } from "./step.ts";
+
+/** Time limit for undoing an `up` that timed out, in seconds. */
+const UNDO_SEC = 30;
+
+/** The same on every machine, because several may share a state. The provider appends the command. */
+const LOCAL_INTERPRETER = ["/bin/sh", "-c", `${LOCAL_PREAMBLE}eval "$1"`, "sh"];
+
+/** Inputs of a command on another host. */
+const INPUTS = [
+  "addPreviousOutputInEnv",
+  "connection",
+  "create",
+  "delete",
+  "environment",
+  "logging",
+  "stdin",
+  "triggers",
+  "update",
+];
+
+export type Command = local.Command | remote.Command;
+
+/** Declares the resource that runs a script. `repairs` is part of its update command, so a higher number causes an update. */
+export function declareCommand(
+  step: Step,
+  repairs: Promise<number>,
+  opts: pulumi.CustomResourceOptions | undefined,
+): Command {
+  const { host, resourceName } = step;
+  const inputs = inputsOf(step, repairs);
+  const options = pulumi.mergeOptions(opts, optionsOf(step, Object.keys(inputs), opts?.parent));
+  const all = { ...inputs, triggers: triggersOf(step) };
+  if (host.kind === "local") return new local.Command(resourceName, all, options);
+  return remoteCommand(resourceName, host, all, options);
+}
+
+function inputsOf({ args, host, stdin, hasExisted }: Step, repairs: Promise<number>) {
+  const { timeoutSec = 300 } = args;
+  // sudo comes first: timeout could not kill root's processes as another user.
+  const root = host.kind === "ssh" && host.sudo ? "sudo -n " : "";
+  const run = (verb: string) => `${root}timeout -k ${UNDO_SEC} ${timeoutSec} sh -s -- ${verb}`;
+  return {
+    ...(host.kind === "local" && { interpreter: LOCAL_INTERPRETER }),
+    stdin,
+    create: hasExisted.then((isRepair) => run(isRepair ? "up 1" : "up")),
+    update: repairs.then((count) => run(count === 0 ? "update" : `update ${count}`)),
+    delete: run("down"),
+    addPreviousOutputInEnv: args.previousOutput ?? false,
+    logging: args.secretOutput ? ("none" as const) : ("stderr" as const),
+  };
+}
+
+/** The values whose change replaces the command. */
+async function triggersOf({ args, host, lastRun }: Step): Promise<unknown[]> {
+  const { identity = [], variables = {} } = args;
+  const identifying = [...hostIdentity(host), ...identity.map((key) => variables[key] ?? "")];
+  return keptTriggers(await lastRun, identifying, identity, variables);
+}
+
+function optionsOf(
+  { args, name, lastRun }: Step,
+  inputNames: string[],
+  parent: pulumi.Resource | undefined,
+): pulumi.CustomResourceOptions {
+  return {
+    deleteBeforeReplace: !args.overlaps,
+    // A replacement uses the new value all the same.
+    ...(args.hasExisted !== undefined && { ignoreChanges: ["create"] }),
+    aliases: [{ parent: formerParent(name, parent, lastRun) }],
+    ...(args.secretOutput && { additionalSecretOutputs: ["stdout", "stderr"] }),
+    ...(args.once && { ignoreChanges: inputNames }),
+  };
+}
+
+/** The address of a host with `resource` does not identify a script: a replacement would connect to the old host, which may be lost. */
+const hostIdentity = (host: Host): pulumi.Input<string>[] =>
+  host.kind === "ssh" && !host.resource ? [host.identity ?? host.connection.host] : [];
+
+type Process = Omit<remote.CommandArgs, "connection">;
+
+function remoteCommand(name: string, host: SshHost, args: Process, options: pulumi.CustomResourceOptions) {
+  const { connection, resource, gone } = host;
+  const limited = { ...dialLimits(host.bootSec), ...pinned(connection), ...(host.jump && { proxy: proxy(host.jump) }) };
+  if (gone) {
+    // Without verbs a new command opens no connection. A recorded one keeps its output, and is deleted from the state.
+    const idle = { connection: limited };
+    return new remote.Command(name, idle, { ...options, ignoreChanges: INPUTS, retainOnDelete: true });
+  }
+  return new remote.Command(name, { ...args, connection: limited }, { deletedWith: resource, ...options });
+}
+
+/**
+ * The connection, once it is valid. Its host key must be ed25519, because for RSA the provider offers SHA-1, which servers
+ * reject.
+ */
+const pinned = <T extends Pick<PinnedConnection, "host" | "user" | "port" | "hostKey">>(connection: T): T => {
+  const { host: address, user, port, hostKey } = connection;
+  const valid = pulumi.output({ address, user, port, hostKey }).apply((known) => {
+    const problem = loginProblem(known);
+    if (problem) throw new pulumi.RunError(problem);
+    return known.hostKey;
+  });
+  return { ...connection, hostKey: valid };
+};
+
+/** A jump host in the provider's form, with the dial limits of a host that is already up. */
+const proxy = ({ address, user, port, hostKey, privateKey }: JumpHost) =>
+  pinned({ ...dialLimits(), host: address, user, port, hostKey, ...(privateKey !== undefined && { privateKey }) });

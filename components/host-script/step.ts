@@ -1,0 +1,89 @@
+import { createHash } from "node:crypto";
+import * as pulumi from "@pulumi/pulumi";
+import { noteChange } from "../lib/pulumi/probing.ts";
+import { valueIfKnown } from "../lib/pulumi/sdk.ts";
+import type { HostScriptArgs } from "./args.ts";
+import { type Assessment, assess, hasProbe, isDrift, reportAssessment } from "./drift.ts";
+import type { Host } from "./host.ts";
+import { isGone } from "./host.ts";
+import { type LastRun, lastRunOf, type Variables } from "./lastRun.ts";
+import { secretsOf } from "./masking.ts";
+import { assignments, LOCAL_PREAMBLE, readScript, withVerbs } from "./scriptText.ts";
+
+/** The host that runs Pulumi. */
+const LOCAL: Host = { kind: "local" };
+
+/** Part of a file name on the host, where a resource name may have a slash, or be too long. */
+const stepId = (...parts: readonly string[]) =>
+  createHash("sha256").update(JSON.stringify(parts)).digest("hex").slice(0, 16);
+
+/** What is known about a script before its command is declared. */
+export interface Step {
+  readonly args: HostScriptArgs;
+  readonly host: Host;
+  /** The name that the program has given. */
+  readonly name: string;
+  /** The name of the command, which includes the name of its host. */
+  readonly resourceName: string;
+  /** The program's variables, and those that every script gets. */
+  readonly variables: Variables;
+  /** The whole text that the host's shell reads. */
+  readonly stdin: pulumi.Output<string>;
+  /** True if the script does not run again: it generates a value once, or its host is gone. */
+  readonly isIdle: boolean;
+  readonly isProbed: boolean;
+  readonly hasExisted: Promise<boolean>;
+  readonly lastRun: Promise<LastRun | undefined>;
+}
+
+export function describeStep(name: string, args: HostScriptArgs, parent: pulumi.Resource | undefined): Step {
+  const { host = LOCAL } = args;
+  const resourceName = host.kind === "ssh" && host.name !== undefined ? `${name}@${host.name}` : name;
+  const text = readScript(args.script);
+  const variables = { ...args.variables, ...builtInVariables(name, host, args) };
+  const preamble = host.kind === "local" ? LOCAL_PREAMBLE : "";
+  // The variables are in the script, not in the command, which every error message repeats.
+  const stdin = pulumi.interpolate`${pulumi.all(variables).apply(assignments)}\n${preamble}${withVerbs(text)}`;
+  const isIdle = args.once === true || isGone(args.reaches ?? host);
+  return {
+    args,
+    host,
+    name,
+    resourceName,
+    variables,
+    stdin,
+    isIdle,
+    isProbed: !isIdle && hasProbe(text),
+    hasExisted: valueIfKnown(args.hasExisted).then(Boolean),
+    lastRun: lastRunOf(resourceName, host, parent),
+  };
+}
+
+function builtInVariables(name: string, host: Host, { script, expected }: HostScriptArgs): Variables {
+  const fileName = script.pathname.replace(/.*\//, "");
+  return {
+    ...(host.kind === "ssh" && host.resource && { MACHINE: host.resource.id }),
+    STEP: stepId(pulumi.getProject(), pulumi.getStack(), fileName, name),
+    ...(expected !== undefined && { EXPECTED: expected }),
+  };
+}
+
+/** Decides whether the script must run again although nothing in the program has changed. */
+export async function lookForDrift(step: Step): Promise<Assessment> {
+  const { args, host, stdin, isProbed, hasExisted } = step;
+  const subject = args.reaches ?? (host.kind === "ssh" ? host : undefined);
+  const secretsIn = (last: LastRun) => secretsOf(last, step.variables, args.secretOutput === true);
+  return assess({ host, subject, last: await step.lastRun, stdin, isProbed, hasExisted, secretsIn });
+}
+
+/** Waits for the command's registration, because the SDK holds all later messages back until a message's resource is registered. */
+export async function reportWhenRegistered(
+  step: Step,
+  assessed: Promise<Assessment>,
+  command: pulumi.Resource,
+): Promise<void> {
+  const [assessment] = await Promise.all([assessed, valueIfKnown(command.urn)]);
+  const hasRun = !step.isIdle && (assessment.isChanged || isDrift(assessment.answer));
+  if (hasRun && !pulumi.runtime.isDryRun()) noteChange();
+  await reportAssessment(assessment, command);
+}
