@@ -59,73 +59,139 @@ export interface PlanOptions {
  */
 export async function planFor(environment: string, { moves, from, afterDrill }: PlanOptions = {}): Promise<Plan> {
   const url = await backendUrl();
-  const backend = backendFolder(url);
-  const all = visibleProcesses();
-  const locks = backend ? readLocks(backend, environment) : [];
-  refuseLive(environment, locks, all, url);
-  const deadRun = deadRunSteps(orphans(all ?? [], { checkout: PROJECT, backendUrl: url }), locks);
-  const unseen = (...steps: readonly Finding[]): Plan => ({
-    steps: [...deadRun, ...steps, ...updateSteps(environment, UNKNOWN)],
-    first: [],
-    foreign: [],
-    checks: 0,
-  });
+  const deadRun = stepsAfterDeadRun(environment, url);
 
-  const lost = backend && (await lostState(backend, environment));
-  if (lost) {
-    return unseen(
-      lostStep(environment, backend, lost),
-      refreshStep(environment, "changes since that copy are not in it"),
-    );
+  const restoring = await stepsForLostState(environment, url);
+  if (restoring) return planWithoutChecks(environment, [...deadRun, ...restoring]);
+
+  const state = await readState(environment);
+  const halfDone = stepsForPendingOperations(environment, state);
+
+  const move = await stepToThisEngine(environment, state, moves);
+  if (move) return planWithoutChecks(environment, [...deadRun, move, ...halfDone]);
+
+  // Any other repair would be aimed at the drill's symptoms.
+  const undoDrill = afterDrill ? undefined : stepToEndDrill(environment);
+  if (undoDrill) return { ...EMPTY_PLAN, steps: [undoDrill] };
+
+  if (from !== undefined) {
+    const continuing = await survivorSteps(environment, await readOutputs(environment), from);
+    return planWithoutChecks(environment, [...deadRun, ...halfDone, ...continuing]);
   }
-  const { pending, resources } = await readExport(environment).catch(async (error) => {
+
+  const outputs = await readOutputs(environment).catch(() => undefined);
+  if (!outputs) {
+    const unrecorded = await stepsForUnrecorded(environment, state, undefined);
+    return planWithoutChecks(environment, [...deadRun, ...unrecorded, ...halfDone]);
+  }
+
+  const lostQuorum = await quorumForUser(environment, outputs);
+  if (lostQuorum) return { ...EMPTY_PLAN, first: [lostQuorum] };
+
+  return planFromChecks(environment, state, outputs, { deadRun, halfDone });
+}
+
+type State = Awaited<ReturnType<typeof readExport>>;
+
+const EMPTY_PLAN: Plan = { steps: [], first: [], foreign: [], checks: 0 };
+
+/** The plan for an environment whose checks can run only after these steps. */
+const planWithoutChecks = (environment: string, steps: readonly Finding[]): Plan => ({
+  ...EMPTY_PLAN,
+  steps: [...steps, ...updateSteps(environment, UNKNOWN)],
+});
+
+/** Ends what a killed run has left. Throws if a run is still alive. */
+function stepsAfterDeadRun(environment: string, url: string): Finding[] {
+  const backend = backendFolder(url);
+  const processes = visibleProcesses();
+  const locks = backend ? readLocks(backend, environment) : [];
+  refuseLive(environment, locks, processes, url);
+  return deadRunSteps(orphans(processes ?? [], { checkout: PROJECT, backendUrl: url }), locks);
+}
+
+/** Undefined unless the state file is lost or damaged. */
+async function stepsForLostState(environment: string, url: string): Promise<Finding[] | undefined> {
+  const backend = backendFolder(url);
+  const lost = backend && (await lostState(backend, environment));
+  if (!lost) return undefined;
+  return [lostStep(environment, backend, lost), refreshStep(environment, "changes since that copy are not in it")];
+}
+
+/** Throws if the state is missing, empty or unreadable. */
+async function readState(environment: string): Promise<State> {
+  const state = await readExport(environment).catch(async (error) => {
     if (NO_STACK.test(errorTail(error, 3))) throw await noState(environment);
     throw new LabError(`the state of environment ${environment} could not be read:\n${errorTail(error, 3)}`);
   });
-  if (resources.length === 0 && pending.length === 0) throw await noState(environment);
-  const halfDone =
-    pending.length > 0 ? [refreshStep(environment, `a run was interrupted while ${pending.join(", ")}`)] : [];
+  if (state.resources.length === 0 && state.pending.length === 0) throw await noState(environment);
+  return state;
+}
+
+function stepsForPendingOperations(environment: string, { pending }: State): Finding[] {
+  if (pending.length === 0) return [];
+  return [refreshStep(environment, `a run was interrupted while ${pending.join(", ")}`)];
+}
+
+/** Undefined if the environment is on this engine. Throws if the environment is elsewhere and may not move. */
+async function stepToThisEngine(
+  environment: string,
+  { resources }: State,
+  mayMove = false,
+): Promise<Finding | undefined> {
   const problem = await engineProblem(environment, resources, "check");
-  if (problem?.id === "other-engine" && moves) {
-    return unseen(moveStep(environment, problem.what, engineRecord(resources)?.urn ?? ""), ...halfDone);
+  if (problem?.id === "other-engine" && mayMove) {
+    return moveStep(environment, problem.what, engineRecord(resources)?.urn ?? "");
   }
   if (problem && isMisplaced(problem)) throw refused(problem);
-  // Any other repair would be aimed at the drill's symptoms.
-  const drill = afterDrill ? undefined : readJournal(environment)?.drill;
-  if (drill !== undefined) {
-    const undo = {
-      id: "drill",
-      what: `the drill ${drill} is running`,
-      fix: "undoes it, then looks for other faults",
-      repair: () => endDrill(environment),
-    };
-    return { steps: [step(undo)], first: [], foreign: [], checks: 0 };
-  }
+  return undefined;
+}
 
-  if (from !== undefined)
-    return unseen(...halfDone, ...(await survivorSteps(environment, await readOutputs(environment), from)));
-  const outputs = await readOutputs(environment).catch(() => undefined);
-  const quorum = outputs && (await quorumForUser(environment, outputs));
-  if (quorum) return { steps: [], first: [quorum], foreign: [], checks: 0 };
-  const machines = outputs ? await faultyMachines(environment, outputs) : [];
+function stepToEndDrill(environment: string): Finding | undefined {
+  const drill = readJournal(environment)?.drill;
+  if (drill === undefined) return undefined;
+  return step({
+    id: "drill",
+    what: `the drill ${drill} is running`,
+    fix: "undoes it, then looks for other faults",
+    repair: () => endDrill(environment),
+  });
+}
+
+/** Removes objects that a run has made and not recorded. With pending operations, the refresh decides about them. */
+async function stepsForUnrecorded(environment: string, state: State, outputs: Outputs | undefined): Promise<Finding[]> {
+  if (state.pending.length > 0) return [];
+  return unrecordedSteps(environment, state.resources, outputs?.topology);
+}
+
+/** Runs the checks, and plans the repairs that their failures call for. */
+async function planFromChecks(
+  environment: string,
+  state: State,
+  outputs: Outputs,
+  { deadRun, halfDone }: { readonly deadRun: readonly Finding[]; readonly halfDone: readonly Finding[] },
+): Promise<Plan> {
+  const machines = await faultyMachines(environment, outputs);
   // Checks on a host that is off would only wait for it.
-  const isOff = machines.some(({ state }) => state !== "unsupervised");
-  const results = isOff || !outputs ? [] : await verify(outputs);
+  const isAnyOff = machines.some((machine) => machine.state !== "unsupervised");
+  const results = isAnyOff ? [] : await verify(outputs);
   const failed = results.filter(({ passed }) => !passed);
-  const findings = outputs && failed.length > 0 ? await damageSteps(environment, outputs) : [];
+  const hasFailed = failed.length > 0;
+  const needsUpdate = hasFailed || hasUnfinishedContainer(state.resources);
+
+  const findings = hasFailed ? await damageSteps(environment, outputs) : [];
   const damage = findings.filter((each) => !isHeld(each));
-  const needsUpdate = failed.length > 0 || hasUnfinishedContainer(resources);
-  const mayLack = pending.length === 0 && (needsUpdate || !outputs);
-  const unrecorded = mayLack ? await unrecordedSteps(environment, resources, outputs?.topology) : [];
-  const drift = outputs && failed.length > 0 ? await driftSteps(environment, outputs, failed) : [];
+  const unrecorded = needsUpdate ? await stepsForUnrecorded(environment, state, outputs) : [];
+  const drift = hasFailed ? await driftSteps(environment, outputs, failed) : [];
   const repairs = [...deadRun, ...unrecorded, ...machineSteps(environment, machines), ...damage, ...halfDone, ...drift];
+
   const first = damage.filter(({ repair }) => !repair);
   const isWell = repairs.length === 0 && results.length > 0 && !needsUpdate;
   const found = results.length === 0 ? UNKNOWN : failedIn(results, failed);
   return {
     steps: isWell || first.length > 0 ? [] : [...repairs, ...updateSteps(environment, found, findings.find(isHeld))],
     first,
-    foreign: outputs ? await foreigners(environment, outputs, results) : [],
+    foreign: await foreigners(environment, outputs, results),
     checks: results.length,
   };
 }
