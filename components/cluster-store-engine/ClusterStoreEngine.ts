@@ -7,7 +7,7 @@ import { isAddress } from "../lib/cidr.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
-import { engineOf, takeTurn } from "../lib/pulumi/turns.ts";
+import { engineTurnKey, takeTurn } from "../lib/pulumi/turns.ts";
 import { socketProblem } from "../lib/util/dockerNames.ts";
 import { ownerOf } from "../lib/util/identity.ts";
 
@@ -127,7 +127,7 @@ export class ClusterStoreEngine extends pulumi.ComponentResource {
       childOptions(opts, { parent: this }),
     );
 
-    if (args.host.kind === "ssh") takeTurn(engineOf(args.host), script.command);
+    if (args.host.kind === "ssh") takeTurn(engineTurnKey(args.host), script.command);
 
     // The key makes the whole script secret, but its output is not.
     this.store = pulumi.unsecret(script.stdout);

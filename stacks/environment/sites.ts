@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { engineOf, previousAt } from "../../components/lib/pulumi/turns.ts";
+import { engineTurnKey, previousAt } from "../../components/lib/pulumi/turns.ts";
 import type { RemoteEngine } from "../../components/RemoteEngine.ts";
 import { MACHINE_LABEL, machineOf, publishAddressOn } from "../settings/placement.ts";
 import type { Config } from "../settings/resolved.ts";
@@ -28,7 +28,7 @@ export function remoteSite(config: Config, ground: Ground, host: LabHost, instal
     labels: { [MACHINE_LABEL]: machineOf(config, host.name) },
     image: (service) => ground.imageOn(service, host),
     engine: () => {
-      engine ??= remoteEngine(host, installed, { dependsOn: previousAt(engineOf(host.ssh)) });
+      engine ??= remoteEngine(host, installed, { dependsOn: previousAt(engineTurnKey(host.ssh)) });
       return { ...engine.options, dependsOn: ground.reservation };
     },
   };

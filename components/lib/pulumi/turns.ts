@@ -20,4 +20,4 @@ export const takeTurn = (place: unknown, resource: pulumi.Resource): void => {
 const isPlace = (value: unknown): value is object => typeof value === "object" && value !== null;
 
 /** The place of a host's engine: a practice node has two hosts, one for each of its users. */
-export const engineOf = ({ resource, connection }: SshHost): object => resource ?? connection;
+export const engineTurnKey = ({ resource, connection }: SshHost): object => resource ?? connection;

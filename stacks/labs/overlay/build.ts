@@ -1,6 +1,6 @@
 import { ClusterStoreEngine } from "../../../components/cluster-store-engine/ClusterStoreEngine.ts";
 import { lastHostAddress } from "../../../components/lib/cidr.ts";
-import { engineOf, takeTurn } from "../../../components/lib/pulumi/turns.ts";
+import { engineTurnKey, takeTurn } from "../../../components/lib/pulumi/turns.ts";
 import { GWBRIDGE } from "../../../components/lib/util/dockerNames.ts";
 import { ownerOf } from "../../../components/lib/util/identity.ts";
 import { OverlayNetwork } from "../../../components/overlay-network/OverlayNetwork.ts";
@@ -63,7 +63,7 @@ export function buildOverlay(lab: Lab, settings: LabSettings["overlay"], shared:
   if (first) lab.container(OUTSIDER, { ...TINY, network: ENGINE.bridge }, first);
 
   // Other labs on these hosts wait for the network, whose scripts may restart the engines.
-  for (const { ssh } of hosts) takeTurn(engineOf(ssh), demo);
+  for (const { ssh } of hosts) takeTurn(engineTurnKey(ssh), demo);
 
   const alive = hosts.filter(isAlive);
   lab.record(...etcdClusterParts(members), clusterStorePart(members), ...overlayNetworkParts(DEMO, subnet, alive));
