@@ -2,6 +2,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { recordedOfType } from "../lib/pulumi/recorded.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 
+// Needed by: programs and states of the first 0.1.0 release (81c5658).
+
 /** What programs of the first release pass as the argument `after`, which is the option `dependsOn` now. */
 export type After = pulumi.ResourceOptions["dependsOn"];
 

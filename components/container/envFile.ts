@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { releasedReading } from "../compat/envLine.ts";
 import { firstStatement, type Statement, type Variable } from "./envSyntax.ts";
 
 // Messages have only line numbers: any part of a line may be a secret.
@@ -64,19 +65,4 @@ function difference({ name, value }: Variable, compose: Statement | undefined): 
   if (compose.hasReference) return WARNINGS.dollar;
   if (compose.value === value) return undefined;
   return value?.includes("$$") ? WARNINGS.dollar : WARNINGS.differs;
-}
-
-const ASSIGNMENT = /^(?:export\s+)?([^\s=]+)\s*(?:=\s*(\S.*|))?$/;
-const QUOTED = /^(?:'([^']*)'|"((?:[^"\\]|\\.)*)")\s*(?:#.*)?$/;
-const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", '"': '"', "\\": "\\", $: "$" };
-
-/** Undefined if earlier releases refused the line. */
-function releasedReading(line: string): Variable | undefined {
-  const [, name, given] = ASSIGNMENT.exec(line) ?? [];
-  if (name === undefined) return undefined;
-  if (given === undefined) return { name, value: undefined };
-  if (!/^["']/.test(given)) return { name, value: given.replace(/\s#.*/, "").trimEnd() };
-  const [, single, double] = QUOTED.exec(given) ?? [];
-  const value = single ?? double?.replace(/\\(.)/g, (all, character) => ESCAPES[character] ?? all);
-  return value === undefined ? undefined : { name, value };
 }

@@ -5,6 +5,7 @@ import { IN_A_LAB } from "../../components/container/labDefaults.ts";
 import { isEngineNetwork } from "../../components/lib/util/dockerNames.ts";
 import { objectName, ownerLabels } from "../../components/lib/util/identity.ts";
 import type { RemoteEngine } from "../../components/RemoteEngine.ts";
+import { withAliasesOutsideLab } from "../compat/firstRelease.ts";
 import { LAB_TYPE, type LabName } from "../labs/index.ts";
 import { type ContainerPart, containerPart, networkPart, publishPart, type TopologyPart } from "../topology/parts.ts";
 import type { Ground, Site } from "./ground.ts";
@@ -191,13 +192,5 @@ export class Lab extends pulumi.ComponentResource {
 
 const networkOnHost = ({ name }: Network, host = ""): string => `${host}/${name}`;
 
-/** Adds aliases for states of the first release, where a lab's resources are direct children of the stack. */
 const formerlyOutside: pulumi.ResourceTransformation = ({ props, opts }) =>
-  opts.parent instanceof Lab
-    ? { props, opts: { ...opts, aliases: [{}, ...(opts.aliases ?? [])].map(outside) } }
-    : undefined;
-
-const outside = (alias: pulumi.Input<pulumi.URN | pulumi.Alias>) =>
-  pulumi
-    .output(alias)
-    .apply((known) => (typeof known === "string" ? known : { parent: pulumi.rootStackResource, ...known }));
+  opts.parent instanceof Lab ? { props, opts: withAliasesOutsideLab(opts) } : undefined;

@@ -1,7 +1,7 @@
-import * as z from "zod";
 import { nameIn } from "../../components/lib/util/urn.ts";
+import { checkedLabs } from "../compat/firstRelease.ts";
 import { LAB_TYPE } from "../labs/index.ts";
-import { type Existing, lastOutputs } from "./lastOutputs.ts";
+import type { Existing } from "./lastOutputs.ts";
 import { nodeNames } from "./practiceNodes.ts";
 import type { Config } from "./resolved.ts";
 
@@ -35,14 +35,6 @@ function displacedLabs({ labs }: StackConfig, state: readonly Existing[]): strin
   const components = namesOf(state, LAB_TYPE);
   const running = components.length > 0 ? components : checkedLabs(state);
   return running.filter((name) => !labs.some((lab) => lab === name)).map((name) => `the lab ${name}`);
-}
-
-const Checks = z.array(z.object({ lab: z.string() })).default([]);
-
-/** A state of the first release has no component per lab. */
-function checkedLabs(state: readonly Existing[]): string[] {
-  const checks = Checks.parse(lastOutputs(state)?.checks);
-  return [...new Set(checks.map(({ lab }) => lab))];
 }
 
 function displacedHosts({ given, nodes }: StackConfig, state: readonly Existing[]): string[] {

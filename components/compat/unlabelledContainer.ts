@@ -1,11 +1,13 @@
 import { isDeepStrictEqual } from "node:util";
 import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
+import { probedCommand, secondsOf } from "../container/healthProbes.ts";
+import { normal } from "../container/mounts.ts";
+import { type Scene, survey } from "../container/scene.ts";
 import { reportUnknown } from "../lib/pulumi/probing.ts";
 import { covers, isEmpty, sameItems } from "../lib/util/covers.ts";
-import { probedCommand, secondsOf } from "./healthProbes.ts";
-import { normal } from "./mounts.ts";
-import { type Scene, survey } from "./scene.ts";
+
+// Needed by: containers of the 0.1.0 releases, which have no label with the digests of their inputs.
 
 type Values = Partial<pulumi.Unwrap<docker.ContainerArgs>>;
 

@@ -1,0 +1,18 @@
+import type { Variable } from "../container/envSyntax.ts";
+
+// Needed by: env files that 1.0.0 and the last 0.1.0 release (42bc41b) have read. Another value for a line would replace its container.
+
+const ASSIGNMENT = /^(?:export\s+)?([^\s=]+)\s*(?:=\s*(\S.*|))?$/;
+const QUOTED = /^(?:'([^']*)'|"((?:[^"\\]|\\.)*)")\s*(?:#.*)?$/;
+const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", '"': '"', "\\": "\\", $: "$" };
+
+/** Undefined if earlier releases refused the line. */
+export function releasedReading(line: string): Variable | undefined {
+  const [, name, given] = ASSIGNMENT.exec(line) ?? [];
+  if (name === undefined) return undefined;
+  if (given === undefined) return { name, value: undefined };
+  if (!/^["']/.test(given)) return { name, value: given.replace(/\s#.*/, "").trimEnd() };
+  const [, single, double] = QUOTED.exec(given) ?? [];
+  const value = single ?? double?.replace(/\\(.)/g, (all, character) => ESCAPES[character] ?? all);
+  return value === undefined ? undefined : { name, value };
+}
