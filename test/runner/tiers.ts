@@ -3,7 +3,7 @@ export const SHARING = ["single-host", "overlay", "swarm", "own-hosts"];
 
 /** The stages that are test files, from all tiers. Each is also a command: `npm test -- faults`. */
 export const FILES_OF: Readonly<Record<string, readonly string[]>> = {
-  unit: ["test/unit/*.test.ts"],
+  unit: ["test/unit/**/*.test.ts"],
   integration: ["test/gate/*.test.ts", "test/*/{integration,single-host}/*.test.ts"],
   e2e: ["test/*/{e2e,overlay,swarm,own-hosts,bare-hosts}/*.test.ts"],
   released: ["test/*/released/*.test.ts"],

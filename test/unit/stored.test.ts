@@ -33,7 +33,7 @@ describe("what users have in their state", () => {
       recorded.filter((name) => !now.includes(name)),
       [],
       "these would be deleted with their data: give what has taken their place an alias (componentOptions), or change the state " +
-        "(lab/operate/state/firstRelease.ts); then replace them in stored.json",
+        "(components/compat/); then replace them in stored.json",
     );
     assert.deepEqual(
       now.filter((name) => !recorded.includes(name)),

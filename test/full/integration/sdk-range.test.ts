@@ -14,7 +14,7 @@ const LIBRARIES = Object.keys(manifest.dependencies).map((name) => `${name}@${ma
 
 /** Together they use everything in components/lib/pulumi/sdk.ts. */
 const TESTS = {
-  "test/unit/sdk.test.ts": ".",
+  "test/unit/components/sdk.test.ts": ".",
   "test/gate/container-data.test.ts":
     "saved plan|as an output|cannot be made|an alias|ignores it|five times|after a restart",
   "test/full/integration/container-running.test.ts": "continue-on-error",

@@ -1,0 +1,256 @@
+import assert from "node:assert/strict";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { assignments, readScript, withVerbs } from "../../../components/host-script/scriptText.ts";
+import { PROJECT } from "../../../toolchain/environment.ts";
+import { fakePrograms } from "../fakes.ts";
+
+const SILENT = "Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?";
+const MINE = "dockernet/practice";
+/** Commands that change something on an engine. */
+const CHANGES = /\b(rm|disconnect|leave|init|join(?!-)|create|rename|run|update)\b/;
+
+describe("a script that asks an engine", () => {
+  const { folder, program, sh } = fakePrograms();
+  const data = join(folder, "data");
+  const log = join(folder, "log");
+  before(() => {
+    program("id", "echo 0");
+    program("sleep", "");
+    program("systemctl", "exit 1");
+    program("ip", "echo '1: eth0 inet 10.0.0.11/24 brd 10.0.0.255'");
+  });
+
+  /** Runs a verb of a script with these programs; returns its exit code, its output and what it changed. */
+  function run(file: string, verb: string, variables: Record<string, string>, { docker = "", curl = "exit 7" }) {
+    writeFileSync(log, "");
+    program("docker", `echo "$*" >>${log}\n${docker}`);
+    program("curl", curl);
+    const script = pathToFileURL(join(PROJECT, "components", file));
+    const { status, stderr } = sh(`${assignments(variables)}\n${withVerbs(readScript(script))}`, {
+      verb,
+      env: { TMPDIR: folder },
+    });
+    const changed = readFileSync(log, "utf8")
+      .split("\n")
+      .filter((line) => CHANGES.test(line));
+    return { status, stderr, changed };
+  }
+
+  const LABELS = "dockernet.project=dockernet\ndockernet.stack=practice";
+  const FORGETS: readonly (readonly [string, Record<string, string>])[] = [
+    ["linked-container/linked.sh", { NAME: "client", LABELS }],
+    ["endpoint-release/release.sh", { NETWORK: "many", LABEL: "a=b" }],
+    ["image-copy/keep.sh", { IMAGE: "sha256:0" }],
+    ["overlay-network/network.sh", { NAME: "demo", SUBNET: "10.10.0.0/24", LABELS }],
+    ["swarm-network/network.sh", { NAME: "demo", LABELS }],
+    ["swarm-service/service.sh", { NAME: "web", OWNER: MINE }],
+    ["swarm-cluster/node.sh", { OWNER: MINE }],
+  ];
+  /** An engine that has no object; `$3` is the first argument after `inspect --format`. */
+  const EMPTY = `case "$*" in
+    *DockerRootDir*) echo ${data} ;; *LocalNodeState*) echo inactive ;;
+    *inspect*) for name in "$@"; do :; done; echo "Error response from daemon: $WORDS" >&2; exit 1 ;;
+    esac`;
+  for (const [file, variables] of FORGETS) {
+    it(`forgets nothing if the engine does not answer: ${file}`, () => {
+      const { status, stderr, changed } = run(file, "down", variables, { docker: `echo '${SILENT}' >&2; exit 1` });
+      assert.notEqual(status, 0, stderr);
+      assert.deepEqual(changed, []);
+      for (const words of ["No such $1: $name", "$1 $name not found", "get $name: no such $1"]) {
+        const docker = EMPTY.replace("$WORDS", words);
+        const gone = run(file, "down", variables, { docker, curl: "echo '[]'" });
+        assert.deepEqual([gone.status, gone.stderr, gone.changed], [0, "", []], words);
+      }
+    });
+  }
+
+  it("takes a volume only if there is none, it has the mark, or it has none and its container", () => {
+    const ENGINES = [
+      ["echo 'Error: No such volume: hits' >&2; exit 1", 0],
+      [`echo ${MINE}`, 0],
+      ["case $1 in ps) echo redis ;; *) echo / ;; esac", 0],
+      ["case $1 in ps) echo redis2 ;; *) echo / ;; esac", 1],
+      ["case $1 in ps) echo redis ;; *) echo other/stack ;; esac", 1],
+      [`echo '${SILENT}' >&2; exit 1`, 3],
+    ] as const;
+    for (const [docker, code] of ENGINES) {
+      const { status, changed } = run(
+        "data-volume/free.sh",
+        "up",
+        { NAME: "hits", OWNER: MINE, CONTAINER: "redis" },
+        { docker },
+      );
+      assert.deepEqual([status, changed], [code, []], docker);
+    }
+  });
+
+  describe("of a swarm's node", () => {
+    const OTHER = "10.0.0.12";
+    const node = { ADDRESS: "10.0.0.11", DATA_ADDRESS: "10.0.0.11", OWNER: MINE, DATA_PORT: "4789", OTHERS: OTHER };
+    const refused = `echo "* connect to ${OTHER} port 2377 failed: Connection refused"; exit 7`;
+    const changes = (
+      state: string,
+      { verb = "update", owner = MINE, curl = refused, variables = {} as Record<string, string>, raft = true } = {},
+    ) => {
+      rmSync(data, { recursive: true, force: true });
+      mkdirSync(join(data, "dockernet-swarm"), { recursive: true });
+      if (raft) mkdirSync(join(data, "swarm/raft"), { recursive: true });
+      writeFileSync(join(data, "dockernet-swarm/owner"), `${owner}\n`);
+      const docker = `case "$*" in
+        *DockerRootDir*) echo ${data} ;; *LiveRestore*) echo false ;; *ClusterStore*) ;;
+        *LocalNodeState*) if [ -e ${data}/left ]; then echo inactive; else echo '${state}'; fi ;;
+        *"swarm leave"*) touch ${data}/left ;; *Cluster*) echo c1 ;; *) echo x ;; esac`;
+      const { status, changed } = run("swarm-cluster/node.sh", verb, { ...node, ...variables }, { docker, curl });
+      return { ok: status === 0, changed: changed.map((line) => line.split(" ").slice(0, 2).join(" ")) };
+    };
+
+    it("leaves a swarm, and creates one, only if the engine says that it is in none", () => {
+      for (const state of ["error", "locked", "pending", ""]) {
+        assert.deepEqual(changes(state), { ok: false, changed: [] }, state);
+      }
+      assert.deepEqual(changes("active"), { ok: true, changed: [] });
+      assert.deepEqual(changes("inactive"), { ok: true, changed: ["swarm init"] });
+    });
+
+    it("finishes a leave that has timed out, and repeats no other", () => {
+      const leaves = (error: string) => {
+        rmSync(data, { recursive: true, force: true });
+        mkdirSync(join(data, "dockernet-swarm"), { recursive: true });
+        const docker = `case "$*" in
+          *DockerRootDir*) echo ${data} ;; *NodeID*) echo n1 ;; ps*node.id=n1) echo task1 ;;
+          *LocalNodeState*) if [ -e ${data}/asked ]; then echo inactive; else echo active; fi ;;
+          *"swarm leave"*) [ -e ${data}/asked ] || { touch ${data}/asked; echo '${error}' >&2; exit 1; } ;; esac`;
+        const { status, stderr, changed } = run("swarm-cluster/node.sh", "down", node, { docker });
+        assert.equal(status, 0, stderr);
+        return changed.filter((line) => !line.startsWith("network"));
+      };
+      const leave = "swarm leave --force";
+      assert.deepEqual(leaves("context deadline exceeded"), [leave, leave, "rm --force task1"]);
+      assert.deepEqual(leaves("This node is not part of a swarm"), [leave]);
+    });
+
+    it("starts only containers with a restart policy that the engine could not attach", () => {
+      const script = readScript(pathToFileURL(join(PROJECT, "components/swarm-cluster/reattach.sh")));
+      const commands = (state: string, code = 0) => {
+        writeFileSync(log, "");
+        program(
+          "docker",
+          `case $1 in ps) echo c ;; container) echo '${state}' ;; *) echo $1 >>${log}; exit ${code} ;; esac`,
+        );
+        sh(script);
+        return readFileSync(log, "utf8").split("\n").filter(Boolean);
+      };
+      assert.deepEqual(commands("exited unless-stopped attaching to network failed"), ["start", "restart"]);
+      assert.deepEqual(commands("exited always Could not attach to network demo"), ["start"]);
+      assert.equal(commands("exited always Could not attach to network demo", 1).length, 20);
+      for (const state of ["no attaching to network failed", "unless-stopped ", "always port is already allocated"]) {
+        assert.deepEqual(commands(`exited ${state}`), [], state);
+      }
+    });
+
+    it("stays in a swarm that the state does not know yet, if the first up fails", () => {
+      assert.deepEqual(changes("pending", { verb: "up" }), { ok: false, changed: [] });
+      const variables = { JOIN: OTHER, TOKEN: "t", CLUSTER: "c2" };
+      assert.deepEqual(changes("active", { verb: "up", variables }), { ok: false, changed: [] });
+    });
+
+    it("creates no second swarm while another manager is silent, which may have the first", () => {
+      const curl = `echo "* connect to ${OTHER} port 2377 failed: No route to host"; exit 7`;
+      assert.deepEqual(changes("inactive", { curl }), { ok: false, changed: [] });
+      assert.deepEqual(changes("inactive", { curl: "exit 28" }), { ok: false, changed: [] });
+      assert.deepEqual(changes("inactive", { curl: "exit 0" }), { ok: false, changed: [] });
+      assert.deepEqual(changes("inactive", { curl, verb: "up" }), { ok: true, changed: ["swarm init"] });
+    });
+
+    it("keeps the swarm of another environment, and of a manager that is to join another one", () => {
+      assert.deepEqual(changes("active", { owner: "dockernet/other" }), { ok: false, changed: [] });
+      assert.deepEqual(changes("active", { owner: "dockernet/other", verb: "down" }), { ok: true, changed: [] });
+      const joins = { JOIN: OTHER, TOKEN: "t", CLUSTER: "c1" };
+      assert.deepEqual(changes("active", { variables: joins }), { ok: true, changed: [] });
+      assert.deepEqual(changes("active", { variables: { ...joins, CLUSTER: "c2" } }), { ok: false, changed: [] });
+    });
+  });
+
+  it("keeps a service that the state does not know yet, if the first up fails", () => {
+    const variables = { NAME: "web", OWNER: MINE, CLUSTER: "c1", SPEC: "{}", WITHIN: "1", STAY: "1", DELAY: "0" };
+    const programs = { docker: `echo 1 id ${MINE}`, curl: "echo '[]'" };
+    const { status, changed } = run("swarm-service/service.sh", "up", variables, programs);
+    assert.deepEqual([status, changed], [1, []]);
+  });
+
+  it("calls the disk of a virtual machine damaged only if qemu-img has looked at it", () => {
+    mkdirSync(join(folder, "vm"));
+    for (const file of ["disk.qcow2", "disk.raw", "vmlinuz", "initrd", "arguments", "settings.tar"])
+      writeFileSync(join(folder, "vm", file), "x");
+    const script = `cd ${PROJECT}/components/practice-vm; . ./machines.sh; . ./health.sh; VMS=${folder} NAME=vm; machine_state`;
+    for (const [code, said, expected] of [
+      [0, "", "stopped"],
+      [2, "ERROR refcount block 0 is outside image", "damaged"],
+      [1, "Could not open 'disk.qcow2': Image is not in qcow2 format", "damaged"],
+      [1, "Could not open 'disk.qcow2': qcow2 header too short", "damaged"],
+      [1, "Could not open 'disk.qcow2': Too many open files", "stopped"],
+      [127, "qemu-img: not found", "stopped"],
+      [137, "", "stopped"],
+    ]) {
+      program("qemu-img", `echo "${said}" >&2; exit ${code}`);
+      assert.equal(sh(script).stdout.split(" ")[0], expected, `${code} ${said}`);
+    }
+  });
+
+  it("starts only containers again that the engine stopped in its start, and none if that time is not known", () => {
+    const ago = (seconds: number) => new Date(Date.now() - seconds * 1000);
+    const exited = { now: ago(5), long: ago(500) };
+    const lines = Object.entries(exited).map(([id, time]) => `${id} unless-stopped ${time.toISOString()}`);
+    const script = readScript(pathToFileURL(join(PROJECT, "components/cluster-store-engine/started.sh")));
+    const started = (journal: string) => {
+      writeFileSync(log, "");
+      program("journalctl", `case "$*" in *short-unix*) printf '${journal}' ;; esac`);
+      program(
+        "docker",
+        `case $1 in ps) echo now long ;; inspect) echo '${lines.join("\n")}' ;; *) echo "$*" >>${log} ;; esac`,
+      );
+      sh(script, { env: { INVOCATION_ID: "1" } });
+      return readFileSync(log, "utf8");
+    };
+    assert.equal(started(`${ago(10).getTime() / 1000} host dockerd: starts\\n`), "start now\n");
+    assert.equal(started(""), "");
+  });
+
+  it("keeps the unit and the data of an etcd member that belong to someone else", () => {
+    const [unit, data] = [join(folder, "unit"), join(folder, "private")];
+    writeFileSync(unit, "# Owner: dockernet/other\n");
+    mkdirSync(data);
+    writeFileSync(join(data, "token"), "theirs\n");
+    const script = readScript(pathToFileURL(join(PROJECT, "components/etcd-cluster/member.sh")));
+    const check = (OWNER: string, TOKEN: string, kept: string) => {
+      const places = `STATE=${folder}/none PRIVATE=${kept} UNIT_FILE=${unit}`;
+      const input = `${assignments({ NAME: "a", TOKEN, OWNER })}\n${script}\n${places}\ncheck_data`;
+      return sh(input).status;
+    };
+    assert.deepEqual([check(MINE, "", "/none"), check("dockernet/other", "", "/none")], [1, 0]);
+    assert.deepEqual([check("dockernet/other", "ours", data), check("dockernet/other", "theirs", data)], [1, 0]);
+  });
+
+  it("removes a docker_gwbridge that came with it, also if that was in use in a replacement, and no older one", () => {
+    const [older, own] = ["a1", "b2"];
+    program(
+      "docker",
+      `case "$*" in *ls*) cat ${folder}/ids ;; *inspect*) cat ${folder}/bridge ;; *) echo "$*" >>${log} ;; esac`,
+    );
+    const script = `cd ${PROJECT}/components/cluster-store-engine; . ./gwbridge.sh
+      LEFT=${folder}/left STATE=${folder}/gwbridge
+      has() { echo "$1" | tr ' ' '\\n' >${folder}/ids; echo "$2" >${folder}/bridge; }
+      begin() { mkdir $STATE; note_networks; }
+      end() { remove_gwbridge; rm -r $STATE; }
+      has ${older} ""; begin
+      has "${older} ${own}" "${own} 1"; end; begin
+      has "${older} ${own}" "${own} 0"; end
+      echo older >>${log}
+      has ${older} "${older} 0"; begin; end`;
+    writeFileSync(log, "");
+    sh(script);
+    assert.equal(readFileSync(log, "utf8"), "network rm docker_gwbridge\nolder\n");
+  });
+});

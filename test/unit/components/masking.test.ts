@@ -1,0 +1,60 @@
+import assert from "node:assert/strict";
+import * as pulumi from "@pulumi/pulumi";
+import { assess } from "../../../components/host-script/drift.ts";
+import { masked, secretsOf } from "../../../components/host-script/masking.ts";
+import { assignments, withVerbs } from "../../../components/host-script/scriptText.ts";
+
+describe("the reason of a probe", () => {
+  /** The answer of a script whose variable SECRET has this value. */
+  async function answerOf(holds: string, SECRET: string) {
+    const stdin = `${assignments({ NAME: "db", SECRET })}\n${withVerbs(`holds() { ${holds}; }`)}`;
+    const { answer } = await assess({
+      host: { kind: "local" },
+      subject: undefined,
+      last: { urn: "", stdin, stdout: "<dockernet:1>\ntoken 0123456789abcdef\n</dockernet:1>" },
+      stdin: pulumi.output(stdin),
+      isProbed: true,
+      hasExisted: Promise.resolve(false),
+      secretsIn: (last) => secretsOf(last, { NAME: "db", SECRET: pulumi.secret(SECRET) }, true),
+    });
+    return answer;
+  }
+
+  it("has no secret variable, also if only a part of it fits in the line", async () => {
+    for (const secret of [
+      "hunter2",
+      "a",
+      "it's $& \\ (.*",
+      "tab\there",
+      "one\nB='two'\n",
+      "é".repeat(300),
+      `x${"é".repeat(300)}`,
+    ]) {
+      assert.deepEqual(await answerOf('drifted "$NAME lacks $SECRET"', secret), {
+        kind: "drifted",
+        reason: "db lacks [secret]",
+      });
+    }
+  });
+
+  it("has none if the probe fails, and no secret output", async () => {
+    const holds = 'set -- $PULUMI_COMMAND_STDOUT; echo "$SECRET: bad $1 $2x, $2"; false';
+    assert.deepEqual(await answerOf(holds, "hunter2"), {
+      kind: "unknown",
+      reason: "[secret]: bad [secret]x, [secret]",
+    });
+  });
+
+  it("has no value that the program has changed or removed since", async () => {
+    const last = { urn: "", stdin: `${assignments({ A: "old", B: "gone", C: "same" })}\nup() { :; }\nD='text'\n` };
+    assert.deepEqual(await secretsOf(last, { A: pulumi.secret("new"), C: "same" }, false), ["old", "gone"]);
+  });
+
+  it("has no part of secrets that overlap, and not the login of a URL that the script has filled in", () => {
+    assert.equal(masked("<abcdefgh>", ["abcde", "defgh", ""]), "<[secret]>");
+    assert.equal(
+      masked("https://me:pw@mirror/arm64", ["https://me:pw@mirror/{arch}"]),
+      "https://[secret]@mirror/arm64",
+    );
+  });
+});

@@ -1,0 +1,84 @@
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import { mock } from "node:test";
+import * as pulumi from "@pulumi/pulumi";
+import type { RegisterResourceRequest } from "@pulumi/pulumi/proto/resource_pb.js";
+import { Container } from "../../../components/Container.ts";
+import { RemoteEngine } from "../../../components/RemoteEngine.ts";
+import { ServiceImage } from "../../../components/ServiceImage.ts";
+import { scratchFolder } from "../../support/workshop.ts";
+import { inputsOf, type Registered, recordRequests, recordResources, settled } from "../mocks.ts";
+
+const require = createRequire(import.meta.url);
+
+describe("older versions of Pulumi", () => {
+  let seen: Registered[];
+  let warnings: string[];
+  beforeEach(async () => {
+    seen = await recordResources();
+    warnings = [];
+    mock.method(require("@pulumi/pulumi/log"), "warn", (message: string) => warnings.push(message));
+  });
+  afterEach(() => mock.restoreAll());
+
+  const connection = { host: pulumi.output("10.0.0.9"), hostKey: "ssh-ed25519 AAAA" };
+  const engine = (address: pulumi.Input<string>) =>
+    new RemoteEngine("far", { host: { kind: "ssh", connection }, address });
+
+  /** The triggers that a program sends in a preview. Unlike the mocks, a real CLI accepts outputs with their dependencies. */
+  async function previewedTriggers(program: () => unknown): Promise<unknown[]> {
+    const store = require("@pulumi/pulumi/runtime/state").getStore();
+    mock.property(store, "supportsOutputValues", true);
+    mock.property(store.settings.options, "dryRun", true);
+    const requests = recordRequests() as unknown as RegisterResourceRequest[];
+    program();
+    await settled(seen);
+    return requests.flatMap((request) => request.getReplacementTrigger()?.toJavaScript() ?? []);
+  }
+
+  it("get the bare value as the trigger of an engine and of a component on it", async () => {
+    const source = { reference: "nginx" };
+    const triggers = await previewedTriggers(
+      () => new ServiceImage("nginx", { source }, engine(connection.host).options),
+    );
+    assert.deepEqual(triggers, ["10.0.0.9", "10.0.0.9"]);
+    assert.deepEqual(warnings, []);
+  });
+
+  it("get the bare value as the trigger of a container", async () => {
+    const args = { containerName: "web", image: "sha256:1", network: "bridge" };
+    const triggers = await previewedTriggers(() => new Container("web", args, { replacementTrigger: connection.host }));
+    assert.deepEqual(triggers, ["10.0.0.9"]);
+  });
+
+  it("get a secret trigger as a secret", async () => {
+    const triggers = await previewedTriggers(() => engine(pulumi.secret("10.0.0.9")));
+    assert.deepEqual(triggers.map(pulumi.runtime.isRpcSecret), [true]);
+  });
+
+  it("get an unknown trigger as unknown", async () => {
+    const triggers = await previewedTriggers(() => engine(pulumi.output<string>(require("@pulumi/pulumi").unknown)));
+    assert.deepEqual(triggers, [pulumi.runtime.unknownValue]);
+  });
+
+  it("cause one warning if the CLI ignores triggers", async () => {
+    const deny = (_: unknown, answer: (error: null, response: object) => void) =>
+      answer(null, { getHassupport: () => false });
+    mock.method(pulumi.runtime.getMonitor() ?? assert.fail(), "supportsFeature", deny);
+    await previewedTriggers(() => engine("10.0.0.9"));
+    assert.equal(warnings.length, 1);
+    assert.match(warnings.join(), /3\.212\.0/);
+  });
+
+  it("build an image without provenance, which @pulumi/docker 5.0.0 lacks", async () => {
+    mock.property(require("@pulumi/docker/package.json"), "version", "5.0.0");
+    const context = scratchFolder();
+    writeFileSync(join(context, "Dockerfile"), "FROM scratch\n");
+    new ServiceImage("web", { source: { repository: "web", context } });
+    await settled(seen);
+    assert.deepEqual(inputsOf(seen, "docker:index/remoteImage:RemoteImage", "web").build, { context, buildArgs: {} });
+    assert.match(warnings.join(), /5\.1\.0/);
+  });
+});

@@ -1,0 +1,56 @@
+import assert from "node:assert/strict";
+import { managerOf } from "../../../../lab/hosts/firewall/managers.ts";
+import { peerFaults } from "../../../../lab/hosts/firewall/peers.ts";
+import type { Firewall } from "../../../../lab/hosts/firewall/rules.ts";
+import { firewall, firewallIn, managed } from "./firewall/samples.ts";
+
+const fixes = (found: Firewall, peer: string, port: string) =>
+  peerFaults(found, { own: "10.0.0.11", device: "eth0", peer, port }).map(({ fix }) => fix);
+const input = (policy: string, ...rules: string[]) =>
+  firewall("*filter", `:INPUT ${policy} [0:0]`, ...rules.map((each) => `-A INPUT ${each}`));
+
+describe("the firewall between two hosts", () => {
+  const RICH = "--add-rich-rule='rule family=ipv4 source address=10.0.0.13 port port=2379 protocol=tcp accept'";
+  const COMMANDS = {
+    ufw: "ufw prepend allow from 10.0.0.13 to any port 2379 proto tcp",
+    firewalld: `firewall-cmd ${RICH} && firewall-cmd --permanent ${RICH}`,
+  };
+
+  for (const manager of ["ufw", "firewalld"] as const) {
+    const found = firewallIn(...managed(manager));
+
+    it(`is opened by a command of ${manager} for the peer alone, and none of its own rules is blamed`, () => {
+      assert.equal(managerOf(found), manager);
+      assert.deepEqual(fixes(found, "10.0.0.13", "tcp/2379"), [COMMANDS[manager]]);
+      assert.equal(fixes(found, "10.0.0.12", "udp/4789").length, 1);
+    });
+
+    it(`has no fault at a port that ${manager} has opened`, () => {
+      assert.deepEqual([...fixes(found, "10.0.0.12", "tcp/2379"), ...fixes(found, "10.0.0.13", "tcp/22")], []);
+    });
+  }
+
+  it("has no manager if ufw is disabled and has left its chains", () => {
+    assert.equal(
+      managerOf(firewall("*filter", ":ufw-before-input - [0:0]", "-A INPUT -j ufw-before-input")),
+      undefined,
+    );
+  });
+
+  it("is opened for the peer alone where a policy drops", () => {
+    assert.deepEqual(fixes(input("DROP"), "10.0.0.12", "tcp/2379"), [
+      "iptables -I INPUT -s 10.0.0.12 -p tcp --dport 2379 -j ACCEPT",
+    ]);
+  });
+
+  it("blames the first rule that drops the packet, and none that it does not reach", () => {
+    const [drop, all] = ["-p tcp -m tcp --dport 2379 -j DROP", "-j DROP"];
+    const blamed = (...rules: string[]) => fixes(input("ACCEPT", ...rules), "10.0.0.12", "tcp/2379");
+    assert.deepEqual(blamed("-s 10.0.0.0/24 -j ACCEPT", drop), []);
+    assert.deepEqual(blamed("-s 10.0.1.0/24 -j ACCEPT", drop, all), [
+      "iptables-nft -t filter -I INPUT -s 10.0.0.12 -d 10.0.0.11 -p tcp --dport 2379 -j ACCEPT",
+    ]);
+    const aimed = `-s 10.0.0.12/32 ${drop}`;
+    assert.deepEqual(blamed(aimed, all), [`iptables -t filter -D INPUT ${aimed}`]);
+  });
+});

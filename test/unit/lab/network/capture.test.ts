@@ -1,0 +1,94 @@
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { Readable } from "node:stream";
+import fc from "fast-check";
+import { readScript } from "../../../../components/host-script/scriptText.ts";
+import { reportOf } from "../../../../lab/commands/capture/report.ts";
+import { decode, ETHERNET } from "../../../../lab/network/capture/decode.ts";
+import { Journeys, type Waypoint } from "../../../../lab/network/capture/journeys.ts";
+import { framesIn } from "../../../../lab/network/capture/pcap.ts";
+import { pcapngWriter, readPcapng } from "../../../../lab/network/capture/pcapng.ts";
+
+const SEEDED = { seed: 4789 };
+const hex = (text: string) => Buffer.from(text.replaceAll(" ", ""), "hex");
+/** An ICMP echo between two addresses of 10.0.0.0/24. */
+const echo = (type: string, from: string, to: string) =>
+  hex(`${"02".repeat(12)} 0800 4500001c 00074000 40010000 0a0000${from} 0a0000${to} ${type}000000 00010001`);
+const [NEAR, FAR] = ["near", "fär"].map((name) => ({ name, node: `container:${name}` })) as [Waypoint, Waypoint];
+const seen = (place: Waypoint, time: number, bytes: Buffer) => ({
+  place,
+  frame: { time, bytes, linkType: ETHERNET },
+  packet: decode(bytes),
+});
+/** A ping through NAT and one of strangers; the far host's clock is behind. */
+const SIGHTINGS = [
+  seen(NEAR, 2 ** 50, echo("08", "01", "03")),
+  seen(FAR, 1, echo("08", "02", "03")),
+  seen(FAR, 2, echo("00", "03", "02")),
+  seen(NEAR, 2 ** 50 + 3, echo("00", "03", "01")),
+  seen(FAR, 3, echo("08", "09", "03")),
+];
+
+function linedUp(sightings: typeof SIGHTINGS) {
+  const journeys = new Journeys({ places: [NEAR, FAR], addresses: ["10.0.0.1", "10.0.0.2", "10.0.0.3"] });
+  for (const each of sightings) journeys.add(each, 5);
+  assert.deepEqual(journeys.take(5), []);
+  return journeys.take(6);
+}
+
+describe("a capture", () => {
+  it("lines up each packet through NAT, in whatever order its sightings arrive", () => {
+    const property = fc.property(fc.shuffledSubarray(SIGHTINGS, { minLength: SIGHTINGS.length }), (sightings) => {
+      const hops = linedUp(sightings).map((each) =>
+        reportOf(each).hops.map(({ at, source, nat }) => `${at} ${source} ${nat}`),
+      );
+      assert.deepEqual(hops, [
+        ["near 10.0.0.1 false", "fär 10.0.0.2 true"],
+        ["fär 10.0.0.3 false", "near 10.0.0.3 true"],
+      ]);
+    });
+    fc.assert(property, SEEDED);
+    assert.equal(linedUp([...SIGHTINGS, ...SIGHTINGS]).length, 4, "repeated packets stay apart");
+  });
+
+  it("decodes any bytes into text without control characters", () => {
+    const property = fc.property(fc.nat(42), fc.uint8Array({ maxLength: 80 }), (kept, rest) => {
+      const { summary, source } = decode(Buffer.concat([echo("08", "01", "02").subarray(0, kept), rest]));
+      assert.match(summary + source.address, /^[ -~]+$/);
+    });
+    fc.assert(property, { ...SEEDED, numRuns: 1_000 });
+  });
+
+  it("reads tcpdump's output of either byte order, byte by byte, after a greeting", async () => {
+    const head = "00".repeat(16);
+    for (const text of [
+      `d4c3b2a1 ${head} 01000000 02000000 03000000 01000000 01000000 ff`,
+      `a1b2c3d4 ${head} 00000001 00000002 00000003 00000001 00000001 ff`,
+    ]) {
+      const chunks = [...Buffer.from("Welcome\n"), ...hex(text)].map((byte) => Buffer.of(byte));
+      assert.deepEqual(await Readable.from(framesIn(Readable.from(chunks))).toArray(), [
+        { time: 2_000_003, linkType: 1, bytes: hex("ff") },
+      ]);
+    }
+  });
+
+  it("is read from its file as it was written, and a damaged file crashes nothing", () => {
+    const [journeys, parts] = [linedUp(SIGHTINGS), [] as Buffer[]];
+    journeys.forEach(pcapngWriter((bytes) => parts.push(bytes)));
+    const file = Buffer.concat(parts);
+    assert.deepEqual(readPcapng(file)?.map(reportOf), journeys.map(reportOf));
+    assert.equal(readPcapng(file.subarray(0, -1)), undefined);
+    const damaged = (at: number, byte: number) =>
+      (readPcapng(Buffer.from(file).fill(byte, at, at + 1))?.length ?? 0) <= 3;
+    fc.assert(fc.property(fc.nat(file.length - 1), fc.nat(255), damaged), { ...SEEDED, numRuns: 1_000 });
+  });
+
+  it("ends on its host when the connection falls silent", async () => {
+    const shell = spawn("sh", ["-s"]);
+    shell.stdin.write(
+      `SILENCE_SEC=0.2\n${readScript(new URL("../../../../lab/network/capture/tcpdump.sh", import.meta.url))}\ncapture sleep 600\n`,
+    );
+    assert.deepEqual(await once(shell, "exit"), [143, null]);
+  });
+});

@@ -1,0 +1,221 @@
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { existsSync, globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import fc from "fast-check";
+import ts from "typescript";
+import { labelled } from "../../../../lab/commands/terminal/table.ts";
+import { type Finding, onHost, problem } from "../../../../lab/hosts/finding.ts";
+import { admitting } from "../../../../lab/hosts/firewall/admit.ts";
+import { dropping } from "../../../../lab/hosts/firewall/foreignRules.ts";
+import { readNftables } from "../../../../lab/hosts/firewall/nftables.ts";
+import type { Rule } from "../../../../lab/hosts/firewall/rules.ts";
+import { commandIn } from "../../../../lab/hosts/netns.ts";
+import { type Shell, sh } from "../../../../lab/hosts/shell.ts";
+import { downLinks } from "../../../../lab/network/diagnosis/causes/links.ts";
+import { joining } from "../../../../lab/network/diagnosis/causes/networks.ts";
+import { wrongRoutes } from "../../../../lab/network/diagnosis/causes/routes.ts";
+import { bridgeFaults } from "../../../../lab/network/drivers/bridge.ts";
+import { interfaceDown } from "../../../../lab/network/faults/interfaceDown.ts";
+import { foreignInterfaces, foreignObject } from "../../../../lab/verify/findings/foreign.ts";
+import { PROJECT } from "../../../../toolchain/environment.ts";
+import { printable } from "../../../../toolchain/printable.ts";
+import { fakePrograms } from "../../fakes.ts";
+import { bridgeNetwork, firewall } from "../hosts/firewall/samples.ts";
+
+const PIECES = [
+  "$(touch M)",
+  "`touch M`",
+  "; touch M",
+  " && ",
+  "costs $5",
+  "!!",
+  "{a,b}",
+  "%s",
+  "\n-A INPUT -j DROP",
+  "-j",
+  ..."'\"\\ \t\r\n\x1b\x03\x7f\u202e\u2028é😀*~#|>=-a1",
+];
+const textsOf = (pieces: readonly string[], numRuns: number): string[] =>
+  fc.sample(fc.string({ unit: fc.constantFrom(...pieces), minLength: 2, maxLength: 8 }), { seed: 1, numRuns });
+const TEXTS = [...PIECES, ...textsOf(PIECES, 30)];
+
+/** The only rule of a firewall, as iptables-save prints it. */
+function ruleWith(options: string): Rule {
+  const [rule, ...more] = firewall("*filter", ...`[1:1] -A INPUT ${options} -j DROP`.split("\n"), "COMMIT").rules;
+  assert.deepEqual([rule?.target, more], ["DROP", []]);
+  return rule ?? assert.fail();
+}
+const commented = (text: string): Rule => ruleWith(`-m comment --comment "${text.replace(/["'\\]/g, "\\$&")}"`);
+
+const fixOf = ([finding]: readonly Finding[]): string => finding?.fix ?? assert.fail("no fix");
+const netnsOf = (name: string, more: object = {}) =>
+  ({ name, host: {}, containers: [], enter: ["enter", name], ...more }) as never;
+/** The words of a command, with the value in place of each X. */
+const call = (command: string, value: string): string[] =>
+  command.split(" ").map((each) => (each === "X" ? value : each));
+const operand = (text: string): string => (text.startsWith("-") ? "-- X" : "X");
+
+type Case = readonly [fix: Shell | string, ...calls: string[][]];
+
+const PRODUCERS: Readonly<Record<string, (text: string) => Case | Promise<Case>>> = {
+  "the comment of a rule in a namespace": (text) => [
+    commandIn(netnsOf(text), commented(text).removal),
+    ["enter", text],
+    call("iptables -t filter -D INPUT -m comment --comment X -j DROP", text),
+  ],
+  "the interface of a rule": (text) => {
+    const name = text.replace(/[ \n-]/g, "_");
+    return [ruleWith(`! -i ${name} -o ${name}`).removal, call("iptables -t filter -D INPUT ! -i X -o X -j DROP", name)];
+  },
+  "the table of an nftables rule": (text) => {
+    const rule = { family: "inet", table: `;${text}`, chain: text, handle: 4 };
+    const [read] = readNftables(JSON.stringify({ nftables: [{ rule: { ...rule, expr: [] } }] }), []).rules;
+    return [read?.removal ?? "", ["nft", "-j", JSON.stringify({ nftables: [{ delete: { rule } }] })]];
+  },
+  "an nftables chain whose policy drops": (text) => {
+    const chain = { family: "inet", table: "t", name: `;${text}`, type: "filter", hook: "forward", prio: -5 };
+    const read = readNftables(JSON.stringify({ nftables: [{ chain: { ...chain, policy: "drop" } }] }), []);
+    const appended = (match: object) => {
+      const rule = { family: "inet", table: "t", chain: chain.name, expr: [{ match }, { accept: null }] };
+      return ["nft", "-j", JSON.stringify({ nftables: [{ add: { rule } }] })];
+    };
+    return [
+      fixOf(dropping({ ...read, hasNftables: true }, {})),
+      ...["docker*", "br-*"].map((right) => appended({ op: "==", left: { meta: { key: "iifname" } }, right })),
+      appended({ op: "in", left: { ct: { key: "state" } }, right: ["established", "related"] }),
+    ];
+  },
+  "a chain in two commands, which a second shell runs": (text) => {
+    const name = `${text}.`;
+    const chain = { backend: "nft", table: "filter", name, hook: "forward", policy: "DROP" } as const;
+    return [
+      commandIn(netnsOf(text), admitting(undefined, chain, { protocol: "icmp", source: "a", destination: "b" })),
+      ["enter", text],
+      call("iptables-nft -t filter -I X -s a -d b -p icmp -j ACCEPT", name),
+      call("iptables-nft -t filter -I X -s b -d a -m conntrack --ctstate ESTABLISHED -j ACCEPT", name),
+    ];
+  },
+  "an interface on a path": (name) => [
+    fixOf(downLinks([{ netns: netnsOf("n", { enter: [] }), device: { name, state: "down" } } as never])),
+    call("ip link set dev X up", name),
+  ],
+  "an interface in a container": (name) => [
+    fixOf([interfaceDown({ role: "container end", name, container: { name: "web", pid: 7 } })]),
+    call("nsenter --net --target 7 ip link set dev X up", name),
+  ],
+  "an extra interface": (name) => [
+    fixOf(foreignInterfaces("host", [name], [{ name, index: 1 } as never])),
+    call("ip link delete X", name),
+  ],
+  "a bridge": (name) => [
+    fixOf(bridgeFaults(bridgeNetwork("n", name, "10.0.0.0/24"), [{ name, state: "down" } as never])),
+    call("ip link set dev X up", name),
+  ],
+  "the table of a route": async (table) => {
+    const read = async () => JSON.stringify([{ type: "blackhole", dst: "default", table }]);
+    const at = netnsOf("n", { enter: [], host: { session: { readOrUndefined: read } } });
+    const found = await wrongRoutes({} as never, { at, hops: [], flow: {}, ending: "no-route" } as never);
+    return [fixOf(found), call("ip route del blackhole default table X", table)];
+  },
+  "a foreign network": (name) => [
+    fixOf(foreignObject("mine", "network", { name, labels: {} })),
+    call(`docker network rm ${operand(name)}`, name),
+  ],
+  "a network to join": async (name) => {
+    const atlas = { census: async () => ({ networks: [bridgeNetwork(name, "br0", "10.0.0.0/24")] }) } as never;
+    const container = (addresses: object) =>
+      netnsOf(name, { kind: "container", containers: [{ name: "web", addresses, labels: {} }] });
+    return [
+      await joining(atlas, container({}), container({ [name]: "10.0.0.2" })),
+      call(`docker network connect ${operand(name)} web`, name),
+    ];
+  },
+};
+
+describe("a fix that is pasted from the terminal", () => {
+  const { folder, PATH, program } = fakePrograms();
+  const record = (words: string) => `printf '%s\\0' "\${0##*/}" ${words} END`;
+  before(() => {
+    for (const name of ["ip", "iptables", "iptables-nft", "nft", "docker", "nsenter"]) program(name, record('"$@"'));
+    program("enter", `${record('"$1"')}; shift; exec "$@"`);
+  });
+
+  /** The calls that a shell makes. Bash expands `!`, as it does at a prompt. */
+  function paste(shell: "sh" | "bash", fixes: readonly (Shell | string)[]): string[][] {
+    const lines = fixes.map((fix) => printable(labelled([["fix", String(fix)]])).replace(/^Fix: +/, ""));
+    const input = [...(shell === "bash" ? ["set -o history -o histexpand"] : []), ...lines, ""].join("\n");
+    const { stdout, stderr } = spawnSync(shell, { input, cwd: folder, env: { PATH, HOME: folder }, encoding: "utf8" });
+    assert.deepEqual([stderr, existsSync(join(folder, "M"))], ["", false]);
+    return stdout
+      .split("\0END\0")
+      .slice(0, -1)
+      .map((each) => each.split("\0"));
+  }
+
+  for (const [what, produce] of Object.entries(PRODUCERS)) {
+    it(`passes on ${what} unchanged`, async () => {
+      for (const shell of ["bash", "sh"] as const) {
+        // In dash, no word on one line can end with a newline.
+        const texts = TEXTS.filter((text) => shell === "bash" || !text.endsWith("\n"));
+        const cases = await Promise.all(texts.map(produce));
+        assert.deepEqual(
+          paste(
+            shell,
+            cases.map(([fix]) => fix),
+          ),
+          cases.flatMap(([, ...calls]) => calls),
+        );
+      }
+    });
+  }
+
+  it("keeps a value as one word where a password in it is masked", () => {
+    const texts = textsOf(["http://u:", "u:", "@h:1", "'", '"', " ", "\n", "$(touch M)"], 150);
+    for (const shell of ["bash", "sh"] as const) {
+      const calls = paste(
+        shell,
+        texts.map((text) => sh`ip ${text}`),
+      );
+      assert.deepEqual(
+        calls.map(({ length }) => length),
+        texts.map(() => 2),
+      );
+    }
+    assert.deepEqual(paste("sh", [sh`ip ${"http://u:it's@h"}`]), [["ip", "http://u:***@h"]]);
+  });
+
+  it("only lists the rules if a name would become the option that runs a program", () => {
+    for (const option of ["-M/x", "-vM /x", "--modp=/x"]) {
+      const [words = []] = paste("sh", [ruleWith(`-i a ${option}`).removal]);
+      assert.deepEqual([words.includes("-L"), words.join().includes("/x")], [true, false]);
+    }
+  });
+
+  it("names its host, whatever a comment says", () => {
+    const finding = problem("firewall-rule", "", commented("see npx lab verify").removal);
+    assert.match(fixOf(onHost("node", [finding])), /^on node: iptables /);
+  });
+});
+
+describe("the source of a fix for something that was read from a host", () => {
+  const isFix = (node: ts.Node, { parent } = node): boolean =>
+    ts.isCallExpression(parent)
+      ? /^(problem|warning|skipped)$/.test(parent.expression.getText()) && parent.arguments[2] === node
+      : (ts.isVariableDeclaration(parent) || ts.isPropertyAssignment(parent)) && parent.name.getText() === "fix";
+
+  it("has no template without the tag sh", () => {
+    const untagged: string[] = [];
+    const visit = (node: ts.Node, isInFix: boolean): void => {
+      if (ts.isTaggedTemplateExpression(node)) return;
+      if (isInFix && ts.isTemplateExpression(node))
+        untagged.push(`${node.getSourceFile().fileName}: ${node.getText()}`);
+      node.forEachChild((child) => visit(child, isInFix || isFix(child)));
+    };
+    for (const file of globSync("lab/{diagnosis,findings,networks,observe,trace,commands/explain}/**/*.ts", {
+      cwd: PROJECT,
+    }))
+      visit(ts.createSourceFile(file, readFileSync(join(PROJECT, file), "utf8"), ts.ScriptTarget.Latest, true), false);
+    assert.deepEqual(untagged, []);
+  });
+});

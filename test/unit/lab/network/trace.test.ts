@@ -1,0 +1,104 @@
+import assert from "node:assert/strict";
+import { parseTarget, targetInWords } from "../../../../lab/commands/explain/target.ts";
+import { readIptables } from "../../../../lab/hosts/firewall/iptables.ts";
+import { accepts, socketsIn } from "../../../../lab/hosts/listeners.ts";
+import { ProbeError } from "../../../../lab/hosts/probeError.ts";
+import { lookUpRoute } from "../../../../lab/hosts/routeLookup.ts";
+import { openSession } from "../../../../lab/hosts/sessions.ts";
+import { readDnsReply } from "../../../../lab/network/diagnosis/probes.ts";
+import { packetsOf, translationAt } from "../../../../lab/network/trace/nat.ts";
+
+const printing = (...lines: string[]) => openSession("host", async () => lines.join("\n"));
+
+describe("route lookups that share a process", () => {
+  const lookUp = (count: number, ...lines: string[]) => {
+    const netns = { host: { session: printing(...lines) }, enter: [] } as never;
+    return Promise.all(Array.from({ length: count }, () => lookUpRoute(netns, "")));
+  };
+  const route = (dev: string) => JSON.stringify([{ dst: "10.0.0.1", dev }]);
+  const failed = (line: number) => `RTNETLINK answers: error ${line}\nCommand failed -:${line}`;
+
+  it("each get their own route or error", async () => {
+    const answers = await lookUp(4, route("a"), route("b"), failed(1), failed(3));
+    assert.deepEqual(
+      answers.map((each) => ("error" in each ? each.error : each.dev)),
+      ["error 1", "a", "error 3", "b"],
+    );
+  });
+
+  it("fail if an answer is missing, and do not call that a missing route", async () => {
+    await assert.rejects(lookUp(2, route("a")), ProbeError);
+    await assert.rejects(lookUp(1, "sh: ip: not found"), ProbeError);
+  });
+});
+
+describe("destination NAT on a path", () => {
+  const lines = [
+    "*nat",
+    ":PREROUTING ACCEPT [7:0]",
+    ":DOCKER - [0:0]",
+    "[3:180] -A PREROUTING -m addrtype --dst-type LOCAL -j DOCKER",
+    "[0:0] -A DOCKER -i docker0 -j RETURN",
+    "[2:120] -A DOCKER -p tcp -m tcp --dport 8080 -j DNAT --to-destination 172.17.0.2:80",
+  ];
+  const firewall = { ...readIptables(lines, "nft", "iptables"), hasNftables: true };
+  const translated = (device: string, type: string, port: number) => {
+    const packets = {
+      ...packetsOf({ protocol: "tcp", destination: "192.0.2.1", port }),
+      in: [device],
+      destinationType: [type],
+    };
+    const found = translationAt(firewall, "prerouting", packets);
+    return found && [found.address, found.port, found.rule.packets];
+  };
+
+  it("applies to a published port of the host", () =>
+    assert.deepEqual(translated("eth0", "local", 8080), ["172.17.0.2", 80, 2]));
+
+  it("leaves other ports, other hosts and returned packets alone", () => {
+    const others = [
+      translated("eth0", "local", 80),
+      translated("eth0", "unicast", 8080),
+      translated("docker0", "local", 8080),
+    ];
+    assert.deepEqual(others, [undefined, undefined, undefined]);
+  });
+});
+
+describe("the inputs of a diagnosis", () => {
+  it("a socket takes IPv4 connections unless it is bound elsewhere, or to IPv6 alone", async () => {
+    const bound = ["0.0.0.0", "*", "[::ffff:10.0.0.2]", "10.0.0.2%eth0", "[::]", "127.0.0.1"];
+    const sockets = await socketsIn(printing(...bound.map((address) => `LISTEN 0 9 ${address}:80 *:*`)));
+    assert.deepEqual(
+      sockets.map((each) => accepts(each, "10.0.0.2")),
+      [true, true, true, true, false, false],
+    );
+  });
+
+  it("only a name server's clear answer means that a name is unknown", () => {
+    const addresses = (hex: string) => readDnsReply(Buffer.from(hex, "hex")).addresses;
+    assert.deepEqual(["000181830000000000000000", "000181820000000000000000", "00"].map(addresses), [
+      [],
+      undefined,
+      undefined,
+    ]);
+  });
+
+  it("a target may be a URL, whose password is never repeated", () => {
+    const texts = ["postgresql+psycopg://me:p@ss@db/shop", "jdbc:mysql://db:3307/a?b", "https://[0::1]/", "dns:53/udp"];
+    assert.deepEqual(
+      texts.map((text) => targetInWords(parseTarget(text))),
+      ["postgresql://db:5432", "mysql://db:3307", "https://[::1]:443", "dns:53/udp"],
+    );
+    assert.throws(
+      () => parseTarget("redis://me:sec/ret@db"),
+      ({ message }) => !message.includes("sec"),
+    );
+  });
+
+  it("a target is a name or an IPv4 address, with an optional port", () => {
+    assert.deepEqual(parseTarget("my_db.local:5432"), { name: "my_db.local", port: 5432 });
+    for (const text of ["", "-f", "a..b", "db:", "db:65536", "$(id)", "x".repeat(64)])
+      assert.throws(() => parseTarget(text));
+  });
+});

@@ -1,0 +1,86 @@
+import assert from "node:assert/strict";
+import { engineProblem, type Question } from "../../../../lab/operate/state/engineIdentity.ts";
+import { type Resource, recordedResources } from "../../../../lab/operate/state/stackExport.ts";
+import { engineSettingProblem } from "../../../../stacks/settings/engineSetting.ts";
+import { fakeProgramsHere } from "../../fakes.ts";
+
+const [DATA, OTHER] = ["ab".repeat(32), "cd".repeat(32)];
+const ENGINE = { DOCKER_HOST: "unix:///engine" };
+
+describe("an environment is changed only where its objects are, and under their name:", () => {
+  const { program } = fakeProgramsHere();
+
+  /** A state whose engine had this data, made by a stack of this name; version 1 did not print the owner. */
+  const made = (data: string, stack: string, version = 2): Resource[] => [
+    {
+      id: "x",
+      urn: "urn:pulumi:now::dockernet::dockernet:index:EngineIdentity$command:local:Command::engine",
+      type: "command:local:Command",
+      outputs: {
+        stdin: `ADDRESS='unix:///engine'\nOWNER='dockernet/${stack}'\nset -eu`,
+        stdout: `<dockernet:1>\nid ${data} host unix:///engine${version === 2 ? ` dockernet/${stack}` : ""}\n</dockernet:1>`,
+      },
+    },
+  ];
+  const container: Resource = {
+    urn: "urn:pulumi:now::dockernet::x",
+    type: "docker:index/container:Container",
+    id: "x",
+  };
+  const onHost = { ...container, type: "command:remote:Command", outputs: { stdin: "OWNER='dockernet/before'\n" } };
+  const cases: readonly [what: string, state: Resource[], answers: Record<string, string>, Question, string?][] = [
+    ["the same engine and name", made(DATA, "now"), { ps: "echo a" }, "check"],
+    ["a state of an older version", made(DATA, "now", 1), { ps: "echo a" }, "check"],
+    ["an up after a rename", made(DATA, "before"), {}, "check", "renamed"],
+    ["an up after a rename, in a state of an older version", made(DATA, "before", 1), {}, "check", "renamed"],
+    ["an up after a rename, without a local engine", [onHost], {}, "check", "renamed"],
+    ["a destroy after a rename", made(DATA, "before"), {}, "same_engine"],
+    ["another engine", made(OTHER, "now"), {}, "same_engine", "other-engine"],
+    ["an engine that fails requests", made(DATA, "now"), { network: "exit 1" }, "same_engine", "failing-engine"],
+    ["no engine", made(DATA, "now"), { network: "echo dial unix; exit 1" }, "same_engine", "no-engine"],
+    ["a new state", [], {}, "check"],
+    ["a state without a record of the engine", [container], { ps: "echo a" }, "check"],
+    ["a new state beside containers of another one", [], { ps: "echo a" }, "check", "other-state"],
+    ["a new state beside networks of another one", [], { ls: "echo a" }, "check", "other-state"],
+  ];
+  for (const [what, state, answers, question, expected] of cases) {
+    it(`${what}: ${expected ?? "accepted"}`, async () => {
+      const { ps = ":", ls = ":", network = `echo ${DATA}` } = answers;
+      const failure = "Error response from daemon: no store";
+      const script = `case "$1 $2" in
+        "network inspect") ${network === "exit 1" ? `echo "${failure}" >&2; exit 1` : network} ;;
+        "network ls") ${ls} ;;
+        info*) echo "id ${DATA} host unix:///engine"; echo "WARNING: No swap limit support" >&2 ;;
+        ps*) ${ps} ;;
+        esac`;
+      program("docker", script);
+      assert.equal((await engineProblem("now", state, question, ENGINE))?.id, expected);
+    });
+  }
+
+  it("a state that cannot be read is not an empty one", async () => {
+    const { PULUMI_BACKEND_URL } = process.env;
+    const pulumi = (said: string) => {
+      program("pulumi", `echo "error: ${said}" >&2; exit 255`);
+      return recordedResources({ stack: "now" });
+    };
+    process.env.PULUMI_BACKEND_URL = "s3://nowhere";
+    try {
+      assert.deepEqual(await pulumi("no stack named 'now' found"), []);
+      await assert.rejects(pulumi("connection refused"), /connection refused/);
+    } finally {
+      if (PULUMI_BACKEND_URL === undefined) delete process.env.PULUMI_BACKEND_URL;
+      else process.env.PULUMI_BACKEND_URL = PULUMI_BACKEND_URL;
+    }
+  });
+
+  for (const [settings, isRefused] of [
+    [{}, false],
+    [{ "docker:host": "unix:///engine" }, false],
+    [{ "docker:host": "tcp://192.0.2.1:2375" }, true],
+    [{ "docker:context": "far" }, true],
+  ] as const) {
+    it(`${JSON.stringify(settings)}: ${isRefused ? "refused" : "accepted"}`, () =>
+      assert.equal(engineSettingProblem(settings, ENGINE.DOCKER_HOST) !== undefined, isRefused));
+  }
+});

@@ -1,0 +1,81 @@
+import assert from "node:assert/strict";
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { etcdText } from "../../../../lab/hosts/etcd/script.ts";
+import { scratchFolder } from "../../../support/workshop.ts";
+import { fakePrograms } from "../../fakes.ts";
+
+const MEMBER = new URL("../../../../components/etcd-cluster/member.sh", import.meta.url);
+const RESTORE = new URL("../../../../lab/operate/backup/restore.sh", import.meta.url);
+
+/** A member with data in a folder, on a host whose programs are these. */
+function member(script: URL, programs: Readonly<Record<string, string>>) {
+  const [{ program, sh }, state] = [fakePrograms(), scratchFolder()];
+  for (const [name, text] of Object.entries({ systemctl: "exit 3", ...programs })) program(name, text);
+  mkdirSync(join(state, "data"));
+  writeFileSync(join(state, "data/wal"), "all writes");
+  const paths = `STATE=${state} DATA=${state}/data ASIDE=${state}/aside`;
+  const variables = { NAME: "of-a-test", ALONE: "other lost", SOURCE: "package" };
+  return { state, program, run: (verb: string) => sh(etcdText(script, `${paths}\n${verb}`, variables)).status };
+}
+
+describe("the data of an etcd member", () => {
+  it("is not set aside for a restore while it is unknown whether etcd runs", () => {
+    const { state, program, run } = member(RESTORE, { pidof: "exit 127" });
+    assert.notEqual(run("halt"), 0);
+    assert.deepEqual(readdirSync(state), ["data"]);
+    program("pidof", "exit 1");
+    assert.equal(run("halt"), 0);
+    assert.deepEqual(readdirSync(state), ["aside"]);
+  });
+
+  const copy = (state: string) => readFileSync(join(state, "data.before-lost/wal"), "utf8");
+
+  it("is copied whole before it goes on alone, also after a copy that broke off", () => {
+    const { state, program, run } = member(MEMBER, { env: "exit 1", cp: 'mkdir "$3"; echo all >"$3/wal"; exit 1' });
+    assert.notEqual(run("go_on_alone"), 0);
+    program("cp", 'exec /bin/cp "$@"');
+    run("go_on_alone");
+    assert.equal(copy(state), "all writes");
+  });
+
+  it("is copied before it joins the one that goes on alone, which may lack its last writes", () => {
+    const { state, run } = member(MEMBER, {});
+    assert.equal(run("find_cluster() { :; }; enter() { :; }; after_the_loss"), 0);
+    assert.deepEqual([existsSync(join(state, "data")), copy(state)], [false, "all writes"]);
+  });
+
+  it("starts no cluster of its own in a repair, for a loss that is over", () => {
+    const silent = "own_urls; healthy() { :; }; find_cluster() { false; }; SUPERVISOR=nohup; unchanged_nohup() { :; }";
+    const exitCodes = [true, false].map((isRepair) =>
+      member(MEMBER, {}).run(`${silent}; after_the_loss() { exit 7; }; repairing() { ${isRepair}; }; resume`),
+    );
+    assert.deepEqual(exitCodes, [0, 7]);
+  });
+
+  it("is neither copied nor deleted if its member does not stop", () => {
+    const { state, run } = member(MEMBER, { systemctl: '[ "$1" != stop ] && echo activating' });
+    for (const verb of ["wipe", "stop_and_copy"]) assert.notEqual(run(verb), 0);
+    assert.deepEqual(readdirSync(state), ["data"]);
+  });
+});
+
+describe("an etcd member that asks for its turn", () => {
+  const FREE_TURN = "since=1 alarm= CLUSTER=any; claim() { :; }; revision() { :; }";
+
+  it("waits for a cluster that has no quorum while another member restarts", () => {
+    const { state, run } = member(MEMBER, {});
+    const failsOnce = `ctl() { if mkdir ${state}/asked; then return 1; fi; echo "lease 7a granted with TTL(60s)"; }`;
+    assert.equal(run(`${FREE_TURN}; ${failsOnce}; take_turn; [ "$lease" = 7a ]`), 0);
+  });
+
+  it("goes on only if it could read whether another member's change failed", () => {
+    const hasTurn = "since=1 alarm= CLUSTER=any TURN_SEC=1; grant_lease() { :; }; claim() { :; }";
+    const exitCodes = [0, 1].map((code) => member(MEMBER, {}).run(`${hasTurn}; ctl() { return ${code}; }; take_turn`));
+    assert.deepEqual(exitCodes, [0, 1]);
+  });
+
+  it("gives up if the quorum does not return", () => {
+    assert.equal(member(MEMBER, {}).run(`${FREE_TURN}; TURN_SEC=1; ctl() { return 1; }; take_turn`), 1);
+  });
+});

@@ -1,0 +1,284 @@
+import assert from "node:assert/strict";
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
+import { hostname } from "node:os";
+import { join } from "node:path";
+import { parseInterfaces } from "../../../../lab/hosts/interfaces.ts";
+import { orphans, type Process } from "../../../../lab/hosts/processes.ts";
+import { age, refuseLive } from "../../../../lab/operate/repair/locks.ts";
+import { memberScript } from "../../../../lab/operate/repair/members.ts";
+import { ownedBy } from "../../../../lab/operate/repair/owned.ts";
+import { isRemade } from "../../../../lab/operate/repair/rebuild.ts";
+import { goodCopies, lookAtState, restore } from "../../../../lab/operate/state/copies.ts";
+import { settingsOf } from "../../../../lab/operate/state/environments.ts";
+import { copyFor, lostState } from "../../../../lab/operate/state/lost.ts";
+import type { Resource } from "../../../../lab/operate/state/stackExport.ts";
+import { foreignInterfaces, inTheWay } from "../../../../lab/verify/findings/foreign.ts";
+import { keepCopies } from "../../../../toolchain/copies.ts";
+import { backendFolder, countResources, stacksFolder } from "../../../../toolchain/fileBackend.ts";
+import { naming } from "../../../support/assertions.ts";
+import { scratchFolder, uniqueName } from "../../../support/workshop.ts";
+import { fakeProgramsHere } from "../../fakes.ts";
+
+const checkpoint = (...ids: string[]) =>
+  JSON.stringify({ version: 3, checkpoint: { latest: { resources: ids.map((id) => ({ id })) } } });
+
+describe("orphaned processes of a dead run are", () => {
+  const owner = { checkout: "/checkout", backendUrl: "file:///backend" };
+  const some = (pid: number, parent: number, program: string, more: Partial<Process> = {}): Process => ({
+    pid,
+    parent,
+    program,
+    session: 50,
+    started: 0,
+    command: [program],
+    cwd: "/checkout",
+    environment: { PULUMI_BACKEND_URL: "file:///backend" },
+    ...more,
+  });
+  const init = some(1, 0, "init", { session: 0 });
+  const found = (...all: Process[]) => orphans([init, ...all], owner).map(({ pid }) => pid);
+
+  it("helpers without a parent, and their children", () => {
+    const host = some(10, 1, "pulumi-language-nodejs");
+    const children = [some(11, 10, "node", { cwd: "/" }), some(12, 11, "sh", { environment: {} })];
+    assert.deepEqual(found(host, ...children, some(20, 1, "pulumi-resource-docker")), [10, 11, 12, 20]);
+  });
+  it("helpers that were adopted by a session manager", () => {
+    const manager = some(2, 1, "systemd", { session: 2 });
+    assert.deepEqual(found(manager, some(20, 2, "pulumi-resource-docker")), [20]);
+  });
+  it("not those of a live run, another checkout, backend or user, and no other program", () => {
+    assert.deepEqual(found(some(5, 1, "pulumi"), some(20, 5, "pulumi-resource-docker")), []);
+    assert.deepEqual(found(some(20, 1, "node")), []);
+    for (const other of [{ cwd: "/checkout2" }, { environment: {} }, { cwd: "", environment: {} }]) {
+      assert.deepEqual(found(some(20, 1, "pulumi-resource-docker", other)), []);
+    }
+  });
+
+  it("a lock's owner is a Pulumi process that started before it", () => {
+    const since = new Date(100_000);
+    const lock = { file: "/lock", since, owner: { pid: 7, user: "me", host: hostname() } };
+    const live = (more: Partial<Process>) => () =>
+      refuseLive("mine", [lock], [some(7, 1, "pulumi", { started: 90_000, ...more })], "file:///backend");
+    assert.throws(live({}), / mine .* 7 \(pulumi\)/);
+    assert.doesNotThrow(live({ started: 200_000 }));
+    assert.doesNotThrow(live({ program: "vim" }));
+  });
+  it("an unreadable lock is refused while a run uses the backend", () => {
+    const broken = [{ file: "/lock", since: new Date() }];
+    assert.throws(
+      () => refuseLive("mine", broken, [some(7, 1, "pulumi")], "file:///backend"),
+      /worked on by process 7/,
+    );
+    assert.doesNotThrow(() => refuseLive("mine", broken, [some(7, 1, "pulumi")], "file:///other"));
+  });
+
+  it("stays on a system whose processes cannot be listed", () => {
+    const locks = [{ file: "/locks/one.json", since: new Date(0) }];
+    assert.throws(() => refuseLive("mine", locks, undefined, "file:///backend"), /\/locks\/one\.json/);
+    assert.doesNotThrow(() => refuseLive("mine", [], undefined, "file:///backend"));
+  });
+  it("ages are human-readable", () => {
+    const words = [5, 119, 600, 86_400].map((seconds) => age(new Date(0), seconds * 1000));
+    assert.deepEqual(words, ["5 s", "119 s", "10 min", "24 h"]);
+  });
+});
+
+describe("copies of states", () => {
+  const { program } = fakeProgramsHere();
+  let root: string;
+  let backend: string;
+  let state: string;
+  const url = () => `file://${backend}`;
+  const copies = () => join(root, ".dockernet", "copies", "mine");
+  const write = (content: string, seconds: number) => {
+    writeFileSync(state, content);
+    utimesSync(state, seconds, seconds);
+    keepCopies(url());
+  };
+
+  beforeEach(() => {
+    root = scratchFolder();
+    backend = join(root, ".dockernet", "state");
+    mkdirSync(stacksFolder(backend), { recursive: true });
+    state = join(stacksFolder(backend), "mine.json");
+  });
+
+  it("keep each good content once, the newest 20, readable only for the owner", () => {
+    for (let index = 1; index <= 25; index += 1) write(checkpoint("a", String(index)), index);
+    write(checkpoint("a", "25"), 26);
+    write("{", 27);
+    const kept = readdirSync(copies());
+    assert.equal(kept.length, 20);
+    assert.equal(kept.at(-1), "1970-01-01T00:00:25.000Z.json");
+    assert.equal(statSync(copies()).mode & 0o777, 0o700);
+    assert.equal(statSync(join(copies(), kept[0] ?? "")).mode & 0o777, 0o600);
+  });
+  it("the newest good one with resources replaces a damaged state, which is kept", () => {
+    write(checkpoint("old"), 1);
+    write(checkpoint("new", "newer"), 2);
+    write(checkpoint(), 3);
+    write("", 4);
+    const copy = copyFor({ kind: "missing" }, goodCopies(backend, "mine"), []) ?? assert.fail("there is no copy");
+    assert.equal(copy.resources, 2);
+    assert.equal(copy.time.getTime(), 2000);
+    restore(backend, "mine", copy);
+    assert.equal(readFileSync(state, "utf8"), checkpoint("new", "newer"));
+    assert.equal(readdirSync(stacksFolder(backend)).filter((name) => name.startsWith("mine.json.damaged-")).length, 1);
+  });
+  it("an empty one from before the first run with resources is used if that run has damaged the state", () => {
+    const damaged = { kind: "damaged", reason: "it is empty" } as const;
+    write(checkpoint("before the destroy"), 1);
+    write(checkpoint(), 2);
+    const copies = goodCopies(backend, "mine");
+    assert.equal(copyFor(damaged, copies, ["made by that run"])?.resources, 0);
+    assert.equal(copyFor(damaged, copies, ["made by that run", "before the destroy"])?.resources, 1);
+    assert.equal(copyFor({ kind: "missing" }, copies, ["somebody else's"])?.resources, 1);
+  });
+  it("none is chosen while a host cannot say what it has", async () => {
+    const name = uniqueName("silent");
+    state = join(stacksFolder(backend), `${name}.json`);
+    write(checkpoint("on the host"), 1);
+    write(checkpoint(), 2);
+    write("", 3);
+    program("docker", "");
+    program("ssh", "exit 255");
+    const hostKey = `ssh-ed25519 ${"AAAAC3NzaC1lZDI1NTE5AAAAI".padEnd(68, "B")}`;
+    const hosts = [{ name: "node1", address: "10.0.8.1", hostKey }];
+    writeFileSync(settingsOf(name), JSON.stringify({ config: { "dockernet:hosts": hosts } }));
+    await assert.rejects(
+      lostState(backend, name).finally(() => rmSync(settingsOf(name))),
+      naming("node1", "gone"),
+    );
+    writeFileSync(settingsOf(name), JSON.stringify({ config: { "dockernet:hosts": "wrong" } }));
+    await assert.rejects(
+      lostState(backend, name).finally(() => rmSync(settingsOf(name))),
+      naming("hosts", "gone"),
+    );
+  });
+  it("the state itself is used if only its file of attributes is empty", () => {
+    write(checkpoint("older"), 1);
+    write(checkpoint("now"), 2);
+    writeFileSync(`${state}.attrs`, "");
+    const seen = lookAtState(backend, "mine");
+    assert.equal(seen.kind, "damaged");
+    restore(backend, "mine", copyFor(seen, goodCopies(backend, "mine"), ["now"]) ?? assert.fail("there is no copy"));
+    assert.equal(readFileSync(state, "utf8"), checkpoint("now"));
+    assert.deepEqual(lookAtState(backend, "mine"), { kind: "good" });
+  });
+  it("are not kept in another backend, and a folder that is not writable is no error", () => {
+    keepCopies("s3://bucket");
+    writeFileSync(state, checkpoint("a"));
+    writeFileSync(join(root, ".dockernet", "copies"), "in the way");
+    assert.doesNotThrow(() => keepCopies(url()));
+  });
+  for (const [text, ...named] of [
+    ["", "empty"],
+    ['{"version": 3, "check', "truncated", "21"],
+    ["no", "JSON"],
+    ["[]", "version", "checkpoint"],
+    ['{"version":3,"checkpoint":{"latest":{"resources":1}}}', "list"],
+  ] as const) {
+    it(`are not made of ${text || "nothing"}`, () => assert.throws(() => countResources(text), naming(...named)));
+  }
+  it("a stack without an up is good", () => {
+    assert.equal(countResources('{"version":3,"checkpoint":{"stack":"mine"}}'), 0);
+  });
+  it("use the folder of a file backend", () => {
+    assert.equal(backendFolder("file:///var/states?no_tmp_dir=true"), "/var/states");
+    assert.equal(backendFolder("https://api.pulumi.com"), undefined);
+  });
+});
+
+describe("objects of other owners", () => {
+  it("a container with the environment's name but without its labels; with labels it is its own", () => {
+    const nodes = [{ id: "container:web", kind: "container" as const, name: "web", lab: "ports", facts: {} }];
+    const fixes = (labels: Record<string, string>) =>
+      inTheWay("mine", { topology: { nodes, links: [] } }, new Map([["web", { name: "web", labels }]]), new Map()).map(
+        ({ fix }) => fix,
+      );
+    assert.deepEqual(fixes({}), ["docker rm --force web"]);
+    assert.deepEqual(fixes({ "dockernet.project": "dockernet", "dockernet.stack": "mine" }), []);
+  });
+  it("an interface of the host, and the first of a veth pair with both ends there", () => {
+    const interfaces = [
+      { ifindex: 3, ifname: "veth-test1", link: "veth-test2" },
+      { ifindex: 4, ifname: "veth-test2", link: "veth-test1" },
+      { ifindex: 5, ifname: "veth-test3", link_index: 4 },
+    ].map((each) => ({ ...each, flags: [], addr_info: [] }));
+    const names = interfaces.map(({ ifname }) => ifname);
+    const fixes = foreignInterfaces("this host", names, parseInterfaces(JSON.stringify(interfaces))).map(
+      ({ fix }) => fix,
+    );
+    assert.deepEqual(fixes, ["ip link delete veth-test1", "ip link delete veth-test3"]);
+  });
+});
+
+describe("the script of an etcd member", () => {
+  const types = "dockernet:index:Lab$dockernet:index:EtcdCluster$dockernet:index:EtcdMember$command:remote:Command";
+  const named = (name: string): Resource => ({ urn: `urn:pulumi:s::dockernet::${types}::${name}`, type: "" });
+  it("is found by its member's name, here and on another host", () => {
+    const state = ["etcd-a-node1@a-node1", "etcd-node1@node1", "etcd-node2"].map(named);
+    assert.equal(memberScript("node1", state), state[1]?.urn);
+    assert.equal(memberScript("node2", state), state[2]?.urn);
+    assert.equal(memberScript("node3", state), undefined);
+  });
+});
+
+describe("resources that are replaced with a lab", () => {
+  const kinds = {
+    "Container$docker:index/container:Container": true,
+    Container: false,
+    "HitCounter$docker:index/volume:Volume": false,
+    "PracticeNodes$dockernet:index:SshKey$command:local:Command": false,
+    "Lab$dockernet:index:SwarmCluster$command:remote:Command": false,
+    "Lab$dockernet:index:EtcdCluster$dockernet:index:EtcdMember$command:remote:Command": false,
+    "ImageCopy$command:remote:Command": false,
+    "ImageCopy$command:local:Command": true,
+    "ServiceImage$docker:index/remoteImage:RemoteImage": false,
+  };
+  for (const [types, isMade] of Object.entries(kinds)) {
+    it(`${types}: ${isMade ? "yes" : "no"}`, () => {
+      const all = `dockernet:index:${types}`;
+      const type = all.split("$").at(-1) ?? "";
+      const custom = !type.startsWith("dockernet:");
+      assert.equal(isRemade({ urn: `urn:pulumi:s::dockernet::${all}::a`, type, custom }), isMade);
+    });
+  }
+
+  const STACK = "urn:pulumi:s::dockernet::pulumi:pulumi:Stack::dockernet-s";
+  const urn = (name: string) => `urn:pulumi:s::dockernet::type::${name}`;
+  const some = (name: string, parent: string | undefined, ...dependencies: string[]): Resource => ({
+    urn: urn(name),
+    type: "docker:index/container:Container",
+    parent: parent ? urn(parent) : STACK,
+    dependencies: dependencies.map(urn),
+  });
+  const state: Resource[] = [
+    { urn: STACK, type: "pulumi:pulumi:Stack" },
+    some("reservation", undefined),
+    some("nodes", undefined),
+    some("node", "nodes", "reservation"),
+    some("volume", "nodes"),
+    ...["ports", "overlay", "namespaces"].map((lab) => ({ ...some(lab, undefined), type: "dockernet:index:Lab" })),
+    some("web", "ports", "reservation"),
+    some("etcd", "overlay"),
+    some("member", "etcd", "node"),
+    { ...some("test12", "overlay"), provider: `${urn("member")}::5b2c` },
+  ];
+  const owned = (labs: string[], resources = state) =>
+    ownedBy(labs, resources).map((each) => each.urn.split("::").at(-1));
+
+  it("all below its component, and shared ones that no other lab needs", () => {
+    assert.deepEqual(owned(["ports"]), ["ports", "web"]);
+    assert.deepEqual(owned(["overlay"]), ["nodes", "node", "volume", "overlay", "etcd", "member", "test12"]);
+    assert.deepEqual(owned(["none"]), []);
+  });
+  it("none that another lab needs, unless that one is replaced, too", () => {
+    const shared = [...state, some("test1", "namespaces", "node")];
+    assert.deepEqual(owned(["overlay"], shared), ["overlay", "etcd", "member", "test12"]);
+    assert.ok(owned(["overlay", "namespaces"], shared).includes("volume"));
+    const everything = shared.filter(({ type }) => !type.startsWith("pulumi:")).length;
+    assert.equal(owned(["overlay", "namespaces", "ports"], shared).length, everything);
+  });
+});

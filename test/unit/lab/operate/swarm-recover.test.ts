@@ -1,0 +1,69 @@
+import assert from "node:assert/strict";
+import { lossSteps } from "../../../../lab/operate/repair/managers.ts";
+import {
+  type FoundNode,
+  type FoundSwarm,
+  losesQuorum,
+  type NodeState,
+} from "../../../../lab/operate/repair/swarmNodes.ts";
+
+describe("lab recover of a swarm that has lost nodes", () => {
+  // The states of the managers a, b and c and of the worker d, whether they have a quorum, and the findings.
+  const CASES: [states: string, hasQuorum: boolean, ...found: string[]][] = [
+    ["there there there", true],
+    ["there there silent", true],
+    ["there there removed", true],
+    ["there there removed left", true],
+    ["there there excluded excluded", true, "node-excluded c, d"],
+    ["left there there", true, "first-manager-left a"],
+    ["excluded there there", true, "node-excluded a", "first-manager-left a"],
+    ["there apart apart", true, "swarm-held b, c"],
+    ["there removed left", false, "majority-lost a"],
+    ["removed left there", false, "majority-lost c", "first-manager-left a"],
+    ["left silent there", false, "first-manager-left a", "swarm-held b, c"],
+    ["there removed silent", false, "swarm-held a, c"],
+    ["there silent silent", false, "swarm-held a, b, c"],
+    ["there silent excluded", false, "swarm-held a, b, c"],
+    ["there excluded excluded", false, "swarm-held a, b, c"],
+    ["silent removed removed", false, "swarm-held a"],
+    ["excluded left silent", false, "swarm-held a, c"],
+    ["left left removed", false, "swarm-lost a"],
+    ["left left left", false, "swarm-lost a"],
+    ["left left silent", false, "swarm-held c"],
+  ];
+  const steps = (words: string, hasQuorum: boolean, managers = [..."abc"], more: Partial<FoundSwarm> = {}) => {
+    const states = new Map(words.split(" ").map((state, index) => ["abcd".charAt(index), state as NodeState]));
+    return lossSteps("s", { managers, states, hasQuorum, off: [], demoted: [], gone: [], workers: [], ...more });
+  };
+  const found = (...of: Parameters<typeof steps>) => steps(...of).map(({ id, on }) => `${id} ${on}`);
+
+  for (const [states, hasQuorum, ...expected] of CASES) {
+    it(`${states}, ${hasQuorum ? "with" : "without"} a quorum`, () =>
+      assert.deepEqual(found(states, hasQuorum), expected));
+  }
+  it("takes a swarm for one without a quorum while its leader, which has not noticed, still lists the managers", () => {
+    const listed = ["a", "b", "c", "d"].map((name) => ({
+      id: `id-${name}`,
+      name,
+      role: name === "d" ? "worker" : "manager",
+    }));
+    const loses = (found: Readonly<Record<string, FoundNode>>) => losesQuorum(listed, new Map(Object.entries(found)));
+    const there = (name: string): FoundNode => ({ state: "there", nodeId: `id-${name}` });
+    assert.equal(loses({ a: there("a"), b: { state: "left" }, c: { state: "removed" } }), true);
+    assert.equal(loses({ a: there("a"), b: { state: "left" }, c: there("other") }), true);
+    assert.equal(loses({ a: there("a"), b: there("b"), c: { state: "left" }, d: { state: "left" } }), false);
+    assert.equal(loses({ a: there("a"), b: { state: "silent" }, c: { state: "silent" } }), false);
+  });
+  it("brings back no host that is gone, and gives a swarm up only if all other nodes are workers", () => {
+    const gone = ["a"];
+    assert.deepEqual(found("removed there there", true, [..."abc"], { gone }), []);
+    assert.deepEqual(found("removed there", false, [..."ab"], { gone }), ["majority-lost b"]);
+    assert.deepEqual(found("removed there left", false, gone, { gone, workers: ["b"] }), ["managers-gone b"]);
+    for (const third of ["there", "silent", "excluded"])
+      assert.deepEqual(found(`removed there ${third}`, false, gone, { gone, workers: ["b"] }), ["swarm-held c"]);
+  });
+  it("goes on with one manager if half of an even number are lost", () => {
+    assert.deepEqual(found("there there left left", false, [..."abcd"]), ["majority-lost a"]);
+    assert.match(steps("there there left removed", false, [..."abcd"])[0]?.what ?? "", /: c, d /);
+  });
+});

@@ -1,0 +1,33 @@
+import assert from "node:assert/strict";
+import { globSync } from "node:fs";
+import { basename, join } from "node:path";
+import { ProbeError } from "../../../../lab/hosts/probeError.ts";
+import tcp from "../../../../lab/verify/checks/kinds/tcp.ts";
+import { KINDS } from "../../../../lab/verify/checks/kinds.ts";
+import { PROJECT } from "../../../../toolchain/environment.ts";
+
+describe("the kinds of checks", () => {
+  it("are all in the list, and named like their files", () => {
+    const files = globSync("*.ts", { cwd: join(PROJECT, "lab", "checks", "kinds") });
+    assert.deepEqual(Object.keys(KINDS).sort(), files.map((file) => basename(file, ".ts")).sort());
+    for (const [name, { kind }] of Object.entries(KINDS)) assert.equal(kind, name);
+  });
+
+  it("take a port for closed if it refuses, but not if the probe could not run", async () => {
+    const check = { from: { host: "node" }, to: { address: "192.0.2.1" }, port: 80, expect: "closed" };
+    const exitingWith = (text: string) =>
+      tcp.probe(
+        check as never,
+        (() => ({ outcome: async () => ({ ok: true, text }) })) as never,
+        new AbortController().signal,
+      );
+    assert.equal((await exitingWith("1")).passed, true);
+    for (const code of ["126", "127"]) await assert.rejects(exitingWith(code), ProbeError);
+  });
+
+  it("say how they prove a check, and what a failure may come from", () => {
+    for (const { how, mayBe } of Object.values(KINDS)) {
+      for (const text of [how, mayBe]) assert.match(text, /^\S.*[^.]$/);
+    }
+  });
+});

@@ -1,0 +1,239 @@
+import assert from "node:assert/strict";
+import { type Container, containersByName } from "../../../../lab/hosts/containers.ts";
+import { ProbeError } from "../../../../lab/hosts/probeError.ts";
+import type { HostSession } from "../../../../lab/hosts/session.ts";
+import { nodesOfAny, swarmReplicas } from "../../../../lab/hosts/swarm.ts";
+import type { ProbeResult } from "../../../../lab/verify/checks/from.ts";
+import namesake from "../../../../lab/verify/checks/kinds/namesake.ts";
+import swarmNetwork from "../../../../lab/verify/checks/kinds/swarmNetwork.ts";
+import swarmNodes from "../../../../lab/verify/checks/kinds/swarmNodes.ts";
+import swarmService from "../../../../lab/verify/checks/kinds/swarmService.ts";
+
+describe("containers of services", () => {
+  const container = (name: string, running: boolean, service?: string) =>
+    ({ name, running, labels: service ? { "com.docker.swarm.service.name": service } : {} }) as unknown as Container;
+
+  it("go by the name of their service, one that runs before one that has ended", () => {
+    const found = containersByName([
+      container("web.1.a", false, "web"),
+      container("web.1.b", true, "web"),
+      container("other", true),
+    ]);
+    assert.equal(found.get("web")?.name, "web.1.b");
+    assert.deepEqual([...found.keys()].sort(), ["other", "web", "web.1.a"]);
+  });
+});
+
+describe("the checks of Swarm mode", () => {
+  const common = { id: "11.1-x", row: "11.1", lab: "swarm", title: "it does" };
+  const inspected = (
+    name: string,
+    role: string,
+    change: { readonly state?: string; readonly availability?: string; readonly labels?: object } = {},
+  ) => ({
+    ID: `id-${name}`,
+    Spec: {
+      Labels: { "dockernet.host": name, ...change.labels },
+      Role: role,
+      Availability: change.availability ?? "active",
+    },
+    Description: { Hostname: "other" },
+    Status: { State: change.state ?? "ready" },
+    ...(role === "manager" && { ManagerStatus: { Reachability: "reachable" } }),
+  });
+  const SSD = { disk: "ssd" };
+  const BOTH = [inspected("a", "manager"), inspected("b", "worker", { labels: SSD })];
+  /** A manager that prints this; a service is there if it has tasks. */
+  const session = (nodes: readonly object[] | string, tasks?: readonly object[]) => {
+    const text = typeof nodes === "string" ? nodes : JSON.stringify(nodes);
+    return (): HostSession =>
+      ({
+        outcome: async () => ({ ok: typeof nodes !== "string", text }),
+        run: async ([, kind, verb]: readonly string[]) => {
+          if (typeof nodes === "string") throw { stderr: text };
+          if (!tasks) throw { stdout: "[]", stderr: "Error: no such service: web" };
+          if (kind === "inspect") return JSON.stringify(tasks);
+          return verb === "inspect" ? '[{"Spec":{"Mode":{}}}]' : "t1 t2 t3";
+        },
+      }) as unknown as HostSession;
+  };
+  /** Asserts a result: `passed` or `FAILED`, then the values that it names; `|` stands for any words. */
+  const ends = async (probe: Promise<ProbeResult>, expected: string): Promise<void> => {
+    const { passed, actual } = await probe.catch((error): ProbeResult => {
+      if (error instanceof ProbeError) return { passed: false, actual: error.message };
+      throw error;
+    });
+    const pattern = expected.replace(/[().]/g, "\\$&").replaceAll("|", ".*");
+    assert.match(`${passed ? "passed" : "FAILED"} ${actual}`, new RegExp(`^${pattern}$`));
+  };
+
+  const nodesCheck = {
+    ...common,
+    kind: "swarmNodes" as const,
+    on: "a",
+    expect: { a: "manager", b: "worker" } as const,
+    labels: { b: { disk: "ssd" } },
+  };
+  for (const [what, nodes, expected] of [
+    ["all as it should be", BOTH, "passed 2|managers: a"],
+    ["a node that is off", [BOTH[0] ?? {}, inspected("b", "worker", { state: "down", labels: SSD })], "FAILED b|down"],
+    [
+      "one that was drained",
+      [BOTH[0] ?? {}, inspected("b", "worker", { availability: "drain", labels: SSD })],
+      "FAILED b|drain",
+    ],
+    ["one that was promoted", [BOTH[0] ?? {}, inspected("b", "manager", { labels: SSD })], "FAILED b|manager"],
+    ["one whose label was removed", [BOTH[0] ?? {}, inspected("b", "worker")], "FAILED b|disk=ssd"],
+    ["one that has left", [BOTH[0] ?? {}], "FAILED b|not a node"],
+    ["one that joined a second time", [...BOTH, inspected("b", "worker", { state: "down" })], "FAILED b|ready|down"],
+    ["a stranger", [...BOTH, inspected("c", "worker")], "FAILED c|node|"],
+    ["no swarm", "Error: This node is not a swarm manager.", "FAILED |the engine is not a swarm manager|"],
+    ["no quorum", "The swarm does not have a leader.", "FAILED |quorum|1 of 1|(a)|"],
+  ] as const) {
+    it(`of the nodes: ${what}`, async () => {
+      await ends(swarmNodes.probe(nodesCheck, session(nodes)), expected);
+    });
+  }
+
+  const task = (on: string, State = "running", Err = "") => ({
+    NodeID: `id-${on}`,
+    DesiredState: "running",
+    Status: { State, Err, Message: State },
+  });
+  const serviceCheck = { ...common, kind: "swarmService" as const, on: "a", service: "web", expect: ["a", "b"] };
+  /** Tasks, and what the check says of them. */
+  for (const [what, tasks, expected] of [
+    ["one task on each host", [task("b"), task("a")], "passed 2 of 2 run, on a, b"],
+    ["a task that is missing", [task("a")], "FAILED 1 of 2 run, on a"],
+    ["two on one host", [task("a"), task("a")], "FAILED 2 of 2 run, on a, a"],
+    ["one too many", [task("a"), task("b"), task("b")], "FAILED 3 of 2 run, on a, b, b"],
+    [
+      "a task that waits",
+      [task("a"), task("", "pending", "no suitable node")],
+      "FAILED 1 of 2 run, on a; pending|no suitable node|",
+    ],
+    ["a task that starts", [task("a"), task("b", "starting")], "FAILED 1 of 2 run, on a; starting on b (starting)"],
+    [
+      "a task that replaces one that failed, and another one",
+      [
+        task("a"),
+        { ...task("b", "ready"), DesiredState: "ready", CreatedAt: "3" },
+        { ...task("b", "rejected", "No such image"), DesiredState: "shutdown", CreatedAt: "2" },
+        { ...task("b", "failed", "exit (1)"), DesiredState: "shutdown", CreatedAt: "1" },
+      ],
+      "FAILED 1 of 2 run, on a; ready on b |No such image|",
+    ],
+    [
+      "a task that failed a moment ago, and one of before",
+      [
+        { ...task("a"), Slot: 1 },
+        { ...task("b", "failed", "disk full"), Slot: 2, DesiredState: "shutdown", CreatedAt: "2" },
+        { ...task("b", "failed", "exit (1)"), Slot: 2, DesiredState: "shutdown", CreatedAt: "1" },
+        { ...task("a", "failed", "exit (1)"), Slot: 1, DesiredState: "shutdown", CreatedAt: "1" },
+      ],
+      "FAILED 1 of 2 run, on a; failed on b (disk full)",
+    ],
+    ["no service", undefined, "FAILED |no service web"],
+  ] as const) {
+    it(`of a service: ${what}`, () => ends(swarmService.probe(serviceCheck, session(BOTH, tasks)), expected));
+  }
+
+  it("of a service: a task that is forgotten meanwhile is gone, and a failed look says nothing", async () => {
+    const probe = (failing: string, stderr: string) => {
+      const stdout = JSON.stringify([task("a"), task("b")]);
+      const manager = session(BOTH, [])();
+      const run = (command: readonly string[]) =>
+        command[1] === failing ? Promise.reject({ stdout, stderr }) : manager.run(command);
+      return swarmService.probe(serviceCheck, () => ({ ...manager, run }));
+    };
+    assert.equal((await probe("inspect", "Error response from daemon: task t1 not found")).passed, true);
+    for (const verb of ["service", "inspect"])
+      await assert.rejects(probe(verb, "Error: deadline exceeded"), ProbeError);
+  });
+
+  it("of a service: unread replicas are an error", async () => {
+    const run = async () => JSON.stringify([{ Spec: { Mode: { Replicated: { Replicas: 0 } } } }]);
+    assert.equal(await swarmReplicas({ ...session(BOTH)(), run }, "web"), 0);
+    assert.equal(await swarmReplicas(session(BOTH, undefined)(), "web"), undefined);
+    await assert.rejects(swarmReplicas(session("Error: deadline exceeded")(), "web"), ProbeError);
+  });
+
+  const networkCheck = {
+    ...common,
+    kind: "swarmNetwork" as const,
+    on: "a",
+    network: "demo",
+    expect: { subnet: "10.10.0.0/24", attachable: true },
+  };
+  for (const [what, found, expected] of [
+    ["the network of the lab", {}, "passed scope swarm, attachable, subnet 10.10.0.0/24"],
+    ["one of a single host", { Scope: "local" }, "FAILED scope local, attachable, subnet 10.10.0.0/24"],
+    ["one for tasks only", { Attachable: false }, "FAILED scope swarm, for tasks only, subnet 10.10.0.0/24"],
+    ["another block", { IPAM: { Config: null } }, "FAILED scope swarm, attachable, subnet none"],
+    ["none", undefined, "FAILED |no network demo"],
+    ["none, of an engine that is cut off from its swarm", null, "FAILED |the engine is not a swarm manager|"],
+  ] as const) {
+    it(`of a network: ${what}`, async () => {
+      const network = { Scope: "swarm", Attachable: true, IPAM: { Config: [{ Subnet: "10.10.0.0/24" }] }, ...found };
+      const outcome = async () => ({
+        ok: found !== null,
+        text: found === null ? "This node is not a swarm manager." : "[]",
+      });
+      const missing = { stdout: "[]", stderr: "Error response from daemon: network demo not found" };
+      const run = async () => (found ? JSON.stringify([network]) : Promise.reject(missing));
+      const there = { outcome, run } as unknown as HostSession;
+      await ends(
+        swarmNetwork.probe(networkCheck, () => there),
+        expected,
+      );
+    });
+  }
+
+  const namesakeCheck = {
+    ...common,
+    kind: "namesake" as const,
+    on: "b",
+    network: "demo",
+    container: "test12",
+    holder: "a",
+    like: "test13",
+  };
+  for (const [what, said, expected] of [
+    ["both addresses", "let in 10.10.0.2 10.10.0.9", "passed let in: test12 is 10.10.0.2 and 10.10.0.9"],
+    ["one address", "let in 10.10.0.9", "FAILED let in: test12 is 10.10.0.9"],
+    [
+      "a refusal",
+      "docker: endpoint with name test12 already exists",
+      "FAILED not let in: docker: endpoint with name test12 already exists",
+    ],
+    ["no answer", undefined, "FAILED not let in: no answer"],
+  ] as const) {
+    it(`of a second container of one name: ${what}`, async () => {
+      const there = (name: string) =>
+        ({
+          containers: async () => new Map([[name, { name, running: true, addresses: { demo: "10.10.0.2" } }]]),
+          runOrUndefined: async () => said,
+        }) as unknown as HostSession;
+      const sessions = (on: string | undefined) => there(on === "a" ? "test12" : "test13");
+      await ends(namesake.probe(namesakeCheck, sessions), expected);
+    });
+  }
+});
+
+describe("the managers of a swarm", () => {
+  const managers = ["a", "b", "c"];
+  const says =
+    (text: string) =>
+    (name: string | undefined): HostSession =>
+      ({
+        outcome: async () => (name === "b" ? { ok: false, text } : { ok: false, text: "ssh: No route to host" }),
+      }) as unknown as HostSession;
+
+  it("say that they have no quorum, with the managers that are missing", async () => {
+    await assert.rejects(nodesOfAny(says("The swarm does not have a leader"), managers), (error: Error) => {
+      assert.match(error.message, /no quorum: 1 of 3 .*\(b\), 2 /);
+      return error instanceof ProbeError;
+    });
+    await assert.rejects(nodesOfAny(says("ssh: connection refused"), managers), /^Error: the manager does not answer/);
+  });
+});

@@ -1,0 +1,194 @@
+import assert from "node:assert/strict";
+import { createServer, type RequestListener, type Server } from "node:http";
+import type { AddressInfo } from "node:net";
+import { resultJson, resultTable } from "../../../../lab/commands/terminal/results.ts";
+import { hostSessions } from "../../../../lab/hosts/sshSessions.ts";
+import { PAGE_SEC } from "../../../../lab/verify/checks/fetchPages.ts";
+import { probe as probeOn, TIMEOUT_SEC } from "../../../../lab/verify/checks/probe.ts";
+import { verify } from "../../../../lab/verify/checks/verify.ts";
+import type { Check } from "../../../../stacks/checks/kinds.ts";
+import type { LabCheck } from "../../../../stacks/checks/schema.ts";
+import { fakeProgramsHere } from "../../fakes.ts";
+
+const probe = (check: Check) => probeOn(check, hostSessions());
+const HERE = { address: "127.0.0.1" };
+const ids = { id: "8.4-x", title: "it does" };
+const common = { ...ids, row: "8.4", lab: "counter" };
+
+describe("probes", () => {
+  const servers: Server[] = [];
+  const serve = (listener: RequestListener): Promise<number> =>
+    new Promise((resolve) => {
+      const server = createServer(listener).listen(0, "127.0.0.1", () =>
+        resolve((server.address() as AddressInfo).port),
+      );
+      servers.push(server);
+    });
+  after(() => {
+    for (const server of servers) server.close();
+  });
+  const counting = (port: number): Check => ({ ...common, kind: "counts", to: HERE, port, requests: 50 });
+
+  it("counts: passes when every visit is counted once, whatever the count was before", async () => {
+    let hits = 1_000;
+    const port = await serve((_, response) => {
+      hits += 1;
+      response.end(`I have been seen ${hits} times`);
+    });
+    assert.deepEqual(await probe(counting(port)), { passed: true, actual: "50 different numbers from 1002 to 1051" });
+  });
+
+  it("counts: waits longer for a slow host", async function () {
+    this.timeout(60_000);
+    let hits = 0;
+    const port = await serve((_, response) => {
+      setTimeout(() => response.end(`seen ${++hits} times`), hits === 0 ? PAGE_SEC * 1_100 : 0);
+    });
+    assert.ok((await probeOn(counting(port), hostSessions(), 3 * TIMEOUT_SEC)).passed);
+  });
+
+  it("counts: makes each visit over a new connection, which no server has closed in the meantime", async () => {
+    let hits = 0;
+    const ports = new Set<number | undefined>();
+    const port = await serve((request, response) => {
+      hits += 1;
+      ports.add(request.socket.remotePort);
+      response.end(`seen ${hits} times`);
+    });
+    for (const _ of [1, 2]) assert.equal((await probe(counting(port))).passed, true);
+    assert.equal(ports.size, 102);
+  });
+
+  const answers: [string, (visit: number) => number | undefined, passed: boolean, visits: number][] = [
+    ["two visits get one number", (visit) => (visit === 7 ? 6 : visit), false, 51],
+    ["some visits are counted twice", (visit) => visit + Math.floor(visit / 20), false, 157],
+    ["all visits are counted twice", (visit) => 2 * visit, false, 151],
+    ["one visit is not answered", (visit) => (visit === 7 ? undefined : visit), false, 51],
+    ["no visit is answered", () => undefined, false, 1],
+    ["other visits come in between, and then no more", (visit) => (visit < 20 ? visit : visit + 7), true, 103],
+  ];
+  for (const [what, numberOf, ...expected] of answers) {
+    it(`counts: ${expected[0] ? "passes" : "fails"} when ${what}`, async () => {
+      let visits = 0;
+      const port = await serve((_, response) => {
+        visits += 1;
+        response.writeHead(numberOf(visits) ? 200 : 500).end(`seen ${numberOf(visits)} times`);
+      });
+      assert.deepEqual([(await probe(counting(port))).passed, visits], expected);
+    });
+  }
+
+  it("counts: passes while others visit, too, whose visits are counted in between", async () => {
+    let hits = 0;
+    const port = await serve((_, response) => {
+      hits += hits === 6 ? 2 : 1;
+      response.end(`seen ${hits} times`);
+    });
+    // With one foreign hit between any two visits, the numbers would look like those of a counter that counts twice.
+    const others = setInterval(() => {
+      hits += 2;
+    }, 1);
+    const found = await probe(counting(port)).finally(() => clearInterval(others));
+    assert.match(found.actual, /^50 .* other visitors$/);
+    assert.equal(found.passed, true);
+  });
+
+  describe("of many checks", () => {
+    const { program } = fakeProgramsHere();
+
+    it("run in parallel up to a limit, with results in the order of the checks", async () => {
+      let visits = 0;
+      const port = await serve((_, response) => {
+        visits += 1;
+        setTimeout(() => response.end("page"), (visits % 4) * 5);
+      });
+      program("docker", "");
+      let [now, most] = [0, 0];
+      const begins = () => {
+        now += 1;
+        most = Math.max(most, now);
+      };
+      const ends = () => {
+        now -= 1;
+      };
+      const checks = Array.from({ length: 30 }, (_, i): Check => {
+        return { ...common, id: `8.4-${i}`, kind: "http", from: "host", to: HERE, port, expect: "page" };
+      });
+      const results = await verify({ checks, hosts: {} }, { observer: { begins, ends } });
+      assert.deepEqual([results.map(({ check }) => check), most], [checks, 8]);
+    });
+  });
+
+  it("http, tcp, ping, interface: say what was found on this host, and whether the check expects it", async () => {
+    const port = await serve((request, response) =>
+      response.end(`first\n<h1>Welcome to ${request.headers.host}!</h1>`),
+    );
+    const http = { kind: "http", from: "host", to: HERE, port, expect: "Welcome to [\\d.:]+!" } as const;
+    const tcp = { kind: "tcp", from: "host", to: HERE, port, expect: "open" } as const;
+    const ping = { kind: "ping", from: "host", to: HERE, expect: "reply" } as const;
+    const lo = { kind: "interface", at: "host", interface: "lo" } as const;
+    const up = (address: string) => ({ ...lo, expect: { state: "up", address } }) as const;
+    const absent = (name: string) => ({ ...lo, interface: name, expect: { state: "absent" } }) as const;
+    const cases: readonly (readonly [check: LabCheck, passed: boolean, actual: string])[] = [
+      [{ ...ids, ...http }, true, `Welcome to 127.0.0.1:${port}!`],
+      [{ ...ids, ...http, expect: "It works" }, false, "unexpected page"],
+      [{ ...ids, ...http, port: 1 }, false, "no page at http://127.0.0.1:1/"],
+      [{ ...ids, ...tcp }, true, "open"],
+      [{ ...ids, ...tcp, expect: "closed" }, false, "open"],
+      [{ ...ids, ...tcp, port: 1 }, false, "refused"],
+      [{ ...ids, ...tcp, port: 1, expect: "closed" }, true, "refused"],
+      [{ ...ids, ...ping }, true, "reply from 127.0.0.1"],
+      [{ ...ids, ...ping, expect: "silence" }, false, "reply"],
+      [{ ...ids, ...up("127.0.0.1/8") }, true, "lo up 127.0.0.1/8"],
+      [{ ...ids, ...up("127.0.0.1/16") }, false, "lo up 127.0.0.1/8"],
+      [{ ...ids, ...absent("no-such-one") }, true, "absent"],
+      [{ ...ids, ...absent("lo") }, false, "up"],
+    ];
+    for (const [check, passed, actual] of cases) {
+      const found = await probe({ ...common, ...check });
+      assert.equal(found.passed, passed, JSON.stringify(check));
+      assert.ok(found.actual.includes(actual), found.actual);
+    }
+  });
+
+  it("a missing container or namespace fails a check, with that reason", async () => {
+    const at = { namespace: "dockernet-no-such-namespace" };
+    const checks: readonly LabCheck[] = [
+      { ...ids, kind: "interface", at, interface: "eth0", expect: { state: "absent" } },
+      { ...ids, kind: "ping", from: at, to: HERE, expect: "silence" },
+      { ...ids, kind: "published", container: "dockernet-no-such-container", expect: [] },
+    ];
+    for (const check of checks) {
+      const { passed, actual } = await probe({ ...common, ...check });
+      assert.equal(passed, false);
+      assert.match(actual, /^there is no (container|network namespace) dockernet-no-such-/);
+    }
+  });
+});
+
+describe("reports", () => {
+  const check: Check = { ...common, kind: "published", container: "redis", expect: [] };
+  const results = [
+    { check, passed: true, actual: "nothing published", ms: 12 },
+    { check: { ...check, row: "9.10", title: "it does more" }, passed: false, actual: "0.0.0.0:6379->6379/tcp", ms: 3 },
+  ];
+
+  it("show each check in a line", () => {
+    const [, ...lines] = resultTable(results).split("\n");
+    assert.deepEqual(
+      lines.map((line) => line.split(/ {2,}/)),
+      results.map(({ check, passed, actual }) => [check.row, passed ? "passed" : "FAILED", check.title, actual]),
+    );
+  });
+
+  it("are JSON for other programs", () => {
+    assert.deepEqual(JSON.parse(resultJson(results))[0], {
+      ...common,
+      passed: true,
+      actual: "nothing published",
+      ms: 12,
+      says: common.title,
+      found: "nothing published",
+    });
+  });
+});

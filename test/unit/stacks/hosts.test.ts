@@ -1,0 +1,417 @@
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { homedir } from "node:os";
+import { join } from "node:path";
+import { isHostKey } from "../../../components/host-script/sshOptions.ts";
+import { InferredHostRecord } from "../../../stacks/compat/inferredHosts.ts";
+import type { HostSettings } from "../../../stacks/settings/fields.ts";
+import { knownHostKey } from "../../../stacks/settings/hostKeys.ts";
+import type { HostRecord } from "../../../stacks/settings/hostRecord.ts";
+import { accessToOwn, type OwnHost, ownHost } from "../../../stacks/settings/hosts.ts";
+import { knownHosts, nodesProblem } from "../../../stacks/settings/knownHosts.ts";
+import { naming } from "../../support/assertions.ts";
+import { withAgent } from "../../support/hosts/sshAgent.ts";
+import { scratchFolder } from "../../support/workshop.ts";
+
+const SETTINGS = { name: "a", address: "10.0.0.1", hostKey: "ssh-ed25519 AAAA", sudo: false, slowness: 1, gone: false };
+
+describe("ownHost", () => {
+  const folder = scratchFolder();
+
+  const host = (keyFile: string) => ownHost({ ...SETTINGS, keyFile });
+  const makeKey = (name: string, ...options: string[]) => {
+    const file = join(folder, name);
+    execFileSync("ssh-keygen", ["-q", "-f", file, ...options]);
+    return file;
+  };
+  const openKey = (name: string) => makeKey(name, "-t", "ed25519", "-N", "");
+  const lockedKey = (name: string) => makeKey(name, "-t", "ed25519", "-N", "a passphrase");
+  /** A file in the format of ssh_config(5) with these lines. */
+  const configFile = (...lines: string[]) => {
+    const file = join(folder, "config");
+    writeFileSync(file, [...lines, ""].join("\n"));
+    return file;
+  };
+  /** A host whose entry in an sshConfig has these lines. */
+  const configured = (...lines: string[]) =>
+    ownHost({ ...SETTINGS, sshConfig: configFile("Host a", ...lines.map((line) => `  ${line}`)) });
+
+  it("takes a host key that the settings leave out from known_hosts, and refuses a host that is not there", () => {
+    const keyFile = openKey("for-known");
+    const hostKey = readFileSync(`${keyFile}.pub`, "utf8").split(" ").slice(0, 2).join(" ");
+    const known = join(folder, "known");
+    writeFileSync(known, `10.0.0.1 ${hostKey}\n`);
+    const sshConfig = configFile("Host a", "  HostName 10.0.0.1", `  UserKnownHostsFile ${known}`);
+    const settings = { ...SETTINGS, hostKey: undefined, keyFile, sshConfig };
+    assert.equal(ownHost(settings).hostKey, hostKey);
+    assert.throws(() => ownHost({ ...settings, port: 2222 }), naming("hostKey", "[10.0.0.1]:2222"));
+  });
+
+  for (const [what, options] of [
+    ["OpenSSH's format", ["-t", "ed25519"]],
+    ["PEM", ["-t", "ecdsa", "-m", "PEM"]],
+    ["PKCS#8", ["-t", "ecdsa", "-m", "PKCS8"]],
+  ] as const) {
+    it(`reads a key in ${what}, and refuses one with a passphrase by the name of its file`, () => {
+      assert.match(host(makeKey(`${options.at(-1)}-open`, ...options, "-N", "")).privateKey ?? "", /PRIVATE KEY/);
+      const locked = makeKey(`${options.at(-1)}-locked`, ...options, "-N", "a passphrase");
+      assert.throws(() => host(locked), naming(`keyFile: ${locked}`, "passphrase", `ssh-add ${locked}`));
+    });
+  }
+
+  it("refuses connections and keys that the provider does not support, each by name", () => {
+    const key = openKey("configured");
+    const file = `IdentityFile ${key}`;
+    assert.deepEqual(configured(file, "HostName 10.0.0.2", "User ann", "Port 2222", "ProxyCommand none").ssh, {
+      address: "10.0.0.2",
+      user: "ann",
+      port: 2222,
+      keyFile: key,
+    });
+    for (const way of ["ProxyCommand nc %h %p", "BindAddress 10.9.9.9", "BindInterface eth7"]) {
+      assert.throws(() => configured(file, way), naming("sshConfig: a ", way));
+    }
+    for (const proof of ["CertificateFile /keys/cert", "PKCS11Provider /lib/token.so"]) {
+      assert.throws(() => configured(file, proof), naming("sshConfig: a ", proof));
+    }
+  });
+
+  it("expands tokens in the path of a key like ssh", () => {
+    mkdirSync(join(folder, "a 100% b", "10.0.0.2"), { recursive: true });
+    const file = openKey("a 100% b/10.0.0.2/ann");
+    const line = `IdentityFile "${folder}/a 100%% b/%h/%r"`;
+    assert.equal(configured("HostName 10.0.0.2", "User ann", line).ssh.keyFile, file);
+  });
+
+  it("detects a public key", () => {
+    const key = openKey("pair");
+    assert.throws(() => host(`${key}.pub`), naming(`keyFile: ${key}.pub`, "public", ` ${key}`));
+  });
+
+  it("refuses a key that others can read, and says how to restrict it", () => {
+    const file = openKey("others");
+    chmodSync(file, 0o644);
+    assert.throws(() => host(file), naming(`keyFile: ${file}`, "0644", `chmod 600 ${file}`));
+    assert.throws(() => configured(`IdentityFile ${file}`), naming(`keyFile: ${file}`, "0644", `chmod 600 ${file}`));
+  });
+
+  describe("with an SSH agent", () => {
+    const none = /Could not open a connection to your authentication agent/;
+
+    it("uses an agent that holds a key, if no file has it", async () => {
+      const locked = lockedKey("agent-locked");
+      const own = ["id_rsa", "id_ecdsa", "id_ed25519"].map((name) => join(homedir(), ".ssh", name));
+      await withAgent([openKey("agent-key")], () => {
+        const all = [
+          ownHost(SETTINGS),
+          configured(`IdentityFile ${locked}`),
+          configured(`IdentityFile ${locked}.pub`),
+          configured(`IdentityFile ${join(folder, "absent")}`, "IdentityAgent SSH_AUTH_SOCK"),
+          ...(own.some((file) => existsSync(file)) ? [] : [configured("User ann")]),
+        ];
+        for (const { ssh, ...rest } of all) {
+          assert.equal("keyFile" in ssh || "privateKey" in rest, false);
+          assert.equal(JSON.stringify([ssh, rest]).includes("agent"), false, "the socket differs at each login");
+        }
+        assert.throws(() => host(locked), /^Error: keyFile: \S+ is protected by a passphrase/);
+      });
+    });
+
+    it("prefers a readable file", async () => {
+      const file = openKey("agent-file");
+      await withAgent([file], () => {
+        const locked = lockedKey("agent-second");
+        assert.equal(configured(`IdentityFile ${locked}`, `IdentityFile ${file}`).ssh.keyFile, file);
+      });
+    });
+
+    it("names both options if there is no agent, or one without a key", async () => {
+      const ways = (...said: string[]) => naming("keyFile:", "ssh-add FILE", ...said);
+      assert.throws(() => ownHost(SETTINGS), none);
+      await withAgent([], () => assert.throws(() => ownHost(SETTINGS), ways("The agent has no identities")));
+      process.env.SSH_AUTH_SOCK = join(folder, "nobody");
+      assert.throws(() => ownHost(SETTINGS), ways("Error connecting to agent"));
+      delete process.env.SSH_AUTH_SOCK;
+      const [locked, absent] = [lockedKey("unloaded"), join(folder, "absent")];
+      assert.throws(
+        () => configured(`IdentityFile ${locked}`, `IdentityFile ${absent}`),
+        ways("Could not open a connection", `${locked}, ${absent}`),
+      );
+    });
+
+    it("refuses an agent that the environment does not set, unless a file has the key", () => {
+      assert.throws(
+        () => configured(`IdentityFile ${join(folder, "absent")}`, "IdentityAgent /run/other"),
+        naming("sshConfig: a ", "IdentityAgent /run/other", "SSH_AUTH_SOCK", "keyFile"),
+      );
+      const key = openKey("beside-agent");
+      assert.equal(configured(`IdentityFile ${key}`, "IdentityAgent /run/other").ssh.keyFile, key);
+    });
+
+    it("asks no agent for a host that is gone", () => {
+      const { ssh, privateKey } = ownHost({ ...SETTINGS, gone: true });
+      assert.deepEqual([ssh.keyFile, privateKey], [undefined, ""]);
+    });
+  });
+
+  describe("behind a jump host", () => {
+    let key: string;
+    let hostKey: string;
+    let other: string;
+    let known: string;
+    before(() => {
+      key = openKey("jump-user");
+      const lineOf = (file: string) => readFileSync(`${file}.pub`, "utf8").split(" ").slice(0, 2).join(" ");
+      [hostKey = "", other = ""] = [openKey("jump-host"), openKey("jump-other")].map(lineOf);
+      known = join(folder, "known hosts");
+    });
+    /** A host whose sshConfig has these lines, with this entry for the jump host. */
+    const behind = (proxyJump: string, entry: readonly string[] = [], settings: Partial<HostSettings> = {}) =>
+      ownHost({
+        ...SETTINGS,
+        sshConfig: configFile(
+          `Host a\n  IdentityFile ${key}\n  ProxyJump ${proxyJump}`,
+          ["Host bastion", ...entry].join("\n  "),
+          `Host *\n  UserKnownHostsFile "${known}" ${folder}/none`,
+        ),
+        ...settings,
+      });
+    const knows = (...lines: string[]) => writeFileSync(known, [...lines, ""].join("\n"));
+
+    it("reads everything from an sshConfig, like ssh", () => {
+      const own = openKey("jump-own");
+      knows(`bastion.example.org,10.0.0.9 ${hostKey}`, `[bastion.example.org]:2222 ${other} a comment`, "# a remark");
+      const entry = ["HostName bastion.example.org", "User ann", `IdentityFile ${own}`];
+      const address = "bastion.example.org";
+      const { jump } = behind("bastion", entry);
+      assert.deepEqual(jump, {
+        address,
+        user: "ann",
+        port: 22,
+        hostKey,
+        keyFile: own,
+        privateKey: readFileSync(own, "utf8"),
+      });
+      const there = behind("ben@bastion:2222", entry).jump;
+      assert.deepEqual([there?.user, there?.port, there?.hostKey], ["ben", 2222, other]);
+      assert.equal(behind("none").jump, undefined);
+    });
+
+    it("uses the host's own key if the jump host has none, from a file or the agent", async () => {
+      knows(`bastion ${hostKey}`);
+      assert.deepEqual(behind("root@bastion", [`IdentityFile ${folder}/absent`]).jump, {
+        address: "bastion",
+        user: "root",
+        port: 22,
+        hostKey,
+        keyFile: key,
+        privateKey: readFileSync(key, "utf8"),
+      });
+      await withAgent([key], () => {
+        const jump = { address: "bastion", hostKey };
+        assert.deepEqual(ownHost({ ...SETTINGS, jump }).jump, { ...jump, user: "root", port: 22 });
+        const locked = lockedKey("jump-locked");
+        const { jump: by, privateKey } = behind("bastion", [`IdentityFile ${locked}`]);
+        assert.equal(privateKey, readFileSync(key, "utf8"));
+        assert.equal(by && ("keyFile" in by || "privateKey" in by), false);
+      });
+    });
+
+    it("prefers the settings to the sshConfig, and needs no sshConfig", () => {
+      const jump = { address: "192.0.2.7", user: "ann", port: 2222, keyFile: key, hostKey };
+      const all = { ...jump, privateKey: readFileSync(key, "utf8") };
+      assert.deepEqual(ownHost({ ...SETTINGS, keyFile: openKey("own"), jump }).jump, all);
+      assert.deepEqual(behind("one,two", [], { jump }).jump, all);
+      knows();
+      const partly = behind("bastion", ["User ben"], { jump: { hostKey, port: 24 } }).jump;
+      assert.deepEqual([partly?.address, partly?.user, partly?.port, partly?.hostKey], ["bastion", "ben", 24, hostKey]);
+    });
+
+    it("passes the connection to the lab command, without a private key", () => {
+      const jump = { address: "192.0.2.7", user: "ann", port: 2222, hostKey };
+      const access = accessToOwn(ownHost({ ...SETTINGS, keyFile: key, jump }));
+      assert.deepEqual(access.jump, { ...jump, keyFile: key });
+    });
+
+    it("reads known_hosts like ssh: hashed, by an alias, in IPv6, and without revoked keys", () => {
+      knows(`bastion ${hostKey}`);
+      execFileSync("ssh-keygen", ["-q", "-H", "-f", known], { stdio: "ignore" });
+      assert.match(readFileSync(known, "utf8"), /^\|1\|/);
+      assert.equal(behind("bastion").jump?.hostKey, hostKey);
+      knows(`alias ${other}`, `@revoked alias ${hostKey}`, `alias ${hostKey}`);
+      assert.equal(behind("bastion:2222", ["HostKeyAlias alias"]).jump?.hostKey, other);
+      knows(`[fd00::9]:2222 ${hostKey}`);
+      const { jump } = behind("ann@[fd00::9]:2222");
+      assert.deepEqual([jump?.address, jump?.user, jump?.port, jump?.hostKey], ["fd00::9", "ann", 2222, hostKey]);
+    });
+
+    it("reads known_hosts with any spacing, and skips damaged keys", () => {
+      for (const space of ["\t", "  "]) {
+        const spaced = (line: string) => line.replaceAll(" ", space);
+        for (const lines of [
+          [spaced(`bastion ${hostKey} a comment`)],
+          [spaced(` bastion ${hostKey}\r`)],
+          [`bastion ${other}`, spaced(`@revoked bastion ${other}`), spaced(`bastion ${hostKey}`)],
+          [spaced(` @cert-authority bastion ${other}`), spaced(`bastion ${hostKey}`)],
+          [spaced(`bastion ${other}`), `bastion ${hostKey}`],
+          [`bastion ${other.slice(0, -1)}`, `bastion ${hostKey}`],
+        ]) {
+          knows(...lines);
+          assert.equal(behind("bastion").jump?.hostKey, hostKey, lines.join("\n"));
+        }
+        assert.ok(isHostKey(spaced(hostKey)));
+        assert.equal(ownHost({ ...SETTINGS, keyFile: key, hostKey: spaced(hostKey) }).hostKey, hostKey);
+      }
+    });
+
+    it("finds the hashed entry of a name with capitals", () => {
+      knows(`bastion ${hostKey}`);
+      execFileSync("ssh-keygen", ["-q", "-H", "-f", known], { stdio: "ignore" });
+      assert.equal(knownHostKey({ userknownhostsfile: [known] }, "Bastion", 22, "hostKey"), hostKey);
+    });
+
+    it("is refused without its host key, in a sentence that says how to get it", () => {
+      const refusal = (got: number) =>
+        naming("jump.hostKey:", "[bastion]:2222", `got ${got}`, "ssh-keyscan -t ed25519 -p 2222 bastion");
+      const named = "[bastion]:2222";
+      for (const [lines, got] of [
+        [[], 0],
+        [[`bastion ${hostKey}`], 0],
+        [[`${named} ssh-rsa AAAA`], 0],
+        [[`@cert-authority ${named} ${hostKey}`], 0],
+        [[`${named} ${hostKey}`, `${named} ${other}`], 2],
+      ] as const) {
+        knows(...lines);
+        assert.throws(() => behind("bastion:2222"), refusal(got));
+      }
+      rmSync(known);
+      assert.throws(() => behind("bastion:2222"), refusal(0));
+      assert.throws(() => ownHost({ ...SETTINGS, keyFile: key, jump: { address: "bastion" } }), {
+        message: /^jump\.hostKey: .*ssh-keyscan -t ed25519/,
+      });
+    });
+
+    it("is refused without an address", () => {
+      assert.throws(
+        () => ownHost({ ...SETTINGS, keyFile: key, jump: { hostKey } }),
+        naming("jump.address:", "ProxyJump"),
+      );
+      assert.throws(() => behind("none", [], { jump: { hostKey } }), naming("jump.address:", "ProxyJump"));
+    });
+
+    it("is refused in a chain, and with connections that Pulumi does not support", () => {
+      knows(`bastion ${hostKey}`);
+      assert.throws(() => behind("one,two"), naming("sshConfig: a ", "ProxyJump one,two"));
+      assert.throws(
+        () => behind("bastion", ["ProxyJump outer"]),
+        naming("sshConfig: a ", "ProxyJump bastion", "outer"),
+      );
+      for (const line of ["ProxyCommand nc %h %p", "CertificateFile /c"])
+        assert.throws(() => behind("bastion", [line]), naming("sshConfig: bastion", line));
+    });
+
+    it("is refused with an unusable key, by the setting's name", () => {
+      knows(`bastion ${hostKey}`);
+      const locked = lockedKey("jump-closed");
+      const jump = { address: "bastion", hostKey, keyFile: locked };
+      assert.throws(
+        () => ownHost({ ...SETTINGS, keyFile: key, jump }),
+        naming(`jump.keyFile: ${locked}`, "passphrase"),
+      );
+      assert.throws(
+        () => ownHost({ ...SETTINGS, keyFile: key, jump: { ...jump, keyFile: `${key}.pub` } }),
+        naming(`jump.keyFile: ${key}.pub`, "public", ` ${key}`),
+      );
+      assert.throws(() => behind("bastion", [`IdentityFile ${locked}`]), {
+        message: /^jump\.keyFile: .* passphrase .* bastion: /,
+      });
+    });
+
+    it("is ignored for a host that is gone", () => {
+      assert.equal(behind("one,two", [], { gone: true }).jump, undefined);
+    });
+  });
+});
+
+describe("knownHosts", () => {
+  const host = (name: string, place: string, key = name): OwnHost => {
+    const address = `10.0.0.${place}`;
+    const hostKey = `ssh-ed25519 ${key} a comment`;
+    return {
+      name,
+      number: 0,
+      address,
+      ssh: { address, user: "root", port: 22 },
+      hostKey,
+      sudo: false,
+      slowness: 1,
+      gone: false,
+    };
+  };
+  /** The record of an `up` with this host. */
+  const lastUp = ({ name, ssh, hostKey, identity }: OwnHost): HostRecord => ({
+    hosts: [{ name, login: { address: ssh.address, hostKey, identity } }],
+  });
+  const identity = (last: HostRecord, now: OwnHost, lab: "overlay" | "swarm" = "overlay") =>
+    knownHosts({ labs: [lab], hosts: [now] }, last)[0]?.identity;
+
+  it("gives a machine at another address its first one as identity, and another machine none", () => {
+    const first = lastUp(host("a", "1"));
+    const moved = lastUp({ ...host("a", "9"), identity: "10.0.0.1" });
+    for (const [last, now, expected] of [
+      [first, host("a", "1"), undefined],
+      [first, host("a", "9"), "10.0.0.1"],
+      [first, host("a", "9", "another"), undefined],
+      [first, host("a", "1", "reinstalled"), undefined],
+      [first, host("b", "9"), undefined],
+      [moved, host("a", "9"), "10.0.0.1"],
+      [moved, host("a", "8"), "10.0.0.1"],
+      [moved, host("a", "1"), undefined],
+    ] as const) {
+      assert.equal(identity(last, now), expected);
+    }
+  });
+
+  it("refuses another address for the node of a swarm, with the old one", () => {
+    assert.throws(() => identity(lastUp(host("a", "1")), host("a", "9"), "swarm"), /10\.0\.0\.1/);
+    assert.equal(identity(lastUp(host("a", "1")), host("a", "9", "another"), "swarm"), undefined);
+  });
+});
+
+describe("nodesProblem", () => {
+  const now = {
+    lab: "overlay",
+    subnet: "10.0.0.0/24",
+    count: 2,
+    kind: "container",
+    image: "node",
+    slowness: 1,
+  } as const;
+  const last = (kind: "container" | "vm", address: string, lab = "overlay"): HostRecord => ({
+    hosts: [{ name: "docker-node1", practiceNode: { kind, lab, address } }],
+  });
+
+  it("knows the nodes of older states, which the first release calls machines", () => {
+    for (const id of ["host:docker-node1", "machine:docker-node1"]) {
+      const inferred = (...nodes: object[]) => InferredHostRecord.parse({ hosts: {}, topology: { nodes } });
+      const container = { id: "container:c", lab: "overlay", facts: {} };
+      const at = (address: string) => inferred({ id, in: container.id, facts: { address } }, container);
+      assert.equal(nodesProblem(now, at("10.0.0.141")), undefined);
+      assert.notEqual(nodesProblem(now, at("10.0.1.141")), undefined);
+      assert.notEqual(nodesProblem(now, inferred({ id, facts: { address: "10.0.0.141", machine: "vm1" } })), undefined);
+    }
+  });
+  it("refuses settings that replace a practice node, and no others", () => {
+    const same = last("container", "10.0.0.141");
+    assert.equal(nodesProblem(now, same), undefined);
+    assert.equal(nodesProblem({ ...now, count: 3 }, same), undefined);
+    assert.equal(nodesProblem(now, { hosts: [] }), undefined);
+    for (const other of [
+      last("container", "10.0.1.141"),
+      last("vm", "10.0.0.141"),
+      last("container", "10.0.0.141", "swarm"),
+    ])
+      assert.match(nodesProblem(now, other) ?? "", /docker-node1 would be replaced/);
+  });
+});

@@ -1,0 +1,128 @@
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { parse } from "yaml";
+import { problem } from "../../../lab/hosts/finding.ts";
+import { explainRefusal } from "../../../lab/operate/doctor/loginSettings.ts";
+import type { HostSettings } from "../../../stacks/settings/fields.ts";
+import { ownHost } from "../../../stacks/settings/hosts.ts";
+import { hostLoginAdvice, jumpLoginAdvice, type LoginStep } from "../../../stacks/settings/loginAdvice.ts";
+import { naming } from "../../support/assertions.ts";
+import { withAgent } from "../../support/hosts/sshAgent.ts";
+import { scratchFolder } from "../../support/workshop.ts";
+
+describe("advice for a failed login", () => {
+  const home = scratchFolder();
+  const file = join(home, ".ssh", "config");
+  const keyFile = join(home, "key");
+  const address = "10.0.0.1";
+  const hostKey = "ssh-ed25519 AAAA";
+  const base: HostSettings = { name: "a", address, hostKey, keyFile, sudo: false, slowness: 1, gone: false };
+  const { HOME } = process.env;
+
+  before(() => {
+    mkdirSync(join(home, ".ssh"));
+    execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", keyFile]);
+  });
+  beforeEach(() => {
+    process.env.HOME = home;
+  });
+  afterEach(() => {
+    process.env.HOME = HOME;
+  });
+
+  const configure = (...lines: string[]) => writeFileSync(file, `${lines.join("\n")}\n`);
+  const settingsIn = (fix: string) => parse(/\{.*\}/.exec(fix)?.[0] ?? "{}");
+  /** Does what the advice says, and returns the host that results. */
+  function followed(settings: HostSettings, step: LoginStep) {
+    const { fix } = hostLoginAdvice(settings, step) ?? assert.fail("no advice");
+    const [, entry, lines] = /"(Host \S+)".*, with ([^;]*)/.exec(fix) ?? [];
+    if (lines !== undefined) appendFileSync(file, `${entry}\n${lines.replaceAll(", ", "\n")}\n`);
+    const changed = { ...settings, ...settingsIn(fix) };
+    assert.equal(hostLoginAdvice(changed, step), undefined);
+    return ownHost(changed);
+  }
+
+  it("leads to a user whose name YAML would read as a number", () => {
+    configure("Host a", "User 1000");
+    assert.equal(followed(base, "authentication").ssh.user, "1000");
+  });
+
+  const entries = {
+    name: ["Host a", `HostName ${address}`],
+    address: [`Host ${address}`],
+    "another alias": ["Host web", `HostName ${address}`],
+    wildcard: ["Host *"],
+  };
+  for (const [matched, entry] of Object.entries(entries)) {
+    it(`leads to the User, Port and IdentityFile of an entry that matches by ${matched}`, () => {
+      configure(...entry, "User admin7", "Port 2222", `IdentityFile ${keyFile}`);
+      assert.equal(ownHost(base).ssh.user, "root");
+      const { ssh, sudo } = followed({ ...base, keyFile: undefined }, "connection");
+      assert.deepEqual([ssh, sudo], [{ address, user: "admin7", port: 2222, keyFile }, true]);
+      assert.equal(followed(base, "authentication").ssh.user, "admin7");
+    });
+
+    it(`leads to the ProxyJump of an entry that matches by ${matched}`, () => {
+      const known = join(home, "known");
+      writeFileSync(known, `bastion ${readFileSync(`${keyFile}.pub`, "utf8")}`);
+      const bastion = ["Host bastion", "ProxyJump none", `UserKnownHostsFile ${known}`];
+      configure(...bastion, ...entry, "ProxyJump ann@bastion");
+      const { ssh, jump } = followed(base, "connection");
+      assert.deepEqual([ssh.address, jump?.address, jump?.user], [address, "bastion", "ann"]);
+    });
+  }
+
+  it("leads to sshConfig for a HostName that is not the address", () => {
+    configure("Host a", "HostName a.example.org", "User admin7");
+    const { ssh } = followed(base, "connection");
+    assert.deepEqual([ssh.address, ssh.user], ["a.example.org", "admin7"]);
+  });
+
+  it("leads to an entry under the host's name if sshConfig has one for its address, or none", () => {
+    const settings = { ...base, sshConfig: file };
+    configure(`Host ${address}`, "User admin7", "Port 2222");
+    assert.deepEqual(followed(settings, "connection").ssh, { address, user: "admin7", port: 2222, keyFile });
+    configure("Host other", "Port 2222");
+    assert.equal(followed(settings, "connection").ssh.address, address);
+  });
+
+  it("leads to the settings of a jump host that has an entry", () => {
+    configure("Host bastion", "HostName 192.0.2.7", "User ann7", "Port 2222");
+    const settings = { ...base, jump: { address: "bastion", hostKey } };
+    const advised = (step: LoginStep) => settingsIn(jumpLoginAdvice(settings, step)?.fix ?? "");
+    assert.deepEqual(advised("connection"), { address: "192.0.2.7", user: "ann7", port: 2222 });
+    assert.deepEqual(advised("authentication"), { user: "ann7" });
+  });
+
+  it("is absent if the settings override the entry, the entry cannot be the cause, or the file is invalid", () => {
+    configure(`Host ${address}`, "User admin7");
+    assert.equal(hostLoginAdvice({ ...base, user: "ann" }, "authentication"), undefined);
+    assert.equal(hostLoginAdvice(base, "connection"), undefined);
+    configure("NoSuchKeyword yes");
+    assert.equal(hostLoginAdvice(base, "authentication"), undefined);
+  });
+
+  it("does not ask for a keyFile that the agent has", async () => {
+    configure(`Host ${address}`, `IdentityFile ${keyFile}`);
+    const advice = await withAgent([keyFile], () => hostLoginAdvice({ ...base, keyFile: undefined }, "authentication"));
+    assert.equal(advice, undefined);
+  });
+
+  it("is part of the errors for an unknown host key and a missing key", async () => {
+    configure(`Host ${address}`, "Port 2222", `IdentityFile ${keyFile}`);
+    assert.throws(() => ownHost({ ...base, hostKey: undefined }), naming("hostKey:", "{port: 2222}"));
+    await withAgent([], () => {
+      assert.throws(() => ownHost({ ...base, keyFile: undefined }), naming("keyFile:", `{keyFile: ${keyFile}}`));
+    });
+  });
+
+  it("names the setting user before ssh-copy-id if root is only the default", () => {
+    configure();
+    const refused = problem("ssh-key", "rejected", "ssh-copy-id");
+    const failure = { isJump: false, user: "root", step: "authentication", rejectsAllKeys: true } as const;
+    assert.match(explainRefusal({ refused, failure }, base).fix ?? "", /\buser\b.*dockernet:hosts.*ssh-copy-id/);
+    assert.deepEqual(explainRefusal({ refused, failure }, { ...base, user: "root" }), refused);
+  });
+});

@@ -1,0 +1,81 @@
+import assert from "node:assert/strict";
+import { deletedBy } from "../../../lab/operate/state/dataLoss.ts";
+import { parseConfig } from "../../../stacks/settings/config.ts";
+import { displacementProblem } from "../../../stacks/settings/displaced.ts";
+import type { Existing } from "../../../stacks/settings/lastOutputs.ts";
+import { withPreset } from "../../../stacks/settings/presets.ts";
+import { RELEASES } from "../../support/released/releases.ts";
+import { readStored } from "../../support/released/stored.ts";
+
+const stateOf = (commit: string): Existing[] => JSON.parse(readStored(commit).state).deployment.resources;
+
+function problemOf(stack: string, own: Record<string, string>, state: readonly Existing[]) {
+  const config = parseConfig({ project: "dockernet", stack }, withPreset(stack, own));
+  return displacementProblem({ ...config, given: Object.keys(own) }, state);
+}
+
+const resource = (types: string, name: string, outputs = {}): Existing => ({
+  urn: `urn:pulumi:swarm::dockernet::${types}::${name}`,
+  type: types.split("$").at(-1) ?? "",
+  outputs,
+});
+const swarmNode = (host: string, pool = "10.20.0.0/16") =>
+  resource("dockernet:index:SwarmCluster$command:remote:Command", `swarm-${host}@${host}`, {
+    stdin: `POOLS='${pool}'\n`,
+  });
+const practiceNodes = (...numbers: number[]) =>
+  numbers.map((number) => resource("dockernet:index:PracticeNode", `docker-node${number}`));
+
+describe("default settings", () => {
+  for (const { commit } of RELEASES) {
+    it(`do not displace a lab in the state of ${commit}`, () => {
+      const state = stateOf(commit);
+      assert.match(problemOf("mine", {}, state) ?? "", /\boverlay\b/);
+      assert.match(problemOf("mine", { probes: "false" }, state) ?? "", /\boverlay\b/);
+      assert.match(problemOf("swarm", {}, state) ?? "", /\bcounter\b/);
+      assert.equal(problemOf("practice", {}, state), undefined);
+      assert.equal(problemOf("mine", { labs: '["ports"]' }, state), undefined);
+    });
+  }
+
+  it("apply to a new environment, and to one that they have built", () => {
+    assert.equal(problemOf("mine", {}, []), undefined);
+    assert.equal(problemOf("swarm", {}, [...practiceNodes(1, 2), swarmNode("docker-node1")]), undefined);
+  });
+
+  it("do not displace a preset's further nodes", () => {
+    assert.match(problemOf("swarm", {}, practiceNodes(1, 2, 3)) ?? "", /docker-node3/);
+    assert.equal(problemOf("swarm", { swarm: '{"nodes":2}' }, practiceNodes(1, 2, 3)), undefined);
+  });
+
+  it("do not displace the user's hosts, even those with the names of practice nodes", () => {
+    assert.match(problemOf("swarm", {}, [swarmNode("docker-node1")]) ?? "", /docker-node1/);
+    assert.equal(problemOf("swarm", { hosts: "[]" }, [swarmNode("docker-node1")]), undefined);
+  });
+
+  it("do not displace a swarm with another pool", () => {
+    const state = [...practiceNodes(1, 2), swarmNode("docker-node1", "10.21.0.0/16")];
+    assert.match(problemOf("swarm", {}, state) ?? "", /10\.21\.0\.0\/16/);
+    assert.equal(problemOf("swarm", { swarm: '{"pool":"10.20.0.0/16"}' }, state), undefined);
+  });
+});
+
+describe("the data that an update deletes", () => {
+  const names = (op: string, state: readonly Existing[]) =>
+    deletedBy(state.map(({ urn }) => ({ op, urn }))).map((each) => each.split(" ").at(-1));
+
+  for (const { commit } of RELEASES) {
+    it(`is that of etcd, the nodes and the counter in the state of ${commit}`, () => {
+      const nodes = ["docker-node1", "docker-node2"];
+      for (const op of ["delete", "replace"]) {
+        assert.deepEqual(names(op, stateOf(commit)), [...nodes, ...nodes, "hit-counter-hits"]);
+      }
+      for (const op of ["same", "update", "create"]) assert.deepEqual(names(op, stateOf(commit)), []);
+    });
+  }
+
+  it("includes the disk of a virtual machine", () => {
+    const script = (name: string) => resource("dockernet:index:PracticeVm$command:local:Command", name);
+    assert.deepEqual(names("delete", [script("docker-node1"), script("docker-node2-ready")]), ["docker-node1"]);
+  });
+});

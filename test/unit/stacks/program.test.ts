@@ -1,0 +1,354 @@
+import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
+import { basename } from "node:path";
+import { output, runtime } from "@pulumi/pulumi";
+import { imagesOf } from "../../../lab/operate/doctor/needs.ts";
+import { Check } from "../../../stacks/checks/kinds.ts";
+import { buildLabs } from "../../../stacks/environment/buildLabs.ts";
+import { LAB_NAMES } from "../../../stacks/labs/index.ts";
+import { parseConfig } from "../../../stacks/settings/config.ts";
+import { reservationsOn } from "../../../stacks/settings/reservations.ts";
+import { PROJECT } from "../../../toolchain/environment.ts";
+import { ALL_LABS, built } from "../built.ts";
+import { type Registered, recordResources, resolved, settled, textOf } from "../mocks.ts";
+import { TOGETHER } from "../together.ts";
+
+const BASICS = { project: "dockernet", stack: "basics" };
+const SWARM = { project: "dockernet", stack: "swarm" };
+const TUTORIAL_PORTS = { ports: '{"port":80}', counter: '{"port":5000}' };
+
+const namesOf = (seen: readonly Registered[]) =>
+  seen.filter(({ type, inputs }) => type.startsWith("docker:") && inputs.labels).map(({ inputs }) => inputs.name);
+
+describe("the program", () => {
+  for (const origin of ["official", "debian"]) {
+    it(`gives every container, network and volume its owner's labels, and no input an unresolved output (${origin})`, async () => {
+      const { seen } = await built("practice", TUTORIAL_PORTS, origin);
+      const kinds = /^docker:.*:(Container|Network|Volume)$/;
+      for (const { type, inputs } of seen.filter((each) => kinds.test(each.type))) {
+        const labels = Object.fromEntries(
+          (inputs.labels ?? []).map((l: { label: string; value: string }) => [l.label, l.value]),
+        );
+        assert.equal(labels["dockernet.project"], "dockernet", type);
+        assert.equal(labels["dockernet.stack"], "practice", type);
+      }
+      assert.equal(seen.filter((each) => kinds.test(each.type)).length, 19);
+      assert.doesNotMatch(JSON.stringify(seen), /Calling \[toString\]/);
+    });
+  }
+
+  it("uses official images by tag and digest, and always builds the project's own", async () => {
+    const { seen } = await built("practice", {}, "official");
+    const images = seen.filter(({ type }) => type.endsWith(":RemoteImage"));
+    const pulled = images.filter(({ inputs }) => !inputs.build);
+    assert.deepEqual(
+      images.filter(({ inputs }) => inputs.build).map(({ name }) => name),
+      ["box", "web"],
+    );
+    assert.ok(pulled.every(({ inputs }) => /^[a-z]+:[\w.-]+@sha256:[0-9a-f]{64}$/.test(inputs.name)));
+  });
+
+  for (const lab of LAB_NAMES) {
+    it(`creates for the lab ${lab} the images that the doctor lists`, async () => {
+      const raw = { labs: JSON.stringify([lab]) };
+      const { seen } = await built("basics", raw);
+      assert.deepEqual(
+        seen
+          .filter(({ type }) => type.endsWith(":RemoteImage"))
+          .map(({ name }) => name)
+          .sort(),
+        imagesOf(parseConfig(BASICS, raw, "debian"), lab).toSorted(),
+      );
+    });
+  }
+
+  it("uses the tutorial's names in practice, and unique names elsewhere", async () => {
+    const practice = namesOf((await built("practice", TUTORIAL_PORTS)).seen);
+    const basics = namesOf((await built("basics")).seen);
+    assert.deepEqual([...practice].sort(), [
+      "bridge-net",
+      "counter-net",
+      "flask-redis",
+      "links-net",
+      "outside",
+      "peer5",
+      "peer6",
+      "peer7",
+      "peer8",
+      "ports-net",
+      "redis",
+      "redis-hits",
+      "test10",
+      "test11",
+      "test5",
+      "test6",
+      "test7",
+      "web",
+      "web-unpublished",
+    ]);
+    assert.deepEqual(
+      basics,
+      practice.map((name) => `dockernet-basics-${name}`),
+    );
+  });
+
+  for (const settings of [
+    ALL_LABS,
+    { labs: '["swarm"]' },
+    { labs: '["overlay"]', overlay: '{"practiceNodes":"vm"}' },
+  ]) {
+    it(`reserves the name of everything that it creates on this host and its engine, with ${JSON.stringify(settings)}`, async () => {
+      const { seen, requests, config } = await built("basics", settings);
+      const local = requests.filter((each) => each.getType().startsWith("docker:") && each.getProvider() === "");
+      const here = new Set(local.map((each) => each.getName()));
+      const created = seen.flatMap(({ type, name, inputs }) => {
+        const [, kind] = /^docker:index\/(container|network|volume):/.exec(type) ?? [];
+        const [, linked] = /^NAME='(.*)'$/m.exec(name === "test8" ? textOf(inputs.stdin) : "") ?? [];
+        if (linked !== undefined) return [`container/${linked}`];
+        const [, tap] = /^TAP='(.*)'$/m.exec(textOf(inputs.stdin)) ?? [];
+        const [, namespace] = /^NAME='(.*test[12])'$/m.exec(textOf(inputs.stdin)) ?? [];
+        const cable =
+          (inputs.command as string[] | undefined)?.[0] === "outside.sh" ? (inputs.command as string[])[1] : tap;
+        return [
+          ...(kind !== undefined && here.has(name) ? [`${kind}/${inputs.name}`] : []),
+          ...(cable === undefined ? [] : [`interface/${cable}`]),
+          ...(namespace === undefined || type !== "command:local:Command" ? [] : [`namespace/${namespace}`]),
+        ];
+      });
+      assert.deepEqual([...reservationsOn(config, undefined).names].sort(), created.sort());
+    });
+  }
+
+  it("keeps variables of the swarm's front end secret if they are secret in the settings", async () => {
+    const seen = await recordResources(SWARM);
+    const raw = { labs: '["swarm"]', swarm: '{"environment":{"TOKEN":"hush"}}' };
+    buildLabs({ ...parseConfig(SWARM, raw, "debian"), secret: true });
+    await settled(seen);
+    const withToken = seen.filter((each) => JSON.stringify(each).includes("hush"));
+    assert.deepEqual(
+      withToken.map(({ name, inputs }) => [name, typeof inputs.stdin]),
+      [["web@docker-node1", "object"]],
+    );
+  });
+
+  it("builds only the labs that the settings list", async () => {
+    const { seen, ...outputs } = await built("basics", { labs: '["ports"]' });
+    assert.deepEqual(Object.keys(outputs.urls), ["web"]);
+    assert.ok(seen.every(({ name }) => !name.includes("redis")));
+  });
+
+  it("declares checks that match their schema, have unique ids, and cover every row of docs/reference/tutorial-coverage.md in order", async () => {
+    const labs = JSON.stringify(TOGETHER.toReversed());
+    const outputs = await built("practice", { ...TUTORIAL_PORTS, labs });
+    const swarm = await built("swarm", { labs: '["swarm"]' });
+    for (const { checks } of [outputs, swarm]) {
+      for (const check of checks) assert.deepEqual(Check.parse(JSON.parse(JSON.stringify(check))), check);
+      assert.equal(new Set(checks.map(({ id }) => id)).size, checks.length);
+    }
+    const tutorial = readFileSync(new URL("../../../docs/reference/tutorial-coverage.md", import.meta.url), "utf8");
+    const rows = [...tutorial.matchAll(/^\| (\d+\.\d+) \|/gm)].map(([, row = ""]) => row);
+    assert.ok(rows.length > 20);
+    const rowsOf = (checks: readonly Check[]) => [...new Set(checks.map(({ row }) => row))];
+    const isSwarms = (row: string) => row.startsWith("11.");
+    assert.deepEqual(
+      rowsOf(outputs.checks),
+      rows.filter((row) => !isSwarms(row)),
+    );
+    assert.deepEqual(rowsOf(swarm.checks).filter(isSwarms), rows.filter(isSwarms));
+    const shared = swarm.checks.filter(({ row }) => !isSwarms(row));
+    assert.deepEqual(rowsOf(shared), ["1.1", "9.5", "9.8"]);
+    for (const { lab: _, ...check } of shared) {
+      const twin = outputs.checks.find(({ id }) => id === check.id);
+      const same = {
+        lab: "swarm",
+        between: "the addresses of its hosts",
+        ...(check.id === "9.8-outsider-host" && { to: "its host" }),
+      };
+      assert.deepEqual({ ...twin, ...same }, { ...check, ...same });
+    }
+  });
+
+  it("builds two namespaces and their veth pair, with separate names in either environment, and covers row 3", async () => {
+    const labs = { labs: '["namespaces"]' };
+    const { seen, ...outputs } = await built("basics", labs);
+    assert.deepEqual(
+      seen.filter(({ type }) => type.startsWith("command:")).map(({ type, name }) => [type, name]),
+      ["addresses", "test1", "test2", "veth-test"].map((name) => ["command:local:Command", name]),
+    );
+    assert.match(JSON.stringify(seen), /A_NAMESPACE='dockernet-basics-test1'/);
+    assert.match(JSON.stringify((await built("practice", labs)).seen), /A_NAMESPACE='test1'/);
+    for (const check of outputs.checks) assert.deepEqual(Check.parse(JSON.parse(JSON.stringify(check))), check);
+    assert.deepEqual(
+      outputs.checks.map(({ row }) => row),
+      ["3.2", "3.2", "3.3", "3.3", "3.4", "3.4", "3.5", "3.5"],
+    );
+  });
+
+  it("puts the containers of the lab macvlan on the parent that the lab creates, after it, with addresses of the upper half", async () => {
+    const { seen, ...outputs } = await built("basics", { labs: '["macvlan"]', macvlan: '{"subnet":"10.1.2.0/24"}' });
+    const inputsOf = (type: string, name: string) =>
+      seen.find((each) => each.type === `docker:index/${type}` && each.name === name)?.inputs;
+    const network = inputsOf("network:Network", "macvlan");
+    assert.match(network?.options.parent, /^veth-lan-[0-9a-f]{6}$/);
+    assert.deepEqual(inputsOf("container:Container", "lan")?.command.slice(0, 4), [
+      "outside.sh",
+      network?.options.parent,
+      "10.1.2.1/24",
+      "10.1.2.2/24",
+    ]);
+    assert.deepEqual(network?.ipamConfigs, [{ subnet: "10.1.2.0/24", gateway: "10.1.2.2", ipRange: "10.1.2.128/25" }]);
+    const advanced = ["mac1", "mac2"].map((base) => inputsOf("container:Container", base)?.networksAdvanced[0]);
+    assert.deepEqual(
+      advanced.map(({ name, aliases, ipv4Address }) => [name, aliases, ipv4Address]),
+      [
+        ["dockernet-basics-macvlan-net", ["mac1"], "10.1.2.129"],
+        ["dockernet-basics-macvlan-net", ["mac2"], "10.1.2.130"],
+      ],
+    );
+    assert.match(
+      String(seen.find(({ type, name }) => type === "command:local:Command" && name === "addresses")?.inputs.stdin),
+      /^INTERFACES='veth-out-[0-9a-f]{6} veth-lan-[0-9a-f]{6}'$/m,
+    );
+    assert.equal(outputs.checks.length, 20);
+  });
+
+  it("creates resources on an engine after its identity, and needs none for namespaces of this host", async () => {
+    const stdin = (seen: readonly Registered[]) => seen.find(({ name, inputs }) => name === "engine" && inputs.stdin);
+    const elsewhere = await recordResources(BASICS);
+    buildLabs(parseConfig(BASICS, {}, "debian", "tcp://10.1.2.3:2375"));
+    await settled(elsewhere);
+    assert.match(
+      String(stdin(elsewhere)?.inputs.stdin),
+      /^ADDRESS='tcp:\/\/10\.1\.2\.3:2375'\nOWNER='dockernet\/basics'$/m,
+    );
+    assert.equal(stdin(elsewhere)?.inputs.addPreviousOutputInEnv, true);
+    const { seen } = await built("practice", ALL_LABS);
+    const made = seen.filter(({ type }) => /^(docker|command):/.test(type) && !type.endsWith(":RemoteImage"));
+    assert.deepEqual(
+      made.slice(0, 2).map(({ name }) => name),
+      ["engine", "addresses"],
+    );
+    const none = await built("basics", { labs: '["namespaces"]' });
+    assert.equal(stdin(none.seen), undefined);
+  });
+
+  it("does not contain the checkout's path, so that another clone shows no change", async () => {
+    const { seen, ...outputs } = await built("practice", ALL_LABS);
+    const hosts = await Promise.all(Object.values(outputs.hosts).map((host) => resolved(output(host))));
+    assert.equal(hosts.length, 2);
+    const text = JSON.stringify([seen.map(({ inputs }) => inputs), hosts]);
+    assert.equal(text.includes(PROJECT), false, text.slice(text.indexOf(PROJECT) - 100).slice(0, 300));
+  });
+
+  it("replaces a container for changes that no engine makes in place, not for its engine's own settings, and resources on a node's engine with its volume", async () => {
+    const { requests } = await built("practice", ALL_LABS);
+    const containers = requests.filter((request) => request.getType() === "docker:index/container:Container");
+    assert.ok(containers.length > 15);
+    for (const request of containers) {
+      for (const name of ["healthcheck", "init", "tmpfs"]) {
+        assert.ok(request.getReplaceonchangesList().includes(name), request.getName());
+      }
+      for (const name of ["logOpts", "ulimits"]) assert.ok(request.getIgnorechangesList().includes(name));
+    }
+    const images = requests.filter((request) => request.getType() === "docker:index/remoteImage:RemoteImage");
+    assert.ok(images.length > 0 && images.every((request) => request.getIgnorechangesList().includes("build")));
+    const withVolume = containers.filter((request) =>
+      /Volume::docker-node[12]$/.test(request.getReplaceWithList().join()),
+    );
+    assert.deepEqual(withVolume.map((request) => request.getName()).sort(), ["outsider", "test12", "test13"]);
+  });
+
+  it("creates each lab below one component of its name, and shared resources beside the labs", async () => {
+    const { requests } = await built("practice", ALL_LABS);
+    const top = requests
+      .filter((request) => request.getParent() === "")
+      .map((each) => [each.getType(), each.getName()]);
+    const named = (type: string) => top.filter((each) => each[0] === `dockernet:index:${type}`).map(([, name]) => name);
+    assert.deepEqual(named("Lab").sort(), [...TOGETHER].sort());
+    assert.deepEqual(["AddressReservation", "EngineIdentity", "PracticeNodes"].flatMap(named), [
+      "addresses",
+      "engine",
+      "practice-nodes",
+    ]);
+    assert.equal(top.length, TOGETHER.length + 3 + ["ServiceImage", "ImageCopy"].flatMap(named).length);
+  });
+
+  it("makes practice nodes as virtual machines by one setting, each with the LAN's address that a container has", async () => {
+    const vms = { labs: '["overlay"]', overlay: '{"practiceNodes":"vm","subnet":"10.9.0.0/24"}' };
+    const { seen, ...outputs } = await built("basics", vms);
+    const types = seen.map(({ type }) => type);
+    assert.equal(types.filter((type) => type === "dockernet:index:PracticeVm").length, 2);
+    assert.equal(types.filter((type) => type === "dockernet:index:VmDisk").length, 1);
+    assert.equal(types.includes("dockernet:index:PracticeNode"), false);
+    const images = seen.filter(({ type }) => type.endsWith(":RemoteImage")).map(({ name }) => name);
+    assert.deepEqual(images.sort(), imagesOf(parseConfig(BASICS, vms, "debian"), "overlay").toSorted());
+    const hosts = await resolved(output(outputs.hosts));
+    assert.deepEqual(
+      Object.values(hosts).map(({ address, slowness }) => [address, slowness]),
+      [
+        ["10.9.0.141", 6],
+        ["10.9.0.142", 6],
+      ],
+    );
+  });
+
+  it("gives practice nodes the slowness of their lab, and the time to start for it", async () => {
+    for (const lab of ["overlay", "swarm"]) {
+      const { seen, hosts } = await built("basics", { labs: `["${lab}"]`, [lab]: '{"slowness":2.5}' });
+      assert.deepEqual(
+        Object.values(await resolved(output(hosts))).map(({ slowness }) => slowness),
+        [2.5, 2.5],
+      );
+      assert.match(JSON.stringify(seen.filter(({ name }) => name === "docker-node1")), /WITHIN='?150\b/);
+    }
+  });
+
+  it("chains the containers of each user-defined network, but not those of the default bridge or of different hosts", async () => {
+    const { requests } = await built("practice", ALL_LABS);
+    const pairs = requests
+      .filter((request) => request.getType() === "docker:index/container:Container")
+      .flatMap((request) =>
+        request
+          .getDependenciesList()
+          .filter((urn) => urn.includes("docker:index/container:Container::"))
+          .map((urn) => [urn.split("::").at(-1), request.getName()]),
+      );
+    const isOrdered = (pair: string) => pairs.some((each) => each.join() === pair);
+    const ordered = [
+      "hit-counter-redis,hit-counter",
+      "docker-node1,docker-node2",
+      "web-unpublished,web",
+      "peer5,peer6",
+      "mac1,mac2",
+    ];
+    assert.deepEqual([...ordered, "test5,test6", "test12,test13"].filter(isOrdered), ordered);
+  });
+
+  it("exports the same outputs as it builds", async () => {
+    const { default: program } = await import("../../../index.ts");
+    await recordResources(BASICS);
+    const { urls, checks, hosts } = (await runtime.runInPulumiStack(program)) ?? assert.fail();
+    assert.deepEqual(hosts, {});
+    assert.deepEqual(Object.keys(urls), ["web", "counter"]);
+    assert.ok(Array.isArray(checks) && checks.length > 0);
+  });
+
+  it("has one component class per file, with the file's name and its own type token", async () => {
+    const folder = new URL("../../../components/", import.meta.url);
+    const files = readdirSync(folder, { recursive: true, encoding: "utf8" });
+    // A script on a host is one resource, a command of the provider's.
+    const others = ["HostScript.ts", "AddressClaim.ts", "LabContainer.ts", "PublishedService.ts"]; // the last three are former names
+    const classes = files.filter((file) => /^[A-Z]\w+\.ts$/.test(basename(file)) && !others.includes(basename(file)));
+    assert.equal(classes.length, 27);
+    for (const file of classes) {
+      const name = basename(file, ".ts");
+      const module = await import(new URL(file, folder).href);
+      assert.equal(typeof module[name], "function", file);
+      assert.match(
+        String(module[name]),
+        new RegExp(`super\\("dockernet:index:${name}", name, \\{\\}, componentOptions\\(opts`),
+        file,
+      );
+    }
+  });
+});

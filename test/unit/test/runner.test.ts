@@ -1,0 +1,204 @@
+import assert from "node:assert/strict";
+import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join, relative } from "node:path";
+import { run } from "../../../components/lib/util/run.ts";
+import { readArguments } from "../../runner/arguments.ts";
+import { sourceOf } from "../../runner/conditions.ts";
+import type { Result } from "../../runner/count.ts";
+import { type Run, runSuite } from "../../runner/mocha.ts";
+import { phasesOf } from "../../runner/phases.ts";
+import { type Mode, resultsIn } from "../../runner/results.ts";
+import { namesOf, sharesOf, suitesOf } from "../../runner/suites.ts";
+import { summary } from "../../runner/summary.ts";
+import { TIERS } from "../../runner/tiers.ts";
+import { eventually, naming } from "../../support/assertions.ts";
+import { scratchFolder } from "../../support/workshop.ts";
+
+describe("the order of the tests", () => {
+  it("has the files of an environment in one process, and the one that destroys it last", () => {
+    const suites = suitesOf(namesOf(["test/{gate,full}/overlay/*.test.ts", "./test/gate/labs.test.ts"]), () => 1);
+    assert.deepEqual(suites.map(({ name }) => name).sort(), ["overlay", "test/gate/labs.test.ts"]);
+    const { files } = suites.find(({ name }) => name === "overlay") ?? assert.fail();
+    assert.ok(files.some((file) => file.startsWith("test/full/")));
+    assert.equal(files.at(-1), "test/gate/overlay/teardown.test.ts");
+  });
+
+  it("begins with what was never measured, and then with the longest suite", () => {
+    const seconds = new Map(Object.entries({ a: 1, b: 5, "swarm/c": 3, "swarm/d": 3 }));
+    const suites = suitesOf([...seconds.keys(), "new"], (file) => seconds.get(file));
+    assert.deepEqual(
+      suites.map(({ name }) => name),
+      ["new", "swarm", "b", "a"],
+    );
+  });
+
+  it("divides the unit tests evenly, and leaves no process without a file", () => {
+    const divided = (...seconds: string[]) => sharesOf(seconds, 2, Number).map(({ files }) => files);
+    assert.deepEqual(divided("1", "2", "3", "6"), [["6"], ["1", "2", "3"]]);
+    assert.deepEqual(divided("0"), [["0"]]);
+  });
+
+  it("has no compiler beside a large swarm, and nothing beside virtual machines", () => {
+    const ordered = [
+      "types",
+      "test/unit/test/runner.test.ts",
+      "providers",
+      "test/release/integration/python.test.ts",
+      "test/release/faults/swarm.test.ts",
+      "test/release/vms/swarm.test.ts",
+    ];
+    const phases = phasesOf(ordered.toReversed());
+    assert.deepEqual(
+      phases.map(({ names }) => names.join()),
+      ordered,
+    );
+    assert.equal(phases.at(-1)?.runs, "alone");
+  });
+
+  it("takes one tier, and one way to choose from it", () => {
+    assert.deepEqual(readArguments(["--all", "--resume"]).stages, TIERS.all);
+    assert.deepEqual(readArguments(["--failed"]).stages, TIERS.release);
+    assert.throws(() => readArguments(["--gate", "--release"]), naming("--gate and --release"));
+    assert.throws(() => readArguments(["--resume", "--grep", "a"]), naming("--resume and --grep"));
+  });
+});
+
+describe("the results of earlier runs", () => {
+  let folder: string;
+  const opened = (mode: Mode, source = "one", toolchain = "official") => resultsIn(folder, { source, toolchain }, mode);
+  const due = (...args: Parameters<typeof opened>) => ["green", "red", "new"].filter(opened(...args).isDue);
+  const passing = (name: string) => ({ name, seconds: 7, passed: 1, failures: [] });
+
+  beforeEach(() => {
+    folder = scratchFolder();
+    opened("whole").record(passing("green"));
+    opened("whole").record({ ...passing("red"), failures: [{ title: "a test", reason: "why" }] });
+  });
+
+  it("are kept by --resume, failures too, but only for their source and toolchain", () => {
+    assert.deepEqual(due("resume"), ["new"]);
+    assert.equal(opened("resume").kept("red")?.failures.length, 1);
+    for (const all of [due("whole"), due("resume", "two"), due("resume", "one", "built")]) assert.equal(all.length, 3);
+  });
+
+  it("tell --failed what to run, also after a change", () => {
+    for (const source of ["one", "two"]) assert.deepEqual(due("failed", source), ["red"]);
+    assert.equal(opened("failed", "two").kept("green"), undefined);
+  });
+
+  it("mark a rerun in every later summary of its source", () => {
+    const rerun = opened("failed").record(passing("red"));
+    for (const result of [rerun, opened("resume").kept("red"), opened("whole").record(passing("red"))]) {
+      assert.match(summary([result ?? assert.fail()], 1, 0), /^rerun: red .*\n.*\n1 passed, 0 failed$/m);
+    }
+    assert.equal(opened("whole", "two").record(passing("red")).failedAt, undefined);
+  });
+
+  it("are not changed by a run of single tests", () => {
+    for (const name of ["red", "new"]) opened("grep").record(passing(name));
+    assert.deepEqual([due("failed"), due("resume")], [["red"], ["new"]]);
+  });
+
+  it("have the duration of what passed", () => {
+    assert.deepEqual(["green", "red"].map(opened("whole", "two").seconds), [7, undefined]);
+  });
+
+  it("are not taken for missing if they are damaged", () => {
+    const [file = ""] = globSync(`${folder}/*/red*`);
+    writeFileSync(file, "{");
+    assert.throws(() => due("failed"), naming(file));
+  });
+
+  it("belong to another source after each commit, edit or new file", async () => {
+    const commit = "git add .; git -c user.name=test -c user.email=test@example.com commit --no-gpg-sign -m a";
+    const changes = [`git init; echo 1 >a; ${commit}`, "echo 2 >a", "echo 1 >b", "echo 2 >b", commit];
+    const sources = new Set();
+    for (const change of [...changes, "touch a Pulumi.mine.yaml"]) {
+      await run("sh", ["-euc", change], { cwd: folder });
+      sources.add(await sourceOf(folder));
+    }
+    assert.equal(sources.size, changes.length);
+  });
+});
+
+describe("a suite's process", () => {
+  /** Runs a file for each body of a `describe`. `note` appends to the journal. */
+  function begin(bodies: readonly string[], options: Partial<Run> = {}) {
+    const folder = join(scratchFolder(), "test", "unit");
+    mkdirSync(folder, { recursive: true });
+    const journal = join(folder, "journal");
+    const files = bodies.map((body, index) => {
+      const file = relative("", join(folder, `${index}.test.mjs`));
+      writeFileSync(
+        file,
+        `import { execFile } from "node:child_process";
+        import { appendFileSync } from "node:fs";
+        import { shared } from ${JSON.stringify(import.meta.resolve("../../support/shared.ts"))};
+        const note = (line) => appendFileSync(${JSON.stringify(journal)}, line + "\\n");
+        describe("a suite", () => { ${body} });`,
+      );
+      return file;
+    });
+    const results: Result[] = [];
+    const own = { filter: [], signal: new AbortController().signal, onResult: (each: Result) => results.push(each) };
+    const ended = runSuite({ name: "suite", files }, { ...own, ...options }, { print: () => {} });
+    const counts = ended.then(() => results.map(({ passed, failures }) => [passed, failures.length]));
+    return { journal, results, counts };
+  }
+  const PASSES = 'it("passes", () => {});';
+  const FAILS = 'it("fails", () => { throw new Error("no"); });';
+  const WAITS = `it("waits", (done) => {
+    execFile("sleep", ["600"], (error) => (note(error.signal), done(error))).on("spawn", () => note("began"));
+  });`;
+
+  it("interrupts the commands of a test, starts no other test, lets the hooks clean up, and keeps finished files", async () => {
+    const controller = new AbortController();
+    const slow = `${WAITS} it("is next", () => note("next")); after(() => note("removed"));`;
+    const { journal, results, counts } = begin([PASSES, slow, PASSES], { signal: controller.signal });
+    await eventually(() => assert.ok(existsSync(journal) && results.length === 1));
+    controller.abort();
+    assert.deepEqual(await counts, [[1, 0]]);
+    assert.equal(readFileSync(journal, "utf8"), "began\nSIGINT\nremoved\n");
+  });
+
+  it("keeps a failure from before an interruption", async () => {
+    const controller = new AbortController();
+    const { journal, counts } = begin([FAILS + WAITS], { signal: controller.signal });
+    await eventually(() => assert.ok(existsSync(journal)));
+    controller.abort();
+    assert.deepEqual(await counts, [[0, 1]]);
+  });
+
+  for (const [what, body] of Object.entries({
+    "leaks a handle": 'it("leaks", () => void setInterval(() => {}, 1000));',
+    "throws after its tests": 'it("is late", () => void setTimeout(() => { throw new Error("late"); }, 100));',
+    "exits in a test": 'it("exits", () => process.exit(0));',
+    "is killed": 'it("dies", () => process.kill(process.pid, "SIGKILL"));',
+    "has no test": "",
+  })) {
+    it(`fails a file that ${what}, and not the one before`, async () => {
+      const counts = await begin([PASSES, body], { exitMs: 1_000 }).counts;
+      assert.deepEqual(
+        counts.map(([, failed]) => failed),
+        [0, 1],
+      );
+    });
+  }
+
+  it("fails a file that cannot be loaded, also when it looks for single tests", async () => {
+    assert.deepEqual(await begin(["("], { filter: ["--grep", "a"] }).counts, [[0, 1]]);
+  });
+
+  it("replaces what tests share after a failed test or hook, and reports a removal that failed", async () => {
+    const { journal, counts } = begin([
+      `let made = 0;
+      const thing = shared(async () => ++made, async (each) => { note("removed " + each); if (each === 1) throw new Error("stuck"); });
+      const uses = () => it("uses", async () => note(await thing()));
+      uses(); uses(); ${FAILS} uses();
+      describe("hook", () => { before(() => { throw new Error("no"); }); ${PASSES} });
+      describe("later", () => { uses(); });`,
+    ]);
+    assert.deepEqual(await counts, [[4, 3]]);
+    assert.equal(readFileSync(journal, "utf8"), "1\n1\nremoved 1\n2\nremoved 2\n3\nremoved 3\n");
+  });
+});

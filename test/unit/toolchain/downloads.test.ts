@@ -1,0 +1,160 @@
+import assert from "node:assert/strict";
+import type { ChildProcess } from "node:child_process";
+import { createHash } from "node:crypto";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
+import { once } from "node:events";
+import { existsSync, readFileSync } from "node:fs";
+import { createServer, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
+import { basename } from "node:path";
+import { mock } from "node:test";
+import { cliArchive, findArchive, providerArchive, withArchive } from "../../../toolchain/downloads.ts";
+import { messageOf, naming } from "../../support/assertions.ts";
+
+describe("the downloads of the set-up", () => {
+  const archive = providerArchive("docker", "5.2.0");
+  const name = basename(archive.path);
+  const LIST = "pulumi-docker_5.2.0_checksums.txt";
+  const LOGIN = `Basic ${btoa("me:hunter2@")}`;
+  const sum = (algorithm: string, text = "content") => createHash(algorithm).update(text).digest("hex");
+
+  type Answer = (response: ServerResponse) => void;
+  const body =
+    (text: string): Answer =>
+    (response) =>
+      response.end(text);
+  const status =
+    (code: number): Answer =>
+    (response) =>
+      response.writeHead(code).end();
+  const cut: Answer = (response) =>
+    response.writeHead(200, { "Content-Length": 9 }).write("half", () => response.destroy());
+
+  let answers: Record<string, Answer>;
+  const tunnels = new Map<string | undefined, string | undefined>();
+  const server = createServer(({ url = "", headers }, response) => {
+    const answer = answers[url.replace("/pulumi/releases/plugins/", "")];
+    if (!answer) response.writeHead(404).end();
+    else if (headers.authorization !== LOGIN) response.writeHead(401).end();
+    else answer(response);
+  }).on("connect", ({ url, headers }, socket) => {
+    tunnels.set(url, headers["proxy-authorization"]);
+    socket.end("HTTP/1.1 403 Forbidden\r\n\r\n");
+  });
+  const user = { ...process.env };
+  let address: string;
+
+  before(async () => {
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  });
+  const forget = () => {
+    for (const name of Object.keys(process.env)) if (/_proxy$|_MIRROR$/i.test(name)) delete process.env[name];
+  };
+  beforeEach(() => {
+    forget();
+    process.env.DOCKERNET_PULUMI_MIRROR = `http://me:hunter2%40@${address}/pulumi/`;
+    answers = { [name]: body("content") };
+  });
+  after(() => {
+    forget();
+    Object.assign(process.env, user);
+    server.close();
+  });
+
+  /** Downloads the archive, and returns what the set-up prints. */
+  async function download(use: (file: string) => void): Promise<string> {
+    const lines: string[] = [];
+    const log = mock.method(console, "log", (line: string) => lines.push(line));
+    try {
+      await withArchive((await findArchive(archive)) ?? assert.fail(), async (file) => use(file));
+    } finally {
+      log.mock.restore();
+    }
+    assert.doesNotMatch(lines.join(), /hunter2/);
+    return lines.join("\n");
+  }
+
+  async function assertRefused(...values: readonly string[]): Promise<void> {
+    const message = await messageOf(download(() => assert.fail("used")));
+    naming(...values)({ message });
+    assert.doesNotMatch(message, /hunter2/);
+  }
+
+  it("ask GitHub and Pulumi's site through the proxy with its login, and find nothing if it refuses both", async () => {
+    forget();
+    for (const scheme of ["http://", ""]) {
+      tunnels.clear();
+      process.env.https_proxy = `${scheme}me:hunter2%40@${address}`;
+      assert.equal(await findArchive(cliArchive("3.259.0")), undefined);
+      assert.deepEqual(Object.fromEntries(tunnels), { "get.pulumi.com:443": LOGIN, "github.com:443": LOGIN });
+    }
+  });
+
+  it("fail with a malformed proxy", async () => {
+    for (const password of ["hunter2#", "hunter2%"]) {
+      process.env.http_proxy = `http://me:${password}@${address}`;
+      await assertRefused("http_proxy");
+    }
+  });
+
+  it("come from a mirror whose password is in no command line, and are removed after their use", async () => {
+    const children: ChildProcess[] = [];
+    const record = (event: unknown) => children.push((event as { process: ChildProcess }).process);
+    const seen: string[] = [];
+    subscribe("child_process", record);
+    await download((file) => seen.push(file, readFileSync(file, "utf8"))).finally(() =>
+      unsubscribe("child_process", record),
+    );
+    assert.deepEqual([existsSync(seen[0] ?? "."), seen[1]], [false, "content"]);
+    assert.notEqual(children.length, 0);
+    assert.doesNotMatch(children.flatMap(({ spawnargs }) => spawnargs).join(), /hunter2/);
+  });
+
+  it("fail with a mirror that is no URL, lacks the file or refuses, where a build from source would hide that", async () => {
+    for (const [mirror, said] of [
+      ["me:hunter2@mirror.example", "mirror.example"],
+      [`http://me:a/hunter2@${address}`, "%2F"],
+      [`http://hunter2@${address}`, "404"],
+      [`http://me:hunter2 "%@${address}/pulumi`, "401"],
+    ] as const) {
+      process.env.DOCKERNET_PULUMI_MIRROR = mirror;
+      await assertRefused(said);
+    }
+  });
+
+  it("use no file that broke off", async () => {
+    answers[name] = cut;
+    await assertRefused(name);
+  });
+
+  it("are verified with lists in the formats of the releases", async () => {
+    assert.equal(cliArchive("3.259.0").checksums, "pulumi-3.259.0-checksums.txt");
+    for (const [algorithm, path] of [
+      ["sha256", name],
+      ["sha1", `./${name}`],
+    ] as const) {
+      answers[LIST] = body(`${sum(algorithm, "other")}  ${path}.sig\n${sum(algorithm)}  ${path}\n`);
+      naming(name, algorithm, LIST)({ message: await download(() => {}) });
+    }
+  });
+
+  for (const [what, answer, said] of [
+    ["has another checksum", body(`${sum("sha256", "other")}  ${name}\n`), sum("sha256")],
+    ["lacks the archive", body(`${sum("sha256")}  other.tar.gz\n`), LIST],
+    ["breaks off", cut, LIST],
+    ["cannot be served", status(503), "503"],
+  ] as const) {
+    it(`are not used if the list of checksums ${what}`, async () => {
+      answers[LIST] = answer;
+      await assertRefused(said);
+    });
+  }
+
+  it("are used with a warning if a mirror has no list", async () => {
+    for (const code of [403, 404]) {
+      answers[LIST] = status(code);
+      naming("warning", name, LIST, String(code))({ message: await download(() => {}) });
+    }
+  });
+});

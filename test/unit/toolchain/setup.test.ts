@@ -1,0 +1,108 @@
+import assert from "node:assert/strict";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { aptInstall } from "../../../toolchain/apt.ts";
+import { debianBase } from "../../../toolchain/baseImage.ts";
+import { installEnginePackages } from "../../../toolchain/engine.ts";
+import { bring, SetupError, type Step, type StepState } from "../../../toolchain/step.ts";
+import { fakePrograms, fakeProgramsHere } from "../fakes.ts";
+
+describe("the set-up", () => {
+  const { folder, program } = fakeProgramsHere();
+  let lines: string[];
+  const { log } = console;
+  beforeEach(() => {
+    lines = [];
+    console.log = (line: string) => lines.push(line.replace(/\d+\.\d s/, "N s"));
+  });
+  afterEach(() => {
+    console.log = log;
+  });
+
+  /** A step that is missing until it is installed. */
+  const missing = (name: string, installed: string[], there = () => false): Step => ({
+    name,
+    look: async (): Promise<StepState> =>
+      there()
+        ? { there: name }
+        : {
+            missing: `a ${name}`,
+            install: async () => {
+              installed.push(name);
+              return `${name} 1.0`;
+            },
+          },
+  });
+  const run = (lanes: readonly (readonly Step[])[]) =>
+    bring(lanes).finally(() => {
+      console.log = log;
+    });
+
+  it("announces in one line what it will install, installs it in order, and prints each step's time", async () => {
+    const installed: string[] = [];
+    await run([[missing("engine", installed), missing("base image", installed)]]);
+    assert.deepEqual(installed, ["engine", "base image"]);
+    assert.deepEqual(lines, [
+      "set-up: will install or start on this machine: a engine; a base image",
+      "set-up: engine: installing a engine",
+      "set-up: engine: engine 1.0, done in N s",
+      "set-up: base image: installing a base image",
+      "set-up: base image: base image 1.0, done in N s",
+      "set-up: done in N s",
+    ]);
+  });
+
+  it("waits for another apt process, as on a machine that has just started", async () => {
+    const held = `[ -e ${folder}/waited ] || { touch ${folder}/waited; echo 'E: Could not get lock /x' >&2; exit 100; }`;
+    program("apt-get", `case "$*" in *--simulate*) ;; *) ${held} ;; esac`);
+    await aptInstall(["curl"]);
+    assert.match(lines.join("\n"), /^set-up: .*Could not get lock \/x$/);
+  });
+
+  for (const [system, bringsCommand, appArmor, expected] of [
+    ["Debian 12", true, "N", ["docker.io iptables"]],
+    ["Debian 13 with AppArmor", false, "Y", ["docker.io iptables apparmor", "docker-cli"]],
+  ] as const) {
+    it(`installs the engine on ${system} with what it needs`, async () => {
+      const own = fakePrograms();
+      const [calls, enabled] = [join(own.folder, "calls"), join(own.folder, "enabled")];
+      own.program("apt-get", `case "$*" in *--simulate*) ;; *) shift 3; echo "$*" >>${calls} ;; esac`);
+      if (bringsCommand) own.program("docker", ":");
+      writeFileSync(enabled, `${appArmor}\n`);
+      process.env.PATH = own.folder;
+      await installEnginePackages(enabled);
+      assert.deepEqual(readFileSync(calls, "utf8").trim().split("\n"), expected);
+    });
+  }
+
+  it("installs nothing that is present, nor what an earlier step provided", async () => {
+    const installed: string[] = [];
+    const engine = missing("engine", installed);
+    const base = missing("base image", installed, () => installed.includes("engine"));
+    await run([[engine, base], [missing("CLI", installed, () => true)]]);
+    assert.deepEqual(installed, ["engine"]);
+    assert.ok(
+      lines.includes("set-up: CLI: CLI, already present") &&
+        lines.includes("set-up: base image: base image, now present"),
+    );
+  });
+
+  it("builds the base image only if the engine says that it is absent", async () => {
+    const built = join(folder, "built");
+    program("mmdebstrap", `touch ${built}`);
+    program("docker", "echo 'Error response from daemon: i/o timeout' >&2; exit 1");
+    await assert.rejects(bring([[debianBase]]), SetupError);
+    assert.equal(existsSync(built), false);
+
+    program("docker", `[ "$1" = import ] || { echo []; echo "Error: No such image: $4" >&2; exit 1; }`);
+    await run([[debianBase]]);
+    assert.equal(existsSync(built), true);
+  });
+
+  it("stops at the first step that fails, with its message", async () => {
+    const installed: string[] = [];
+    const broken: Step = { name: "engine", look: () => Promise.reject(new Error("missing: Docker engine")) };
+    await assert.rejects(run([[broken, missing("base image", installed)]]), /missing: Docker engine/);
+    assert.deepEqual(installed, []);
+  });
+});
