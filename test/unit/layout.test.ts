@@ -14,31 +14,12 @@ function importsOf(file: string, loaded = false): string[] {
   return [...text.matchAll(IMPORTED)].map(([, name = ""]) => join(dirname(file), name));
 }
 
-/** The folders of lab/ below the verbs, each with the others that it may import from. */
-const ROOMS: Readonly<Record<string, readonly string[]>> = {
-  topology: [],
-  observe: ["cli"],
-  networks: ["observe"],
-  checks: ["observe", "cli", "topology"],
-  state: ["observe", "cli", "checks"],
-  findings: ["observe", "state", "cli", "checks", "networks"],
-  trace: ["observe", "checks", "findings"],
-  etcd: ["observe", "state", "cli", "findings"],
-  picture: ["observe", "state", "checks", "findings", "topology", "trace"],
-  page: ["picture", "topology"],
-  capture: ["observe", "cli", "checks", "findings", "trace"],
-  diagnosis: ["observe", "cli", "checks", "networks", "findings", "trace", "capture"],
-  drills: ["observe", "state", "cli", "checks", "findings", "diagnosis"],
-  inspect: ["observe", "state", "cli", "findings"],
-  doctor: ["observe", "state", "cli", "findings"],
-  orphans: ["observe", "state", "cli"],
-  repair: ["observe", "state", "cli", "checks", "findings", "doctor", "etcd", "orphans"],
-  // Output formats use the type of a result.
-  cli: ["checks"],
-};
+/** The folders of lab/, lowest first. Each may import only from those before it. */
+const LAYERS = ["hosts", "network", "verify", "operate", "teach", "commands"];
 /** Files of a verb that import from another verb's folder, and why. */
 const EXCEPTIONS: Readonly<Record<string, string>> = {
   "lab/commands/capture/command.ts": "takes the names that explain takes",
+  "lab/commands/restore/command.ts": "ends with a recovery",
 };
 
 const FOLDERS = ["components", "stacks", "lab", "toolchain", "offline", "test", "docgen", "bench", "examples"];
@@ -54,7 +35,21 @@ const imports = files.flatMap((file) => importsOf(file).map((imported): Import =
 
 /** The folder of lab/ that a file is in, for a verb's with `commands/`; undefined for other files. */
 const folderOf = (file: string): string | undefined => /^lab\/(commands\/[^/]+|[^/]+)\//.exec(file)?.[1];
-const isVerb = (folder: string | undefined): boolean => folder?.startsWith("commands/") ?? false;
+const isVerb = (folder = ""): boolean => folder.startsWith("commands/") && folder !== "commands/terminal";
+const layerOf = (file: string): number => LAYERS.findIndex((layer) => file.startsWith(`lab/${layer}/`));
+const inFolder = (folder: string) => files.filter((file) => file.startsWith(folder));
+const textOf = (file: string) => readFileSync(join(PROJECT, file), "utf8");
+
+/** These files, and all that they import directly or not, types included. */
+function reachedFrom(roots: readonly string[]): string[] {
+  const reached = new Set(roots);
+  for (const file of reached) for (const imported of importsOf(file)) reached.add(imported);
+  return [...reached];
+}
+
+/** Whether a file loads one of Pulumi's packages, and not only its types. */
+const loadsPulumi = (file: string): boolean => /^import (?!type )[^;]*"@pulumi\//m.test(textOf(file));
+
 const told = (found: readonly Import[]) => found.map(([file, imported]) => `${file} imports ${imported}`);
 
 describe("the layout of the sources", () => {
@@ -66,15 +61,43 @@ describe("the layout of the sources", () => {
 
   it("lists every folder of lab/", () => {
     const folders = new Set(files.flatMap((file) => /^lab\/([^/]+)\//.exec(file)?.[1] ?? []));
-    assert.deepEqual([...folders].sort(), ["commands", ...Object.keys(ROOMS)].sort());
+    assert.deepEqual([...folders].sort(), LAYERS.toSorted());
   });
 
-  it("lets no folder below the verbs import from a verb's, or from one above it", () => {
-    const upward = imports.filter(([file, imported]) => {
-      const [from, to] = [folderOf(file), folderOf(imported)];
-      return from !== undefined && from in ROOMS && from !== to && !(to !== undefined && ROOMS[from]?.includes(to));
-    });
-    assert.deepEqual(told(upward.filter(([, imported]) => imported.startsWith("lab/"))), []);
+  it("lets no folder of lab/ import from a higher folder, or from an entry file", () => {
+    const inLab = imports.filter(([file, imported]) => layerOf(file) >= 0 && imported.startsWith("lab/"));
+    const upward = inLab.filter(([file, imported]) => layerOf(imported) < 0 || layerOf(imported) > layerOf(file));
+    assert.deepEqual(told(upward), []);
+  });
+
+  it("keeps labs, settings and the toolchain out of lab/network, also by way of other files", () => {
+    const reached = reachedFrom(inFolder("lab/network/"));
+    assert.deepEqual(
+      reached.filter((file) => !/^(lab\/(network|hosts)|components)\//.test(file)),
+      [],
+    );
+  });
+
+  it("keeps labs, settings and the state out of the package's command", () => {
+    const reached = reachedFrom(["lab/standalone.ts"]);
+    assert.deepEqual(
+      reached.filter((file) => /^(stacks|lab\/(verify|operate|teach))\//.test(file)),
+      [],
+    );
+  });
+
+  it("has no Pulumi in components/lib/util, and no loose file beside it but the one that a lesson imports", () => {
+    assert.deepEqual(reachedFrom(inFolder("components/lib/util/")).filter(loadsPulumi), []);
+    assert.deepEqual(readdirSync(join(PROJECT, "components/lib")).sort(), ["cidr.ts", "pulumi", "util"]);
+  });
+
+  it("names the release that needs each file of compat/", () => {
+    const compat = files.filter((file) => /^(components|stacks)\/compat\//.test(file));
+    assert.notEqual(compat.length, 0);
+    assert.deepEqual(
+      compat.filter((file) => !/^\/\/ Needed by: .*\d\.\d\.\d/m.test(textOf(file))),
+      [],
+    );
   });
 
   it("lets no verb import from another one's folder without a reason", () => {
@@ -109,13 +132,14 @@ describe("the layout of the sources", () => {
     );
   });
 
-  it("has no cycles of files that load each other, and in the package and in lab none of types either", () => {
+  it("has no cycles of files that load each other, and in the product none of types either", () => {
     const done = new Set<string>();
     const circles: string[] = [];
     const walk = (file: string, trail: readonly string[]): void => {
       if (trail.includes(file)) circles.push([...trail.slice(trail.indexOf(file)), file].join(" -> "));
       if (trail.includes(file) || done.has(file)) return;
-      for (const imported of importsOf(file, !/^(components|lab)\//.test(file))) walk(imported, [...trail, file]);
+      for (const imported of importsOf(file, !/^(components|stacks|lab)\//.test(file)))
+        walk(imported, [...trail, file]);
       done.add(file);
     };
     for (const file of files) walk(file, []);
