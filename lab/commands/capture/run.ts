@@ -14,7 +14,7 @@ import { atlasOf } from "../../network/trace/atlas.ts";
 import { type End, endAt, isAstray, traceBetween } from "../../network/trace/ends.ts";
 import { endingOf, type Path } from "../../network/trace/path.ts";
 import { wholeNumber } from "../terminal/numbers.ts";
-import { reportOf, reportText } from "./report.ts";
+import { reportOf, reportText } from "../terminal/packets.ts";
 
 export interface Options {
   readonly filter?: string;

@@ -3,7 +3,7 @@ import { LabError } from "../../hosts/errors.ts";
 import { readPcapng } from "../../network/capture/pcapng.ts";
 import type { PlayedHop } from "../../teach/page/browser/view.ts";
 import type { Model } from "../../teach/picture/model.ts";
-import { hopText, reportOf } from "../capture/report.ts";
+import { hopText, reportOf } from "../terminal/packets.ts";
 
 /** Enough for hours of playback. */
 const MAX_MIB = 16;

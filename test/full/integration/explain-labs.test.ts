@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Report } from "../../../lab/commands/capture/report.ts";
+import type { Report } from "../../../lab/commands/terminal/packets.ts";
 import { type Environment, makeEnvironment } from "../../support/environment/environment.ts";
 import { type Scene, sceneIn } from "../../support/explain/scene.ts";
 import { bringImages } from "../../support/images/bring.ts";

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../../../components/lib/util/run.ts";
-import type { Report } from "../../../lab/commands/capture/report.ts";
+import type { Report } from "../../../lab/commands/terminal/packets.ts";
 import { processes } from "../../../lab/hosts/processes.ts";
 import { eventually } from "../../support/assertions.ts";
 import type { Environment } from "../../support/environment/environment.ts";

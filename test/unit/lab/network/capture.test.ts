@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { Readable } from "node:stream";
 import fc from "fast-check";
 import { readScript } from "../../../../components/host-script/scriptText.ts";
-import { reportOf } from "../../../../lab/commands/capture/report.ts";
+import { reportOf } from "../../../../lab/commands/terminal/packets.ts";
 import { decode, ETHERNET } from "../../../../lab/network/capture/decode.ts";
 import { Journeys, type Waypoint } from "../../../../lab/network/capture/journeys.ts";
 import { framesIn } from "../../../../lab/network/capture/pcap.ts";

@@ -1,7 +1,7 @@
 import { PORTS } from "../../../components/lib/util/ports.ts";
 import type { End, Packet } from "../../network/capture/decode.ts";
 import type { Journey } from "../../network/capture/journeys.ts";
-import { table } from "../terminal/table.ts";
+import { table } from "./table.ts";
 
 /** A journey as `lab capture --json` prints it. */
 export interface Report {
