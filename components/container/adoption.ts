@@ -2,13 +2,12 @@ import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import type { Engine } from "../lib/pulumi/engine.ts";
 import { recordedOfType } from "../lib/pulumi/recorded.ts";
-import { perRun, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { perRun } from "../lib/pulumi/sdk.ts";
 import { LAB_LABEL } from "../lib/util/identity.ts";
 import type { Inspected } from "../lib/util/inspected.ts";
 import { quote } from "../lib/util/quote.ts";
 import { childUrn, nameIn, parentUrn, typeIn } from "../lib/util/urn.ts";
 import { anonymous, declared, isCovered, type Mounts, mountsOf, normal, type Volume } from "./mounts.ts";
-import { needsKill } from "./parts.ts";
 import {
   COMPONENT_TYPE,
   COMPONENT_TYPES,
@@ -115,15 +114,4 @@ export async function replacementProblem({ engine, old, inputs }: Scene): Promis
   const found = await survey(engine, old.id);
   const isKilled = !old.destroyGraceSeconds && found?.State.Status === "running" && found.Mounts.some(({ RW }) => RW);
   return isKilled ? inTwoUpdates(old) : volumesAtStake(engine, [old, ...others]);
-}
-
-/** The containers of earlier releases lack it. That alone does not replace them, because the replacement is what would kill them. */
-export async function warnIfLacksKill({ old, component, inputs }: Scene): Promise<void> {
-  if (!old || inputs.removeVolumes || !needsKill(old.capabilities?.adds ?? [])) return;
-  if (!(await valueIfKnown(inputs.capabilities))?.adds?.includes("CAP_KILL")) return;
-  const advice = `Have it save its data, then recreate it: pulumi up --replace ${quote(old.urn)}`;
-  await pulumi.log.warn(
-    `the container lacks the capability KILL, so a stop may kill its process at once. ${advice}`,
-    component,
-  );
 }

@@ -1,9 +1,10 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { warnIfLacksKill } from "../compat/killCapability.ts";
 import { connection, lateList, transformedLast } from "../lib/pulumi/sdk.ts";
 import { veto } from "../lib/pulumi/veto.ts";
 import { DIGESTS_LABEL } from "../lib/util/digest.ts";
-import { replacementProblem, warnIfLacksKill } from "./adoption.ts";
+import { replacementProblem } from "./adoption.ts";
 import { type Changes, findChanges, labelledDigests, MISREAD } from "./changes.ts";
 import { containerOptions } from "./options.ts";
 import { type Scene, warnIfRenamed } from "./scene.ts";
