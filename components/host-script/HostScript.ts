@@ -4,8 +4,7 @@ import { withAfter } from "../compat/firstRelease.ts";
 import { foreseen } from "../lib/pulumi/gated.ts";
 import type { HostScriptArgs } from "./args.ts";
 import { declareCommand } from "./command.ts";
-import type { Host, JumpHost, PinnedConnection, SshHost } from "./host.ts";
-import { isGone } from "./host.ts";
+import { type Host, isGone, type JumpHost, type PinnedConnection, type SshHost } from "./host.ts";
 import { outputOf, withPreviewValue } from "./output.ts";
 import { describeStep, lookForDrift, reportWhenRegistered } from "./step.ts";
 

@@ -1,6 +1,5 @@
 import { distinct, type Finding, problem } from "../finding.ts";
-import type { Shell } from "../shell.ts";
-import { placed, sh } from "../shell.ts";
+import { placed, type Shell, sh } from "../shell.ts";
 import { admitting, admittingContainers, isAimed } from "./admit.ts";
 import { reachIn } from "./reach.ts";
 import type { Firewall, Rule } from "./rules.ts";

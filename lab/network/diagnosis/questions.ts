@@ -1,8 +1,7 @@
 import { isIP } from "node:net";
 import { nodeId } from "../../../components/lib/util/nodeId.ts";
 import { nameInTopology, SERVICE_LABEL } from "../../hosts/containers.ts";
-import type { Finding } from "../../hosts/finding.ts";
-import { problem } from "../../hosts/finding.ts";
+import { type Finding, problem } from "../../hosts/finding.ts";
 import { ifSeen } from "../../hosts/probeError.ts";
 import { sh } from "../../hosts/shell.ts";
 import { stoppedFault } from "../faults/containerState.ts";

@@ -1,7 +1,6 @@
 import { withoutPrefix } from "../../../components/lib/cidr.ts";
 import { deliberate, type Finding, problem } from "../../hosts/finding.ts";
-import type { Netns } from "../../hosts/netns.ts";
-import { commandIn } from "../../hosts/netns.ts";
+import { commandIn, type Netns } from "../../hosts/netns.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
 import { sh } from "../../hosts/shell.ts";
 import type { Atlas } from "../trace/atlas.ts";

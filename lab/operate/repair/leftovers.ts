@@ -12,8 +12,7 @@ import { idsOf } from "../orphans/state.ts";
 import { findLeftovers, type Leftover } from "../orphans/survey.ts";
 import { engineRecord } from "../state/engineIdentity.ts";
 import { hostsOfSettings } from "../state/logins.ts";
-import type { Resource } from "../state/stackExport.ts";
-import { hostsIn } from "../state/stackExport.ts";
+import { hostsIn, type Resource } from "../state/stackExport.ts";
 import { stepFor } from "./step.ts";
 
 /** Whether an orphan conflicts with a new object of the same name. A volume does not: it is reused, with its data. */

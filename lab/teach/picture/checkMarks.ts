@@ -1,7 +1,6 @@
 import { objectName } from "../../../components/lib/util/identity.ts";
 import { hostId } from "../../../components/lib/util/nodeId.ts";
-import type { Source, Target } from "../../../stacks/checks/fields.ts";
-import { hostOfSource, isHost } from "../../../stacks/checks/fields.ts";
+import { hostOfSource, isHost, type Source, type Target } from "../../../stacks/checks/fields.ts";
 import type { Check } from "../../../stacks/checks/kinds.ts";
 import { EVERY_ADDRESS } from "../../../stacks/settings/fields.ts";
 import type { Topology, TopologyNode } from "../../../stacks/topology/topology.ts";

@@ -1,5 +1,4 @@
-import type { Identity } from "../../../components/lib/util/identity.ts";
-import { ownerOf } from "../../../components/lib/util/identity.ts";
+import { type Identity, ownerOf } from "../../../components/lib/util/identity.ts";
 import { PROJECT_NAME } from "../../../toolchain/environment.ts";
 
 /** The mark that scripts leave on what they make for an environment, `project/stack`. */
