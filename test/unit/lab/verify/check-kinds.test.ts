@@ -8,7 +8,7 @@ import { PROJECT } from "../../../../toolchain/environment.ts";
 
 describe("the kinds of checks", () => {
   it("are all in the list, and named like their files", () => {
-    const files = globSync("*.ts", { cwd: join(PROJECT, "lab", "checks", "kinds") });
+    const files = globSync("*.ts", { cwd: join(PROJECT, "lab/verify/checks/kinds") });
     assert.deepEqual(Object.keys(KINDS).sort(), files.map((file) => basename(file, ".ts")).sort());
     for (const [name, { kind }] of Object.entries(KINDS)) assert.equal(kind, name);
   });
