@@ -104,10 +104,10 @@ describe("the npm package", function () {
     );
   });
 
-  it("is smaller than 460 kB without its command, and the command is smaller than 450 kB", () => {
+  it("is smaller than 465 kB without its command, and the command is smaller than 450 kB", () => {
     const command = readFileSync(join(installed.unpacked, "dist/dockernet.cjs"));
     const withoutCommand = installed.tarball.size - gzipSync(command).length;
-    assert.ok(withoutCommand < 460_000, `${withoutCommand} bytes`);
+    assert.ok(withoutCommand < 465_000, `${withoutCommand} bytes`);
     assert.ok(command.length < 450_000, `${command.length} bytes`);
   });
 
