@@ -28,7 +28,7 @@ export interface Step {
   readonly variables: Variables;
   /** The whole text that the host's shell reads. */
   readonly stdin: pulumi.Output<string>;
-  /** True if the script does not run again: it generates a value once, or its host is gone. */
+  /** True if the script does not run again: the script generates a value once, or its host is gone. */
   readonly isIdle: boolean;
   readonly isProbed: boolean;
   readonly hasExisted: Promise<boolean>;

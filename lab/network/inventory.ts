@@ -52,5 +52,7 @@ export function localInventory(): Inventory {
 }
 
 /** The host of that name; `here` if there is none. */
-export const hostIn = (inventory: Inventory, on: string | undefined): ObservedHost =>
-  inventory.hosts.find((host) => host.on === on) ?? inventory.here;
+export const hostIn = <Host extends ObservedHost>(
+  { hosts, here }: { readonly hosts: readonly Host[]; readonly here: Host },
+  on: string | undefined,
+): Host => hosts.find((host) => host.on === on) ?? here;

@@ -72,7 +72,7 @@ function whereLost({ loss, request, answer, probe }: Experiment): string {
     : `${probe.label} to ${probe.flow.destination} fails (${answer.result}); the cause is unknown`;
 }
 
-/** Where the kernel differs from the records of the engine, or from the declarations. These know what is right, and so have the better fix. */
+/** Where the kernel differs from the engine's records or from the declarations. Such a difference gives the most exact fix. */
 async function wiringFaults(atlas: Atlas, places: readonly Netns[]): Promise<Finding[]> {
   const { declarations } = atlas.inventory;
   const found = [...new Set(places)].map(async ({ kind, host, name, containers: [owner], enter }) => {

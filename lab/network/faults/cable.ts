@@ -13,9 +13,9 @@ import { interfaceDown } from "./interfaceDown.ts";
 import { neighbourFaults, routeFaults } from "./routes.ts";
 
 export interface ExpectedInterfaces {
-  /** Names of the container's interfaces; undefined if it uses its host's. */
+  /** Names of the container's interfaces; undefined if the container uses its host's network. */
   readonly interfaces: readonly string[] | undefined;
-  /** Whether it is a practice node, which creates its own interfaces for what runs on it. */
+  /** Whether the container is a practice node, whose engine creates further interfaces. */
   readonly isPracticeNode: boolean;
 }
 

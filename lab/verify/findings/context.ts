@@ -5,7 +5,7 @@ import { shellOn } from "../../hosts/overSsh.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { placed, type Shell, sh } from "../../hosts/shell.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";
-import type { Inventory } from "../../network/inventory.ts";
+import { hostIn, type Inventory } from "../../network/inventory.ts";
 import { slowest } from "../checks/probe.ts";
 import { identityOf, markOf } from "../declared/ours.ts";
 import { isWhollyOnHosts, type Outputs } from "../declared/outputs.ts";
@@ -55,8 +55,7 @@ export function contextOf(environment: string, outputs: Outputs): Context {
 }
 
 /** Returns the host of that name; this host if there is none. */
-export const environmentHost = ({ hosts, here }: Context, on: string | undefined): EnvironmentHost =>
-  hosts.find((host) => host.on === on) ?? here;
+export const environmentHost = (context: Context, on: string | undefined): EnvironmentHost => hostIn(context, on);
 
 /** The names that an object named by the user may have. The environment's own is first: `practice` may have the bare one. */
 export const namesOf = ({ environment }: Context, base: string): string[] => [
