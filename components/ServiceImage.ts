@@ -3,6 +3,7 @@ import { getVersion } from "@pulumi/docker/utilities.js";
 import * as pulumi from "@pulumi/pulumi";
 import { childOptions, componentOptions } from "./lib/pulumi/childOptions.ts";
 import { asImageId } from "./lib/pulumi/imageIds.ts";
+import { isOnOtherEngine } from "./lib/pulumi/otherEngine.ts";
 import { type BuiltImage, tagOf } from "./service-image/builtImage.ts";
 
 /** An image from a registry. */
@@ -60,6 +61,8 @@ function imageArgs(component: pulumi.Resource, source: RegistryImage | BuiltImag
         ...(release !== undefined && { RELEASE: release }),
       },
       ...withoutAttestation(component),
+      // The provider's buildx ignores the provider's host, and builds on the local engine. This option uses the engine's own BuildKit.
+      ...(isOnOtherEngine(component) && { useLegacyBuilder: true }),
     },
     triggers: { context: tag },
     keepLocally: true,

@@ -7,8 +7,8 @@ import { childOptions } from "../lib/pulumi/childOptions.ts";
 import { commandOptions, ensureCommandProvider } from "../lib/pulumi/commandProvider.ts";
 import { engineOf } from "../lib/pulumi/engine.ts";
 import { labelList } from "../lib/pulumi/labels.ts";
+import { isOnOtherEngine } from "../lib/pulumi/otherEngine.ts";
 import { ownLabels } from "../lib/pulumi/ownLabels.ts";
-import { isOnOtherEngine } from "./otherEngine.ts";
 
 const FREE = new URL("free.sh", import.meta.url);
 

@@ -32,6 +32,8 @@ func alignImage(r *schema.Resource) {
 	r.Schema["build"].ConflictsWith = []string{"pull_triggers"}
 	// The engine's own builder, which this provider uses, adds no attestation in any case.
 	r.Schema["build"].Elem.(*schema.Resource).Schema["provenance"] = &schema.Schema{Type: schema.TypeString, Optional: true}
+	// This option selects the engine's own builder.
+	r.Schema["build"].Elem.(*schema.Resource).Schema["use_legacy_builder"] = &schema.Schema{Type: schema.TypeBool, Optional: true}
 }
 
 func alignVolume(r *schema.Resource) {
