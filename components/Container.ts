@@ -22,7 +22,7 @@ export type { ContainerArgs, Publish };
 
 /**
  * A container with safe defaults: no new privileges, only the listed capabilities, time to stop, and volumes that survive a
- * replacement. For the keys of a Compose file see docs/guides/from-compose.md.
+ * replacement. For a whole Compose file use {@link ComposeProject}.
  *
  * Every change is a step that the preview lists (docs/internals/container.md). If a container has lost a network, `up` reconnects it.
  *
@@ -54,12 +54,28 @@ export class Container extends pulumi.ComponentResource {
   readonly hostname: pulumi.Output<string>;
   /** The host's port for each published port, by names such as `80/tcp`. */
   readonly hostPorts: pulumi.Output<Record<string, number>>;
+  /**
+   * For `dependsOn` of a resource that waits until the container has started, and not until it is ready.
+   * @internal
+   */
+  readonly started: Promise<docker.Container>;
+  /**
+   * The container's id, known once the container has started.
+   * @internal
+   */
+  get startedId(): pulumi.Output<string> {
+    return pulumi.output(this.started.then(({ id }) => id));
+  }
 
   constructor(name: string, args: ContainerArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:Container", name, {}, componentOptions(opts, FORMER_TYPES, CONTAINER_TYPE));
     ensureCommandProvider(this, name);
 
     const inputs = containerInputs(this, args);
+    let announceStart: (container: docker.Container) => void;
+    const announcedStart = new Promise<docker.Container>((resolve) => {
+      announceStart = resolve;
+    });
     const children = declaredLater(this, async () => {
       const scene = await sceneOf({ component: this, name, inputs, opts });
       await pullImage(scene);
@@ -68,12 +84,17 @@ export class Container extends pulumi.ComponentResource {
       await warnIfPruned(scene);
       const declared = await declareContainer(scene, volumes);
       await refuseMissing(scene, declared.container);
+      announceStart(declared.container);
       await removeHolder(scene, volumes.record);
       const ready = await becomeReady(scene, args, declared, wasCutOff);
 
       const { container } = declared;
       return { scene, container, id: gated(args.job ? succeeded(container) : container.id, ready) };
     });
+
+    this.started = Promise.race([announcedStart, children.then(({ container }) => container)]);
+    // The outputs report a failure, also if no resource waits for the start.
+    this.started.catch(() => undefined);
 
     const onceReady = <T>(value: (made: Awaited<typeof children>) => pulumi.Output<T>) =>
       pulumi.output(children.then((made) => gated(value(made), made.id))) as pulumi.Output<T>;

@@ -1,5 +1,16 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { Healthcheck, Limits, Logging, Mount, NetworkPlace, Publish, SecretFile, Ulimit } from "./parts.ts";
+import type {
+  ContainerFile,
+  Device,
+  Healthcheck,
+  Limits,
+  Logging,
+  Mount,
+  NetworkPlace,
+  Publish,
+  SecretFile,
+  Ulimit,
+} from "./parts.ts";
 
 export interface ContainerArgs extends Limits {
   /** The container's name on the engine. */
@@ -15,6 +26,11 @@ export interface ContainerArgs extends Limits {
    * use `registryAuth` of `docker.Provider`.
    */
   readonly image: pulumi.Input<string>;
+  /**
+   * The container's NIS domain name.
+   * @default - none
+   */
+  readonly domainname?: pulumi.Input<string>;
   /**
    * Network to join: `bridge` is the engine's default bridge, `none` no network, `host` the host's own, `container:ID` that of
    * another container (docker-run(1), `--network`); any other value is the name of a user-defined network, such as
@@ -81,6 +97,12 @@ export interface ContainerArgs extends Limits {
    */
   readonly stayUpSec?: number;
   /**
+   * Judges readiness as Compose does: a health check counts if the container has any, and an exit with code 0 is no failure.
+   * `requiresCheck` is true if another service waits for this container's health.
+   * @internal
+   */
+  readonly likeCompose?: { readonly requiresCheck: boolean };
+  /**
    * Whether the container is a one-off job, such as a migration. It is ready when it has exited with code 0; any other
    * code fails this and every later `up` until the container is replaced. It runs again only when it is replaced.
    * @default false
@@ -91,6 +113,11 @@ export interface ContainerArgs extends Limits {
    * @default "unless-stopped"
    */
   readonly restart?: pulumi.Input<"no" | "on-failure" | "always" | "unless-stopped">;
+  /**
+   * How often the restart policy `on-failure` restarts the container.
+   * @default - no limit
+   */
+  readonly restartRetries?: pulumi.Input<number>;
   /**
    * Seconds to wait after the stop signal before killing the container. A new value applies to Pulumi at once, and to
    * `docker stop` from the next replacement on.
@@ -124,6 +151,21 @@ export interface ContainerArgs extends Limits {
    */
   readonly user?: pulumi.Input<string>;
   /**
+   * Additional groups of that user, as names or ids.
+   * @default - none
+   */
+  readonly groupAdd?: pulumi.Input<pulumi.Input<string>[]>;
+  /**
+   * Whether the command gets a terminal.
+   * @default false
+   */
+  readonly tty?: pulumi.Input<boolean>;
+  /**
+   * Whether the command's standard input stays open.
+   * @default false
+   */
+  readonly stdinOpen?: pulumi.Input<boolean>;
+  /**
    * Working directory of the command.
    * @default - the image's
    */
@@ -136,7 +178,7 @@ export interface ContainerArgs extends Limits {
   /**
    * Files with further variables, as `NAME=VALUE` lines, relative to the folder of Pulumi.yaml. Later files win, and `environment`
    * wins over all. The syntax is Compose's, but `$NAME` is not expanded; a line that Compose reads differently gets a warning
-   * (docs/guides/from-compose.md). The values are encrypted in Pulumi's state.
+   * (docs/internals/container.md). The values are encrypted in Pulumi's state.
    * @default - none
    */
   readonly envFiles?: readonly string[];
@@ -159,6 +201,51 @@ export interface ContainerArgs extends Limits {
    */
   readonly securityOpts?: pulumi.Input<pulumi.Input<string>[]>;
   /**
+   * Whether the container gets all capabilities and all devices of its host. Root in such a container is root on the host.
+   * @default false
+   */
+  readonly privileged?: pulumi.Input<boolean>;
+  /**
+   * Devices of the host that the container may use.
+   * @default - none
+   */
+  readonly devices?: readonly Device[];
+  /**
+   * The PID namespace to join: `host`, or `container:ID`.
+   * @default - a namespace of its own
+   */
+  readonly pidMode?: pulumi.Input<string>;
+  /**
+   * The IPC namespace: `private`, `shareable`, `none`, `host`, or `container:ID`.
+   * @default - the engine's setting
+   */
+  readonly ipcMode?: pulumi.Input<string>;
+  /**
+   * Name of the engine's runtime for this container, such as `runsc`.
+   * @default - the engine's default runtime
+   */
+  readonly runtime?: pulumi.Input<string>;
+  /**
+   * Size of `/dev/shm`, in MiB.
+   * @default - the engine's setting, usually 64
+   */
+  readonly shmSize?: pulumi.Input<number>;
+  /**
+   * Soft memory limit, in MiB. The kernel enforces the limit only when the host is short of memory.
+   * @default - no limit
+   */
+  readonly memoryReservation?: pulumi.Input<number>;
+  /**
+   * The container's weight when processors are scarce.
+   * @default 1024
+   */
+  readonly cpuShares?: pulumi.Input<number>;
+  /**
+   * The processors that the container may use, such as `0-2` or `0,3`.
+   * @default - all
+   */
+  readonly cpuSet?: pulumi.Input<string>;
+  /**
    * Kernel parameters of the container's namespaces, such as `net.ipv4.ip_forward`.
    * @default - none
    */
@@ -180,6 +267,11 @@ export interface ContainerArgs extends Limits {
    */
   readonly mounts?: readonly Mount[];
   /**
+   * Additional tmpfs mounts with options: for each path, options of tmpfs(5) such as `size=64m,mode=1777`.
+   * @default - none
+   */
+  readonly tmpfs?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+  /**
    * Whether anonymous volumes, such as those of the image's `VOLUME` lines, are deleted with the container. Otherwise the container
    * that replaces it gets them, and they stay when the stack is destroyed, as with Compose.
    * @default false
@@ -196,10 +288,25 @@ export interface ContainerArgs extends Limits {
    */
   readonly secrets?: readonly SecretFile[];
   /**
+   * Files that are written into the container before it starts, and that all its users can read. They need a writable container.
+   * @default - none
+   */
+  readonly files?: readonly ContainerFile[];
+  /**
    * DNS servers that the engine asks for names outside of its networks.
    * @default - the engine's
    */
   readonly dns?: pulumi.Input<pulumi.Input<string>[]>;
+  /**
+   * Search domains for the container's `/etc/resolv.conf`.
+   * @default - those of the engine's host
+   */
+  readonly dnsSearch?: pulumi.Input<pulumi.Input<string>[]>;
+  /**
+   * Options for the container's `/etc/resolv.conf`, such as `ndots:2`.
+   * @default - those of the engine's host
+   */
+  readonly dnsOptions?: pulumi.Input<pulumi.Input<string>[]>;
   /**
    * Lines for the container's `/etc/hosts`: the address of each name. `host-gateway` is the address of the engine's host.
    * @default - none

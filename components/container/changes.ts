@@ -38,7 +38,12 @@ const STICKY = [
   "user",
   "workingDir",
 ] as const;
-const TRACKED = [...MISREAD, ...STICKY];
+/**
+ * Further such inputs, which are recorded only if they are arguments. Existing programs set them with transformations, and their
+ * containers must keep their digests.
+ */
+const STICKY_ARGUMENTS = ["ipcMode", "runtime", "shmSize"] as const;
+const TRACKED = [...MISREAD, ...STICKY, ...STICKY_ARGUMENTS];
 
 type Values = Partial<pulumi.Unwrap<Pick<docker.ContainerArgs, (typeof TRACKED)[number]>>>;
 
@@ -47,7 +52,7 @@ export function digestsOf(values: Values): URLSearchParams {
   const present = (key: keyof Values) => !isEmpty(values[key]);
   return new URLSearchParams([
     ...MISREAD.filter(present).map((key): [string, string] => [key, digest(values[key], ["tests"])]),
-    ...STICKY.filter(present).map((key): [string, string] => [key, "set"]),
+    ...[...STICKY, ...STICKY_ARGUMENTS].filter(present).map((key): [string, string] => [key, "set"]),
   ]);
 }
 
@@ -72,7 +77,8 @@ export async function findChanges(
   ignored: readonly string[],
 ): Promise<Changes> {
   const { old } = scene;
-  const entries = await Promise.all(TRACKED.map((key) => valueIfKnown([key, inputs[key]] as const)));
+  const tracked = { ...inputs, ...Object.fromEntries(STICKY_ARGUMENTS.map((key) => [key, scene.inputs[key]])) };
+  const entries = await Promise.all(TRACKED.map((key) => valueIfKnown([key, tracked[key]] as const)));
   const values: Values = Object.fromEntries(entries.filter((entry) => entry !== undefined));
   const wanted = digestsOf(values);
   const labelled = labelledDigests(old);

@@ -13,6 +13,7 @@ import { healthcheckProblem, healthProbe } from "./healthProbes.ts";
 import { normal } from "./mounts.ts";
 import {
   capabilitySet,
+  type Device,
   type Mount,
   mountProblem,
   type NetworkPlace,
@@ -37,35 +38,45 @@ export function containerInputs(component: pulumi.Resource, args: ContainerArgs)
   return {
     name: args.containerName,
     hostname: args.hostname,
+    domainname: args.domainname,
     image: args.image,
     entrypoints: args.entrypoint,
     command: checked(component, args.command, commandProblem),
     user: args.user,
+    groupAdds: args.groupAdd,
+    tty: args.tty,
+    stdinOpen: args.stdinOpen,
     // As the engine stores it, or every update would replace the container.
     workingDir: checked(component, args.workingDir, workingDirProblem).apply((path) => path && normal(path)),
     envs: environmentList(component, args),
     ...networking(args),
     ports: published.apply(portList),
     dns: args.dns,
+    dnsSearches: args.dnsSearch,
+    dnsOpts: args.dnsOptions,
     hosts: args.extraHosts && pulumi.output(args.extraHosts).apply(hostList),
     volumes: mounted.apply((all) => onThisHost(component, all)).apply(volumeList),
     removeVolumes: args.removeVolumes ?? false,
-    tmpfs: mounted.apply(memoryMounts),
+    tmpfs: pulumi.all([mounted, args.tmpfs]).apply(([all, withOptions]) => memoryMounts(all, withOptions)),
     readOnly: args.readOnly,
-    uploads: args.secrets?.map(({ name, content }) => ({
-      file: `/run/secrets/${name}`,
-      content: pulumi.secret(
-        checked(component, content, (text) => (text === "" ? `secret ${name} is empty` : undefined)),
-      ),
-    })),
+    uploads: uploadList(component, args),
     capabilities: pulumi.all([args.capabilities, args.dropCapabilities]).apply(([added, dropped]) => {
       const { adds, drops } = capabilitySet(added, dropped, init);
       return adds.length + drops.length === 0 ? undefined : { adds, drops };
     }),
     securityOpts: args.securityOpts ?? ["no-new-privileges"],
+    privileged: args.privileged,
+    devices: listed(args.devices?.map(deviceInput)),
+    pidMode: args.pidMode,
+    ipcMode: args.ipcMode,
+    runtime: args.runtime,
+    shmSize: args.shmSize,
     sysctls: args.sysctls,
     ulimits: listed(args.ulimits),
     memory: args.memory,
+    memoryReservation: args.memoryReservation,
+    cpuShares: args.cpuShares,
+    cpuSet: args.cpuSet,
     cpus: args.cpus === undefined ? undefined : pulumi.interpolate`${args.cpus}`,
     logDriver: logging?.driver,
     logOpts: logging?.options,
@@ -74,6 +85,7 @@ export function containerInputs(component: pulumi.Resource, args: ContainerArgs)
     stopTimeout: args.stopGraceSec,
     destroyGraceSeconds: stopGraceSec,
     restart: args.restart ?? "unless-stopped",
+    maxRetryCount: args.restartRetries,
     ...(args.job
       ? { attach: true, logs: true, mustRun: false, restart: "no" }
       : { healthcheck: healthcheckOf(component, args) }),
@@ -108,6 +120,11 @@ function combinationProblem({
   if (args.healthcheck !== undefined && args.imageHealthcheck)
     return "expected healthcheck or imageHealthcheck, got both";
   if (readOnly === true && secrets) return "secrets need a writable container: omit readOnly";
+  if (readOnly === true && args.files) return "files need a writable container: omit readOnly";
+  const relative = args.files?.find(({ target }) => !target.startsWith("/"));
+  if (relative) return `files: expected an absolute path as target, got ${JSON.stringify(relative.target)}`;
+  const isOtherPolicy = restart === undefined || (typeof restart === "string" && restart !== "on-failure");
+  if (args.restartRetries !== undefined && isOtherPolicy) return 'restartRetries needs restart: "on-failure"';
   const mode = [args.network, ...(args.networks ?? []).map(({ name }) => name)].find(
     (name) => typeof name === "string" && isNetworkMode(name),
   );
@@ -193,12 +210,33 @@ const volumeList = (mounts: readonly pulumi.Unwrap<Mount>[]) =>
       })),
   );
 
-const memoryMounts = (mounts: readonly pulumi.Unwrap<Mount>[]) => {
-  const all = mounts.filter(({ type }) => type === "tmpfs");
-  return all.length === 0
-    ? undefined
-    : Object.fromEntries(all.map(({ target, readOnly }) => [target, readOnly ? "ro" : ""]));
-};
+function memoryMounts(mounts: readonly pulumi.Unwrap<Mount>[], withOptions: Readonly<Record<string, string>> = {}) {
+  const plain = mounts.filter(({ type }) => type === "tmpfs");
+  const all = {
+    ...Object.fromEntries(plain.map(({ target, readOnly }) => [target, readOnly ? "ro" : ""])),
+    ...withOptions,
+  };
+  return Object.keys(all).length === 0 ? undefined : all;
+}
+
+function uploadList(component: pulumi.Resource, { secrets, files }: ContainerArgs) {
+  if (!secrets && !files) return undefined;
+  const upload = (subject: string, file: string, content: pulumi.Input<string>) => ({
+    file,
+    content: pulumi.secret(checked(component, content, (text) => (text === "" ? `${subject} is empty` : undefined))),
+  });
+  return [
+    ...(secrets ?? []).map(({ name, content }) => upload(`secret ${name}`, `/run/secrets/${name}`, content)),
+    ...(files ?? []).map(({ target, content }) => upload(`file ${target}`, target, content)),
+  ];
+}
+
+/** With all fields, because the provider reads the engine's defaults back as changes. */
+const deviceInput = ({ source, target = source, permissions = "rwm" }: Device) => ({
+  hostPath: source,
+  containerPath: target,
+  permissions,
+});
 
 const hostList = (hosts: Readonly<Record<string, string>>) => Object.entries(hosts).map(([host, ip]) => ({ host, ip }));
 

@@ -37,6 +37,9 @@ type Mounted = readonly { readonly source?: string; readonly target: string }[];
 export const mountsOf = (found: Inspected | undefined): Mounted =>
   (found?.Mounts ?? []).map(({ Name, Destination }) => ({ source: Name, target: Destination }));
 
+/** Whether a volume has a name that the engine has chosen. */
+export const isAnonymous = (volume: string): boolean => /^[0-9a-f]{64}$/.test(volume);
+
 /** The anonymous volumes among a container's mounts. The second argument has the mounts that its program has declared. */
 export const anonymous = (mounts: Mounted, { volumes, tmpfs }: Mounts = {}): Volume[] =>
   mounts
@@ -45,4 +48,4 @@ export const anonymous = (mounts: Mounted, { volumes, tmpfs }: Mounts = {}): Vol
       target: normal(target),
       ofImage: !declared({ volumes }).includes(normal(target)),
     }))
-    .filter(({ source, target }) => /^[0-9a-f]{64}$/.test(source) && !isCovered({ volumes, tmpfs }, target));
+    .filter(({ source, target }) => isAnonymous(source) && !isCovered({ volumes, tmpfs }, target));

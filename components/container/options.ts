@@ -6,8 +6,11 @@ import { childOptions } from "../lib/pulumi/childOptions.ts";
  * does nothing; with `replaceOnChanges` the container is replaced.
  */
 const NEVER_IN_PLACE = ["healthcheck", "init", "tmpfs"];
-/** A new memory limit needs a new swap limit, which the engine chooses only for a new container. */
-const LIMITS = ["memory"];
+/**
+ * The engine ignores an update that removes one of these limits. A new memory limit also needs a new swap limit, which the engine
+ * chooses only for a new container.
+ */
+const LIMITS = ["memory", "memoryReservation", "cpuSet", "cpuShares"];
 /**
  * A container that failed to start. The official provider keeps it, and Pulumi would take it as running at the next
  * `up`. This is the engine's key for errors of a creation.

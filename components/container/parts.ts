@@ -70,6 +70,30 @@ export interface SecretFile {
   readonly content: pulumi.Input<string>;
 }
 
+/** A file that is written into a container. */
+export interface ContainerFile {
+  /** Absolute path inside the container. */
+  readonly target: string;
+  /** Content, in UTF-8; not empty. Encrypted in Pulumi's state. */
+  readonly content: pulumi.Input<string>;
+}
+
+/** A device of the host in a container, like `docker run --device SOURCE:TARGET:PERMISSIONS`. */
+export interface Device {
+  /** Path of the device on the engine's host. */
+  readonly source: pulumi.Input<string>;
+  /**
+   * Path of the device inside the container.
+   * @default - the same as `source`
+   */
+  readonly target?: pulumi.Input<string>;
+  /**
+   * What the container may do with the device: read (`r`), write (`w`) and create a node for it (`m`).
+   * @default "rwm"
+   */
+  readonly permissions?: pulumi.Input<string>;
+}
+
 /** Where a container's output goes, like `docker run --log-driver DRIVER --log-opt KEY=VALUE`. */
 export interface Logging {
   /**

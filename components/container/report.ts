@@ -25,7 +25,8 @@ export interface FailedStart {
 export function startReport(start: FailedStart): string {
   const { found, output, exited } = start;
   const probe = found.State.Health?.Log?.at(-1);
-  const hint = likelyCause(start);
+  // The hints name arguments that a Compose file does not have.
+  const hint = start.args.likeCompose ? undefined : likelyCause(start);
   const code = found.State.Status === "running" ? "repeatedly" : `with code ${found.State.ExitCode}`;
   return [
     exited ? `the container exited ${code} before it was ready` : "the container is not ready",

@@ -12,6 +12,12 @@ const READY_SEC = 60;
 /** All containers are inspected at the same moments, so that they share a command. */
 const POLL_MS = 500;
 
+const NO_IMAGE_CHECK = "the image has no health check: omit imageHealthcheck";
+const NO_COMPOSE_CHECK =
+  "another service waits for this service's health, but neither the service nor its image has a health check. " +
+  "Add healthcheck to the service, or use the condition service_started";
+
+const hasCompleted = ({ State }: Inspected): boolean => State.Status === "exited" && State.ExitCode === 0;
 const hasCheck = (args: ContainerArgs): boolean => args.healthcheck !== undefined || args.imageHealthcheck === true;
 const isAwaited = (args: ContainerArgs): boolean => !args.job && (hasCheck(args) || args.stayUpSec !== 0);
 
@@ -58,13 +64,14 @@ export async function startProblem(
     if (!found) return "the container is gone; pulumi up --refresh creates it again";
     const { Status, Health } = found.State;
     if (Status !== "running" || found.RestartCount !== restarts) since = Date.now();
-    if (Status === "running" && hasCheck(args) && !Health)
-      return "the image has no health check: omit imageHealthcheck";
-    const passes = hasCheck(args)
-      ? Health?.Status === "healthy"
-      : now - since >= 1000 * (args.stayUpSec ?? STAY_UP_SEC);
+    const needsHealth = args.likeCompose ? args.likeCompose.requiresCheck || Health !== undefined : hasCheck(args);
+    if (Status === "running" && needsHealth && !Health) return args.likeCompose ? NO_COMPOSE_CHECK : NO_IMAGE_CHECK;
+    const passes = needsHealth ? Health?.Status === "healthy" : now - since >= 1000 * (args.stayUpSec ?? STAY_UP_SEC);
     if (Status === "running" && passes) return undefined;
-    if (now >= end || ["exited", "dead"].includes(Status)) return report(found);
+    if (args.likeCompose && !args.likeCompose.requiresCheck && hasCompleted(found)) return undefined;
+    // Compose has no time limit: the engine ends the state `starting` after the retries of the check, which may be the image's.
+    const isPending = args.likeCompose && Health?.Status === "starting" && found.RestartCount === 0;
+    if ((now >= end && !isPending) || ["exited", "dead"].includes(Status)) return report(found);
     // Until the update ends, Pulumi shows only the first line of a message.
     if (restarts === 0 && found.RestartCount > 0)
       await pulumi.log.warn(`still waiting: ${(await report(found)).replaceAll("\n", " | ")}`, component);

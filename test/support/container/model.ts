@@ -51,7 +51,7 @@ function edited(settings: Settings, { removes, argument, value }: Step): Setting
   const choices = Object.entries(VALUES);
   const [key = "", values = []] = choices[argument % choices.length] ?? [];
   const next: Settings = { ...settings, [key]: values[value % values.length] };
-  return next.readOnly && next.secrets ? settings : next;
+  return next.readOnly && (next.secrets || next.files) ? settings : next;
 }
 
 /** The steps that may stop or start the container. */

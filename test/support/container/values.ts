@@ -13,7 +13,9 @@ export const SHARED = uniqueName("shared");
 
 /** The two containers cannot share these, or they give up the data or the running process. They have a fixed sequence instead. */
 type Fixed = "containerName" | "network" | "address" | "removeVolumes" | "job" | "imageHealthcheck";
-type Values = { readonly [Key in Exclude<keyof ContainerArgs, Fixed>]: readonly ContainerArgs[Key][] };
+/** These depend on another argument, or not every engine and provider can apply them. The tests of `ComposeProject` cover them. */
+type OfCompose = "likeCompose" | "restartRetries" | "privileged" | "runtime" | "memoryReservation";
+type Values = { readonly [Key in Exclude<keyof ContainerArgs, Fixed | OfCompose>]: readonly ContainerArgs[Key][] };
 
 /** What the model draws from. `internal` replaces the network. */
 export const VALUES: Values & { readonly internal: readonly boolean[] } = {
@@ -24,6 +26,20 @@ export const VALUES: Values & { readonly internal: readonly boolean[] } = {
     ["sleep", "9997"],
   ],
   cpus: [1, 0.55],
+  cpuSet: ["0"],
+  cpuShares: [256, 512],
+  devices: [[{ source: "/dev/null", target: "/dev/nothing" }], [{ source: "/dev/zero", permissions: "r" }]],
+  dnsOptions: [["ndots:2"]],
+  dnsSearch: [["a.test"], ["b.test"]],
+  domainname: ["example.test"],
+  files: [[{ target: "/etc/motd", content: "1" }], [{ target: "/etc/motd", content: "2" }]],
+  groupAdd: [["100"], ["100", "101"]],
+  ipcMode: ["shareable", "none"],
+  pidMode: ["host"],
+  shmSize: [32, 128],
+  stdinOpen: [true],
+  tmpfs: [{ "/scratch": "size=1m" }, { "/scratch": "size=2m" }],
+  tty: [true],
   dns: [["127.0.0.2"], []],
   dropCapabilities: [[], ["MKNOD"]],
   entrypoint: [["sh", "-c", "exec sleep 9999", ""], []],
