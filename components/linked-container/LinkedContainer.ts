@@ -2,8 +2,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { gated } from "../lib/pulumi/gated.ts";
-import { labelLines } from "../lib/pulumi/labels.ts";
 import { ownLabels } from "../lib/pulumi/ownLabels.ts";
+import { labelLines } from "../lib/util/labelLines.ts";
 
 export interface LinkedContainerArgs {
   /**

@@ -3,9 +3,9 @@ import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { foreseen, gated } from "../lib/pulumi/gated.ts";
-import { labelLines, labelLinesProblem } from "../lib/pulumi/labels.ts";
 import { ownLabels } from "../lib/pulumi/ownLabels.ts";
 import { networkNameProblem } from "../lib/util/dockerNames.ts";
+import { labelLines, labelLinesProblem } from "../lib/util/labelLines.ts";
 import { reservedProblem } from "../lib/util/ranges.ts";
 import { mtuProblem, mtuVariables } from "../overlay-network/mtu.ts";
 
@@ -34,6 +34,11 @@ export interface SwarmNetworkArgs {
    * @default true
    */
   readonly attachable?: pulumi.Input<boolean>;
+  /**
+   * Whether containers reach only each other, not the outside. They cannot publish ports through such a network.
+   * @default false
+   */
+  readonly internal?: pulumi.Input<boolean>;
   /**
    * Whether packets between hosts are encrypted (IPsec ESP). Every host's kernel needs ESP (`esp4`): without it an engine makes
    * the network all the same, and no packet arrives. So a manager or user whose kernel has none is refused.
@@ -100,8 +105,10 @@ export class SwarmNetwork extends pulumi.ComponentResource {
           ...mtuVariables(name, known.mtu, others, childOptions(opts, { parent: this })),
           LABELS: ownLabels(known.labels).apply(labelLines),
           CLUSTER: args.clusterId,
+          // Empty for false, which is also the value of networks whose state lacks the variable.
+          INTERNAL: pulumi.output(args.internal).apply((internal) => (internal ? "true" : "")),
         },
-        identity: ["NAME", "SUBNET", "ATTACHABLE", "ENCRYPTED", "MTU", "LABELS", "CLUSTER"],
+        identity: ["NAME", "SUBNET", "ATTACHABLE", "ENCRYPTED", "MTU", "LABELS", "CLUSTER", "INTERNAL"],
         determinedBy: [],
         expected: "[a-z0-9]{25}",
       },

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # An overlay network of a swarm, made on this host, a manager. Variables: NAME; SUBNET, may be empty; ATTACHABLE and ENCRYPTED,
-# true or false; MTU and OTHER_MTUS (mtu.sh); LABELS, a line each; CLUSTER, the id of the swarm.
+# true or false; MTU and OTHER_MTUS (mtu.sh); LABELS, a line each; CLUSTER, the id of the swarm; INTERNAL, true or empty.
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/overlay-network/named.sh
@@ -35,6 +35,7 @@ up() {
   set -- --driver overlay
   if [ -n "${SUBNET-}" ]; then set -- "$@" --subnet "$SUBNET"; fi
   if [ "${ATTACHABLE:?}" = true ]; then set -- "$@" --attachable; fi
+  if [ -n "${INTERNAL-}" ]; then set -- "$@" --internal; fi
   if [ "${ENCRYPTED:?}" = true ]; then set -- "$@" --opt encrypted; fi
   # shellcheck disable=SC2046 # one word a label, which has no spaces
   engine network create "$@" $(mtu_options) $(label_options) "$NAME"

@@ -11,13 +11,6 @@ export const labelList = (labels: Readonly<Record<string, string>>): { label: st
 export const labelInputs = (labels: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined) =>
   labels && pulumi.output(labels).apply(labelList);
 
-/** Labels in the form of `docker run --label-file`, sorted. */
-export const labelLines = (labels: Readonly<Record<string, string>>): string =>
-  Object.entries(labels)
-    .map(([label, value]) => `${label}=${value}`)
-    .sort()
-    .join("\n");
-
 /** Label with a hash of inputs that a refresh reads back changed. */
 export const FINGERPRINT = "dockernet.inputs";
 
@@ -35,10 +28,4 @@ export function withFingerprint(
     ...given,
     [FINGERPRINT]: createHash("sha256").update(JSON.stringify(known)).digest("hex").slice(0, 12),
   }));
-}
-
-/** Scripts split `labelLines` into words. */
-export function labelLinesProblem(labels: Readonly<Record<string, string>>): string | undefined {
-  const label = Object.entries(labels).find((each) => /\s/.test(each.join("")));
-  return label && `expected a label without spaces, got ${JSON.stringify(label)}`;
 }
