@@ -2,7 +2,19 @@
 export { BridgeNetwork, type BridgeNetworkArgs } from "./BridgeNetwork.ts";
 export { Container, type ContainerArgs, type Publish } from "./Container.ts";
 export { ClusterStoreEngine, type ClusterStoreEngineArgs } from "./cluster-store-engine/ClusterStoreEngine.ts";
-export type { Healthcheck, Limits, Logging, Mount, NetworkPlace, SecretFile, Ulimit } from "./container/parts.ts";
+export { type ComposeContainer, ComposeProject, type ComposeProjectArgs } from "./compose/ComposeProject.ts";
+export type { ComposeSource } from "./compose/readProject.ts";
+export type {
+  ContainerFile,
+  Device,
+  Healthcheck,
+  Limits,
+  Logging,
+  Mount,
+  NetworkPlace,
+  SecretFile,
+  Ulimit,
+} from "./container/parts.ts";
 export { DockerEngine, type DockerEngineArgs } from "./docker-engine/DockerEngine.ts";
 export type { DockerArchive } from "./docker-engine/source.ts";
 export { EndpointRelease, type EndpointReleaseArgs } from "./endpoint-release/EndpointRelease.ts";

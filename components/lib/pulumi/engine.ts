@@ -1,11 +1,11 @@
 import { setImmediate } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { runCommand } from "../../host-script/hostShell.ts";
-import type { Config, Inspected } from "../util/inspected.ts";
-import { inspectObjects } from "../util/inspectObjects.ts";
+import type { Config, Inspected, InspectedVolume } from "../util/inspected.ts";
+import { inspectObjects, type ObjectKind } from "../util/inspectObjects.ts";
 import { quote } from "../util/quote.ts";
 import { type Failure, TimeoutError } from "../util/run.ts";
-import { type EngineShell, engineShellOf, providerEnvironment } from "./engineShell.ts";
+import { dockerProviderOf, type EngineShell, engineShellOf, providerEnvironment } from "./engineShell.ts";
 import { ANSWER_MS, progress } from "./probing.ts";
 import { connection, perRun } from "./sdk.ts";
 
@@ -59,12 +59,29 @@ export class Engine {
     return printed.split("\n").map((line) => JSON.parse(line));
   }
 
+  /** The containers, running or not, that have all of these labels. A label is `KEY` or `KEY=VALUE`. */
+  async labelled(labels: readonly string[]): Promise<readonly Inspected[]> {
+    const filters = labels.flatMap((label) => ["--filter", `label=${label}`]);
+    const ids = await this.read(["docker", "ps", "--all", "--quiet", "--no-trunc", ...filters]);
+    return this.inspectAll(ids === "" ? [] : ids.split("\n"));
+  }
+
+  /** Those of these volumes that the engine has. */
+  volumes(names: readonly string[]): Promise<readonly InspectedVolume[]> {
+    return this.existing("volume", names);
+  }
+
+  /** The engine's system and architecture, such as `linux/amd64`. */
+  platform(): Promise<string> {
+    return this.read(["docker", "version", "--format", "{{.Server.Os}}/{{.Server.Arch}}"]);
+  }
+
   /** The last lines of both of a container's streams. The provider's `getLogs` fails on lines of certain lengths. */
   logs(id: string, lines: number): Promise<string> {
     return this.read(["sh", "-c", `docker logs --tail ${lines} ${quote(id)} 2>&1`]);
   }
 
-  private async existing<T>(kind: "container" | "image", names: readonly string[]): Promise<readonly T[]> {
+  private async existing<T>(kind: ObjectKind, names: readonly string[]): Promise<readonly T[]> {
     return JSON.parse(await inspectObjects((command) => this.read(command), kind, names));
   }
 
@@ -86,11 +103,13 @@ export class Engine {
 const engines = perRun(() => new Map<unknown, Promise<Engine | undefined>>());
 
 /** The engine of a component's provider. Undefined with mocks, if its host is gone, or if a preview does not know the host. */
-export async function engineOf(component: pulumi.Resource): Promise<Engine | undefined> {
+export async function engineOf(
+  component: pulumi.Resource,
+  provider = dockerProviderOf(component),
+): Promise<Engine | undefined> {
   if (!connection()) return undefined;
-  const provider = component.getProvider("docker:index/container:Container");
   if (!engines().has(provider)) {
-    const both = Promise.all([engineShellOf(component), providerEnvironment(component)]);
+    const both = Promise.all([engineShellOf(component, provider), providerEnvironment(component)]);
     engines().set(
       provider,
       both.then(([shell, environment]) => shell && new Engine(shell, environment)),

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
+import type { SshHost } from "../../host-script/host.ts";
 import { type HostShell, LOCAL_SHELL, sshShell } from "../../host-script/hostShell.ts";
 import { DEFAULT_ENGINE } from "../util/dockerNames.ts";
 import { commandOptions } from "./commandProvider.ts";
@@ -51,19 +52,22 @@ export function providerEnvironment(parent: pulumi.Resource): Promise<NodeJS.Pro
 }
 
 /** What the settings of a provider do not say about its host. */
-export const providerHosts = new WeakMap<
-  object,
-  { readonly gone?: boolean; readonly slowness?: pulumi.Input<number> }
->();
+export const providerHosts = new WeakMap<object, SshHost>();
+
+/** Undefined if a component uses the default provider. */
+export const dockerProviderOf = (component: pulumi.Resource): pulumi.ProviderResource | undefined =>
+  component.getProvider("docker:index/container:Container");
 
 /** The shell for a component's provider; undefined if its host is gone, or a preview does not know the provider's settings. */
-export async function engineShellOf(component: pulumi.Resource): Promise<EngineShell | undefined> {
-  // A provider has an output for each of its inputs, also for those that its class does not declare.
-  const provider = component.getProvider("docker:index/container:Container");
+export async function engineShellOf(
+  component: pulumi.Resource,
+  provider = dockerProviderOf(component),
+): Promise<EngineShell | undefined> {
   const host = provider && providerHosts.get(provider);
   if (host?.gone) return undefined;
   const names = Object.keys(SETTINGS) as (keyof Settings)[];
   const config = new pulumi.Config("docker");
+  // A provider has an output for each of its inputs, also for those that its class does not declare.
   const inputs = names.map((name) => (provider ? (provider as Settings)[name] : config.get(name)));
   const [defaults, given] = await Promise.all([
     providerEnvironment(component),

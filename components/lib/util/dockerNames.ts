@@ -30,3 +30,7 @@ export const aDriver = (name: string | undefined): string => `${name === "ipvlan
 
 /** Settings of an engine that may keep labs from working, by their names in daemon.json. */
 export type EngineSetting = "bridge" | "icc" | "bip" | "iptables" | "ip-masq" | "userns-remap";
+
+/** The labels with which Compose, and `ComposeProject`, name a container's project and service. */
+export const COMPOSE_PROJECT = "com.docker.compose.project";
+export const COMPOSE_SERVICE = "com.docker.compose.service";

@@ -2,7 +2,8 @@ import type { Failure } from "./run.ts";
 
 export type ObjectKind = "container" | "image" | "network" | "service" | "task" | "volume";
 
-const ABSENT = /no such (container|image|network|object|service|task|volume)\b|(network|service|task) \S+ not found/i;
+const ABSENT =
+  /no such (container|image|network|object|service|task|volume)\b|(network|service|task|volume) \S+ not found/i;
 
 /**
  * Returns what an engine says of objects, as a JSON array without those that are absent. Throws unless the engine accounts for each:

@@ -49,3 +49,9 @@ export interface Inspected {
     readonly Networks: Readonly<Record<string, { readonly NetworkID: string; readonly IPAddress: string }>> | null;
   };
 }
+
+export interface InspectedVolume {
+  readonly Name: string;
+  readonly Driver: string;
+  readonly Options: Readonly<Record<string, string>> | null;
+}

@@ -1,0 +1,128 @@
+import * as pulumi from "@pulumi/pulumi";
+import type { Container } from "../Container.ts";
+import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
+import { ensureCommandProvider } from "../lib/pulumi/commandProvider.ts";
+import { dockerProviderOf, providerHosts } from "../lib/pulumi/engineShell.ts";
+import { declaredLater } from "../lib/pulumi/sdk.ts";
+import { ComposeError, findCompose, HOW_TO_GET_COMPOSE } from "./command.ts";
+import { ProjectResources } from "./declare.ts";
+import { preflight } from "./preflight.ts";
+import { type ComposeSource, type Project, readProject } from "./readProject.ts";
+import type { ComposeSite, Placement } from "./sites.ts";
+
+export interface ComposeProjectArgs extends ComposeSource {
+  /**
+   * The address of the host for ports that name none. Compose uses all addresses, which is `0.0.0.0` here.
+   * @default "127.0.0.1"
+   */
+  readonly publishAddress?: pulumi.Input<string>;
+  /**
+   * The project as the lab `app` has read and placed it. The other arguments then have no effect.
+   * @internal
+   */
+  readonly placement?: Placement;
+}
+
+/** A container of a Compose project. */
+export interface ComposeContainer {
+  /** The container's id; it changes when the container is recreated. */
+  readonly containerId: string;
+  /** The container's name on the engine, such as `shop-web-1`. */
+  readonly containerName: string;
+  /** Its IPv4 address on the first of its networks, in alphabetical order; empty without a network of its own. */
+  readonly address: string;
+  /** The host's port for each published port, by names such as `80/tcp`. */
+  readonly hostPorts: Record<string, number>;
+}
+
+/**
+ * The application of a Compose file: a {@link Container} for each replica of a service, a {@link BridgeNetwork} for each network, and a
+ * {@link ServiceImage} for each image. Docker Compose 2 or newer reads the file, so it must be installed. A key that is not supported is
+ * refused before any change (docs/guides/from-compose.md).
+ *
+ * The project mounts the named volumes that `docker compose` has made, and a destroy keeps them. On a {@link RemoteEngine}, images are
+ * built on that engine, and mounted files of the project's folder are copied to its host. The values of `environment` and the contents
+ * of secrets and configs are encrypted in Pulumi's state.
+ *
+ * The outputs of a service are known once its container is ready.
+ *
+ * @example
+ * ```ts
+ * import { ComposeProject } from "dockernet";
+ *
+ * const shop = new ComposeProject("shop", { files: ["compose.yaml"] });
+ * export const { services } = shop;
+ * ```
+ */
+export class ComposeProject extends pulumi.ComponentResource {
+  /** The project's name, which begins the names of its containers, networks and volumes. */
+  readonly projectName: pulumi.Output<string>;
+  /** The container of each service, by the service's name. Of several replicas it is the first. */
+  readonly services: pulumi.Output<Record<string, ComposeContainer>>;
+  /** All containers, by their names. */
+  readonly containers: pulumi.Output<Record<string, ComposeContainer>>;
+
+  constructor(name: string, args: ComposeProjectArgs, opts?: pulumi.ComponentResourceOptions) {
+    super("dockernet:index:ComposeProject", name, {}, componentOptions(opts));
+    ensureCommandProvider(this, name);
+
+    const placement = args.placement ?? onOwnEngine(this, args, opts);
+    const { model, warnings } = placement.project;
+    for (const warning of warnings) void pulumi.log.warn(warning, this);
+
+    const outputs = declaredLater(this, async () => {
+      const checked = await preflight(this, placement).catch((error) => Promise.reject(withoutStack(error, this)));
+      const { containers } = new ProjectResources(this, name, placement, checked, opts?.dependsOn);
+      return containerOutputs(containers);
+    });
+    this.projectName = pulumi.output(model.name);
+    this.services = pulumi.output(outputs.then(({ services }) => services));
+    this.containers = pulumi.output(outputs.then(({ containers }) => containers));
+    // The state has the other outputs with each container.
+    this.registerOutputs({ projectName: this.projectName });
+  }
+}
+
+/** Reads the project, and places all services on the engine of the component's provider. */
+function onOwnEngine(
+  component: pulumi.Resource,
+  args: ComposeProjectArgs,
+  opts?: pulumi.ComponentResourceOptions,
+): Placement {
+  const project = readOrRefuse(component, args);
+  const provider = dockerProviderOf(component);
+  const site: ComposeSite = {
+    ssh: provider && providerHosts.get(provider),
+    options: childOptions(opts, {}),
+    publishAddress: args.publishAddress ?? "127.0.0.1",
+    labels: {},
+  };
+  return { project, siteOf: () => site };
+}
+
+function readOrRefuse(component: pulumi.Resource, source: ComposeSource): Project {
+  try {
+    const command = findCompose();
+    if (!command) throw new ComposeError(HOW_TO_GET_COMPOSE);
+    return readProject(source, command, process.cwd());
+  } catch (error) {
+    throw withoutStack(error, component);
+  }
+}
+
+const withoutStack = (error: unknown, component: pulumi.Resource): unknown =>
+  error instanceof ComposeError ? new pulumi.ResourceError(error.message, component, true) : error;
+
+type ContainerOutputs = Pick<Container, keyof ComposeContainer>;
+
+function containerOutputs(byService: ReadonlyMap<string, ReadonlyMap<string, Container>>) {
+  const services: Record<string, ContainerOutputs> = {};
+  const containers: Record<string, ContainerOutputs> = {};
+  for (const [service, replicas] of byService) {
+    for (const [name, { containerId, containerName, address, hostPorts }] of replicas) {
+      containers[name] = { containerId, containerName, address, hostPorts };
+      if (!Object.hasOwn(services, service)) services[service] = containers[name];
+    }
+  }
+  return { services, containers };
+}

@@ -1,0 +1,201 @@
+import * as pulumi from "@pulumi/pulumi";
+import type { ContainerArgs } from "../container/args.ts";
+import { secondsOf } from "../container/healthProbes.ts";
+import type { Mount, Publish, Ulimit } from "../container/parts.ts";
+import { COMPOSE_PROJECT, COMPOSE_SERVICE } from "../lib/util/dockerNames.ts";
+import { listed } from "../lib/util/lists.ts";
+import type { Service } from "./model.ts";
+import { bindsOf, type Project } from "./readProject.ts";
+import {
+  extraHostsOf,
+  isAwaitedAs,
+  isHealthcheckOff,
+  isJob,
+  joinedService,
+  MIB,
+  networkKeysOf,
+  publishedPortsOf,
+  restartOf,
+  sizesOf,
+} from "./services.ts";
+
+// A service of a Compose file as the arguments of a `Container`, with Compose's defaults in place of the component's.
+
+/** What a service refers to, as the resources of its host provide it. */
+export interface ServiceResources {
+  readonly image: pulumi.Input<string>;
+  /** The image's entrypoint. Only a call reads it. */
+  imageEntrypoint(): pulumi.Input<string[]>;
+  networkName(key: string): pulumi.Input<string>;
+  volumeName(key: string): pulumi.Input<string>;
+  bindSource(path: string): pulumi.Input<string>;
+  /** The id of the first container of another service. */
+  containerId(service: string): pulumi.Input<string>;
+  readonly publishAddress: pulumi.Input<string>;
+  readonly labels: Readonly<Record<string, pulumi.Input<string>>>;
+}
+
+/** Long enough to see a service fail on its settings, as `docker compose up --wait` does. */
+const STAY_UP_SEC = 1;
+
+export function containerArgs(
+  project: Project,
+  name: string,
+  service: Service,
+  resources: ServiceResources,
+): Omit<ContainerArgs, "containerName"> {
+  const sizes = sizesOf(service);
+  const extraHosts = extraHostsOf(service);
+  return {
+    image: resources.image,
+    ...processArgs(service, resources),
+    environment: environmentOf(service),
+    user: service.user,
+    groupAdd: service.group_add,
+    workingDir: service.working_dir,
+    tty: service.tty,
+    stdinOpen: service.stdin_open,
+    init: service.init ?? false,
+    stopSignal: service.stop_signal,
+    stopGraceSec:
+      service.stop_grace_period === undefined ? undefined : Math.floor(secondsOf(service.stop_grace_period)),
+    ...lifeArgs(project, name, service),
+
+    ...networkArgs(name, service, resources),
+    hostname: service.hostname,
+    domainname: service.domainname,
+    ports: publishedPorts(service, resources.publishAddress),
+    dns: service.dns,
+    dnsSearch: service.dns_search,
+    dnsOptions: service.dns_opt,
+    extraHosts: extraHosts.length > 0 ? Object.fromEntries(extraHosts) : undefined,
+
+    mounts: mountsOf(project, name, service, resources),
+    tmpfs: tmpfsOf(service),
+    files: listed(project.files.get(name)?.written),
+    readOnly: service.read_only,
+    devices: service.devices,
+    shmSize: inMib(sizes.shm_size),
+
+    capabilities: service.cap_add?.map(upperCase),
+    dropCapabilities: service.cap_drop?.map(upperCase) ?? [],
+    securityOpts: service.security_opt ?? [],
+    privileged: service.privileged,
+    pidMode: namespaceMode(service.pid, resources),
+    ipcMode: namespaceMode(service.ipc, resources),
+    runtime: service.runtime,
+    sysctls: service.sysctls,
+
+    memory: inMib(sizes.mem_limit),
+    memoryReservation: inMib(sizes.mem_reservation),
+    cpus: Number(service.deploy?.resources?.limits?.cpus ?? service.cpus) || undefined,
+    cpuShares: service.cpu_shares,
+    cpuSet: service.cpuset,
+    ulimits: ulimitsOf(service),
+    logging: service.logging,
+    labels: {
+      ...service.labels,
+      ...resources.labels,
+      [COMPOSE_PROJECT]: project.model.name,
+      [COMPOSE_SERVICE]: name,
+    },
+  };
+}
+
+const upperCase = (text: string): string => text.toUpperCase();
+const inMib = (bytes: number): number | undefined => (bytes === 0 ? undefined : bytes / MIB);
+
+/** The provider takes neither an empty entrypoint nor an empty word in a command. The whole line as the entrypoint runs the same process. */
+function processArgs({ entrypoint, command }: Service, resources: ServiceResources): Partial<ContainerArgs> {
+  const isRefused = entrypoint?.length === 0 || command?.includes("");
+  if (!isRefused) return { entrypoint: entrypoint ?? undefined, command: listed(command ?? []) };
+  const start = pulumi.output(entrypoint ?? resources.imageEntrypoint());
+  return { entrypoint: start.apply((words) => [...words, ...(command ?? [])]) };
+}
+
+function environmentOf({ environment = {} }: Service): ContainerArgs["environment"] {
+  const variables = Object.entries(environment).filter((entry): entry is [string, string] => entry[1] !== null);
+  if (variables.length === 0) return undefined;
+  return Object.fromEntries(variables.map(([key, value]) => [key, pulumi.secret(value)]));
+}
+
+function lifeArgs({ model }: Project, name: string, service: Service): Partial<ContainerArgs> {
+  if (isJob(model, name)) return { job: true };
+  const { policy, retries } = restartOf(service);
+  const common = {
+    restart: policy as ContainerArgs["restart"],
+    restartRetries: retries,
+    stayUpSec: STAY_UP_SEC,
+    likeCompose: { requiresCheck: isAwaitedAs(model, name, "service_healthy") },
+  };
+  if (isHealthcheckOff(service)) return common;
+  if (!service.healthcheck) return { ...common, imageHealthcheck: true };
+  const { test: tests = [], interval, timeout, start_period: startPeriod } = service.healthcheck;
+  return {
+    ...common,
+    healthcheck: { tests, interval, timeout, startPeriod, retries: service.healthcheck.retries || undefined },
+  };
+}
+
+function namespaceMode(mode: string | undefined, resources: ServiceResources): pulumi.Input<string> | undefined {
+  const joined = joinedService(mode);
+  return joined === undefined ? mode : pulumi.interpolate`container:${resources.containerId(joined)}`;
+}
+
+type NetworkArgs = Pick<ContainerArgs, "network" | "address" | "aliases" | "networks">;
+
+function networkArgs(name: string, service: Service, resources: ServiceResources): NetworkArgs {
+  const [first, ...others] = networkKeysOf(service).map((key) => ({
+    name: resources.networkName(key),
+    address: service.networks?.[key]?.ipv4_address,
+    aliases: [...new Set([name, ...(service.networks?.[key]?.aliases ?? [])])],
+  }));
+  if (!first) return { network: namespaceMode(service.network_mode, resources) ?? "none" };
+  return { network: first.name, address: first.address, aliases: first.aliases, networks: listed(others) };
+}
+
+function publishedPorts(service: Service, publishAddress: pulumi.Input<string>): Publish[] {
+  return publishedPortsOf(service).map(({ host_ip, published, target, protocol }) => ({
+    address: host_ip ?? publishAddress,
+    port: Number(published ?? 0),
+    containerPort: target,
+    protocol: protocol === "udp" ? "udp" : "tcp",
+  }));
+}
+
+function mountsOf(project: Project, name: string, { volumes = [] }: Service, resources: ServiceResources): Mount[] {
+  const ofVolumes = volumes
+    .filter(({ type }) => type === "volume")
+    .map(({ source, target, read_only }) => ({
+      source: source && resources.volumeName(source),
+      target,
+      readOnly: read_only,
+    }));
+  const ofPaths = bindsOf(project, name).map(
+    (bind): Mount => ({ ...bind, type: "bind", source: resources.bindSource(bind.source) }),
+  );
+  return [...ofVolumes, ...ofPaths];
+}
+
+function tmpfsOf({ tmpfs = [], volumes = [] }: Service): Record<string, string> {
+  const options: Record<string, string> = {};
+  for (const entry of tmpfs) {
+    const [path = "", ...rest] = entry.split(":");
+    options[path] = rest.join(":");
+  }
+  for (const { target, read_only, tmpfs: settings } of volumes.filter(({ type }) => type === "tmpfs")) {
+    const words: string[] = [];
+    if (read_only) words.push("ro");
+    if (settings?.size) words.push(`size=${settings.size}`);
+    if (settings?.mode) words.push(`mode=${settings.mode.toString(8)}`);
+    options[target] = words.join(",");
+  }
+  return options;
+}
+
+const ulimitsOf = ({ ulimits = {} }: Service): Ulimit[] =>
+  Object.entries(ulimits).map(([name, limit]) =>
+    typeof limit === "number"
+      ? { name, soft: limit, hard: limit }
+      : { name, soft: limit.soft ?? 0, hard: limit.hard ?? 0 },
+  );

@@ -1,0 +1,63 @@
+import { posix } from "node:path";
+import * as pulumi from "@pulumi/pulumi";
+import { HostScript, type SshHost } from "../host-script/HostScript.ts";
+import { digest } from "../lib/util/digest.ts";
+import { isWithin, type MountedFiles, mountedPaths, pathInProject } from "./mountedFiles.ts";
+import type { Project } from "./readProject.ts";
+
+/** The copies of a project's mounted files on a host. */
+export interface Copies {
+  /** The path on the host for the source of a mount. */
+  sourceOnHost(source: string): pulumi.Input<string>;
+  /** A value that changes with the files that a service mounts; undefined if the service mounts no copy. */
+  versionFor(service: string): pulumi.Output<string> | undefined;
+}
+
+/** Declares the step that copies the files. */
+export function declareCopies(
+  name: string,
+  project: Project,
+  { mounts, files }: MountedFiles,
+  host: SshHost,
+  opts: pulumi.CustomResourceOptions,
+): Copies {
+  const script = new HostScript(
+    name,
+    {
+      host,
+      script: new URL("copies.sh", import.meta.url),
+      variables: {
+        PROJECT: project.model.name,
+        MOUNTS: mounts.join("\n"),
+        FILES: files.map(({ sha256, mode, path }) => `${sha256} ${mode} ${path}`).join("\n"),
+        // A configuration file may contain a password.
+        CONTENTS: pulumi.secret(files.map(({ content }) => content.toString("base64")).join("\n")),
+      },
+      identity: ["PROJECT"],
+      determinedBy: [],
+      expected: "[0-9a-f]{16} /.+",
+    },
+    opts,
+  );
+  const printed = pulumi.unsecret(script.stdout).apply((text) => {
+    const [id = "", ...folder] = text.trim().split(" ");
+    return { id, folder: folder.join(" ") };
+  });
+  return {
+    sourceOnHost(source) {
+      const path = pathInProject(project, source);
+      return path === undefined ? source : printed.apply(({ folder }) => posix.join("/", folder, path));
+    },
+    versionFor(service) {
+      const own = mountedPaths(project, service);
+      if (own.length === 0) return undefined;
+      const mounted = files.filter(({ path }) => own.some((mount) => isWithin(mount, path)));
+      const version = printed.apply(({ id }) =>
+        digest([id, ...mounted.map(({ sha256, mode, path }) => `${sha256} ${mode} ${path}`)]),
+      );
+      // A short secret could be guessed from its hash.
+      const mountsSecret = Boolean(project.files.get(service)?.mounted.length);
+      return mountsSecret ? pulumi.secret(version) : version;
+    },
+  };
+}

@@ -1,0 +1,188 @@
+import { local } from "@pulumi/command";
+import * as docker from "@pulumi/docker";
+import * as pulumi from "@pulumi/pulumi";
+import { BridgeNetwork } from "../BridgeNetwork.ts";
+import { Container } from "../Container.ts";
+import { commandOptions } from "../lib/pulumi/commandProvider.ts";
+import type { Engine } from "../lib/pulumi/engine.ts";
+import { labelList } from "../lib/pulumi/labels.ts";
+import { unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
+import { containerArgs, type ServiceResources } from "./containerArgs.ts";
+import { type Copies, declareCopies } from "./copies.ts";
+import { projectImages } from "./images.ts";
+import type { Dependency, Model, Service } from "./model.ts";
+import type { Preflight } from "./preflight.ts";
+import { containerResource, hostSuffix, recordName } from "./record.ts";
+import { containerNames, runningServices } from "./services.ts";
+import { type ComposeSite, type Placement, placesByNetwork } from "./sites.ts";
+import { blocksOf } from "./subnets.ts";
+
+/** A label whose value changes with the copied files that a container mounts, and so replaces the container. */
+const FILES_LABEL = "dockernet.files";
+/** A label with the ids of the containers whose replacement also replaces this container: `restart: true` in `depends_on`. */
+const RESTARTS_WITH_LABEL = "dockernet.restarts-with";
+
+/** Declares the resources of a project that has passed its preflight. */
+export class ProjectResources {
+  /** The containers of each service. */
+  readonly containers = new Map<string, ReadonlyMap<string, Container>>();
+
+  private readonly component: pulumi.Resource;
+  private readonly name: string;
+  private readonly placement: Placement;
+  private readonly model: Model;
+  private readonly checked: Preflight;
+  private readonly record: pulumi.Resource;
+  private readonly imageOf: ReturnType<typeof projectImages>;
+  private readonly networks: ReadonlyMap<string, pulumi.Input<string>>;
+  private readonly copies: ReadonlyMap<ComposeSite, Copies>;
+  private readonly volumes = new Map<string, pulumi.Input<string>>();
+
+  /** `dependsOn` has the resources that come before the project. */
+  constructor(
+    component: pulumi.Resource,
+    name: string,
+    placement: Placement,
+    checked: Preflight,
+    dependsOn: pulumi.ResourceOptions["dependsOn"],
+  ) {
+    this.component = component;
+    this.name = name;
+    this.placement = placement;
+    this.model = placement.project.model;
+    this.checked = checked;
+    this.record = this.declareRecord(dependsOn);
+    this.imageOf = projectImages(component, name, this.model, this.record);
+    this.networks = this.declareNetworks();
+    this.copies = this.declareFileCopies();
+    for (const [service] of runningServices(this.model)) this.containersOf(service);
+  }
+
+  /** Everything waits for the record, so the state has the project's name before any volume exists. */
+  private optionsOn(site?: ComposeSite): pulumi.ComponentResourceOptions {
+    return pulumi.mergeOptions(site?.options, { parent: this.component, dependsOn: this.record });
+  }
+
+  /** A step that runs no command. */
+  private declareRecord(dependsOn: pulumi.ResourceOptions["dependsOn"]): pulumi.Resource {
+    const environment = { RECORD: JSON.stringify(this.checked.record) };
+    const options = { ...commandOptions(this.component), parent: this.component, dependsOn };
+    return new local.Command(recordName(this.name), { environment }, options);
+  }
+
+  private declareNetworks(): Map<string, pulumi.Input<string>> {
+    const places = [...placesByNetwork(this.model, this.placement.siteOf)];
+    return new Map(places.map(([key, sites]) => [key, this.declareNetwork(key, sites)]));
+  }
+
+  private declareNetwork(key: string, [site, ...otherSites]: readonly ComposeSite[]): pulumi.Input<string> {
+    const network = this.model.networks?.[key] ?? { name: key };
+    const resource = `${this.name}-${key}`;
+    if (network.external) return network.name;
+    if (otherSites.length > 0) {
+      if (!this.placement.overlay) throw new Error(`the network ${key} is on several hosts, which have no overlay`);
+      return this.placement.overlay(resource, network, this.optionsOn());
+    }
+    const args = {
+      networkName: network.name,
+      ...blocksOf(network),
+      internal: network.internal,
+      options: network.driver_opts,
+      labels: { ...network.labels, ...site?.labels },
+    };
+    return new BridgeNetwork(`${resource}${hostSuffix(site?.host)}`, args, this.optionsOn(site)).networkName;
+  }
+
+  private declareFileCopies(): Map<ComposeSite, Copies> {
+    const copies = new Map<ComposeSite, Copies>();
+    for (const [site, { mounted }] of this.checked.sites) {
+      if (!site.ssh || !mounted?.mounts.length) continue;
+      const options = pulumi.mergeOptions(this.optionsOn(), { dependsOn: site.options.dependsOn });
+      copies.set(site, declareCopies(`${this.name}-files`, this.placement.project, mounted, site.ssh, options));
+    }
+    return copies;
+  }
+
+  /** The engine creates a plain volume when it is first mounted. Only a volume with settings needs a resource, and no volume is ever deleted. */
+  private volumeName(key: string, site: ComposeSite): pulumi.Input<string> {
+    const { name = key, external, driver, driver_opts: driverOpts, labels } = this.model.volumes?.[key] ?? {};
+    if (external || !(driver || driverOpts || labels)) return name;
+    const resource = `${this.name}-${name}${hostSuffix(site.host)}`;
+    const known = this.volumes.get(resource);
+    if (known) return known;
+    // The engine returns an existing volume as it is. The preflight has compared the driver and its options.
+    const keep = { retainOnDelete: true, ignoreChanges: ["driver", "driverOpts", "labels"] };
+    const args = { name, driver, driverOpts, labels: labels && labelList(labels) };
+    const volume = new docker.Volume(resource, args, { ...this.optionsOn(site), ...keep });
+    this.volumes.set(resource, volume.name);
+    return volume.name;
+  }
+
+  /** Declares a service's containers at the first call, after the services that it depends on. Compose has refused cycles. */
+  private containersOf(name: string): Container[] {
+    const service = this.model.services[name];
+    // A dependency with `required: false` may belong to an inactive profile.
+    if (!service) return [];
+    const containers = this.containers.get(name) ?? this.declareService(name, service);
+    this.containers.set(name, containers);
+    return [...containers.values()];
+  }
+
+  private declareService(name: string, service: Service): Map<string, Container> {
+    const names = containerNames(this.model, name, service);
+    if (names.length === 0) return new Map();
+    const site = this.placement.siteOf(name);
+    const dependsOn = Object.entries(service.depends_on ?? {}).flatMap(([other, { condition }]) =>
+      this.containersOf(other).map((container) => whenMet(container, condition)),
+    );
+    const args = containerArgs(this.placement.project, name, service, this.resourcesFor(name, service, site));
+    const options = pulumi.mergeOptions(this.optionsOn(site), { dependsOn });
+    const declare = (containerName: string, replica: number) =>
+      new Container(containerResource(this.name, name, replica, site.host), { ...args, containerName }, options);
+    return new Map(names.map((containerName, replica) => [containerName, declare(containerName, replica)]));
+  }
+
+  private resourcesFor(name: string, service: Service, site: ComposeSite): ServiceResources {
+    const image = this.imageOf(name, service, site);
+    const copies = this.copies.get(site);
+    const filesVersion = copies?.versionFor(name);
+    const restartsWith = Object.entries(service.depends_on ?? {})
+      .filter(([, { restart }]) => restart)
+      .flatMap(([other]) => this.containersOf(other).map(({ startedId }) => startedId));
+    return {
+      image,
+      imageEntrypoint: () => entrypointOf(image, this.checked.sites.get(site)?.engine),
+      networkName: (key) => this.networks.get(key) ?? key,
+      volumeName: (key) => this.volumeName(key, site),
+      bindSource: (path) => copies?.sourceOnHost(path) ?? path,
+      containerId: (other) => this.containersOf(other)[0]?.startedId ?? other,
+      publishAddress: site.publishAddress,
+      labels: {
+        ...site.labels,
+        ...(filesVersion && { [FILES_LABEL]: filesVersion }),
+        ...(restartsWith.length > 0 && {
+          [RESTARTS_WITH_LABEL]: pulumi.all(restartsWith).apply((ids) => ids.join(",")),
+        }),
+      },
+    };
+  }
+}
+
+/** A resource for `dependsOn`, once a container meets a condition of `depends_on`. */
+async function whenMet(container: Container, condition: Dependency["condition"]): Promise<pulumi.Resource> {
+  if (condition === "service_started") return container.started;
+  // Only the outputs tell that a job has failed.
+  await valueIfKnown(container.containerId);
+  return container;
+}
+
+function entrypointOf(image: pulumi.Output<string>, engine: Engine | undefined): pulumi.Output<string[]> {
+  return image.apply(async (id) => {
+    const config = await engine?.image(id);
+    if (config) return [...(config.Entrypoint ?? [])];
+    // Mocks have no engine.
+    if (!engine) return [];
+    if (pulumi.runtime.isDryRun()) return unknown as string[];
+    throw new pulumi.RunError(`the engine does not have the image ${id}; pulumi up --refresh brings it again`);
+  });
+}

@@ -1,0 +1,51 @@
+import * as pulumi from "@pulumi/pulumi";
+import { type RegistryImage, ServiceImage } from "../ServiceImage.ts";
+import type { BuiltImage } from "../service-image/builtImage.ts";
+import type { Model, Service } from "./model.ts";
+import { hostSuffix } from "./record.ts";
+import type { ComposeSite } from "./sites.ts";
+
+interface ImagePlan {
+  /** Unique for each image of the project. */
+  readonly name: string;
+  readonly source: RegistryImage | BuiltImage;
+}
+
+/** A service may name the image that another service builds. Services with the same name and build share one image. */
+function planImage(model: Model, name: string, service: Service): ImagePlan {
+  const isBuilderOf = ({ image, build }: Service) =>
+    build !== undefined &&
+    image === service.image &&
+    (!service.build || JSON.stringify(build) === JSON.stringify(service.build));
+  const shared =
+    service.image === undefined ? undefined : Object.entries(model.services).find(([, other]) => isBuilderOf(other));
+  const [builder, { build, image }] = shared ?? [name, service];
+  // In the names of steps, a host follows the @.
+  if (!build) return { name: `image-${image?.replace("@", "-")}`, source: { reference: image ?? "" } };
+  const repository = image?.replace(/:[^:/]+$/, "") ?? `${model.name}-${builder}`.toLowerCase();
+  const { context, dockerfile, target, args: buildArgs } = build;
+  return { name: `build-${builder}`, source: { repository, context, dockerfile, target, buildArgs } };
+}
+
+/** Returns a function that gives the id of a service's image on a site. It declares each image once, at its first use. */
+export function projectImages(component: pulumi.Resource, name: string, model: Model, dependsOn: pulumi.Resource) {
+  const ids = new Map<string, pulumi.Output<string>>();
+  const once = (resource: string, declare: (resource: string) => pulumi.Output<string>) => {
+    const id = ids.get(resource) ?? declare(resource);
+    ids.set(resource, id);
+    return id;
+  };
+  return (serviceName: string, service: Service, site: ComposeSite): pulumi.Output<string> => {
+    const plan = planImage(model, serviceName, service);
+    const { source } = plan;
+    const own = { parent: component, dependsOn };
+    const resourceOnSite = `${name}-${plan.name}${hostSuffix(site.host)}`;
+    const { copyImage } = site;
+    if (!copyImage) {
+      const options = pulumi.mergeOptions(site.options, own);
+      return once(resourceOnSite, (resource) => new ServiceImage(resource, { source }, options).imageId);
+    }
+    const local = once(`${name}-${plan.name}`, (resource) => new ServiceImage(resource, { source }, own).imageId);
+    return once(resourceOnSite, (resource) => copyImage(resource, local, own));
+  };
+}

@@ -1,0 +1,163 @@
+// The output of `compose config --format json`, as far as it is supported (keys.ts). All short forms are expanded, and paths are absolute.
+
+type Strings = Readonly<Record<string, string>>;
+/** Compose prints some numbers as strings. */
+export type Numeric = number | string;
+
+export interface Model {
+  readonly name: string;
+  readonly services: Readonly<Record<string, Service>>;
+  readonly networks?: Readonly<Record<string, Network>>;
+  readonly volumes?: Readonly<Record<string, Volume>>;
+  readonly secrets?: Readonly<Record<string, FileSource>>;
+  readonly configs?: Readonly<Record<string, FileSource>>;
+}
+
+export interface Service {
+  readonly build?: Build;
+  readonly cap_add?: string[];
+  readonly cap_drop?: string[];
+  readonly command?: string[] | null;
+  readonly configs?: readonly FileUse[];
+  readonly container_name?: string;
+  readonly cpu_shares?: number;
+  readonly cpus?: Numeric;
+  readonly cpuset?: string;
+  readonly depends_on?: Readonly<Record<string, Dependency>>;
+  readonly deploy?: Deploy;
+  readonly devices?: readonly { readonly source: string; readonly target?: string; readonly permissions?: string }[];
+  readonly dns?: string[];
+  readonly dns_opt?: string[];
+  readonly dns_search?: string[];
+  readonly domainname?: string;
+  readonly entrypoint?: string[] | null;
+  /** Null for a variable that is only passed through, and is not set. */
+  readonly environment?: Readonly<Record<string, string | null>>;
+  readonly expose?: readonly string[];
+  /** Each is `NAME=ADDRESS`. */
+  readonly extra_hosts?: readonly string[];
+  readonly group_add?: string[];
+  readonly healthcheck?: Healthcheck;
+  readonly hostname?: string;
+  readonly image?: string;
+  readonly init?: boolean;
+  readonly ipc?: string;
+  readonly labels?: Strings;
+  readonly links?: readonly string[];
+  readonly logging?: { readonly driver?: string; readonly options?: Strings };
+  readonly mem_limit?: Numeric;
+  readonly mem_reservation?: Numeric;
+  readonly network_mode?: string;
+  readonly networks?: Readonly<Record<string, { readonly aliases?: string[]; readonly ipv4_address?: string } | null>>;
+  readonly pid?: string;
+  readonly platform?: string;
+  readonly ports?: readonly Port[];
+  readonly privileged?: boolean;
+  readonly pull_policy?: string;
+  readonly read_only?: boolean;
+  readonly restart?: string;
+  readonly runtime?: string;
+  readonly scale?: number;
+  readonly secrets?: readonly FileUse[];
+  readonly security_opt?: string[];
+  readonly shm_size?: Numeric;
+  readonly stdin_open?: boolean;
+  readonly stop_grace_period?: string;
+  readonly stop_signal?: string;
+  readonly sysctls?: Strings;
+  /** Each is `PATH` or `PATH:OPTIONS`. */
+  readonly tmpfs?: readonly string[];
+  readonly tty?: boolean;
+  readonly ulimits?: Readonly<Record<string, number | { readonly soft?: number; readonly hard?: number }>>;
+  readonly user?: string;
+  readonly volumes?: readonly ServiceMount[];
+  readonly working_dir?: string;
+}
+
+export interface Build {
+  readonly context: string;
+  readonly dockerfile?: string;
+  readonly target?: string;
+  readonly args?: Strings;
+}
+
+export interface Dependency {
+  readonly condition: "service_started" | "service_healthy" | "service_completed_successfully";
+  readonly restart?: boolean;
+  readonly required?: boolean;
+}
+
+interface Deploy {
+  readonly mode?: string;
+  readonly replicas?: number;
+  readonly resources?: {
+    readonly limits?: { readonly cpus?: Numeric; readonly memory?: Numeric };
+    readonly reservations?: { readonly memory?: Numeric };
+  };
+  readonly restart_policy?: { readonly condition?: string; readonly max_attempts?: number };
+}
+
+interface Healthcheck {
+  readonly test?: string[];
+  readonly interval?: string;
+  readonly timeout?: string;
+  readonly retries?: number;
+  readonly start_period?: string;
+  readonly disable?: boolean;
+}
+
+export interface Port {
+  readonly target: number;
+  /** A port, or a range from which the engine chooses. */
+  readonly published?: Numeric;
+  readonly host_ip?: string;
+  readonly protocol?: string;
+}
+
+export interface ServiceMount {
+  readonly type: string;
+  /** The key of a volume, or a path. */
+  readonly source?: string;
+  readonly target: string;
+  readonly read_only?: boolean;
+  readonly bind?: { readonly create_host_path?: boolean };
+  readonly tmpfs?: { readonly size?: Numeric; readonly mode?: number };
+}
+
+/** A secret or a config, as a service uses it. */
+export interface FileUse {
+  readonly source: string;
+  readonly target?: string;
+}
+
+/** The definition of a secret or a config. */
+export interface FileSource {
+  readonly file?: string;
+  readonly environment?: string;
+  readonly content?: string;
+}
+
+export interface Network {
+  readonly name: string;
+  readonly driver?: string;
+  readonly driver_opts?: Strings;
+  readonly enable_ipv6?: boolean;
+  readonly external?: boolean;
+  readonly internal?: boolean;
+  readonly ipam?: { readonly driver?: string; readonly config?: readonly Pool[] };
+  readonly labels?: Strings;
+}
+
+export interface Pool {
+  readonly subnet?: string;
+  readonly gateway?: string;
+  readonly ip_range?: string;
+}
+
+export interface Volume {
+  readonly name: string;
+  readonly driver?: string;
+  readonly driver_opts?: Strings;
+  readonly external?: boolean;
+  readonly labels?: Strings;
+}

@@ -1,0 +1,123 @@
+import { existsSync, realpathSync, statSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import { type ComposeCall, type ComposeCommand, ComposeError, composeConfig } from "./command.ts";
+import { unsupportedKeys } from "./keys.ts";
+import type { Model } from "./model.ts";
+import { type Bind, type ServiceFiles, serviceFiles } from "./serviceFiles.ts";
+import { replicasOf, runningServices } from "./services.ts";
+import { unsupportedValues } from "./values.ts";
+import { isAboutUnsetVariable, unsetVariables, variablesOfFiles } from "./variables.ts";
+
+export const MOST_CONTAINERS = 500;
+const MOST_SHOWN_PROBLEMS = 20;
+
+/** Which project to read: the options of `docker compose`. */
+export interface ComposeSource {
+  /** The Compose files, absolute or relative to the folder of Pulumi.yaml. Later files override earlier files, as with `--file`. */
+  readonly files: readonly string[];
+  /**
+   * The project's name, which begins the names of its containers, networks and volumes. Another name means other, empty volumes, so
+   * the name may change only with this argument.
+   * @default - as in Compose: `COMPOSE_PROJECT_NAME`, the key `name`, or the name of the first file's folder
+   */
+  readonly projectName?: string;
+  /**
+   * The profiles whose services run, in addition to the services without a profile.
+   * @default - those in `COMPOSE_PROFILES`
+   */
+  readonly profiles?: readonly string[];
+  /**
+   * Files with the variables for `${NAME}` in the Compose files, as with `--env-file`.
+   * @default - `.env` beside the first Compose file
+   */
+  readonly envFiles?: readonly string[];
+}
+
+/** A Compose project in which everything is supported. */
+export interface Project {
+  readonly model: Model;
+  /** The folder of the first file. */
+  readonly folder: string;
+  /** True if the source gives the project's name. */
+  readonly isNamed: boolean;
+  /** The secrets and configs of each service that has containers. */
+  readonly files: ReadonlyMap<string, ServiceFiles>;
+  readonly warnings: readonly string[];
+}
+
+/** Lets Compose read a project. Throws a ComposeError that lists all that is not supported. Relative paths start at `base`. */
+export function readProject(source: ComposeSource, command: ComposeCommand, base: string): Project {
+  const files = source.files.map((file) => regularFile("files", resolve(base, file)));
+  const envFiles = (source.envFiles ?? []).map((file) => regularFile("envFiles", resolve(base, file)));
+  if (files[0] === undefined) throw new ComposeError("files: expected at least one Compose file");
+  const folder = dirname(files[0]);
+  const options = [
+    ...files.map((file) => `--file=${file}`),
+    ...envFiles.map((file) => `--env-file=${file}`),
+    ...(source.profiles ?? []).map((profile) => `--profile=${profile}`),
+    ...(source.projectName === undefined ? [] : [`--project-name=${source.projectName}`]),
+  ];
+  const call: ComposeCall = { command, options, folder };
+  const { json, warnings } = composeConfig(call);
+  const model: Model = { services: {}, ...JSON.parse(json) };
+  refuse(sizeProblems(model));
+  refuse([...unsetVariables(call, warnings), ...unsupportedKeys(model)]);
+
+  const variables = variablesOfFiles(call, model);
+  const ofServices = runningServices(model).map(
+    ([name, service]) => [name, serviceFiles(model, service, variables)] as const,
+  );
+  const fileProblems = ofServices.flatMap(([name, { problems }]) =>
+    problems.map((problem) => `services.${name}.${problem}`),
+  );
+  refuse([...unsupportedValues(model), ...fileProblems]);
+  return {
+    model,
+    folder,
+    isNamed: source.projectName !== undefined,
+    files: new Map(ofServices),
+    warnings: [...warnings.filter((warning) => !isAboutUnsetVariable(warning)), ...unlistedOverrides(files)],
+  };
+}
+
+/** Throws a ComposeError with these problems, if there are any. */
+export function refuse(problems: readonly string[]): void {
+  if (problems.length === 0) return;
+  const shown = problems.slice(0, MOST_SHOWN_PROBLEMS).map((problem) => problem.replaceAll(/(?!\n)\p{Cc}|<\{%/gu, ""));
+  const hidden = problems.length - shown.length;
+  throw new ComposeError([...shown, ...(hidden > 0 ? [`and ${hidden} more problems`] : [])].join("\n"));
+}
+
+/** Compose would wait for ever on a pipe. */
+function regularFile(argument: string, path: string): string {
+  if (!statSync(path, { throwIfNoEntry: false })?.isFile()) refuse([`${argument}: there is no file ${path}`]);
+  return path;
+}
+
+function sizeProblems(model: Model): string[] {
+  const count = runningServices(model).reduce((sum, [, service]) => sum + replicasOf(service), 0);
+  if (count <= MOST_CONTAINERS) return [];
+  return [
+    `services: expected at most ${MOST_CONTAINERS} containers, got ${count}. Split the project, or lower its replicas`,
+  ];
+}
+
+/** `docker compose` without `--file` also reads an override file, so a user may expect its settings. */
+function unlistedOverrides([first = "", ...others]: readonly string[]): string[] {
+  const stem = /^((?:docker-)?compose)\.ya?ml$/.exec(basename(first))?.[1];
+  if (stem === undefined) return [];
+  const listed = others.map((file) => realpathSync(file));
+  return ["yaml", "yml"]
+    .map((extension) => join(dirname(first), `${stem}.override.${extension}`))
+    .filter((file) => existsSync(file) && !listed.includes(realpathSync(file)))
+    .map((file) => `${file} is not read. Add it to files if you want its settings`);
+}
+
+/** The paths that a service mounts, with those of its secrets and configs. */
+export function bindsOf({ model, files }: Project, service: string): Bind[] {
+  const binds = (model.services[service]?.volumes ?? []).filter(({ type }) => type === "bind");
+  return [
+    ...binds.map(({ source = "", target, read_only = false }) => ({ source, target, readOnly: read_only })),
+    ...(files.get(service)?.mounted ?? []),
+  ];
+}

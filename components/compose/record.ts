@@ -1,0 +1,177 @@
+import { childUrn, nameIn } from "../lib/util/urn.ts";
+import { ComposeError } from "./command.ts";
+import { bindsOf, type Project } from "./readProject.ts";
+import { containerNames, namedVolumesOf, runningServices } from "./services.ts";
+
+// What a project stores about itself, and the changes that this record forbids because a service would start without its data.
+
+export const PROJECT_TYPE = "dockernet:index:ComposeProject";
+const COMMAND_TYPE = "command:local:Command";
+
+export interface RecordedService {
+  /** The name of the service's host, in a lab. */
+  readonly host?: string | undefined;
+  /** Identifies the machine behind that name. */
+  readonly machine?: string | undefined;
+  /** The named volumes that the service mounts. */
+  readonly volumes: readonly string[];
+  /** The paths in the container at which the service can write to its host. */
+  readonly writablePaths: readonly string[];
+  readonly containers: readonly string[];
+  /** The host ports that the file names, as `PORT/PROTOCOL`. */
+  readonly ports: readonly string[];
+}
+
+/** Unknown keys are ignored, because a later release may add some. */
+export interface ProjectRecord {
+  readonly projectName: string;
+  readonly services: Readonly<Record<string, RecordedService>>;
+}
+
+/** Where a service runs. */
+export type PlaceOf = (service: string) => Pick<RecordedService, "host" | "machine">;
+
+/** A resource of the state. */
+interface Stored {
+  readonly urn: string;
+  readonly outputs?: Readonly<Record<string, unknown>> | undefined;
+}
+
+export const recordName = (component: string): string => `${component}-record`;
+
+/** The name of a container's resource. It has the host, so a service that moves starts on its new host before it stops on the old one. */
+export const containerResource = (
+  component: string,
+  service: string,
+  replica: number,
+  host: string | undefined,
+): string => `${component}-${service}-${replica + 1}${hostSuffix(host)}`;
+
+export const hostSuffix = (host: string | undefined): string => (host === undefined ? "" : `-${host}`);
+
+export function recordOf(project: Project, placeOf: PlaceOf): ProjectRecord {
+  const { model } = project;
+  const services = runningServices(model).map(([name, service]): [string, RecordedService] => {
+    const { host, machine } = placeOf(name);
+    const fixedPorts = (service.ports ?? []).filter(({ published }) => Number(published) > 0);
+    const writableBinds = bindsOf(project, name).filter(({ readOnly }) => !readOnly);
+    return [
+      name,
+      {
+        host,
+        machine,
+        volumes: [...namedVolumesOf(model, service).values()],
+        writablePaths: writableBinds.map(({ target }) => target).filter((target) => !target.endsWith(".sock")),
+        containers: containerNames(model, name, service),
+        ports: fixedPorts.map(({ published, protocol = "tcp" }) => `${published}/${protocol}`),
+      },
+    ];
+  });
+  return { projectName: model.name, services: Object.fromEntries(services) };
+}
+
+/** What the state has of a project. */
+export interface LastUp {
+  readonly record: ProjectRecord;
+  /** Whether a service's containers have anonymous volumes. */
+  hasAnonymousVolumes(service: string): boolean;
+  /** The named volumes of the services that have been ready. The engine has created these volumes. */
+  readonly usedVolumes: readonly string[];
+}
+
+/** `urns` are those that the component may have. Undefined before the first `up`; throws if the record is unreadable. */
+export function lastUpOf(urns: readonly string[], state: readonly Stored[]): LastUp | undefined {
+  const variablesOf = (urn: string) =>
+    state.find((resource) => resource.urn === urn)?.outputs?.environment as Record<string, unknown> | undefined;
+  const recordAt = (urn: string) => variablesOf(childUrn(urn, COMMAND_TYPE, recordName(nameIn(urn))));
+  const component = urns.find(recordAt);
+  if (component === undefined) return undefined;
+  const record = parseRecord(recordAt(component)?.RECORD);
+  // Unlike a container, its steps stay in the state if the container is removed and the state is refreshed.
+  const stepOf = (service: string, step: string): string => {
+    const name = containerResource(nameIn(component), service, 0, record.services[service]?.host);
+    return childUrn(childUrn(component, "dockernet:index:Container", name), COMMAND_TYPE, `${name}-${step}`);
+  };
+  const hasBeenReady = (service: string) => state.some(({ urn }) => urn === stepOf(service, "ready"));
+  return {
+    record,
+    hasAnonymousVolumes: (service) => (variablesOf(stepOf(service, "volumes"))?.VOLUMES ?? "[]") !== "[]",
+    usedVolumes: Object.entries(record.services).flatMap(([name, { volumes }]) => (hasBeenReady(name) ? volumes : [])),
+  };
+}
+
+function parseRecord(text: unknown): ProjectRecord {
+  const isList = (value: unknown) => Array.isArray(value);
+  try {
+    const record: ProjectRecord = JSON.parse(text as string);
+    const lists = Object.values(record.services).flatMap((each) => [
+      each.volumes,
+      each.writablePaths,
+      each.containers,
+      each.ports,
+    ]);
+    if (typeof record.projectName === "string" && lists.every(isList)) return record;
+  } catch {
+    // Reported below.
+  }
+  throw new ComposeError(
+    "the state's record of the Compose project cannot be read, so nothing was changed. If a newer dockernet wrote the state, " +
+      "upgrade dockernet. If the state was edited, import the original with pulumi stack import",
+  );
+}
+
+/** The changes since the last `up` that must not be made. */
+export function changeProblems(project: Project, now: ProjectRecord, last: LastUp | undefined): string[] {
+  if (!last) return [];
+  const was = last.record.projectName;
+  if (was !== now.projectName && !project.isNamed) {
+    return [
+      `the project's name would change from ${was} to ${now.projectName}, and its services would start with new, empty volumes. ` +
+        `Set projectName to ${was} to keep the data, or to ${now.projectName} to start anew`,
+    ];
+  }
+  return Object.entries(now.services).flatMap(([name, service]) => [
+    ...moveProblems(name, service, last),
+    ...successorProblems(name, service, now, last.record),
+  ]);
+}
+
+function moveProblems(name: string, service: RecordedService, last: LastUp): string[] {
+  const elsewhere = Object.entries(last.record.services).filter(([, { machine }]) => machine !== service.machine);
+  for (const [formerName, former] of elsewhere) {
+    const data = former.volumes
+      .filter((volume) => service.volumes.includes(volume))
+      .map((volume) => `the volume ${volume}`);
+    if (formerName === name) {
+      const paths = former.writablePaths.filter((path) => service.writablePaths.includes(path));
+      data.push(...paths.map((path) => `the writable mount ${path}`));
+      if (last.hasAnonymousVolumes(name)) data.push("an anonymous volume");
+    }
+    if (data.length === 0) continue;
+    const [from, to] = [former.machine ?? "this host", service.machine ?? "this host"];
+    return [
+      `services.${name}: would move from ${from} to ${to} without its data: ${data.join(", ")}. Keep the service on its host, ` +
+        "mark a mount that has no data with :ro, or move the data as in docs/guides/from-compose.md#moving-a-service-with-data",
+    ];
+  }
+  return [];
+}
+
+/** Pulumi creates before it deletes, so a new service cannot take a name or a port from a service that leaves in the same update. */
+function successorProblems(name: string, service: RecordedService, now: ProjectRecord, last: ProjectRecord): string[] {
+  const stays = (other: string) =>
+    Object.hasOwn(now.services, other) && now.services[other]?.machine === service.machine;
+  const leaving = Object.entries(last.services).filter(
+    ([other, { machine }]) => machine === service.machine && !stays(other),
+  );
+  return leaving.flatMap(([formerName, former]) => {
+    const container = service.containers.find((each) => former.containers.includes(each));
+    const port = service.ports.find((each) => former.ports.includes(each));
+    if (container === undefined && port === undefined) return [];
+    const taken = container === undefined ? `the host port ${port}` : `the container name ${container}`;
+    return (
+      `services.${name}: needs ${taken}, which the service ${formerName} has until the end of this update. ` +
+      `Run one update with scale: 0 for ${name}, then remove that key`
+    );
+  });
+}

@@ -1,0 +1,10 @@
+import type { Blocks } from "../network/pools.ts";
+import type { Network } from "./model.ts";
+
+/** The subnets of a network, as `BridgeNetwork` takes them. */
+export function blocksOf({ ipam }: Network): Blocks {
+  const pools = ipam?.config ?? [];
+  const ipv4 = pools.find(({ subnet }) => !subnet?.includes(":"));
+  const ipv6 = pools.find(({ subnet }) => subnet?.includes(":"));
+  return { subnet: ipv4?.subnet, gateway: ipv4?.gateway, ipRange: ipv4?.ip_range, ipv6: ipv6?.subnet };
+}
