@@ -7,7 +7,7 @@ import { errorTail, run } from "../components/lib/util/run.ts";
 import { cacheFolder } from "../toolchain/cache.ts";
 import { which } from "../toolchain/run.ts";
 import { SetupError } from "../toolchain/step.ts";
-import { VERSIONS } from "../toolchain/versions.ts";
+import { COMPOSE_VERSION, VERSIONS } from "../toolchain/versions.ts";
 import { editedModules } from "./edited.ts";
 import { EDITS } from "./edits.ts";
 
@@ -53,6 +53,13 @@ export const GO_PROGRAMS: readonly GoProgram[] = [
   { name: "python-sdk", ...SHARED, package: "./python-sdk", binary: "pulumi-python-sdk" },
   { name: "docker", ...SHARED, package: "./docker", binary: "pulumi-resource-docker" },
   { name: "command", ...SHARED, package: "./command", binary: "pulumi-resource-command" },
+  {
+    name: "compose",
+    folder: "offline/compose",
+    package: "github.com/docker/compose/v5/cmd",
+    binary: "docker-compose",
+    ldflags: `-X github.com/docker/compose/v5/internal.Version=v${COMPOSE_VERSION}`,
+  },
   { name: "linearizable", folder: "test/support/etcd/linearizable", package: ".", binary: "linearizable" },
 ];
 

@@ -23,6 +23,8 @@ export const PROJECT_NAME = "dockernet";
 /** Folder for data of this checkout on this machine: state, passphrase, and the set-up's results. */
 export const OWN = join(PROJECT, ".dockernet");
 export const PASSPHRASE = join(OWN, "passphrase");
+/** Where the set-up puts Docker Compose if the machine has none. */
+export const OWN_COMPOSE = join(OWN, "bin", "docker-compose");
 
 /** What the project's commands need to know about the machine. */
 export interface Machine {

@@ -6,3 +6,6 @@ export const VERSIONS = {
   docker: manifest.devDependencies["@pulumi/docker"],
   command: manifest.devDependencies["@pulumi/command"],
 };
+
+/** As in offline/compose/go.mod. */
+export const COMPOSE_VERSION = "5.5.1";

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import * as z from "zod";
+import { compose } from "../../toolchain/compose.ts";
 import { OWN, PROJECT } from "../../toolchain/environment.ts";
 import { INTERRUPTED, interruption } from "../../toolchain/interruption.ts";
 import { setUp } from "../../toolchain/machine.ts";
@@ -43,7 +44,8 @@ await main(async () => {
   let toolchain: string | undefined;
 
   for (const phase of phasesOf(selected)) {
-    if (!phase.isStatic) toolchain ??= await setUp(["curl", "nft", "python3", "shfmt", "tcpdump"]).then(toolchainHere);
+    if (!phase.isStatic)
+      toolchain ??= await setUp(["curl", "nft", "python3", "shfmt", "tcpdump"], [compose]).then(toolchainHere);
     const results = resultsIn(RESULTS, { source, toolchain: toolchain ?? "static" }, mode);
     const due = phase.names.filter(results.isDue);
     shown.push(...phase.names.filter((name) => !due.includes(name)).flatMap((name) => results.kept(name) ?? []));

@@ -48,7 +48,7 @@ fi
 # shellcheck source=toolchain/commands/engine.sh
 . "$root/toolchain/commands/engine.sh"
 
-PATH=$DOCKERNET_PATH:$root/node_modules/.bin:$PATH
+PATH=$DOCKERNET_PATH:$own/bin:$root/node_modules/.bin:$PATH
 # After the CLI's folder is added, because that may have an older node, as /usr/local/bin does.
 # shellcheck source=toolchain/commands/node.sh
 . "$root/toolchain/commands/node.sh"

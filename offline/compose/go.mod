@@ -1,4 +1,4 @@
-module dockernet/bench/compose
+module dockernet/offline/compose
 
 go 1.26.3
 
