@@ -2,6 +2,7 @@ import { usesLocalEngine } from "../stacks/settings/hostNeeds.ts";
 import { usesThisHost } from "../stacks/settings/placement.ts";
 import { mayStillCopy, withRecordedImages } from "../stacks/settings/recordedImages.ts";
 import type { Config } from "../stacks/settings/resolved.ts";
+import { compose } from "../toolchain/compose.ts";
 import { setUp, setUpClient } from "../toolchain/machine.ts";
 import { say } from "../toolchain/step.ts";
 import { VM_TOOLS } from "../toolchain/tools.ts";
@@ -22,10 +23,12 @@ export async function setUpFor(environment: string): Promise<void> {
     return "config" in checked ? checked.config : undefined;
   };
   const given = validConfig();
+  // From the raw setting, because the settings of hosts cannot be validated before ssh is installed.
+  const steps = /"app"/.test(values.labs ?? "") ? [compose] : [];
   if (values.hosts === undefined || (given && needsMoreThanSsh(given))) {
-    return setUp(given && onVms(given) ? VM_TOOLS : []);
+    return setUp(given && onVms(given) ? VM_TOOLS : [], steps);
   }
-  await setUpClient();
+  await setUpClient(steps);
 
   // Reading the settings of hosts takes ssh, and reading the state takes Pulumi.
   const config = given ?? validConfig();

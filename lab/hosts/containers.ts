@@ -1,5 +1,6 @@
 import { posix } from "node:path";
 import * as z from "zod";
+import { COMPOSE_SERVICE } from "../../components/lib/util/dockerNames.ts";
 import { labelled } from "./labels.ts";
 import { readJson } from "./readJson.ts";
 
@@ -164,9 +165,6 @@ export const publishedPorts = (
     return own === protocol ? { address, port: Number(port), inside: Number(inside) } : [];
   });
 
-export const COMPOSE_SERVICE = "com.docker.compose.service";
-export const COMPOSE_PROJECT = "com.docker.compose.project";
-
 /** The name that clients should use: that of its Compose service, which outlives the container. */
 export function serviceName(container: Container): string {
   const aliases = Object.values(container.details.aliases).flat();
@@ -211,3 +209,7 @@ export const ownContainers = (all: ReadonlyMap<string, Container>, labels: Conta
 /** Whether a container runs, and how healthy it is where it has a health check, in a word. */
 export const statusOf = ({ running, health }: Pick<Container, "running" | "health">): string =>
   running ? health.replace("-", "running") : "stopped";
+
+/** Whether a container has run, and has exited with code 0. */
+export const hasCompleted = ({ running, details }: Container): boolean =>
+  !running && !details.isRestarting && details.started > 0 && details.exitCode === 0;

@@ -19,6 +19,14 @@ const Placed = z.strictObject({ container: z.string(), on: z.string() });
 
 /** A fact about a running environment that `lab verify` can prove from outside, or find broken. Each kind has a probe in lab/verify/checks/kinds. */
 export const Check = z.discriminatedUnion("kind", [
+  kind("answers", {
+    container: z.string(),
+    on,
+    /** A TCP port of the container, which must answer wherever its host publishes it. */
+    port: z.int(),
+    /** Where the host reaches that port, unless the engine chooses. */
+    outside: z.strictObject({ address: z.string(), port: z.int() }).optional(),
+  }),
   kind("attached", {
     container: z.string(),
     on,
@@ -140,6 +148,12 @@ export const Check = z.discriminatedUnion("kind", [
     on: z.string(),
     /** Client URL of every member, by name. As the host sees it, all of them are members and a quorum answers. */
     members: z.record(z.string(), z.string()),
+  }),
+  kind("ready", {
+    container: z.string(),
+    on,
+    /** True if the container also passes once it has exited with code 0. */
+    isOneOff: z.boolean(),
   }),
   kind("shared", {
     network: z.string(),

@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Check } from "../checks/kinds.ts";
 import { checkOn } from "../checks/onHost.ts";
 import { checksOf, type LabOutputs } from "../checks/schema.ts";
+import { buildApp } from "../labs/app/build.ts";
 import { buildBridge } from "../labs/bridge/build.ts";
 import { buildCounter } from "../labs/counter/build.ts";
 import { buildEtcd } from "../labs/etcd/build.ts";
@@ -37,6 +38,7 @@ const BUILDS: { readonly [L in LabName]: Build<L> } = {
   macvlan: buildMacvlan,
   swarm: buildSwarm,
   etcd: buildEtcd,
+  app: buildApp,
 };
 
 interface Built extends LabOutputs {

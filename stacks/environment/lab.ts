@@ -5,6 +5,7 @@ import { IN_A_LAB } from "../../components/container/labDefaults.ts";
 import { isEngineNetwork } from "../../components/lib/util/dockerNames.ts";
 import { objectName, ownerLabels } from "../../components/lib/util/identity.ts";
 import type { RemoteEngine } from "../../components/RemoteEngine.ts";
+import type { SwarmNetworkArgs } from "../../components/swarm-network/SwarmNetwork.ts";
 import { withAliasesOutsideLab } from "../compat/firstRelease.ts";
 import { LAB_TYPE, type LabName } from "../labs/index.ts";
 import { type ContainerPart, containerPart, networkPart, publishPart, type TopologyPart } from "../topology/parts.ts";
@@ -38,6 +39,15 @@ export interface Overlay extends Network {
   readonly spareAddress?: (index: number) => string;
   /** The container on a host that a newcomer must depend on, so that a destroy does not remove both at once. */
   readonly lastJoinedOn: (host: string) => Container | undefined;
+  /**
+   * Declares another network across the same hosts, and returns its name.
+   * @default - the supplying lab has only this network
+   */
+  readonly addNetwork?: (
+    name: string,
+    args: Pick<SwarmNetworkArgs, "networkName" | "subnet" | "internal" | "labels">,
+    opts: pulumi.ComponentResourceOptions,
+  ) => pulumi.Output<string>;
 }
 
 /** The names of all networks that a container on this one is attached to. */

@@ -51,9 +51,14 @@ export function collectResources(): readonly pulumi.Resource[] {
  * as a dependent of everything, which gets in the way of `destroy --target` and `state delete`.
  */
 async function untilReady(resources: readonly pulumi.Resource[]): Promise<void> {
+  const waits = new Map(resources.map((resource) => [resource, whenReady(resource)]));
+  // Node.js prints a warning for a rejection that gets its first handler late, as that of a component that refuses its arguments.
+  for (const wait of waits.values()) wait.catch(() => undefined);
   // A component may declare its children late, but always before its outputs resolve. The loop also reaches those children.
-  for (const resource of resources) {
-    const isCustom = pulumi.CustomResource.isInstance(resource);
-    await valueIfKnown(isCustom ? resource.id : Object.values(resource).filter(pulumi.Output.isInstance));
-  }
+  for (const resource of resources) await (waits.get(resource) ?? whenReady(resource));
+}
+
+function whenReady(resource: pulumi.Resource): Promise<unknown> {
+  const isCustom = pulumi.CustomResource.isInstance(resource);
+  return valueIfKnown(isCustom ? resource.id : Object.values(resource).filter(pulumi.Output.isInstance));
 }

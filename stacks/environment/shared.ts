@@ -13,12 +13,14 @@ import { prepare } from "./prepare.ts";
 import { localSite, remoteSite } from "./sites.ts";
 
 /** What the labs of an environment share. */
-export interface Shared extends Ground, Pick<Config, "publishAddress" | "secret" | "continueFrom"> {
+export interface Shared
+  extends Ground,
+    Pick<Config, "publishAddress" | "secret" | "continueFrom" | "copiesImages" | "application"> {
   /** The hosts in the settings, or practice nodes; created once. */
   readonly hosts: () => readonly LabHost[];
   readonly siteOf: (on: On) => Site;
-  /** How the user opens the page of a service that a host publishes on a port. */
-  readonly directionsTo: (service: string, on: On, port: number) => Directions;
+  /** How the user opens the page of a service that a host publishes on a port, by default at `publishAddress`. */
+  readonly directionsTo: (service: string, on: On, port: number, address?: string) => Directions;
   /** The network across the hosts, if a lab supplies one. */
   readonly overlay?: Overlay;
   /** Topology parts of the hosts created so far. */
@@ -63,6 +65,8 @@ export function share(config: Config): Shared {
     publishAddress,
     secret,
     continueFrom,
+    copiesImages: config.copiesImages,
+    application: config.application,
     hosts,
     siteOf,
     directionsTo: (...wanted) => directionsTo(config, ...wanted),

@@ -16,6 +16,11 @@ export interface Needs {
   readonly without?: Readonly<Record<string, string>>;
   /** Images of its containers, excluding practice nodes. */
   readonly images: readonly ServiceName[];
+  /**
+   * Whether it runs images that the user names.
+   * @default false
+   */
+  readonly hasUserImages?: boolean;
   /** Whether it needs a Docker engine, whose containers reach out through the host. */
   readonly engine: boolean;
   /**

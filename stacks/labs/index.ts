@@ -1,3 +1,4 @@
+import { app } from "./app/description.ts";
 import { bridge } from "./bridge/description.ts";
 import { counter } from "./counter/description.ts";
 import type { LabDescription } from "./describe.ts";
@@ -11,7 +12,7 @@ import { ports } from "./ports/description.ts";
 import { swarm } from "./swarm/description.ts";
 
 /** The labs. The place of a lab in this list picks its share of an environment's subnets and ports: append only. */
-export const LABS = { ports, counter, namespaces, bridge, links, isolation, overlay, macvlan, swarm, etcd };
+export const LABS = { ports, counter, namespaces, bridge, links, isolation, overlay, macvlan, swarm, etcd, app };
 export type LabName = keyof typeof LABS;
 
 export const LAB_NAMES = Object.keys(LABS) as LabName[];

@@ -1,4 +1,5 @@
 import { RunError } from "@pulumi/pulumi/errors.js";
+import { withApplication } from "./application.ts";
 import { downgradeProblem } from "./downgrade.ts";
 import { swarmCounterProblem } from "./hitCounters.ts";
 import { withKnownHosts } from "./knownHosts.ts";
@@ -16,5 +17,5 @@ export function fitToState(given: Config, state: readonly Existing[]): Config {
   const problem =
     downgradeProblem(config, state) ?? redisMoveProblem(config, state) ?? swarmCounterProblem(config, state);
   if (problem !== undefined) throw new RunError(problem);
-  return config;
+  return withApplication(config, state);
 }

@@ -10,10 +10,17 @@ import { isCounterAcrossHosts, type Labs } from "./placement.ts";
 
 const isCounterOnSwarm = (config: Labs): boolean => config.labs.includes("swarm") && isCounterAcrossHosts(config);
 
-/** Turns the swarm's own counter off if the lab `counter` takes its place, unless `swarm.services` is set. */
+/** The lab that takes the place of the swarm's own counter, unless `swarm.services` is set. An application may need the counter's port. */
+function successorOfSwarmCounter(config: Labs): "counter" | "app" | undefined {
+  if (!config.labs.includes("swarm") || config.settings.swarm.isServicesExplicit) return undefined;
+  if (isCounterOnSwarm(config)) return "counter";
+  return config.labs.includes("app") ? "app" : undefined;
+}
+
+/** Turns the swarm's own counter off if another lab takes its place. */
 export function withOneHitCounter(config: Labs): LabSettings {
   const { settings } = config;
-  if (!isCounterOnSwarm(config) || settings.swarm.isServicesExplicit) return settings;
+  if (successorOfSwarmCounter(config) === undefined) return settings;
   return { ...settings, swarm: { ...settings.swarm, services: false } };
 }
 
@@ -28,11 +35,12 @@ export function twoCountersProblems(config: Labs): string[] {
 
 /** An error message if the swarm's own counter is running, and only a default would delete its volume. */
 export function swarmCounterProblem(config: Labs, state: readonly Existing[]): string | undefined {
-  if (!isCounterOnSwarm(config) || config.settings.swarm.isServicesExplicit) return undefined;
-  if (!state.some(isOfSwarmCounter)) return undefined;
+  const successor = successorOfSwarmCounter(config);
+  if (successor === undefined || !state.some(isOfSwarmCounter)) return undefined;
+  const keep = successor === "counter" ? "remove counter.redisHost" : "set swarm.services: true";
   return (
-    `swarm.services: the lab counter would replace the swarm's own hit counter, and the volume ${HITS} would be deleted. ` +
-    "Set swarm.services: false to delete that counter, or remove counter.redisHost to keep it"
+    `swarm.services: the lab ${successor} would replace the swarm's own hit counter, and the volume ${HITS} would be deleted. ` +
+    `Set swarm.services: false to delete that counter, or ${keep} to keep it`
   );
 }
 

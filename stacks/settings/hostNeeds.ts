@@ -20,6 +20,6 @@ export const peersOf = (config: Config, host: string): string[] =>
 export const usesLocalEngine = (config: Config): boolean =>
   hasPracticeNodes(config) ||
   config.labs.some((lab) => {
-    const { engine, images } = describedLab(lab).needs;
-    return hostsOf(config, lab) === undefined ? engine : config.copiesImages && images.length > 0;
+    const { engine, images, hasUserImages = false } = describedLab(lab).needs;
+    return hostsOf(config, lab) === undefined ? engine : config.copiesImages && (images.length > 0 || hasUserImages);
   });

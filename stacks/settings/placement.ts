@@ -74,7 +74,7 @@ export function placementProblems({ labs, settings }: Labs, hosts: readonly Name
       ? []
       : `${lab}.host: expected ${[LOCAL, ...names].join(", ")}, got ${home.slice(0, 63)}`;
   });
-  return [...unknown, ...redisHostProblems({ labs, settings }, hosts)];
+  return [...unknown, ...redisHostProblems({ labs, settings }, hosts), ...appHostProblems({ labs, settings }, hosts)];
 }
 
 /** Whether the lab `counter` has redis on another host than flask, and so needs the network across the hosts. */
@@ -100,4 +100,23 @@ function redisHostProblems(config: Labs, hosts: readonly NamedHost[]): string[] 
   // If both hosts are gone, the lab is left out. With one host gone, that would also delete the half that still exists.
   if (onGoneHosts.length !== 1) return [];
   return onGoneHosts.map(([setting, name]) => `counter.${setting}: ${name} is gone; choose another host`);
+}
+
+function appHostProblems({ labs, settings: { app } }: Labs, hosts: readonly NamedHost[]): string[] {
+  const placed = Object.entries(app.placement).map(([service, host]) => [`placement.${service}`, host] as const);
+  if (!labs.includes("app") || placed.length === 0) return [];
+  const names = hosts.map(({ name }) => name);
+  if (app.host === LOCAL) {
+    return [
+      `app.placement: services on this workstation cannot reach services on a host; set app.host to one of ${names.join(", ")}`,
+    ];
+  }
+  const unknown = placed.filter(([, host]) => !names.includes(host));
+  if (unknown.length > 0)
+    return unknown.map(([setting, host]) => `app.${setting}: expected ${names.join(", ")}, got ${host.slice(0, 63)}`);
+  const all = [["host", app.host] as const, ...placed];
+  const onGoneHosts = all.filter(([, name]) => hosts.some((host) => host.gone && host.name === name));
+  // If all of its hosts are gone, the lab is left out. Otherwise that would also delete the services that still run.
+  if (onGoneHosts.length === all.length) return [];
+  return onGoneHosts.map(([setting, name]) => `app.${setting}: ${name} is gone; choose another host`);
 }

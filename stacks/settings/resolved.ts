@@ -1,3 +1,4 @@
+import type { Project } from "../../components/compose/readProject.ts";
 import type { Identity } from "../../components/lib/util/identity.ts";
 import type { ImageOrigin } from "../environment/images.ts";
 import type { LabName, LabSettings } from "../labs/index.ts";
@@ -30,4 +31,6 @@ export interface Config {
   readonly hosts: readonly OwnHost[];
   /** Applies only if the environment uses practice nodes. */
   readonly nodes: PracticeNodes;
+  /** The Compose project of the lab `app`, once `fitToState` has read it. */
+  readonly application?: Project;
 }

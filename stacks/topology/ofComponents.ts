@@ -104,10 +104,10 @@ export const clusterStorePart = (members: readonly MemberIdentity[]): TopologyPa
 /** An overlay network in a topology: a bridge on each host, and the tunnels between them. */
 export const overlayNetworkParts = (
   name: string,
-  subnet: string,
+  subnet: string | undefined,
   hosts: readonly { readonly name: string; readonly address: string }[],
 ): TopologyPart[] => [
-  ...hosts.map((host) => networkPart(name, { driver: "overlay", subnet }, host.name)),
+  ...hosts.map((host) => networkPart(name, { driver: "overlay", ...(subnet !== undefined && { subnet }) }, host.name)),
   meshPart(
     "vxlan",
     hosts,

@@ -112,6 +112,13 @@ export interface ContainerPart {
   readonly by?: (typeof INTERFACE_LINKS)[number];
   readonly listens?: number;
   readonly on?: On;
+  /** Further facts of its node. */
+  readonly facts?: Readonly<Record<string, string>>;
+  /**
+   * False if the order of `networks` does not give the names of its interfaces.
+   * @default true
+   */
+  readonly hasKnownInterfaces?: boolean;
 }
 
 export function containerPart({
@@ -122,15 +129,20 @@ export function containerPart({
   by = "veth",
   listens,
   on,
+  facts: furtherFacts,
+  hasKnownInterfaces = true,
 }: ContainerPart): TopologyPart {
-  const facts = { image, ...(listens !== undefined && { listens: `${listens}/tcp` }) };
+  const facts = { image, ...(listens !== undefined && { listens: `${listens}/tcp` }), ...furtherFacts };
   const own = networks.filter((network): network is EngineNetwork => network in ENGINE_NETWORKS);
   const from = nodeId("container", name, on);
   const links = networks.flatMap((network, index): PartLink[] => {
     const attached: PartLink = { kind: "attached", from, to: nodeId("network", network, on), facts: {} };
     if (network === "none") return [attached];
     if (network === "host") return [{ ...attached, kind: "shares", to: hostId(on) }];
-    const end = { fromInterface: `eth${index}`, ...(index === 0 && address !== undefined && { fromAddress: address }) };
+    const end = {
+      ...(hasKnownInterfaces && { fromInterface: `eth${index}` }),
+      ...(index === 0 && address !== undefined && { fromAddress: address }),
+    };
     return [{ ...attached, kind: by, facts: end }];
   });
   return {
@@ -147,9 +159,10 @@ export function publishPart(
   container: string,
   containerPort: number,
   on?: On,
+  protocol = "tcp",
 ): TopologyPart {
   const outside = node("port", `${address}:${port}`, on, { address, port: String(port) });
-  const facts = { port: `${containerPort}/tcp` };
+  const facts = { port: `${containerPort}/${protocol}` };
   return {
     nodes: [outside],
     links: [{ kind: "publish", from: outside.id, to: nodeId("container", container, on), facts }],

@@ -5,7 +5,8 @@ import { HERE, LINK_KINDS, NODE_KINDS, type TopologyPart } from "./parts.ts";
  * Facts about an object or connection, for display: the name of a field and its value, such as `subnet` and
  * `10.1.0.0/24`.
  *
- * - of a container: `image` (its service), `listens` (port and protocol, inside)
+ * - of a container: `image` (its service), `listens` (port and protocol, inside); in the lab `app` also `service`;
+ *   `oneOff`, if it may have completed; and `anyPorts`, its ports for which the engine chooses the host's port
  * - of a host: `address`, at which the other hosts reach it; `machine`, the name of a practice node that is a virtual
  *   machine
  * - of a namespace of the outside world: `listens`, and `keeper`, the container that it disappears with

@@ -65,7 +65,9 @@ export async function explainWay(
 async function findObject(context: Context, text: string): Promise<Found> {
   const [, kind = "", rest = ""] = /^(?:([a-z]+)[: ])?(.*)$/.exec(text) ?? [];
   const isKind = Object.hasOwn(KINDS, kind);
-  const { name, on } = parseNodeId(isKind ? `${kind}:${rest}` : `:${text}`);
+  const { name: given, on } = parseNodeId(isKind ? `${kind}:${rest}` : `:${text}`);
+  const mayBeService = !isKind || kind === "container";
+  const name = (mayBeService ? containerOfService(context, given) : undefined) ?? given;
   const hosts = context.hosts.filter((host) => on === undefined || host.on === on || host.name === on);
   for (const find of isKind ? [KINDS[kind]] : Object.values(KINDS)) {
     const found = await find?.(context, hosts, name);
@@ -81,6 +83,10 @@ async function findObject(context: Context, text: string): Promise<Found> {
       `an object is [KIND:]NAME[@HOST], and the kinds are ${Object.keys(KINDS).join(", ")}`,
   );
 }
+
+/** The first container of a service of the lab `app`. */
+const containerOfService = ({ outputs }: Context, service: string): string | undefined =>
+  outputs.topology.nodes.find(({ facts }) => facts.service === service)?.name;
 
 /** The same for an object that packets can come from or go to, in the state or not. */
 export async function findNode(context: Context, text: string): Promise<TopologyNode> {
@@ -99,7 +105,7 @@ const SHOWN = 5;
 /** Names like this one, without the environment's prefix. */
 function hint(context: Context, name: string): string {
   const { topology, checks } = context.outputs;
-  const known = [...topology.nodes.map((node) => node.name), ...checks.map(({ id }) => id)];
+  const known = [...topology.nodes.map((node) => node.facts.service ?? node.name), ...checks.map(({ id }) => id)];
   const [prefix = ""] = namesOf(context, "");
   const short = [...known, ...context.hosts.map((host) => host.name)].map((each) =>
     each.startsWith(prefix) ? each.slice(prefix.length) : each,

@@ -1,3 +1,4 @@
+import { COMPOSE_SERVICE } from "../../../components/lib/util/dockerNames.ts";
 import { statusOf } from "../../hosts/containers.ts";
 import type { Inspected } from "../../verify/inspect/look.ts";
 import { table } from "./table.ts";
@@ -41,7 +42,14 @@ const TABLES: Readonly<Record<string, readonly [header: string, rows: (found: In
         const { name, addresses, published } = container;
         const on = Object.entries(addresses).map(([network, address]) => `${address || "none"} (${network})`);
         const state = statusOf(container) + mark(found, "container", name);
-        return [name, found.host, state, on.join(", "), published.join(", ") || "-"];
+        const service = container.labels[COMPOSE_SERVICE];
+        return [
+          service === undefined ? name : `${name} (${service})`,
+          found.host,
+          state,
+          on.join(", "),
+          published.join(", ") || "-",
+        ];
       }),
       ...missingRows(found, "container", 5),
     ],

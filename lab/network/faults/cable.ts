@@ -13,7 +13,7 @@ import { interfaceDown } from "./interfaceDown.ts";
 import { neighbourFaults, routeFaults } from "./routes.ts";
 
 export interface ExpectedInterfaces {
-  /** Names of the container's interfaces; undefined if the container uses its host's network. */
+  /** Names of the container's interfaces; undefined if it uses its host's, or may have any. */
   readonly interfaces: readonly string[] | undefined;
   /** Whether the container is a practice node, whose engine creates further interfaces. */
   readonly isPracticeNode: boolean;

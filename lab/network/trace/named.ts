@@ -1,5 +1,6 @@
+import { COMPOSE_PROJECT, COMPOSE_SERVICE } from "../../../components/lib/util/dockerNames.ts";
 import { hostId, nodeId } from "../../../components/lib/util/nodeId.ts";
-import { COMPOSE_PROJECT, COMPOSE_SERVICE, type Container } from "../../hosts/containers.ts";
+import type { Container } from "../../hosts/containers.ts";
 import { observe } from "../../hosts/observe.ts";
 import { ifSeen, ProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";

@@ -1,4 +1,5 @@
 import { assignments, readScript, withVerbs } from "../../../components/host-script/scriptText.ts";
+import { COMPOSE_PROJECT } from "../../../components/lib/util/dockerNames.ts";
 import { errorTail } from "../../../components/lib/util/run.ts";
 import { markOf } from "../../verify/declared/ours.ts";
 import { KINDS, type SweptKind } from "./kinds.ts";
@@ -46,10 +47,12 @@ async function remove(leftover: Leftover): Promise<Removal> {
 }
 
 /** Runs the verb `down` of a script, as HostScript does at a destroy; it checks the owner again. */
-function run({ kind, id, name, environment, on }: Leftover): Promise<string> {
+function run({ kind, id, name, environment, on, labels = {} }: Leftover): Promise<string> {
   const marked = KINDS[kind];
   if (!marked) {
-    const options = kind === "container" ? ["--force", "--volumes"] : [];
+    // The anonymous volumes of a user's service may have its data.
+    const volumes = COMPOSE_PROJECT in labels ? [] : ["--volumes"];
+    const options = kind === "container" ? ["--force", ...volumes] : [];
     return on.run(["docker", kind, "rm", ...options, id], DOCKER_MS);
   }
   const variables = assignments({ NAME: name, FILE: name, OWNER: markOf(environment) });

@@ -7,7 +7,8 @@ import { nameOf, recordedResources } from "./stackExport.ts";
 const HOLDERS: readonly (readonly [urn: RegExp, label: (name: string) => string])[] = [
   [/:PracticeNode\$docker:index\/volume:Volume::/, (name) => `everything on the practice node ${name}`],
   [/:PracticeVm\$.*:Command::docker-node\d+$/, (name) => `everything on the practice node ${name}`],
-  [/docker:index\/volume:Volume::/, (name) => `the volume ${name}`],
+  // The volumes of a Compose project are never deleted.
+  [/(?<!:ComposeProject\$)docker:index\/volume:Volume::/, (name) => `the volume ${name}`],
   [/:EtcdMember\$.*:Command::etcd-([^@]+)@\1$/, (name) => `etcd's data on ${name.split("@")[1]}`],
   [/:SwarmCluster\$.*:Command::swarm-([^@]+)@\1$/, (name) => `the swarm's data on ${name.split("@")[1]}`],
 ];

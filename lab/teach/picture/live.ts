@@ -1,9 +1,9 @@
-import { type Container, statusOf } from "../../hosts/containers.ts";
+import { type Container, hasCompleted, statusOf } from "../../hosts/containers.ts";
 import { clusterStore } from "../../hosts/engineInfo.ts";
 import { etcdMember } from "../../hosts/etcd.ts";
 import { isolationOf, masquerade, publishing } from "../../hosts/firewall/needed.ts";
 import { type Interface, isOnParent, isUp } from "../../hosts/interfaces.ts";
-import { observe } from "../../hosts/observe.ts";
+import { hasAddress, observe } from "../../hosts/observe.ts";
 import { ifSeen } from "../../hosts/probeError.ts";
 import { defaultRoute } from "../../hosts/routes.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
@@ -48,9 +48,17 @@ async function observedNode({ node, host }: Placed): Promise<Seen> {
     const member = await etcdMember(host.session);
     return { state: stateOf(member?.healthy === true), live: known({ role: member?.role }) };
   }
+  if (await isCompletedTask({ node, host })) return { state: "up", live: { status: "completed" } };
   if (facts.keeper !== undefined) return { state: await presenceOf(host, "container", facts.keeper), live: {} };
   const live = kind === "namespace" ? {} : await (kind === "container" ? containerFacts : networkFacts)(host, name);
   return { state: await presenceOf(host, kind, name), live };
+}
+
+/** A one-off task that has succeeded is no fault, and has no links to look at. */
+async function isCompletedTask({ node, host }: Placed): Promise<boolean> {
+  if (!host || node.facts.oneOff === undefined) return false;
+  const container = (await observe(host.session).containers()).get(node.name);
+  return container !== undefined && hasCompleted(container);
 }
 
 async function containerFacts({ session }: ObservedHost, name: string): Promise<Seen["live"]> {
@@ -94,7 +102,7 @@ async function seePort({ session }: ObservedHost, { name, facts }: ModelNode): P
 
 async function observedLink(link: ModelLink, from: Placed, to: Placed): Promise<Seen> {
   const [{ host }, { host: far }] = [from, to];
-  if (!host || !far) return UNKNOWN;
+  if (!host || !far || (await isCompletedTask(from))) return UNKNOWN;
   const { kind, facts } = link;
   if (isOnParent(kind)) return seeOnParent(host, link, from.node, to.node.name);
   if (kind === "veth")
@@ -144,6 +152,7 @@ async function seePlug(host: ObservedHost, { facts }: ModelLink, from: string, t
   const ends = inside.map((end) => ({ end, peer: outside.find(({ index }) => index === end.peer) }));
   const { end, peer } =
     ends.find((each) => each.peer?.master === network.bridge) ??
+    ends.find((each) => fromAddress !== undefined && hasAddress(each.end, fromAddress)) ??
     ends.find((each) => each.peer?.master === undefined && each.end.name === facts.fromInterface) ??
     {};
   if (!end) return { ...MISSING, live: known({ fromAddress }) };

@@ -30,6 +30,7 @@ function own(node: ModelNode): string[] {
   if (kind === "host") return [fact("address")];
   const listens = fact("listens");
   return [
+    fact("service") && `service ${fact("service")}`,
     kind === "namespace" ? namespaceLine(node) : [`image ${fact("image")}`, fact("status")].filter(Boolean).join(", "),
     listens && `listens on ${listens}`,
     fact("published"),
@@ -54,7 +55,7 @@ function networkLines(node: ModelNode): string[] {
 function endsAt({ from, to, kind, ...link }: ModelLink, id: string): string[] {
   if (!INTERFACE_LINKS.some((each) => each === kind)) return [];
   const fact = (name: string) => factOf({ from, to, kind, ...link }, name);
-  const end = (side: "from" | "to") => `${fact(`${side}Interface`)} ${fact(`${side}Address`) ?? ""}`.trim();
+  const end = (side: "from" | "to") => `${fact(`${side}Interface`) ?? ""} ${fact(`${side}Address`) ?? ""}`.trim();
   if (from === id) return [end("from")];
   return to === id && fact("toAddress") !== undefined ? [end("to")] : [];
 }

@@ -1,5 +1,6 @@
 import type { Check } from "../../../stacks/checks/kinds.ts";
 import type { Proof } from "./kind.ts";
+import answers from "./kinds/answers.ts";
 import attached from "./kinds/attached.ts";
 import bridged from "./kinds/bridged.ts";
 import certificates from "./kinds/certificates.ts";
@@ -18,6 +19,7 @@ import privateKind from "./kinds/private.ts";
 import processKind from "./kinds/process.ts";
 import published from "./kinds/published.ts";
 import quorum from "./kinds/quorum.ts";
+import ready from "./kinds/ready.ts";
 import shared from "./kinds/shared.ts";
 import stack from "./kinds/stack.ts";
 import store from "./kinds/store.ts";
@@ -32,6 +34,7 @@ import { namedIn, type Participant } from "./participants.ts";
 
 /** Every kind of check, by its name. */
 export const KINDS = {
+  answers,
   attached,
   bridged,
   certificates,
@@ -50,6 +53,7 @@ export const KINDS = {
   process: processKind,
   published,
   quorum,
+  ready,
   shared,
   stack,
   store,

@@ -1,5 +1,5 @@
 import { GWBRIDGE } from "../../../components/lib/util/dockerNames.ts";
-import type { Container } from "../../hosts/containers.ts";
+import { type Container, hasCompleted } from "../../hosts/containers.ts";
 import { type Finding, onHost, problem, warning } from "../../hosts/finding.ts";
 import { observe } from "../../hosts/observe.ts";
 import { operands, sh } from "../../hosts/shell.ts";
@@ -27,6 +27,7 @@ async function faultsOf(context: Context, host: EnvironmentHost, name: string): 
       : [problem("container-missing", `there is no container ${name} on ${host.name}`, upAgain(context))];
   }
   const own = expected ? ownerFaults(context, container) : [];
+  if (expected?.isOneOff && hasCompleted(container)) return onHost(host.on, own);
   if (!container.running) return onHost(host.on, [...own, stoppedFault(container)]);
   return onHost(host.on, [
     ...own,
@@ -85,7 +86,8 @@ function networkFaults(context: Context, container: Container, expected: Expecte
 
 function publishFaults({ name, published }: Container, expected: Expected): Finding[] {
   const lab = expected.published.length === 0 ? "none" : expected.published.join(", ");
-  const extra = published.filter((each) => !expected.published.includes(each));
+  const isChosenByEngine = (port: string) => expected.anyPorts.some((inside) => port.endsWith(`->${inside}`));
+  const extra = published.filter((each) => !expected.published.includes(each) && !isChosenByEngine(each));
   const missing = expected.published.filter((each) => !published.includes(each));
   return [
     ...extra.map((each) => problem("port-extra", `${each} is published for ${name}, but the lab publishes ${lab}`)),

@@ -10,6 +10,10 @@ export interface Expected extends ExpectedInterfaces {
   readonly networks: readonly string[];
   /** Its published ports, as `ADDRESS:PORT->PORT/tcp`. */
   readonly published: readonly string[];
+  /** Its ports for which the engine chooses the host's port, as `PORT/tcp`. */
+  readonly anyPorts: readonly string[];
+  /** True if an exit with code 0 is no fault. */
+  readonly isOneOff: boolean;
   /** Aliases of its legacy links. */
   readonly links: readonly string[];
 }
@@ -35,12 +39,16 @@ export function expectedOf({ nodes, links }: Topology, name: string, on: string 
       .filter(({ kind, to }) => kind === "publish" && to === id)
       .map(({ from, facts }) => `${nodeOf(from)?.name}->${facts.port}`)
       .sort(),
-    interfaces: shares
-      ? undefined
-      : [
-          "lo",
-          ...own.flatMap(({ kind, facts }) => (CONNECTIONS.includes(kind) ? [facts.fromInterface ?? "eth0"] : [])),
-        ],
+    isOneOff: node.facts.oneOff !== undefined,
+    anyPorts: node.facts.anyPorts?.split(" ") ?? [],
+    // A user's service may create interfaces, as a VPN client does.
+    interfaces:
+      shares || node.facts.service !== undefined
+        ? undefined
+        : [
+            "lo",
+            ...own.flatMap(({ kind, facts }) => (CONNECTIONS.includes(kind) ? [facts.fromInterface ?? "eth0"] : [])),
+          ],
     isPracticeNode: nodes.some(({ kind, in: within }) => kind === "host" && within === id),
     links: own.flatMap(({ kind, facts }) => (kind === "link" ? [facts.alias ?? ""] : [])),
   };

@@ -1,7 +1,7 @@
 import pMap from "p-map";
 import { isAddress } from "../../../components/lib/cidr.ts";
 import { hostId, hostOf, nodeId } from "../../../components/lib/util/nodeId.ts";
-import { hostOfSource, isHost, type Source, type Target } from "../../../stacks/checks/fields.ts";
+import { fromHost, hostOfSource, isHost, type Source, type Target } from "../../../stacks/checks/fields.ts";
 import type { Check } from "../../../stacks/checks/kinds.ts";
 import { distinct, type Finding, skipped } from "../../hosts/finding.ts";
 import { bypassingRules } from "../../network/diagnosis/causes/rules.ts";
@@ -45,6 +45,15 @@ function trafficOf(check: Check): Traffic | undefined {
         : { from: check.from, to: check.to, port: check.port, wants: "packets" };
     case "counts":
       return { from: check.from ?? "host", to: check.to, port: check.port, wants: "packets" };
+    case "answers":
+      return (
+        check.outside && {
+          from: fromHost(check.on),
+          to: { address: check.outside.address },
+          port: check.outside.port,
+          wants: "packets",
+        }
+      );
     case "dns":
       return check.expect === "unknown" ? undefined : { from: check.from, to: { address: check.name }, wants: "name" };
     default:

@@ -10,7 +10,7 @@ import { SwarmService } from "../../../components/swarm-service/SwarmService.ts"
 import { DEMO, OUTSIDER, overlayContainer } from "../../checks/overlay.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
 import type { LabHost } from "../../environment/ground.ts";
-import { type ContainerHost, ENGINE, type Lab, type Network, TINY } from "../../environment/lab.ts";
+import { type ContainerHost, ENGINE, type Lab, type Network, type Overlay, TINY } from "../../environment/lab.ts";
 import { containerHost, isAlive } from "../../environment/labHosts.ts";
 import type { Shared } from "../../environment/shared.ts";
 import { EVERY_ADDRESS } from "../../settings/fields.ts";
@@ -37,7 +37,13 @@ export function buildSwarm(lab: Lab, settings: Settings, shared: Shared): LabOut
   const isPublished = isSwarmPublished(shared.publishAddress, first.ssh.resource !== undefined);
 
   const { clusterId } = swarmOf(lab, settings, shared, hosts);
-  const network = networkIn(lab, settings, hosts, clusterId);
+  const addNetwork = networksIn(settings, hosts, clusterId);
+  const networkName = addNetwork(
+    DEMO,
+    { networkName: DEMO, subnet: settings.network, labels: lab.labels },
+    { parent: lab },
+  );
+  const network: Network = { name: DEMO, networkName, beside: GWBRIDGE };
   const alive = hosts.filter(isAlive);
   const engines = alive.map((host) => ({
     ...containerHost(lab, host, host.tiny, network.networkName),
@@ -55,7 +61,7 @@ export function buildSwarm(lab: Lab, settings: Settings, shared: Shared): LabOut
   lab.record(...overlayNetworkParts(DEMO, settings.network, alive));
   return {
     ...(settings.services && isPublished ? shared.directionsTo("counter", first.name, settings.port) : { urls: {} }),
-    overlay: lab.offer(network),
+    overlay: { ...lab.offer(network), addNetwork },
     checks: alive.length > 0 ? swarmChecks(settings, alive, containers, OUTSIDER, isPublished) : [],
   };
 }
@@ -84,21 +90,17 @@ const swarmOf = (
     { parent: lab },
   );
 
-function networkIn(
-  lab: Lab,
-  { network: subnet, mtu }: Settings,
+/** Returns a function that declares a network which containers of all hosts can join. */
+function networksIn(
+  { mtu }: Settings,
   hosts: readonly SuppliedHost[],
   clusterId: SwarmCluster["clusterId"],
-): Network {
+): Required<Overlay>["addNetwork"] {
   const [first, ...others] = hosts;
   if (!first) throw new Error("expected at least one member");
   const users = others.map(({ ssh: host, tiny }) => ({ host, image: tiny }));
-  const { networkName } = new SwarmNetwork(
-    DEMO,
-    { networkName: DEMO, manager: first.ssh, clusterId, subnet, mtu, users, labels: lab.labels },
-    { parent: lab },
-  );
-  return { name: DEMO, networkName, beside: GWBRIDGE };
+  return (name, args, opts) =>
+    new SwarmNetwork(name, { ...args, manager: first.ssh, clusterId, mtu, users }, opts).networkName;
 }
 
 /** What the hit counter's services depend on. `engine` is on redis's host, and undefined if all hosts are gone. */

@@ -26,7 +26,7 @@ const settings = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      "Whether the swarm runs a hit counter as services; by default it does, unless `counter.redisHost` uses its network",
+      "Whether the swarm runs a hit counter as services; by default it does, unless the environment has the lab `app`, or `counter.redisHost` uses its network",
     ),
   environment: z
     .record(z.string(), z.string(expected("a string")))
@@ -49,7 +49,7 @@ export const swarm = describeLab({
     ...own,
     subnet: own.subnet ?? share.subnet,
     port: own.port ?? 5000,
-    // The default also depends on the lab `counter`: see stacks/settings/hitCounters.ts.
+    // The default also depends on the labs `counter` and `app`: see stacks/settings/hitCounters.ts.
     services: own.services ?? true,
     isServicesExplicit: own.services !== undefined,
   }),

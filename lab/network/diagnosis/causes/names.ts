@@ -1,12 +1,6 @@
 import { distance } from "fastest-levenshtein";
-import {
-  COMPOSE_PROJECT,
-  COMPOSE_SERVICE,
-  type Container,
-  hasJoined,
-  nameInTopology,
-  serviceName,
-} from "../../../hosts/containers.ts";
+import { COMPOSE_PROJECT, COMPOSE_SERVICE } from "../../../../components/lib/util/dockerNames.ts";
+import { type Container, hasJoined, nameInTopology, serviceName } from "../../../hosts/containers.ts";
 import { changeMount, type EtcFile } from "../../../hosts/etc/read.ts";
 import { deliberate, type Finding, onHost, problem } from "../../../hosts/finding.ts";
 import { EMBEDDED_DNS, type Resolver } from "../../../hosts/resolver.ts";

@@ -1,4 +1,5 @@
-import { COMPOSE_SERVICE, serviceName } from "../../../hosts/containers.ts";
+import { COMPOSE_SERVICE } from "../../../../components/lib/util/dockerNames.ts";
+import { serviceName } from "../../../hosts/containers.ts";
 import { deliberate, type Finding, onHost, problem } from "../../../hosts/finding.ts";
 import { isOnParent } from "../../../hosts/interfaces.ts";
 import type { Netns } from "../../../hosts/netns.ts";

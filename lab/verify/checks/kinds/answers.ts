@@ -1,0 +1,43 @@
+import { setTimeout } from "node:timers/promises";
+import { fromHost } from "../../../../stacks/checks/fields.ts";
+import { ProbeError } from "../../../hosts/probeError.ts";
+import { running } from "../../../hosts/required.ts";
+import { NOT_RUN, runFrom } from "../from.ts";
+import { checkKind } from "../kind.ts";
+
+/** A service without a health check may still be starting when `up` has ended. */
+const STARTING_MS = 10_000;
+const CONNECT_SEC = 3;
+
+/**
+ * The engine's proxy accepts every connection, and closes it if the container refuses. So the connection must bring data, or stay
+ * open for a second. `read` exits with more than 128 after its timeout (bash(1)).
+ */
+const CONNECT =
+  'exec 3<>"/dev/tcp/$0/$1" || exit 2; read -r -t 1 -n 1 _ <&3; code=$?; [ "$code" -eq 0 ] || [ "$code" -gt 128 ]';
+const OUTCOMES: Readonly<Record<string, string>> = { 0: "answers", 1: "closes the connection", 2: "refuses" };
+const LOOPBACKS: Readonly<Record<string, string>> = { "0.0.0.0": "127.0.0.1", "::": "::1" };
+
+export default checkKind("answers", {
+  how: "the container's host connects to the published port: the service must send something, or keep the connection open",
+  mayBe: "a service that is stopped, listens on another port, or listens only on its own loopback",
+  isSlow: () => true,
+  async probe({ container, on, port }, sessions, signal) {
+    const { published } = await running(sessions(on), container);
+    const [, bound, hostPort = ""] = published.flatMap(
+      (text) => new RegExp(`^(.*):(\\d+)->${port}/tcp$`).exec(text) ?? [],
+    );
+    if (bound === undefined) return { passed: false, actual: `${port}/tcp is not published` };
+    const address = LOOPBACKS[bound] ?? bound;
+    const script = `timeout ${CONNECT_SEC} bash --norc -c "$0" "$1" "$2" 2>/dev/null; echo $?`;
+    const end = Date.now() + STARTING_MS;
+    for (;;) {
+      const code = await runFrom(sessions, fromHost(on), ["sh", "-c", script, CONNECT, address, hostPort]);
+      if (code === undefined || NOT_RUN.includes(code)) throw new ProbeError("cannot run bash on the container's host");
+      if (code === "0" || Date.now() > end) {
+        return { passed: code === "0", actual: `${address}:${hostPort} ${OUTCOMES[code] ?? "is silent"}` };
+      }
+      await setTimeout(500, undefined, { signal });
+    }
+  },
+});

@@ -1,0 +1,106 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { ComposeProject } from "../../../components/compose/ComposeProject.ts";
+import type { ComposeSite, Placement } from "../../../components/compose/sites.ts";
+import { blocksOf } from "../../../components/compose/subnets.ts";
+import { ImageCopy } from "../../../components/image-copy/ImageCopy.ts";
+import { digest } from "../../../components/lib/util/digest.ts";
+import { ownerLabels } from "../../../components/lib/util/identity.ts";
+import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
+import type { Directions } from "../../environment/directions.ts";
+import type { Lab } from "../../environment/lab.ts";
+import type { Shared } from "../../environment/shared.ts";
+import { reachableAddress } from "../../settings/config.ts";
+import { MACHINE_LABEL } from "../../settings/placement.ts";
+import type { On } from "../../topology/parts.ts";
+import { type AppSettings, hostOfService, overlayName, placedNetworks } from "./networks.ts";
+import { type AppContainer, appContainers, appParts } from "./topology.ts";
+
+/** The user's Compose project. A network whose services are on several hosts is an overlay of the lab `swarm`. */
+export function buildApp(lab: Lab, settings: AppSettings, shared: Shared): LabOutputs {
+  const project = shared.application;
+  if (!project) throw new Error("the Compose project has not been read");
+  const sites = new Map<On, ComposeSite>();
+  const placement: Placement = {
+    project,
+    siteOf(service) {
+      const on = hostOfService(settings, service);
+      const site = sites.get(on) ?? composeSite(lab, shared, on);
+      sites.set(on, site);
+      return site;
+    },
+    overlay(name, network, opts) {
+      if (!shared.overlay?.addNetwork) throw new Error("only the lab swarm supplies further overlays");
+      const args = {
+        subnet: blocksOf(network).subnet,
+        internal: network.internal,
+        labels: { ...network.labels, ...ownerLabels(shared.identity, "app") },
+      };
+      return shared.overlay.addNetwork(name, { ...args, networkName: overlayName(network) }, opts);
+    },
+  };
+  new ComposeProject("app", { files: settings.files, placement }, { parent: lab, dependsOn: shared.reservation });
+
+  const containers = appContainers(project.model, settings, (on) => shared.siteOf(on).publishAddress);
+  const hostNamed = (on: On) => shared.hosts().filter(({ name }) => name === on);
+  lab.record(...appParts(containers, placedNetworks(project.model, settings), hostNamed));
+  return { ...directionsToAll(containers, shared), checks: containers.flatMap(checksOfContainer) };
+}
+
+function composeSite(lab: Lab, shared: Shared, on: On): ComposeSite {
+  const site = shared.siteOf(on);
+  const ssh = site.host.kind === "ssh" ? site.host : undefined;
+  const copyImage = (name: string, image: pulumi.Output<string>, opts: pulumi.ComponentResourceOptions) => {
+    if (!ssh) return image;
+    // Practice nodes all have the same image store, so the copies need no name there.
+    const repository = ssh.resource ? undefined : `app-${digest(name)}`;
+    return new ImageCopy(name, { image, host: ssh, repository }, opts).imageId;
+  };
+  return {
+    host: on,
+    machine: site.labels[MACHINE_LABEL],
+    ssh,
+    options: site.engine(),
+    publishAddress: site.publishAddress,
+    labels: { ...lab.labels, ...site.labels },
+    ...(ssh && shared.copiesImages && { copyImage }),
+  };
+}
+
+function checksOfContainer({ name, on, ports, isOneOff }: AppContainer): LabCheck[] {
+  const place = { container: name, ...(on !== undefined && { on }) };
+  const tcpPorts = new Map(
+    ports.filter(({ protocol }) => protocol === "tcp").map((port) => [port.containerPort, port]),
+  );
+  const portChecks = [...tcpPorts.values()].map(
+    ({ address, hostPort, containerPort }): LabCheck => ({
+      id: `12.2-port-${name}-${containerPort}`,
+      title: `port ${containerPort} of ${name} answers where it is published`,
+      kind: "answers",
+      ...place,
+      port: containerPort,
+      ...(hostPort > 0 && { outside: { address: reachableAddress(address), port: hostPort } }),
+    }),
+  );
+  return [{ id: `12.1-ready-${name}`, title: `${name} is ready`, kind: "ready", ...place, isOneOff }, ...portChecks];
+}
+
+/** The usual ports of SSH, mail, DNS, MQTT, databases and queues, which a browser cannot open. */
+const NOT_HTTP = [22, 25, 53, 1433, 1883, 3306, 5432, 5672, 6379, 9092, 11_211, 27_017];
+
+function directionsToAll(containers: readonly AppContainer[], shared: Shared): Directions {
+  const all = containers.flatMap(({ name, serviceName, on, ports }) => {
+    const pages = ports.filter(
+      ({ protocol, containerPort }) => protocol === "tcp" && !NOT_HTTP.includes(containerPort),
+    );
+    return pages.map(({ address, hostPort, containerPort }): Directions => {
+      const label = pages.length === 1 ? `app-${serviceName}` : `app-${serviceName}-${containerPort}`;
+      if (hostPort > 0) return shared.directionsTo(label, on, hostPort, address);
+      const where = on === undefined ? "" : ` on ${on}`;
+      return {
+        urls: {},
+        notes: [`${label}: the engine chooses the port. Run docker port ${name} ${containerPort}${where}`],
+      };
+    });
+  });
+  return { urls: Object.assign({}, ...all.map(({ urls }) => urls)), notes: all.flatMap(({ notes = [] }) => notes) };
+}

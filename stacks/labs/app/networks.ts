@@ -1,0 +1,36 @@
+import type { Model, Network } from "../../../components/compose/model.ts";
+import { placesByNetwork } from "../../../components/compose/sites.ts";
+import { LOCAL } from "../../settings/fields.ts";
+import type { On } from "../../topology/parts.ts";
+import type { LabSettings } from "../index.ts";
+
+export type AppSettings = LabSettings["app"];
+
+/** The host of a service; undefined for the host that runs Pulumi. */
+export function hostOfService({ host, placement }: AppSettings, service: string): On {
+  const name = Object.hasOwn(placement, service) ? placement[service] : host;
+  return name === LOCAL ? undefined : name;
+}
+
+/** Not the bridge's name: when a network becomes an overlay, Pulumi creates the overlay before it deletes the bridge. */
+export const overlayName = ({ name }: Network): string => `${name}-overlay`;
+
+/** A network of the application that has containers. */
+export interface PlacedNetwork {
+  readonly key: string;
+  readonly declared: Network;
+  /** Its name on the engines. */
+  readonly name: string;
+  readonly driver: "bridge" | "overlay" | "external";
+  readonly hosts: readonly On[];
+}
+
+export function placedNetworks(model: Model, settings: AppSettings): PlacedNetwork[] {
+  const places = placesByNetwork(model, (service) => hostOfService(settings, service));
+  return [...places].map(([key, hosts]) => {
+    const declared = model.networks?.[key] ?? { name: key };
+    if (declared.external) return { key, declared, hosts, name: declared.name, driver: "external" };
+    if (hosts.length > 1) return { key, declared, hosts, name: overlayName(declared), driver: "overlay" };
+    return { key, declared, hosts, name: declared.name, driver: "bridge" };
+  });
+}

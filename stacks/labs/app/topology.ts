@@ -1,0 +1,146 @@
+import type { Model, Service } from "../../../components/compose/model.ts";
+import {
+  containerNames,
+  isAwaitedAs,
+  isHealthcheckOff,
+  isJob,
+  networkKeysOf,
+  publishedPortsOf,
+  restartOf,
+  runningServices,
+} from "../../../components/compose/services.ts";
+import { blocksOf } from "../../../components/compose/subnets.ts";
+import { GWBRIDGE, isEngineNetwork } from "../../../components/lib/util/dockerNames.ts";
+import type { LabHost } from "../../environment/ground.ts";
+import { overlayNetworkParts } from "../../topology/ofComponents.ts";
+import { containerPart, networkPart, node, type On, publishPart, type TopologyPart } from "../../topology/parts.ts";
+import { type AppSettings, hostOfService, type PlacedNetwork } from "./networks.ts";
+
+/** A port that a container publishes. */
+export interface AppPort {
+  readonly address: string;
+  /** 0 if the engine chooses the port. */
+  readonly hostPort: number;
+  readonly containerPort: number;
+  readonly protocol: string;
+}
+
+/** A container of the application. */
+export interface AppContainer {
+  readonly name: string;
+  readonly serviceName: string;
+  readonly service: Service;
+  readonly on: On;
+  readonly ports: readonly AppPort[];
+  /** True if an exit with code 0 is no fault. */
+  readonly isOneOff: boolean;
+}
+
+export function appContainers(
+  model: Model,
+  settings: AppSettings,
+  publishAddressOn: (on: On) => string,
+): AppContainer[] {
+  return runningServices(model).flatMap(([serviceName, service]) => {
+    const on = hostOfService(settings, serviceName);
+    const ports = publishedPortsOf(service).map(({ host_ip, published, target, protocol = "tcp" }) => ({
+      address: host_ip ?? publishAddressOn(on),
+      hostPort: Number(published ?? 0),
+      containerPort: target,
+      protocol,
+    }));
+    const isOneOff = mayComplete(model, serviceName, service);
+    return containerNames(model, serviceName, service).map((name) => ({
+      name,
+      serviceName,
+      service,
+      on,
+      ports,
+      isOneOff,
+    }));
+  });
+}
+
+/** Whether a service may be a one-off task: nothing restarts it after a success, and nothing shows that it is a server. */
+function mayComplete(model: Model, name: string, service: Service): boolean {
+  if (isJob(model, name)) return true;
+  const hasCheck = service.healthcheck !== undefined && !isHealthcheckOff(service);
+  const isNeeded = isAwaitedAs(model, name, "service_started") || isAwaitedAs(model, name, "service_healthy");
+  const isServer = hasCheck || isNeeded || Boolean(service.ports?.length || service.expose?.length);
+  return !isServer && ["no", "on-failure"].includes(restartOf(service).policy);
+}
+
+/** The application's networks, containers and ports. */
+export function appParts(
+  containers: readonly AppContainer[],
+  networks: readonly PlacedNetwork[],
+  hostNamed: (name: On) => LabHost[],
+): TopologyPart[] {
+  return [
+    ...networks.flatMap((network) => networkParts(network, hostNamed)),
+    ...containers.map((container) => servicePart(container, networks)),
+    portsPart(containers),
+  ];
+}
+
+function networkParts(
+  { name, driver, declared, hosts }: PlacedNetwork,
+  hostNamed: (name: On) => LabHost[],
+): TopologyPart[] {
+  const { subnet, ipv6 } = blocksOf(declared);
+  if (driver === "overlay") return overlayNetworkParts(name, subnet, hosts.flatMap(hostNamed));
+  if (driver === "external") return [{ shared: hosts.map((on) => node("network", name, on, { driver })) }];
+  // The fact is compared with all subnets of the network.
+  const facts = { driver, ...(subnet !== undefined && ipv6 === undefined && { subnet }) };
+  return hosts.map((on) => networkPart(name, facts, on));
+}
+
+function servicePart(
+  { name, serviceName, service, on, ports, isOneOff }: AppContainer,
+  networks: readonly PlacedNetwork[],
+): TopologyPart {
+  const tcpPorts = ports.filter(({ protocol }) => protocol === "tcp").map(({ containerPort }) => containerPort);
+  const exposed = (service.expose ?? [])
+    .filter((port) => !port.endsWith("/udp"))
+    .map((port) => Number.parseInt(port, 10));
+  const anyPorts = ports
+    .filter(({ hostPort }) => hostPort === 0)
+    .map((port) => `${port.containerPort}/${port.protocol}`);
+  return containerPart({
+    name,
+    on,
+    image: service.image ?? `built for ${serviceName}`,
+    networks: attachedNetworks(service, networks),
+    listens: [...tcpPorts, ...exposed][0],
+    facts: {
+      service: serviceName,
+      ...(isOneOff && { oneOff: "true" }),
+      ...(anyPorts.length > 0 && { anyPorts: anyPorts.join(" ") }),
+    },
+    // The provider connects several networks in any order.
+    hasKnownInterfaces: networkKeysOf(service).length <= 1,
+  });
+}
+
+function attachedNetworks(service: Service, networks: readonly PlacedNetwork[]): string[] {
+  const { network_mode: mode } = service;
+  if (mode !== undefined) return isEngineNetwork(mode) ? [mode] : [];
+  const own = networkKeysOf(service).flatMap((key) => networks.filter((network) => network.key === key));
+  // The engine adds its gateway bridge if only overlays lead outside.
+  const waysOut = own.filter(({ declared }) => !declared.internal);
+  const needsGateway = waysOut.length > 0 && waysOut.every(({ driver }) => driver === "overlay");
+  return [...own.map(({ name }) => name), ...(needsGateway ? [GWBRIDGE] : [])];
+}
+
+/** TCP and UDP share the node of a port. */
+function portsPart(containers: readonly AppContainer[]): TopologyPart {
+  const parts = containers.flatMap(({ name, on, ports }) =>
+    ports
+      .filter(({ hostPort }) => hostPort > 0)
+      .map(({ address, hostPort, containerPort, protocol }) =>
+        publishPart(address, hostPort, name, containerPort, on, protocol),
+      ),
+  );
+  const nodes = new Map(parts.flatMap((part) => part.nodes ?? []).map((each) => [each.id, each]));
+  return { nodes: [...nodes.values()], links: parts.flatMap((part) => part.links ?? []) };
+}

@@ -1,0 +1,52 @@
+import { RunError } from "@pulumi/pulumi/errors.js";
+import { ComposeError, findCompose } from "../../components/compose/command.ts";
+import { readMountedFiles } from "../../components/compose/mountedFiles.ts";
+import { type Project, readProject, refuse } from "../../components/compose/readProject.ts";
+import { changeProblems, lastUpOf, PROJECT_TYPE, recordOf } from "../../components/compose/record.ts";
+import { runningServices } from "../../components/compose/services.ts";
+import { OWN_COMPOSE, PROJECT } from "../../toolchain/environment.ts";
+import { hostOfService } from "../labs/app/networks.ts";
+import { spreadProblems } from "../labs/app/problems.ts";
+import type { Existing } from "./lastOutputs.ts";
+import { hostsOf, machineOf } from "./placement.ts";
+import type { Config } from "./resolved.ts";
+
+/** Adds the Compose project of the lab `app`. Throws a RunError for all that can be refused without asking an engine. */
+export function withApplication(config: Config, state: readonly Existing[]): Config {
+  if (!config.labs.includes("app")) return config;
+  try {
+    return { ...config, application: checkedProject(config, state) };
+  } catch (error) {
+    if (error instanceof ComposeError) throw new RunError(`app: ${error.message}`);
+    throw error;
+  }
+}
+
+function checkedProject(config: Config, state: readonly Existing[]): Project {
+  const settings = config.settings.app;
+  const command = findCompose([OWN_COMPOSE]);
+  if (!command) {
+    throw new ComposeError(
+      `Docker Compose 2 or newer was not found. Install it: npm run setup -- ${config.identity.stack}`,
+    );
+  }
+  const project = readProject(settings, command, PROJECT);
+  refuse(spreadProblems(project, settings, config.labs.includes("swarm")));
+
+  const services = runningServices(project.model).map(([name]) => name);
+  for (const host of hostsOf(config, "app") ?? []) {
+    // Throws if the files are too large.
+    readMountedFiles(
+      project,
+      services.filter((service) => hostOfService(settings, service) === host),
+    );
+  }
+
+  const placeOf = (service: string) => {
+    const host = hostOfService(settings, service);
+    return { host, machine: host && machineOf(config, host) };
+  };
+  const urns = state.filter(({ type }) => type === PROJECT_TYPE).map(({ urn }) => urn);
+  refuse(changeProblems(project, recordOf(project, placeOf), lastUpOf(urns, state)));
+  return project;
+}
