@@ -1,4 +1,5 @@
 import { buildLabs } from "../../stacks/environment/buildLabs.ts";
+import { withApplication } from "../../stacks/settings/application.ts";
 import { parseConfig } from "../../stacks/settings/config.ts";
 import { recordRequests, recordResources, settled } from "./mocks.ts";
 import { TOGETHER } from "./together.ts";
@@ -11,7 +12,7 @@ export const EVERYTHING = { ...ALL_LABS, namespaces: '{"host":"docker-node1"}' }
 /** Runs the program under Pulumi's mocks; returns its outputs, its settings, and what it has registered. */
 export async function built(stack: string, raw: Readonly<Record<string, string>> = {}, images = "debian") {
   const identity = { project: "dockernet", stack };
-  const config = parseConfig(identity, raw, images);
+  const config = withApplication(parseConfig(identity, raw, images), []);
   const seen = await recordResources(identity);
   const requests = recordRequests();
   const outputs = buildLabs(config);

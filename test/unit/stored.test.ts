@@ -1,11 +1,29 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
+import { writeProject } from "../support/compose/projects.ts";
 import { ALL_LABS, built } from "./built.ts";
 import type { Request } from "./mocks.ts";
+
+const SHOP = {
+  services: {
+    web: { build: ".", volumes: ["./site:/site:ro"], networks: ["front", "back"] },
+    db: { image: "redis", volumes: ["data:/data"], networks: ["back"] },
+  },
+  networks: { front: null, back: null },
+  volumes: { data: { labels: { kind: "data" } } },
+};
 
 const SETTINGS: Readonly<Record<string, string>>[] = [
   ALL_LABS,
   { labs: '["swarm"]' },
+  {
+    labs: '["swarm","app"]',
+    app: JSON.stringify({
+      files: [writeProject(SHOP, { Dockerfile: "FROM scratch\n" })],
+      host: "docker-node1",
+      placement: { db: "docker-node2" },
+    }),
+  },
   { labs: '["overlay"]', overlay: '{"practiceNodes":"vm"}' },
 ];
 

@@ -138,7 +138,7 @@ describe("containers with what a Compose service takes", function () {
     new Container(
       "sidecar",
       { containerName: `${name}-sidecar`, image: imageId, network: beside, command: sleep },
-      // The escape of docs/guides/from-compose.md.
+      // The escape of docs/internals/container.md.
       { transformations: [({ props, opts }) => ({ props: { ...props, shmSize: 256 }, opts })] },
     );
     return { subnet: free.subnet };

@@ -48,7 +48,7 @@ export interface ExampleProgram {
  */
 export async function writeExamples(folder: string, unpacked: string, identity: Identity): Promise<ExampleProgram> {
   const [made, parent] = [interfaceName(identity, "veth-outside"), interfaceName(identity, "parent")];
-  const [nginx, redis, node] = await Promise.all((["nginx", "redis", "node"] as const).map(sourceHere));
+  const [nginx, redis, node, tiny] = await Promise.all((["nginx", "redis", "node", "tiny"] as const).map(sourceHere));
   const base = node && "base" in node ? node.base : assert.fail("the image of a practice node is built");
   const [web, hits] = PORTS.map((_, index) => defaultPort(identity, index)) as [number, number];
   const others = [
@@ -76,6 +76,10 @@ export async function writeExamples(folder: string, unpacked: string, identity: 
     writeFileSync(join(folder, `${name}.ts`), `${text}\nexport {};\n`);
   }
   copyFileSync(FORWARD, join(folder, "forward.sh"));
+  const build =
+    tiny && "context" in tiny ? { context: tiny.context, args: { BASE: base } } : assert.fail("tiny is built");
+  const composeFile = { name: `${identity.stack}-compose`, services: { sleeper: { build, init: true } } };
+  writeFileSync(join(folder, "compose.yaml"), JSON.stringify(composeFile));
   const components = examples.map(({ name }) => name);
   writeFileSync(
     join(folder, "index.ts"),

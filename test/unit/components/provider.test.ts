@@ -14,6 +14,7 @@ import { DockernetProvider } from "../../../components/provider/provider.ts";
 import { componentOf, SCHEMA_TEXT } from "../../../components/provider/schema.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { naming } from "../../support/assertions.ts";
+import { writeProject } from "../../support/compose/projects.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 import {
   inputsOf,
@@ -39,6 +40,7 @@ const INPUTS: Readonly<Record<string, object>> = {
   PracticeNode: { ...NODE, userKey: "key" },
   BridgeNetwork: { networkName: "net", subnet: "172.30.5.0/24", labels: { a: "b" } },
   ClusterStoreEngine: { host: SSH, endpoint: "http://10.0.0.11:2379", clusterToken: "t", address: "10.0.0.11" },
+  ComposeProject: { files: [writeProject({ services: { web: { image: "example/web" } } })], profiles: ["debug"] },
   Container: { containerName: "web", image: "sha256:0", network: "net", publish: { port: 8080, containerPort: 80 } },
   DockerEngine: { host: SSH },
   EtcdCluster: { members: [{ memberName: "node1", address: "10.0.0.11", host: { kind: "ssh", node: "node" } }] },

@@ -48,7 +48,8 @@ describe("the program", () => {
     assert.ok(pulled.every(({ inputs }) => /^[a-z]+:[\w.-]+@sha256:[0-9a-f]{64}$/.test(inputs.name)));
   });
 
-  for (const lab of LAB_NAMES) {
+  // The images of the lab app are the user's.
+  for (const lab of LAB_NAMES.filter((name) => name !== "app")) {
     it(`creates for the lab ${lab} the images that the doctor lists`, async () => {
       const raw = { labs: JSON.stringify([lab]) };
       const { seen } = await built("basics", raw);
@@ -141,7 +142,8 @@ describe("the program", () => {
     const labs = JSON.stringify(TOGETHER.toReversed());
     const outputs = await built("practice", { ...TUTORIAL_PORTS, labs });
     const swarm = await built("swarm", { labs: '["swarm"]' });
-    for (const { checks } of [outputs, swarm]) {
+    const app = await built("app", { labs: '["app"]', app: '{"files":["examples/shop/compose.yaml"]}' });
+    for (const { checks } of [outputs, swarm, app]) {
       for (const check of checks) assert.deepEqual(Check.parse(JSON.parse(JSON.stringify(check))), check);
       assert.equal(new Set(checks.map(({ id }) => id)).size, checks.length);
     }
@@ -151,7 +153,7 @@ describe("the program", () => {
     const rowsOf = (checks: readonly Check[]) => [...new Set(checks.map(({ row }) => row))];
     const isSwarms = (row: string) => row.startsWith("11.");
     assert.deepEqual(
-      rowsOf(outputs.checks),
+      rowsOf([...outputs.checks, ...app.checks]),
       rows.filter((row) => !isSwarms(row)),
     );
     assert.deepEqual(rowsOf(swarm.checks).filter(isSwarms), rows.filter(isSwarms));
@@ -339,7 +341,7 @@ describe("the program", () => {
     // A script on a host is one resource, a command of the provider's.
     const others = ["HostScript.ts", "AddressClaim.ts", "LabContainer.ts", "PublishedService.ts"]; // the last three are former names
     const classes = files.filter((file) => /^[A-Z]\w+\.ts$/.test(basename(file)) && !others.includes(basename(file)));
-    assert.equal(classes.length, 27);
+    assert.equal(classes.length, 28);
     for (const file of classes) {
       const name = basename(file, ".ts");
       const module = await import(new URL(file, folder).href);

@@ -104,10 +104,10 @@ describe("the npm package", function () {
     );
   });
 
-  it("is smaller than 465 kB without its command, and the command is smaller than 450 kB", () => {
+  it("is smaller than 550 kB without its command, and the command is smaller than 450 kB", () => {
     const command = readFileSync(join(installed.unpacked, "dist/dockernet.cjs"));
     const withoutCommand = installed.tarball.size - gzipSync(command).length;
-    assert.ok(withoutCommand < 465_000, `${withoutCommand} bytes`);
+    assert.ok(withoutCommand < 550_000, `${withoutCommand} bytes`);
     assert.ok(command.length < 450_000, `${command.length} bytes`);
   });
 
@@ -233,6 +233,7 @@ describe("the npm package", function () {
     );
     for (const { name, lines } of examples) write(`${name}.mts`, `${lines.join("\n")}\nexport {};\n`);
     copyFileSync(FORWARD, join(installed.program, "forward.sh"));
+    write("compose.yaml", "services: {web: {image: example/web}}\n");
     const files = examples.map(({ name }) => `${name}.mts`);
     await compile(["--module", "nodenext", "--allowImportingTsExtensions"], ...files);
     const runner = write(

@@ -62,6 +62,8 @@ describe("the state's description of an object", () => {
       published: ["127.0.0.1:80->8080/tcp"],
       interfaces: ["lo", "eth0"],
       isPracticeNode: false,
+      isOneOff: false,
+      anyPorts: [],
       links: ["db"],
     });
     assert.equal(expectedOf(topology, "b", undefined)?.interfaces, undefined);

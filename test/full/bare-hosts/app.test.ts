@@ -1,0 +1,184 @@
+import assert from "node:assert/strict";
+import { copyFileSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { parse } from "yaml";
+import { run } from "../../../components/lib/util/run.ts";
+import { OWN_COMPOSE, PROJECT } from "../../../toolchain/environment.ts";
+import { which } from "../../../toolchain/run.ts";
+import { naming } from "../../support/assertions.ts";
+import { composeCommand, writeFiles } from "../../support/compose/projects.ts";
+import { makeUser, readmeSettings, rebootAndVerify, visit } from "../../support/hosts/application.ts";
+import { type BareHosts, makeBareHosts } from "../../support/hosts/bareHosts.ts";
+import { type Colleague, makeTeam } from "../../support/hosts/colleague.ts";
+import { uniqueName } from "../../support/workshop.ts";
+
+const SHOP = join(PROJECT, "examples", "shop");
+const COPIES = "/var/lib/dockernet/compose/shop/files";
+
+/** The program behind this machine's Compose, which may be a plugin of the docker command. */
+async function composeProgram(): Promise<string> {
+  const [program = ""] = composeCommand();
+  if (program !== "docker") return which(program) ?? program;
+  return run("docker", [
+    "info",
+    "--format",
+    '{{range .ClientInfo.Plugins}}{{if eq .Name "compose"}}{{.Path}}{{end}}{{end}}',
+  ]);
+}
+
+describe("the lab app on two bare hosts, by two users without Docker", function () {
+  this.timeout(1_800_000);
+  const name = uniqueName("app");
+  const previewsNothing = `npx pulumi preview -s ${name} --expect-no-changes --config dockernet:probes=strict`;
+  let hosts: BareHosts;
+  let first: Colleague;
+  let second: Colleague;
+  let url: string;
+
+  const shopOf = (user: Colleague) => join(user.home, "shop");
+  const settings = (app: object = {}) => ({
+    labs: ["swarm", "app"],
+    app: { files: ["../shop/compose.yaml"], host: "node1", placement: { db: "node2" }, ...app },
+    publishAddress: "0.0.0.0",
+    hostImages: hosts.registry.hostImages,
+    hosts: readmeSettings(hosts).hosts,
+  });
+  const idsOn = async (host: string) =>
+    (await hosts.on(host, "docker ps --filter name=shop- --format '{{.Names}}={{.ID}}'")).split("\n");
+  const ids = async () => [...(await idsOn("h1")), ...(await idsOn("h2"))];
+
+  /** Runs an `up`, and returns the containers that it has made. */
+  async function replacedBy(user: Colleague): Promise<string[]> {
+    const before = await ids();
+    await user.runs(`npx pulumi up -s ${name} --yes --skip-preview`);
+    return (await ids()).filter((each) => !before.includes(each)).map((each) => each.replace(/=.*/, ""));
+  }
+
+  /** examples/shop beside the user's clone, with a build of its own and a writable folder. */
+  function giveShop(user: Colleague): void {
+    const model = parse(readFileSync(join(SHOP, "compose.yaml"), "utf8"));
+    const { nginx, redis, web } = hosts.registry.hostImages;
+    Object.assign(model.services.web, { build: { context: "web", args: { BASE: web } }, env_file: "web.env" });
+    model.services.proxy.volumes.push("./uploads:/uploads");
+    writeFiles(shopOf(user), {
+      "compose.yaml": model,
+      ".env": `NGINX_IMAGE=${nginx}\nREDIS_IMAGE=${redis}\n`,
+      "nginx.conf": readFileSync(join(SHOP, "nginx.conf")),
+      "uploads/notes": "first\n",
+      "web.env": "GREETING=one\n",
+      "web/Dockerfile": "ARG BASE\nFROM $BASE\nCOPY version /version\n",
+      "web/version": "1\n",
+    });
+  }
+
+  before(async () => {
+    hosts = await makeBareHosts("trixie");
+    const team = makeTeam();
+    first = await makeUser("first", team, hosts);
+    second = await makeUser("second", team, hosts);
+    for (const user of [first, second]) {
+      giveShop(user);
+      const program = OWN_COMPOSE.replace(PROJECT, user.clone);
+      await user.runs(`mkdir -p '${dirname(program)}'`);
+      copyFileSync(await composeProgram(), program);
+    }
+    url = `http://${hosts.settings[0]?.address}:8088/`;
+  });
+  after(async () => {
+    for (const user of [first, second]) user?.remove();
+    await hosts?.remove();
+  });
+
+  it("comes up with one command, and counts visits at the printed URL", async () => {
+    first.settle(name, settings());
+    const printed = await first.runs(`npm start -- ${name}`);
+    assert.equal(/^app-proxy +(\S+)$/m.exec(printed)?.[1], url);
+    assert.deepEqual([await visit(url), await visit(url)], [1, 2]);
+    assert.equal(await hosts.on("h2", "docker volume ls --quiet"), "shop_hits");
+  });
+
+  it("has an internal overlay for the back network, which the proxy does not reach", async () => {
+    const format = "{{.Driver}} {{.Internal}}";
+    assert.equal(
+      await hosts.on("h1", `docker network inspect --format '${format}' shop_front shop_back-overlay`),
+      "bridge false\noverlay true",
+    );
+    const db = await hosts.on(
+      "h2",
+      "docker inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' shop-db-1",
+    );
+    const route = (from: string) =>
+      hosts.on("h1", `nsenter --net --target $(docker inspect -f '{{.State.Pid}}' ${from}) ip route`);
+    const subnet = db.replace(/\d+$/, "0/24");
+    assert.deepEqual(
+      [(await route("shop-web-1")).includes(subnet), (await route("shop-proxy-1")).includes(subnet)],
+      [true, false],
+    );
+    await assert.rejects(hosts.on("h1", "docker exec shop-proxy-1 getent hosts db"));
+  });
+
+  it("replaces only the web service for a changed variable, and keeps the count", async () => {
+    writeFiles(shopOf(first), { "web.env": "GREETING=two\n" });
+    assert.deepEqual(await replacedBy(first), ["shop-web-1"]);
+    assert.equal(await visit(url), 3);
+  });
+
+  it("keeps the count when both hosts reboot", async () => {
+    await rebootAndVerify(hosts, first, name);
+    assert.equal(await visit(url), 4);
+  });
+
+  it("shows a colleague with the same files no change", async () => {
+    second.pull(first, name);
+    writeFiles(shopOf(second), { "web.env": "GREETING=two\n" });
+    await second.runs(`npm run setup -- ${name}\n${previewsNothing}`);
+  });
+
+  it("takes a colleague's changes of a mounted file and of the build, and keeps a file that the host has changed", async () => {
+    await hosts.on("h1", "docker exec shop-proxy-1 sh -c 'echo row >>/uploads/notes'");
+    const config = readFileSync(join(SHOP, "nginx.conf"), "utf8").replace(
+      "listen 80;",
+      "listen 80; add_header Shop changed;",
+    );
+    writeFiles(shopOf(second), { "nginx.conf": config, "web/version": "2\n" });
+    assert.deepEqual((await replacedBy(second)).sort(), ["shop-proxy-1", "shop-web-1"]);
+    assert.equal((await fetch(`${url}healthz`)).headers.get("shop"), "changed");
+    assert.equal(
+      await hosts.on("h1", "docker exec shop-web-1 cat /version; docker exec shop-proxy-1 cat /uploads/notes"),
+      "2\nfirst\nrow",
+    );
+    assert.equal(await visit(url), 5);
+  });
+
+  it("is inspected, drawn, explained and swept by the names of its services", async () => {
+    const printed = await second.runs(
+      ["inspect", "sweep", "graph --live"].map((verb) => `npx lab ${verb} ${name}`).join("\n"),
+    );
+    assert.doesNotMatch(printed, /no answer|unexpected[^ ]|not in the state/);
+    assert.match(await second.runs(`npx lab explain ${name} web db:6379`), /shop_back-overlay@node2 vxlan0/);
+  });
+
+  it("refuses to move the database", async () => {
+    second.settle(name, settings({ placement: {} }));
+    const { code, printed } = await second.tries(`npx pulumi up -s ${name} --yes --skip-preview`);
+    assert.notEqual(code, 0);
+    naming("services.db", "node2", "node1", "shop_hits")({ message: printed });
+  });
+
+  it("moves the web service, whose front network becomes an overlay", async () => {
+    second.settle(name, settings({ placement: { db: "node2", web: "node2" } }));
+    await second.runs(`npm start -- ${name}`);
+    assert.equal(await visit(url), 6);
+    assert.equal(
+      await hosts.on("h1", "docker network ls --filter name=shop_ --format '{{.Name}}'"),
+      "shop_front-overlay",
+    );
+    await second.runs(previewsNothing);
+  });
+
+  it("keeps the volume and the changed file in a destroy", async () => {
+    await second.runs(`npx pulumi destroy -s ${name} --yes --skip-preview`);
+    assert.equal(await hosts.on("h1", `cd ${COPIES}; find . -type f`), "./uploads/notes");
+    assert.notEqual(await hosts.on("h2", "find /var/lib/docker/volumes/shop_hits -type f"), "");
+  });
+});

@@ -1,0 +1,103 @@
+import { run } from "../../../components/lib/util/run.ts";
+
+// What `docker inspect` says of a project, without the differences that docs/guides/from-compose.md lists.
+
+const lines = (text: string): string[] => text.split("\n").filter((line) => line !== "");
+const sorted = (list: readonly unknown[] | null) => (list ?? []).map((each) => JSON.stringify(each)).sort();
+const without = (map: object | null, pattern: RegExp) =>
+  Object.fromEntries(Object.entries(map ?? {}).filter(([key]) => !pattern.test(key)));
+
+/** The engine takes null, false, 0 and empty values alike. */
+function withoutBlanks(value: unknown): unknown {
+  if (typeof value !== "object" || value === null) return value || undefined;
+  if (Array.isArray(value)) return value.length > 0 ? value : undefined;
+  const entries = Object.entries(value).map(([key, inner]) => [key, withoutBlanks(inner)]);
+  const kept = entries.filter(([, inner]) => inner !== undefined);
+  return kept.length > 0 ? Object.fromEntries(kept) : undefined;
+}
+
+const TOOLS_LABELS = /^(dockernet\.|com\.docker\.compose\.(?!project$|service$))/;
+/** Compose mounts the files of secrets and configs, and `ComposeProject` writes them. */
+const WRITTEN = /^\/run\/secrets\/|^\/etc\/page$/;
+
+/** The containers of a project, by name. */
+export async function comparableContainers(project: string): Promise<Record<string, unknown>> {
+  const ids = lines(
+    await run("docker", ["ps", "--all", "--quiet", "--filter", `label=com.docker.compose.project=${project}`]),
+  );
+  let json = await run("docker", ["inspect", ...ids]);
+  for (const { Id, Name } of JSON.parse(json))
+    json = json.replaceAll(Id, `id of ${Name}`).replaceAll(Id.slice(0, 12), "short id");
+  return Object.fromEntries(JSON.parse(json).map((found: Inspected) => [found.Name, comparable(found)]));
+}
+
+// biome-ignore lint/suspicious/noExplicitAny: every field is compared, also those that no type lists
+type Inspected = Record<string, any>;
+
+function comparable({ Name, Path, Args, State, Config, HostConfig, Mounts, NetworkSettings }: Inspected): unknown {
+  // The mounts are compared as the engine has resolved them, and so is the command line.
+  const { Image, Cmd, Entrypoint, Volumes, AttachStdout, AttachStderr, ExposedPorts, ...config } = Config;
+  const { Binds, Mounts: requested, Links, ...host } = HostConfig;
+  const isOnOwnNetworks = !/^(none|host|container:.*)$/.test(host.NetworkMode);
+  const tmpfsPaths = (requested ?? [])
+    .filter(({ Type }: Inspected) => Type === "tmpfs")
+    .map(({ Target }: Inspected) => Target);
+  const resolved = Mounts.filter(({ Type, Destination }: Inspected) => Type !== "tmpfs" && !WRITTEN.test(Destination));
+  return withoutBlanks({
+    process: [Path, ...Args],
+    state: { status: State.Status, exitCode: State.ExitCode, health: State.Health?.Status },
+    config: {
+      ...config,
+      Env: sorted(config.Env.filter((each: string) => each.includes("="))),
+      Labels: without(config.Labels, TOOLS_LABELS),
+    },
+    host: {
+      ...host,
+      NetworkMode: isOnOwnNetworks ? "" : host.NetworkMode,
+      CapAdd: sorted(host.CapAdd?.map(capability)),
+      CapDrop: sorted(host.CapDrop?.map(capability)),
+      GroupAdd: sorted(host.GroupAdd),
+      Ulimits: sorted(host.Ulimits),
+      Tmpfs: sorted([...Object.keys(host.Tmpfs ?? {}), ...tmpfsPaths]),
+      PortBindings: sorted(Object.entries(host.PortBindings ?? {}).flatMap(bindings)),
+      RestartPolicy: { ...host.RestartPolicy, Name: host.RestartPolicy.Name || "no" },
+    },
+    mounts: sorted(
+      resolved.map(({ Type, Source, Destination, RW }: Inspected) => [
+        Type,
+        Source.replace(/[0-9a-f]{64}/, "anonymous"),
+        Destination,
+        RW,
+      ]),
+    ),
+    networks: Object.entries<Inspected>(NetworkSettings.Networks)
+      .map(([network, { Aliases, IPAMConfig }]) => ({
+        network,
+        address: IPAMConfig?.IPv4Address,
+        // The engine resolves a container's name without an alias.
+        aliases: sorted((Aliases ?? []).filter((alias: string) => `/${alias}` !== Name)),
+      }))
+      .sort((a, b) => a.network.localeCompare(b.network)),
+  });
+}
+
+const capability = (name: string): string => name.toUpperCase().replace(/^CAP_/, "");
+
+const bindings = ([port, bound]: [string, unknown]) =>
+  (bound as Inspected[]).map(({ HostIp, HostPort }) => `${HostIp || "127.0.0.1"}:${Number(HostPort)}:${port}`);
+
+/** The networks with these names. */
+export async function comparableNetworks(names: readonly string[]): Promise<unknown[]> {
+  const found: Inspected[] = JSON.parse(await run("docker", ["network", "inspect", ...names]));
+  return found.map(({ Name, Driver, Internal, EnableIPv6, IPAM, Options, Labels }) =>
+    withoutBlanks({
+      Name,
+      Driver,
+      Internal,
+      EnableIPv6,
+      pools: IPAM.Config.filter(({ IPRange }: Inspected) => IPRange),
+      options: without(Options, /enable_ipv[46]$/),
+      labels: without(Labels, /^(dockernet|com\.docker\.compose)\./),
+    }),
+  );
+}

@@ -1,0 +1,56 @@
+import assert from "node:assert/strict";
+import { cpSync, mkdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { stringify } from "yaml";
+import { readProject } from "../../../components/compose/readProject.ts";
+import { run } from "../../../components/lib/util/run.ts";
+import { presentCompose } from "../../../toolchain/compose.ts";
+import { scratchFolder } from "../workshop.ts";
+
+let found: readonly string[] | undefined;
+
+export function composeCommand(): readonly string[] {
+  found ??= presentCompose() ?? assert.fail("the set-up has not installed Compose");
+  return found;
+}
+
+/** Runs Compose itself on a file. */
+export function compose(file: string, ...words: string[]): Promise<string> {
+  const [program = "", ...args] = composeCommand();
+  return run(program, [...args, "--file", file, ...words], { cwd: dirname(file) });
+}
+
+/** Writes files into a folder. An object is written as YAML. */
+export function writeFiles(folder: string, files: Readonly<Record<string, string | Buffer | object>>): void {
+  for (const [path, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    const isText = typeof content === "string" || Buffer.isBuffer(content);
+    writeFileSync(join(folder, path), isText ? content : stringify(content));
+  }
+}
+
+/** A new project in a folder of this name. Returns the path of its Compose file. */
+export function writeProject(
+  model: object | string,
+  files: Parameters<typeof writeFiles>[1] = {},
+  name = "shop",
+): string {
+  const folder = join(scratchFolder(), name);
+  writeFiles(folder, { "compose.yaml": model, ...files });
+  return join(folder, "compose.yaml");
+}
+
+export const readFile = (file: string, more = {}) => readProject({ files: [file], ...more }, composeCommand(), "/");
+
+/** A copy of the project with every supported key, in a folder of this name. Returns the path of its Compose file. */
+export function everything(name: string, variables: { IMAGE: string; SUBNET: string; PORT: number }): string {
+  const folder = join(scratchFolder(), name);
+  cpSync(join(import.meta.dirname, "everything"), folder, { recursive: true });
+  const all = { ...variables, FROM_DOTENV: "a-value-of-dotenv", PASSWORD: "'the-$password-of-dotenv'" };
+  writeFiles(folder, {
+    ".env": Object.entries(all)
+      .map(([key, value]) => `${key}=${value}\n`)
+      .join(""),
+  });
+  return join(folder, "compose.yaml");
+}
