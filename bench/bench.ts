@@ -18,14 +18,17 @@ import { start } from "./start.ts";
 import { swarm } from "./swarm.ts";
 import { traces } from "./traces.ts";
 
+async function containerTables(run: Run, sizes: readonly number[]): Promise<string> {
+  const timings = await containers(run, sizes);
+  return `${report("N containers on one network", timings)}\n\n${report("Their peak memory", timings, "MiB")}`;
+}
+
 /** Each returns its tables. */
 const BENCHMARKS: Readonly<Record<string, (run: Run) => Promise<string>>> = {
   goals,
   start: async (run) => report("The environment practice", await start(run)),
-  containers: async (run) => {
-    const timings = await containers(run, [10, 40, 160]);
-    return `${report("N containers on one network", timings)}\n\n${report("Their peak memory", timings, "MiB")}`;
-  },
+  containers: (run) => containerTables(run, [10, 40, 160]),
+  compose: (run) => containerTables(run, [40]),
   overlay: async (run) => report("The overlay lab", await overlay(run)),
   traces: async (run) => report("Stack traces in the program", await traces(run)),
   probes: async (run) => report("Probes for drift", await probes(run)),

@@ -2,10 +2,10 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { subBlock } from "../components/lib/cidr.ts";
 import { errorTail, run } from "../components/lib/util/run.ts";
-import { build, type GoProgram } from "../offline/build.ts";
 import { type ImageOrigin, imageSource } from "../stacks/environment/images.ts";
+import { compose, presentCompose } from "../toolchain/compose.ts";
 import { runOrUndefined } from "../toolchain/run.ts";
-import { say } from "../toolchain/step.ts";
+import { bring } from "../toolchain/step.ts";
 import { compare, type Run, type Subject, type Timing } from "./compare.ts";
 import { project } from "./project.ts";
 import { BENCH_LABEL, COMMAND } from "./sleeper.ts";
@@ -13,9 +13,10 @@ import { BENCH_LABEL, COMMAND } from "./sleeper.ts";
 /** Each workload takes the next /24: a network that could not be removed keeps its block. */
 const SUBNETS = "10.64.0.0/12";
 
-/** N sleeping containers on a network of their own, by `Container`, by the Docker provider alone, and by Docker Compose. */
+/** N sleeping containers on a network of their own, by `Container`, the Docker provider alone, `ComposeProject` and Docker Compose. */
 export async function containers(benchmark: Run, sizes: readonly number[]): Promise<Timing[]> {
-  const [image, compose] = [await sleeperImage(), await composeCommand()];
+  const image = await sleeperImage();
+  await bring([[compose]]);
   let made = process.pid % 2048;
   const workload = (size: number): Workload => {
     const subnet = subBlock(SUBNETS, 24, made++ % 4096);
@@ -26,7 +27,8 @@ export async function containers(benchmark: Run, sizes: readonly number[]): Prom
     sizes,
     (size) => byPulumi("Container", workload(size), benchmark),
     (size) => byPulumi("provider", workload(size), benchmark),
-    (size) => byCompose(workload(size), benchmark, compose),
+    (size) => byPulumi("ComposeProject", workload(size), benchmark),
+    (size) => byCompose(workload(size), benchmark),
   );
 }
 
@@ -39,12 +41,16 @@ interface Workload {
 }
 
 /** A Pulumi program with a state of its own. */
-function byPulumi(kind: "Container" | "provider", workload: Workload, { work, signal }: Run): Subject {
+function byPulumi(
+  kind: "Container" | "provider" | "ComposeProject",
+  workload: Workload,
+  { work, signal }: Run,
+): Subject {
   const { id, size, image, subnet } = workload;
   const { begin, call, end } = project(new URL("pulumi", import.meta.url), join(work, id), signal);
   return {
     name: kind,
-    before: () => begin({ kind, id, size: String(size), image, subnet }),
+    before: () => begin({ kind, id, size: String(size), image, subnet, file: composeFile(workload, work) }),
     tasks: {
       up: () => call("up"),
       "preview, nothing to do": () => call("preview"),
@@ -56,8 +62,8 @@ function byPulumi(kind: "Container" | "provider", workload: Workload, { work, si
   };
 }
 
-function byCompose(workload: Workload, { work }: Run, command: readonly string[]): Subject {
-  const { id, size, image, subnet } = workload;
+/** Writes the workload as a Compose file, and returns its path. */
+function composeFile({ id, size, image, subnet }: Workload, work: string): string {
   const labels = { [BENCH_LABEL]: id };
   const services = Array.from({ length: size }, (_, i) => [
     `sleeper-${i + 1}`,
@@ -65,12 +71,16 @@ function byCompose(workload: Workload, { work }: Run, command: readonly string[]
   ]);
   const networks = { default: { ipam: { config: [{ subnet }] }, labels } };
   const file = join(work, `compose-${id}.json`);
-  writeFileSync(file, JSON.stringify({ services: Object.fromEntries(services), networks }));
-  const [program = "", ...args] = [...command, "--project-name", `bench-${id}`, "--file", file];
+  writeFileSync(file, JSON.stringify({ name: `bench-${id}`, services: Object.fromEntries(services), networks }));
+  return file;
+}
+
+function byCompose(workload: Workload, { work }: Run): Subject {
+  const [program = "", ...args] = [...(presentCompose() ?? []), "--file", composeFile(workload, work)];
   const call = (...task: string[]) => run(program, [...args, ...task]);
   return {
     name: "Compose",
-    tasks: { up: () => call("up", "--detach", "--pull", "never"), down: () => call("down").catch(unlessStuck) },
+    tasks: { up: () => call("up", "--wait", "--pull", "never"), down: () => call("down").catch(unlessStuck) },
     check: checkOf(workload),
     after: () => sweep(workload),
   };
@@ -109,18 +119,4 @@ async function sleeperImage(): Promise<string> {
     await run("docker", ["pull", "--quiet", name]);
     return inspect();
   });
-}
-
-const COMPOSE: GoProgram = {
-  name: "compose",
-  folder: "bench/compose",
-  package: "github.com/docker/compose/v5/cmd",
-  binary: "docker-compose",
-  ldflags: "-X github.com/docker/compose/v5/internal.Version=v5.5.1",
-};
-
-/** Docker Compose on this machine: the docker command's plugin, else a build from source. */
-async function composeCommand(): Promise<readonly string[]> {
-  if (await runOrUndefined("docker", ["compose", "version"])) return ["docker", "compose"];
-  return [await build(COMPOSE, { log: say })];
 }

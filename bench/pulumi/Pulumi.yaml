@@ -8,7 +8,7 @@ runtime:
 config:
   kind:
     type: string
-    description: Container for the component, provider for docker.Container
+    description: Container or ComposeProject for a component, provider for docker.Container
   id:
     type: string
     description: Value of the label of all objects
@@ -21,3 +21,6 @@ config:
   subnet:
     type: string
     description: IPv4 subnet of their network
+  file:
+    type: string
+    description: Path of the same containers as a Compose file

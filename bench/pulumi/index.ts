@@ -2,6 +2,7 @@ import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { BridgeNetwork } from "../../components/BridgeNetwork.ts";
 import { Container } from "../../components/Container.ts";
+import { ComposeProject } from "../../components/compose/ComposeProject.ts";
 import { EndpointRelease } from "../../components/endpoint-release/EndpointRelease.ts";
 import { labelList } from "../../components/lib/pulumi/labels.ts";
 import { BENCH_LABEL, COMMAND } from "../sleeper.ts";
@@ -14,11 +15,17 @@ const labels = { [BENCH_LABEL]: id };
 const [image, command] = [config.require("image"), [...COMMAND]];
 const names = Array.from({ length: config.requireNumber("size") }, (_, index) => `${name}-${index + 1}`);
 
-const network = new BridgeNetwork("network", { networkName: name, subnet: config.require("subnet"), labels })
-  .networkName;
-if (config.require("kind") === "Container") {
+const declareNetwork = () =>
+  new BridgeNetwork("network", { networkName: name, subnet: config.require("subnet"), labels }).networkName;
+
+const kind = config.require("kind");
+if (kind === "ComposeProject") {
+  new ComposeProject(name, { files: [config.require("file")] });
+} else if (kind === "Container") {
+  const network = declareNetwork();
   for (const containerName of names) new Container(containerName, { containerName, image, command, network, labels });
 } else {
+  const network = declareNetwork();
   const inputs = {
     image,
     command,
