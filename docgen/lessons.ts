@@ -15,6 +15,7 @@ export const LESSONS = [
   "quorum",
   "swarm",
   "macvlan",
+  "app",
 ] as const;
 
 const BLOCK = /(?<=^```(console|sh)\n)[\s\S]*?(?=^```$)/gm;

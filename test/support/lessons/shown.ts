@@ -24,6 +24,7 @@ type Page = (typeof LESSONS)[number] | "README";
 /** Environments of lessons that do not use `practice`. */
 const STACKS: Partial<Record<Page, string>> = {
   namespaces: "basics",
+  app: "mine",
   macvlan: "mine",
   quorum: "mine",
   swarm: "swarm",
