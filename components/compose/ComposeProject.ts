@@ -78,8 +78,9 @@ export class ComposeProject extends pulumi.ComponentResource {
     this.projectName = pulumi.output(model.name);
     this.services = pulumi.output(outputs.then(({ services }) => services));
     this.containers = pulumi.output(outputs.then(({ containers }) => containers));
-    // The state has the other outputs with each container.
-    this.registerOutputs({ projectName: this.projectName });
+    // An inline program ends when nothing is being registered, and Pulumi then deletes the resources that were not declared yet. So
+    // this registration waits for the children. The state has the other outputs with each container.
+    this.registerOutputs(Promise.allSettled([outputs]).then(() => ({ projectName: this.projectName })));
   }
 }
 

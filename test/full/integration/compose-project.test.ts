@@ -126,6 +126,9 @@ describe("ComposeProject on an engine", function () {
       await unchanged({ stack }, { program, refresh: true });
     });
 
+    it("keeps its resources in an inline program that uses none of its outputs", () =>
+      unchanged({ stack }, { program: async () => void new ComposeProject("shop", { files: [file] }) }));
+
     it("is not removed by docker compose down", async () => {
       const before = await idsOf(name);
       await compose(file, "down");
