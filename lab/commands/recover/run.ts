@@ -18,6 +18,9 @@ const AGAIN_MS = 10_000;
 /** How long checks may fail before their lab is recreated, in ms; across hosts, until tasks run again. */
 const PATIENCE_MS = { here: 10_000, acrossHosts: 90_000 };
 
+/** The lab etcd has nothing that could be recreated without its data, and a user's containers may have data outside of volumes. */
+const NEVER_RECREATED = ["etcd", "app"];
+
 /** What a round of checks found. */
 interface Round {
   readonly outputs: Outputs;
@@ -71,8 +74,7 @@ export async function recover(environment: string, steps: readonly Finding[], ne
     overlay: await lostQuorum(environment, last.outputs),
   };
   for (const held of Object.values(holds)) if (held) console.log(`\n${held.what}: ${held.fix}`);
-  // The lab etcd has nothing that could be recreated without its data.
-  const labs = labsOf(failedIn(last)).filter((lab) => !holds[lab] && lab !== "etcd");
+  const labs = labsOf(failedIn(last)).filter((lab) => !holds[lab] && !NEVER_RECREATED.includes(lab));
   const what = "checks still fail";
   for (const extent of ["containers", "everything"] as const) {
     const repair = () => rebuild(environment, labs, extent);

@@ -234,7 +234,9 @@ const updateSteps = (environment: string, what: string, held?: Finding): Finding
     what: "changes inside of containers and networks, if checks still fail",
     fix:
       "npx pulumi up --replace recreates the containers of their labs, then all of these labs; " +
-      (held ? `${held.what}: ${held.fix}` : "volumes, practice nodes, etcd and the swarm are kept with their data"),
+      (held
+        ? `${held.what}: ${held.fix}`
+        : "volumes, practice nodes, etcd, the swarm and the lab app are kept with their data"),
   }),
 ];
 

@@ -71,6 +71,13 @@ describe("the lab app on practice nodes", function () {
     await explains(lab, "12.2-port-shop-proxy-1-80", "listener-address 127.0.0.1");
   });
 
+  it("keeps the application's containers in a recovery that cannot repair them", async () => {
+    const ids = () => onSecondNode("docker", "ps", "--quiet", "--filter", "name=shop-");
+    const before = await ids();
+    assert.equal((await labCommand(lab, "recover", "--yes")).code, 1);
+    assert.equal(await ids(), before);
+  });
+
   it("runs a ComposeProject of another stack on a RemoteEngine, with a build and a mounted file", async () => {
     const { address, hostKey, keyFile = "" } = (await lab.outputs()).hosts["docker-node2"] ?? assert.fail();
     const key = resolve(PROJECT, keyFile);
