@@ -10,7 +10,7 @@ const NEVER_IN_PLACE = ["healthcheck", "init", "tmpfs"];
  * The engine ignores an update that removes one of these limits. A new memory limit also needs a new swap limit, which the engine
  * chooses only for a new container.
  */
-const LIMITS = ["memory", "memoryReservation", "cpuSet", "cpuShares"];
+const LIMITS = ["memory", "cpuSet", "cpuShares"];
 /**
  * A container that failed to start. The official provider keeps it, and Pulumi would take it as running at the next
  * `up`. This is the engine's key for errors of a creation.

@@ -40,9 +40,11 @@ export async function declareContainer(scene: Scene, volumes: KeptVolumes): Prom
   const isUpgrade = old !== undefined && labelledDigests(old) === undefined && !(await recordedStep(scene, "ready"));
   if (!takeOver) await warnIfLacksKill(scene);
   const refusal = veto(`${urns[0]}`, volumes.problem ?? (await creationProblem(scene, takeOver)));
+  // The engine cannot remove a reservation. Older states lack this property, and the provider's default would count as a change.
+  const reservesMemory = inputs.memoryReservation !== undefined || Boolean(old?.memoryReservation);
   const options = pulumi.mergeOptions(containerOptions(component, opts), {
     dependsOn: volumes.record,
-    replaceOnChanges: [...MISREAD],
+    replaceOnChanges: [...MISREAD, ...(reservesMemory ? ["memoryReservation"] : [])],
     // Without a preview, an early replacement then fails on the container's name, before anything is deleted.
     ...(takeOver === "record" && { deleteBeforeReplace: false }),
     // Pulumi passes on neither the alias of a plain container, nor any alias once a failed update has put this component in the state.
