@@ -16,7 +16,7 @@ import { engineProblem, engineRecord, isMisplaced, refused, secondState } from "
 import { endDrill, readJournal } from "../state/journal.ts";
 import { readLocks } from "../state/locks.ts";
 import { lostState, notUp } from "../state/lost.ts";
-import { readOutputs } from "../state/outputs.ts";
+import { outputsIn, readOutputs } from "../state/outputs.ts";
 import { NO_STACK, readExport } from "../state/stackExport.ts";
 import { up } from "../state/up.ts";
 import { driftSteps } from "./drifted.ts";
@@ -79,8 +79,10 @@ export async function planFor(environment: string, { moves, from, afterDrill }: 
     return planWithoutChecks(environment, [...deadRun, ...halfDone, ...continuing]);
   }
 
-  const outputs = await readOutputs(environment).catch(() => undefined);
-  if (!outputs) {
+  const outputs = outputsIn(environment, state.resources);
+  // Without the topology, nothing says which unrecorded objects are in the way. So none is removed.
+  if (outputs === "unknown-format") return planWithoutChecks(environment, [...deadRun, ...halfDone]);
+  if (outputs === "none") {
     const unrecorded = await stepsForUnrecorded(environment, state, undefined);
     return planWithoutChecks(environment, [...deadRun, ...unrecorded, ...halfDone]);
   }

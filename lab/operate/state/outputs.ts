@@ -11,19 +11,24 @@ import { exportOf, fileResources, NO_STACK, parseExport, type Resource } from ".
 
 /** Reads the outputs of an environment's last `pulumi up` from its state, with the logins of its settings. */
 export async function readOutputs(environment: string, env: NodeJS.ProcessEnv = {}): Promise<Outputs> {
-  const outputs = await recordedOutputs(environment, env);
-  return { ...outputs, hosts: withLogins(environment, outputs.hosts) };
+  const inFile = fileResources(environment, { ...process.env, ...env }.PULUMI_BACKEND_URL);
+  const outputs = outputsIn(environment, inFile ?? (await exportedResources(environment, env)));
+  if (outputs === "none") throw notUp(environment);
+  if (outputs === "unknown-format") {
+    throw new LabError(
+      `environment ${environment} was made by another release; npm start -- ${environment} updates it and keeps its data`,
+    );
+  }
+  return outputs;
 }
 
-async function recordedOutputs(environment: string, env: NodeJS.ProcessEnv): Promise<Outputs> {
-  const inFile = fileResources(environment, { ...process.env, ...env }.PULUMI_BACKEND_URL);
-  const recorded = lastOutputs(inFile ?? (await exportedResources(environment, env)));
-  if (recorded === undefined) throw notUp(environment);
-  const outputs = Outputs.safeParse(recorded);
-  if (outputs.success) return outputs.data;
-  throw new LabError(
-    `environment ${environment} was made by another release; npm start -- ${environment} updates it and keeps its data`,
-  );
+/** The outputs in a state that has been read already, or the reason why the state has no usable outputs. */
+export function outputsIn(environment: string, resources: readonly Resource[]): Outputs | "none" | "unknown-format" {
+  const recorded = lastOutputs(resources);
+  if (recorded === undefined) return "none";
+  const parsed = Outputs.safeParse(recorded);
+  if (!parsed.success) return "unknown-format";
+  return { ...parsed.data, hosts: withLogins(environment, parsed.data.hosts) };
 }
 
 async function exportedResources(environment: string, env: NodeJS.ProcessEnv): Promise<readonly Resource[]> {

@@ -11,6 +11,7 @@ import { orphans, processes } from "../../../lab/hosts/processes.ts";
 import { here } from "../../../lab/hosts/sessions.ts";
 import { lookAtState } from "../../../lab/operate/state/copies.ts";
 import { nameOf, parseExport } from "../../../lab/operate/state/stackExport.ts";
+import { RECORD_TYPE } from "../../../stacks/settings/lastOutputs.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { backendFolder, locksFolder, stacksFolder } from "../../../toolchain/fileBackend.ts";
 import { which } from "../../../toolchain/run.ts";
@@ -19,7 +20,7 @@ import { NPX_PULUMI } from "../../support/environment/begin.ts";
 import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
 import { labCommand, type Outcome } from "../../support/environment/labCommand.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
-import { scratchFolder } from "../../support/workshop.ts";
+import { scratchFolder, uniqueName } from "../../support/workshop.ts";
 
 describe("lab recover: a dead run, and a lost state", function () {
   this.timeout(400_000);
@@ -155,6 +156,27 @@ describe("lab recover: a dead run, and a lost state", function () {
       await unchanged(lab);
     });
   }
+
+  it("outputs in an unknown format: plans to remove no network that the state lacks", async () => {
+    const whole = await lab.stack.exportStack();
+    const altered = structuredClone(whole);
+    const record = altered.deployment.resources.find(({ type }: { type: string }) => type === RECORD_TYPE);
+    record.outputs = { format: "unknown" };
+    const unrecorded = uniqueName("unrecorded");
+    const labels = ["--label", "dockernet.project=dockernet", "--label", `dockernet.stack=${lab.name}`];
+    await run("docker", ["network", "create", ...labels, unrecorded]);
+    try {
+      await lab.stack.importStack(altered);
+      const plan = JSON.parse((await recover("--json")).stdout);
+      assert.deepEqual(
+        plan.steps.map(({ id }: { id: string }) => id),
+        ["checks", "unseen-changes"],
+      );
+    } finally {
+      await run("docker", ["network", "rm", unrecorded]);
+      await lab.stack.importStack(whole);
+    }
+  });
 
   it("a truncated state and an empty lock: both are reported, then repaired", async () => {
     const before = await ids();
