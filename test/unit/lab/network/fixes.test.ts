@@ -212,10 +212,13 @@ describe("the source of a fix for something that was read from a host", () => {
         untagged.push(`${node.getSourceFile().fileName}: ${node.getText()}`);
       node.forEachChild((child) => visit(child, isInFix || isFix(child)));
     };
-    for (const file of globSync("lab/{diagnosis,findings,networks,observe,trace,commands/explain}/**/*.ts", {
-      cwd: PROJECT,
-    }))
-      visit(ts.createSourceFile(file, readFileSync(join(PROJECT, file), "utf8"), ts.ScriptTarget.Latest, true), false);
+    for (const folder of ["lab/hosts", "lab/network", "lab/verify/findings", "lab/commands/explain"]) {
+      const files = globSync(join(PROJECT, folder, "**/*.ts"));
+      assert.notDeepEqual(files, [], `${folder} has moved`);
+      for (const file of files) {
+        visit(ts.createSourceFile(file, readFileSync(file, "utf8"), ts.ScriptTarget.Latest, true), false);
+      }
+    }
     assert.deepEqual(untagged, []);
   });
 });
