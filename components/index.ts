@@ -40,6 +40,7 @@ export { type OverlayEngine, OverlayNetwork, type OverlayNetworkArgs } from "./o
 export { type PackagedImage, packagedImage } from "./packagedImage.ts";
 export { PracticeNode, type PracticeNodeArgs } from "./practice-node/PracticeNode.ts";
 export { RemoteEngine, type RemoteEngineArgs } from "./RemoteEngine.ts";
+export { Reachability, type ReachabilityArgs } from "./reachability/Reachability.ts";
 export { type RegistryImage, ServiceImage, type ServiceImageArgs } from "./ServiceImage.ts";
 export type { BuiltImage } from "./service-image/builtImage.ts";
 export { SshKey, type SshKeyArgs } from "./ssh-key/SshKey.ts";

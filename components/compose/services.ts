@@ -33,6 +33,12 @@ export const NAMESPACE_KEYS = ["network_mode", "pid", "ipc"] as const;
 /** The service in a value such as `service:vpn`; undefined for any other value. */
 export const joinedService = (mode: string | undefined): string | undefined => /^service:(.+)$/.exec(mode ?? "")?.[1];
 
+/** The service whose network namespace a service has: usually that service itself. Compose refuses a circle. */
+export function networkOwnerOf(model: Model, name: string): string {
+  const joined = joinedService(model.services[name]?.network_mode);
+  return joined === undefined ? name : networkOwnerOf(model, joined);
+}
+
 /** The keys of a service's networks, in the order in which Compose connects them. */
 export const networkKeysOf = ({ networks }: Service): string[] => Object.keys(networks ?? {}).sort();
 

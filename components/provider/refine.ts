@@ -43,8 +43,8 @@ function hostOf(fields: Fields, path: string, built: Built): Host {
 function imageSourceOf(fields: Fields, path: string): unknown {
   const { reference, packaged, base } = fields;
   if (packaged !== undefined) {
-    if (packaged !== "web" && packaged !== "box" && packaged !== "node") {
-      throw argumentProblem(`${path}.packaged`, `expected web, box or node, got ${JSON.stringify(packaged)}`);
+    if (packaged !== "web" && packaged !== "box" && packaged !== "node" && packaged !== "tiny") {
+      throw argumentProblem(`${path}.packaged`, `expected web, box, node or tiny, got ${JSON.stringify(packaged)}`);
     }
     return packagedImage(packaged, base as string | undefined);
   }

@@ -5,6 +5,7 @@ import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
 import { defaultPort, defaultSubnet } from "../../components/lib/util/identity.ts";
 import { run } from "../../components/lib/util/run.ts";
 import { runOrUndefined } from "../../toolchain/run.ts";
+import { naming } from "../support/assertions.ts";
 import { type ExampleProgram, sourceHere, writeExamples } from "../support/package/examples.ts";
 import { moduleFromGit, templateFromTarball, writeProject } from "../support/package/installed.ts";
 import { unchanged } from "../support/stacks/previews.ts";
@@ -157,6 +158,14 @@ describe("a program of one's own that uses the npm package", function () {
       assert.match(await fetched(examples.hits), /I have been seen 1 times/);
       assert.deepEqual(await links(), [examples.made]);
       await unchanged({ stack });
+    });
+
+    it("fails the up once the proxy is declared on the database's network", async () => {
+      const file = join(module, "examples", "store.yaml");
+      const store = JSON.parse(readFileSync(file, "utf8"));
+      store.services.proxy.networks.push("back");
+      writeFileSync(file, JSON.stringify(store));
+      await assert.rejects(stack.up(), naming("store-proxy-1 reaches", "store-db-1", "store_back"));
     });
   });
 });

@@ -1,7 +1,9 @@
 import { setImmediate } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { runCommand } from "../../host-script/hostShell.ts";
-import type { Config, Inspected, InspectedVolume } from "../util/inspected.ts";
+import { hostAddress } from "../cidr.ts";
+import { GWBRIDGE } from "../util/dockerNames.ts";
+import type { Config, Inspected, InspectedNetwork, InspectedVolume } from "../util/inspected.ts";
 import { inspectObjects, type ObjectKind } from "../util/inspectObjects.ts";
 import { quote } from "../util/quote.ts";
 import { type Failure, TimeoutError } from "../util/run.ts";
@@ -69,6 +71,18 @@ export class Engine {
   /** Those of these volumes that the engine has. */
   volumes(names: readonly string[]): Promise<readonly InspectedVolume[]> {
     return this.existing("volume", names);
+  }
+
+  /** The host's IPv4 addresses on these networks. For an overlay, that is its address on the bridge that leads outside. */
+  async bridgeGateways(names: readonly string[]): Promise<string[]> {
+    const networks = await this.existing<InspectedNetwork>("network", names);
+    const leadsOutside = networks.some(({ Driver, Internal }) => Driver === "overlay" && !Internal);
+    const outward = leadsOutside ? await this.existing<InspectedNetwork>("network", [GWBRIDGE]) : [];
+    return [...networks, ...outward]
+      .filter(({ Driver }) => Driver === "bridge")
+      .flatMap(({ IPAM }) => IPAM.Config ?? [])
+      .filter(({ Subnet }) => !Subnet.includes(":"))
+      .map(({ Subnet, Gateway }) => Gateway ?? hostAddress(Subnet, 1));
   }
 
   /** The engine's system and architecture, such as `linux/amd64`. */

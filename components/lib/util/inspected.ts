@@ -55,3 +55,9 @@ export interface InspectedVolume {
   readonly Driver: string;
   readonly Options: Readonly<Record<string, string>> | null;
 }
+
+export interface InspectedNetwork {
+  readonly Driver: string;
+  readonly Internal: boolean;
+  readonly IPAM: { readonly Config: readonly { readonly Subnet: string; readonly Gateway?: string }[] | null };
+}

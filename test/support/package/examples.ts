@@ -32,6 +32,17 @@ export async function sourceHere(service: ServiceName) {
   return "context" in source ? { ...source, context: join(PROJECT, source.context) } : source;
 }
 
+/** The Compose file of the example of Reachability: three tiers on two networks. */
+function storeOf({ stack }: Identity, build: object) {
+  const tier = (networks: readonly string[]) => ({ build, init: true, networks });
+  const db = { ...tier(["back"]), command: "httpd -f -p 5432" };
+  return {
+    name: `${stack}-store`,
+    services: { proxy: tier(["front"]), web: tier(["front", "back"]), db },
+    networks: { front: null, back: null },
+  };
+}
+
 /** What a program made of examples publishes and expects. */
 export interface ExampleProgram {
   readonly components: readonly string[];
@@ -60,7 +71,10 @@ export async function writeExamples(folder: string, unpacked: string, identity: 
     ["length: 40", "length: 3"],
     ['{ reference: "nginx:1.30-alpine" }', JSON.stringify(nginx)],
     ['{ reference: "redis:7.2-alpine" }', JSON.stringify(redis)],
-    ...["box", "web", "node"].map((image) => [`packagedImage("${image}")`, `packagedImage("${image}", "${base}")`]),
+    ...["box", "web", "node", "tiny"].map((image) => [
+      `packagedImage("${image}")`,
+      `packagedImage("${image}", "${base}")`,
+    ]),
   ] as const;
 
   const examples = componentsOf(publicApi(unpacked)).filter(({ name }) => !ELSEWHERE.includes(name));
@@ -80,6 +94,7 @@ export async function writeExamples(folder: string, unpacked: string, identity: 
     tiny && "context" in tiny ? { context: tiny.context, args: { BASE: base } } : assert.fail("tiny is built");
   const composeFile = { name: `${identity.stack}-compose`, services: { sleeper: { build, init: true } } };
   writeFileSync(join(folder, "compose.yaml"), JSON.stringify(composeFile));
+  writeFileSync(join(folder, "store.yaml"), JSON.stringify(storeOf(identity, build)));
   const components = examples.map(({ name }) => name);
   writeFileSync(
     join(folder, "index.ts"),

@@ -54,6 +54,7 @@ const INPUTS: Readonly<Record<string, object>> = {
   MacvlanNetwork: { networkName: "net", parent: "eth0", subnet: "192.168.7.0/24", gateway: "192.168.7.1" },
   NetworkNamespace: { namespace: "ns", host: { kind: "local" } },
   OutsideHost: { containerName: "c", image: "sha256:0", interface: "out", subnet: "192.168.9.0/30" },
+  Reachability: { from: "a", to: "b", port: 80, expect: "blocked", image: "sha256:0" },
   OverlayNetwork: {
     networkName: "demo",
     subnet: "10.10.0.0/24",

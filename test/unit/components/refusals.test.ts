@@ -57,6 +57,12 @@ const REFUSALS: Record<string, readonly [object, ...Row[]]> = {
     [{ parent: LONG }, LONG],
     [{ mode: "passthru" }, "passthru"],
   ],
+  Reachability: [
+    { from: "a", to: "b", port: 80, expect: "open", image: "sha256:0" },
+    [{ port: 0 }, "port"],
+    [{ port: 80.5 }, "80.5"],
+    [{ expect: "closed" }, "closed"],
+  ],
   PracticeNode: [
     {
       containerName: "node1",

@@ -94,7 +94,7 @@ describe("the npm package", function () {
     const scripts = [...folders].flatMap((folder) =>
       globSync("*.sh", { cwd: join(PROJECT, "components", folder) }).map((script) => join("dist", folder, script)),
     );
-    const images = globSync("{box,node,web}/*", { cwd: join(PROJECT, "images") }).map((file) => `images/${file}`);
+    const images = globSync("{box,node,tiny,web}/*", { cwd: join(PROJECT, "images") }).map((file) => `images/${file}`);
     const pages = ["CHANGELOG.md", "LICENSE", "README.md", "components/README.md"];
     const others = ["dist/provider/schema.json", "dist/dockernet.cjs", "lab/dockernet.sh", "package.json", "plugin.js"];
     assert.deepEqual(paths().sort(), [...compiled, ...scripts, ...images, ...pages, ...others].sort());
@@ -104,10 +104,10 @@ describe("the npm package", function () {
     );
   });
 
-  it("is smaller than 550 kB without its command, and the command is smaller than 450 kB", () => {
+  it("is smaller than 570 kB without its command, and the command is smaller than 450 kB", () => {
     const command = readFileSync(join(installed.unpacked, "dist/dockernet.cjs"));
     const withoutCommand = installed.tarball.size - gzipSync(command).length;
-    assert.ok(withoutCommand < 550_000, `${withoutCommand} bytes`);
+    assert.ok(withoutCommand < 570_000, `${withoutCommand} bytes`);
     assert.ok(command.length < 450_000, `${command.length} bytes`);
   });
 
@@ -234,6 +234,7 @@ describe("the npm package", function () {
     for (const { name, lines } of examples) write(`${name}.mts`, `${lines.join("\n")}\nexport {};\n`);
     copyFileSync(FORWARD, join(installed.program, "forward.sh"));
     write("compose.yaml", "services: {web: {image: example/web}}\n");
+    write("store.yaml", "services: {proxy: {image: a}, web: {image: b}, db: {image: c}}\n");
     const files = examples.map(({ name }) => `${name}.mts`);
     await compile(["--module", "nodenext", "--allowImportingTsExtensions"], ...files);
     const runner = write(
@@ -337,6 +338,7 @@ describe("the npm package", function () {
       OutsideHost: ["containerName", "image", "interface", "subnet"],
       OverlayNetwork: ["networkName", "subnet", "engines", "clusterToken"],
       PracticeNode: ["containerName", "image", "network", "address", "userKey"],
+      Reachability: ["from", "to", "port", "expect"],
       SwarmService: ["serviceName", "manager", "clusterId", "image"],
     });
   });

@@ -1,0 +1,82 @@
+import type { Engine } from "../lib/pulumi/engine.ts";
+import type { Inspected } from "../lib/util/inspected.ts";
+import type { End, Question } from "./expectation.ts";
+
+/** An end cannot be probed. */
+export class EndProblem extends Error {}
+
+/** A question about two containers of one engine, with the ids of the containers in whose networks the probes run. */
+export interface AskedOnEngine extends Question {
+  readonly senderId: string;
+  readonly targetId: string;
+}
+
+/** Reads both ends from their engine. Throws an EndProblem if an end is missing or stopped, and another error if the engine cannot tell. */
+export async function askEngine(engine: Engine, from: string, to: string, port: number): Promise<AskedOnEngine> {
+  const [sender, target] = await Promise.all([
+    withNetworkOwner(engine, "from", from),
+    withNetworkOwner(engine, "to", to),
+  ]);
+  const targetEnd = endOf(target);
+  if (Object.keys(targetEnd.addresses).length === 0) {
+    throw new EndProblem(`to: ${targetEnd.name} has no address of its own. Put the container on a network`);
+  }
+  const senderEnd = endOf(sender);
+  const isOnHost = sender.owner.HostConfig.NetworkMode === "host";
+  return {
+    senderId: sender.container.Id,
+    targetId: target.container.Id,
+    from: senderEnd,
+    to: targetEnd,
+    port,
+    visibleNetworks: Object.keys(targetEnd.addresses),
+    hostAddresses: isOnHost ? ["127.0.0.1"] : await engine.bridgeGateways(Object.keys(senderEnd.addresses)),
+    isOnHost,
+  };
+}
+
+interface Joined {
+  readonly container: Inspected;
+  /** The container whose network namespace it has: usually itself. */
+  readonly owner: Inspected;
+}
+
+async function withNetworkOwner(engine: Engine, argument: string, name: string): Promise<Joined> {
+  const container = await running(engine, argument, name);
+  const joined = /^container:(.+)$/.exec(container.HostConfig.NetworkMode)?.[1];
+  return { container, owner: joined === undefined ? container : await running(engine, argument, joined) };
+}
+
+async function running(engine: Engine, argument: string, name: string): Promise<Inspected> {
+  const found = await engine.inspect(name);
+  if (!found) {
+    throw new EndProblem(
+      `${argument}: the engine has no container ${JSON.stringify(name)}. Give the containerId of a container on this resource's engine, ` +
+        "or run pulumi up --refresh if the container was removed",
+    );
+  }
+  if (found.State.Status === "running") return found;
+  throw new EndProblem(
+    `${argument}: the container ${found.Name.slice(1)} is ${found.State.Status}. pulumi up --refresh starts a stopped container`,
+  );
+}
+
+function endOf({ container, owner: { NetworkSettings } }: Joined): End {
+  const addresses = Object.entries(NetworkSettings.Networks ?? {})
+    .filter(([, { IPAddress }]) => IPAddress !== "")
+    .map(([network, { IPAddress }]) => [network, IPAddress] as const);
+  const published = Object.entries(NetworkSettings.Ports ?? {})
+    .filter(([inside]) => inside.endsWith("/tcp"))
+    .flatMap(([inside, bindings]) =>
+      (bindings ?? []).map(({ HostIp, HostPort }) => ({
+        address: HostIp,
+        port: Number(HostPort),
+        inside: Number.parseInt(inside, 10),
+      })),
+    );
+  return {
+    name: container.Name.slice(1),
+    addresses: Object.fromEntries(addresses.sort()),
+    published: published.filter(({ address }) => !address.includes(":")),
+  };
+}
