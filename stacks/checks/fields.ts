@@ -4,6 +4,13 @@ import * as z from "zod";
 export const on = z.string().optional();
 export const InContainer = z.strictObject({ container: z.string(), on });
 
+/** A container in whose network namespace a probe runs. `owner` is the container that it has joined, on the same host. */
+export const Probed = InContainer.extend({ owner: z.strictObject({ container: z.string() }).optional() });
+export type Probed = z.infer<typeof Probed>;
+
+/** The id of the image for the temporary containers of probes, by the name of the host; `local` is the host that runs `lab`. */
+export const ProbeImages = z.record(z.string(), z.string());
+
 /** Where a probe starts: a host, inside a container, or inside a network namespace. */
 export const Source = z.union([
   z.literal("host"),

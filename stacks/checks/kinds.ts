@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { InContainer, on, Source, Target } from "./fields.ts";
+import { InContainer, on, Probed, ProbeImages, Source, Target } from "./fields.ts";
 
 const kind = <K extends string, F extends z.ZodRawShape>(name: K, fields: F) =>
   z.strictObject({
@@ -148,6 +148,19 @@ export const Check = z.discriminatedUnion("kind", [
     on: z.string(),
     /** Client URL of every member, by name. As the host sees it, all of them are members and a quorum answers. */
     members: z.record(z.string(), z.string()),
+  }),
+  kind("reach", {
+    from: Probed,
+    /** A container, or an address or a name that the user has given. */
+    to: z.union([Probed, z.strictObject({ address: z.string() })]),
+    port: z.int(),
+    expect: z.enum(["open", "blocked"]),
+    /** The name by which the sender's programs connect to a container. */
+    name: z.string().optional(),
+    /** The address of the target's host, if that is not the sender's host. */
+    targetHost: z.string().optional(),
+    /** Not in a stack's outputs: `lab` adds the ids from the state. */
+    images: ProbeImages.optional(),
   }),
   kind("ready", {
     container: z.string(),

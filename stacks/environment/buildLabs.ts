@@ -68,7 +68,9 @@ function buildAll(config: Config, shared: Shared): Built[] {
 /** The images of a host that is gone stay in the program when their lab leaves it, or Pulumi would delete them there. */
 function keepLostImages(config: Config, shared: Shared): void {
   const placed = config.labs.filter((name) => homeOf(config, name) !== undefined);
-  for (const service of placed.flatMap((name) => describedLab(name).needs.images)) {
+  const images = placed.flatMap((name) => describedLab(name).needs.images);
+  if (placed.includes("app") && config.settings.app.expect.length > 0) images.push("tiny");
+  for (const service of images) {
     for (const host of shared.hosts()) if (!isAlive(host)) shared.imageOn(service, host);
   }
 }

@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { BridgeNetwork, type BridgeNetworkArgs } from "../../components/BridgeNetwork.ts";
 import { Container, type ContainerArgs } from "../../components/Container.ts";
 import { IN_A_LAB } from "../../components/container/labDefaults.ts";
+import type { NetworkPlace } from "../../components/container/parts.ts";
 import { isEngineNetwork } from "../../components/lib/util/dockerNames.ts";
 import { objectName, ownerLabels } from "../../components/lib/util/identity.ts";
 import type { RemoteEngine } from "../../components/RemoteEngine.ts";
@@ -158,13 +159,13 @@ export class Lab extends pulumi.ComponentResource {
       this.onEngine(),
     );
     this.record(networkPart(own, { driver: "bridge", subnet, gateway }, this.site.on));
-    return { name: own, networkName };
+    return withKnownName({ name: own, networkName });
   }
 
   /** Offers a network of this lab to the containers of other labs. */
   offer(network: Network, spareAddress?: Overlay["spareAddress"]): Overlay {
     const lastJoinedOn = (host: string) => this.lastJoined.get(networkOnHost(network, host));
-    return { ...network, spareAddress, lastJoinedOn };
+    return withKnownName({ ...network, spareAddress, lastJoinedOn });
   }
 
   /** Creates the container that the tutorial calls `base`. A lab across hosts says where, and the name is then used unchanged. */
@@ -175,7 +176,9 @@ export class Lab extends pulumi.ComponentResource {
     const options = remote ? { parent: this, ...remote.options } : this.onEngine();
     // Engines up to 28.0 can miscount a network's endpoints if two containers leave at once, and then refuse to remove the network.
     // Each container therefore depends on the previous container of its network, and a destroy removes them one by one.
-    const previous = this.lastJoined.get(networkOnHost(network, on));
+    const further = (args.networks ?? []).map(furtherNetwork);
+    const userDefined = [withKnownName(network), ...further].filter((each) => !isEngineNetwork(each.name));
+    const previous = userDefined.flatMap((each) => this.lastJoined.get(networkOnHost(each, on)) ?? []);
     const container = new Container(
       base,
       {
@@ -192,12 +195,36 @@ export class Lab extends pulumi.ComponentResource {
       },
       pulumi.mergeOptions(options, { dependsOn: previous }),
     );
-    if (!isEngineNetwork(network.name)) this.lastJoined.set(networkOnHost(network, on), container);
-    const connected = { networks: attachedNames(network), by: network.by, ...(address !== undefined && { address }) };
+    for (const each of userDefined) this.lastJoined.set(networkOnHost(each, on), container);
+    const connected = {
+      // A further network is a bridge, so the engine does not add its gateway bridge.
+      networks: further.length === 0 ? attachedNames(network) : userDefined.map((each) => each.name),
+      // The provider connects several networks in any order.
+      hasKnownInterfaces: further.length === 0,
+      by: network.by,
+      ...(address !== undefined && { address }),
+    };
     this.record(containerPart({ name, image, ...connected, listens, on }));
     if (publish) this.record(publishPart(publish.address, publish.port, name, listens ?? publish.port, on));
     return { base, name, container };
   }
+}
+
+/** The networks of the labs, by their `networkName`. The topology needs a network's name before that output resolves. */
+const NETWORKS = new WeakMap<object, Network>();
+
+function withKnownName<N extends Network>(network: N): N {
+  if (typeof network.networkName === "object") NETWORKS.set(network.networkName, network);
+  return network;
+}
+
+function furtherNetwork({ name }: NetworkPlace): Network {
+  if (typeof name === "string") return { name, networkName: name };
+  const known = NETWORKS.get(name);
+  if (known) return known;
+  throw new Error(
+    "networks: expected the networkName of a network from lab.network(), so that the topology has its name",
+  );
 }
 
 const networkOnHost = ({ name }: Network, host = ""): string => `${host}/${name}`;

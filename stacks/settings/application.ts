@@ -5,6 +5,7 @@ import { type Project, readProject, refuse } from "../../components/compose/read
 import { changeProblems, lastUpOf, PROJECT_TYPE, recordOf } from "../../components/compose/record.ts";
 import { runningServices } from "../../components/compose/services.ts";
 import { OWN_COMPOSE, PROJECT } from "../../toolchain/environment.ts";
+import { expectationProblems } from "../labs/app/expectations.ts";
 import { hostOfService } from "../labs/app/networks.ts";
 import { spreadProblems } from "../labs/app/problems.ts";
 import type { Existing } from "./lastOutputs.ts";
@@ -32,6 +33,7 @@ function checkedProject(config: Config, state: readonly Existing[]): Project {
   }
   const project = readProject(settings, command, PROJECT);
   refuse(spreadProblems(project, settings, config.labs.includes("swarm")));
+  refuse(expectationProblems(project.model, settings.expect));
 
   const services = runningServices(project.model).map(([name]) => name);
   for (const host of hostsOf(config, "app") ?? []) {

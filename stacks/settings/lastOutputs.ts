@@ -1,6 +1,9 @@
 /** The type of the resource that has a copy of the stack's outputs (stacks/environment/outputs.ts). */
 export const RECORD_TYPE = "dockernet:index:OutputRecord";
 
+/** The type of the resource that has the ids of the probes' images (stacks/environment/probeImages.ts). */
+export const PROBE_IMAGES_TYPE = "dockernet:index:ProbeImageRecord";
+
 type Outputs = Readonly<Record<string, unknown>>;
 type State = readonly Pick<Existing, "type" | "outputs">[];
 
@@ -15,6 +18,9 @@ export const stackOutputs = (state: State): Outputs | undefined => outputsOf(sta
 
 /** The outputs that the last `up` has declared, even if that `up` failed. The states of older releases have only the stack's outputs. */
 export const lastOutputs = (state: State): Outputs | undefined => outputsOf(state, RECORD_TYPE) ?? stackOutputs(state);
+
+/** The ids of the probes' images, by host; undefined unless an `up` has brought the images. */
+export const probeImagesIn = (state: State): unknown => outputsOf(state, PROBE_IMAGES_TYPE)?.images;
 
 /** A resource in the state of an environment. */
 export interface Existing {

@@ -106,8 +106,11 @@ export const overlayNetworkParts = (
   name: string,
   subnet: string | undefined,
   hosts: readonly { readonly name: string; readonly address: string }[],
+  furtherFacts: Readonly<Record<string, string>> = {},
 ): TopologyPart[] => [
-  ...hosts.map((host) => networkPart(name, { driver: "overlay", ...(subnet !== undefined && { subnet }) }, host.name)),
+  ...hosts.map((host) =>
+    networkPart(name, { driver: "overlay", ...(subnet !== undefined && { subnet }), ...furtherFacts }, host.name),
+  ),
   meshPart(
     "vxlan",
     hosts,

@@ -112,6 +112,8 @@ export interface ContainerPart {
   readonly by?: (typeof INTERFACE_LINKS)[number];
   readonly listens?: number;
   readonly on?: On;
+  /** The container on the same host whose network namespace it has. It then has no networks. */
+  readonly joins?: string | undefined;
   /** Further facts of its node. */
   readonly facts?: Readonly<Record<string, string>>;
   /**
@@ -129,6 +131,7 @@ export function containerPart({
   by = "veth",
   listens,
   on,
+  joins,
   facts: furtherFacts,
   hasKnownInterfaces = true,
 }: ContainerPart): TopologyPart {
@@ -145,6 +148,7 @@ export function containerPart({
     };
     return [{ ...attached, kind: by, facts: end }];
   });
+  if (joins !== undefined) links.push({ kind: "shares", from, to: nodeId("container", joins, on), facts: {} });
   return {
     nodes: [node("container", name, on, facts)],
     shared: own.map((network) => node("network", network, on, ENGINE_NETWORKS[network])),

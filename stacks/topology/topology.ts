@@ -61,7 +61,7 @@ export type TopologyNode = z.infer<typeof TopologyNode>;
  * - `veth`: a veth pair, from a container to the bridge of its network, or between two namespaces or hosts
  * - `macvlan`: from a container to its macvlan network, and from a macvlan network to the other end of its parent's
  *   veth pair
- * - `shares`: from a container to the host whose network namespace it uses
+ * - `shares`: from a container to the host or the container whose network namespace it uses
  * - `attached`: from a container to its engine's network `none`, without a veth pair
  * - `publish`: from a port to the container that it forwards to
  * - `vxlan`: a tunnel between the bridges of an overlay network on two hosts

@@ -1,15 +1,19 @@
 import pMap from "p-map";
-import { hostId, parseNodeId } from "../../../components/lib/util/nodeId.ts";
+import { hostId, hostOf, parseNodeId } from "../../../components/lib/util/nodeId.ts";
+import type { Source } from "../../../stacks/checks/fields.ts";
 import type { Topology, TopologyNode } from "../../../stacks/topology/topology.ts";
+import { type Container, hasCompleted } from "../../hosts/containers.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { ProbeError } from "../../hosts/probeError.ts";
-import type { HostSessions } from "../../hosts/session.ts";
+import { netnsExecOfProcess } from "../../hosts/netnsExec.ts";
+import { ifSeen, ProbeError } from "../../hosts/probeError.ts";
+import { running } from "../../hosts/required.ts";
+import type { CommandOutcome, HostSessions } from "../../hosts/session.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";
 import { sayFrom } from "../../verify/checks/from.ts";
 import { addressOn, sourceOf } from "../../verify/checks/nodes.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { adjacencyOf } from "../../verify/topology/adjacency.ts";
-import { type Path, pathBetween } from "../../verify/topology/paths.ts";
+import { pathBetween } from "../../verify/topology/paths.ts";
 import { table } from "../terminal/table.ts";
 
 /** The expected and actual reachability of one path. */
@@ -32,9 +36,11 @@ for address; do (ping -c 1 -W ${PATIENCE_SEC} "$address" >/dev/null 2>&1 && echo
 
 /** Who reaches whom: every two network stacks of an environment, or of some of its labs, in both directions. */
 export async function reachMatrix({ topology, hosts }: Outputs, labs: readonly string[] = []): Promise<Pair[]> {
-  const stacks = stacksOf(topology, labs);
   const containers = topology.nodes.filter(({ kind }) => kind === "container").map(({ name }) => name);
   const all = hostSessions(hosts, { containers });
+  const declared = stacksOf(topology, labs);
+  const hasEnded = await Promise.all(declared.map((node) => isCompletedTask(all, node)));
+  const stacks = declared.filter((_, index) => !hasEnded[index]);
   const rows = await pMap(stacks, (from) => rowOf(topology, all, from, stacks), { concurrency: AT_ONCE });
   return rows.flat();
 }
@@ -53,6 +59,25 @@ function stacksOf(topology: Topology, labs: readonly string[]): TopologyNode[] {
   );
 }
 
+const containerOf = async (all: HostSessions, { id, kind, name }: TopologyNode): Promise<Container | undefined> =>
+  kind === "container" ? (await ifSeen(all(hostOf(id)).containers()))?.get(name) : undefined;
+
+async function isCompletedTask(all: HostSessions, node: TopologyNode): Promise<boolean> {
+  const container = node.facts.oneOff === undefined ? undefined : await containerOf(all, node);
+  return container !== undefined && hasCompleted(container);
+}
+
+/** The target's address on a network that both containers are on now, whatever the topology says. */
+async function sharedAddress(all: HostSessions, from: TopologyNode, to: TopologyNode): Promise<string | undefined> {
+  const [sender, target] = await Promise.all([containerOf(all, from), containerOf(all, to)]);
+  if (!sender || !target) return undefined;
+  const shared = Object.keys(target.addresses).filter((name) => sender.addresses[name] && target.addresses[name]);
+  if (hostOf(from.id) === hostOf(to.id) || shared.length === 0) return target.addresses[shared[0] ?? ""];
+  // Bridges of the same name on two hosts are two networks.
+  const networks = await ifSeen(all(hostOf(to.id)).networks());
+  return target.addresses[shared.find((name) => networks?.get(name)?.driver === "overlay") ?? ""];
+}
+
 async function rowOf(
   topology: Topology,
   all: HostSessions,
@@ -64,24 +89,25 @@ async function rowOf(
       .filter((to) => to !== from)
       .map(async (to) => {
         const path = pathBetween(topology, from.id, to.id);
-        return { to, path, address: isTried(path) ? await addressOn(topology, all, path, to) : undefined };
+        const leak = path.blocked === undefined ? undefined : await sharedAddress(all, from, to);
+        if (leak !== undefined) return { to, path, isTried: true, address: leak };
+        // A packet that goes astray would probe an unrelated host.
+        const isTried = path.blocked === undefined || !path.astray;
+        return { to, path, isTried, address: isTried ? await addressOn(topology, all, path, to) : undefined };
       }),
   );
   const addresses = ways.flatMap(({ address }) => address ?? []);
   const { answers, why: mute } = await ask(all, from, addresses);
-  return ways.map(({ to, path, address }): Pair => {
+  return ways.map(({ to, path, isTried, address }): Pair => {
     const expected = path.blocked === undefined;
     const pair = { from: from.id, to: to.id, expected };
-    if (!isTried(path) || answers === undefined) return { ...pair, actual: undefined, why: path.blocked ?? mute ?? "" };
+    if (!isTried || answers === undefined) return { ...pair, actual: undefined, why: path.blocked ?? mute ?? "" };
     // A stopped container has no address and counts as unreachable.
     const found = address === undefined ? (expected ? false : undefined) : answers.has(address);
     const why = path.blocked ?? mute ?? (address === undefined ? `${to.name} has no address` : undefined);
     return { ...pair, actual: found, ...(why !== undefined && { why }) };
   });
 }
-
-/** A packet that goes astray would probe an unrelated host. */
-const isTried = (path: Path): boolean => path.blocked === undefined || !path.astray;
 
 /** The addresses that answer. Empty, with a reason, if nothing can be sent; undefined if the source has no shell. */
 async function ask(
@@ -92,12 +118,25 @@ async function ask(
   const source = sourceOf(from);
   if (source === undefined) return { why: `${from.name} is outside of all hosts: no shell there` };
   try {
-    const { ok, text } = await sayFrom(all, source, ["sh", "-c", PING_ALL, "ping", ...addresses], "network");
+    const { ok, text } = await pingFrom(all, from, source, ["sh", "-c", PING_ALL, "ping", ...addresses]);
     return ok ? { answers: new Set(text.split("\n")) } : { why: `${from.name} has no ping command` };
   } catch (error) {
     if (error instanceof ProbeError) return { answers: new Set(), why: error.message };
     throw error;
   }
+}
+
+/** A user's image may have neither a shell nor ping, so on a host over SSH the host's programs send the packets. */
+async function pingFrom(
+  all: HostSessions,
+  { id, name, facts }: TopologyNode,
+  source: Source,
+  command: readonly string[],
+): Promise<CommandOutcome> {
+  const session = all(hostOf(id));
+  if (facts.service === undefined || session.local) return sayFrom(all, source, command, "network");
+  const { pid } = await running(session, name);
+  return session.outcome([...netnsExecOfProcess(pid), ...command]);
 }
 
 export const isAsExpected = ({ expected, actual }: Pair): boolean => actual === undefined || actual === expected;
@@ -109,7 +148,7 @@ const LEGEND = [
   ["+", "reaches it, as expected"],
   ["-", "does not reach it, as expected"],
   [".", "no path, and not probed: it has no address, or the packet would leave the environment"],
-  ["?", "not probed: no shell on that host"],
+  ["?", "not probed: the source has no shell or no ping command"],
   ["X", "should reach it, and does not"],
   ["!", "should not reach it, and does"],
 ] as const;

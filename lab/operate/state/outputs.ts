@@ -1,5 +1,6 @@
 import { errorTail, run } from "../../../components/lib/util/run.ts";
-import { lastOutputs } from "../../../stacks/settings/lastOutputs.ts";
+import { ProbeImages } from "../../../stacks/checks/fields.ts";
+import { lastOutputs, probeImagesIn } from "../../../stacks/settings/lastOutputs.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { Outputs } from "../../verify/declared/outputs.ts";
@@ -28,7 +29,14 @@ export function outputsIn(environment: string, resources: readonly Resource[]): 
   if (recorded === undefined) return "none";
   const parsed = Outputs.safeParse(recorded);
   if (!parsed.success) return "unknown-format";
-  return { ...parsed.data, hosts: withLogins(environment, parsed.data.hosts) };
+  const outputs = withProbeImages(parsed.data, resources);
+  return { ...outputs, hosts: withLogins(environment, outputs.hosts) };
+}
+
+function withProbeImages(outputs: Outputs, resources: readonly Resource[]): Outputs {
+  const images = ProbeImages.safeParse(probeImagesIn(resources)).data;
+  if (!images) return outputs;
+  return { ...outputs, checks: outputs.checks.map((check) => (check.kind === "reach" ? { ...check, images } : check)) };
 }
 
 async function exportedResources(environment: string, env: NodeJS.ProcessEnv): Promise<readonly Resource[]> {

@@ -72,6 +72,6 @@ function finderIn(environment: string, { nodes, links }: Topology) {
 function linksOf(topology: Topology, check: Check, [from, to]: readonly string[]): string[] {
   if (from === undefined || to === undefined) return [];
   if (!("to" in check)) return topology.links.filter((link) => link.from === from && link.to === to).map(linkId);
-  if ("expect" in check && (check.expect === "silence" || check.expect === "closed")) return [];
+  if ("expect" in check && ["silence", "closed", "blocked"].includes(check.expect)) return [];
   return pathBetween(topology, from, to).hops.flatMap(({ link }) => (link ? [linkId(link)] : []));
 }

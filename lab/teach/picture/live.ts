@@ -1,4 +1,4 @@
-import { type Container, hasCompleted, statusOf } from "../../hosts/containers.ts";
+import { type Container, hasCompleted, hasJoined, statusOf } from "../../hosts/containers.ts";
 import { clusterStore } from "../../hosts/engineInfo.ts";
 import { etcdMember } from "../../hosts/etcd.ts";
 import { isolationOf, masquerade, publishing } from "../../hosts/firewall/needed.ts";
@@ -123,6 +123,9 @@ async function observedLink(link: ModelLink, from: Placed, to: Placed): Promise<
   if (!container) return MISSING;
   const { running, published, addresses } = container;
   if (isPort) return { state: stateOf(running && published.includes(`${from.node.name}->${facts.port}`)), live: {} };
+  if (kind === "shares" && to.node.kind === "container") {
+    return hasJoined(container) ? { state: stateOf(running), live: {} } : MISSING;
+  }
   const attached = kind === "link" || (kind === "shares" ? "host" : to.node.name) in addresses;
   return attached ? { state: stateOf(running), live: {} } : MISSING;
 }

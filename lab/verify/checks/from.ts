@@ -28,8 +28,9 @@ export async function addressOf(sessions: HostSessions, target: Target): Promise
       throw new ProbeError(`the bridge ${bridge} of the network ${target.gateway} has no address`);
     return gateway;
   }
-  const { addresses } = await running(sessions(target.on), target.container);
-  const address = Object.values(addresses).find((each) => each !== "");
+  const { addresses, details } = await running(sessions(target.on), target.container);
+  // Of several networks, the network that the container was created on.
+  const address = addresses[details.networkMode] || Object.values(addresses).find((each) => each !== "");
   if (!address) throw new ProbeError(`the container ${target.container} has no address`);
   return address;
 }

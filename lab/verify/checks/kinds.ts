@@ -19,6 +19,7 @@ import privateKind from "./kinds/private.ts";
 import processKind from "./kinds/process.ts";
 import published from "./kinds/published.ts";
 import quorum from "./kinds/quorum.ts";
+import reach from "./kinds/reach.ts";
 import ready from "./kinds/ready.ts";
 import shared from "./kinds/shared.ts";
 import stack from "./kinds/stack.ts";
@@ -53,6 +54,7 @@ export const KINDS = {
   process: processKind,
   published,
   quorum,
+  reach,
   ready,
   shared,
   stack,

@@ -30,7 +30,9 @@ export async function addressOn(
   const cable = [last?.link, ...topology.links].find(
     (link) => link?.kind === "veth" && [link.from, link.to].includes(to.id),
   );
-  if (to.facts.address !== undefined) return to.facts.address;
+  // From an internal network, a container reaches its host only at the address of that network's bridge.
+  const isFromInternal = node(last?.from)?.facts.internal !== undefined;
+  if (to.facts.address !== undefined && !isFromInternal) return to.facts.address;
   if (to.kind === "namespace") return cable && endAddress(cable, to.id);
   if (to.kind === "container") return containerAddress(all, to, node(last?.from)?.name);
   if (last?.link) return endAddress(last.link, to.id);

@@ -31,10 +31,11 @@ export function expectedOf({ nodes, links }: Topology, name: string, on: string 
     const end = nodeOf(to);
     return end?.kind === "network" ? [end.name] : [];
   });
-  const shares = own.some(({ kind }) => kind === "shares");
+  const shares = own.find(({ kind }) => kind === "shares");
+  const connections = own.filter(({ kind }) => CONNECTIONS.includes(kind));
   return {
     lab: node.lab,
-    networks: shares ? ["host"] : networks,
+    networks: shares && nodeOf(shares.to)?.kind === "host" ? ["host"] : networks,
     published: links
       .filter(({ kind, to }) => kind === "publish" && to === id)
       .map(({ from, facts }) => `${nodeOf(from)?.name}->${facts.port}`)
@@ -45,10 +46,7 @@ export function expectedOf({ nodes, links }: Topology, name: string, on: string 
     interfaces:
       shares || node.facts.service !== undefined
         ? undefined
-        : [
-            "lo",
-            ...own.flatMap(({ kind, facts }) => (CONNECTIONS.includes(kind) ? [facts.fromInterface ?? "eth0"] : [])),
-          ],
+        : ["lo", ...connections.map(({ facts }, index) => facts.fromInterface ?? `eth${index}`)],
     isPracticeNode: nodes.some(({ kind, in: within }) => kind === "host" && within === id),
     links: own.flatMap(({ kind, facts }) => (kind === "link" ? [facts.alias ?? ""] : [])),
   };

@@ -1,13 +1,15 @@
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
 import { hostOfSource, isHost, type Source } from "../../../stacks/checks/fields.ts";
-import type { Check } from "../../../stacks/checks/kinds.ts";
+import type { Check, CheckOf } from "../../../stacks/checks/kinds.ts";
 import { unfitOn } from "../../hosts/engineVerdicts.ts";
-import { distinct, type Finding } from "../../hosts/finding.ts";
+import { distinct, type Finding, problem } from "../../hosts/finding.ts";
 import { observe } from "../../hosts/observe.ts";
 import type { Diagnosis } from "../../network/diagnosis/reach.ts";
 import { participantsOf } from "../checks/kinds.ts";
+import { probeReach } from "../checks/reachProbe.ts";
 import { settingsThatSpoil } from "../declared/labNeeds.ts";
 import { type Context, environmentHost } from "./context.ts";
+import { expectedOf } from "./expected.ts";
 import { foreignInterfaces } from "./foreign.ts";
 import { gossipFaults, memberFaults, storedFaults, withoutWaitingEngines } from "./host.ts";
 import { type Named, objectFaults } from "./object.ts";
@@ -75,6 +77,8 @@ async function betweenFaults(context: Context, check: Check): Promise<Finding[]>
       if (holder === undefined) return isHost(from) ? portFaults(context, host, port) : [];
       return check.kind === "tcp" && check.expect === "closed" ? judged(host, listenerFaults(host, holder, port)) : [];
     }
+    case "reach":
+      return check.expect === "blocked" ? judged(environmentHost(context, check.from.on), leaks(context, check)) : [];
     case "published": {
       const ports = check.expect.map((each) => Number(/:(\d+)->/.exec(each)?.[1]));
       const host = environmentHost(context, check.on);
@@ -94,6 +98,21 @@ async function betweenFaults(context: Context, check: Check): Promise<Finding[]>
     default:
       return [];
   }
+}
+
+/** Why a connection is not blocked. A network that was connected by hand is left to the findings of its container, which have the fix. */
+async function leaks(context: Context, check: CheckOf<"reach">): Promise<Finding[]> {
+  const { breaches } = await probeReach(check, (on) => environmentHost(context, on).session);
+  const isDeclared = (network: string) =>
+    [check.from, check.to].every((end) => {
+      if ("address" in end) return false;
+      // The findings of a container do not cover the networks of another container that it has joined.
+      if (end.owner) return true;
+      return expectedOf(context.outputs.topology, end.container, end.on)?.networks.includes(network);
+    });
+  return breaches
+    .filter(({ network }) => network === undefined || isDeclared(network))
+    .map(({ id, what, fix }) => problem(id, what, fix));
 }
 
 async function extraInterface(context: Context, at: Source, name: string): Promise<Finding[]> {

@@ -54,6 +54,10 @@ function trafficOf(check: Check): Traffic | undefined {
           wants: "packets",
         }
       );
+    case "reach": {
+      const to = check.name === undefined ? check.to : { address: check.name };
+      return check.expect === "open" ? { from: check.from, to, port: check.port, wants: "packets" } : undefined;
+    }
     case "dns":
       return check.expect === "unknown" ? undefined : { from: check.from, to: { address: check.name }, wants: "name" };
     default:

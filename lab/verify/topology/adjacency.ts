@@ -56,7 +56,10 @@ export function adjacencyOf({ nodes, links }: Topology): Adjacency {
 
   const hostIn = (id: string) => nodes.find((each) => each.kind === "host" && each.in === id);
   const shared = (id: string) => links.find(({ kind, from }) => kind === "shares" && from === id);
-  const stackOf = (id: string): string => hostIn(id)?.id ?? shared(id)?.to ?? id;
+  const stackOf = (id: string): string => {
+    const owner = shared(id)?.to;
+    return hostIn(id)?.id ?? (owner === undefined ? id : stackOf(owner));
+  };
   const toStack = (id: string): Hop[] => {
     const [stack, link] = [stackOf(id), shared(id)];
     const [self, { name }] = [node(id), node(stack)];
@@ -84,13 +87,14 @@ export function adjacencyOf({ nodes, links }: Topology): Adjacency {
       return members(far).map(({ stack, hops }) => ({ stack, hops: [tunnel, ...hops] }));
     });
 
-  /** Returns the host of a bridge, which is the router of everything on it; none for a network of another driver. */
+  /** Returns the host of a bridge, which is the router of everything on it unless the network is internal; none for another driver. */
   const routers = (before: readonly Hop[], bridge: TopologyNode): Neighbour[] => {
     if (bridge.facts.driver !== "bridge") return [];
     const { id, name } = node(bridge.in ?? "");
     const { gateway } = bridge.facts;
     const by = `the address of that bridge${gateway ? `, ${gateway},` : ""} belongs to ${name}`;
-    return [{ stack: id, hops: [...before, { from: bridge.id, to: id, link: undefined, by }], bridge, router: true }];
+    const hops = [...before, { from: bridge.id, to: id, link: undefined, by }];
+    return [{ stack: id, hops, bridge, router: bridge.facts.internal === undefined }];
   };
 
   const byCable = (stack: string, id: string): Neighbour[] =>

@@ -142,6 +142,8 @@ function troubleOf(adjacency: Adjacency, stage: Stage): Omit<Blocked, "hops" | "
       `a host and the containers of ${aDriver(driver)} network cannot reach each other through the parent ${name}`,
     );
   }
+  const isShutIn = stack.kind !== "host" && ways.every(({ bridge }) => bridge?.facts.internal !== undefined);
+  if (isShutIn) return dropped(`${stack.name} is on internal networks only, which have no way out`);
   const double = target.kind === "host" ? undefined : sameBlock(goals, ways);
   if (double) return { blocked: `${stack.name} looks for the address on its own network ${double}`, astray: true };
   if (way) return undefined;

@@ -5,13 +5,16 @@ import { blocksOf } from "../../../components/compose/subnets.ts";
 import { ImageCopy } from "../../../components/image-copy/ImageCopy.ts";
 import { digest } from "../../../components/lib/util/digest.ts";
 import { ownerLabels } from "../../../components/lib/util/identity.ts";
-import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
+import type { LabOutputs } from "../../checks/schema.ts";
 import type { Directions } from "../../environment/directions.ts";
 import type { Lab } from "../../environment/lab.ts";
+import { ProbeImageRecord } from "../../environment/probeImages.ts";
 import type { Shared } from "../../environment/shared.ts";
-import { reachableAddress } from "../../settings/config.ts";
+import { LOCAL } from "../../settings/fields.ts";
 import { MACHINE_LABEL } from "../../settings/placement.ts";
 import type { On } from "../../topology/parts.ts";
+import { checksOfContainer, checksOfExpectation } from "./checks.ts";
+import { type Expectation, expectationsIn } from "./expectations.ts";
 import { type AppSettings, hostOfService, overlayName, placedNetworks } from "./networks.ts";
 import { type AppContainer, appContainers, appParts } from "./topology.ts";
 
@@ -43,7 +46,29 @@ export function buildApp(lab: Lab, settings: AppSettings, shared: Shared): LabOu
   const containers = appContainers(project.model, settings, (on) => shared.siteOf(on).publishAddress);
   const hostNamed = (on: On) => shared.hosts().filter(({ name }) => name === on);
   lab.record(...appParts(containers, placedNetworks(project.model, settings), hostNamed));
-  return { ...directionsToAll(containers, shared), checks: containers.flatMap(checksOfContainer) };
+
+  const expectations = expectationsIn(settings.expect);
+  declareProbeImages(lab, shared, expectations, containers);
+  const addressOfHost = (on: On) => hostNamed(on)[0]?.address;
+  const checks = [
+    ...containers.flatMap(checksOfContainer),
+    ...expectations.flatMap((each) => checksOfExpectation(each, project.model, containers, addressOfHost)),
+  ];
+  return { ...directionsToAll(containers, shared), checks };
+}
+
+/** Brings the probes' image to the hosts of the services that the expectations name. */
+function declareProbeImages(
+  lab: Lab,
+  shared: Shared,
+  expectations: readonly Expectation[],
+  containers: readonly AppContainer[],
+): void {
+  if (expectations.length === 0) return;
+  const services = expectations.flatMap(({ from, to }) => [from, to]);
+  const hosts = containers.filter(({ serviceName }) => services.includes(serviceName)).map(({ on }) => on);
+  const images = Object.fromEntries(hosts.map((on) => [on ?? LOCAL, shared.siteOf(on).image("tiny")]));
+  new ProbeImageRecord("probe-images", images, { parent: lab });
 }
 
 function composeSite(lab: Lab, shared: Shared, on: On): ComposeSite {
@@ -64,24 +89,6 @@ function composeSite(lab: Lab, shared: Shared, on: On): ComposeSite {
     labels: { ...lab.labels, ...site.labels },
     ...(ssh && shared.copiesImages && { copyImage }),
   };
-}
-
-function checksOfContainer({ name, on, ports, isOneOff }: AppContainer): LabCheck[] {
-  const place = { container: name, ...(on !== undefined && { on }) };
-  const tcpPorts = new Map(
-    ports.filter(({ protocol }) => protocol === "tcp").map((port) => [port.containerPort, port]),
-  );
-  const portChecks = [...tcpPorts.values()].map(
-    ({ address, hostPort, containerPort }): LabCheck => ({
-      id: `12.2-port-${name}-${containerPort}`,
-      title: `port ${containerPort} of ${name} answers where it is published`,
-      kind: "answers",
-      ...place,
-      port: containerPort,
-      ...(hostPort > 0 && { outside: { address: reachableAddress(address), port: hostPort } }),
-    }),
-  );
-  return [{ id: `12.1-ready-${name}`, title: `${name} is ready`, kind: "ready", ...place, isOneOff }, ...portChecks];
 }
 
 /** The usual ports of SSH, mail, DNS, MQTT, databases and queues, which a browser cannot open. */

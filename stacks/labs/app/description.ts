@@ -2,6 +2,7 @@ import * as z from "zod";
 import { LOCAL, text } from "../../settings/fields.ts";
 import { expected } from "../../settings/words.ts";
 import { BRIDGED, describeSingleHostLab } from "../describe.ts";
+import { expectSetting } from "./expectations.ts";
 
 const list = (what: string) => z.array(text(what), expected(`a list such as [${what}]`));
 
@@ -21,6 +22,7 @@ export const app = describeSingleHostLab({
       .record(z.string(), text("the name of a host"), expected("a map such as {db: node2}"))
       .default({})
       .describe("The host of each service that does not run on `host`"),
+    expect: expectSetting,
   }),
   resolve: (own) => own,
   hosts: ({ host, placement }) => (host === LOCAL ? undefined : [...new Set([host, ...Object.values(placement)])]),

@@ -5,6 +5,7 @@ import {
   isHealthcheckOff,
   isJob,
   networkKeysOf,
+  networkOwnerOf,
   publishedPortsOf,
   restartOf,
   runningServices,
@@ -32,6 +33,8 @@ export interface AppContainer {
   readonly service: Service;
   readonly on: On;
   readonly ports: readonly AppPort[];
+  /** The container whose network namespace it has, if that is another container of the application. */
+  readonly joins: string | undefined;
   /** True if an exit with code 0 is no fault. */
   readonly isOneOff: boolean;
 }
@@ -50,12 +53,15 @@ export function appContainers(
       protocol,
     }));
     const isOneOff = mayComplete(model, serviceName, service);
+    const owner = networkOwnerOf(model, serviceName);
+    const [joins] = owner === serviceName ? [] : containerNames(model, owner, model.services[owner] ?? {});
     return containerNames(model, serviceName, service).map((name) => ({
       name,
       serviceName,
       service,
       on,
       ports,
+      joins,
       isOneOff,
     }));
   });
@@ -88,15 +94,16 @@ function networkParts(
   hostNamed: (name: On) => LabHost[],
 ): TopologyPart[] {
   const { subnet, ipv6 } = blocksOf(declared);
-  if (driver === "overlay") return overlayNetworkParts(name, subnet, hosts.flatMap(hostNamed));
+  const isolation = declared.internal ? { internal: "true" } : undefined;
+  if (driver === "overlay") return overlayNetworkParts(name, subnet, hosts.flatMap(hostNamed), isolation);
   if (driver === "external") return [{ shared: hosts.map((on) => node("network", name, on, { driver })) }];
   // The fact is compared with all subnets of the network.
-  const facts = { driver, ...(subnet !== undefined && ipv6 === undefined && { subnet }) };
+  const facts = { driver, ...(subnet !== undefined && ipv6 === undefined && { subnet }), ...isolation };
   return hosts.map((on) => networkPart(name, facts, on));
 }
 
 function servicePart(
-  { name, serviceName, service, on, ports, isOneOff }: AppContainer,
+  { name, serviceName, service, on, ports, joins, isOneOff }: AppContainer,
   networks: readonly PlacedNetwork[],
 ): TopologyPart {
   const tcpPorts = ports.filter(({ protocol }) => protocol === "tcp").map(({ containerPort }) => containerPort);
@@ -111,6 +118,7 @@ function servicePart(
     on,
     image: service.image ?? `built for ${serviceName}`,
     networks: attachedNetworks(service, networks),
+    joins,
     listens: [...tcpPorts, ...exposed][0],
     facts: {
       service: serviceName,

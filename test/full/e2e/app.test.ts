@@ -1,8 +1,12 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { ComposeProject, RemoteEngine } from "../../../components/index.ts";
+import { ComposeProject, Reachability, RemoteEngine } from "../../../components/index.ts";
+import { parseNodeId } from "../../../components/lib/util/nodeId.ts";
 import { run } from "../../../components/lib/util/run.ts";
+import { isAsExpected, reachMatrix } from "../../../lab/commands/verify/matrix.ts";
+import { verify } from "../../../lab/verify/checks/verify.ts";
+import { Check, type CheckOf } from "../../../stacks/checks/kinds.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { writeProject } from "../../support/compose/projects.ts";
 import { shopImagesHere } from "../../support/compose/shop.ts";
@@ -14,6 +18,7 @@ import {
   recovers,
 } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
+import { keepOverlayProbesInside } from "../../support/hosts/overlayPool.ts";
 import { shownAsPrinted } from "../../support/lessons/shown.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
@@ -21,6 +26,7 @@ import { scratchFolder } from "../../support/workshop.ts";
 
 describe("the lab app on practice nodes", function () {
   this.timeout(1_800_000);
+  keepOverlayProbesInside();
   let lab: Environment;
   const onSecondNode = (...command: string[]) =>
     run("docker", ["exec", `dockernet-${lab.name}-docker-node2`, ...command]);
@@ -55,9 +61,73 @@ describe("the lab app on practice nodes", function () {
     assert.match(stdout, /shop-web-1.*\n(.*\n)*.*shop-db-1/, stderr);
   });
 
-  it("fails both checks of a service that is stopped", async () => {
+  describe("with expectations", () => {
+    const REACHES = "12.3-reaches-shop-web-1-shop-db-1-6379";
+    const BLOCKED = "12.4-blocked-shop-proxy-1-shop-db-1-6379";
+    const overlay = (verb: string, container: string, ...options: string[]) =>
+      onSecondNode("docker", "network", verb, ...options, "shop_back-overlay", container);
+    const wrongPairs = async () =>
+      (await reachMatrix(await lab.outputs(), ["app"]))
+        .filter((pair) => !isAsExpected(pair))
+        .map(({ from, to }) => [from, to].map((id) => parseNodeId(id).name));
+
+    it("has a matrix without a wrong pair, in which a link made by hand shows", async () => {
+      assert.deepEqual(await wrongPairs(), []);
+      await overlay("connect", "shop-proxy-1");
+      assert.deepEqual((await wrongPairs()).sort(), [
+        ["shop-db-1", "shop-proxy-1"],
+        ["shop-proxy-1", "shop-db-1"],
+      ]);
+      await overlay("disconnect", "shop-proxy-1");
+    });
+
+    it("fails `reaches` if the sender has lost its network", async () => {
+      await overlay("disconnect", "shop-web-1");
+      assert.ok(failures(await lab.verify()).includes(REACHES));
+      await explains(lab, REACHES, "container-network shop-web-1 shop_back-overlay");
+      await overlay("connect", "shop-web-1", "--alias=web");
+      await recovers(lab, 60_000);
+    });
+
+    it("fails `blocked` if the target does not listen", async () => {
+      const redis = (...words: string[]) =>
+        run("docker", [
+          "exec",
+          `dockernet-${lab.name}-docker-node1`,
+          "docker",
+          "exec",
+          "shop-db-1",
+          "redis-cli",
+          ...words,
+        ]);
+      await redis("config", "set", "port", "6380");
+      assert.ok(failures(await lab.verify()).includes(BLOCKED));
+      await explains(lab, BLOCKED, "listener-missing 6379 shop-db-1");
+      await redis("-p", "6380", "config", "set", "port", "6379");
+      await recovers(lab, 60_000);
+    });
+
+    it("probes an address that the user names, and fails if the probe has no image", async () => {
+      const outputs = await lab.outputs();
+      const { name: _, ...check } = outputs.checks.find(({ id }) => id === BLOCKED) as CheckOf<"reach">;
+      const toNode = { ...check, to: { address: outputs.hosts["docker-node2"]?.address ?? assert.fail() }, port: 22 };
+      const fromDb = { ...toNode, from: check.to };
+      const checks = [{ ...toNode, expect: "open" }, toNode, fromDb, { ...fromDb, port: 1 }, { ...fromDb, images: {} }];
+      const results = await verify({ hosts: outputs.hosts, checks: checks.map((each) => Check.parse(each)) });
+      assert.deepEqual(
+        results.map(({ passed }) => passed),
+        [true, false, true, false, false],
+      );
+    });
+  });
+
+  it("fails all checks of a service that is stopped", async () => {
     await onSecondNode("docker", "stop", "shop-proxy-1");
-    assert.deepEqual(failures(await lab.verify()), ["12.1-ready-shop-proxy-1", "12.2-port-shop-proxy-1-80"]);
+    assert.deepEqual(failures(await lab.verify()), [
+      "12.1-ready-shop-proxy-1",
+      "12.2-port-shop-proxy-1-80",
+      "12.4-blocked-shop-proxy-1-shop-db-1-6379",
+    ]);
     await explains(lab, "12.1-ready-shop-proxy-1", "container-stopped shop-proxy-1");
     await onSecondNode("docker", "start", "shop-proxy-1");
     await recovers(lab, 60_000);
@@ -78,7 +148,7 @@ describe("the lab app on practice nodes", function () {
     assert.equal(await ids(), before);
   });
 
-  it("runs a ComposeProject of another stack on a RemoteEngine, with a build and a mounted file", async () => {
+  it("runs a ComposeProject with a build and a mounted file, and a Reachability, on a RemoteEngine of another stack", async () => {
     const { address, hostKey, keyFile = "" } = (await lab.outputs()).hosts["docker-node2"] ?? assert.fail();
     const key = resolve(PROJECT, keyFile);
     const connection = { host: address, hostKey, privateKey: readFileSync(key, "utf8") };
@@ -92,6 +162,8 @@ describe("the lab app on practice nodes", function () {
     const program = async () => {
       const engine = new RemoteEngine("node2", { host: { kind: "ssh", connection, keyFile: key } });
       new ComposeProject("remote", { files: [file] }, engine.options);
+      const ends = { from: "test13", to: "shop-web-1", port: 5000, image: "busybox-here" };
+      new Reachability("apart", { ...ends, expect: "blocked" }, engine.options);
     };
     const stack = await inlineStack("remote", "remote", scratchFolder());
     await stack.up({ program });

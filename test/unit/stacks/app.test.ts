@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
+import { nodeId } from "../../../components/lib/util/nodeId.ts";
 import { deletedBy } from "../../../lab/operate/state/dataLoss.ts";
 import { expectedOf } from "../../../lab/verify/findings/expected.ts";
+import { pathBetween } from "../../../lab/verify/topology/paths.ts";
 import { Check } from "../../../stacks/checks/kinds.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
 import { fitToState } from "../../../stacks/settings/fitToState.ts";
@@ -105,6 +107,51 @@ describe("the lab app", function () {
         "network_mode",
       ],
     };
+    const expecting =
+      (expectation: object, services = {}) =>
+      () =>
+        raw({ expect: [expectation] }, shopWith(services));
+    const twice = [
+      { from: "web", reaches: "db:1" },
+      { from: "web", blocked: "db:1" },
+    ];
+    const many = { image, scale: 15 };
+    Object.assign(REFUSALS, {
+      "a misspelt sender, with the nearest name": [
+        expecting({ from: "proxi", reaches: "db:1" }),
+        "expect[0].from",
+        "proxi",
+        "proxy",
+      ],
+      "a misspelt target, with the nearest name": [
+        expecting({ from: "db", blocked: "wbe:1" }),
+        "expect[0].blocked",
+        "wbe",
+        "web",
+      ],
+      "a target without a port": [expecting({ from: "web", reaches: "db" }), "reaches", "db:5432"],
+      "a port that does not exist": [expecting({ from: "web", reaches: "db:65536" }), "reaches", "65535"],
+      "an expectation without a target": [expecting({ from: "web" }), "reaches", "blocked"],
+      "an expectation with two targets": [
+        expecting({ from: "web", reaches: "db:1", blocked: "db:2" }),
+        "reaches",
+        "blocked",
+      ],
+      "a blocked DNS name": [expecting({ from: "web", blocked: "db.example:1" }), "expect[0].blocked", "db.example"],
+      "a broken address": [expecting({ from: "web", reaches: "10.0.8:1" }), "expect[0].reaches", "10.0.8"],
+      "a target on the host's network": [
+        expecting({ from: "web", blocked: "db:1" }, { db: { image, network_mode: "host" } }),
+        "db",
+        "host",
+      ],
+      "a sender without a replica": [
+        expecting({ from: "web", blocked: "db:1" }, { web: { image, scale: 0 } }),
+        "expect[0].from",
+        "web",
+      ],
+      "two expectations of one connection": [() => raw({ expect: twice }), "expect[1]", "expect[0]"],
+      "more than 200 checks": [expecting({ from: "web", reaches: "db:1" }, { web: many, db: many }), "225", "200"],
+    });
     for (const [what, [settings, ...named]] of Object.entries(REFUSALS)) {
       it(what, () => assert.throws(() => fitted(settings()), naming(...named)));
     }
@@ -143,6 +190,48 @@ describe("the lab app", function () {
       [published, anyPorts],
       [["0.0.0.0:53->53/tcp", "0.0.0.0:53->53/udp", "0.0.0.0:8080->80/tcp"], ["9000/tcp"]],
     );
+  });
+
+  it("has a check for each pair of containers in an expectation, and the probe's image on their hosts", async () => {
+    const expect = [
+      { from: "web", reaches: "db:5432" },
+      { from: "sidecar", blocked: "192.0.2.1:80" },
+    ];
+    const model = shopWith({
+      db: { image, networks: ["back"], scale: 2 },
+      sidecar: { image, network_mode: "service:web" },
+    });
+    const { checks, seen } = await built("vms", raw({ ...ACROSS, expect }, model));
+    const reaches = checks.map((check) => Check.parse(check)).filter((check) => check.kind === "reach");
+    assert.deepEqual(
+      reaches.map(({ id, from, targetHost }) => [id, from.owner?.container, targetHost]),
+      [
+        ["12.3-reaches-shop-web-1-shop-db-1-5432", undefined, "10.0.8.2"],
+        ["12.3-reaches-shop-web-1-shop-db-2-5432", undefined, "10.0.8.2"],
+        ["12.4-blocked-shop-sidecar-1-192.0.2.1-80", "shop-web-1", undefined],
+      ],
+    );
+    const images = seen.filter(({ type, name }) => type.endsWith(":HostImage") && name.startsWith("tiny-"));
+    assert.deepEqual(images.map(({ name }) => name).sort(), ["tiny-node1", "tiny-node2"]);
+  });
+
+  it("expects no path out of an internal network, and the owner's paths for a service in another's namespace", async () => {
+    const { topology } = await built(
+      "vms",
+      raw({ host: "node1" }, shopWith({ sidecar: { image, network_mode: "service:web" } })),
+    );
+    const id = (service: string) =>
+      service.includes(":") ? service : nodeId("container", `shop-${service}-1`, "node1");
+    const reaches = (from: string, to: string) => pathBetween(topology, id(from), id(to)).blocked === undefined;
+    assert.deepEqual(
+      [reaches("web", "db"), reaches("sidecar", "db"), reaches("web", "host:node2"), reaches("db", "host:node1")],
+      [true, true, true, true],
+    );
+    assert.deepEqual(
+      [reaches("proxy", "db"), reaches("db", "proxy"), reaches("db", "host:node2")],
+      [false, false, false],
+    );
+    assert.deepEqual(expectedOf(topology, "shop-sidecar-1", "node1")?.networks, []);
   });
 
   it("accepts an exit with code 0 only from a job, and from a service that nothing marks as a server", async () => {

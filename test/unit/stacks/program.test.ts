@@ -142,7 +142,16 @@ describe("the program", () => {
     const labs = JSON.stringify(TOGETHER.toReversed());
     const outputs = await built("practice", { ...TUTORIAL_PORTS, labs });
     const swarm = await built("swarm", { labs: '["swarm"]' });
-    const app = await built("app", { labs: '["app"]', app: '{"files":["examples/shop/compose.yaml"]}' });
+    const app = await built("app", {
+      labs: '["app"]',
+      app: JSON.stringify({
+        files: ["examples/shop/compose.yaml"],
+        expect: [
+          { from: "web", reaches: "db:6379" },
+          { from: "proxy", blocked: "db:6379" },
+        ],
+      }),
+    });
     for (const { checks } of [outputs, swarm, app]) {
       for (const check of checks) assert.deepEqual(Check.parse(JSON.parse(JSON.stringify(check))), check);
       assert.equal(new Set(checks.map(({ id }) => id)).size, checks.length);
@@ -341,7 +350,7 @@ describe("the program", () => {
     // A script on a host is one resource, a command of the provider's.
     const others = ["HostScript.ts", "AddressClaim.ts", "LabContainer.ts", "PublishedService.ts"]; // the last three are former names
     const classes = files.filter((file) => /^[A-Z]\w+\.ts$/.test(basename(file)) && !others.includes(basename(file)));
-    assert.equal(classes.length, 28);
+    assert.equal(classes.length, 29);
     for (const file of classes) {
       const name = basename(file, ".ts");
       const module = await import(new URL(file, folder).href);

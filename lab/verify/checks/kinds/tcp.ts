@@ -1,9 +1,10 @@
+import { connectCommand, type Outcome, outcomeIn } from "../../../../components/reachability/connect.ts";
 import type { Source } from "../../../../stacks/checks/fields.ts";
 import { PATIENCE_SEC } from "../../../hosts/ping.ts";
 import { ProbeError } from "../../../hosts/probeError.ts";
-import { probeTcp, type TcpAnswer } from "../../../hosts/probeTcp.ts";
+import { probeTcp } from "../../../hosts/probeTcp.ts";
 import type { HostSessions } from "../../../hosts/session.ts";
-import { addressOf, NOT_RUN, runFrom } from "../from.ts";
+import { addressOf, sayFrom } from "../from.ts";
 import { checkKind } from "../kind.ts";
 
 export default checkKind("tcp", {
@@ -16,18 +17,19 @@ export default checkKind("tcp", {
   },
 });
 
-/**
- * Same as {@link probeTcp} from any place. Others than this host use bash, whose redirections open connections (bash(1), REDIRECTION).
- */
+/** Same as {@link probeTcp} from any place. Throws a ProbeError if the probe cannot run there. */
 export async function probeTcpFrom(
   sessions: HostSessions,
   from: Source,
-  host: string,
+  address: string,
   port: number,
-): Promise<TcpAnswer> {
-  if (from === "host") return probeTcp(host, port, PATIENCE_SEC);
-  const script = `timeout ${PATIENCE_SEC} bash --norc -c '</dev/tcp/$0/$1' "$0" "$1" 2>/dev/null; echo $?`;
-  const code = await runFrom(sessions, from, ["sh", "-c", script, host, String(port)]);
-  if (code === undefined || NOT_RUN.includes(code)) throw new ProbeError("cannot run bash there");
-  return code === "0" ? "open" : code === "124" ? "silent" : "refused";
+): Promise<Outcome> {
+  if (from === "host") return probeTcp(address, port, PATIENCE_SEC);
+  const endpoint = { address, port };
+  const { text } = await sayFrom(sessions, from, connectCommand("tcp", [endpoint]));
+  try {
+    return outcomeIn(text, "tcp", endpoint);
+  } catch (error) {
+    throw new ProbeError((error as Error).message);
+  }
 }

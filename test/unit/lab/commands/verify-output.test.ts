@@ -175,7 +175,7 @@ describe("the matrix", () => {
         "+  reaches it, as expected",
         "-  does not reach it, as expected",
         ".  no path, and not probed: it has no address, or the packet would leave the environment",
-        "?  not probed: no shell on that host",
+        "?  not probed: the source has no shell or no ping command",
         "X  should reach it, and does not",
         "!  should not reach it, and does",
         "",

@@ -15,14 +15,15 @@ describe("the kinds of checks", () => {
 
   it("take a port for closed if it refuses, but not if the probe could not run", async () => {
     const check = { from: { host: "node" }, to: { address: "192.0.2.1" }, port: 80, expect: "closed" };
-    const exitingWith = (text: string) =>
+    const printing = (text: string) =>
       tcp.probe(
         check as never,
         (() => ({ outcome: async () => ({ ok: true, text }) })) as never,
         new AbortController().signal,
       );
-    assert.equal((await exitingWith("1")).passed, true);
-    for (const code of ["126", "127"]) await assert.rejects(exitingWith(code), ProbeError);
+    assert.equal((await printing("<dockernet:tcp> tcp 192.0.2.1 80 refused")).passed, true);
+    for (const text of ["", "<dockernet:tcp> tcp 192.0.2.1 80 failed bash: not found"])
+      await assert.rejects(printing(text), ProbeError);
   });
 
   it("say how they prove a check, and what a failure may come from", () => {

@@ -1,0 +1,65 @@
+import type { Model } from "../../../components/compose/model.ts";
+import type { Probed } from "../../checks/fields.ts";
+import type { LabCheck } from "../../checks/schema.ts";
+import { reachableAddress } from "../../settings/config.ts";
+import type { On } from "../../topology/parts.ts";
+import { type Expectation, isService } from "./expectations.ts";
+import type { AppContainer } from "./topology.ts";
+
+/** A container is ready, and its published TCP ports answer. */
+export function checksOfContainer({ name, on, ports, isOneOff }: AppContainer): LabCheck[] {
+  const place = { container: name, ...(on !== undefined && { on }) };
+  const tcpPorts = new Map(
+    ports.filter(({ protocol }) => protocol === "tcp").map((port) => [port.containerPort, port]),
+  );
+  const portChecks = [...tcpPorts.values()].map(
+    ({ address, hostPort, containerPort }): LabCheck => ({
+      id: `12.2-port-${name}-${containerPort}`,
+      title: `port ${containerPort} of ${name} answers where it is published`,
+      kind: "answers",
+      ...place,
+      port: containerPort,
+      ...(hostPort > 0 && { outside: { address: reachableAddress(address), port: hostPort } }),
+    }),
+  );
+  return [{ id: `12.1-ready-${name}`, title: `${name} is ready`, kind: "ready", ...place, isOneOff }, ...portChecks];
+}
+
+/** A check for each pair of a sender's container and a target's container. */
+export function checksOfExpectation(
+  { from, verb, to, port }: Expectation,
+  model: Model,
+  containers: readonly AppContainer[],
+  addressOfHost: (on: On) => string | undefined,
+): LabCheck[] {
+  const containersOf = (service: string) => containers.filter(({ serviceName }) => serviceName === service);
+  const common = (sender: AppContainer, target: string) =>
+    ({
+      id: `${verb === "reaches" ? "12.3" : "12.4"}-${verb}-${sender.name}-${target}-${port}`,
+      title: `${sender.name} ${verb === "reaches" ? "reaches" : "does not reach"} ${target}:${port}`,
+      kind: "reach",
+      from: probed(sender),
+      port,
+      expect: verb === "reaches" ? "open" : "blocked",
+    }) as const;
+
+  if (!isService(model, to))
+    return containersOf(from).map((sender) => ({ ...common(sender, to), to: { address: to } }));
+  return containersOf(from).flatMap((sender) =>
+    containersOf(to).map((target): LabCheck => {
+      const targetHost = target.on === sender.on ? undefined : addressOfHost(target.on);
+      return {
+        ...common(sender, target.name),
+        to: probed(target),
+        name: to,
+        ...(targetHost !== undefined && { targetHost }),
+      };
+    }),
+  );
+}
+
+const probed = ({ name, on, joins }: AppContainer): Probed => ({
+  container: name,
+  ...(on !== undefined && { on }),
+  ...(joins !== undefined && { owner: { container: joins } }),
+});

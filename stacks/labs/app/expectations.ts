@@ -1,0 +1,116 @@
+import { distance } from "fastest-levenshtein";
+import * as z from "zod";
+import type { Model } from "../../../components/compose/model.ts";
+import { isJob, networkOwnerOf, replicasOf, runningServices } from "../../../components/compose/services.ts";
+import { isAddress } from "../../../components/lib/cidr.ts";
+import { text } from "../../settings/fields.ts";
+import { expected } from "../../settings/words.ts";
+
+// The setting `app.expect`: which service must reach which port, and which must not.
+
+/** Each check starts two temporary containers. */
+const MOST_CHECKS = 200;
+
+const A_TARGET = expected("a service or an address with its port, such as db:5432");
+const target = z
+  .string(A_TARGET)
+  .regex(/^\w[\w.-]*:\d{1,5}$/, { ...A_TARGET, abort: true })
+  .refine((value) => portOf(value) >= 1 && portOf(value) <= 65_535, expected("a port from 1 to 65535"))
+  .optional();
+
+const portOf = (value: string): number => Number(value.split(":")[1]);
+
+export const expectSetting = z
+  .array(
+    z
+      .strictObject({
+        from: text("the name of a service").describe("The service that connects"),
+        reaches: target.describe("`SERVICE:PORT` that it must reach; or an address or a DNS name, with a port"),
+        blocked: target.describe("`SERVICE:PORT` that it must not reach; or an address, with a port"),
+      })
+      .refine(({ reaches, blocked }) => (reaches === undefined) !== (blocked === undefined), {
+        error: "expected either reaches or blocked",
+      }),
+    expected('a list such as [{from: web, reaches: "db:5432"}]'),
+  )
+  .default([])
+  .describe("Which service must reach which TCP port, and which must not");
+
+type ExpectSetting = z.output<typeof expectSetting>;
+
+export interface Expectation {
+  readonly from: string;
+  /** The key that has the target in the settings. */
+  readonly verb: "reaches" | "blocked";
+  /** A service, an IPv4 address or a DNS name. */
+  readonly to: string;
+  readonly port: number;
+}
+
+export const expectationsIn = (setting: ExpectSetting): Expectation[] =>
+  setting.map(({ from, reaches, blocked = "" }) => {
+    const value = reaches ?? blocked;
+    const [to = ""] = value.split(":");
+    return { from, verb: reaches === undefined ? "blocked" : "reaches", to, port: portOf(value) };
+  });
+
+export const isService = ({ services }: Model, name: string): boolean => Object.hasOwn(services, name);
+
+/** Why expectations cannot be checked. Each problem begins with its key. */
+export function expectationProblems(model: Model, setting: ExpectSetting): string[] {
+  const expectations = expectationsIn(setting);
+  const problems: string[] = [];
+  for (const [index, expectation] of expectations.entries()) {
+    const key = `expect[${index}]`;
+    const ofSender = serviceProblem(model, expectation.from);
+    if (ofSender) problems.push(`${key}.from: ${ofSender}`);
+    const ofTarget = targetProblem(model, expectation);
+    if (ofTarget) problems.push(`${key}.${expectation.verb}: ${ofTarget}`);
+    const first = expectations.findIndex(
+      ({ from, to, port }) => from === expectation.from && to === expectation.to && port === expectation.port,
+    );
+    if (first < index)
+      problems.push(`${key}: has the same sender and target as expect[${first}]. Remove one of the two`);
+  }
+
+  const containersOf = (name: string) => replicasOf(model.services[name] ?? {});
+  const checks = expectations.reduce((sum, { from, to }) => sum + containersOf(from) * containersOf(to), 0);
+  if (checks > MOST_CHECKS) {
+    problems.push(
+      `expect: makes ${checks} checks, one for each pair of containers; at most ${MOST_CHECKS} are allowed`,
+    );
+  }
+  return problems;
+}
+
+function serviceProblem(model: Model, name: string): string | undefined {
+  if (!isService(model, name)) {
+    const running = runningServices(model).map(([each]) => each);
+    const [nearest] = running.sort((a, b) => typingDistance(name, a) - typingDistance(name, b));
+    const hint = nearest === undefined ? "" : `. Did you mean ${nearest}?`;
+    return `the project has no service ${name} in its active profiles${hint}`;
+  }
+  if (replicasOf(model.services[name] ?? {}) === 0) return `${name} has no replica, so nothing can be probed`;
+  if (isJob(model, name)) return `${name} is a job, which has ended when the checks run`;
+  return undefined;
+}
+
+/** The edit distance counts two swapped letters as two edits. Comparing the sorted letters too keeps `wbe` nearer to `web` than to `db`. */
+function typingDistance(typed: string, name: string): number {
+  const sorted = (word: string) => [...word].sort().join("");
+  return distance(typed, name) + distance(sorted(typed), sorted(name));
+}
+
+function targetProblem(model: Model, { verb, to }: Expectation): string | undefined {
+  // A name without a dot is taken for a service, so that a typing error never sends a packet outside.
+  if (!isService(model, to) && to.includes(".")) {
+    if (isAddress(to)) return undefined;
+    if (/^[\d.]+$/.test(to)) return `${to} is no IPv4 address`;
+    return verb === "blocked" ? `a name that does not resolve proves nothing. Give the address of ${to}` : undefined;
+  }
+  const problem = serviceProblem(model, to);
+  if (problem) return problem;
+  const mode = model.services[networkOwnerOf(model, to)]?.network_mode;
+  if (mode === undefined || mode === "bridge") return undefined;
+  return `${to} has network_mode ${mode}, and so no address of its own. Give the address at which ${to} listens`;
+}
