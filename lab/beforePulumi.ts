@@ -11,6 +11,7 @@ import { parsePulumiArguments, words } from "./operate/state/pulumiArguments.ts"
 import { adoptLogins } from "./operate/state/recordedLogins.ts";
 import { refuseBrokenSettings } from "./operate/state/settingsFile.ts";
 import { hostsIn, isMade, recordedResources } from "./operate/state/stackExport.ts";
+import { refuseUsedNetworks } from "./operate/state/usedNetworks.ts";
 
 /** Commands that read a stack's settings file. Pulumi's own errors do not name the file. */
 const READ_SETTINGS = words("preview pre up update destroy down dn refresh watch config");
@@ -49,7 +50,7 @@ async function reportOtherState(stack: string, environment: string, isPreview: b
 await main(async () => {
   const args = process.argv.slice(2);
   if (args.includes("--help") || args.includes("-h")) return 0;
-  const { stack, cwd, refreshes, isConfirmed } = parsePulumiArguments(args);
+  const { stack, cwd, refreshes, isConfirmed, isPartial } = parsePulumiArguments(args);
   const given = (known: ReadonlySet<string>) => args.some((each) => known.has(each));
   const own = args.slice(0, [...args.map((each) => GROUPS.has(each)), true].indexOf(true));
 
@@ -72,6 +73,8 @@ await main(async () => {
   const previews = (refreshes && own.some((each) => PREVIEW.has(each))) || args.includes("--preview-only");
   const uses = previews ? "refresh" : own.find((each) => USE_ENGINE.has(each));
   if (uses !== undefined) await prepareFor(uses, { stack, cwd });
+  const destroysAll = own.some((each) => DESTROY.has(each)) && !isPartial;
+  if (stack !== undefined && cwd === undefined && destroysAll) await refuseUsedNetworks(stack);
   if (stack !== undefined && uses !== undefined && !previews) await forgetGoneEngines(stack, { isConfirmed });
   if (stack !== undefined && (refreshes || own.some((each) => USE_ADDRESSES.has(each)))) {
     refuseMoved(name, hostsIn(await recordedResources({ stack, cwd })));

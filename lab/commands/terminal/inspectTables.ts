@@ -54,6 +54,17 @@ const TABLES: Readonly<Record<string, readonly [header: string, rows: (found: In
       ...missingRows(found, "container", 5),
     ],
   ],
+  undeclared: [
+    "UNDECLARED LINK, HOST, NETWORK, ADDRESS, CONTAINER OF",
+    ({ host, undeclared }) =>
+      undeclared.map(({ container, network, address, isForeign }) => [
+        container,
+        host,
+        network,
+        address || "-",
+        isForeign ? "somebody else" : "this environment",
+      ]),
+  ],
   namespaces: [
     "NAMESPACE, HOST, INTERFACE, STATE, ADDRESS",
     (found) => [

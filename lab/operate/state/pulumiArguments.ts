@@ -11,6 +11,8 @@ export interface PulumiArguments {
   readonly refreshes: boolean;
   /** True if Pulumi will not ask before it changes something. */
   readonly isConfirmed: boolean;
+  /** True if the command is limited to some resources. */
+  readonly isPartial: boolean;
 }
 
 export const words = (text: string): ReadonlySet<string> => new Set(text.split(" "));
@@ -32,6 +34,8 @@ export function parsePulumiArguments(args: readonly string[]): PulumiArguments {
       stack: { type: "string", short: "s" },
       cwd: { type: "string", short: "C" },
       refresh: { type: "boolean", short: "r" },
+      target: { type: "string", short: "t" },
+      exclude: { type: "string", short: "x" },
       yes: { type: "boolean", short: "y" },
     },
     strict: false,
@@ -42,5 +46,6 @@ export function parsePulumiArguments(args: readonly string[]): PulumiArguments {
     cwd: text(values.cwd),
     refreshes: isSet(values.refresh),
     isConfirmed: isSet(values.yes) || isSet(process.env.PULUMI_SKIP_CONFIRMATIONS),
+    isPartial: [values.target, values.exclude, values["exclude-protected"]].some((value) => value !== undefined),
   };
 }

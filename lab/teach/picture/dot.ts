@@ -13,6 +13,7 @@ const LINES: Readonly<Record<State, keyof typeof COLOURS>> = {
   down: "bad",
   missing: "pale",
   unexpected: "odd",
+  undeclared: "odd",
 };
 
 /** Draws the model in the DOT language of Graphviz (https://graphviz.org/doc/info/lang.html). */
@@ -88,7 +89,9 @@ const common = ({ id, kind, state, failed }: ModelNode | ModelLink): Attributes 
 
 /** The line of an element, which shows its faults. */
 function lineOf({ state, failed }: ModelNode | ModelLink, style: string | undefined): Attributes {
-  const styles = [style, state === "missing" || state === "unexpected" ? "dashed" : undefined].filter(Boolean);
+  const styles = [style, ["missing", "unexpected", "undeclared"].includes(state) ? "dashed" : undefined].filter(
+    Boolean,
+  );
   return {
     ...(styles.length > 0 && { style: styles.join(",") }),
     color: COLOURS[failed.length > 0 ? "bad" : LINES[state]][0],

@@ -1,4 +1,5 @@
 import { hostOf, nodeId } from "../../../components/lib/util/nodeId.ts";
+import { node } from "../../../stacks/topology/parts.ts";
 import type { Topology, TopologyLink } from "../../../stacks/topology/topology.ts";
 import { observe } from "../../hosts/observe.ts";
 import { ifSeen } from "../../hosts/probeError.ts";
@@ -8,6 +9,7 @@ import { verify } from "../../verify/checks/verify.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { contextOf } from "../../verify/findings/context.ts";
 import { unexpectedOn } from "../../verify/findings/presence.ts";
+import { undeclaredOn } from "../../verify/findings/undeclared.ts";
 import { withMarks } from "./checkMarks.ts";
 import { canBeSeen, type Placed, type Seen, seeLink, seeNode } from "./live.ts";
 import { linkId, type Model, type ModelCheck, offlineModel } from "./model.ts";
@@ -18,7 +20,8 @@ export async function liveModel(environment: string, outputs: Outputs): Promise<
   const generatedAt = new Date().toISOString().replace(/\.\d+/, "");
   const { here, hosts } = contextOf(environment, outputs);
   const reached = (await Promise.all(hosts.map(async (host) => ((await canBeSeen(host)) ? [host] : [])))).flat();
-  const whole = offlineModel(environment, await withUnexpected(environment, topology, reached));
+  const own = await withUnexpected(environment, topology, reached);
+  const whole = offlineModel(environment, await withUndeclared(environment, topology, own, reached));
   const answering = hosts.includes(here) ? reached : [here, ...reached];
   const places = new Map(
     whole.nodes.map((node): [string, Placed] => {
@@ -33,14 +36,17 @@ export async function liveModel(environment: string, outputs: Outputs): Promise<
   ]);
   // Afterwards: checks send packets and briefly run a container.
   const checks = withMarks(environment, topology, await verify(outputs));
-  const expected = new Set([...topology.nodes.map(({ id }) => id), ...topology.links.map(linkId)]);
+  const declaredIds = idsOf(topology);
+  const ownIds = idsOf(own);
   const failures = checks.filter(({ passed }) => !passed);
   const drill = readJournal(environment);
   const seen = <T extends { readonly id: string }>(part: T, found: Seen | undefined) => ({
     ...part,
     ...found,
     ...(drill?.node === part.id && { live: { ...found?.live, symptom: drill.symptom } }),
-    ...(!expected.has(part.id) && { state: "unexpected" as const }),
+    ...(!declaredIds.has(part.id) && {
+      state: ownIds.has(part.id) ? ("unexpected" as const) : ("undeclared" as const),
+    }),
     failed: failures.filter((check) => blames(check, part.id)).map(({ id }) => id),
   });
   return {
@@ -52,6 +58,9 @@ export async function liveModel(environment: string, outputs: Outputs): Promise<
     checks,
   };
 }
+
+const idsOf = ({ nodes, links }: Topology): Set<string> =>
+  new Set([...nodes.map(({ id }) => id), ...links.map(linkId)]);
 
 /** Whether a failed check concerns a part: its links if it is about a path, else its nodes. */
 const blames = ({ nodes, links }: ModelCheck, id: string): boolean => (links.length > 0 ? links : nodes).includes(id);
@@ -76,4 +85,25 @@ async function withUnexpected(
     }
   }
   return { nodes, links };
+}
+
+/** Adds to `own` the containers and links that somebody has connected to the environment. */
+async function withUndeclared(
+  environment: string,
+  declared: Topology,
+  own: Topology,
+  hosts: readonly ObservedHost[],
+): Promise<Topology> {
+  const nodes = new Map(own.nodes.map((each) => [each.id, each]));
+  const links = [...own.links];
+  for (const host of hosts) {
+    for (const { container, network } of (await ifSeen(undeclaredOn(environment, declared, host))) ?? []) {
+      const from = node("container", container, host.on, {});
+      const to = node("network", network, host.on, {});
+      for (const end of [from, to]) if (!nodes.has(end.id)) nodes.set(end.id, end);
+      const kind = network === "host" || network === "none" ? "attached" : "veth";
+      links.push({ kind, from: from.id, to: to.id, facts: {} });
+    }
+  }
+  return { nodes: [...nodes.values()], links };
 }

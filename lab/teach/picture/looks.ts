@@ -12,7 +12,7 @@ export const COLOURS = {
   pale: ["#8c959f", "#656c76"],
   /** What is down or failed. */
   bad: ["#cf222e", "#ff7b72"],
-  /** What is unexpected. */
+  /** What is unexpected or undeclared. */
   odd: ["#bc4c00", "#ffa657"],
 } as const satisfies Record<string, Colour>;
 

@@ -9,6 +9,7 @@ const CLASSES: Readonly<Record<Exclude<State, "up" | "unknown"> | "failed", stri
   failed: `stroke:${COLOURS.bad[0]},stroke-width:3px`,
   missing: `stroke:${COLOURS.pale[0]},stroke-dasharray:4`,
   unexpected: `stroke:${COLOURS.odd[0]},stroke-dasharray:4`,
+  undeclared: `stroke:${COLOURS.odd[0]},stroke-dasharray:4`,
 };
 
 /**

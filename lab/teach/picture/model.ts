@@ -7,9 +7,10 @@ import { type Topology, TopologyLink, TopologyNode } from "../../../stacks/topol
  * - `up`, `down`: exists, and works or does not
  * - `missing`: in the settings, but does not exist
  * - `unexpected`: carries the environment's labels, but is not in the settings
+ * - `undeclared`: somebody else's container on a network of the environment, or a link that the settings do not have
  * - `unknown`: not inspected, or could not be inspected
  */
-export const State = z.enum(["up", "down", "missing", "unexpected", "unknown"]);
+export const State = z.enum(["up", "down", "missing", "unexpected", "undeclared", "unknown"]);
 export type State = z.infer<typeof State>;
 
 /** Fields that an inspection adds. */

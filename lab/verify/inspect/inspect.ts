@@ -10,7 +10,11 @@ export function inspect(environment: string, outputs: Outputs): Promise<Inspecte
 }
 
 /** Exit code: 0 as the state says, 1 not as the state says, 2 a host could not be inspected. */
-export function inspectCode(found: readonly Pick<Inspected, "seen" | "missing" | "unexpected">[]): 0 | 1 | 2 {
+export function inspectCode(
+  found: readonly Pick<Inspected, "seen" | "missing" | "unexpected" | "undeclared">[],
+): 0 | 1 | 2 {
   if (found.some(({ seen }) => !seen)) return 2;
-  return found.some(({ missing, unexpected }) => missing.length > 0 || unexpected.length > 0) ? 1 : 0;
+  return found.some(({ missing, unexpected, undeclared }) => [...missing, ...unexpected, ...undeclared].length > 0)
+    ? 1
+    : 0;
 }

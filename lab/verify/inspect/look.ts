@@ -16,6 +16,7 @@ import { swarmRole } from "../../hosts/swarm.ts";
 import { identityOf } from "../declared/ours.ts";
 import { isWhollyOnHosts, type Outputs } from "../declared/outputs.ts";
 import { isListed, markedNamespaces, presenceOf, unexpectedOn } from "../findings/presence.ts";
+import { type Undeclared, undeclaredOn } from "../findings/undeclared.ts";
 
 export interface Named {
   readonly kind: string;
@@ -47,6 +48,8 @@ export interface Inspected {
   readonly missing: readonly Named[];
   /** Marked as the environment's, but not in the state. */
   readonly unexpected: readonly Named[];
+  /** Other people's containers on the environment's networks, and links of its containers that the state does not have. */
+  readonly undeclared: readonly Undeclared[];
 }
 
 const NOTHING = {
@@ -60,6 +63,7 @@ const NOTHING = {
   keys: [],
   missing: [],
   unexpected: [],
+  undeclared: [],
 };
 
 /** An unreachable host gives `seen: false`, not an error. */
@@ -119,6 +123,7 @@ async function objectsOn(environment: string, { topology }: Outputs, host: Obser
     member,
     missing: [...missing.flat(), ...lost.map((name) => ({ kind: "machine", name }))],
     unexpected: unexpected.map(({ kind, name }) => ({ kind, name })),
+    undeclared: await undeclaredOn(environment, topology, host),
   };
 }
 

@@ -2,7 +2,9 @@ import assert from "node:assert/strict";
 import { copyFileSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parse } from "yaml";
+import { nodeId } from "../../../components/lib/util/nodeId.ts";
 import { run } from "../../../components/lib/util/run.ts";
+import type { Model } from "../../../lab/teach/picture/model.ts";
 import { OWN_COMPOSE, PROJECT } from "../../../toolchain/environment.ts";
 import { which } from "../../../toolchain/run.ts";
 import { naming } from "../../support/assertions.ts";
@@ -10,10 +12,15 @@ import { composeCommand, writeFiles } from "../../support/compose/projects.ts";
 import { makeUser, readmeSettings, rebootAndVerify, visit } from "../../support/hosts/application.ts";
 import { type BareHosts, makeBareHosts } from "../../support/hosts/bareHosts.ts";
 import { type Colleague, makeTeam } from "../../support/hosts/colleague.ts";
+import { keepOverlayProbesInside } from "../../support/hosts/overlayPool.ts";
 import { uniqueName } from "../../support/workshop.ts";
 
 const SHOP = join(PROJECT, "examples", "shop");
 const COPIES = "/var/lib/dockernet/compose/shop/files";
+const EXPECT = [
+  { from: "web", reaches: "db:6379" },
+  { from: "proxy", blocked: "db:6379" },
+];
 
 /** The program behind this machine's Compose, which may be a plugin of the docker command. */
 async function composeProgram(): Promise<string> {
@@ -28,6 +35,7 @@ async function composeProgram(): Promise<string> {
 
 describe("the lab app on two bare hosts, by two users without Docker", function () {
   this.timeout(1_800_000);
+  keepOverlayProbesInside();
   const name = uniqueName("app");
   const previewsNothing = `npx pulumi preview -s ${name} --expect-no-changes --config dockernet:probes=strict`;
   let hosts: BareHosts;
@@ -38,7 +46,7 @@ describe("the lab app on two bare hosts, by two users without Docker", function 
   const shopOf = (user: Colleague) => join(user.home, "shop");
   const settings = (app: object = {}) => ({
     labs: ["swarm", "app"],
-    app: { files: ["../shop/compose.yaml"], host: "node1", placement: { db: "node2" }, ...app },
+    app: { files: ["../shop/compose.yaml"], host: "node1", placement: { db: "node2" }, expect: EXPECT, ...app },
     publishAddress: "0.0.0.0",
     hostImages: hosts.registry.hostImages,
     hosts: readmeSettings(hosts).hosts,
@@ -117,6 +125,21 @@ describe("the lab app on two bare hosts, by two users without Docker", function 
     await assert.rejects(hosts.on("h1", "docker exec shop-proxy-1 getent hosts db"));
   });
 
+  it("fails verify and names the link if the proxy is joined to the back network by hand", async () => {
+    await hosts.on("h1", "docker network connect shop_back-overlay shop-proxy-1");
+    const { code, printed } = await first.tries(`npx lab verify ${name} --only 12.3 12.4 --json`);
+    const drawn = await first.tries(`npx lab graph ${name} --live --lab app --format json`);
+    await hosts.on("h1", "docker network disconnect shop_back-overlay shop-proxy-1");
+    assert.equal(code, 1);
+    naming("shop-proxy-1 reaches shop-db-1", "shop_back-overlay")({ message: printed });
+    const undeclared = (JSON.parse(drawn.printed) as Model).links.filter(({ state }) => state === "undeclared");
+    assert.deepEqual(
+      undeclared.map(({ from, to }) => [from, to]),
+      [[nodeId("container", "shop-proxy-1", "node1"), nodeId("network", "shop_back-overlay", "node1")]],
+    );
+    await first.runs(`npx lab verify ${name} --only app`);
+  });
+
   it("replaces only the web service for a changed variable, and keeps the count", async () => {
     writeFiles(shopOf(first), { "web.env": "GREETING=two\n" });
     assert.deepEqual(await replacedBy(first), ["shop-web-1"]);
@@ -152,9 +175,9 @@ describe("the lab app on two bare hosts, by two users without Docker", function 
 
   it("is inspected, drawn, explained and swept by the names of its services", async () => {
     const printed = await second.runs(
-      ["inspect", "sweep", "graph --live"].map((verb) => `npx lab ${verb} ${name}`).join("\n"),
+      ["inspect", "sweep", "graph --live --format mermaid"].map((verb) => `npx lab ${verb} ${name}`).join("\n"),
     );
-    assert.doesNotMatch(printed, /no answer|unexpected[^ ]|not in the state/);
+    assert.doesNotMatch(printed, /no answer|unexpected|undeclared|not in the state/i);
     assert.match(await second.runs(`npx lab explain ${name} web db:6379`), /shop_back-overlay@node2 vxlan0/);
   });
 

@@ -3,8 +3,11 @@ import { run } from "../../../components/lib/util/run.ts";
 import { here } from "../../../lab/hosts/sessions.ts";
 import { liveModel } from "../../../lab/teach/picture/liveModel.ts";
 import type { Model } from "../../../lab/teach/picture/model.ts";
+import type { Undeclared } from "../../../lab/verify/findings/undeclared.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
+import { naming } from "../../support/assertions.ts";
 import type { Environment } from "../../support/environment/environment.ts";
+import { labCommand } from "../../support/environment/labCommand.ts";
 import { sharedEnvironment } from "../../support/environment/singleHost.ts";
 
 describe("lab graph", function () {
@@ -65,6 +68,39 @@ describe("lab graph", function () {
     } finally {
       await run("docker", ["rm", "--force", stranger]);
       await environment.stack.up({ refresh: true });
+    }
+  });
+
+  it("marks somebody's container and a link made by hand as undeclared, and destroy names that container", async () => {
+    const [network, visitor] = [name("ports-net"), name("visitor")];
+    const image = await run("docker", ["inspect", "--format", "{{.Image}}", name("test5")]);
+    await run("docker", ["run", "--detach", "--name", visitor, "--network", network, image, "sleep", "600"]);
+    await run("docker", ["network", "connect", network, name("peer5")]);
+    try {
+      const { nodes, links } = await look();
+      assert.deepEqual(
+        [...nodes, ...links]
+          .filter(({ state }) => state === "undeclared")
+          .map(({ id }) => id)
+          .sort(),
+        [`container:${visitor}`, cable("peer5", network), cable("visitor", network)],
+      );
+      const { code, stdout } = await labCommand(environment, "inspect", "--json");
+      const found = JSON.parse(stdout)[0].undeclared.map(({ container, isForeign }: Undeclared) => [
+        container,
+        isForeign,
+      ]);
+      assert.deepEqual([code, ...found.sort()], [1, [name("peer5"), false], [visitor, true]]);
+
+      const before = await environment.objects();
+      const destroy = ["pulumi", "destroy", "--stack", environment.name, "--yes", "--skip-preview"];
+      await assert.rejects(run("npx", destroy, { cwd: PROJECT, env: environment.env }), ({ stderr }) =>
+        naming(`docker network disconnect ${network} ${visitor}`)({ message: stderr }),
+      );
+      assert.deepEqual(await environment.objects(), before);
+    } finally {
+      await run("docker", ["rm", "--force", visitor]);
+      await run("docker", ["network", "disconnect", network, name("peer5")]);
     }
   });
 

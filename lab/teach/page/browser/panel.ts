@@ -29,11 +29,19 @@ export function makePanel(view: View, actions: Actions) {
       h("h2", { tabindex: -1 }, summaryOf(view)),
       live ? h("p", {}, HOW) : h("p", {}, "This topology comes from the settings; the hosts were not inspected. ", HOW),
       ...(failed.length > 0 ? [h("h3", {}, "Failed"), parts.checkList(failed, state)] : []),
+      ...undeclaredLinks(state),
       ...(labs.length > 0 ? [h("h3", {}, "Checks by lab")] : []),
       ...labs.map((lab) => ofLab(lab, state)),
       h("h3", {}, "Legend"),
       legend(),
     ];
+  }
+
+  function undeclaredLinks(state: State): HTMLElement[] {
+    const items = view.model.links
+      .filter((link) => link.state === "undeclared")
+      .map(({ from, to }) => h("li", {}, parts.name(from, state), " is on ", parts.name(to, state)));
+    return items.length === 0 ? [] : [h("h3", {}, "Undeclared links"), h("ul", { class: "plain" }, ...items)];
   }
 
   function ofLab(lab: string, state: State): HTMLElement {

@@ -166,7 +166,7 @@ describe("an object that cannot be inspected", () => {
     assert.equal(together([]).code, 0);
   });
   it("makes lab inspect exit with 2; missing objects, or objects unknown to the state, with 1", () => {
-    const found = (more: object) => ({ seen: true, missing: [], unexpected: [], ...more });
+    const found = (more: object) => ({ seen: true, missing: [], unexpected: [], undeclared: [], ...more });
     const one = [{ kind: "container", name: "x" }];
     const codes = [{}, { missing: one }, { unexpected: one }, { seen: false }].map((more) =>
       inspectCode([found({ missing: one }), found(more)].slice(Object.keys(more).length === 0 ? 1 : 0)),
