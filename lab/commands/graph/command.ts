@@ -12,7 +12,7 @@ import { liveModel } from "../../teach/picture/liveModel.ts";
 import { livePaths } from "../../teach/picture/livePaths.ts";
 import { drawMermaid } from "../../teach/picture/mermaid.ts";
 import { type Model, offlineModel, ofLabs } from "../../teach/picture/model.ts";
-import { drawSvg } from "../../teach/picture/svg.ts";
+import { drawSvgWithLegend } from "../../teach/picture/svg.ts";
 import { contextOf } from "../../verify/findings/context.ts";
 import { jsonOf } from "../terminal/json.ts";
 import { playedHops } from "./capture.ts";
@@ -21,7 +21,7 @@ import { playedHops } from "./capture.ts";
 const FORMATS: Readonly<
   Record<string, { readonly draw: (model: Model) => string | Promise<string>; readonly endings: readonly string[] }>
 > = {
-  svg: { draw: drawSvg, endings: [".svg"] },
+  svg: { draw: drawSvgWithLegend, endings: [".svg"] },
   html: { draw: drawPage, endings: [".html", ".htm"] },
   mermaid: { draw: drawMermaid, endings: [".mmd", ".mermaid"] },
   dot: { draw: drawDot, endings: [".dot", ".gv"] },

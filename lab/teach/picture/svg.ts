@@ -3,6 +3,7 @@ import { instance } from "@viz-js/viz";
 import { decodeXML } from "entities/decode";
 import { escapeUTF8 } from "entities/escape";
 import { drawDot } from "./dot.ts";
+import { drawLegend } from "./legend.ts";
 import { COLOURS, NODE_LOOKS } from "./looks.ts";
 import type { Model } from "./model.ts";
 import { sentenceOf } from "./words.ts";
@@ -18,6 +19,18 @@ function style(): string {
     ...Object.entries(NODE_LOOKS).map(([kind, { fill }]) => `.${kind} { ${variable("kind", fill)} }`),
     readFileSync(new URL("picture.css", import.meta.url), "utf8"),
   ].join("\n");
+}
+
+/** The picture with a legend below it, for a file of its own. */
+export async function drawSvgWithLegend(model: Model): Promise<string> {
+  const picture = await drawSvg(model);
+  const [viewBox = "", width = "", height = ""] = /viewBox="[\d.]+ [\d.]+ ([\d.]+) ([\d.]+)"/.exec(picture) ?? [];
+  const legend = drawLegend(model, Number(height), Number(width));
+  const wholeHeight = Number(height) + legend.height;
+  return picture
+    .replace(/ height="[\d.]+"/, ` height="${wholeHeight}"`)
+    .replace(viewBox, `viewBox="0 0 ${width} ${wholeHeight}"`)
+    .replace(/<\/svg>\s*$/, `${legend.svg}</svg>\n`);
 }
 
 /**

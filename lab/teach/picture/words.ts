@@ -11,7 +11,8 @@ export interface Words {
 export function wordsOf(node: ModelNode, model: Model): Words {
   const ends = model.links.flatMap((link) => endsAt(link, node.id));
   return {
-    name: node.name,
+    // A member of etcd has the name of its host.
+    name: node.kind === "member" ? "etcd" : node.name,
     lines: [...own(node), ...ends, ...troubleOf(node), ...symptomOf(node)].filter((line) => line !== ""),
   };
 }
@@ -26,12 +27,14 @@ function own(node: ModelNode): string[] {
   if (kind === "network") return networkLines(node);
   if (kind === "port") return ["published port"];
   if (kind === "member")
-    return [["etcd member", fact("role")].filter(Boolean).join(", "), fact("client"), fact("peer")];
+    return [[`member ${node.name}`, fact("role")].filter(Boolean).join(", "), fact("client"), fact("peer")];
   if (kind === "host") return [fact("address")];
   const listens = fact("listens");
   return [
     fact("service") && `service ${fact("service")}`,
-    kind === "namespace" ? namespaceLine(node) : [`image ${fact("image")}`, fact("status")].filter(Boolean).join(", "),
+    kind === "namespace"
+      ? namespaceLine(node)
+      : [fact("image") && `image ${fact("image")}`, fact("status")].filter(Boolean).join(", "),
     listens && `listens on ${listens}`,
     fact("published"),
   ];
@@ -48,7 +51,12 @@ function networkLines(node: ModelNode): string[] {
     .filter(Boolean)
     .join(" ");
   const vni = factOf(node, "vni");
-  return [`${driver} network`, subnet, bridge, vni ? `VXLAN network ${vni}` : ""];
+  return [
+    `${driver} network${node.facts.internal === undefined ? "" : ", internal"}`,
+    subnet,
+    bridge,
+    vni ? `VXLAN network ${vni}` : "",
+  ];
 }
 
 /** Interfaces of a link at a node, with their addresses. For a bridge these are ports, which have none. */
@@ -67,6 +75,7 @@ export function troubleOf({ state, failed }: ModelNode | ModelLink): string[] {
 
 export function alongLink(link: ModelLink): string {
   const fact = (name: string) => factOf(link, name) ?? "";
+  if (link.state === "undeclared") return link.state;
   if (link.kind === "veth") return link.facts.toAddress ? networkOf(link.facts.toAddress) : fact("toInterface");
   if (link.kind === "vxlan") return [`VXLAN ${fact("vni")}`.trim(), fact("port")].join(", ");
   if (link.kind === "publish") return fact("port");

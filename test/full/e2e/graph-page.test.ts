@@ -107,6 +107,7 @@ describe("the page of an environment", function () {
   const panel = async () => (await page.locator("#panel").innerText()).replace(/\s+/g, " ");
   const inPicture = (id: string) => page.locator(`svg [id="${id}"]`);
   const inList = (id: string) => page.locator(`[role=treeitem][data-id="${id}"] > .row`);
+  const showAll = () => page.getByRole("button", { name: "All", exact: true }).click();
   const said = () => page.locator("#said").innerText();
   const viewBox = async () =>
     (await page.locator("svg.topology").getAttribute("viewBox"))?.split(" ").map(Number) ?? [];
@@ -136,12 +137,39 @@ describe("the page of an environment", function () {
     assert.deepEqual(listed.sort(), model.nodes.map(({ id }) => id).sort());
     const drawn = await page.locator("svg .object").evaluateAll((all) => all.map((each) => each.id));
     assert.deepEqual(drawn.sort(), listed);
+    await showAll();
     await inPicture("container:web").click();
     assert.equal(await fragment(), "#select=container:web");
     assert.equal(await inList("container:web").locator("..").getAttribute("aria-selected"), "true");
     await inList("network:ports-net").click();
     assert.equal(await fragment(), "#select=network:ports-net");
     assert.equal(await inPicture("network:ports-net").getAttribute("aria-pressed"), "true");
+  });
+
+  it("opens readable at the failed check, and zooms to a selection", async () => {
+    await page.setViewportSize({ width: 1440, height: 900 });
+    await page.emulateMedia({ reducedMotion: "reduce" });
+    const isReadableInView = async (id: string) => {
+      const [frame, box] = [await page.locator("#picture").boundingBox(), await inPicture(id).boundingBox()];
+      assert.ok(frame && box);
+      const isInside =
+        box.x >= frame.x &&
+        box.y >= frame.y &&
+        box.x + box.width <= frame.x + frame.width &&
+        box.y + box.height <= frame.y + frame.height;
+      const label = await inPicture(id).locator("text").first().boundingBox();
+      return isInside && (label?.height ?? 0) >= 12;
+    };
+    await open();
+    assert.equal(await isReadableInView(PEER6), true);
+    await showAll();
+    assert.equal(await isReadableInView("container:web"), false);
+    await inList("container:web").click();
+    await page.locator('svg [id="container:web"][aria-pressed=true]').waitFor();
+    assert.equal(await isReadableInView("container:web"), true);
+    await page.getByRole("button", { name: "✕ 1 passed, 1 failed" }).click();
+    assert.equal(await isReadableInView(PEER6), true);
+    await page.emulateMedia({ reducedMotion: null });
   });
 
   it("shows facts, connections and checks of an object, and the command that shows more", async () => {
@@ -156,6 +184,7 @@ describe("the page of an environment", function () {
   it("lists a path hop by hop in both directions, and shows it in the picture", async () => {
     await open("#select=container:test5");
     await page.getByRole("button", { name: "Path to…" }).click();
+    await showAll();
     await inPicture("namespace:outside").click();
     assert.equal(await fragment(), "#select=container:test5&to=namespace:outside");
     const text = await panel();
@@ -241,6 +270,7 @@ describe("the page of an environment", function () {
   it("has a picture with arrow-key navigation, zoom and panning", async () => {
     await open();
     await page.emulateMedia({ reducedMotion: "reduce" });
+    await showAll();
     const [, , whole = 0] = await viewBox();
     await inPicture("container:test5").focus();
     await page.keyboard.press("ArrowRight");

@@ -24,6 +24,7 @@ lab.append(...Object.keys(view.labs).map((name) => h("option", { value: name }, 
 lab.addEventListener("change", () => go({ ...current(), lab: lab.value || undefined }));
 byId("summary").addEventListener("click", () => {
   go({ lab: current().lab });
+  picture.showTrouble();
   byId("panel").querySelector("h2")?.focus();
 });
 document.addEventListener("keydown", (event) => {

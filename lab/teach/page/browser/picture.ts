@@ -14,6 +14,7 @@ const TOWARDS: Readonly<Record<string, Towards>> = {
 };
 /** How far Shift plus an arrow key pans, as a fraction of the visible area. */
 const PAN = 0.2;
+const NARROW_PX = 900;
 
 /** The picture: selectable objects, highlighted paths, and a viewport that pans and zooms. */
 export function makePicture(view: View, choose: (id: string) => void) {
@@ -126,13 +127,34 @@ export function makePicture(view: View, choose: (id: string) => void) {
     const start = state.select === undefined ? undefined : elementOf(state.select);
     if (lab !== state.lab) fitLab(state.lab);
     else if (route) viewport.fit(around([...elements].filter((each) => !each.classList.contains("host")).map(boxOf)));
-    else if (start) viewport.reveal(boxOf(start));
+    else if (start) viewport.focus(boxOf(start));
     lab = state.lab;
 
     function inLab(id: string): boolean {
       const link = view.model.links.find((each) => each.id === id);
       return link ? view.inLab(link.from, state.lab) && view.inLab(link.to, state.lab) : view.inLab(id, state.lab);
     }
+  }
+
+  /** The area of the failed checks and the faulty objects; of the first of these if all do not fit. Undefined if nothing is wrong. */
+  function troubleBox(): Box | undefined {
+    const { checks, nodes: allNodes, links } = view.model;
+    const groups = [
+      ...checks.filter(({ passed }) => !passed).map((check) => check.nodes),
+      ...links.filter((link) => troubleOf(link)).map(({ from, to }) => [from, to]),
+      ...allNodes.filter((node) => troubleOf(node)).map(({ id }) => [id]),
+    ];
+    const boxes = groups
+      .map((ids) => ids.flatMap((id) => elementOf(id) ?? []).map(boxOf))
+      .filter((each) => each.length > 0);
+    const [first] = boxes;
+    if (!first) return undefined;
+    return [around(boxes.flat()), around(first)].find(viewport.fitsReadably) ?? first[0];
+  }
+
+  function showTrouble(): void {
+    const box = troubleBox();
+    if (box) viewport.focus(box);
   }
 
   function fitLab(lab: string | undefined): void {
@@ -154,7 +176,10 @@ export function makePicture(view: View, choose: (id: string) => void) {
     packet.replaceChildren(...ring(id, "packet"));
   }
 
-  return { show, showPacket };
+  // On a phone the picture opens whole, so that a finger can scroll the page.
+  if (innerWidth >= NARROW_PX) viewport.open(troubleBox());
+
+  return { show, showPacket, showTrouble };
 }
 
 const isShown = (element: SVGGElement): boolean => !element.classList.contains("dim");

@@ -11,6 +11,17 @@ const STEP = 1.25;
 /** Maximum pointer movement in a click, in pixels. */
 const SLACK = 5;
 const GLIDE_MS = 220;
+/** Pixels for each unit of the picture at which its labels, which are 10 or 11 units high, are easy to read. */
+const READABLE = 1.1;
+/** The room around a selection, in units of the picture. */
+const MARGIN = 60;
+
+const withMargin = ({ x, y, width, height }: Box): Box => ({
+  x: x - MARGIN,
+  y: y - MARGIN,
+  width: width + 2 * MARGIN,
+  height: height + 2 * MARGIN,
+});
 
 /**
  * Pans and zooms a picture by its viewBox: with mouse and touch, and for the keyboard through the returned functions.
@@ -110,8 +121,48 @@ export function makeViewport(svg: SVGSVGElement) {
     { passive: false },
   );
   put(whole);
+  addEventListener("beforeprint", () => put(whole));
+
+  /** Pixels for each unit of the picture, if this box is shown. */
+  const scaleOf = ({ width, height }: Box) => Math.min(svg.clientWidth / width, svg.clientHeight / height);
+
+  /** A readable view of a part. It shows the part's middle, or its upper left corner if the part is too large. */
+  function readableAt(part: Box): Box {
+    const width = svg.clientWidth / READABLE;
+    const height = svg.clientHeight / READABLE;
+    const start = (at: number, size: number, seen: number, least: number, all: number) => {
+      if (seen >= all) return least - (seen - all) / 2;
+      const wanted = size > seen ? at : at - (seen - size) / 2;
+      return Math.min(Math.max(wanted, least), least + all - seen);
+    };
+    return {
+      x: start(part.x, part.width, width, whole.x, whole.width),
+      y: start(part.y, part.height, height, whole.y, whole.height),
+      width,
+      height,
+    };
+  }
+
+  /** Pans as little as needed to show this part. */
+  function reveal(part: Box): void {
+    const shift = (at: number, size: number, start: number, seen: number) =>
+      size > seen ? 0 : Math.min(0, at - start) + Math.max(0, at + size - start - seen);
+    const [dx, dy] = [shift(part.x, part.width, box.x, box.width), shift(part.y, part.height, box.y, box.height)];
+    if (dx !== 0 || dy !== 0) glide(moved(dx, dy));
+  }
+
+  /** A little less than READABLE, which a view from `readableAt` may miss by rounding. */
+  const isReadable = () => scaleOf(box) >= READABLE * 0.95;
 
   return {
+    /** Shows this part, by default the upper left corner, without an animation. A picture that is readable as a whole stays whole. */
+    open: (part: Box = whole) => {
+      if (!isReadable()) put(readableAt(part));
+    },
+    /** Brings this part into view, and zooms in if the labels are too small. */
+    focus: (part: Box) => (isReadable() ? reveal(withMargin(part)) : glide(readableAt(part))),
+    /** Whether this part fits into a readable view. */
+    fitsReadably: (part: Box) => scaleOf(part) >= READABLE,
     zoom: (direction: 1 | -1) => glide(zoomed(STEP ** direction, centre())),
     pan: (right: number, down: number) => glide(moved(box.width * right, box.height * down)),
     whole: () => glide(whole),
@@ -120,12 +171,6 @@ export function makeViewport(svg: SVGSVGElement) {
       const [wide, high] = [Math.max(width * 1.15, whole.width / 4), Math.max(height * 1.15, whole.height / 6)];
       glide({ x: x + width / 2 - wide / 2, y: y + height / 2 - high / 2, width: wide, height: high });
     },
-    /** Pans as little as needed to show this part. */
-    reveal: (part: Box) => {
-      const shift = (at: number, size: number, start: number, seen: number) =>
-        size > seen ? 0 : Math.min(0, at - start) + Math.max(0, at + size - start - seen);
-      const [dx, dy] = [shift(part.x, part.width, box.x, box.width), shift(part.y, part.height, box.y, box.height)];
-      if (dx !== 0 || dy !== 0) glide(moved(dx, dy));
-    },
+    reveal,
   };
 }

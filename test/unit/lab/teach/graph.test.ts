@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Script } from "node:vm";
 import { instance } from "@viz-js/viz";
@@ -11,11 +12,13 @@ import { withMarks } from "../../../../lab/teach/picture/checkMarks.ts";
 import { drawDot } from "../../../../lab/teach/picture/dot.ts";
 import { drawMermaid } from "../../../../lab/teach/picture/mermaid.ts";
 import { Model, offlineModel, ofLabs } from "../../../../lab/teach/picture/model.ts";
-import { drawSvg } from "../../../../lab/teach/picture/svg.ts";
+import { drawSvg, drawSvgWithLegend } from "../../../../lab/teach/picture/svg.ts";
 import type { Check } from "../../../../stacks/checks/kinds.ts";
 import { withPreset } from "../../../../stacks/settings/presets.ts";
 import type { Topology } from "../../../../stacks/topology/topology.ts";
 import { PROJECT } from "../../../../toolchain/environment.ts";
+import { settingsOn } from "../../../support/hosts/application.ts";
+import { scratchFolder } from "../../../support/workshop.ts";
 import { built, EVERYTHING } from "../../built.ts";
 
 const HOSTILE = `"><script>alert('x')</script>]}\\N\\" | --> end & %% ; \`#quot;\``;
@@ -96,7 +99,24 @@ describe("lab graph", () => {
     const { topology } = await built("practice", withPreset("practice", {}));
     const shown = readFileSync(join(PROJECT, "docs/practice.svg"), "utf8");
     const again = "npx lab graph practice --output docs/practice.svg draws it anew";
-    assert.ok((await drawSvg(offlineModel("practice", topology))) === shown, again);
+    assert.ok((await drawSvgWithLegend(offlineModel("practice", topology))) === shown, again);
+  });
+
+  it("draws the README's two-machine example as shown there", async () => {
+    const keyFile = join(scratchFolder(), "key");
+    execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", keyFile]);
+    const hostKey = `ssh-ed25519 ${"AAAAC3NzaC1lZDI1NTE5AAAAI".padEnd(68, "B")}`;
+    const settings = settingsOn("README.md");
+    settings.hosts = settings.hosts.map((host: object) => ({ ...host, hostKey, keyFile }));
+    const raw = Object.entries(settings).map(([key, value]) => [
+      key,
+      typeof value === "string" ? value : JSON.stringify(value),
+    ]);
+    const { topology } = await built("mine", Object.fromEntries(raw));
+    const drawn = join(PROJECT, ".dockernet", "two-machines.svg");
+    writeFileSync(drawn, await drawSvgWithLegend(offlineModel("mine", topology)));
+    const isSame = readFileSync(drawn, "utf8") === readFileSync(join(PROJECT, "docs/two-machines.svg"), "utf8");
+    assert.ok(isSame, `copy ${drawn} to docs/`);
   });
 
   it("names the picture and its elements for screen readers", async () => {
