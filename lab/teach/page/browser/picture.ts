@@ -140,8 +140,8 @@ export function makePicture(view: View, choose: (id: string) => void) {
   function troubleBox(): Box | undefined {
     const { checks, nodes: allNodes, links } = view.model;
     const groups = [
-      ...checks.filter(({ passed }) => !passed).map((check) => check.nodes),
       ...links.filter((link) => troubleOf(link)).map(({ from, to }) => [from, to]),
+      ...checks.filter(({ passed }) => !passed).map((check) => check.nodes),
       ...allNodes.filter((node) => troubleOf(node)).map(({ id }) => [id]),
     ];
     const boxes = groups
