@@ -42,5 +42,8 @@ export function conclusion(environment: string, results: readonly Result[]): str
   const failed = results.filter(({ passed }) => !passed);
   if (failed.length === 0) return tally(results);
   const hints = failed.map(({ check }) => `hint: npx lab explain ${environment} ${check.id}`);
-  return [...hints, "", `${tally(results)}; to repair: npx lab recover ${environment}`].join("\n");
+  // `recover` closes no leak: that needs a change of the application, or the removal of somebody's link.
+  const isLeak = ({ check }: Result) => check.kind === "reach" && check.expect === "blocked";
+  const repair = failed.every(isLeak) ? "" : `; to repair: npx lab recover ${environment}`;
+  return [...hints, "", `${tally(results)}${repair}`].join("\n");
 }

@@ -96,6 +96,8 @@ describe("results as JUnit XML", () => {
 describe("the end of a table of results", () => {
   it("is the count, and after a failure a hint and the repair command", () => {
     assert.equal(conclusion("practice", RESULTS.slice(0, 1)), "1 passed, 0 failed");
+    const leak = { passed: false, check: { id: "12.4-blocked", kind: "reach", expect: "blocked" } };
+    assert.doesNotMatch(conclusion("practice", [leak as never]), /recover/);
     assert.equal(
       conclusion("practice", RESULTS),
       "hint: npx lab explain practice 8.3-b\n\n2 passed, 1 failed; to repair: npx lab recover practice",
