@@ -3,7 +3,7 @@ import type { Container } from "../Container.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { ensureCommandProvider } from "../lib/pulumi/commandProvider.ts";
 import { dockerProviderOf, providerHosts } from "../lib/pulumi/engineShell.ts";
-import { declaredLater } from "../lib/pulumi/sdk.ts";
+import { declaredLater, refusal } from "../lib/pulumi/sdk.ts";
 import { ComposeError, findCompose, HOW_TO_GET_COMPOSE } from "./command.ts";
 import { ProjectResources } from "./declare.ts";
 import { preflight } from "./preflight.ts";
@@ -112,7 +112,7 @@ function readOrRefuse(component: pulumi.Resource, source: ComposeSource): Projec
 }
 
 const withoutStack = (error: unknown, component: pulumi.Resource): unknown =>
-  error instanceof ComposeError ? new pulumi.ResourceError(error.message, component, true) : error;
+  error instanceof ComposeError ? refusal(error.message, component) : error;
 
 type ContainerOutputs = Pick<Container, keyof ComposeContainer>;
 

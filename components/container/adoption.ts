@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import type { Engine } from "../lib/pulumi/engine.ts";
 import { recordedOfType } from "../lib/pulumi/recorded.ts";
-import { perRun } from "../lib/pulumi/sdk.ts";
+import { perRun, refusal } from "../lib/pulumi/sdk.ts";
 import { LAB_LABEL } from "../lib/util/identity.ts";
 import type { Inspected } from "../lib/util/inspected.ts";
 import { quote } from "../lib/util/quote.ts";
@@ -48,11 +48,7 @@ export async function adopted(scene: Scene, hasRecord: boolean, wanted: Mounts |
     );
   } catch (error) {
     if (isComplete) return recorded;
-    throw new pulumi.ResourceError(
-      `cannot tell which volumes have the data of ${name}: ${(error as Error).message}`,
-      component,
-      true,
-    );
+    throw refusal(`cannot tell which volumes have the data of ${name}: ${(error as Error).message}`, component);
   }
 }
 

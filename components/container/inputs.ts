@@ -5,6 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { checked } from "../lib/pulumi/checked.ts";
 import { engineShellOf } from "../lib/pulumi/engineShell.ts";
 import { labelInputs } from "../lib/pulumi/labels.ts";
+import { refusal } from "../lib/pulumi/sdk.ts";
 import { isEngineNetwork } from "../lib/util/dockerNames.ts";
 import { listed } from "../lib/util/lists.ts";
 import type { ContainerArgs } from "./args.ts";
@@ -256,7 +257,7 @@ function environmentList(component: pulumi.Resource, { environment, envFiles }: 
       for (const warning of warnings) pulumi.log.warn(`envFiles: ${warning}`, component);
       return Object.entries(variables).map(([key, value]) => [key, pulumi.secret(value)] as const);
     } catch (error) {
-      throw new pulumi.ResourceError(`envFiles: ${(error as Error).message}`, component, true);
+      throw refusal(`envFiles: ${(error as Error).message}`, component);
     }
   };
   return Object.entries({ ...Object.fromEntries((envFiles ?? []).flatMap(read)), ...environment })

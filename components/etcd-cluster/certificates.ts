@@ -4,7 +4,7 @@ import { HostScript } from "../host-script/HostScript.ts";
 import { lastRunOf, unchanged, type Variables } from "../host-script/lastRun.ts";
 import { assignedIn } from "../host-script/scriptText.ts";
 import { reportDrift } from "../lib/pulumi/probing.ts";
-import { valueIfKnown, withFixedMessage } from "../lib/pulumi/sdk.ts";
+import { refusal, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { type KeyPair, readCertificates, serialsNotValidYet } from "./certificateText.ts";
 import { CLOCK_FIX, nowSec, offsetText, rejectsNewCertificates } from "./clocks.ts";
 import type { HostClock } from "./hostClocks.ts";
@@ -90,7 +90,7 @@ async function checkClocks(
   if (hasSameSettings && serials.length === 0) return discardedBefore;
 
   const problem = clocksProblem(clocks, Number(await valueIfKnown(settings.DAYS)));
-  if (problem) throw withFixedMessage(new pulumi.ResourceError(problem, cluster, true));
+  if (problem) throw refusal(problem, cluster);
   if (serials.length === 0) return discardedBefore;
   await reportDrift(
     "etcd's certificates are not valid yet, because a wrong clock issued them; up replaces them",

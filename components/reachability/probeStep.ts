@@ -6,7 +6,7 @@ import { type Engine, engineOf } from "../lib/pulumi/engine.ts";
 import { gated } from "../lib/pulumi/gated.ts";
 import { reportDrift, reportUnknown } from "../lib/pulumi/probing.ts";
 import { type Recorded, recordedChild } from "../lib/pulumi/recorded.ts";
-import { connection, possibleUrns, unknown } from "../lib/pulumi/sdk.ts";
+import { connection, possibleUrns, refusal, unknown } from "../lib/pulumi/sdk.ts";
 import { digest } from "../lib/util/digest.ts";
 import { quote } from "../lib/util/quote.ts";
 import { connectCommand, inNetworkOf, ProbeFailure } from "./connect.ts";
@@ -54,18 +54,13 @@ export async function planProbe(component: pulumi.Resource, inputs: Inputs | und
   ]);
   const isPreview = pulumi.runtime.isDryRun();
   if (!inputs || (!engine && isPreview)) return { action: "probe later" };
-  if (!engine)
-    throw new pulumi.ResourceError(
-      "the engine's host is gone, so nothing can be probed. Remove this expectation",
-      component,
-      true,
-    );
+  if (!engine) throw refusal("the engine's host is gone, so nothing can be probed. Remove this expectation", component);
 
   const asked = await askEngine(engine, inputs.from, inputs.to, inputs.port).catch((error: Error) => error);
   if (asked instanceof Error) {
     const reason =
       asked instanceof EndProblem ? asked.message : `cannot read both ends from the engine: ${asked.message}`;
-    if (!isPreview) throw new pulumi.ResourceError(reason, component, true);
+    if (!isPreview) throw refusal(reason, component);
     await (asked instanceof EndProblem ? reportDrift : reportUnknown)(reason, component);
     return { action: asked instanceof EndProblem || !last ? "probe later" : "keep" };
   }
@@ -128,7 +123,7 @@ export function declareProbe(
 export function judge(component: pulumi.Resource, plan: Plan, printed: string): boolean {
   const failure =
     plan.action === "probe" && !pulumi.runtime.isDryRun() ? failureOf(plan.asked, plan.expect, printed) : undefined;
-  if (failure !== undefined) throw new pulumi.ResourceError(failure, component, true);
+  if (failure !== undefined) throw refusal(failure, component);
   return true;
 }
 

@@ -165,7 +165,10 @@ describe("a program of one's own that uses the npm package", function () {
       const store = JSON.parse(readFileSync(file, "utf8"));
       store.services.proxy.networks.push("back");
       writeFileSync(file, JSON.stringify(store));
-      await assert.rejects(stack.up(), naming("store-proxy-1 reaches", "store-db-1", "store_back"));
+      await assert.rejects(stack.up(), (error: Error) => {
+        assert.doesNotMatch(error.message, /error serializing|probeStep/);
+        return naming("store-proxy-1 reaches", "store-db-1", "store_back")(error);
+      });
     });
   });
 });

@@ -51,11 +51,20 @@ export async function valueIfKnown<T>(input: T): Promise<pulumi.Unwrap<T> | unde
   return isKnown ? value : undefined;
 }
 
-/** For an error that is thrown in an output. The SDK would add "error serializing property" to the message, once for each dependent. */
+/**
+ * Makes Pulumi print only the message of an error that is thrown inside an output. Otherwise
+ * Pulumi's SDK would add "error serializing property" to the message, once for each dependent
+ * resource. After the program's main function has returned, the SDK prints `stack` instead.
+ */
 export function withFixedMessage(error: Error): Error {
   const { message } = error;
+  error.stack = message;
   return Object.defineProperty(error, "message", { get: () => message, set: () => undefined });
 }
+
+/** Returns an error for the user about a resource. The error may be thrown inside an output. */
+export const refusal = (message: string, resource?: pulumi.Resource): Error =>
+  withFixedMessage(new pulumi.ResourceError(message, resource, true));
 
 /** gRPC's state of an open connection. */
 const READY = 2;

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { digest } from "../util/digest.ts";
-import { valueIfKnown } from "./sdk.ts";
+import { refusal, valueIfKnown } from "./sdk.ts";
 
 /**
  * Options that fail a resource's step with `reason` if Pulumi decides to create or replace it, in a preview too. Any other step passes,
@@ -24,5 +24,5 @@ export function veto(key: string, reason: string | undefined): pulumi.CustomReso
  */
 export async function refuseInPreviewIfReplaced(resource: pulumi.CustomResource, reason: string): Promise<void> {
   if (!pulumi.runtime.isDryRun() || (await valueIfKnown(resource.id))) return;
-  throw new pulumi.ResourceError(reason, resource, true);
+  throw refusal(reason, resource);
 }
