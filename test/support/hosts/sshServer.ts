@@ -1,13 +1,9 @@
 import assert from "node:assert/strict";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { run } from "../../../components/lib/util/run.ts";
-import { debianImage } from "../../../stacks/environment/images.ts";
 import { eventually } from "../assertions.ts";
-import { imagesFrom } from "../images/origin.ts";
-
-const SSHD = fileURLToPath(new URL("../images/sshd", import.meta.url));
+import { buildTestImage } from "../images/build.ts";
 
 /** A running SSH server and its keys. */
 export interface SshServer {
@@ -32,9 +28,7 @@ export interface SshServer {
 
 /** A container with OpenSSH and its own keys. */
 export async function startSshServer(container: string, work: string, password: string): Promise<SshServer> {
-  const image = "dockernet-test/sshd";
-  const base = debianImage(imagesFrom());
-  await run("docker", ["build", "--quiet", "--tag", image, "--build-arg", `BASE=${base}`, SSHD]);
+  const image = await buildTestImage("sshd");
 
   const agent = join(work, "agent");
   mkdirSync(agent, { mode: 0o700 });
