@@ -41,6 +41,7 @@ export interface Details {
   readonly health: string;
   readonly hostname: string;
   readonly ipv6: readonly string[];
+  readonly macs: readonly string[];
   /** `host`, `none`, or the network that it was made on. */
   readonly networkMode: string;
   /** Legacy links: container names by alias. */
@@ -61,7 +62,12 @@ export interface Details {
 
 const Networks = z.record(
   z.string(),
-  z.object({ IPAddress: z.string(), GlobalIPv6Address: z.string().optional(), Aliases: z.array(z.string()).nullish() }),
+  z.object({
+    IPAddress: z.string(),
+    GlobalIPv6Address: z.string().optional(),
+    MacAddress: z.string().optional(),
+    Aliases: z.array(z.string()).nullish(),
+  }),
 );
 const Inspected = z.object({
   Id: z.string(),
@@ -137,6 +143,7 @@ function detailsOf(inspected: Inspected): Details {
     health: State.Health?.Log?.at(-1)?.Output.trim() ?? "",
     hostname: Config.Hostname,
     ipv6: Object.values(inspected.NetworkSettings.Networks).flatMap((each) => each.GlobalIPv6Address || []),
+    macs: Object.values(inspected.NetworkSettings.Networks).flatMap((each) => each.MacAddress || []),
     networkMode: HostConfig.NetworkMode,
     links: new Map(links.map(([, target = "", alias = ""]) => [alias, target])),
     extraHosts: HostConfig.ExtraHosts ?? [],

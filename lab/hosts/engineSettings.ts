@@ -1,9 +1,10 @@
 import * as z from "zod";
 import { type FactScript, type Facts, factsOn } from "./facts.ts";
+import type { Advice } from "./finding.ts";
 import { type Network, readNetworks } from "./networks.ts";
 import { parsed } from "./readJson.ts";
 import type { HostSession } from "./session.ts";
-import { type Shell, sh } from "./shell.ts";
+import { inTurn, sh } from "./shell.ts";
 
 /** Script that inspects how an engine was started; {@link readEngineSettings} reads its output. */
 export const SETTINGS_FACTS: FactScript = { script: new URL("engineSettings.sh", import.meta.url), call: "settings" };
@@ -118,14 +119,16 @@ export function hindrances(engines: ReadonlyMap<string, EngineSettings>): Readon
   );
 }
 
-/** Describes how to restart an engine, and what happens to its containers. */
-export function restartOf(settings: EngineSettings | undefined): Shell {
+/** How to restart an engine, and what happens to its containers. `needed` are containers that must run again afterwards. */
+export function restartOf(settings: EngineSettings | undefined, needed: readonly string[] = []): Advice {
   const { isUnit = false, pid, command } = settings ?? {};
-  const again =
-    isUnit || pid === undefined || command === undefined
-      ? sh`systemctl restart docker`
-      : sh`kill ${pid}, wait until it has ended, then start it as it was: ${command}`;
-  return settings && isLive(settings)
-    ? sh`${again} (containers keep running: live-restore is on)`
-    : sh`${again} (it stops all containers, including other people's; those with a restart policy start again)`;
+  const keepsContainers = settings !== undefined && isLive(settings);
+  const caution = keepsContainers
+    ? "containers keep running, because live-restore is on"
+    : "the restart stops all containers, including other people's, and removes those with --rm; those with a restart policy start again";
+  if (!isUnit && pid !== undefined && command !== undefined) {
+    return { fix: sh`restart dockerd, which is the process ${pid} and was started as: ${command}`, caution };
+  }
+  const start = keepsContainers || needed.length === 0 ? [] : [sh`docker start ${needed}`];
+  return { fix: inTurn([sh`systemctl restart docker`, ...start]), caution };
 }

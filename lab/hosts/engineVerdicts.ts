@@ -60,7 +60,8 @@ function unfitOf(info: EngineInfo | undefined, settings: EngineSettings): Map<En
   const unfit = new Map<EngineSetting, Finding>();
   for (const [applies, name, value, why] of cases) {
     const what = `the engine runs with ${name}: ${value}`;
-    if (applies) unfit.set(name, problem("engine-setting", what, { why, fix: fixOf(settings, name, value) }));
+    const details = { why, fix: fixOf(settings, name, value), caution: restartOf(settings).caution };
+    if (applies) unfit.set(name, problem("engine-setting", what, details));
   }
   return unfit;
 }
@@ -71,13 +72,13 @@ function fixOf(settings: EngineSettings, name: string, value: string): string {
   // docker0 outlives its engine, and the next engine keeps the bridge's address.
   if (name === "bip") {
     const set = settingOf(settings, name) === undefined ? "" : `take "bip" out of ${file} or off the command line, `;
-    return `${set}stop the engine, remove its bridge (ip link delete docker0), and start it: ${restartOf(settings)}`;
+    return `${set}stop the engine, remove its bridge (ip link delete docker0), and start it: ${restartOf(settings).fix}`;
   }
   const onCommandLine = command.some((word) => word.split("=")[0] === `--${name}`);
   const where = onCommandLine
     ? `--${name} off the command line of dockerd`
     : `"${name}": ${JSON.stringify(daemon[name] ?? value)} out of ${file}`;
-  return `take ${where}, then restart the engine: ${restartOf(settings)}`;
+  return `take ${where}, then restart the engine: ${restartOf(settings).fix}`;
 }
 
 /** The settings that break labs, from the facts of a host. Other engines than Docker's do not have its settings. */

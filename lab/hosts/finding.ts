@@ -36,10 +36,16 @@ export interface Finding {
    */
   readonly isPlaced?: boolean;
   /**
-   * What the fix would expose, and whether the cause looks deliberate.
-   * @default - it protects nothing
+   * What to know before the fix: what it exposes or interrupts, and whether the cause looks deliberate or is a guess.
+   * A remark in the fix itself would be pasted with it.
+   * @default - the fix has no side effects
    */
   readonly caution?: string | undefined;
+  /**
+   * What the client must connect to after the fix.
+   * @default - the same target as before
+   */
+  readonly connectTo?: string | undefined;
   /**
    * What `lab recover` runs.
    * @default - a person must do it
@@ -47,26 +53,49 @@ export interface Finding {
   readonly repair?: () => Promise<unknown>;
 }
 
+/** A fix, and what its reader must know first. */
+export interface Advice {
+  readonly fix: Shell;
+  readonly caution: string;
+}
+
+type Details = Pick<Finding, "why" | "caution" | "connectTo"> & { readonly fix?: string | Shell | undefined };
+
 /** The third argument is the fix, alone or with more. */
 const finding =
   (level: Level) =>
-  (id: string, what: string, more?: string | Shell | Pick<Finding, "why" | "fix">): Finding => ({
-    id,
-    level,
-    what,
-    ...(typeof more === "string" || isShell(more) ? { fix: String(more) } : more),
-    ...(isShell(more) && more.isPlaced && { isPlaced: true }),
-  });
+  (id: string, what: string, more?: string | Shell | Details): Finding => {
+    const { fix, ...details }: Details = typeof more === "string" || isShell(more) ? { fix: more } : (more ?? {});
+    return {
+      id,
+      level,
+      what,
+      ...details,
+      ...(fix !== undefined && { fix: String(fix) }),
+      ...(isShell(fix) && fix.isPlaced && { isPlaced: true }),
+    };
+  };
 
 export const problem = finding("problem");
 export const warning = finding("warning");
 export const skipped = finding("skipped");
 export const ok = finding("ok");
 
-/** Marks a finding whose cause protects something. */
-export const deliberate = (found: Finding, exposure: string): Finding => ({
+/** Marks a finding whose cause protects something. Its caution says what the fix exposes. */
+export const deliberate = (found: Finding): Finding => ({
   ...found,
-  caution: `this looks deliberate: ${exposure}`,
+  caution: `this looks deliberate: ${found.caution}`,
+});
+
+/** Marks a finding that rests on an assumption about what the user wants. */
+export const guessed = (found: Finding, doubt: string): Finding => ({
+  ...found,
+  caution: [`this is a guess: ${doubt}`, found.caution].filter(Boolean).join("; "),
+});
+
+export const withRemark = (found: Finding, remark: string): Finding => ({
+  ...found,
+  caution: [found.caution, remark].filter(Boolean).join("; "),
 });
 
 export const distinct = (findings: readonly Finding[]): Finding[] => [

@@ -151,3 +151,5 @@ export const stateInWords = ({ name, state, addresses }: Interface): string => [
 /** The same, with its kind and bridge. */
 export const inWords = (each: Interface): string =>
   `${stateInWords(each)}${each.kind ? `, ${each.kind}` : ""}${each.master ? `, a port of ${each.master}` : ""}`;
+
+export const isVpn = ({ kind }: Interface): boolean => kind === "tun" || kind === "wireguard";

@@ -51,3 +51,6 @@ export const readNetworks = (json: string): Network[] =>
       };
     },
   );
+
+export const keepsContainersApart = ({ options }: Network): boolean =>
+  options["com.docker.network.bridge.enable_icc"] === "false";

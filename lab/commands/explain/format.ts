@@ -30,7 +30,7 @@ export const together = (all: readonly Explanation[]): Explanation => ({
 export const explanationJson = ({ text, faults, code, lost, untested }: Explanation): string =>
   JSON.stringify(
     {
-      faults: faults.map(({ id, what, caution, fix }) => ({ id, title: what, caution, fix })),
+      faults: faults.map(({ id, what, caution, fix, connectTo }) => ({ id, title: what, caution, fix, connectTo })),
       lost,
       untested,
       code,
@@ -50,10 +50,11 @@ export function print(told: Explanation, isJson = false): void {
 export const faultRows = (faults: readonly Finding[], label: "fault" | "cause" = "fault"): string[][] =>
   faults.length === 0
     ? [[label, "none found"]]
-    : faults.flatMap(({ what, caution, fix }) => [
+    : faults.flatMap(({ what, caution, fix, connectTo }) => [
         [label, what],
         ...(caution === undefined ? [] : [["caution", caution]]),
         ...(fix === undefined ? [] : [["fix", fix]]),
+        ...(connectTo === undefined ? [] : [["then", `connect to ${connectTo}`]]),
       ]);
 
 /** Formats a path from top to bottom, each hop with its description. */

@@ -60,21 +60,26 @@ async function run(environment: string, options: Options, afterDrill = false): P
 
 function planText(environment: string, { steps, first, foreign, checks }: Plan): string {
   if (first.length > 0) {
-    const lines = first.map(({ what, fix }) => `- ${what}\n  Fix: ${fix}`);
+    const lines = first.map((finding) => listed("- ", finding));
     const head = `Environment ${environment} needs manual fixes first:`;
     return [head, ...lines, `Then: npx lab recover ${environment}`, ...foreignText(foreign)].join("\n");
   }
   if (steps.length === 0) return `Environment ${environment}: ${checks} checks pass, nothing to recover`;
-  const lines = steps.map(({ what, fix }, index) => `${index + 1}. ${what}\n   Fix: ${fix}`);
+  const lines = steps.map((step, index) => listed(`${index + 1}. `, step));
   return [`Environment ${environment}, repair plan:`, ...lines, ...foreignText(foreign)].join("\n");
+}
+
+function listed(bullet: string, { what, caution, fix }: Finding): string {
+  const lines = [what, ...(caution ? [`Caution: ${caution}`] : []), `Fix: ${fix}`];
+  return bullet + lines.join(`\n${" ".repeat(bullet.length)}`);
 }
 
 const planJson = (environment: string, { steps, first, foreign }: Plan): string =>
   jsonOf(
     {
       environment,
-      first: first.map(({ id, what, fix }) => ({ id, what, fix })),
-      steps: steps.map(({ id, what, fix }) => ({ id, found: what, does: fix })),
+      first: first.map(({ id, what, caution, fix }) => ({ id, what, caution, fix })),
+      steps: steps.map(({ id, what, caution, fix }) => ({ id, found: what, caution, does: fix })),
       foreign: foreign.map(({ id, what, fix }) => ({ id, what, fix })),
     },
     "fix",

@@ -9,11 +9,12 @@ export function report(findings: readonly Finding[], all = false): string {
   const shown = ORDER.slice(0, all ? ORDER.length : -1).flatMap((level) =>
     findings.filter((each) => each.level === level),
   );
-  const rows = shown.flatMap(({ level, on, what, why, fix }) => {
+  const rows = shown.flatMap(({ level, on, what, why, caution, fix }) => {
     const [first = "", ...rest] = what.split("\n");
     const more = [
       ...rest.map((line) => line.trim()),
       ...(why ? [`Reason: ${why}`] : []),
+      ...(caution ? [`Caution: ${caution}`] : []),
       ...(fix ? [`Fix: ${fix}`] : []),
     ];
     return [[level === "problem" ? "PROBLEM" : level, on ?? "", first], ...more.map((line) => ["", "", `  ${line}`])];

@@ -1,5 +1,6 @@
+import { createHash } from "node:crypto";
 import { inTurn, type Shell, sh } from "../shell.ts";
-import { type Manager, opening } from "./managers.ts";
+import { firewallCmd, type Owner, opening } from "./managers.ts";
 import { type NftMatch, nftAccept } from "./nftCommands.ts";
 import type { Chain, Rule } from "./rules.ts";
 
@@ -51,13 +52,51 @@ const CONNTRACK = -200;
 const knowsConnections = ({ table, hook, prio = 0 }: Chain): boolean =>
   !/^(raw$|netdev |bridge )/.test(table) && hook !== "ingress" && (prio > CONNTRACK || hook === "forward");
 
-/** Lets this traffic, and no other, through a chain. */
-export function admitting(manager: Manager | undefined, chain: Chain, traffic: Traffic): Shell {
-  const { protocol, source = "", destination, port } = traffic;
-  if (manager && chain.hook === "input" && port !== undefined) return opening(manager, `${protocol}/${port}`, [source]);
+/** Lets this traffic, and no other, through a chain. A manager would refuse or undo a change of its rules, so the manager makes the change. */
+export function admitting(owner: Owner | undefined, chain: Chain, traffic: Traffic): Shell {
+  const { source = "", destination, port } = traffic;
+  if (owner?.manager === "firewalld") return byFirewalld(owner, chain, traffic);
+  if (owner?.manager === "ufw" && port !== undefined) return byUfw(chain, traffic, port);
   const there = accepting(chain, [...between(source, destination), service(traffic)]);
   if (chain.hook !== "forward" || !knowsConnections(chain)) return there;
   return inTurn([there, accepting(chain, [...between(destination, source), ESTABLISHED])]);
+}
+
+/** What else the reader of {@link admitting}'s fix must know. */
+export function remarkOn(owner: Owner | undefined, chain: Chain, { port }: Traffic): string | undefined {
+  if (owner?.manager === "ufw" && port === undefined) {
+    return "ufw has no command for ping, so to keep the rule, add it to /etc/ufw/before.rules";
+  }
+  if (owner?.manager === "firewalld" && needsNewPolicy(owner, chain)) {
+    return "the reload drops some of Docker's rules, such as those that keep networks apart, until the engine restarts";
+  }
+  return undefined;
+}
+
+function byUfw({ hook }: Chain, { protocol, source = "", destination }: Traffic, port: number): Shell {
+  if (hook === "input") return opening("ufw", `${protocol}/${port}`, [source]);
+  const verb = hook === "forward" ? sh`route prepend allow` : sh`prepend allow out`;
+  return sh`ufw ${verb} from ${source} to ${destination} port ${port} proto ${protocol}`;
+}
+
+/** The rules of a zone apply only to packets for the host itself. All others need a policy (firewalld.policies(5)). */
+const needsNewPolicy = ({ scope }: Owner, { hook }: Chain): boolean =>
+  hook !== "input" && !scope?.startsWith("--policy=");
+
+function byFirewalld(owner: Owner, chain: Chain, { protocol, source, destination, port }: Traffic): Shell {
+  const what = port === undefined ? `protocol value=${protocol}` : `port port=${port} protocol=${protocol}`;
+  // The lowest priority comes first, also before the user's own rules that reject.
+  const rule = `rule priority=-32768 family=ipv4 source address=${source} destination address=${destination} ${what} accept`;
+  const addRule = sh`--add-rich-rule=${rule}`;
+  if (!needsNewPolicy(owner, chain)) return firewallCmd(owner.scope ?? [], addRule);
+  const policy = `admit-${createHash("sha256").update(rule).digest("hex").slice(0, 8)}`;
+  const from = chain.hook === "output" ? "HOST" : "ANY";
+  const settings = [sh`--add-ingress-zone=${from}`, sh`--add-egress-zone=ANY`, addRule];
+  return inTurn([
+    sh`firewall-cmd --permanent --new-policy=${policy}`,
+    ...settings.map((setting) => sh`firewall-cmd --permanent --policy=${policy} ${setting}`),
+    sh`firewall-cmd --reload`,
+  ]);
 }
 
 /** Lets this reply through a chain; with `device`, all replies that come in by it. */

@@ -1,6 +1,7 @@
 import { distinct, type Finding, problem } from "../finding.ts";
 import { placed, type Shell, sh } from "../shell.ts";
 import { admitting, admittingContainers, isAimed } from "./admit.ts";
+import { managerOfRule } from "./managers.ts";
 import { reachIn } from "./reach.ts";
 import type { Firewall, Rule } from "./rules.ts";
 import { mayHold, onBridges, type Packets, type Way, waysIn } from "./ways.ts";
@@ -127,6 +128,7 @@ export const ASK_EXPLAIN: Shell = placed(
 
 /** The fix for a rule that stops a lab's packets. */
 function passing({ rule, base }: Way, packets: Packets): Shell {
+  if (managerOfRule(rule)) return ASK_EXPLAIN;
   if (isAimed(rule, base)) return rule.removal;
   const [protocol, source, destination, port] = [
     packets.protocol,

@@ -116,7 +116,8 @@ const KEYS: Readonly<Record<string, Condition["of"]>> = {
 function conditionOf(match: unknown, table: string, sets: Sets): Condition[] {
   const { data } = Match.safeParse(match);
   const key = data ? written(data.left) : "";
-  const of = KEYS[key];
+  // firewalld admits published ports by this status, which iptables counts as a state.
+  const of = key === "ct status" && data?.right === "dnat" ? "state" : KEYS[key];
   if (!data || of === undefined) return [];
   const not = data.op === "!=";
   const values = elements(data.right, table, sets).map(written);

@@ -11,6 +11,7 @@ import type { Atlas } from "../trace/atlas.ts";
 import type { End } from "../trace/ends.ts";
 import { trace } from "../trace/trace.ts";
 import { ambiguousName } from "./causes/names.ts";
+import { forwardedTraffic } from "./causes/tunnels.ts";
 import { reachIpv6, routedIpv6, withoutIpv6 } from "./ipv6.ts";
 import { type Diagnosis, merged, reach, type Target } from "./reach.ts";
 import { flowOf, type Service } from "./service.ts";
@@ -66,7 +67,9 @@ export async function reachTarget(atlas: Atlas, from: Netns, target: Target): Pr
     target.protocol === "udp"
       ? judgePath(atlas, from, await trace(atlas, from, flowOf(target.address, target)))
       : reach(atlas, from, target);
-  return merged(await found, pausedIn(target.netns));
+  const diagnosis = await found;
+  const forwarded = await Promise.all(diagnosis.paths.map(forwardedTraffic));
+  return merged(diagnosis, pausedIn(target.netns), { untested: forwarded.flat() });
 }
 
 async function probeAll(

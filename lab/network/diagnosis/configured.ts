@@ -8,12 +8,13 @@ import type { Inventory } from "../inventory.ts";
 import type { Atlas } from "../trace/atlas.ts";
 import { type End, nearestAddress } from "../trace/ends.ts";
 import type { Named } from "../trace/named.ts";
+import { isLoopback } from "../trace/path.ts";
 import { RecordedAtlas } from "../trace/recordedAtlas.ts";
 import { proxiedFlow } from "../trace/trace.ts";
 import { containersAt } from "./addresses.ts";
 import { containerMeant, HOST_NAME, hostNameMissing, unknownContainer, unknownName } from "./causes/names.ts";
 import { keptApart } from "./causes/networks.ts";
-import { isLoopback, socketCauses } from "./causes/sockets.ts";
+import { socketCauses } from "./causes/sockets.ts";
 import { firstOf } from "./firstOf.ts";
 import { flowOf, type Service } from "./service.ts";
 
@@ -76,7 +77,12 @@ async function arrivalFaults(
   given: string | undefined,
   service: Service,
 ): Promise<Finding[]> {
-  const apart = await keptApart(atlas, from, at);
+  const apart = await keptApart(
+    atlas,
+    from,
+    at,
+    given === undefined ? undefined : { target: given, port: service.port },
+  );
   const address = given ?? (await nearestAddress(atlas, from, at));
   if (apart.length > 0 || !address || service.port === undefined) return apart;
   const flow = flowOf(address, service);

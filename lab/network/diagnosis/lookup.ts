@@ -5,6 +5,7 @@ import { addressesInHosts, EMBEDDED_DNS, type Resolver, resolverOf } from "../..
 import { sh } from "../../hosts/shell.ts";
 import type { Atlas } from "../trace/atlas.ts";
 import type { End } from "../trace/ends.ts";
+import { staleNameServer } from "./causes/nameServers.ts";
 import {
   containerMeant,
   HOST_NAME,
@@ -59,10 +60,12 @@ export async function lookUp(atlas: Atlas, from: End, name: string): Promise<Res
     ...merged({ rows: [["name", `${name} does not resolve in ${from.name}`]] }, why),
     addresses: [],
   });
+  const stale = async () => (meant ? [] : staleNameServer(atlas, from, resolver, name));
   const faults = await firstOf(
     () => (container && name === HOST_NAME ? hostNameMissing(atlas, from, container, resolver.hosts) : []),
     () => (meant ? unknownContainer(atlas, from, name, meant) : []),
     () => (meant ? wrongServer(from, resolver) : []),
+    () => (answer.addresses ? stale() : []),
     () => (answer.addresses || (unknown.fix && !meant) ? [unknown] : []),
     () => (meant ? [] : keptApart(atlas, from.netns, undefined)),
   );
@@ -76,6 +79,8 @@ export async function lookUp(atlas: Atlas, from: End, name: string): Promise<Res
     return known(late.addresses, "", {
       untested: ["clients with a short timeout: the lookup takes seconds, as if a name server were down"],
     });
+  const outdated = await stale();
+  if (outdated.length > 0) return failed({ faults: outdated });
   return failed(late.addresses ? { faults: [unknown] } : failure);
 }
 

@@ -8,8 +8,9 @@ import { sh } from "../../hosts/shell.ts";
 import { stoppedFault } from "../faults/containerState.ts";
 import { type Atlas, nicNamed } from "../trace/atlas.ts";
 import { findNamed } from "../trace/named.ts";
+import { isLoopback } from "../trace/path.ts";
 import { traceArrival } from "../trace/trace.ts";
-import { isLoopback } from "./causes/sockets.ts";
+import { publishingFor } from "./causes/sockets.ts";
 import { type Diagnosis, merged } from "./reach.ts";
 import { flowOf, type Service } from "./service.ts";
 import { judgePath } from "./unsent.ts";
@@ -55,11 +56,15 @@ export async function reachFromOutside(
   });
   const found = await judgePath(atlas, undefined, path);
   const end = found.paths.at(-1)?.at;
-  if (container && found.faults.length === 0 && !end?.containers.includes(container))
-    return merged(found, {
-      faults: [
-        problem("port-unpublished", `${container.name} does not publish that port; the packet goes to ${end?.name}`),
-      ],
-    });
+  if (container && !end?.containers.includes(container)) {
+    const what = `${container.name} does not publish that port; the packet goes to ${end?.name}`;
+    if (found.faults.length === 0) return merged(found, { faults: [problem("port-unpublished", what)] });
+    // The question names the container, so no other container is a guess worth making.
+    const isGuess = found.faults.some(({ id, caution }) => id === "port-unpublished" && caution !== undefined);
+    if (isGuess) {
+      const [named = problem("port-unpublished", what)] = await publishingFor(root.host, [container], path.flow);
+      return { ...found, faults: [named] };
+    }
+  }
   return merged(found, { untested: ["routers and firewalls before this host, such as a cloud's security group"] });
 }

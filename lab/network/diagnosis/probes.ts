@@ -56,9 +56,9 @@ async function bySocket(from: Netns, patienceSec: number, script: string, ...arg
   return { ok: false, result: /refused/i.test(printed) ? "refused" : "unreachable" };
 }
 
-export const tcpProbe = (destination: string, port: number): Probe => ({
+export const tcpProbe = (destination: string, port: number, isProxied?: boolean): Probe => ({
   label: `TCP ${port}`,
-  flow: { protocol: "tcp", destination, port },
+  flow: { protocol: "tcp", destination, port, ...(isProxied && { isProxied }) },
   async send(from, patienceSec) {
     const answer = await bySocket(from, patienceSec, "</dev/tcp/$0/$1", destination, String(port));
     return typeof answer === "string" ? { ok: true, result: "open" } : answer;

@@ -1,31 +1,55 @@
+import * as z from "zod";
 import { isAddress, isInside, networkOf } from "../../../components/lib/cidr.ts";
 import type { Container } from "../../hosts/containers.ts";
+import { readJson } from "../../hosts/readJson.ts";
+import type { HostSession } from "../../hosts/session.ts";
 
 export interface HttpProxy {
   readonly name: string;
   readonly port: number;
+  /** As in a URL: `http:`. */
+  readonly protocol: string;
+  readonly hasLogin: boolean;
+}
+
+const EngineProxies = z.object({
+  HttpProxy: z.string().default(""),
+  HttpsProxy: z.string().default(""),
+  NoProxy: z.string().default(""),
+});
+
+/** The proxies that an engine uses for its own downloads, as variables. The engine does not pass them on to containers. */
+export async function proxyVariablesOfEngine(session: HostSession): Promise<string[]> {
+  const printed = await session.readOrUndefined(["docker", "info", "--format", "{{json .}}"]);
+  const { HttpProxy, HttpsProxy, NoProxy } = readJson(EngineProxies, printed ?? "", "docker info");
+  return [`http_proxy=${HttpProxy}`, `https_proxy=${HttpsProxy}`, `no_proxy=${NoProxy}`];
 }
 
 /** Most programs prefer the name in lower case. */
-const variableOf = ({ details: { env } }: Container, name: string): string | undefined =>
+const variableOf = (variables: readonly string[], name: string): string | undefined =>
   [name, name.toUpperCase()]
-    .map((each) => env.find((entry) => entry.startsWith(`${each}=`))?.slice(name.length + 1))
+    .map((each) => variables.find((entry) => entry.startsWith(`${each}=`))?.slice(name.length + 1))
     .find(Boolean);
 
-/** The proxy that a container's variables name for `http` or `https`, unless they exclude this target. */
-export function proxyOf(container: Container, scheme: string, target = ""): HttpProxy | undefined {
-  const value = variableOf(container, `${scheme}_proxy`) ?? variableOf(container, "all_proxy");
+export const proxyOf = ({ details }: Container, scheme: string, target?: string): HttpProxy | undefined =>
+  proxyIn(details.env, scheme, target);
+
+/** The proxy that these variables name for `http` or `https`, unless they exclude this target. */
+export function proxyIn(variables: readonly string[], scheme: string, target = ""): HttpProxy | undefined {
+  const value = variableOf(variables, `${scheme}_proxy`) ?? variableOf(variables, "all_proxy");
   const url = value?.includes("://") ? value : `http://${value}`;
   const excluded =
-    variableOf(container, "no_proxy")
+    variableOf(variables, "no_proxy")
       ?.toLowerCase()
       .match(/[^\s,]+/g) ?? [];
   if (value === undefined || !URL.canParse(url) || excluded.some((each) => excludes(each, target.toLowerCase())))
     return undefined;
-  const { hostname, port, protocol } = new URL(url);
+  const { hostname, port, protocol, username } = new URL(url);
   return {
     name: hostname.replace(/^\[|\]$/g, ""),
     port: Number(port) || ({ "http:": 80, "https:": 443 }[protocol] ?? 1080),
+    protocol,
+    hasLogin: username !== "",
   };
 }
 

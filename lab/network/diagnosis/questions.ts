@@ -10,10 +10,8 @@ import { aimAt, type End, endAt, sharedNetworks } from "../trace/ends.ts";
 import { containersAt, pausedIn, reachAddresses, reachTarget } from "./addresses.ts";
 import { containerMeant, unknownContainer } from "./causes/names.ts";
 import { keptApart } from "./causes/networks.ts";
-import { isLoopback } from "./causes/sockets.ts";
 import { firstOf } from "./firstOf.ts";
 import { lookUp } from "./lookup.ts";
-import { proxyOf } from "./proxy.ts";
 import { type Diagnosis, merged } from "./reach.ts";
 import type { Service } from "./service.ts";
 
@@ -76,29 +74,5 @@ async function shadowedName(atlas: Atlas, from: End, name: string, addresses: re
     () => [
       problem("name-shadowed", what, sh`create ${from.name} again without its --add-host or extra_hosts for ${name}`),
     ],
-  );
-}
-
-/** The same as {@link reachName}, but for a URL it goes to the proxy that the sender's variables name. */
-export async function reachAsClient(atlas: Atlas, from: End, name: string, service: Service): Promise<Diagnosis> {
-  const { scheme = service.port === 443 ? "https" : "http" } = service;
-  const proxy = from.container && /^https?$/.test(scheme) ? proxyOf(from.container, scheme, name) : undefined;
-  if (!proxy) return reachName(atlas, from, name, service);
-  const detour = `${from.name} sends HTTP for ${name} to the proxy ${proxy.name}:${proxy.port}`;
-  if (service.scheme === undefined)
-    return merged({ untested: [`the proxy: ${detour} (ask with a URL)`] }, await reachName(atlas, from, name, service));
-  const isInside =
-    name === "localhost" ||
-    isLoopback(name) ||
-    ((await containerMeant(from, name)) && !(await containerMeant(from, proxy.name)));
-  if (isInside) {
-    const fix = sh`create ${from.name} again with ${name} in no_proxy and NO_PROXY`;
-    return merged({
-      faults: [problem("proxy-detour", `${detour}, for which that name means something else or nothing`, fix)],
-    });
-  }
-  return merged(
-    { rows: [["proxy", detour]], untested: [`whether the proxy admits and reaches ${name}`] },
-    await reachName(atlas, from, proxy.name, { port: proxy.port }),
   );
 }

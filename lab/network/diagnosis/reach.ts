@@ -6,6 +6,7 @@ import { isAstray } from "../trace/ends.ts";
 import type { Path } from "../trace/path.ts";
 import { proxiedFlow, trace } from "../trace/trace.ts";
 import { bottleneckFaults, bottleneckOf, fullSize, narrowLinks } from "./causes/links.ts";
+import { sharedMacs } from "./causes/macs.ts";
 import { dropsIn } from "./causes/rules.ts";
 import { socketCauses } from "./causes/sockets.ts";
 import { experiment, patienceOf } from "./experiment.ts";
@@ -48,13 +49,15 @@ export interface Target extends Service {
   readonly address: string;
   /** The intended namespace, if known. Nothing is then sent to any other. */
   readonly netns?: Netns | undefined;
+  /** Whether docker-proxy opens this connection. */
+  readonly isProxied?: boolean | undefined;
 }
 
 /** Traces the path to a target, probes it, and finds out why the first probe that fails does so. */
 export async function reach(atlas: Atlas, from: Netns, target: Target): Promise<Diagnosis> {
   const { address, netns: to, port, answersPing = port === undefined } = target;
   const ping = pingProbe(address);
-  const main = port === undefined ? ping : tcpProbe(address, port);
+  const main = port === undefined ? ping : tcpProbe(address, port, target.isProxied);
   const path = await trace(atlas, from, main.flow);
   const proxied = await proxiedFlow(path);
   if (to && isAstray(path, to)) {
@@ -83,6 +86,7 @@ export async function reach(atlas: Atlas, from: Netns, target: Target): Promise<
   if (from.kind === "host" && port !== undefined && path.ending === "delivered")
     parts.push({ untested: ["clients on other machines, which meet other rules (give the address of one as FROM)"] });
   parts.push({ faults: await bottleneckFaults(atlas, path) });
+  parts.push({ faults: await sharedMacs(atlas, path.hops, false) });
   // A host that has learned the path's MTU fragments a tunnel's packets for some minutes, and a probe then passes.
   if (sender && size)
     parts.push({
@@ -95,7 +99,14 @@ export async function reach(atlas: Atlas, from: Netns, target: Target): Promise<
     });
   if (proxied) {
     const netns = await ifSeen(atlas.ofContainer(path.at.host, proxied.container));
-    parts.push(await reach(atlas, path.at, { address: proxied.flow.destination, port: proxied.flow.port, netns }));
+    parts.push(
+      await reach(atlas, path.at, {
+        address: proxied.flow.destination,
+        port: proxied.flow.port,
+        netns,
+        isProxied: true,
+      }),
+    );
   }
   return merged(...parts);
 }

@@ -1,17 +1,18 @@
 import { withoutPrefix } from "../../../components/lib/cidr.ts";
 import { deliberate, type Finding, problem } from "../../hosts/finding.ts";
-import { commandIn, type Netns } from "../../hosts/netns.ts";
+import type { Netns } from "../../hosts/netns.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
-import { sh } from "../../hosts/shell.ts";
 import type { Atlas } from "../trace/atlas.ts";
 import { obstaclesIn, passagesOf } from "../trace/firewall.ts";
 import { endingOf, nameOf, type Path } from "../trace/path.ts";
 import { proxiedFlow, trace, traceReply } from "../trace/trace.ts";
+import { missingBefore } from "./causes/engineRules.ts";
 import { downLinks } from "./causes/links.ts";
-import { keptApart, lostRules } from "./causes/networks.ts";
+import { keptApart } from "./causes/networks.ts";
 import { deadEnd, forwardingOff, wrongRoutes } from "./causes/routes.ts";
 import { dropBy } from "./causes/rules.ts";
 import { socketCauses } from "./causes/sockets.ts";
+import { bypassing } from "./exposingFixes.ts";
 import { firstOf } from "./firstOf.ts";
 import { type Diagnosis, merged } from "./reach.ts";
 
@@ -29,11 +30,10 @@ export async function judgePath(atlas: Atlas, from: Netns | undefined, request: 
   const isOut = !from && reply?.hops.some(({ device }) => device === request.hops[0]?.device);
   const broken = (isOut ? [request] : paths).find(({ ending }) => ending !== "delivered" && ending !== "leaves");
   const faults = await firstOf(
-    () => (from && (obstacle || broken) ? keptApart(atlas, from, to) : []),
+    () => (from && (obstacle || broken) ? keptApart(atlas, from, to, { target: request.flow.destination }) : []),
     () => downLinks(request.hops),
     () => forwardingOff(request),
-    async () =>
-      obstacle?.base.hook === "forward" && !obstacle.rule ? (await lostRules(atlas, request)).slice(0, 1) : [],
+    () => (obstacle ? missingBefore(atlas, request, obstacle) : []),
     () => (to && request.flow.port !== undefined ? socketCauses(atlas, from, request) : []),
     () => (obstacle ? [dropBy(atlas, obstacle).finding] : []),
     () => (broken ? wrongRoutes(atlas, broken) : []),
@@ -59,10 +59,11 @@ function strayReply(request: Path, { hops }: Path): Finding {
   const entry = request.hops.findLast(({ route }) => route)?.device.addresses[0];
   const arrival = request.hops.at(-1);
   if (!exit || exit.netns !== arrival?.netns || entry === undefined) return problem("route-asymmetric", what);
-  const { destination } = exit.flow;
-  const fix = sh`ip route add ${destination} via ${withoutPrefix(entry)} dev ${arrival.device.name} table ${exit.route?.table ?? "main"}`;
-  return deliberate(
-    problem("route-asymmetric", what, commandIn(exit.netns, fix)),
-    `with the fix, all packets to ${destination} bypass ${exit.device.name}`,
-  );
+  const route = {
+    destination: exit.flow.destination,
+    gateway: withoutPrefix(entry),
+    device: arrival.device.name,
+    table: exit.route?.table,
+  };
+  return deliberate(problem("route-asymmetric", what, bypassing(exit, route)));
 }

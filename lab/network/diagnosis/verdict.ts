@@ -7,10 +7,13 @@ import { driverOf } from "../drivers/drivers.ts";
 import { cableFaults } from "../faults/cable.ts";
 import type { Atlas } from "../trace/atlas.ts";
 import { endingOf, type Path } from "../trace/path.ts";
+import { missingBefore, missingNat } from "./causes/engineRules.ts";
 import { blockingSettings, downLinks, ignoredPings, narrowLinks, wrongEntries } from "./causes/links.ts";
-import { keptApart, lostRules } from "./causes/networks.ts";
+import { sharedMacs } from "./causes/macs.ts";
+import { keptApart } from "./causes/networks.ts";
 import { deadEnd, forwardingOff, otherNatSource, wrongRoutes } from "./causes/routes.ts";
 import { dropsIn, rewritingRules } from "./causes/rules.ts";
+import { lanBehindTunnel } from "./causes/tunnels.ts";
 import type { Experiment } from "./experiment.ts";
 import { firstOf } from "./firstOf.ts";
 import { describeLoss } from "./loss.ts";
@@ -27,13 +30,13 @@ export function verdictOn(atlas: Atlas, from: Netns, to: Netns | undefined, trie
     paths.find(({ ending }) => ending !== "delivered" && ending !== "leaves") ??
     (reply && reply.at !== from ? reply : undefined);
   // Only a packet that leaves Docker's networks depends on their NAT.
-  const needsNat =
-    request.ending === "leaves" || (broken === reply && reply !== undefined) || dropped("firewall-port").length > 0;
+  const needsNat = request.ending === "leaves" || (broken === reply && reply !== undefined);
+  const asked = { target: probe.flow.destination, port: request.flow.port };
   const router = request.hops.findLast(({ route }) => route)?.netns;
   return firstOf(
     () => dropped("firewall-rule"),
     () => (probe.size && sender ? narrowLinks(atlas, hops, sender, probe.size) : []),
-    () => keptApart(atlas, from, to),
+    () => keptApart(atlas, from, to, asked),
     async () => {
       const faults = await wiringFaults(atlas, [from, ...(to ? [to] : []), ...hops.map(({ netns }) => netns)]);
       // The host routes the packets of a veth end that has left its bridge, and none of the bridge's rules accepts them.
@@ -41,11 +44,14 @@ export function verdictOn(atlas: Atlas, from: Netns, to: Netns | undefined, trie
     },
     () => downLinks(hops),
     ...paths.map((path) => () => forwardingOff(path)),
-    () => (needsNat ? lostRules(atlas, request) : []),
+    ...drops.map((drop) => () => missingBefore(atlas, request, drop.obstacle)),
+    () => (needsNat && drops.length === 0 ? missingNat(atlas, request, loss) : []),
     ...paths.map((path) => () => wrongRoutes(atlas, path)),
     () => drops.map(({ finding }) => finding),
     () => (broken ? rewritingRules(request) : []),
     () => (broken ? deadEnd(atlas, broken, broken === reply && reply.hops.length === 0 ? router : undefined) : []),
+    () => lanBehindTunnel(atlas, tried),
+    () => sharedMacs(atlas, hops, true),
     () => wrongEntries(hops),
     ...(loss?.around ?? hops).map((hop) => () => blockingSettings(hop)),
     () => ignoredPings(request),
@@ -57,7 +63,7 @@ export function verdictOn(atlas: Atlas, from: Netns, to: Netns | undefined, trie
 /** Why packets for an object would go to somebody else. */
 export const verdictOnAstray = (atlas: Atlas, from: Netns, to: Netns, path: Path): Promise<Finding[]> =>
   firstOf(
-    () => keptApart(atlas, from, to),
+    () => keptApart(atlas, from, to, { target: path.flow.destination, port: path.flow.port }),
     () => wiringFaults(atlas, [from, to]),
     () => rewritingRules(path),
     () => wrongRoutes(atlas, path),

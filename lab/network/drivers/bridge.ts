@@ -1,7 +1,8 @@
 import { hostAddress } from "../../../components/lib/cidr.ts";
+import { SERVICE_LABEL } from "../../hosts/containers.ts";
 import { engineSettingsOf, restartOf } from "../../hosts/engineSettings.ts";
 import { unfitOn } from "../../hosts/engineVerdicts.ts";
-import { type Finding, problem } from "../../hosts/finding.ts";
+import { type Advice, type Finding, problem } from "../../hosts/finding.ts";
 import { isolationOf, lostBy, masquerade, type Service } from "../../hosts/firewall/needed.ts";
 import { type Interface, stateInWords } from "../../hosts/interfaces.ts";
 import type { Network } from "../../hosts/networks.ts";
@@ -104,14 +105,22 @@ const WITHOUT: Readonly<Record<Service, string>> = {
   isolation: "no rule keeps the network NAME apart from the other bridges",
 };
 
-/** The engine writes its rules when it starts or creates the network, and does not notice that they are gone. */
-async function ruleFaults({ session }: ObservedHost, network: Network): Promise<Finding[]> {
-  const { firewall, networks } = observe(session);
+/**
+ * The engine writes its rules when it starts or creates the network, and does not notice that they are gone. `wanted` limits the
+ * findings to these services.
+ */
+export async function ruleFaults(
+  host: ObservedHost,
+  network: Network,
+  wanted?: readonly Service[],
+): Promise<Finding[]> {
+  const { firewall, networks } = observe(host.session);
   const [rules, all] = [await firewall(), await networks()];
   const lost = rules ? lostBy(rules, [...all.values()]) : [];
   const services = lost.find((each) => each.network.id === network.id)?.services ?? [];
-  if (services.length === 0) return [];
-  const unfit = await unfitOn(session, ["iptables"]);
+  const reported = services.filter((service) => wanted?.includes(service) ?? true);
+  if (reported.length === 0) return [];
+  const unfit = await unfitOn(host.session, ["iptables"]);
   if (unfit.length > 0) return unfit;
   // One missing rule is no reason to stop all containers.
   const isOnlyNat =
@@ -121,6 +130,15 @@ async function ruleFaults({ session }: ObservedHost, network: Network): Promise<
   const fix =
     isOnlyNat && subnet
       ? sh`iptables -t nat -A POSTROUTING -s ${subnet} ! -o ${network.bridge} -j MASQUERADE`
-      : restartOf(await engineSettingsOf(session));
-  return services.map((service) => problem("engine-rules", WITHOUT[service].replace("NAME", network.name), fix));
+      : await engineRestart(host, network);
+  return reported.map((service) => problem("engine-rules", WITHOUT[service].replace("NAME", network.name), fix));
+}
+
+/** A restart of the engine, after which the containers of a network run again. A swarm starts its own tasks. */
+export async function engineRestart({ session }: ObservedHost, network: Network): Promise<Advice> {
+  const members = [...(await session.containers()).values()].filter(
+    ({ running, addresses, labels }) => running && network.name in addresses && !(SERVICE_LABEL in labels),
+  );
+  const names = members.map(({ name }) => name);
+  return restartOf(await engineSettingsOf(session), names.sort());
 }

@@ -56,9 +56,8 @@ export class Atlas {
     return this.#enter(container.id, () => netnsByExec(host, container));
   }
 
-  /** Reads the containers of a host that have this address by the engine's records, or else all. Returns whether any were left unread at first. */
-  async readContainers(host: ObservedHost, address?: string): Promise<boolean> {
-    const isWanted = ({ addresses }: Container) => address === undefined || Object.values(addresses).includes(address);
+  /** Reads the interfaces of these containers of a host, by default of all. Returns whether any were left unread at first. */
+  async readContainers(host: ObservedHost, isWanted: (container: Container) => boolean = () => true): Promise<boolean> {
     const unread = (await this.census(host)).all.filter(
       ({ interfaces, containers }) => interfaces.length === 0 && containers.some(isWanted),
     );

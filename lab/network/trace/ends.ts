@@ -3,6 +3,7 @@ import { hostOf, parseNodeId } from "../../../components/lib/util/nodeId.ts";
 import { type Container, publishedPorts } from "../../hosts/containers.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { needsRoot } from "../../hosts/netnsExec.ts";
+import { keepsContainersApart } from "../../hosts/networks.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
 import { running } from "../../hosts/required.ts";
 import { hostIn } from "../inventory.ts";
@@ -48,13 +49,14 @@ export async function endAt(atlas: Atlas, id: string): Promise<End> {
 const addressesOf = ({ interfaces }: Netns): string[] =>
   interfaces.flatMap(({ name, addresses }) => (name === "lo" ? [] : addresses));
 
-/** The Docker networks that two containers have in common. Local ones of two hosts only share a name. */
+/** The Docker networks that two containers have in common, with those that let them talk first. Local ones of two hosts only share a name. */
 export async function sharedNetworks(atlas: Atlas, from: Netns, to: Netns): Promise<string[]> {
   const [one, other] = [from, to].map(({ kind, containers }) =>
     kind === "container" ? containers[0]?.addresses : undefined,
   );
   const { networks } = await atlas.census(from.host);
-  return networks.flatMap(({ name, scope, driver }) =>
+  const openFirst = networks.toSorted((a, b) => Number(keepsContainersApart(a)) - Number(keepsContainersApart(b)));
+  return openFirst.flatMap(({ name, scope, driver }) =>
     driver !== "null" && one && other && name in one && name in other && (from.host === to.host || scope !== "local")
       ? name
       : [],

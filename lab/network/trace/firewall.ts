@@ -1,3 +1,4 @@
+import { DOCKER_ZONE, ownerOfDrop } from "../../hosts/firewall/managers.ts";
 import { reachIn } from "../../hosts/firewall/reach.ts";
 import { firewallIn } from "../../hosts/firewall/read.ts";
 import type { Chain, Firewall, Rule } from "../../hosts/firewall/rules.ts";
@@ -68,6 +69,15 @@ export interface Obstacle {
   readonly firewall: Firewall;
   readonly base: Chain;
   readonly rule?: Rule | undefined;
+}
+
+/** The bridge from which firewalld forwards nothing, because the bridge is in another zone than Docker's. */
+export function bridgeOutsideDockerZone({ passage, firewall, base, rule }: Obstacle): Hop | undefined {
+  const { manager, scope = "" } = ownerOfDrop(firewall, base, rule) ?? {};
+  const isByZone = manager === "firewalld" && scope !== DOCKER_ZONE && !scope.startsWith("--policy=");
+  if (!isByZone || base.hook !== "forward" || passage.isReply) return undefined;
+  const { hops, packets } = passage;
+  return hops.find(({ device }) => device.kind === "bridge" && packets.in?.includes(device.name));
 }
 
 /** What may stop a packet, by the rules alone. It is not certain if a rule has conditions that cannot be evaluated. */

@@ -32,7 +32,7 @@ export async function followLink(
   trace: Tracer,
 ): Promise<Segment> {
   const { host } = start.netns;
-  await atlas.readContainers(host, nextHop);
+  await atlas.readContainers(host, ({ addresses }) => Object.values(addresses).includes(nextHop));
   const segment = await spread(atlas, start, flow, nextHop, trace);
   // A container may have an address that the engine has not given it.
   const mayBeInContainer =

@@ -8,7 +8,15 @@ export interface Flow {
   readonly source?: string | undefined;
   readonly destination: string;
   readonly port?: number | undefined;
+  /** Set for the connection that docker-proxy opens for the client of a published port. */
+  readonly isProxied?: boolean | undefined;
 }
+
+export const flowInWords = ({ protocol, port, source, destination }: Flow): string =>
+  `${protocol}${port ? `/${port}` : ""} from ${source} to ${destination}`;
+
+/** The kernel also takes 0.0.0.0 for the loopback. */
+export const isLoopback = (address: string): boolean => /^(127\.|::1$|0\.0\.0\.0$)/.test(address);
 
 /** An interface that a packet passes. */
 export interface Hop extends Nic {

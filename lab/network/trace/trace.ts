@@ -180,7 +180,8 @@ export async function proxiedFlow({
     const networks = found && (await ifSeen(at.host.session.networks()));
     const [, destination] =
       Object.entries(container.addresses).find(([name]) => networks?.get(name)?.driver === "bridge") ?? [];
-    if (found && destination) return { container, flow: { protocol: flow.protocol, destination, port: found.inside } };
+    if (found && destination)
+      return { container, flow: { protocol: flow.protocol, destination, port: found.inside, isProxied: true } };
   }
   return undefined;
 }

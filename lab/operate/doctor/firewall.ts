@@ -37,7 +37,7 @@ function judgeLost(firewall: Firewall, settings: EngineSettings): Finding[] {
   if (lost.length === 0) return [];
   const what = `firewall rules that the engine wrote for its networks are gone: ${lostInWords(lost)}`;
   const why = "it writes them only when it starts and when a network is created";
-  return [problem(id, what, { why, fix: `restart the engine: ${restartOf(settings)}` })];
+  return [problem(id, what, { why, ...restartOf(settings) })];
 }
 
 /** Mismatches between the backend of the engine's rules and the commands that list rules. */

@@ -35,7 +35,7 @@ export async function restartSteps(environment: string, { hosts, topology }: Out
       on === undefined
         ? running.every((each) => environmentOf(each) === environment)
         : isPracticeNode(topology.nodes, on);
-    const restart = String(restartOf(settings));
+    const { fix, caution } = restartOf(settings);
     const id = lost.length > 0 ? "engine-rules" : "engine-gossip";
     const what =
       lost.length > 0
@@ -43,10 +43,10 @@ export async function restartSteps(environment: string, { hosts, topology }: Out
         : (hindrance ?? "");
     if (settings.isUnit && (isOurs || isLive(settings))) {
       const repair = async () => void (await session.run(["systemctl", "restart", "docker"], RESTART_MS));
-      return [step({ id, what, fix: `restarts it: ${restart}`, repair })];
+      return [step({ id, what, fix: `restarts it: ${fix}`, caution, repair })];
     }
     // A stray thread may have done no harm, which is no reason to stop containers of other owners.
-    return lost.length > 0 ? [step({ id, what, fix: restart })] : [];
+    return lost.length > 0 ? [step({ id, what, fix: String(fix), caution })] : [];
   });
   return (await Promise.all(looks)).flat();
 }

@@ -46,9 +46,10 @@ export function withoutWaitingEngines(findings: readonly Finding[]): Finding[] {
 export async function gossipFaults(hosts: readonly EnvironmentHost[]): Promise<Finding[]> {
   const engines = await enginesOf(hosts.filter(({ on }) => on !== undefined));
   const found = hindrances(engines);
-  return [...engines].flatMap(([name, settings]) =>
-    (found.get(name) ?? []).map((what) => problem("engine-gossip", what, runOn(name, sh`${restartOf(settings)}`))),
-  );
+  return [...engines].flatMap(([name, settings]) => {
+    const { fix, caution } = restartOf(settings);
+    return (found.get(name) ?? []).map((what) => problem("engine-gossip", what, { fix: runOn(name, fix), caution }));
+  });
 }
 
 /** What is wrong with the member of an etcd cluster on a host, and with the store of its engine. */

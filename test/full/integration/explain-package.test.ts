@@ -5,11 +5,14 @@ import { readFacts } from "../../../lab/hosts/facts.ts";
 import { dropping } from "../../../lab/hosts/firewall/foreignRules.ts";
 import { readFirewall } from "../../../lab/hosts/firewall/read.ts";
 import { bundle } from "../../../toolchain/package/bundle.js";
-import { NO_TABLE, nft } from "../../support/explain/causes.ts";
+import { VPN, WITH_CHECKED_ADVICE } from "../../support/explain/advice.ts";
+import { type Cause, NO_TABLE, nft } from "../../support/explain/causes.ts";
 import { itMends } from "../../support/explain/mending.ts";
 import { DOWNLOAD, ON_REAL_HOSTS, WIDE_UPLINK } from "../../support/explain/realHosts.ts";
 import { type Scene, sceneIn } from "../../support/explain/scene.ts";
+import { ON_A_SERVER, SERVER, UNDER_FIREWALLD, UNDER_UFW } from "../../support/explain/servers.ts";
 import { bringImages } from "../../support/images/bring.ts";
+import { buildTestImage } from "../../support/images/build.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 import { makeWorld, type World } from "../../support/world.ts";
 
@@ -27,15 +30,37 @@ describe("the command dockernet, copied to a server as one file", function () {
     chmodSync(folder, 0o755);
     copyFileSync(process.execPath, join(folder, "node"));
     await bundle(join(folder, "dockernet"));
+    const FIREWALLS = await buildTestImage("firewalls");
     world = await makeWorld();
-    scene = sceneIn(world, { IMAGE, BOX }, `${folder}/node ${folder}/dockernet`);
+    scene = sceneIn(world, { IMAGE, BOX, FIREWALLS }, `${folder}/node ${folder}/dockernet`);
     await scene.sh(`build
       docker network create --subnet 172.30.3.0/24 --internal sealed
+      docker network create --subnet 172.30.5.0/24 --opt com.docker.network.bridge.enable_icc=false apart
       docker network create --subnet 172.30.4.0/24 --ipv6 --subnet fd00:30::/64 six`);
   });
   after(() => world?.remove());
 
-  for (const cause of ON_REAL_HOSTS) itMends(() => scene, { client: 'connects "$1" "$2"', ...cause });
+  function itMendsForAClient(causes: readonly Cause[]): void {
+    for (const cause of causes) itMends(() => scene, { client: 'connects "$1" "$2"', ...cause });
+  }
+
+  itMendsForAClient(ON_REAL_HOSTS);
+  itMendsForAClient(WITH_CHECKED_ADVICE);
+
+  it("advises no route past a VPN for a public address, or for an address that the host does not reach either", async () => {
+    await scene.sh(`start one front -; ${VPN}`);
+    for (const target of ["203.0.113.9:80", "192.0.2.77:80"]) {
+      assert.equal((await scene.finds(`one ${target}`, "packet-lost")).fix, undefined);
+    }
+  });
+
+  it("says that forwarded traffic is not tested, if a container forwards", async () => {
+    await scene.sh("start one front -; start two front 80 --sysctl net.ipv4.ip_forward=1");
+    assert.doesNotMatch(await scene.isHealthy("one two:80"), /forwards/);
+    await scene.sh("inside two iptables -t nat -A POSTROUTING -s 10.13.13.0/24 -o eth0 -j MASQUERADE");
+    assert.match(await scene.isHealthy("one two:80"), /two forwards/);
+    assert.match(await scene.isHealthy("two db:5432"), /two forwards/);
+  });
 
   it("has a fix for the doctor that lets containers out through a policy, and nobody in", async () => {
     const policies = async () =>
@@ -166,5 +191,27 @@ describe("the command dockernet, copied to a server as one file", function () {
   it("captures at a container, and between two", async () => {
     assert.match(await scene.sh("lab capture api db --ping"), /echo reply/);
     assert.match(await scene.sh("node lab/main.js capture db --run 'docker exec app nc db 5432'"), /SYN/);
+  });
+
+  // Last, because these tests restart the engine and replace its firewall.
+  describe("on a server", () => {
+    before(() => scene.sh(SERVER));
+    itMendsForAClient(ON_A_SERVER);
+
+    it("advises no restart if the host's name server does not know the name either", async () => {
+      await scene.sh("use_name_server 192.0.2.3; start_with_hosts_servers one bridge; use_name_server 192.0.2.2");
+      await scene.finds("one nowhere.test:5432", "name-unknown");
+    });
+
+    describe("under ufw", () => {
+      before(() => scene.sh("ufw --force enable"));
+      after(() => scene.sh("ufw disable"));
+      itMendsForAClient(UNDER_UFW);
+    });
+
+    describe("under firewalld", () => {
+      before(() => scene.sh("start_firewalld"));
+      itMendsForAClient(UNDER_FIREWALLD);
+    });
   });
 });

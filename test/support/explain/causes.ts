@@ -16,6 +16,12 @@ export interface Cause {
   readonly blocked?: string;
   /** Whether the answer must say what a change would expose. */
   readonly isDeliberate?: true;
+  /** Whether the answer must say that it is a guess. */
+  readonly isGuess?: true;
+  /** Names and addresses that the fault must mention. */
+  readonly names?: readonly string[];
+  /** What the fix must outlast, such as a reload of the firewall. */
+  readonly survives?: string;
 }
 
 export const nft = (hook: string, rule: string, policy = "accept") =>

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Cause } from "./causes.ts";
-import type { Scene } from "./scene.ts";
+import type { Fault, Scene } from "./scene.ts";
 
 /** The question after the advice `connect to X`, which keeps the port if it names none. */
 function redirected(ask: string, target: string): string {
@@ -8,29 +8,57 @@ function redirected(ask: string, target: string): string {
   return `${sender} ${target}${target.includes(":") ? "" : (/:\d+/.exec(former)?.[0] ?? "")}`;
 }
 
+/** Words of the fixes that let through what was kept out. */
+const EXPOSING =
+  /--publish|network connect|listen on|firewall-cmd|ufw |forward(ing)?=1|isolated off|_proxy=| via .* table /;
+
 /** A test that `explain` names a cause, and that its fix mends that and opens nothing else. */
 export function itMends(sceneOf: () => Scene, cause: Cause): void {
-  const { what, breaks = ":", ask, finds, follows, tidies = ":", client, blocked, isDeliberate } = cause;
+  const { what, breaks = ":", finds, tidies = ":", client, blocked, survives } = cause;
   it(`${what}: ${finds}, and nothing after its fix`, async () => {
     const scene = sceneOf();
+    const connect = (question: string) => scene.sh(`set -- ${question}; ${client}`);
     try {
       await scene.sh(breaks);
-      const { fix = "", caution } = await scene.finds(ask, finds);
-      assert.notEqual(fix, "");
-      if (isDeliberate) assert.ok(caution);
+      const ask = cause.ask.includes("$(") ? await scene.sh(`echo "${cause.ask}"`) : cause.ask;
+      const fault = await scene.finds(ask, finds);
+      assertTold(fault, cause);
       // After the answer, whose probes must not hide the fault.
-      if (client) await assert.rejects(scene.sh(`set -- ${ask}; ${client}`), "the client works before the fix");
+      if (client) await assert.rejects(connect(ask), "the client works before the fix");
 
-      const [, target] = /^connect to (\S+)$/.exec(fix) ?? [];
-      if (follows) await scene.sh(follows[1].replace("$1", follows[0].exec(fix)?.[1] ?? assert.fail(fix)));
-      else if (target === undefined) await scene.sh(fix);
-      const twin = target === undefined ? ask : redirected(ask, target);
+      const twin = await follow(scene, fault, cause, ask);
       await scene.isHealthy(twin);
-      if (client) await scene.sh(`set -- ${twin}; ${client}`);
-      if (blocked) await assert.rejects(scene.sh(blocked), `${fix} has opened too much`);
+      if (client) await connect(twin);
+      if (survives) {
+        await scene.sh(survives);
+        await connect(twin);
+      }
+      if (blocked) await assert.rejects(scene.sh(blocked), `${fault.fix} has opened too much`);
     } finally {
       await scene.sh(tidies);
     }
     if (blocked) await scene.sh(blocked);
   });
+}
+
+function assertTold({ id, title, fix = "", caution }: Fault, { isDeliberate, isGuess, names = [] }: Cause): void {
+  assert.notEqual(fix, "");
+  // An alias that is connected again exposes nothing.
+  const isExposing = EXPOSING.test(fix) && id !== "container-name";
+  if (isDeliberate || isExposing) assert.ok(caution, `${fix} has no caution`);
+  if (isGuess) assert.match(caution ?? "", /guess/);
+  for (const name of names) assert.ok(title.split(/[\s,;]+/).includes(name), `${title} does not name ${name}`);
+}
+
+/** Does what the answer says, and returns the question to ask afterwards. */
+async function follow(scene: Scene, { fix = "", connectTo }: Fault, { follows }: Cause, ask: string): Promise<string> {
+  const [, target] = /^connect to (\S+)$/.exec(fix) ?? [];
+  if (follows) {
+    const [pattern, script] = follows;
+    await scene.sh(script.replace("$1", pattern.exec(fix)?.[1] ?? assert.fail(fix)));
+  } else if (target === undefined) {
+    await scene.sh(fix);
+  }
+  const newTarget = target ?? connectTo;
+  return newTarget === undefined ? ask : redirected(ask, newTarget);
 }

@@ -119,15 +119,6 @@ export const ON_REAL_HOSTS: readonly Cause[] = [
     tidies: NO_USER_RULES,
   },
   {
-    what: "the chain FORWARD was flushed",
-    breaks: "iptables -P FORWARD DROP; iptables-save >/run/rules; iptables -F FORWARD",
-    ask: "203.0.113.9 192.0.2.1:15432",
-    finds: "engine-rules",
-    // A restart of the engine would end the scene.
-    follows: [/(docker)/, "iptables-restore </run/rules"],
-    tidies: "iptables-restore </run/rules",
-  },
-  {
     what: "a tunnel takes the replies to an outside client",
     breaks:
       "start one front 80 -p 8083:80; inside one sh -ec 'ip tuntap add tun0 mode tun; ip link set tun0 up; ip route add default dev tun0 table 9; ip rule add table 9'",

@@ -4,6 +4,9 @@
 #
 #   app, db --- front 172.30.1.0/24 --- host --- 192.0.2.0/24 --- wan          left --- router --- right
 
+# shellcheck source=test/support/explain/server.sh
+. test/support/explain/server.sh
+
 # start NAME NETWORK LISTEN [OPTION...]: a container, in place of any with that name. LISTEN is [ADDRESS:]PORT, or - for no server.
 start() {
   name=$1 network=$2 program="httpd -p $3; exec sleep 9999"
@@ -15,6 +18,13 @@ start() {
   case $* in *--dns-search*) ;; *) set -- --dns-search . "$@" ;; esac
   docker run --detach --name "$name" --network "$network" "$@" "${IMAGE:?}" sh -c "$program" >/dev/null
 }
+
+# with_mac: the same as start, for the option --mac-address. A CLI of Docker 25 or newer refuses that option for an older engine,
+# so the CLI of the engine's package comes first.
+with_mac() (
+  PATH=/usr/bin:$PATH
+  start "$@"
+)
 
 inside() {
   pid=$(docker inspect --format '{{.State.Pid}}' "$1")
@@ -100,6 +110,7 @@ build_wan() {
   ip address add 192.0.2.1/24 dev uplink
   ip link set uplink up
   ip -n wan address add 192.0.2.2/24 dev eth0
+  ip -n wan address add 192.0.2.3/24 dev eth0
   ip -n wan address add 203.0.113.9/32 dev lo
   for link in lo eth0; do ip -n wan link set $link up; done
   ip route replace default via 192.0.2.2

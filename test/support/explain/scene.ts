@@ -3,13 +3,16 @@ import { run } from "../../../components/lib/util/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import type { World } from "../world.ts";
 
+export interface Fault {
+  readonly id: string;
+  readonly title: string;
+  readonly fix?: string;
+  readonly caution?: string;
+  readonly connectTo?: string;
+}
+
 export interface Told {
-  readonly faults: readonly {
-    readonly id: string;
-    readonly title: string;
-    readonly fix?: string;
-    readonly caution?: string;
-  }[];
+  readonly faults: readonly Fault[];
   readonly untested?: readonly string[];
   readonly lost?: { readonly last?: string; readonly next?: string; readonly reply: boolean };
   readonly code: number;

@@ -10,6 +10,7 @@ import { interfaceDown } from "../../faults/interfaceDown.ts";
 import type { Atlas } from "../../trace/atlas.ts";
 import { packetsAt, passagesOf } from "../../trace/firewall.ts";
 import { type Hop, nameOf, type Path } from "../../trace/path.ts";
+import { endingIsolation } from "../exposingFixes.ts";
 
 // What keeps frames from passing an interface.
 
@@ -75,8 +76,8 @@ export async function narrowLinks(atlas: Atlas, hops: readonly Hop[], sender: Ho
   if (hop.device.kind === "bridge" || (peer?.device.link.mtu ?? 0) >= needed)
     return [problem("mtu", what, set(hop, sh`mtu ${needed}`))];
   // The link itself carries no more, so the sender must send less.
-  const lasting = sh`# to keep it, create its network with --opt com.docker.network.driver.mtu=${mtuOf(hop)}`;
-  return [problem("mtu", what, sh`${set(sender, sh`mtu ${mtuOf(hop)}`)} ${lasting}`)];
+  const caution = `to keep the setting, create the network with --opt com.docker.network.driver.mtu=${mtuOf(hop)}`;
+  return [problem("mtu", what, { fix: set(sender, sh`mtu ${mtuOf(hop)}`), caution })];
 }
 
 /** ARP and FDB entries that send frames elsewhere than to the owner of the address. */
@@ -120,7 +121,7 @@ export async function blockingSettings(hop: Hop): Promise<Finding[]> {
   if (port?.state !== undefined && port.state !== "forwarding")
     return fault("bridge-port", `is a bridge port in the state ${port.state}`, sh`bridge link set ${dev} state 3`);
   if (port?.isolated)
-    return fault("bridge-port", "is an isolated bridge port", sh`bridge link set ${dev} isolated off`);
+    return [problem("bridge-port", `${nameOf(hop)} is an isolated bridge port`, endingIsolation(hop))];
   if (queue === undefined) return [];
   return fault(
     "queue-drops",

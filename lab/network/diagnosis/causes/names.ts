@@ -1,15 +1,18 @@
 import { distance } from "fastest-levenshtein";
 import { COMPOSE_PROJECT, COMPOSE_SERVICE } from "../../../../components/lib/util/dockerNames.ts";
-import { type Container, hasJoined, nameInTopology, serviceName } from "../../../hosts/containers.ts";
+import { type Container, hasJoined, nameInTopology } from "../../../hosts/containers.ts";
 import { changeMount, type EtcFile } from "../../../hosts/etc/read.ts";
 import { deliberate, type Finding, onHost, problem } from "../../../hosts/finding.ts";
+import { isVpn } from "../../../hosts/interfaces.ts";
 import { EMBEDDED_DNS, type Resolver } from "../../../hosts/resolver.ts";
 import { operands, sh } from "../../../hosts/shell.ts";
 import { stoppedFault } from "../../faults/containerState.ts";
 import type { Atlas } from "../../trace/atlas.ts";
 import { type End, nearestAddress, sharedNetworks } from "../../trace/ends.ts";
+import { usingDockersNameServer } from "../exposingFixes.ts";
 import { leftBehind } from "./joined.ts";
 import { joining, keptApart } from "./networks.ts";
+import { targetFor } from "./targets.ts";
 
 export const HOST_NAME = "host.docker.internal";
 
@@ -42,23 +45,16 @@ export function wrongServer(from: End, { servers, settings }: Resolver): Finding
   if (!from.container || !hasEmbeddedDns(from) || servers[0] === EMBEDDED_DNS) return [];
   const what = `/etc/resolv.conf in ${from.name} names ${servers.join(", ") || "no server"}, and only Docker's ${EMBEDDED_DNS} knows containers`;
   const line = sh`nameserver ${EMBEDDED_DNS}`;
-  const exposure = `with Docker's server, all lookups of ${from.name} go to the name servers of its host, past any VPN or filter`;
   // A server on its loopback is a part of the container, as in a VPN client.
-  if (
-    servers[0]?.startsWith("127.") ||
-    from.netns.interfaces.some(({ kind }) => kind === "tun" || kind === "wireguard")
-  )
-    return [
-      deliberate(
-        problem("name-server", what, sh`use an address, or let that server forward container names to ${EMBEDDED_DNS}`),
-        exposure,
-      ),
-    ];
+  if (servers[0]?.startsWith("127.") || from.netns.interfaces.some(isVpn)) {
+    const fix = sh`use an address, or let that server forward container names to ${EMBEDDED_DNS}`;
+    return [deliberate(problem("name-server", what, usingDockersNameServer(fix, from.name)))];
+  }
   const fix =
     settings.copy === undefined
       ? changeMount(settings, from.container, sh`remove it, or use a file that has ${line}`)
       : sh`echo ${line} >${settings.copy}`;
-  return onHost(from.netns.host.on, [deliberate(problem("name-server", what, fix), exposure)]);
+  return onHost(from.netns.host.on, [deliberate(problem("name-server", what, usingDockersNameServer(fix, from.name)))]);
 }
 
 export async function hostNameMissing(
@@ -73,11 +69,13 @@ export async function hostNameMissing(
   if (!hosts)
     return [problem("name-host", what, sh`create ${container.name} again with --add-host ${HOST_NAME}:host-gateway`)];
   const line = sh`${gateway} ${HOST_NAME}`;
-  const fix =
-    hosts.copy === undefined
-      ? changeMount(hosts, container, sh`use a file that has ${line}`)
-      : sh`echo ${line} >>${hosts.copy} # to keep it: --add-host ${HOST_NAME}:host-gateway`;
-  return onHost(netns.host.on, [problem("name-host", what, fix)]);
+  if (hosts.copy === undefined) {
+    return onHost(netns.host.on, [
+      problem("name-host", what, changeMount(hosts, container, sh`use a file that has ${line}`)),
+    ]);
+  }
+  const caution = `the entry lasts until ${name} restarts; to keep it, add --add-host ${HOST_NAME}:host-gateway`;
+  return onHost(netns.host.on, [problem("name-host", what, { fix: sh`echo ${line} >>${hosts.copy}`, caution })]);
 }
 
 /** Why Docker does not resolve a name for this container; nothing if it should. */
@@ -90,7 +88,9 @@ export async function unknownContainer(atlas: Atlas, from: End, name: string, me
   const [owner] = to.containers;
   if (hasJoined(meant) && owner && to.kind === "container") {
     const what = `${meant.name} has the network of ${owner.name}, and so no name of its own`;
-    return [problem("name-unknown", what, sh`connect to ${to === from.netns ? "127.0.0.1" : serviceName(owner)}`)];
+    const target = to === from.netns ? "127.0.0.1" : await targetFor(atlas, from.netns, to);
+    const advice = target ? sh`connect to ${target}` : await joining(atlas, from.netns, to, { target: name });
+    return [problem("name-unknown", what, advice)];
   }
   if (from.netns.kind === "host" || to.kind === "host") {
     const what = `${from.netns.kind === "host" ? from.name : meant.name} is on the network host, which has no container names`;
@@ -98,11 +98,11 @@ export async function unknownContainer(atlas: Atlas, from: End, name: string, me
     return [problem("name-unknown", what, address && sh`connect to ${address}`)];
   }
   const shared = await sharedNetworks(atlas, from.netns, to);
-  if (shared.length === 0) return keptApart(atlas, from.netns, to);
+  if (shared.length === 0) return keptApart(atlas, from.netns, to, { target: name });
   const network = shared.find((each) => each !== "bridge");
   if (network === undefined) {
     const what = `${from.name} and ${meant.name} share only the default bridge, which has no names`;
-    return [problem("name-default-bridge", what, await joining(atlas, from.netns, to))];
+    return [problem("name-default-bridge", what, await joining(atlas, from.netns, to, { target: name }))];
   }
   const aliases = (meant.details.aliases[network] ?? []).filter((each) => !meant.id.startsWith(each) || each === name);
   if ([nameInTopology(meant), meant.name, ...aliases].includes(name)) return [];

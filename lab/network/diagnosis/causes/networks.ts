@@ -1,15 +1,14 @@
 import { COMPOSE_SERVICE } from "../../../../components/lib/util/dockerNames.ts";
-import { serviceName } from "../../../hosts/containers.ts";
-import { deliberate, type Finding, onHost, problem } from "../../../hosts/finding.ts";
+import { nameInTopology, serviceName } from "../../../hosts/containers.ts";
+import { type Advice, deliberate, type Finding, onHost, problem } from "../../../hosts/finding.ts";
 import { isOnParent } from "../../../hosts/interfaces.ts";
 import type { Netns } from "../../../hosts/netns.ts";
-import type { Network } from "../../../hosts/networks.ts";
+import { keepsContainersApart, type Network } from "../../../hosts/networks.ts";
 import { inTurn, operands, runOn, type Shell, sh } from "../../../hosts/shell.ts";
-import { bridge } from "../../drivers/bridge.ts";
 import type { Atlas } from "../../trace/atlas.ts";
-import { sharedNetworks } from "../../trace/ends.ts";
-import type { Path } from "../../trace/path.ts";
+import { givingWayOut, joiningEachOther, joiningNetwork } from "../exposingFixes.ts";
 import { proxyOf } from "../proxy.ts";
+import { nameOn, networksBetween, targetFor } from "./targets.ts";
 
 // Causes in Docker's terms: the kernel does what the networks' settings ask for.
 
@@ -22,8 +21,8 @@ async function networksOf(atlas: Atlas, { host, kind, containers: [owner] }: Net
 /** The name that the engine knows; a namespace is named after a label, if its container is a swarm task. */
 const ownerOf = ({ name, containers: [owner] }: Netns): string => owner?.name ?? name;
 
-const talks = ({ name, subnets, options }: Network): boolean =>
-  name !== "bridge" && subnets.length > 0 && options["com.docker.network.bridge.enable_icc"] !== "false";
+const talks = (network: Network): boolean =>
+  network.name !== "bridge" && network.subnets.length > 0 && !keepsContainersApart(network);
 
 const isSealed = (networks: readonly Network[]): boolean =>
   networks.length > 0 && networks.every(({ internal, driver }) => internal || driver === "null");
@@ -38,8 +37,38 @@ async function aliasOn(network: string, { host, containers: [owner] }: Netns): P
   return isTaken ? [] : ["--alias", service];
 }
 
-/** The commands that give two containers a user-defined network in common. */
-export async function joining(atlas: Atlas, from: Netns, to: Netns): Promise<Shell> {
+/** What a client has asked for. */
+export interface Asked {
+  /** A name or an address. */
+  readonly target: string;
+  /** The port in the target's own namespace, which differs from a published port. */
+  readonly port?: number | undefined;
+}
+
+/** How to give two containers a user-defined network in common, and what the client must connect to afterwards. */
+export async function joining(
+  atlas: Atlas,
+  from: Netns,
+  to: Netns,
+  asked?: Asked,
+): Promise<Advice & Pick<Finding, "connectTo">> {
+  const { network, advice } = await networkToShare(atlas, from, to);
+  const [container] = to.containers;
+  if (!asked || !container || network === undefined) return advice;
+  const { closed } = await networksBetween(atlas, from, to);
+  const aliases = container.details.aliases[network] ?? (await aliasOn(network, to)).slice(1);
+  const names = closed.length > 0 ? [] : [nameInTopology(container), ...aliases];
+  if ([container.addresses[network], ...names].includes(asked.target)) return advice;
+  return { ...advice, connectTo: withPort(nameOn(network, from, container, closed), asked) };
+}
+
+const withPort = (target: string, { port }: Asked): string => (port === undefined ? target : `${target}:${port}`);
+
+async function networkToShare(
+  atlas: Atlas,
+  from: Netns,
+  to: Netns,
+): Promise<{ readonly network?: string; readonly advice: Advice }> {
   const [own, theirs] = [await networksOf(atlas, from), await networksOf(atlas, to)];
   const connect = async (network: string, netns: Netns, present: readonly Network[]) => [
     ...(present.some(({ driver }) => driver === "null") ? [sh`docker network disconnect none ${ownerOf(netns)}`] : []),
@@ -52,80 +81,80 @@ export async function joining(atlas: Atlas, from: Netns, to: Netns): Promise<She
   const suits = (present: readonly Network[]) => (network: Network) =>
     usable(network) && (network.internal || !isSealed(present));
   const [there, here] = [theirs.find(suits(own)), own.find(suits(theirs))];
-  if (there) return on(from, await connect(there.name, from, own));
-  if (here) return on(to, await connect(here.name, to, theirs));
-  if (from.host !== to.host) return sh`connect both to an overlay network, or publish a port`;
+  if (there) return { network: there.name, advice: joiningNetwork(on(from, await connect(there.name, from, own))) };
+  if (here) return { network: here.name, advice: joiningNetwork(on(to, await connect(here.name, to, theirs))) };
+  if (from.host !== to.host) {
+    return { advice: joiningNetwork(sh`connect both to an overlay network, or publish a port`) };
+  }
   const name = `${from.name}-${to.name}`;
-  return on(from, [
+  const commands = [
     sh`docker network create ${[...([own, theirs].some(isSealed) ? ["--internal"] : []), ...operands(name)]}`,
     ...(await connect(name, from, own)),
     ...(await connect(name, to, theirs)),
-  ]);
+  ];
+  return { network: name, advice: joiningEachOther(on(from, commands), from, to) };
 }
 
 const names = (networks: readonly Network[]): string => networks.map(({ name }) => name).join(", ") || "no network";
 
 /** Why Docker keeps a sender from a target; nothing if it does not. */
-export async function keptApart(atlas: Atlas, from: Netns, to: Netns | undefined): Promise<Finding[]> {
+export async function keptApart(atlas: Atlas, from: Netns, to: Netns | undefined, asked?: Asked): Promise<Finding[]> {
   if (from === to) return [];
-  if (from.kind === "container" && to?.kind === "container") return containersApart(atlas, from, to);
+  if (from.kind === "container" && to?.kind === "container") return containersApart(atlas, from, to, asked);
   const inner = from.kind === "container" ? from : to;
   if (inner?.kind !== "container") return [];
   const isWithHost = from.host === to?.host && [from.kind, to.kind].includes("host");
   return onHost(inner.host.on, await keptInside(atlas, inner, isWithHost, inner === from));
 }
 
-async function containersApart(atlas: Atlas, from: Netns, to: Netns): Promise<Finding[]> {
-  const [own, theirs] = [await networksOf(atlas, from), await networksOf(atlas, to)];
-  const shared = await sharedNetworks(atlas, from, to);
-  const fix = await joining(atlas, from, to);
-  if (shared.length === 0) {
-    const found = problem(
-      "network-unshared",
-      `no shared network: ${from.name} is on ${names(own)}, and ${to.name} on ${names(theirs)}`,
-      fix,
-    );
-    const sealed = isSealed(own) ? from : isSealed(theirs) ? to : undefined;
-    const caution = "a container that joins a network reaches all others on it, and they reach it";
-    return [
-      sealed ? deliberate(found, `${sealed.name} is cut off from the outside; ${caution}`) : { ...found, caution },
-    ];
+async function containersApart(atlas: Atlas, from: Netns, to: Netns, asked: Asked | undefined): Promise<Finding[]> {
+  const { open, closed } = await networksBetween(atlas, from, to);
+  if (open.length > 0) return asked ? addressElsewhere(atlas, from, to, asked) : [];
+  const advice = await joining(atlas, from, to, asked);
+  if (closed.length > 0) {
+    const what = `the network ${names(closed)} has enable_icc=false, which keeps its containers apart`;
+    return [deliberate(problem("network-icc", what, advice))];
   }
-  const closed = own.filter(
-    ({ name, options }) => shared.includes(name) && options["com.docker.network.bridge.enable_icc"] === "false",
-  );
-  if (closed.length < shared.length) return [];
-  const what = `the network ${names(closed)} has enable_icc=false, which keeps its containers apart`;
-  return [
-    deliberate(
-      problem("network-icc", what, fix),
-      `the fix opens all ports of ${from.name} and ${to.name} to each other`,
-    ),
-  ];
+  const own = await networksOf(atlas, from);
+  const theirs = await networksOf(atlas, to);
+  const what = `no shared network: ${from.name} is on ${names(own)}, and ${to.name} on ${names(theirs)}`;
+  const found = problem("network-unshared", what, advice);
+  if (!isSealed(own) && !isSealed(theirs)) return [found];
+  const sealed = isSealed(own) ? from : to;
+  return [deliberate({ ...found, caution: `${sealed.name} is cut off from the outside; ${advice.caution}` })];
+}
+
+/** The two have an open network in common, but the client uses the target's address on another network. */
+async function addressElsewhere(atlas: Atlas, from: Netns, to: Netns, asked: Asked): Promise<Finding[]> {
+  const { open, closed } = await networksBetween(atlas, from, to);
+  const addresses = to.containers[0]?.addresses ?? {};
+  const network = Object.keys(addresses).find((name) => addresses[name] === asked.target);
+  const isNetwork = ({ name }: Network) => name === network;
+  if (network === undefined || open.some(isNetwork)) return [];
+  const obstacle = closed.some(isNetwork) ? "which has enable_icc=false" : `which ${from.name} is not on`;
+  const shared = open.map(({ name }) => `${name}, where ${to.name} is ${addresses[name]}`).join("; ");
+  const what = `${asked.target} is the address of ${to.name} on ${network}, ${obstacle}; the two share ${shared}`;
+  const target = await targetFor(atlas, from, to);
+  return [problem("address-unshared", what, target && sh`connect to ${withPort(target, asked)}`)];
 }
 
 async function keptInside(atlas: Atlas, inner: Netns, isWithHost: boolean, isSender: boolean): Promise<Finding[]> {
   const networks = await networksOf(atlas, inner);
   const [first] = networks;
   const connect = sh`docker network connect bridge ${ownerOf(inner)}`;
-  const exposure = `on another network, ${inner.name} could reach any address`;
-  if (!first) return [problem("network-none", `${inner.name} is on no network`, connect)];
+  if (!first) return [problem("network-none", `${inner.name} is on no network`, givingWayOut(connect, inner))];
   if (first.driver === "null") {
     const fix = sh`docker network disconnect none ${ownerOf(inner)} && ${connect}`;
-    return [deliberate(problem("network-none", `${inner.name} is on the network none`, fix), exposure)];
+    return [deliberate(problem("network-none", `${inner.name} is on the network none`, givingWayOut(fix, inner)))];
   }
   if (isWithHost && networks.every(({ driver }) => isOnParent(driver))) {
     const what = `a host and its ${first.driver} containers cannot reach each other through the parent ${first.options.parent}`;
-    return [problem("network-parent", what, connect)];
+    return [problem("network-parent", what, joiningNetwork(connect))];
   }
   if (isWithHost || !isSealed(networks)) return [];
   const fix = (isSender && (await throughProxy(atlas, inner, networks))) || connect;
-  return [
-    deliberate(
-      problem("network-internal", `${inner.name} is only on the internal network ${names(networks)}`, fix),
-      exposure,
-    ),
-  ];
+  const what = `${inner.name} is only on the internal network ${names(networks)}`;
+  return [deliberate(problem("network-internal", what, givingWayOut(fix, inner)))];
 }
 
 /** The way out that an internal network already has: the sender's proxy, or a neighbour that may be one. */
@@ -141,14 +170,4 @@ async function throughProxy(
     [internal, open].every((some) => some.some(({ name }) => addresses[name])),
   );
   return exits.length > 0 ? sh`use a proxy in a container that has a way out: ${exits.map(serviceName)}` : undefined;
-}
-
-/** The rules that the engine has written for the bridges on a path, and that are gone. */
-export async function lostRules(atlas: Atlas, { hops }: Path): Promise<Finding[]> {
-  const found = hops.map(async (hop) => {
-    const network = hop.device.kind === "bridge" ? await atlas.networkOf(hop) : undefined;
-    const { host } = hop.netns;
-    return network?.driver === "bridge" ? onHost(host.on, await bridge.findings(host, network)) : [];
-  });
-  return (await Promise.all(found)).flat().filter(({ id }) => id.startsWith("engine-"));
 }

@@ -1,5 +1,6 @@
 import { isInside, networkOf } from "../../../../components/lib/cidr.ts";
 import { type Finding, problem } from "../../../hosts/finding.ts";
+import type { Interface } from "../../../hosts/interfaces.ts";
 import { commandIn, type Netns, sysctlIn } from "../../../hosts/netns.ts";
 import type { Route } from "../../../hosts/routeLookup.ts";
 import { operands, type Shell, sh } from "../../../hosts/shell.ts";
@@ -9,6 +10,7 @@ import type { Atlas } from "../../trace/atlas.ts";
 import { nearestAddress } from "../../trace/ends.ts";
 import { endingOf, type Path } from "../../trace/path.ts";
 import { ownAddressFor } from "../../trace/trace.ts";
+import { forwarding, sendingAs } from "../exposingFixes.ts";
 
 const DISCARDING = ["blackhole", "unreachable", "prohibit"];
 
@@ -17,7 +19,7 @@ function written({ type, dst, gateway, dev, table }: Route): Shell {
   return sh`${type === "unicast" ? [] : type} ${dst} ${options}`;
 }
 
-const attachedTo = ({ interfaces }: Netns, address: string) =>
+export const attachedTo = ({ interfaces }: Netns, address: string): Interface[] =>
   interfaces.filter(({ addresses }) => addresses.some((own) => isInside(networkOf(own), address)));
 
 export async function forwardingOff({ ending, at, hops }: Path): Promise<Finding[]> {
@@ -25,13 +27,7 @@ export async function forwardingOff({ ending, at, hops }: Path): Promise<Finding
   if (ending !== "no-route" || name === undefined || (await sysctlIn(at, `conf/${name}/forwarding`)) !== "0") return [];
   const setting =
     (await sysctlIn(at, "ip_forward")) === "0" ? "net.ipv4.ip_forward" : `net/ipv4/conf/${name}/forwarding`;
-  return [
-    problem(
-      "ip-forward",
-      `${at.name} does not forward packets: ${setting} is 0`,
-      commandIn(at, sh`sysctl -w ${setting}=1`),
-    ),
-  ];
+  return [problem("ip-forward", `${at.name} does not forward packets: ${setting} is 0`, forwarding(at, setting))];
 }
 
 /** Routes that take a packet away from the link that has its destination, or discard it. */
@@ -103,13 +99,7 @@ export async function otherNatSource({ translations, hops }: Path): Promise<Find
   const own = made && (await ownAddressFor(made.netns, made.after.destination));
   if (!made?.before.source || !exit || own === undefined || own === made.after.source) return [];
   const what = `${made.netns.name} sends its own packets from ${own}, but NAT gives this one the source ${made.after.source}, which gets no reply`;
-  const fix = sh`iptables -t nat -I POSTROUTING -s ${made.before.source} -o ${exit.device.name} -j SNAT --to-source ${own}`;
-  return [
-    {
-      ...problem("nat-source", what, commandIn(made.netns, fix)),
-      caution: `with the fix, others take the container for ${own}`,
-    },
-  ];
+  return [problem("nat-source", what, sendingAs(exit, made.before.source, own))];
 }
 
 /** Says where a path ends early. `router` is a neighbour that is known to have the rest of it. */

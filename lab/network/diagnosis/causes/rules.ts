@@ -1,15 +1,24 @@
 import { deliberate, type Finding, problem } from "../../../hosts/finding.ts";
-import { admitting, admittingReplies, isAimed } from "../../../hosts/firewall/admit.ts";
+import { admittingReplies, isAimed } from "../../../hosts/firewall/admit.ts";
 import { foreignRules, isEngines, rulesThat } from "../../../hosts/firewall/foreignRules.ts";
-import { managerOf, managerOfRule } from "../../../hosts/firewall/managers.ts";
+import { hasDockerZone, managerOfRule, ownerOfDrop } from "../../../hosts/firewall/managers.ts";
 import { reachIn } from "../../../hosts/firewall/reach.ts";
 import { firewallIn } from "../../../hosts/firewall/read.ts";
 import type { Chain, Firewall, Rule } from "../../../hosts/firewall/rules.ts";
 import { commandIn, type Netns } from "../../../hosts/netns.ts";
 import type { Atlas } from "../../trace/atlas.ts";
-import { flowAt, type Obstacle, type Passage, packetsAt, passagesOf, stops } from "../../trace/firewall.ts";
-import type { Flow, Path } from "../../trace/path.ts";
+import {
+  bridgeOutsideDockerZone,
+  flowAt,
+  type Obstacle,
+  type Passage,
+  packetsAt,
+  passagesOf,
+  stops,
+} from "../../trace/firewall.ts";
+import { flowInWords, type Path } from "../../trace/path.ts";
 import type { Experiment } from "../experiment.ts";
+import { admittingFlow, trustingBridge } from "../exposingFixes.ts";
 import type { Loss } from "../loss.ts";
 
 /** A capture sees a packet before the firewall on its way in, and after the firewall on its way out. */
@@ -25,6 +34,7 @@ export interface Drop {
   /** Docker's own rules are not to be removed: they follow from a setting. */
   readonly isEngines: boolean;
   readonly rule: string;
+  readonly obstacle: Obstacle;
 }
 
 /** The rules and policies where a probe was lost that match it, and whose counter has moved if they have one. */
@@ -71,18 +81,24 @@ export function dropBy({ inventory }: Atlas, obstacle: Obstacle): Drop {
     rule,
   } = obstacle;
   if (!rule || isPolicy(firewall, rule)) {
-    const what = `${managerOf(firewall) ?? "the firewall"} of ${netns.name} blocks ${inWords(flow)}: no rule of ${base.table} ${base.name} accepts it`;
-    return { finding: withException("firewall-port", what, obstacle), isEngines: false, rule: base.name };
+    const blocker = ownerOfDrop(firewall, base, rule)?.manager ?? "the firewall";
+    const what = `${blocker} of ${netns.name} blocks ${flowInWords(flow)}: no rule of ${base.table} ${rule?.chain ?? base.name} accepts it`;
+    return { finding: withException("firewall-port", what, obstacle), isEngines: false, rule: base.name, obstacle };
   }
   const what = `a rule of ${netns.name} in the table ${rule.table} drops the ${isReply ? "reply" : "packet"}: ${rule.text}`;
   if (isEngines(rule))
-    return { finding: problem("engine-isolation", `${what} (Docker's own)`), isEngines: true, rule: rule.text };
+    return {
+      finding: problem("engine-isolation", `${what} (Docker's own)`),
+      isEngines: true,
+      rule: rule.text,
+      obstacle,
+    };
   // Only declared objects are known to be meant to reach each other. A stranger's rule may be deliberate.
   const finding =
     inventory.declarations && isAimed(rule, base)
       ? problem("firewall-rule", what, commandIn(netns, rule.removal))
       : withException("firewall-rule", what, obstacle);
-  return { finding, isEngines: false, rule: rule.text };
+  return { finding, isEngines: false, rule: rule.text, obstacle };
 }
 
 /** A manager's rule, or a last rule that drops the rest. */
@@ -93,14 +109,15 @@ function isPolicy({ rules }: Firewall, rule: Rule): boolean {
   );
 }
 
-const inWords = ({ protocol, port, source, destination }: Flow): string =>
-  `${protocol}${port ? `/${port}` : ""} from ${source} to ${destination}`;
-
 /** A finding whose fix leaves the obstacle in place. */
-function withException(id: string, what: string, { passage, firewall, base, rule }: Obstacle): Finding {
+function withException(id: string, what: string, obstacle: Obstacle): Finding {
+  const { passage, firewall, base, rule } = obstacle;
   const { netns, hops, isReply } = passage;
-  const isManaged = !rule || managerOfRule(rule) !== undefined;
-  const [chain, flow] = [isManaged ? base : { ...base, name: rule.chain }, flowAt(base, passage)];
+  const owner = ownerOfDrop(firewall, base, rule);
+  const chain = rule && !owner ? { ...base, name: rule.chain } : base;
+  const flow = flowAt(base, passage);
+  // firewalld has no setting for replies, and refuses or undoes a change of its table.
+  if (isReply && owner?.manager === "firewalld") return problem(id, what);
   if (isReply) {
     // A rule against strangers on an uplink hits the replies to all containers. One that names a destination may mean to.
     const isGeneral =
@@ -113,13 +130,12 @@ function withException(id: string, what: string, { passage, firewall, base, rule
       commandIn(netns, admittingReplies(chain, flow, isGeneral ? hops[0]?.device.name : undefined)),
     );
   }
-  const fix = commandIn(netns, admitting(isManaged ? managerOf(firewall) : undefined, chain, flow));
-  return deliberate(
-    problem(id, what, fix),
-    netns.kind === "container" && base.hook === "output"
-      ? `if it is a VPN's kill switch, check the tunnel first; with the fix, ${inWords(flow)} leaves by ${hops.at(-1)?.device.name} without it`
-      : `the fix admits ${inWords(flow)}, and nothing else`,
-  );
+  const bridge = hasDockerZone(firewall) ? bridgeOutsideDockerZone(obstacle) : undefined;
+  if (bridge) {
+    const { name } = bridge.device;
+    return deliberate(problem(id, `${what}; ${name} is not in the zone docker`, trustingBridge(netns, name)));
+  }
+  return deliberate(problem(id, what, admittingFlow(passage, owner, chain, flow)));
 }
 
 const inNetns = (netns: Netns, firewall: Firewall): Firewall => ({

@@ -1,7 +1,7 @@
 import { isIPv6 } from "node:net";
-import { type Container, publishedPorts, serviceName } from "../../../hosts/containers.ts";
-import { deliberate, type Finding, problem } from "../../../hosts/finding.ts";
-import { accepts, type Socket, socketsIn, socketsOfContainers } from "../../../hosts/listeners.ts";
+import { type Container, publishedPorts } from "../../../hosts/containers.ts";
+import { type Advice, deliberate, type Finding, guessed, problem } from "../../../hosts/finding.ts";
+import { accepts, bracketed, type Socket, socketsIn, socketsOfContainers } from "../../../hosts/listeners.ts";
 import type { Netns } from "../../../hosts/netns.ts";
 import { ifSeen } from "../../../hosts/probeError.ts";
 import type { ObservedHost } from "../../../hosts/session.ts";
@@ -9,9 +9,11 @@ import { type Shell, sh } from "../../../hosts/shell.ts";
 import { stoppedFault } from "../../faults/containerState.ts";
 import type { Atlas } from "../../trace/atlas.ts";
 import { nearestAddress } from "../../trace/ends.ts";
-import type { Flow, Path } from "../../trace/path.ts";
+import { type Flow, isLoopback, type Path } from "../../trace/path.ts";
+import { listening, publishing } from "../exposingFixes.ts";
 import { firstOf } from "../firstOf.ts";
 import { leftBehindBy } from "./joined.ts";
+import { targetFor } from "./targets.ts";
 
 /** Undefined if they cannot be seen. */
 async function socketsOf(
@@ -28,15 +30,14 @@ async function socketsOf(
 const containersOn = async ({ session }: ObservedHost): Promise<Container[]> =>
   [...((await ifSeen(session.containers()))?.values() ?? [])].filter(({ running }) => running);
 
-export const isLoopback = (address: string): boolean => /^(127\.|::1$|0\.0\.0\.0$)/.test(address);
 const otherThan = (protocol: string): string => (protocol === "udp" ? "tcp" : "udp");
 
+/** Where a packet arrives, and what NAT has done to the packet on its way. */
+type Arrival = Pick<Path, "at" | "flow"> & Partial<Pick<Path, "translations">>;
+
 /** Why no socket takes a packet at the end of its path; nothing if one does, or that cannot be seen. */
-export async function socketCauses(
-  atlas: Atlas,
-  from: Netns | undefined,
-  { at, flow }: Pick<Path, "at" | "flow">,
-): Promise<Finding[]> {
+export async function socketCauses(atlas: Atlas, from: Netns | undefined, arrival: Arrival): Promise<Finding[]> {
+  const { at, flow } = arrival;
   const { protocol, destination, port = 0 } = flow;
   const seen = await socketsOf(at, protocol);
   // A sender that restarts in a loop may have ended since the engine described it.
@@ -52,73 +53,76 @@ export async function socketCauses(
         .slice(0, 1)
         .map((socket) => boundElsewhere(at, socket, destination)),
     () => (owner ? leftBehindBy(at.host, owner) : []),
-    () => otherProtocol(at, from, flow),
+    () => otherProtocol(atlas, from, arrival),
     () => (owner && at === from && isLoopback(destination) ? localhost(atlas, from, owner, flow) : []),
     () => (at.kind === "host" ? unpublished(at, flow) : []),
     // A container that has ended might have listened there itself.
-    () => (!seen || owner?.running === false ? [] : [nobodyListens(at, from, flow, open)]),
+    async () => (!seen || owner?.running === false ? [] : [await nobodyListens(atlas, from, arrival, open)]),
   );
 }
 
-function boundElsewhere({ name, kind }: Netns, { owner, address, port }: Socket, destination: string): Finding {
-  const what = `${owner} in ${name} listens on ${address}:${port} only, and the packet is for ${destination}`;
+function boundElsewhere(at: Netns, { owner, address, port }: Socket, destination: string): Finding {
+  const what = `${owner} in ${at.name} listens on ${address}:${port} only, and the packet is for ${destination}`;
   // On a host, every address would include its public one.
-  const wanted = kind === "host" || isLoopback(destination) ? destination : isIPv6(destination) ? "::" : "0.0.0.0";
-  const found = problem("listener-address", what, sh`make it listen on ${wanted}`);
-  return kind === "host" && !isLoopback(destination)
-    ? deliberate(found, `whoever reaches ${destination} could then connect`)
-    : found;
+  const wanted = at.kind === "host" || isLoopback(destination) ? destination : isIPv6(destination) ? "::" : "0.0.0.0";
+  const found = problem("listener-address", what, listening(at, wanted));
+  return at.kind === "host" && !isLoopback(destination) ? deliberate(found) : found;
 }
 
-const publishing = ({ name }: Container, address: string, port: number, inside: number, protocol: string): Shell =>
-  sh`create ${name} again with --publish ${address}:${port}:${inside}${protocol === "udp" ? "/udp" : []}`;
+/** The port of the host by which a packet has come to a container; undefined if the client connects directly. */
+function publishedFor(container: Container, { flow, translations = [] }: Arrival) {
+  const isTranslated = translations.some(({ before, after }) => before.destination !== after.destination);
+  if (!isTranslated && !flow.isProxied) return undefined;
+  return publishedPorts(container, flow.protocol).find(({ inside }) => inside === flow.port);
+}
 
-/** The port of the host by which a packet has come to a container. Other containers connect directly. */
-const publishedFor = (container: Container, from: Netns | undefined, { protocol, port }: Flow) =>
-  from?.kind === "container" ? undefined : publishedPorts(container, protocol).find(({ inside }) => inside === port);
+/** What a client that connects directly should call its target: a name if the name resolves, or else the same address. */
+async function directTarget(atlas: Atlas, from: Netns | undefined, { at, flow }: Arrival): Promise<string> {
+  const name = from === at ? undefined : await targetFor(atlas, from, at);
+  return name ?? (isIPv6(flow.destination) ? bracketed(flow.destination) : flow.destination);
+}
 
-async function otherProtocol(at: Netns, from: Netns | undefined, flow: Flow): Promise<Finding[]> {
+async function otherProtocol(atlas: Atlas, from: Netns | undefined, arrival: Arrival): Promise<Finding[]> {
+  const { at, flow } = arrival;
   const { protocol, port = 0, destination } = flow;
   const other = otherThan(protocol);
   if (!(await socketsOf(at, other))?.some((each) => each.port === port && accepts(each, destination))) return [];
   const what = `${at.name} listens on port ${port} for ${other.toUpperCase()}, not for ${protocol.toUpperCase()}`;
   const [owner] = at.containers;
-  const published = owner && publishedFor(owner, from, flow);
-  return owner && published
-    ? [
-        problem(
-          "port-protocol",
-          `${what}, as which it is published`,
-          publishing(owner, published.address, published.port, port, other),
-        ),
-      ]
-    : [
-        problem(
-          "listener-protocol",
-          what,
-          sh`connect to ${at.kind === "container" && owner ? serviceName(owner) : destination}:${port}/${other}`,
-        ),
-      ];
+  const published = owner && publishedFor(owner, arrival);
+  if (owner && published) {
+    const advice = publishing(owner, { ...published, protocol: other });
+    return [problem("port-protocol", `${what}, as which it is published`, advice)];
+  }
+  const target = await directTarget(atlas, from, arrival);
+  return [problem("listener-protocol", what, sh`connect to ${target}:${port}/${other}`)];
 }
 
-function nobodyListens(
-  { name, kind, containers: [container] }: Netns,
+async function nobodyListens(
+  atlas: Atlas,
   from: Netns | undefined,
-  flow: Flow,
+  arrival: Arrival,
   open: readonly number[],
-): Finding {
-  const { port = 0, protocol } = flow;
-  const missing = (more: string, fix: Shell) =>
+): Promise<Finding> {
+  const { name, kind, containers } = arrival.at;
+  const { port = 0, protocol } = arrival.flow;
+  const [container] = containers;
+  const missing = (more: string, fix: Shell | Advice) =>
     problem("listener-missing", `nothing listens on port ${port} of ${name}${more}`, fix);
   if (kind !== "container" || !container) return missing("", sh`start the service on port ${port}`);
-  const connect = (to: number) => sh`connect to ${serviceName(container)}:${to}`;
+
+  const target = await directTarget(atlas, from, arrival);
+  const published = publishedFor(container, arrival);
+  const using = (inside: number) =>
+    published
+      ? publishing(container, { ...published, inside, protocol })
+      : sh`connect to ${target}:${inside}${protocol === "udp" ? "/udp" : []}`;
   const mapped = publishedPorts(container, protocol).find((each) => each.port === port && open.includes(each.inside));
-  if (mapped) return missing("; that is its port on the host", connect(mapped.inside));
+  if (mapped) return missing("; that is its port on the host", using(mapped.inside));
   const [first] = open;
   if (first !== undefined) {
-    const published = publishedFor(container, from, flow);
-    const fix = published ? publishing(container, published.address, published.port, first, protocol) : connect(first);
-    return missing(`; it listens on ${[...new Set(open)].join(", ")}`, fix);
+    const found = missing(`; it listens on ${[...new Set(open)].join(", ")}`, using(first));
+    return guessed(found, `port ${first} may belong to another service`);
   }
   return missing(
     container.health === "starting" ? " yet: it is still starting" : ", or on any other",
@@ -154,8 +158,8 @@ async function localhost(atlas: Atlas, from: Netns, own: Container, flow: Flow):
   const meant = near.find(insideOf) ?? (await listeningOn(from.host, near, flow))[0];
   if (meant === own) return [];
   if (meant) {
-    const hasName = shared(meant).some((network) => network !== "bridge");
-    return fault(meant.name, hasName ? serviceName(meant) : meant.addresses.bridge, insideOf(meant));
+    const target = await targetFor(atlas, from, await atlas.ofContainer(from.host, meant));
+    return fault(meant.name, target, insideOf(meant));
   }
   const { root } = await atlas.census(from.host);
   const isOnHost = (await socketsOf(root, protocol))?.some((each) => each.port === port);
@@ -171,14 +175,14 @@ async function publishedOtherwise({ host }: Netns, { destination, port = 0, prot
     const published = `port ${port} of ${container.name} is published`;
     if (same && !["0.0.0.0", destination].includes(same.address)) {
       const what = `${published} on ${same.address} only, and the packet is for ${destination}`;
-      const fix = publishing(container, destination, port, same.inside, protocol);
-      return [deliberate(problem("port-address", what, fix), `whoever reaches ${destination} could then connect`)];
+      const advice = publishing(container, { ...same, address: destination, protocol });
+      return [deliberate(problem("port-address", what, advice))];
     }
     if (other && !same) {
       const what = `${published} for ${otherThan(protocol).toUpperCase()} only`;
       const listens = (await listeningOn(host, [container], { destination, protocol, port: other.inside })).length > 0;
       const fix = listens
-        ? publishing(container, other.address, port, other.inside, protocol)
+        ? publishing(container, { ...other, protocol })
         : sh`connect to ${destination}:${port}/${otherThan(protocol)}`;
       return [problem("port-protocol", what, fix)];
     }
@@ -187,7 +191,7 @@ async function publishedOtherwise({ host }: Netns, { destination, port = 0, prot
 }
 
 async function unpublished({ host }: Netns, flow: Flow): Promise<Finding[]> {
-  const { destination, port = 0, protocol } = flow;
+  const { port = 0, protocol } = flow;
   const all = [...((await ifSeen(host.session.containers()))?.values() ?? [])];
   const asking = all.find(({ details }) => details.hostPorts.includes(`${port}/${protocol}`));
   if (asking && !asking.running) return [stoppedFault(asking)];
@@ -202,19 +206,34 @@ async function unpublished({ host }: Netns, flow: Flow): Promise<Finding[]> {
       ),
     ];
   }
-  const found = await listeningOn(
-    host,
-    all.filter(({ addresses }) => Object.values(addresses).some(Boolean)),
-    flow,
+  // Docker publishes no port of a container that is only on internal networks.
+  const networks = await ifSeen(host.session.networks());
+  const candidates = all.filter(({ addresses }) =>
+    Object.entries(addresses).some(([name, address]) => address && !networks?.get(name)?.internal),
   );
+  const [found] = await publishingFor(host, candidates, flow);
+  return found
+    ? [guessed(found, "you may mean a service that does not run, and the container may be private on purpose")]
+    : [];
+}
+
+/** How a client of a host's port reaches the first of these containers that listens on that port; nothing if none listens. */
+export async function publishingFor(
+  host: ObservedHost,
+  candidates: readonly Container[],
+  flow: Flow,
+): Promise<Finding[]> {
+  const { destination, port = 0, protocol } = flow;
+  const found = await listeningOn(host, candidates, flow);
   const [container] = found;
   if (!container || isIPv6(destination)) return [];
   const other = publishedPorts(container, protocol).find(
     ({ inside, address }) => inside === port && ["0.0.0.0", destination].includes(address),
   );
-  const what = `port ${port} is open in ${found.map(({ name }) => name).join(", ")}, but not published as port ${port} of ${host.name}`;
-  const fix = other
+  const names = found.map(({ name }) => name).join(", ");
+  const what = `nothing serves port ${port} of ${host.name}; port ${port} is open in ${names}, but not published as that port`;
+  const advice = other
     ? sh`connect to ${destination}:${other.port}`
-    : publishing(container, destination, port, port, protocol);
-  return [problem("port-unpublished", what, fix)];
+    : publishing(container, { address: destination, port, inside: port, protocol });
+  return [problem("port-unpublished", what, advice)];
 }

@@ -61,6 +61,7 @@ describe("a reader of a host's output", () => {
       dns: [],
       hostsFile: "",
       resolverFile: "",
+      macs: [],
       mounts: [],
       env: ["PATH=/bin"],
       aliases: { "links-net": ["c0ffee"], other: [] },

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import ts from "typescript";
 import { labelled } from "../../../../lab/commands/terminal/table.ts";
+import { restartOf } from "../../../../lab/hosts/engineSettings.ts";
 import { type Finding, onHost, problem } from "../../../../lab/hosts/finding.ts";
 import { admitting } from "../../../../lab/hosts/firewall/admit.ts";
 import { dropping } from "../../../../lab/hosts/firewall/foreignRules.ts";
@@ -127,7 +128,7 @@ const PRODUCERS: Readonly<Record<string, (text: string) => Case | Promise<Case>>
     const container = (addresses: object) =>
       netnsOf(name, { kind: "container", containers: [{ name: "web", addresses, labels: {} }] });
     return [
-      await joining(atlas, container({}), container({ [name]: "10.0.0.2" })),
+      (await joining(atlas, container({}), container({ [name]: "10.0.0.2" }))).fix,
       call(`docker network connect ${operand(name)} web`, name),
     ];
   },
@@ -137,7 +138,8 @@ describe("a fix that is pasted from the terminal", () => {
   const { folder, PATH, program } = fakePrograms();
   const record = (words: string) => `printf '%s\\0' "\${0##*/}" ${words} END`;
   before(() => {
-    for (const name of ["ip", "iptables", "iptables-nft", "nft", "docker", "nsenter"]) program(name, record('"$@"'));
+    for (const name of ["ip", "iptables", "iptables-nft", "nft", "docker", "nsenter", "systemctl"])
+      program(name, record('"$@"'));
     program("enter", `${record('"$1"')}; shift; exec "$@"`);
   });
 
@@ -190,6 +192,15 @@ describe("a fix that is pasted from the terminal", () => {
       const [words = []] = paste("sh", [ruleWith(`-i a ${option}`).removal]);
       assert.deepEqual([words.includes("-L"), words.join().includes("/x")], [true, false]);
     }
+  });
+
+  it("restarts the engine, starts the containers that the question needs, and has its remark in the caution", () => {
+    const { fix, caution } = restartOf(undefined, ["db", "web"]);
+    assert.deepEqual(paste("sh", [fix]), [
+      ["systemctl", "restart", "docker"],
+      ["docker", "start", "db", "web"],
+    ]);
+    assert.notEqual(caution, "");
   });
 
   it("names its host, whatever a comment says", () => {

@@ -165,7 +165,7 @@ const SETTINGS: readonly (readonly [setting: string, Facets, labs: string, fix: 
     "bridge",
     /ip link delete docker0/,
   ],
-  ["iptables: false", { dockerd: "7 dockerd --iptables=false" }, "bridge", /kill 7, wait .* dockerd --iptables=false/],
+  ["iptables: false", { dockerd: "7 dockerd --iptables=false" }, "bridge", /process 7 .* dockerd --iptables=false/],
   [
     "ip-masq: false",
     { networks: bridge("enable_ip_masquerade", "false"), daemon: { "ip-masq": false } },

@@ -1,0 +1,41 @@
+import type { Container } from "../../../hosts/containers.ts";
+import { type Finding, onHost, problem } from "../../../hosts/finding.ts";
+import { sh } from "../../../hosts/shell.ts";
+import type { Atlas, Nic } from "../../trace/atlas.ts";
+import type { Hop } from "../../trace/path.ts";
+
+/**
+ * Containers on a path whose MAC address another container on the same bridge has too. The bridge sends their frames to the container
+ * that has spoken last, so a probe may also succeed. `isThorough` reads every container, and so finds addresses that were set by hand.
+ */
+export async function sharedMacs(atlas: Atlas, hops: readonly Hop[], isThorough: boolean): Promise<Finding[]> {
+  const isOnPath = ({ device }: Nic) => hops.some((hop) => hop.device === device);
+  for (const end of hops.filter(({ netns, device }) => netns.kind === "container" && device.kind === "veth")) {
+    const twin = await twinOf(atlas, end, isThorough);
+    if (!twin) continue;
+    // The sender has the target's address in its ARP table, so the target keeps that address.
+    const [container] = (isOnPath(twin) ? end : twin).netns.containers;
+    const what = `${end.netns.name} and ${twin.netns.name} have the same MAC address ${end.device.link.mac}, and each gets frames for the other`;
+    const fix = container && sh`create ${container.name} again with --mac-address ${unusedMac(container)}`;
+    return onHost(end.netns.host.on, [problem("mac-twice", what, fix)]);
+  }
+  return [];
+}
+
+async function twinOf(atlas: Atlas, end: Nic, isThorough: boolean): Promise<Nic | undefined> {
+  const { host, inode } = end.netns;
+  const { mac } = end.device.link;
+  await atlas.readContainers(host, ({ details }) => isThorough || details.macs.includes(mac));
+  const others = (await atlas.nicsOn(host)).filter(
+    ({ netns, device }) => netns.kind === "container" && netns.inode !== inode && device.link.mac === mac,
+  );
+  for (const other of others) {
+    const [port, otherPort] = await Promise.all([atlas.peerOf(end), atlas.peerOf(other)]);
+    const bridge = port?.device.master;
+    if (bridge !== undefined && otherPort?.netns === port?.netns && otherPort?.device.master === bridge) return other;
+  }
+  return undefined;
+}
+
+/** A locally administered address from the container's random id. */
+const unusedMac = ({ id }: Container): string => `02${id.slice(0, 10).replace(/../g, ":$&")}`;

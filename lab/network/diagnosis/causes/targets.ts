@@ -1,0 +1,43 @@
+import { type Container, nameInTopology, serviceName } from "../../../hosts/containers.ts";
+import type { Netns } from "../../../hosts/netns.ts";
+import { keepsContainersApart, type Network } from "../../../hosts/networks.ts";
+import type { Atlas } from "../../trace/atlas.ts";
+import { sharedNetworks } from "../../trace/ends.ts";
+
+// What a client must connect to, for advice that names another target.
+
+/** The networks that two containers have in common: those that let them talk, and those with enable_icc=false. */
+export async function networksBetween(
+  atlas: Atlas,
+  from: Netns,
+  to: Netns,
+): Promise<{ readonly open: Network[]; readonly closed: Network[] }> {
+  const names = await sharedNetworks(atlas, from, to);
+  const { networks } = await atlas.census(from.host);
+  const shared = networks.filter(({ name }) => names.includes(name));
+  return {
+    open: shared.filter((network) => !keepsContainersApart(network)),
+    closed: shared.filter(keepsContainersApart),
+  };
+}
+
+/** The name or address by which one container reaches another. Undefined if the two have no open network in common. */
+export async function targetFor(atlas: Atlas, from: Netns | undefined, to: Netns): Promise<string | undefined> {
+  const [container] = to.containers;
+  if (!from || !container || to.kind !== "container") return undefined;
+  const { open, closed } = await networksBetween(atlas, from, to);
+  const withNames = open.find(({ name }) => name !== "bridge");
+  if (withNames) return nameOn(withNames.name, from, container, closed);
+  return open.length > 0 ? container.addresses.bridge : undefined;
+}
+
+/**
+ * The name that leads a sender to a container's address on a user-defined network. The plain name may lead to a closed network, or
+ * to an entry of --add-host. Docker's server also resolves NAME.NETWORK, which has neither problem.
+ */
+export function nameOn(network: string, from: Netns, container: Container, closed: readonly Network[]): string {
+  const service = serviceName(container);
+  const name = container.details.aliases[network]?.includes(service) ? service : nameInTopology(container);
+  const isListed = from.containers[0]?.details.extraHosts.some((entry) => entry.split(/[:=]/)[0] === name);
+  return closed.length > 0 || isListed ? `${name}.${network}` : name;
+}

@@ -1,0 +1,53 @@
+import { isInside, networkOf } from "../../../../components/lib/cidr.ts";
+import { PRIVATE } from "../../../../components/lib/util/ranges.ts";
+import { deliberate, type Finding, problem } from "../../../hosts/finding.ts";
+import { firewallIn } from "../../../hosts/firewall/read.ts";
+import { isVpn } from "../../../hosts/interfaces.ts";
+import { type Netns, sysctlIn } from "../../../hosts/netns.ts";
+import type { Atlas } from "../../trace/atlas.ts";
+import { nearestAddress } from "../../trace/ends.ts";
+import { nameOf, type Path } from "../../trace/path.ts";
+import { type Experiment, patienceOf } from "../experiment.ts";
+import { bypassing } from "../exposingFixes.ts";
+import { attachedTo } from "./routes.ts";
+
+/** A container's VPN takes the packets for a machine on the LAN. A finding needs the same probe to succeed from the host. */
+export async function lanBehindTunnel(atlas: Atlas, { request, probe }: Experiment): Promise<Finding[]> {
+  const tunnel = request.hops.findLast(({ route }) => route);
+  if (tunnel?.netns.kind !== "container" || !isVpn(tunnel.device)) return [];
+  const { destination } = tunnel.flow;
+  const { root } = await atlas.census(tunnel.netns.host);
+  const lan = lanOf(root, destination);
+  const gateway = await nearestAddress(atlas, tunnel.netns, root);
+  const [device] = gateway === undefined ? [] : attachedTo(tunnel.netns, gateway);
+  if (lan === undefined || gateway === undefined || !device) return [];
+  if (!(await probe.send(root, patienceOf(atlas))).ok) return [];
+
+  const what = `the route ${tunnel.route?.dst} sends packets for ${destination} into ${nameOf(tunnel)}; ${root.name} reaches that address without the tunnel`;
+  const route = { destination: lan, gateway, device: device.name, table: tunnel.route?.table };
+  return [deliberate(problem("route-tunnel", what, bypassing(tunnel, route)))];
+}
+
+/** The host's subnet that has an address, or else the address itself if it is private. No probe for a public address may bypass a VPN. */
+function lanOf({ interfaces }: Netns, address: string): string | undefined {
+  const subnets = interfaces.flatMap(({ addresses }) => addresses.map(networkOf));
+  const isPrivate = PRIVATE.some((range) => isInside(range, address));
+  return subnets.find((subnet) => isInside(subnet, address)) ?? (isPrivate ? address : undefined);
+}
+
+/** For `Not tested`: the containers on a path that forward packets for others, as a VPN server does. */
+export async function forwardedTraffic({ hops }: Path): Promise<string[]> {
+  const containers = new Set(hops.map(({ netns }) => netns).filter(({ kind }) => kind === "container"));
+  const notes: string[] = [];
+  for (const netns of containers) {
+    if (await forwards(netns)) notes.push(`traffic that ${netns.name} forwards for others`);
+  }
+  return notes;
+}
+
+/** Most containers inherit ip_forward=1 from their host, so that setting alone proves nothing. */
+async function forwards(netns: Netns): Promise<boolean> {
+  const masquerades = (await firewallIn(netns))?.rules.some(({ target }) => target === "MASQUERADE");
+  if (!masquerades && !netns.interfaces.some(isVpn)) return false;
+  return (await sysctlIn(netns, "ip_forward")) === "1";
+}

@@ -1,0 +1,116 @@
+import type { Container } from "../../hosts/containers.ts";
+import type { Advice } from "../../hosts/finding.ts";
+import { admitting, remarkOn } from "../../hosts/firewall/admit.ts";
+import { movingToDockerZone, type Owner } from "../../hosts/firewall/managers.ts";
+import type { Chain } from "../../hosts/firewall/rules.ts";
+import { commandIn, type Netns } from "../../hosts/netns.ts";
+import { type Shell, sh } from "../../hosts/shell.ts";
+import type { Nic } from "../trace/atlas.ts";
+import type { Passage } from "../trace/firewall.ts";
+import { type Flow, flowInWords, isLoopback } from "../trace/path.ts";
+
+// Every fix that lets through what was kept out. Each is made here together with its caution, so that no cause can omit the caution.
+
+/** A port of a host, and the container's port that it leads to. */
+export interface Mapping {
+  readonly address: string;
+  readonly port: number;
+  readonly inside: number;
+  readonly protocol: string;
+}
+
+export function publishing({ name }: Container, { address, port, inside, protocol }: Mapping): Advice {
+  const suffix = protocol === "udp" ? "/udp" : [];
+  return {
+    fix: sh`create ${name} again with --publish ${address}:${port}:${inside}${suffix}`,
+    caution: `${clientsOf(address)} could then connect to port ${inside} of ${name}`,
+  };
+}
+
+function clientsOf(address: string): string {
+  if (address === "0.0.0.0" || address === "::") return "whoever reaches this host";
+  return isLoopback(address) ? "every user of this host" : `whoever reaches ${address}`;
+}
+
+export function listening({ kind, name }: Netns, address: string): Advice {
+  const fix = sh`make it listen on ${address}`;
+  if (kind === "host") return { fix, caution: `${clientsOf(address)} could then connect` };
+  const isLocal = address !== "0.0.0.0" && isLoopback(address);
+  return { fix, caution: `${isLocal ? "every program in" : "whoever reaches"} ${name} could then connect` };
+}
+
+export const joiningNetwork = (fix: Shell): Advice => ({
+  fix,
+  caution: "a container that joins a network reaches all others on it, and they reach it",
+});
+
+export const joiningEachOther = (fix: Shell, from: Netns, to: Netns): Advice => ({
+  fix,
+  caution: `the fix opens all ports of ${from.name} and ${to.name} to each other`,
+});
+
+export const givingWayOut = (fix: Shell, { name }: Netns): Advice => ({
+  fix,
+  caution: `on another network, ${name} could reach any address`,
+});
+
+export const usingDockersNameServer = (fix: Shell, sender: string): Advice => ({
+  fix,
+  caution: `with Docker's server, all lookups of ${sender} go to the name servers of its host, past any VPN or filter`,
+});
+
+export const usingProxy = ({ name }: Container, url: string): Advice => ({
+  fix: sh`create ${name} again with --env http_proxy=${url} --env https_proxy=${url}`,
+  caution: `the proxy then gets all HTTP requests of ${name}, also those for other containers unless no_proxy lists them`,
+});
+
+/** An exception for the packets of a passage, in front of the rules of a chain. */
+export function admittingFlow({ netns, hops }: Passage, owner: Owner | undefined, chain: Chain, flow: Flow): Advice {
+  const isKillSwitch = netns.kind === "container" && chain.hook === "output";
+  const exposure = isKillSwitch
+    ? `if it is a VPN's kill switch, check the tunnel first; with the fix, ${flowInWords(flow)} leaves by ${hops.at(-1)?.device.name} without it`
+    : `the fix admits ${flowInWords(flow)}, and nothing else`;
+  const remark = remarkOn(owner, chain, flow);
+  return {
+    fix: commandIn(netns, admitting(owner, chain, flow)),
+    caution: remark === undefined ? exposure : `${exposure}; ${remark}`,
+  };
+}
+
+export const trustingBridge = (host: Netns, bridge: string): Advice => ({
+  fix: commandIn(host, movingToDockerZone(bridge)),
+  caution: `in the zone docker, all containers on ${bridge} reach the outside and every port of ${host.name}`,
+});
+
+export const forwarding = (router: Netns, setting: string): Advice => ({
+  fix: commandIn(router, sh`sysctl -w ${setting}=1`),
+  caution: `${router.name} then also forwards its neighbours' packets, unless its firewall drops them`,
+});
+
+export const endingIsolation = ({ netns, device }: Nic): Advice => ({
+  fix: commandIn(netns, sh`bridge link set dev ${device.name} isolated off`),
+  caution: `all other ports of ${device.master} then reach ${device.name}`,
+});
+
+/** A route beside a tunnel, in the table that leads into the tunnel. */
+export interface Bypass {
+  readonly destination: string;
+  readonly gateway: string;
+  readonly device: string;
+  readonly table: string | undefined;
+}
+
+export function bypassing(tunnel: Nic, { destination, gateway, device, table = "main" }: Bypass): Advice {
+  return {
+    fix: commandIn(tunnel.netns, sh`ip route add ${destination} via ${gateway} dev ${device} table ${table}`),
+    caution: `with the fix, all packets to ${destination} bypass ${tunnel.device.name}`,
+  };
+}
+
+export const sendingAs = ({ netns, device }: Nic, source: string, address: string): Advice => ({
+  fix: commandIn(
+    netns,
+    sh`iptables -t nat -I POSTROUTING -s ${source} -o ${device.name} -j SNAT --to-source ${address}`,
+  ),
+  caution: `with the fix, others take the container for ${address}`,
+});
