@@ -114,7 +114,7 @@ is_local() {
 
 # Prints every name on the engine with its owner: KIND/NAME PROJECT/STACK.
 engine_names() {
-  case " $NAMES" in *" container/"* | *" network/"*) ;; *) return 0 ;; esac
+  case " $NAMES" in *" container/"* | *" network/"* | *" volume/"* | *" service/"*) ;; *) return 0 ;; esac
   labels='{{.Label "dockernet.project"}}/{{.Label "dockernet.stack"}}'
   engine ps --all --format "container/{{.Names}} $labels" &&
     engine network ls --format "network/{{.Name}} $labels" &&

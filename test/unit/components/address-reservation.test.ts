@@ -185,6 +185,14 @@ describe("the check for conflicting addresses", () => {
     assert.match(found[2] ?? "", /dockernet\/other/);
   });
 
+  for (const name of ["container/web", "network/lan", "volume/hits", "service/web"]) {
+    it(`finds ${name} when no other name is reserved`, () => {
+      program("docker", `case $1 in ${existing.join("\n")} esac`);
+      program("ip", "exit 0");
+      assert.deepEqual(occupied(run({ NAMES: name })), [name]);
+    });
+  }
+
   it("refuses with the conflict's sentence, and with the way out of its kind", () => {
     const refusal = (env: Record<string, string>) =>
       sh(`set -eu\n${readScript(RESERVATION)}\ncheck`, { env: { OWNER: "p/s", ...env } }).stderr;
