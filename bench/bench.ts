@@ -6,7 +6,7 @@ import { interruption } from "../toolchain/interruption.ts";
 import { setUp } from "../toolchain/machine.ts";
 import { main } from "../toolchain/main.ts";
 import { SetupError } from "../toolchain/step.ts";
-import { type Run, report } from "./compare.ts";
+import { type BenchmarkRun, report } from "./compare.ts";
 import { containers } from "./containers.ts";
 import { backup, members } from "./etcd.ts";
 import { explain, explainAmongMany } from "./explain.ts";
@@ -18,13 +18,13 @@ import { start } from "./start.ts";
 import { swarm } from "./swarm.ts";
 import { traces } from "./traces.ts";
 
-async function containerTables(run: Run, sizes: readonly number[]): Promise<string> {
+async function containerTables(run: BenchmarkRun, sizes: readonly number[]): Promise<string> {
   const timings = await containers(run, sizes);
   return `${report("N containers on one network", timings)}\n\n${report("Their peak memory", timings, "MiB")}`;
 }
 
 /** Each returns its tables. */
-const BENCHMARKS: Readonly<Record<string, (run: Run) => Promise<string>>> = {
+const BENCHMARKS: Readonly<Record<string, (run: BenchmarkRun) => Promise<string>>> = {
   goals,
   start: async (run) => report("The environment practice", await start(run)),
   containers: (run) => containerTables(run, [10, 40, 160]),

@@ -3,14 +3,14 @@ import { SetupError } from "../toolchain/step.ts";
 import { watchMemory } from "./memory.ts";
 
 /** One run of a benchmark: a folder that is removed afterwards, and a signal that aborts when it is interrupted. */
-export interface Run {
+export interface BenchmarkRun {
   readonly rounds: number;
   readonly work: string;
   readonly signal: AbortSignal;
 }
 
 /** A tool that does the same work as the others. Its tasks run in their order. */
-export interface Subject {
+export interface ComparedTool {
   readonly name: string;
   readonly tasks: Readonly<Record<string, () => Promise<unknown>>>;
   /** Unmeasured steps: before the first task, after each, and at the end in any case. */
@@ -31,9 +31,9 @@ export interface Timing {
 
 /** Measures subjects in turn, in each round another one first. */
 export async function compare(
-  { rounds, signal }: Pick<Run, "rounds" | "signal">,
+  { rounds, signal }: Pick<BenchmarkRun, "rounds" | "signal">,
   sizes: readonly number[],
-  ...makers: readonly ((size: number) => Subject)[]
+  ...makers: readonly ((size: number) => ComparedTool)[]
 ): Promise<Timing[]> {
   const timings: Timing[] = [];
   for (let round = 0; round < rounds; round++) {
@@ -48,7 +48,7 @@ export async function compare(
   return timings;
 }
 
-async function measure({ name, tasks, before, check, after }: Subject, size: number): Promise<Timing[]> {
+async function measure({ name, tasks, before, check, after }: ComparedTool, size: number): Promise<Timing[]> {
   const timings: Timing[] = [];
   await before?.();
   try {

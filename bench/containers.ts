@@ -6,7 +6,7 @@ import { type ImageOrigin, imageSource } from "../stacks/environment/images.ts";
 import { compose, presentCompose } from "../toolchain/compose.ts";
 import { runOrUndefined } from "../toolchain/run.ts";
 import { bring } from "../toolchain/step.ts";
-import { compare, type Run, type Subject, type Timing } from "./compare.ts";
+import { type BenchmarkRun, type ComparedTool, compare, type Timing } from "./compare.ts";
 import { project } from "./project.ts";
 import { BENCH_LABEL, COMMAND } from "./sleeper.ts";
 
@@ -14,7 +14,7 @@ import { BENCH_LABEL, COMMAND } from "./sleeper.ts";
 const SUBNETS = "10.64.0.0/12";
 
 /** N sleeping containers on a network of their own, by `Container`, the Docker provider alone, `ComposeProject` and Docker Compose. */
-export async function containers(benchmark: Run, sizes: readonly number[]): Promise<Timing[]> {
+export async function containers(benchmark: BenchmarkRun, sizes: readonly number[]): Promise<Timing[]> {
   const image = await sleeperImage();
   await bring([[compose]]);
   let made = process.pid % 2048;
@@ -44,8 +44,8 @@ interface Workload {
 function byPulumi(
   kind: "Container" | "provider" | "ComposeProject",
   workload: Workload,
-  { work, signal }: Run,
-): Subject {
+  { work, signal }: BenchmarkRun,
+): ComparedTool {
   const { id, size, image, subnet } = workload;
   const { begin, call, end } = project(new URL("pulumi", import.meta.url), join(work, id), signal);
   return {
@@ -75,7 +75,7 @@ function composeFile({ id, size, image, subnet }: Workload, work: string): strin
   return file;
 }
 
-function byCompose(workload: Workload, { work }: Run): Subject {
+function byCompose(workload: Workload, { work }: BenchmarkRun): ComparedTool {
   const [program = "", ...args] = [...(presentCompose() ?? []), "--file", composeFile(workload, work)];
   const call = (...task: string[]) => run(program, [...args, ...task]);
   return {

@@ -10,7 +10,7 @@ import { shellOn } from "../lab/hosts/overSsh.ts";
 import { type Environment, makeEnvironment } from "../test/support/environment/environment.ts";
 import { labCommand } from "../test/support/environment/labCommand.ts";
 import { SetupError } from "../toolchain/step.ts";
-import { compare, type Run, type Subject, type Timing } from "./compare.ts";
+import { type BenchmarkRun, type ComparedTool, compare, type Timing } from "./compare.ts";
 import { byHand, type EtcdHost } from "./etcd/byHand.ts";
 import { makeNodes } from "./nodes.ts";
 import { project } from "./project.ts";
@@ -18,7 +18,7 @@ import { project } from "./project.ts";
 /** etcd refuses another member until the others have been connected for 5 seconds (`--strict-reconfig-check`). */
 const CONNECTED_MS = 6_000;
 
-export async function members(benchmark: Run): Promise<Timing[]> {
+export async function members(benchmark: BenchmarkRun): Promise<Timing[]> {
   const { work, signal } = benchmark;
   const nodes = await makeNodes(3, "node");
   const hosts = nodes.addresses.map(
@@ -58,13 +58,13 @@ const MEGABYTES = 100;
 const VALUE = 10_000;
 const NODE = "docker-node1";
 
-export async function backup(benchmark: Run): Promise<Timing[]> {
+export async function backup(benchmark: BenchmarkRun): Promise<Timing[]> {
   const environment = await makeEnvironment({ labs: ["overlay"] }, "bench");
   try {
     await environment.stack.up();
     await fill(environment, benchmark.signal);
     const file = join(benchmark.work, "etcd.tar");
-    const own: Subject = {
+    const own: ComparedTool = {
       name: "lab backup",
       tasks: {
         backup: async () => {
@@ -92,7 +92,7 @@ export async function backup(benchmark: Run): Promise<Timing[]> {
       const fetch = '"$@" | tee "$0" | openssl sha256; sync "$0"; rm "$0"';
       await run("bash", ["-euo", "pipefail", "-c", fetch, file, ...readingInput(shellOn(access))], { input });
     };
-    const other: Subject = {
+    const other: ComparedTool = {
       name: "etcdctl",
       tasks: { backup: () => onNode(save), "proved and fetched": least },
       after: () => onNode(`rm -rf ${plain} ${plain}.db`),

@@ -1,14 +1,14 @@
 import { join } from "node:path";
 import { makeEnvironment } from "../test/support/environment/environment.ts";
 import { labCommand } from "../test/support/environment/labCommand.ts";
-import { sceneIn } from "../test/support/explain/scene.ts";
+import { fixtureIn } from "../test/support/explain/fixture.ts";
 import { bringImages } from "../test/support/images/bring.ts";
 import { makeWorld, type World } from "../test/support/world.ts";
 import { bundle } from "../toolchain/package/bundle.js";
-import { compare, type Run, type Subject, type Timing } from "./compare.ts";
+import { type BenchmarkRun, type ComparedTool, compare, type Timing } from "./compare.ts";
 
 /** `lab explain` among all single-host labs, while a rule drops the probe and while nothing does. */
-export async function explain(benchmark: Run): Promise<Timing[]> {
+export async function explain(benchmark: BenchmarkRun): Promise<Timing[]> {
   const lab = await makeEnvironment(
     { labs: ["namespaces", "bridge", "links", "ports", "isolation", "counter"] },
     "bench",
@@ -19,7 +19,7 @@ export async function explain(benchmark: Run): Promise<Timing[]> {
       const { code, stdout, stderr } = await labCommand(...args);
       if (code !== expected) throw new Error(stdout + stderr);
     };
-  const questions = (code: number): Subject["tasks"] => ({
+  const questions = (code: number): ComparedTool["tasks"] => ({
     object: command(code, lab, "explain", "web-unpublished"),
     pair: command(code, lab, "explain", "host", "web-unpublished"),
     check: command(code, lab, "explain", "6.1-ping"),
@@ -40,21 +40,21 @@ export async function explain(benchmark: Run): Promise<Timing[]> {
 }
 
 /** The package's command on two hosts, which have 3 and 100 containers. All but one are on the sender's network, and listen. */
-export async function explainAmongMany(benchmark: Run): Promise<Timing[]> {
+export async function explainAmongMany(benchmark: BenchmarkRun): Promise<Timing[]> {
   const [IMAGE] = await bringImages(["tiny"]);
   const command = join(benchmark.work, "dockernet");
   await bundle(command);
   const worlds: World[] = [];
-  const hostWith = async (count: number): Promise<() => Subject> => {
+  const hostWith = async (count: number): Promise<() => ComparedTool> => {
     const world = await makeWorld();
     worlds.push(world);
-    const scene = sceneIn(world, { IMAGE }, command);
-    await scene.sh(`build; for n in $(seq 4 ${count}); do start other$n front 80; done`);
+    const fixture = fixtureIn(world, { IMAGE }, command);
+    await fixture.sh(`build; for n in $(seq 4 ${count}); do start other$n front 80; done`);
     const tasks = {
-      healthy: () => scene.isHealthy("app db:5432"),
-      localhost: () => scene.finds("app localhost:5432", "localhost"),
-      "localhost, no container has the port": () => scene.finds("app localhost:7000", "localhost"),
-      "from outside": () => scene.isHealthy("203.0.113.9 host:15432"),
+      healthy: () => fixture.isHealthy("app db:5432"),
+      localhost: () => fixture.finds("app localhost:5432", "localhost"),
+      "localhost, no container has the port": () => fixture.finds("app localhost:7000", "localhost"),
+      "from outside": () => fixture.isHealthy("203.0.113.9 host:15432"),
     };
     return () => ({ name: `${count} containers`, tasks });
   };

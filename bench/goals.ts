@@ -1,4 +1,4 @@
-import { markdown, median, type Run, type Timing } from "./compare.ts";
+import { type BenchmarkRun, markdown, median, type Timing } from "./compare.ts";
 import { containers } from "./containers.ts";
 import { backup } from "./etcd.ts";
 import { overlay } from "./overlay.ts";
@@ -11,7 +11,7 @@ type Timed = readonly [subject: string, task: string];
 
 interface Goal {
   readonly what: string;
-  readonly of: (run: Run) => Promise<Timing[]>;
+  readonly of: (run: BenchmarkRun) => Promise<Timing[]>;
   readonly own: Timed;
   readonly beside: Timed;
   readonly most: readonly [number, "s" | "times"];
@@ -19,7 +19,7 @@ interface Goal {
   readonly cause: (time: (...timed: Timed) => string) => string;
 }
 
-const many = (run: Run) => containers(run, [MANY]);
+const many = (run: BenchmarkRun) => containers(run, [MANY]);
 
 const GOALS: readonly Goal[] = [
   {
@@ -75,7 +75,7 @@ const GOALS: readonly Goal[] = [
 ];
 
 /** Each goal for speed, beside something that is measured in the same run. */
-export async function goals(run: Run): Promise<string> {
+export async function goals(run: BenchmarkRun): Promise<string> {
   const measured = new Map<Goal["of"], Timing[]>();
   for (const { of } of GOALS) if (!measured.has(of)) measured.set(of, await of(run));
   const rows = GOALS.map(({ what, of, own, beside, most: [most, unit], cause }) => {

@@ -3,14 +3,14 @@ import { makeEnvironment } from "../test/support/environment/environment.ts";
 import { plainClient, startWriter } from "../test/support/etcd/client.ts";
 import { counterOf, killEngine } from "../test/support/swarm/disturbances.ts";
 import { type Round, underLoad } from "../test/support/swarm/load.ts";
-import { markdown, type Run } from "./compare.ts";
+import { type BenchmarkRun, markdown } from "./compare.ts";
 
 const seconds = (ms: number): string => (ms / 1000).toFixed(1);
 
 /** What clients notice while services and etcd members restart, each beside the same clients without a disturbance. */
-export const outages = async (run: Run): Promise<string> => `${await ofSwarm(run)}\n\n${await ofEtcd(run)}`;
+export const outages = async (run: BenchmarkRun): Promise<string> => `${await ofSwarm(run)}\n\n${await ofEtcd(run)}`;
 
-async function ofSwarm({ signal }: Run): Promise<string> {
+async function ofSwarm({ signal }: BenchmarkRun): Promise<string> {
   const lab = await makeEnvironment({ labs: ["swarm"] }, "bench");
   try {
     await lab.stack.up({ signal });
@@ -43,7 +43,7 @@ const rowsOf = (what: string, { groups, wholeMs }: Round) =>
     seconds(silentMs),
   ]);
 
-async function ofEtcd({ signal }: Run): Promise<string> {
+async function ofEtcd({ signal }: BenchmarkRun): Promise<string> {
   const settings = (supervisor: string) => ({ labs: ["overlay"], overlay: { nodes: 3, supervisor } });
   const lab = await makeEnvironment(settings("systemd"), "bench");
   try {

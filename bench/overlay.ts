@@ -6,18 +6,18 @@ import { contentHash } from "../components/service-image/contentHash.ts";
 import { type ImageOrigin, imageSource, type ServiceName } from "../stacks/environment/images.ts";
 import { type Environment, failures, makeEnvironment } from "../test/support/environment/environment.ts";
 import { SetupError } from "../toolchain/step.ts";
-import { compare, type Run, type Subject, type Timing } from "./compare.ts";
+import { type BenchmarkRun, type ComparedTool, compare, type Timing } from "./compare.ts";
 
 const SCRIPT = fileURLToPath(new URL("overlay.sh", import.meta.url));
 
 /** The overlay lab by Pulumi and by a script that does the same, from existing images. */
-export async function overlay(benchmark: Run): Promise<Timing[]> {
+export async function overlay(benchmark: BenchmarkRun): Promise<Timing[]> {
   // Builds the images and warms the caches.
   await compare({ ...benchmark, rounds: 1 }, [1], byPulumi);
   return compare(benchmark, [1], byPulumi, () => byHand(benchmark));
 }
 
-function byPulumi(): Subject {
+function byPulumi(): ComparedTool {
   let environment: Environment;
   const up = () =>
     run("pulumi", ["up", "--yes", "--skip-preview", "--stack", environment.name], { env: environment.env });
@@ -38,7 +38,7 @@ function byPulumi(): Subject {
   };
 }
 
-function byHand({ work }: Run): Subject {
+function byHand({ work }: BenchmarkRun): ComparedTool {
   const env = {
     ID: `bench-${process.pid}`,
     NODE: imageName("node"),

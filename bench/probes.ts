@@ -2,16 +2,16 @@ import { run } from "../components/lib/util/run.ts";
 import { PRESETS } from "../stacks/settings/presets.ts";
 import { makeEnvironment } from "../test/support/environment/environment.ts";
 import { PROJECT } from "../toolchain/environment.ts";
-import { compare, type Run, type Subject, type Timing } from "./compare.ts";
+import { type BenchmarkRun, type ComparedTool, compare, type Timing } from "./compare.ts";
 
 /** An unchanged preview of the labs of `practice`: without probes, with them, and while one of its two hosts drops all packets. */
-export async function probes(benchmark: Run): Promise<Timing[]> {
+export async function probes(benchmark: BenchmarkRun): Promise<Timing[]> {
   const lab = await makeEnvironment({ labs: PRESETS.practice?.labs, namespaces: { host: "docker-node1" } }, "bench");
   const preview = () =>
     run("pulumi", ["preview", "--suppress-outputs", "-s", lab.name], { cwd: PROJECT, env: lab.env });
   const subject =
-    (name: string, on: boolean, more: Partial<Subject> = {}) =>
-    (): Subject => ({
+    (name: string, on: boolean, more: Partial<ComparedTool> = {}) =>
+    (): ComparedTool => ({
       name,
       tasks: { preview },
       ...more,

@@ -6,10 +6,10 @@ import { canMakeWorld, makeWorld } from "../test/support/world.ts";
 import { cacheFolder } from "../toolchain/cache.ts";
 import { PROJECT } from "../toolchain/environment.ts";
 import { SetupError } from "../toolchain/step.ts";
-import { compare, type Run, type Timing } from "./compare.ts";
+import { type BenchmarkRun, compare, type Timing } from "./compare.ts";
 
 /** `npm start` in a new clone with empty caches, on an engine without images: once for the first time, then with nothing to do. */
-export async function start(benchmark: Run): Promise<Timing[]> {
+export async function start(benchmark: BenchmarkRun): Promise<Timing[]> {
   if (!canMakeWorld()) throw new SetupError("this benchmark starts a second engine, which needs root");
   const { scratch, inside, remove } = await makeWorld({ ENGINE: "dockerd" });
   const cwd = join(scratch, "dockernet");

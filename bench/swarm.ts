@@ -2,7 +2,7 @@ import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { assignments, readScript } from "../components/host-script/scriptText.ts";
 import { runOverSsh } from "../lab/hosts/overSsh.ts";
-import { compare, type Run, report, type Subject } from "./compare.ts";
+import { type BenchmarkRun, type ComparedTool, compare, report } from "./compare.ts";
 import { makeNodes } from "./nodes.ts";
 import { project } from "./project.ts";
 import { makeSwarm, type Swarm } from "./swarm/swarm.ts";
@@ -13,14 +13,14 @@ const [NODES, MANAGERS] = [7, 3];
 const TASKS = 100;
 
 /** Services on seven practice nodes, by Pulumi, by `docker stack deploy` and by `docker service create`. */
-export async function swarm(benchmark: Run): Promise<string> {
+export async function swarm(benchmark: BenchmarkRun): Promise<string> {
   const nodes = await makeNodes(NODES, "node13");
   try {
     benchmark.signal.throwIfAborted();
     const made = await makeSwarm(benchmark.work, nodes, MANAGERS);
     const [pulumi, stack, service] = [byPulumi, byStack, byService].map(
       (make) => (size: number) => make(made, size / REPLICAS, benchmark),
-    ) as [(size: number) => Subject, (size: number) => Subject, (size: number) => Subject];
+    ) as [(size: number) => ComparedTool, (size: number) => ComparedTool, (size: number) => ComparedTool];
     // The first containers of a node take longer.
     await compare({ ...benchmark, rounds: 1 }, [REPLICAS], stack);
     return report(`N tasks, ${REPLICAS} of each service`, await compare(benchmark, [TASKS], pulumi, stack, service));
@@ -47,7 +47,7 @@ function onManager(swarm: Swarm, services: number, signal: AbortSignal) {
 }
 
 /** This project: a Pulumi program with a state of its own, on the host that runs the benchmark. */
-function byPulumi(swarm: Swarm, services: number, { work, signal }: Run): Subject {
+function byPulumi(swarm: Swarm, services: number, { work, signal }: BenchmarkRun): ComparedTool {
   const { until } = onManager(swarm, services, signal);
   const { begin, call, end } = project(
     new URL("swarm/services", import.meta.url),
@@ -70,7 +70,7 @@ function byPulumi(swarm: Swarm, services: number, { work, signal }: Run): Subjec
 /** By verbs of manager.sh. */
 const byVerbs =
   (name: string, up: string, update: string, down: string) =>
-  (swarm: Swarm, services: number, { signal }: Run): Subject => {
+  (swarm: Swarm, services: number, { signal }: BenchmarkRun): ComparedTool => {
     const { call, until } = onManager(swarm, services, signal);
     const tasks = {
       up: until(() => call(up), "settle"),

@@ -2,10 +2,10 @@ import { run } from "../components/lib/util/run.ts";
 import { LAB_NAMES } from "../stacks/labs/index.ts";
 import { makeEnvironment } from "../test/support/environment/environment.ts";
 import { PROJECT } from "../toolchain/environment.ts";
-import { compare, type Run, type Timing } from "./compare.ts";
+import { type BenchmarkRun, compare, type Timing } from "./compare.ts";
 
 /** A preview of all labs that fit together, without the stack traces that index.ts turns off and with them. */
-export async function traces(benchmark: Run): Promise<Timing[]> {
+export async function traces(benchmark: BenchmarkRun): Promise<Timing[]> {
   const lab = await makeEnvironment({ labs: LAB_NAMES.filter((name) => name !== "swarm" && name !== "etcd") }, "bench");
   const subject = (name: string, env: NodeJS.ProcessEnv) => () => ({
     name,

@@ -2,6 +2,7 @@ import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { removeHolder } from "./container/adoption.ts";
 import type { ContainerArgs } from "./container/args.ts";
+import { CONTAINER_TYPE, containerContextOf, FORMER_TYPES } from "./container/context.ts";
 import { containerInputs } from "./container/inputs.ts";
 import { refuseMissing, warnIfPruned } from "./container/missing.ts";
 import { reconnect } from "./container/networks.ts";
@@ -10,7 +11,6 @@ import type { Publish } from "./container/parts.ts";
 import { becomeReady } from "./container/ready.ts";
 import { lastLines } from "./container/report.ts";
 import { declareContainer } from "./container/resource.ts";
-import { CONTAINER_TYPE, FORMER_TYPES, sceneOf } from "./container/scene.ts";
 import { keepVolumes, pullImage } from "./container/volumes.ts";
 import { componentOptions } from "./lib/pulumi/childOptions.ts";
 import { ensureCommandProvider } from "./lib/pulumi/commandProvider.ts";
@@ -77,19 +77,19 @@ export class Container extends pulumi.ComponentResource {
       announceStart = resolve;
     });
     const children = declaredLater(this, async () => {
-      const scene = await sceneOf({ component: this, name, inputs, opts });
-      await pullImage(scene);
-      const volumes = await keepVolumes(scene);
-      const wasCutOff = await reconnect(scene, args.restartOnReconnect);
-      await warnIfPruned(scene);
-      const declared = await declareContainer(scene, volumes);
-      await refuseMissing(scene, declared.container);
+      const context = await containerContextOf({ component: this, name, inputs, opts });
+      await pullImage(context);
+      const volumes = await keepVolumes(context);
+      const wasCutOff = await reconnect(context, args.restartOnReconnect);
+      await warnIfPruned(context);
+      const declared = await declareContainer(context, volumes);
+      await refuseMissing(context, declared.container);
       announceStart(declared.container);
-      await removeHolder(scene, volumes.record);
-      const ready = await becomeReady(scene, args, declared, wasCutOff);
+      await removeHolder(context, volumes.record);
+      const ready = await becomeReady(context, args, declared, wasCutOff);
 
       const { container } = declared;
-      return { scene, container, id: gated(args.job ? succeeded(container) : container.id, ready) };
+      return { context, container, id: gated(args.job ? succeeded(container) : container.id, ready) };
     });
 
     this.started = Promise.race([announcedStart, children.then(({ container }) => container)]);
@@ -100,11 +100,11 @@ export class Container extends pulumi.ComponentResource {
       pulumi.output(children.then((made) => gated(value(made), made.id))) as pulumi.Output<T>;
     this.containerId = onceReady(({ id }) => id);
     this.containerName = onceReady(({ container }) => container.name);
-    this.address = onceReady(({ scene, container }) => addressOf(scene, container, args.network));
+    this.address = onceReady(({ context, container }) => addressOf(context, container, args.network));
     this.hostname = onceReady(({ container }) =>
       pulumi.all([args.hostname, container.hostname]).apply(([given, found]) => given || found),
     );
-    this.hostPorts = onceReady(({ scene, container }) => hostPortsOf(scene, container));
+    this.hostPorts = onceReady(({ context, container }) => hostPortsOf(context, container));
     const { containerId, containerName, address, hostname, hostPorts } = this;
     const outputs = children.then(() => ({ containerId, containerName, address, hostname, hostPorts }));
     // The outputs report a refusal. The SDK would repeat it here, with a stack trace.

@@ -3,8 +3,8 @@ import * as pulumi from "@pulumi/pulumi";
 import type { SshHost } from "./host-script/HostScript.ts";
 import { sshOptionsOf } from "./host-script/sshOptionsOf.ts";
 import { childOptions, componentOptions } from "./lib/pulumi/childOptions.ts";
+import { engineChainKey, lastInChain } from "./lib/pulumi/dependencyChain.ts";
 import { providerHosts } from "./lib/pulumi/engineShell.ts";
-import { engineTurnKey, previousAt } from "./lib/pulumi/turns.ts";
 
 export interface RemoteEngineArgs {
   /**
@@ -60,7 +60,7 @@ export class RemoteEngine extends pulumi.ComponentResource {
       childOptions(opts, {
         parent: this,
         // A restart would interrupt what uses the engine.
-        dependsOn: previousAt(engineTurnKey(args.host)),
+        dependsOn: lastInChain(engineChainKey(args.host)),
         // After a move the old provider is still needed, to delete resources on the old host. A new port or user is not a move.
         ...(!resource && { replacementTrigger: machine }),
       }),

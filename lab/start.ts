@@ -18,7 +18,7 @@ import { readOutputs } from "./operate/state/outputs.ts";
 import { hasStack, makeStack } from "./operate/state/pulumi.ts";
 import { refuseBrokenSettings } from "./operate/state/settingsFile.ts";
 import { up } from "./operate/state/up.ts";
-import type { Result } from "./verify/checks/verify.ts";
+import type { CheckResult } from "./verify/checks/verify.ts";
 import type { Outputs } from "./verify/declared/outputs.ts";
 import { inspect } from "./verify/inspect/inspect.ts";
 import { setUpFor } from "./workstation.ts";
@@ -69,7 +69,7 @@ async function confirmDataLoss(environment: string): Promise<void> {
 async function show(
   environment: string,
   outputs: Outputs,
-  results: readonly Result[],
+  results: readonly CheckResult[],
   isVerbose: boolean,
 ): Promise<number> {
   const what = isVerbose

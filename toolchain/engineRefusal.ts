@@ -1,5 +1,5 @@
 /** Why an engine that runs refuses the docker command, and how to fix it. */
-export interface Refusal {
+export interface EngineRefusal {
   readonly what: string;
   readonly fix: string;
 }
@@ -8,7 +8,7 @@ export interface Refusal {
  * Interprets the docker command's error output; undefined if it only says that no engine answers. `apiVersion` is the
  * command's DOCKER_API_VERSION.
  */
-export function engineRefusal(said: string, apiVersion: string | undefined): Refusal | undefined {
+export function engineRefusal(said: string, apiVersion: string | undefined): EngineRefusal | undefined {
   const [line] = said.split("\n").flatMap((each) => /client version .*|page not found/i.exec(each)?.[0] ?? []);
   if (apiVersion && line) {
     return {

@@ -6,8 +6,8 @@ import { readScript } from "../host-script/scriptText.ts";
 import { isAddress } from "../lib/cidr.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
+import { appendToChain, engineChainKey } from "../lib/pulumi/dependencyChain.ts";
 import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
-import { engineTurnKey, takeTurn } from "../lib/pulumi/turns.ts";
 import { socketProblem } from "../lib/util/dockerNames.ts";
 import { ownerOf } from "../lib/util/identity.ts";
 
@@ -127,7 +127,7 @@ export class ClusterStoreEngine extends pulumi.ComponentResource {
       childOptions(opts, { parent: this }),
     );
 
-    if (args.host.kind === "ssh") takeTurn(engineTurnKey(args.host), script.command);
+    if (args.host.kind === "ssh") appendToChain(engineChainKey(args.host), script.command);
 
     // The key makes the whole script secret, but its output is not.
     this.store = pulumi.unsecret(script.stdout);

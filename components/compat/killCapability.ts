@@ -1,13 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { ContainerContext } from "../container/context.ts";
 import { needsKill } from "../container/parts.ts";
-import type { Scene } from "../container/scene.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { quote } from "../lib/util/quote.ts";
 
 // Needed by: containers of the 0.1.0 releases before 42bc41b, which lack the capability KILL.
 
 /** The missing capability alone does not replace a container, because a replacement stops the container, which would kill its process. */
-export async function warnIfLacksKill({ old, component, inputs }: Scene): Promise<void> {
+export async function warnIfLacksKill({ old, component, inputs }: ContainerContext): Promise<void> {
   if (!old || inputs.removeVolumes || !needsKill(old.capabilities?.adds ?? [])) return;
   if (!(await valueIfKnown(inputs.capabilities))?.adds?.includes("CAP_KILL")) return;
   const advice = `Have it save its data, then recreate it: pulumi up --replace ${quote(old.urn)}`;

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
 import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
+import { type ContainerContext, survey } from "../container/context.ts";
 import { probedCommand, secondsOf } from "../container/healthProbes.ts";
 import { normal } from "../container/mounts.ts";
-import { type Scene, survey } from "../container/scene.ts";
 import { reportUnknown } from "../lib/pulumi/probing.ts";
 import { covers, isEmpty, sameItems } from "../lib/util/covers.ts";
 
@@ -12,7 +12,10 @@ import { covers, isEmpty, sameItems } from "../lib/util/covers.ts";
 type Values = Partial<pulumi.Unwrap<docker.ContainerArgs>>;
 
 /** The inputs that a container of an earlier release, which has no digests, was not made with. Undefined if the engine cannot tell. */
-export async function outdatedInputs({ engine, old, component }: Scene, wanted: Values): Promise<string[] | undefined> {
+export async function outdatedInputs(
+  { engine, old, component }: ContainerContext,
+  wanted: Values,
+): Promise<string[] | undefined> {
   if (!engine || !old) return undefined;
   const unread = (error: Error) =>
     reportUnknown(`cannot compare containers with the program: ${error.message}`, component);

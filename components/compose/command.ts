@@ -39,13 +39,13 @@ export interface ComposeCall {
   readonly override?: string;
 }
 
-export interface Printed {
+export interface ComposeOutput {
   readonly json: string;
   readonly warnings: readonly string[];
 }
 
 /** Runs `compose config`, which needs no engine. Throws Compose's own message if Compose refuses the files. */
-export function composeConfig({ command, options, folder, variables, override }: ComposeCall): Printed {
+export function composeConfig({ command, options, folder, variables, override }: ComposeCall): ComposeOutput {
   const [program = "", ...words] = command;
   const lastFile = override === undefined ? [] : ["--file", "-"];
   const result = spawnSync(program, [...words, ...options, ...lastFile, "config", "--format", "json"], {

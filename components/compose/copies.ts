@@ -6,7 +6,7 @@ import { isWithin, type MountedFiles, mountedPaths, pathInProject } from "./moun
 import type { Project } from "./readProject.ts";
 
 /** The copies of a project's mounted files on a host. */
-export interface Copies {
+export interface HostFileCopies {
   /** The path on the host for the source of a mount. */
   sourceOnHost(source: string): pulumi.Input<string>;
   /** A value that changes with the files that a service mounts; undefined if the service mounts no copy. */
@@ -20,7 +20,7 @@ export function declareCopies(
   { mounts, files }: MountedFiles,
   host: SshHost,
   opts: pulumi.CustomResourceOptions,
-): Copies {
+): HostFileCopies {
   const script = new HostScript(
     name,
     {

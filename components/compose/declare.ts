@@ -8,9 +8,9 @@ import type { Engine } from "../lib/pulumi/engine.ts";
 import { labelList } from "../lib/pulumi/labels.ts";
 import { unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { containerArgs, type ServiceResources } from "./containerArgs.ts";
-import { type Copies, declareCopies } from "./copies.ts";
+import { declareCopies, type HostFileCopies } from "./copies.ts";
 import { projectImages } from "./images.ts";
-import type { Dependency, Model, Service } from "./model.ts";
+import type { ComposeModel, Dependency, Service } from "./model.ts";
 import type { Preflight } from "./preflight.ts";
 import { containerResource, hostSuffix, recordName } from "./record.ts";
 import { containerNames, runningServices } from "./services.ts";
@@ -30,12 +30,12 @@ export class ProjectResources {
   private readonly component: pulumi.Resource;
   private readonly name: string;
   private readonly placement: Placement;
-  private readonly model: Model;
+  private readonly model: ComposeModel;
   private readonly checked: Preflight;
   private readonly record: pulumi.Resource;
   private readonly imageOf: ReturnType<typeof projectImages>;
   private readonly networks: ReadonlyMap<string, pulumi.Input<string>>;
-  private readonly copies: ReadonlyMap<ComposeSite, Copies>;
+  private readonly copies: ReadonlyMap<ComposeSite, HostFileCopies>;
   private readonly volumes = new Map<string, pulumi.Input<string>>();
 
   /** `dependsOn` has the resources that come before the project. */
@@ -93,8 +93,8 @@ export class ProjectResources {
     return new BridgeNetwork(`${resource}${hostSuffix(site?.host)}`, args, this.optionsOn(site)).networkName;
   }
 
-  private declareFileCopies(): Map<ComposeSite, Copies> {
-    const copies = new Map<ComposeSite, Copies>();
+  private declareFileCopies(): Map<ComposeSite, HostFileCopies> {
+    const copies = new Map<ComposeSite, HostFileCopies>();
     for (const [site, { mounted }] of this.checked.sites) {
       if (!site.ssh || !mounted?.mounts.length) continue;
       const options = pulumi.mergeOptions(this.optionsOn(), { dependsOn: site.options.dependsOn });

@@ -2,9 +2,9 @@ import { isAnonymous } from "../container/mounts.ts";
 import type { Engine } from "../lib/pulumi/engine.ts";
 import { covers } from "../lib/util/covers.ts";
 import { COMPOSE_PROJECT, COMPOSE_SERVICE } from "../lib/util/dockerNames.ts";
-import type { Inspected } from "../lib/util/inspected.ts";
+import type { InspectedContainer } from "../lib/util/inspected.ts";
 import { word } from "../lib/util/quote.ts";
-import type { Model, Service } from "./model.ts";
+import type { ComposeModel, Service } from "./model.ts";
 import { namedVolumesOf, networkKeysOf } from "./services.ts";
 
 // What an engine must have, or must not have, before a project changes anything there.
@@ -15,7 +15,7 @@ const COMPOSE_HASH = "com.docker.compose.config-hash";
 /** The part of a project that is on one engine. */
 export interface OnEngine {
   readonly engine: Engine;
-  readonly model: Model;
+  readonly model: ComposeModel;
   readonly services: readonly (readonly [string, Service])[];
   /** The keys of the networks that are bridges of this engine. */
   readonly bridges: readonly string[];
@@ -55,7 +55,7 @@ async function composeProblems({ engine, model }: OnEngine): Promise<string[]> {
 }
 
 /** For each anonymous volume that the file does not name yet, the keys that would name it. */
-function anonymousVolumeLines({ Name, Config, Mounts }: Inspected, model: Model): string[] {
+function anonymousVolumeLines({ Name, Config, Mounts }: InspectedContainer, model: ComposeModel): string[] {
   const named = Object.values(model.volumes ?? {}).map(({ name }) => name);
   const service = Config.Labels?.[COMPOSE_SERVICE];
   return Mounts.flatMap(({ Name: volume = "", Destination }) => {

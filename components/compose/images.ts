@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type RegistryImage, ServiceImage } from "../ServiceImage.ts";
 import type { BuiltImage } from "../service-image/builtImage.ts";
-import type { Model, Service } from "./model.ts";
+import type { ComposeModel, Service } from "./model.ts";
 import { hostSuffix } from "./record.ts";
 import type { ComposeSite } from "./sites.ts";
 
@@ -12,7 +12,7 @@ interface ImagePlan {
 }
 
 /** A service may name the image that another service builds. Services with the same name and build share one image. */
-function planImage(model: Model, name: string, service: Service): ImagePlan {
+function planImage(model: ComposeModel, name: string, service: Service): ImagePlan {
   const isBuilderOf = ({ image, build }: Service) =>
     build !== undefined &&
     image === service.image &&
@@ -28,7 +28,12 @@ function planImage(model: Model, name: string, service: Service): ImagePlan {
 }
 
 /** Returns a function that gives the id of a service's image on a site. It declares each image once, at its first use. */
-export function projectImages(component: pulumi.Resource, name: string, model: Model, dependsOn: pulumi.Resource) {
+export function projectImages(
+  component: pulumi.Resource,
+  name: string,
+  model: ComposeModel,
+  dependsOn: pulumi.Resource,
+) {
   const ids = new Map<string, pulumi.Output<string>>();
   const once = (resource: string, declare: (resource: string) => pulumi.Output<string>) => {
     const id = ids.get(resource) ?? declare(resource);

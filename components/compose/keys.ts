@@ -1,4 +1,4 @@
-import type { Model } from "./model.ts";
+import type { ComposeModel } from "./model.ts";
 
 // Which keys of a Compose file are supported. Every other key is refused, so a key of a later Compose cannot be ignored by accident.
 
@@ -8,13 +8,13 @@ const ANY = true;
 const EACH = "*";
 
 /** The supported keys of a map, or of the maps in a list. */
-export interface Keys {
-  readonly [key: string]: Keys | typeof ANY;
+export interface SupportedKeys {
+  readonly [key: string]: SupportedKeys | typeof ANY;
 }
 
-const plain = (...keys: readonly string[]): Keys => Object.fromEntries(keys.map((key) => [key, ANY]));
+const plain = (...keys: readonly string[]): SupportedKeys => Object.fromEntries(keys.map((key) => [key, ANY]));
 
-const SERVICE: Keys = {
+const SERVICE: SupportedKeys = {
   ...plain("cap_add", "cap_drop", "command", "container_name", "cpu_shares", "cpus", "cpuset", "dns", "dns_opt"),
   ...plain("dns_search", "domainname", "entrypoint", "environment", "expose", "extra_hosts", "group_add", "hostname"),
   ...plain("image", "init", "ipc", "labels", "links", "mem_limit", "mem_reservation", "network_mode", "pid"),
@@ -45,7 +45,7 @@ const SERVICE: Keys = {
   },
 };
 
-export const SUPPORTED: Keys = {
+export const SUPPORTED: SupportedKeys = {
   name: ANY,
   services: { [EACH]: SERVICE },
   networks: {
@@ -78,13 +78,13 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
 const USUAL_ADVICE = "Remove the key, or run this part with Compose";
 
 /** A problem for each key that is not supported. */
-export const unsupportedKeys = (model: Model): string[] =>
+export const unsupportedKeys = (model: ComposeModel): string[] =>
   unknownPaths(model, SUPPORTED, []).map((path) => {
     const advice = ADVICE.find(([pattern]) => pattern.test(path))?.[1] ?? USUAL_ADVICE;
     return `${path}: not supported. ${advice}`;
   });
 
-function unknownPaths(value: unknown, keys: Keys, path: readonly string[]): string[] {
+function unknownPaths(value: unknown, keys: SupportedKeys, path: readonly string[]): string[] {
   if (Array.isArray(value)) return [...new Set(value.flatMap((item) => unknownPaths(item, keys, path)))];
   if (typeof value !== "object" || value === null) return [];
   return Object.entries(value).flatMap(([key, inner]) => {

@@ -4,7 +4,7 @@ type Strings = Readonly<Record<string, string>>;
 /** Compose prints some numbers as strings. */
 export type Numeric = number | string;
 
-export interface Model {
+export interface ComposeModel {
   readonly name: string;
   readonly services: Readonly<Record<string, Service>>;
   readonly networks?: Readonly<Record<string, Network>>;

@@ -2,7 +2,7 @@ import { existsSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { type ComposeCall, type ComposeCommand, ComposeError, composeConfig } from "./command.ts";
 import { unsupportedKeys } from "./keys.ts";
-import type { Model } from "./model.ts";
+import type { ComposeModel } from "./model.ts";
 import { type Bind, type ServiceFiles, serviceFiles } from "./serviceFiles.ts";
 import { replicasOf, runningServices } from "./services.ts";
 import { unsupportedValues } from "./values.ts";
@@ -35,7 +35,7 @@ export interface ComposeSource {
 
 /** A Compose project in which everything is supported. */
 export interface Project {
-  readonly model: Model;
+  readonly model: ComposeModel;
   /** The folder of the first file. */
   readonly folder: string;
   /** True if the source gives the project's name. */
@@ -59,7 +59,7 @@ export function readProject(source: ComposeSource, command: ComposeCommand, base
   ];
   const call: ComposeCall = { command, options, folder };
   const { json, warnings } = composeConfig(call);
-  const model: Model = { services: {}, ...JSON.parse(json) };
+  const model: ComposeModel = { services: {}, ...JSON.parse(json) };
   refuse(sizeProblems(model));
   refuse([...unsetVariables(call, warnings), ...unsupportedKeys(model)]);
 
@@ -94,7 +94,7 @@ function regularFile(argument: string, path: string): string {
   return path;
 }
 
-function sizeProblems(model: Model): string[] {
+function sizeProblems(model: ComposeModel): string[] {
   const count = runningServices(model).reduce((sum, [, service]) => sum + replicasOf(service), 0);
   if (count <= MOST_CONTAINERS) return [];
   return [

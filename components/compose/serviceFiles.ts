@@ -2,7 +2,7 @@ import { isUtf8 } from "node:buffer";
 import { readFileSync, statSync } from "node:fs";
 import { posix } from "node:path";
 import type { ContainerFile } from "../container/parts.ts";
-import type { FileSource, Model, Service } from "./model.ts";
+import type { ComposeModel, FileSource, Service } from "./model.ts";
 import { MIB } from "./services.ts";
 
 // The secrets and configs of a service. Their text is written into the container, so it needs no file on the engine's host, and a new
@@ -27,7 +27,7 @@ const MOST_WRITTEN_BYTES = MIB;
 
 /** `variables` has the values of the variables that secrets and configs name. */
 export function serviceFiles(
-  model: Model,
+  model: ComposeModel,
   service: Service,
   variables: Readonly<Record<string, string>>,
 ): ServiceFiles {

@@ -1,26 +1,26 @@
-import type { Dependency, Model, Port, Service } from "./model.ts";
+import type { ComposeModel, Dependency, Port, Service } from "./model.ts";
 
 // What follows from the services of a model, by Compose's rules.
 
 export const replicasOf = ({ scale, deploy }: Service): number => scale ?? deploy?.replicas ?? 1;
 
 /** The services that have containers, with their names. */
-export const runningServices = ({ services }: Model): [string, Service][] =>
+export const runningServices = ({ services }: ComposeModel): [string, Service][] =>
   Object.entries(services).filter(([, service]) => replicasOf(service) > 0);
 
 /** The names of a service's containers on their engine. */
-export const containerNames = (model: Model, name: string, service: Service): string[] =>
+export const containerNames = (model: ComposeModel, name: string, service: Service): string[] =>
   Array.from(
     { length: replicasOf(service) },
     (_, index) => service.container_name ?? `${model.name}-${name}-${index + 1}`,
   );
 
 /** Whether another service waits for this service with this condition. */
-export const isAwaitedAs = (model: Model, name: string, condition: Dependency["condition"]): boolean =>
+export const isAwaitedAs = (model: ComposeModel, name: string, condition: Dependency["condition"]): boolean =>
   runningServices(model).some(([, { depends_on }]) => depends_on?.[name]?.condition === condition);
 
 /** A service is a job if another service waits for its end. */
-export const isJob = (model: Model, name: string): boolean =>
+export const isJob = (model: ComposeModel, name: string): boolean =>
   isAwaitedAs(model, name, "service_completed_successfully");
 
 /** The engine discards the ports of a container on the host's network. */
@@ -34,7 +34,7 @@ export const NAMESPACE_KEYS = ["network_mode", "pid", "ipc"] as const;
 export const joinedService = (mode: string | undefined): string | undefined => /^service:(.+)$/.exec(mode ?? "")?.[1];
 
 /** The service whose network namespace a service has: usually that service itself. Compose refuses a circle. */
-export function networkOwnerOf(model: Model, name: string): string {
+export function networkOwnerOf(model: ComposeModel, name: string): string {
   const joined = joinedService(model.services[name]?.network_mode);
   return joined === undefined ? name : networkOwnerOf(model, joined);
 }
@@ -73,7 +73,7 @@ export const sizesOf = ({ mem_limit, mem_reservation, shm_size, deploy }: Servic
 export const MIB = 2 ** 20;
 
 /** The names on the engine of the named volumes that a service mounts, by their keys. */
-export const namedVolumesOf = (model: Model, { volumes = [] }: Service): Map<string, string> =>
+export const namedVolumesOf = (model: ComposeModel, { volumes = [] }: Service): Map<string, string> =>
   new Map(
     volumes.flatMap(({ type, source }) =>
       type === "volume" && source !== undefined ? [[source, model.volumes?.[source]?.name ?? source]] : [],

@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { SshHost } from "../host-script/host.ts";
-import type { Model, Network } from "./model.ts";
+import type { ComposeModel, Network } from "./model.ts";
 import type { Project } from "./readProject.ts";
 import { networkKeysOf, runningServices } from "./services.ts";
 
@@ -35,7 +35,7 @@ export interface Placement {
 }
 
 /** The places of the services on each network that has any, by the network's key. */
-export function placesByNetwork<Place>(model: Model, placeOf: (service: string) => Place): Map<string, Place[]> {
+export function placesByNetwork<Place>(model: ComposeModel, placeOf: (service: string) => Place): Map<string, Place[]> {
   const places = new Map<string, Place[]>();
   for (const [name, service] of runningServices(model)) {
     for (const key of networkKeysOf(service))

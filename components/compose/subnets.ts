@@ -1,8 +1,8 @@
-import type { Blocks } from "../network/pools.ts";
+import type { NetworkSubnets } from "../network/pools.ts";
 import type { Network } from "./model.ts";
 
 /** The subnets of a network, as `BridgeNetwork` takes them. */
-export function blocksOf({ ipam }: Network): Blocks {
+export function blocksOf({ ipam }: Network): NetworkSubnets {
   const pools = ipam?.config ?? [];
   const ipv4 = pools.find(({ subnet }) => !subnet?.includes(":"));
   const ipv6 = pools.find(({ subnet }) => subnet?.includes(":"));

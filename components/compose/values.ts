@@ -3,7 +3,7 @@ import { isAbsolute, resolve } from "node:path";
 import { healthcheckProblem } from "../container/healthProbes.ts";
 import { repeated } from "../lib/util/lists.ts";
 import { poolProblem } from "../network/pools.ts";
-import type { Model, Network, Service } from "./model.ts";
+import type { ComposeModel, Network, Service } from "./model.ts";
 import {
   extraHostsOf,
   isHealthcheckOff,
@@ -20,7 +20,7 @@ import { blocksOf } from "./subnets.ts";
 
 // The values of supported keys that cannot be given Compose's meaning. Each problem begins with its key.
 
-export function unsupportedValues(model: Model): string[] {
+export function unsupportedValues(model: ComposeModel): string[] {
   const ofServices = runningServices(model).flatMap(([name, service]) =>
     RULES.flatMap((rule) => rule(service, name, model)).map((problem) => `services.${name}.${problem}`),
   );
@@ -30,7 +30,7 @@ export function unsupportedValues(model: Model): string[] {
   return [...ofServices, ...ofNetworks];
 }
 
-type Rule = (service: Service, name: string, model: Model) => string[];
+type Rule = (service: Service, name: string, model: ComposeModel) => string[];
 
 const imageProblems: Rule = ({ build, platform, pull_policy = "missing" }) => {
   const problems: string[] = [];

@@ -1,5 +1,5 @@
 import { type ComposeCall, ComposeError, composeConfig } from "./command.ts";
-import type { Model } from "./model.ts";
+import type { ComposeModel } from "./model.ts";
 
 // Compose takes a variable that is not set for an empty string, and only warns. An empty password or path must not reach a container.
 
@@ -44,7 +44,10 @@ function markedPaths(value: unknown, path: readonly string[]): string[] {
 const LOOKUP_KEY = "x-dockernet-variables";
 
 /** The values of the variables that secrets and configs name. Compose looks them up, because they may be in an env file. */
-export function variablesOfFiles(call: ComposeCall, { secrets = {}, configs = {} }: Model): Record<string, string> {
+export function variablesOfFiles(
+  call: ComposeCall,
+  { secrets = {}, configs = {} }: ComposeModel,
+): Record<string, string> {
   const sources = [...Object.values(secrets), ...Object.values(configs)];
   const names = sources.flatMap(({ environment }) => environment ?? []).filter((name) => /^[A-Za-z_]\w*$/.test(name));
   if (names.length === 0) return {};

@@ -4,34 +4,38 @@ import type { Engine } from "../lib/pulumi/engine.ts";
 import { recordedOfType } from "../lib/pulumi/recorded.ts";
 import { perRun, refusal } from "../lib/pulumi/sdk.ts";
 import { LAB_LABEL } from "../lib/util/identity.ts";
-import type { Inspected } from "../lib/util/inspected.ts";
+import type { InspectedContainer } from "../lib/util/inspected.ts";
 import { quote } from "../lib/util/quote.ts";
 import { childUrn, nameIn, parentUrn, typeIn } from "../lib/util/urn.ts";
-import { anonymous, declared, isCovered, type Mounts, mountsOf, normal, type Volume } from "./mounts.ts";
 import {
   COMPONENT_TYPE,
   COMPONENT_TYPES,
   CONTAINER_TYPE,
+  type ContainerContext,
   type RecordedContainer,
   recordedContainers,
-  type Scene,
   survey,
-} from "./scene.ts";
+} from "./context.ts";
+import { anonymous, declared, isCovered, type Mounts, mountsOf, normal, type Volume } from "./mounts.ts";
 import { recordedStep, repair } from "./steps.ts";
 
 // Containers whose anonymous volumes are not in the state yet: those of earlier releases, foreign containers (takeOver.ts), and
 // those that have had `removeVolumes`.
 
 /** The volumes that the component's container has, or had. Without a record, it stops the run unless it can name them all. */
-export async function adopted(scene: Scene, hasRecord: boolean, wanted: Mounts | undefined): Promise<Volume[]> {
-  const { engine, old, component, name } = scene;
+export async function adopted(
+  context: ContainerContext,
+  hasRecord: boolean,
+  wanted: Mounts | undefined,
+): Promise<Volume[]> {
+  const { engine, old, component, name } = context;
   const recorded = anonymous(old?.mounts ?? [], old);
   const isComplete = hasRecord && !old?.removeVolumes;
   try {
     const found = old && engine && (await survey(engine, old.id));
     if (found) return anonymous(mountsOf(found), old);
     if (hasRecord || !engine) return recorded;
-    const held = (await holderOf(scene))?.Config.Labels?.["dockernet.volumes"];
+    const held = (await holderOf(context))?.Config.Labels?.["dockernet.volumes"];
     if (held !== undefined) return anonymous(JSON.parse(held), old);
     if (!old || !wanted) return recorded;
     const image = await engine.image(`${old.image}`);
@@ -55,7 +59,7 @@ export async function adopted(scene: Scene, hasRecord: boolean, wanted: Mounts |
 const recordedComponents = perRun(async () => new Set((await recordedOfType(COMPONENT_TYPE)).map(({ urn }) => urn)));
 
 /** The stopped container in which a failed update of release 42bc41b has left the volumes. */
-async function holderOf({ engine, urns, old }: Scene): Promise<Inspected | undefined> {
+async function holderOf({ engine, urns, old }: ContainerContext): Promise<InspectedContainer | undefined> {
   const components = await recordedComponents();
   const home = urns.find((urn) => components.has(urn));
   const urn = old?.urn ?? (home && childUrn(home, CONTAINER_TYPE, nameIn(home)));
@@ -65,9 +69,9 @@ async function holderOf({ engine, urns, old }: Scene): Promise<Inspected | undef
 }
 
 /** The step `holder`, which removes that container once its volumes are recorded. `--volumes` deletes only those that its image has added. */
-export async function removeHolder(scene: Scene, record: pulumi.Resource | undefined): Promise<void> {
-  const holder = record && !(await recordedStep(scene, "ready")) && (await holderOf(scene));
-  await repair(scene, "holder", holder ? [`docker rm --volumes ${quote(holder.Id)}`] : [], record);
+export async function removeHolder(context: ContainerContext, record: pulumi.Resource | undefined): Promise<void> {
+  const holder = record && !(await recordedStep(context, "ready")) && (await holderOf(context));
+  await repair(context, "holder", holder ? [`docker rm --volumes ${quote(holder.Id)}`] : [], record);
 }
 
 const inTwoUpdates = ({ name }: RecordedContainer): string =>
@@ -102,7 +106,7 @@ export async function volumesAtStake(
  * The provider removes a container as the state says, which for earlier releases is: kill it, and delete its anonymous volumes. It also
  * removes those that depend on it, and the program cannot read which they are. The labs keep no data in such volumes.
  */
-export async function replacementProblem({ engine, old, inputs }: Scene): Promise<string | undefined> {
+export async function replacementProblem({ engine, old, inputs }: ContainerContext): Promise<string | undefined> {
   if (!old || !engine || (inputs.removeVolumes && old.labels?.some(({ label }) => label === LAB_LABEL)))
     return undefined;
   const others = (await unprotected()).filter(({ id }) => id !== old.id);

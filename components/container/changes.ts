@@ -4,7 +4,7 @@ import { outdatedInputs } from "../compat/unlabelledContainer.ts";
 import { unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { covers, isEmpty } from "../lib/util/covers.ts";
 import { DIGESTS_LABEL, digest } from "../lib/util/digest.ts";
-import type { Scene } from "./scene.ts";
+import type { ContainerContext } from "./context.ts";
 import { recordedStep } from "./steps.ts";
 
 // The provider's comparison of some inputs would replace an up-to-date container, or miss a change. So a container has a label with
@@ -57,10 +57,10 @@ export function digestsOf(values: Values): URLSearchParams {
 }
 
 /** The digests in a container's label; undefined for a foreign container, and for a container of a 0.1.0 release. */
-export const labelledDigests = (container: Scene["old"]): string | undefined =>
+export const labelledDigests = (container: ContainerContext["old"]): string | undefined =>
   container?.labels?.find(({ label }) => label === DIGESTS_LABEL)?.value;
 
-export interface Changes {
+export interface ChangeDetection {
   /** The value of the label, for a new container. */
   readonly digests: pulumi.Output<string>;
   readonly ignoreChanges: readonly string[];
@@ -72,17 +72,17 @@ export interface Changes {
 
 /** Compares the inputs with those of the existing container. `ignored` are those whose changes the program ignores. */
 export async function findChanges(
-  scene: Scene,
+  context: ContainerContext,
   inputs: docker.ContainerArgs,
   ignored: readonly string[],
-): Promise<Changes> {
-  const { old } = scene;
-  const tracked = { ...inputs, ...Object.fromEntries(STICKY_ARGUMENTS.map((key) => [key, scene.inputs[key]])) };
+): Promise<ChangeDetection> {
+  const { old } = context;
+  const tracked = { ...inputs, ...Object.fromEntries(STICKY_ARGUMENTS.map((key) => [key, context.inputs[key]])) };
   const entries = await Promise.all(TRACKED.map((key) => valueIfKnown([key, tracked[key]] as const)));
   const values: Values = Object.fromEntries(entries.filter((entry) => entry !== undefined));
   const wanted = digestsOf(values);
   const labelled = labelledDigests(old);
-  const unlabelled = labelled === undefined ? await formerDigests(scene, values) : undefined;
+  const unlabelled = labelled === undefined ? await formerDigests(context, values) : undefined;
   const had = new URLSearchParams(labelled ?? unlabelled ?? wanted);
 
   const isIgnored = (key: string) => ignored.some((path) => path === "*" || path.split(/[.[]/)[0] === key);
@@ -102,9 +102,9 @@ export async function findChanges(
   };
 }
 
-async function formerDigests(scene: Scene, values: Values): Promise<string | undefined> {
-  const kept = (await recordedStep(scene, "ready"))?.environment?.DIGESTS;
-  const outdated = kept === undefined && (await outdatedInputs(scene, values));
+async function formerDigests(context: ContainerContext, values: Values): Promise<string | undefined> {
+  const kept = (await recordedStep(context, "ready"))?.environment?.DIGESTS;
+  const outdated = kept === undefined && (await outdatedInputs(context, values));
   if (!outdated) return kept;
   const digests = digestsOf(values);
   for (const key of outdated) digests.set(key, "other");

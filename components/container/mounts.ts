@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
-import type { Inspected } from "../lib/util/inspected.ts";
+import type { InspectedContainer } from "../lib/util/inspected.ts";
 
 /** An anonymous volume. */
 export interface Volume {
@@ -34,7 +34,7 @@ export const mounted = (all: readonly Volume[], wanted: Mounts): Volume[] =>
 
 type Mounted = readonly { readonly source?: string; readonly target: string }[];
 
-export const mountsOf = (found: Inspected | undefined): Mounted =>
+export const mountsOf = (found: InspectedContainer | undefined): Mounted =>
   (found?.Mounts ?? []).map(({ Name, Destination }) => ({ source: Name, target: Destination }));
 
 /** Whether a volume has a name that the engine has chosen. */

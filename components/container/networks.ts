@@ -3,9 +3,9 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Engine } from "../lib/pulumi/engine.ts";
 import { probesOn, reportDrift, reportUnknown } from "../lib/pulumi/probing.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
-import type { Inspected } from "../lib/util/inspected.ts";
+import type { InspectedContainer } from "../lib/util/inspected.ts";
 import { word } from "../lib/util/quote.ts";
-import { type RecordedContainer, type Scene, survey } from "./scene.ts";
+import { type ContainerContext, type RecordedContainer, survey } from "./context.ts";
 import { repair } from "./steps.ts";
 
 type Membership = pulumi.Unwrap<docker.types.input.ContainerNetworksAdvanced>;
@@ -14,13 +14,13 @@ type Membership = pulumi.Unwrap<docker.types.input.ContainerNetworksAdvanced>;
  * The step `reconnect`, for a container that has lost a network: the provider does not see that, and could only replace it. This comes
  * before the provider's step, which starts a stopped container and would fail without its network. Returns whether it had lost one.
  */
-export async function reconnect(scene: Scene, restarts = false): Promise<boolean> {
-  const drift = await repairableDrift(scene, restarts);
-  await repair(scene, "reconnect", drift ? reconnection(drift.found, drift.lost, restarts) : []);
+export async function reconnect(context: ContainerContext, restarts = false): Promise<boolean> {
+  const drift = await repairableDrift(context, restarts);
+  await repair(context, "reconnect", drift ? reconnection(drift.found, drift.lost, restarts) : []);
   return drift !== undefined;
 }
 
-async function repairableDrift({ component, engine, old, inputs }: Scene, restarts: boolean) {
+async function repairableDrift({ component, engine, old, inputs }: ContainerContext, restarts: boolean) {
   if (!engine || !old || inputs.attach || !probesOn()) return undefined;
   const drift = await findDrift(engine, inputs, old).catch((error: Error) =>
     reportUnknown(`cannot tell whether containers are still on their networks: ${error.message}`, component),
@@ -70,8 +70,8 @@ async function findDrift(engine: Engine, inputs: docker.ContainerArgs, old: Reco
   return lost.length === 0 ? undefined : { found, lost, missing: lost.map(({ name }) => name).filter(isMissing) };
 }
 
-const isRunning = ({ State }: Inspected): boolean => ["running", "paused"].includes(State.Status);
-const networksOf = ({ NetworkSettings }: Inspected) => NetworkSettings.Networks ?? {};
+const isRunning = ({ State }: InspectedContainer): boolean => ["running", "paused"].includes(State.Status);
+const networksOf = ({ NetworkSettings }: InspectedContainer) => NetworkSettings.Networks ?? {};
 
 function placesOf({
   networkMode,
@@ -81,7 +81,7 @@ function placesOf({
   return networkMode === "bridge" || networkMode === "default" ? [{ name: "bridge" }] : [];
 }
 
-function reconnection(found: Inspected, lost: readonly Membership[], restarts: boolean): string[] {
+function reconnection(found: InspectedContainer, lost: readonly Membership[], restarts: boolean): string[] {
   const id = word(found.Id);
   const commands = lost.flatMap(({ name, aliases = [], ipv4Address }) => {
     const options = [...aliases.map((alias) => `--alias=${alias}`), ...(ipv4Address ? [`--ip=${ipv4Address}`] : [])];

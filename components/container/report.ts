@@ -1,4 +1,4 @@
-import type { Inspected } from "../lib/util/inspected.ts";
+import type { InspectedContainer } from "../lib/util/inspected.ts";
 import type { ContainerArgs } from "./args.ts";
 
 /** Number of lines of a container's output in a message. */
@@ -14,7 +14,7 @@ export const lastLines = (output: string): string =>
     .join("\n");
 
 export interface FailedStart {
-  readonly found: Pick<Inspected, "State">;
+  readonly found: Pick<InspectedContainer, "State">;
   /** Undefined if it cannot be read. */
   readonly output: string | undefined;
   readonly args: Partial<ContainerArgs>;

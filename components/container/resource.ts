@@ -5,9 +5,9 @@ import { connection, lateList, transformedLast } from "../lib/pulumi/sdk.ts";
 import { veto } from "../lib/pulumi/veto.ts";
 import { DIGESTS_LABEL } from "../lib/util/digest.ts";
 import { replacementProblem } from "./adoption.ts";
-import { type Changes, findChanges, labelledDigests, MISREAD } from "./changes.ts";
+import { type ChangeDetection, findChanges, labelledDigests, MISREAD } from "./changes.ts";
+import { type ContainerContext, warnIfRenamed } from "./context.ts";
 import { containerOptions } from "./options.ts";
-import { type Scene, warnIfRenamed } from "./scene.ts";
 import { recordedStep } from "./steps.ts";
 import {
   announceTakeOver,
@@ -24,9 +24,9 @@ import { type KeptVolumes, withVolumes } from "./volumes.ts";
 /** Inputs for new containers only, and one that the engine fills in. */
 const NEVER_COMPARED = ["mounts", "stopTimeout", "wait", "waitTimeout", "memorySwap"];
 
-export interface Declared {
+export interface DeclaredContainer {
   readonly container: docker.Container;
-  readonly unlabelled: Changes["unlabelled"];
+  readonly unlabelled: ChangeDetection["unlabelled"];
   /** True if an earlier release has made the existing container and found it ready. */
   readonly isUpgrade: boolean;
   /** True if this update takes a foreign container over, and leaves it as it is. */
@@ -34,12 +34,12 @@ export interface Declared {
 }
 
 /** The container itself. Its volumes and digests are added after the program's transformations, which may change inputs or ignore them. */
-export async function declareContainer(scene: Scene, volumes: KeptVolumes): Promise<Declared> {
-  const { component, name, inputs, opts, old, urns } = scene;
-  const takeOver = await takeOverOf(scene);
-  const isUpgrade = old !== undefined && labelledDigests(old) === undefined && !(await recordedStep(scene, "ready"));
-  if (!takeOver) await warnIfLacksKill(scene);
-  const refusal = veto(`${urns[0]}`, volumes.problem ?? (await creationProblem(scene, takeOver)));
+export async function declareContainer(context: ContainerContext, volumes: KeptVolumes): Promise<DeclaredContainer> {
+  const { component, name, inputs, opts, old, urns } = context;
+  const takeOver = await takeOverOf(context);
+  const isUpgrade = old !== undefined && labelledDigests(old) === undefined && !(await recordedStep(context, "ready"));
+  if (!takeOver) await warnIfLacksKill(context);
+  const refusal = veto(`${urns[0]}`, volumes.problem ?? (await creationProblem(context, takeOver)));
   // The engine cannot remove a reservation. Older states lack this property, and the provider's default would count as a change.
   const reservesMemory = inputs.memoryReservation !== undefined || Boolean(old?.memoryReservation);
   const options = pulumi.mergeOptions(containerOptions(component, opts), {
@@ -52,13 +52,13 @@ export async function declareContainer(scene: Scene, volumes: KeptVolumes): Prom
     ...(inputs.attach && { additionalSecretOutputs: ["containerLogs"] }),
   });
 
-  let changes: Promise<Changes> | undefined;
+  let changes: Promise<ChangeDetection> | undefined;
   let isTakenOver = false;
-  const compare = async (given: docker.ContainerArgs, opts: pulumi.CustomResourceOptions): Promise<Changes> => {
-    const arriving = await arrivingContainer(scene, opts);
-    if (!arriving) return findChanges(scene, given, opts.ignoreChanges ?? []);
+  const compare = async (given: docker.ContainerArgs, opts: pulumi.CustomResourceOptions): Promise<ChangeDetection> => {
+    const arriving = await arrivingContainer(context, opts);
+    if (!arriving) return findChanges(context, given, opts.ignoreChanges ?? []);
     isTakenOver = true;
-    await announceTakeOver(scene);
+    await announceTakeOver(context);
     return leftAsItIs(arriving, given);
   };
   const complete: pulumi.ResourceTransformation = ({ props, opts }) => {
@@ -82,15 +82,15 @@ export async function declareContainer(scene: Scene, volumes: KeptVolumes): Prom
   };
   const container = transformedLast(component, complete, () => new docker.Container(name, inputs, options));
   const unlabelled = (await changes)?.unlabelled;
-  if (takeOver === "record") await refuseEarlyReplacement(scene, container);
+  if (takeOver === "record") await refuseEarlyReplacement(context, container);
   return { container, unlabelled, isUpgrade, isTakenOver };
 }
 
 /** Why Pulumi must not create or replace the container in this update. */
-async function creationProblem(scene: Scene, takeOver: TakeOver): Promise<string | undefined> {
+async function creationProblem(context: ContainerContext, takeOver: TakeOver): Promise<string | undefined> {
   if (takeOver === "record") return undefined;
-  const lostData = takeOver === "replace" ? await forgottenMount(scene) : await plainPredecessor(scene);
+  const lostData = takeOver === "replace" ? await forgottenMount(context) : await plainPredecessor(context);
   if (lostData !== undefined) return lostData;
-  await warnIfRenamed(scene);
-  return replacementProblem(scene);
+  await warnIfRenamed(context);
+  return replacementProblem(context);
 }

@@ -4,16 +4,16 @@ import { bareScript } from "../host-script/scriptText.ts";
 import { commandOptions } from "../lib/pulumi/commandProvider.ts";
 import { recordedChild } from "../lib/pulumi/recorded.ts";
 import { transformedLast, valueIfKnown } from "../lib/pulumi/sdk.ts";
-import type { Scene } from "./scene.ts";
+import type { ContainerContext } from "./context.ts";
 
 // The steps before and after a container's own. Each is named after the component, with a suffix.
 
-export const recordedStep = ({ urns }: Pick<Scene, "urns">, suffix: string) =>
+export const recordedStep = ({ urns }: Pick<ContainerContext, "urns">, suffix: string) =>
   recordedChild<pulumi.Unwrap<local.CommandArgs>>(urns, "command:local:Command", `-${suffix}`);
 
 /** Declares a step. Transformations may change its options, but not its inputs: programs use them to add inputs to the container. */
 export function step<Args extends object, Made>(
-  { component, name, opts }: Scene,
+  { component, name, opts }: ContainerContext,
   suffix: string,
   Kind: new (name: string, args: Args, opts: pulumi.CustomResourceOptions) => Made,
   args: Args,
@@ -40,7 +40,7 @@ export function step<Args extends object, Made>(
 }
 
 /** For an input that says how to reach the engine. */
-const asSecretAsEngine = <T>({ engine }: Scene, value: T): pulumi.Input<T> =>
+const asSecretAsEngine = <T>({ engine }: ContainerContext, value: T): pulumi.Input<T> =>
   engine?.shell.isSecret ? (pulumi.secret(value) as pulumi.Input<T>) : value;
 
 const FUNCTIONS = bareScript(new URL("repair.sh", import.meta.url));
@@ -50,18 +50,18 @@ const FUNCTIONS = bareScript(new URL("repair.sh", import.meta.url));
  * It then stays, or the next update would not be unchanged.
  */
 export async function repair(
-  scene: Scene,
+  context: ContainerContext,
   suffix: string,
   commands: readonly string[],
-  dependsOn = scene.opts?.dependsOn,
+  dependsOn = context.opts?.dependsOn,
 ): Promise<void> {
-  const last = await recordedStep(scene, suffix);
+  const last = await recordedStep(context, suffix);
   if (commands.length === 0 && !last) return;
-  scene.isRepaired = true;
-  const { interpreter = [], environment = {} } = scene.engine?.shell ?? {};
+  context.isRepaired = true;
+  const { interpreter = [], environment = {} } = context.engine?.shell ?? {};
   const inputs = {
-    interpreter: asSecretAsEngine(scene, [...interpreter]),
-    environment: asSecretAsEngine(scene, environment),
+    interpreter: asSecretAsEngine(context, [...interpreter]),
+    environment: asSecretAsEngine(context, environment),
     // The number makes an update of a repair that has been made before.
     create: `sh -s ${suffix} ${Number(last?.create?.split(" ").at(-1) ?? 0) + 1}`,
     stdin: [FUNCTIONS, ...commands].join("\n"),
@@ -69,7 +69,7 @@ export async function repair(
   };
   const made =
     commands.length > 0
-      ? step(scene, suffix, local.Command, inputs, { dependsOn })
-      : step(scene, suffix, local.Command, {}, { ignoreChanges: Object.keys(inputs) });
+      ? step(context, suffix, local.Command, inputs, { dependsOn })
+      : step(context, suffix, local.Command, {}, { ignoreChanges: Object.keys(inputs) });
   await valueIfKnown(made.urn);
 }

@@ -4,16 +4,16 @@ import { recordedUnderAlias } from "../lib/pulumi/plainAliases.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { refuseInPreviewIfReplaced } from "../lib/pulumi/veto.ts";
 import { nameIn, parentUrn, typeIn } from "../lib/util/urn.ts";
-import { type Changes, labelledDigests } from "./changes.ts";
-import { anonymous, isCovered, type Mounts, mounted, mountsOf, normal } from "./mounts.ts";
+import { type ChangeDetection, labelledDigests } from "./changes.ts";
 import {
   COMPONENT_TYPES,
   CONTAINER_TYPE,
+  type ContainerContext,
   type RecordedContainer,
   recordedContainers,
-  type Scene,
   survey,
-} from "./scene.ts";
+} from "./context.ts";
+import { anonymous, isCovered, type Mounts, mounted, mountsOf, normal } from "./mounts.ts";
 import { recordedStep } from "./steps.ts";
 
 // A foreign container is one that no `Container` has created: a plain `docker.Container`, or an imported container. The provider removes
@@ -31,10 +31,10 @@ const REMOVAL_INPUTS = ["removeVolumes", "destroyGraceSeconds"];
 /** The update of a take-over that is due; undefined unless the component's container is foreign. */
 export type TakeOver = "record" | "replace" | undefined;
 
-export async function takeOverOf(scene: Scene): Promise<TakeOver> {
-  const { old, urns, inputs } = scene;
+export async function takeOverOf(context: ContainerContext): Promise<TakeOver> {
+  const { old, urns, inputs } = context;
   if (!old || labelledDigests(old) !== undefined) return undefined;
-  const ready = await recordedStep(scene, "ready");
+  const ready = await recordedStep(context, "ready");
   if (ready?.environment?.DIGESTS === FOREIGN_DIGESTS) {
     // An update that has excluded the container has left its state as it was.
     const isCorrected = typeof old.destroyGraceSeconds === "number" && !(old.removeVolumes && !inputs.removeVolumes);
@@ -55,17 +55,17 @@ const isImported = ({ removeVolumes }: RecordedContainer): boolean => typeof rem
  * the component's `docker.Container`, to which a transformation may have added `import` or an alias.
  */
 export async function arrivingContainer(
-  scene: Scene,
+  context: ContainerContext,
   opts: pulumi.CustomResourceOptions,
 ): Promise<Partial<RecordedContainer> | undefined> {
-  const { old, name, component } = scene;
-  if (old) return (await takeOverOf(scene)) === "record" ? old : undefined;
+  const { old, name, component } = context;
+  if (old) return (await takeOverOf(context)) === "record" ? old : undefined;
   if (opts.import !== undefined) return {};
   return recordedUnderAlias(CONTAINER_TYPE, opts.aliases, { name, type: CONTAINER_TYPE, parent: component });
 }
 
 /** How the first update of a take-over leaves the container as it is. `given` are the inputs that the program wants. */
-export function leftAsItIs(arriving: Partial<RecordedContainer>, given: docker.ContainerArgs): Changes {
+export function leftAsItIs(arriving: Partial<RecordedContainer>, given: docker.ContainerArgs): ChangeDetection {
   // An import reads no variables, and the provider replaces a container without a list of them, unless it gets an empty list.
   const envs = arriving.envs ? undefined : [];
   const changing = [...REMOVAL_INPUTS, ...(envs ? ["envs"] : [])];
@@ -74,14 +74,17 @@ export function leftAsItIs(arriving: Partial<RecordedContainer>, given: docker.C
   return { digests, unlabelled: digests, ignoreChanges, envs };
 }
 
-export const announceTakeOver = ({ component }: Scene): Promise<void> =>
+export const announceTakeOver = ({ component }: ContainerContext): Promise<void> =>
   pulumi.log.warn(
     `this update takes the existing container over, and leaves it as it is. The next up replaces the container to apply the arguments (${GUIDE})`,
     component,
   );
 
 /** The first update of a take-over must not replace the container. Only the replacement of a dependency leads to that. */
-export async function refuseEarlyReplacement({ engine, old }: Scene, container: docker.Container): Promise<void> {
+export async function refuseEarlyReplacement(
+  { engine, old }: ContainerContext,
+  container: docker.Container,
+): Promise<void> {
   // A preview with a refresh creates a container that is gone, which loses nothing.
   const isGone = engine && old && (await survey(engine, old.id)) === undefined;
   if (isGone) return;
@@ -93,7 +96,7 @@ export async function refuseEarlyReplacement({ engine, old }: Scene, container: 
 }
 
 /** Why the replacement of a foreign container would lack data: the state does not know the mounts of an imported container. */
-export async function forgottenMount({ engine, old, inputs }: Scene): Promise<string | undefined> {
+export async function forgottenMount({ engine, old, inputs }: ContainerContext): Promise<string | undefined> {
   const wanted: Mounts | undefined = await valueIfKnown({ volumes: inputs.volumes, tmpfs: inputs.tmpfs });
   if (!engine || !old || !wanted) return undefined;
   const found = await survey(engine, old.id);
@@ -113,11 +116,11 @@ export async function forgottenMount({ engine, old, inputs }: Scene): Promise<st
  * Why the component must not create a container: a plain container of this stack is probably meant. The creation would fail on the name,
  * or Pulumi would then delete the plain container with its volumes. An alias in `transforms`, which the component cannot see, ends here too.
  */
-export async function plainPredecessor(scene: Scene): Promise<string | undefined> {
-  const { engine, old, inputs, name } = scene;
+export async function plainPredecessor(context: ContainerContext): Promise<string | undefined> {
+  const { engine, old, inputs, name } = context;
   if (old || !engine) return undefined;
   const containerName = await valueIfKnown(inputs.name);
-  const hasBeenReady = (await recordedStep(scene, "ready")) !== undefined;
+  const hasBeenReady = (await recordedStep(context, "ready")) !== undefined;
   for (const plain of (await recordedContainers()).filter(isPlain)) {
     const hasContainerName = plain.name === containerName;
     const hasResourceName = nameIn(plain.urn) === name && !hasBeenReady;

@@ -7,8 +7,8 @@ import { unknown, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { listed } from "../lib/util/lists.ts";
 import { word } from "../lib/util/quote.ts";
 import { adopted } from "./adoption.ts";
+import type { ContainerContext } from "./context.ts";
 import { declared, isCovered, type Mounts, mounted, normal, type Volume } from "./mounts.ts";
-import type { Scene } from "./scene.ts";
 import { recordedStep, step } from "./steps.ts";
 import { takeOverOf } from "./takeOver.ts";
 
@@ -26,29 +26,29 @@ export interface KeptVolumes {
 }
 
 /** The step `image`: the provider would pull the image only while it creates the container, too late to see its volumes. */
-export async function pullImage(scene: Scene): Promise<void> {
-  const { image, removeVolumes } = scene.inputs;
+export async function pullImage(context: ContainerContext): Promise<void> {
+  const { image, removeVolumes } = context.inputs;
   if (removeVolumes || isImageId(image)) return;
-  const options = { dependsOn: scene.opts?.dependsOn, replaceWith: scene.opts?.replaceWith, protect: false };
-  await valueIfKnown(step(scene, "image", docker.RemoteImage, { name: image, keepLocally: true }, options).urn);
+  const options = { dependsOn: context.opts?.dependsOn, replaceWith: context.opts?.replaceWith, protect: false };
+  await valueIfKnown(step(context, "image", docker.RemoteImage, { name: image, keepLocally: true }, options).urn);
 }
 
 /** The step `volumes`, which only writes the record. The engine creates a volume when it is first mounted. */
-export async function keepVolumes(scene: Scene): Promise<KeptVolumes> {
-  const { inputs } = scene;
+export async function keepVolumes(context: ContainerContext): Promise<KeptVolumes> {
+  const { inputs } = context;
   if (inputs.removeVolumes) return { all: [] };
-  const last = (await recordedStep(scene, "volumes"))?.environment?.VOLUMES;
+  const last = (await recordedStep(context, "volumes"))?.environment?.VOLUMES;
   const [image, wanted] = await Promise.all([
     valueIfKnown(inputs.image),
     valueIfKnown({ volumes: inputs.volumes, tmpfs: inputs.tmpfs }),
   ]);
   // If a transformation has brought in a foreign container, the record was written before the container's volumes were known.
-  const isForeign = (await takeOverOf(scene)) !== undefined;
-  const existing = await adopted(scene, last !== undefined && !isForeign, wanted);
+  const isForeign = (await takeOverOf(context)) !== undefined;
+  const existing = await adopted(context, last !== undefined && !isForeign, wanted);
   const found = isForeign ? asDeclared(existing, wanted) : existing;
   const known: Volume[] = [...JSON.parse(last ?? "[]"), ...found];
   const byPath = new Map(known.map((each) => [each.target, each]));
-  const { paths, problem } = await imageVolumes(scene, image);
+  const { paths, problem } = await imageVolumes(context, image);
   const added = [...(paths ?? []), ...declared(wanted ?? {})].filter(
     (path) => !byPath.has(path) && !isCovered(wanted ?? {}, path),
   );
@@ -60,10 +60,10 @@ export async function keepVolumes(scene: Scene): Promise<KeptVolumes> {
     target,
     ofImage: ofImages.includes(target),
   }));
-  const isSettled = wanted && added.length === 0 && (paths || (last !== undefined && image === scene.old?.image));
+  const isSettled = wanted && added.length === 0 && (paths || (last !== undefined && image === context.old?.image));
   const foreseen = pulumi.output(isSettled || !pulumi.runtime.isDryRun() ? all : (unknown as Volume[]));
-  if (wanted) await warnOfUnmounted(scene, all, wanted);
-  const record = step(scene, "volumes", local.Command, { environment: { VOLUMES: pulumi.jsonStringify(foreseen) } });
+  if (wanted) await warnOfUnmounted(context, all, wanted);
+  const record = step(context, "volumes", local.Command, { environment: { VOLUMES: pulumi.jsonStringify(foreseen) } });
   return { all: foreseen, found, problem, record };
 }
 
@@ -74,7 +74,7 @@ function asDeclared(volumes: readonly Volume[], wanted: Mounts = {}): Volume[] {
 
 /** A preview may come before the image, or before its host is started. */
 async function imageVolumes(
-  { engine, name }: Scene,
+  { engine, name }: ContainerContext,
   image: string | undefined,
 ): Promise<{ paths?: string[]; problem?: string }> {
   if (!engine || image === undefined) return {};
@@ -89,7 +89,11 @@ async function imageVolumes(
   }
 }
 
-async function warnOfUnmounted({ old, component }: Scene, all: readonly Volume[], wanted: Mounts): Promise<void> {
+async function warnOfUnmounted(
+  { old, component }: ContainerContext,
+  all: readonly Volume[],
+  wanted: Mounts,
+): Promise<void> {
   const sources = ({ volumes, tmpfs }: Mounts) => [
     ...(volumes ?? []).flatMap(({ volumeName }) => volumeName || []),
     ...mounted(all, { volumes, tmpfs }).map(({ source }) => source),

@@ -1,11 +1,11 @@
 import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { connection, valueIfKnown } from "../lib/pulumi/sdk.ts";
-import type { Inspected } from "../lib/util/inspected.ts";
+import type { InspectedContainer } from "../lib/util/inspected.ts";
 import type { ContainerArgs } from "./args.ts";
+import type { ContainerContext } from "./context.ts";
 import { retryTimeSec } from "./healthProbes.ts";
 import { LINES, startReport } from "./report.ts";
-import type { Scene } from "./scene.ts";
 
 const STAY_UP_SEC = 3;
 const READY_SEC = 60;
@@ -17,7 +17,7 @@ const NO_COMPOSE_CHECK =
   "another service waits for this service's health, but neither the service nor its image has a health check. " +
   "Add healthcheck to the service, or use the condition service_started";
 
-const hasCompleted = ({ State }: Inspected): boolean => State.Status === "exited" && State.ExitCode === 0;
+const hasCompleted = ({ State }: InspectedContainer): boolean => State.Status === "exited" && State.ExitCode === 0;
 const hasCheck = (args: ContainerArgs): boolean => args.healthcheck !== undefined || args.imageHealthcheck === true;
 const isAwaited = (args: ContainerArgs): boolean => !args.job && (hasCheck(args) || args.stayUpSec !== 0);
 
@@ -27,7 +27,7 @@ export async function timeLimitSec({ healthTimeoutSec, healthcheck }: Partial<Co
 }
 
 /** Whether a container that has not been ready yet shows a failure. If the engine does not answer, the wait reports that. */
-export async function needsRestart({ engine }: Scene, args: ContainerArgs, id: string): Promise<boolean> {
+export async function needsRestart({ engine }: ContainerContext, args: ContainerArgs, id: string): Promise<boolean> {
   const found = args.job ? undefined : await engine?.inspect(id).catch(() => undefined);
   if (!found) return false;
   const { Status, Health, StartedAt } = found.State;
@@ -40,13 +40,13 @@ export async function needsRestart({ engine }: Scene, args: ContainerArgs, id: s
 
 /** Waits for a container that has just been started, and says why it is not ready. One that is restarted may still succeed. */
 export async function startProblem(
-  { engine, component }: Scene,
+  { engine, component }: ContainerContext,
   args: ContainerArgs,
   id: string,
 ): Promise<string | undefined> {
   if (!engine || !isAwaited(args) || pulumi.runtime.isDryRun()) return undefined;
   const end = Date.now() + 1000 * (await timeLimitSec(args));
-  const report = async (found: Inspected) => {
+  const report = async (found: InspectedContainer) => {
     // Some log drivers keep nothing.
     const output = await engine.logs(id, LINES).catch(() => undefined);
     return startReport({ found, output, args, exited: found.State.Status !== "running" || found.RestartCount > 0 });

@@ -5,7 +5,7 @@ import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { isGone } from "../host-script/host.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
-import { foreseen } from "../lib/pulumi/gated.ts";
+import { gatedExceptInPreview } from "../lib/pulumi/gated.ts";
 import { recordedAs, recordedOfType } from "../lib/pulumi/recorded.ts";
 import { urlVariable } from "../lib/pulumi/urlVariable.ts";
 import { PORTS } from "../lib/util/ports.ts";
@@ -229,16 +229,16 @@ export class EtcdCluster extends pulumi.ComponentResource {
       return quorumText(all);
     });
     const urls = (url: (member: MemberIdentity) => string) =>
-      foreseen(
+      gatedExceptInPreview(
         known.apply((all) => Object.fromEntries(all.map((each) => [each.memberName, url(each)]))),
         quorum.stdout,
       );
     this.clientUrls = urls(clientUrl);
     this.peerUrls = urls(peerUrl);
     const client = certificates?.client ?? { caCertificate: "", certificate: "", key: "" };
-    this.caCertificate = foreseen(client.caCertificate, quorum.stdout);
-    this.clientCertificate = foreseen(client.certificate, quorum.stdout);
-    this.clientKey = foreseen(client.key, quorum.stdout);
+    this.caCertificate = gatedExceptInPreview(client.caCertificate, quorum.stdout);
+    this.clientCertificate = gatedExceptInPreview(client.certificate, quorum.stdout);
+    this.clientKey = gatedExceptInPreview(client.key, quorum.stdout);
     const { clientUrls, peerUrls, caCertificate, clientCertificate, clientKey } = this;
     const credentials = { caCertificate, clientCertificate, clientKey };
     this.registerOutputs({ clientUrls, peerUrls, token, quorum: this.quorum, ...credentials });

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
-import type { Issued } from "./certificates.ts";
+import type { IssuedCertificate } from "./certificates.ts";
 import type { Roster } from "./rosterRules.ts";
 import { type EtcdArchive, type EtcdPackage, flagList, type MemberIdentity, memberLine } from "./settings.ts";
 
@@ -86,7 +86,7 @@ export interface EtcdMemberArgs extends Omit<EtcdSettings, "source" | "enableV2"
    */
   readonly alone: pulumi.Output<string>;
   /** Its certificate for servers and clients, and the CAs that it demands of both; undefined without TLS. */
-  readonly issued: Issued | undefined;
+  readonly issued: IssuedCertificate | undefined;
 }
 
 /**

@@ -20,7 +20,7 @@ export interface CertificatesArgs {
 }
 
 /** A certificate with its key, and the CAs that its owner trusts, in PEM. */
-export interface Issued {
+export interface IssuedCertificate {
   readonly caCertificate: pulumi.Output<string>;
   readonly certificate: pulumi.Output<string>;
   /** A secret. */
@@ -32,7 +32,7 @@ export function issueCertificates(
   name: string,
   { members, token, rotation, days, readClocks }: CertificatesArgs,
   opts: pulumi.CustomResourceOptions,
-): { readonly client: Issued; readonly memberOf: (memberName: pulumi.Input<string>) => Issued } {
+): { readonly client: IssuedCertificate; readonly memberOf: (memberName: pulumi.Input<string>) => IssuedCertificate } {
   const settings = {
     MEMBERS: pulumi
       .output(members)
@@ -56,7 +56,7 @@ export function issueCertificates(
   );
   const all = stdout.apply(readCertificates);
   const caCertificate = pulumi.unsecret(all.apply(({ ca }) => ca));
-  const issued = (pair: pulumi.Output<KeyPair | undefined>): Issued => ({
+  const issued = (pair: pulumi.Output<KeyPair | undefined>): IssuedCertificate => ({
     caCertificate,
     certificate: pulumi.unsecret(pair.apply((known) => known?.certificate ?? "")),
     key: pulumi.secret(pair.apply((known) => known?.key ?? "")),

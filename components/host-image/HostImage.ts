@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { HostScript, type SshHost } from "../host-script/HostScript.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
+import { engineChainKey, lastInChain } from "../lib/pulumi/dependencyChain.ts";
 import { gated } from "../lib/pulumi/gated.ts";
 import { asImageId } from "../lib/pulumi/imageIds.ts";
 import { ownIdentity } from "../lib/pulumi/ownLabels.ts";
-import { engineTurnKey, previousAt } from "../lib/pulumi/turns.ts";
 import { ownerOf } from "../lib/util/identity.ts";
 import { ownName } from "./ownName.ts";
 
@@ -58,7 +58,7 @@ export class HostImage extends pulumi.ComponentResource {
         expected: "sha256:[0-9a-f]{64}",
       },
       // A restart of the engine would have to wait for the build.
-      childOptions(opts, { parent: this, dependsOn: previousAt(engineTurnKey(host)) }),
+      childOptions(opts, { parent: this, dependsOn: lastInChain(engineChainKey(host)) }),
     );
 
     this.imageId = asImageId(script.stdout);

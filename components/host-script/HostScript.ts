@@ -1,7 +1,7 @@
 import type { local, remote } from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
 import { withAfter } from "../compat/firstRelease.ts";
-import { foreseen } from "../lib/pulumi/gated.ts";
+import { gatedExceptInPreview } from "../lib/pulumi/gated.ts";
 import type { HostScriptArgs } from "./args.ts";
 import { declareCommand } from "./command.ts";
 import { type Host, isGone, type JumpHost, type PinnedConnection, type SshHost } from "./host.ts";
@@ -54,6 +54,6 @@ export class HostScript {
     const reported = reportWhenRegistered(step, assessed, this.command);
     const printed = outputOf(step, this.command, reported);
     this.stdout = withPreviewValue(step, printed, assessed, this.command);
-    this.done = foreseen(this.command.id, printed);
+    this.done = gatedExceptInPreview(this.command.id, printed);
   }
 }

@@ -4,7 +4,7 @@ import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import type { Host, SshHost } from "./host.ts";
 import type { LastRun } from "./lastRun.ts";
 import { masked } from "./masking.ts";
-import { type Answer, ask, PROBE_MARK, type ProbeTarget } from "./probe.ts";
+import { ask, type DriftProbeAnswer, PROBE_MARK, type ProbeTarget } from "./probe.ts";
 import { assignments } from "./scriptText.ts";
 
 // A probe runs the script with the text, variables and login recorded in the state. So it waits for no other resource,
@@ -13,11 +13,11 @@ import { assignments } from "./scriptText.ts";
 /** Whether a script can detect drift. A function `holds` that never reports any has another purpose. */
 export const hasProbe = (script: string): boolean => /^holds *\(\)/m.test(script) && /\b(drifted|lost) /.test(script);
 
-export interface Assessment {
+export interface DriftAssessment {
   /** Whether the script's text or variables differ from the recorded ones, so that it runs anyway. */
   readonly isChanged: boolean;
   /** Undefined if it was not asked. */
-  readonly answer?: Answer;
+  readonly answer?: DriftProbeAnswer;
   /** Number of repairs since its text or variables last changed. It is part of the update command: one more makes an update. */
   readonly repairs: number;
 }
@@ -35,10 +35,11 @@ interface Script {
   readonly secretsIn: (last: LastRun) => Promise<readonly string[]>;
 }
 
-export const isDrift = (answer: Answer | undefined): boolean => answer?.kind === "drifted" || answer?.kind === "lost";
+export const isDrift = (answer: DriftProbeAnswer | undefined): boolean =>
+  answer?.kind === "drifted" || answer?.kind === "lost";
 
 /** Decides whether a script must run again although nothing in the program has changed. */
-export async function assess(script: Script): Promise<Assessment> {
+export async function assess(script: Script): Promise<DriftAssessment> {
   const { host, subject, last, stdin, isProbed, hasExisted, secretsIn } = script;
   if (!last) return { isChanged: true, repairs: Number(await hasExisted) };
   const asks = isProbed && probesOn() && last.stdin?.includes(PROBE_MARK);
@@ -69,7 +70,7 @@ function beginProbe(place: ProbeTarget, { stdin, stdout = "" }: LastRun) {
   const first = ask(question);
   return {
     withdraw: first.withdraw,
-    latest: async (): Promise<Answer> => {
+    latest: async (): Promise<DriftProbeAnswer> => {
       if (progress().changes === changes) return first.answer;
       first.withdraw();
       return isDrift(await first.answer) ? first.answer : ask(question).answer;
@@ -77,7 +78,10 @@ function beginProbe(place: ProbeTarget, { stdin, stdout = "" }: LastRun) {
   };
 }
 
-export async function reportAssessment({ answer, isChanged }: Assessment, command: pulumi.Resource): Promise<void> {
+export async function reportAssessment(
+  { answer, isChanged }: DriftAssessment,
+  command: pulumi.Resource,
+): Promise<void> {
   if (answer === undefined || answer.kind === "holds") return;
   if (isDrift(answer)) await reportDrift(answer.reason, command);
   else if (!isChanged) await reportUnknown(answer.reason, command);

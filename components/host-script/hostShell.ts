@@ -1,6 +1,6 @@
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { quote } from "../lib/util/quote.ts";
-import { errorTail, type Failure, type RunOptions, run, runForBytes } from "../lib/util/run.ts";
+import { type CommandFailure, errorTail, type RunOptions, run, runForBytes } from "../lib/util/run.ts";
 import { noiseBefore, unframed, unframedBytes } from "./frame.ts";
 import { readScript } from "./scriptText.ts";
 
@@ -52,19 +52,19 @@ export function openShell(shell: HostShell, { detached = false } = {}): ChildPro
 
 export type Limits = Pick<RunOptions, "timeoutMs" | "signal">;
 
-export interface Printed {
+export interface ShellOutput {
   readonly bytes: Buffer;
   /** What the login shell itself printed on standard output. */
   readonly noise: string;
 }
 
-export const textOf = ({ bytes }: Printed): string => String(bytes).trim();
+export const textOf = ({ bytes }: ShellOutput): string => String(bytes).trim();
 
 /** The login succeeded, and the shell ended before it ran the command. */
 export class LoginShellError extends Error {}
 
 /** Runs a sh script; throws if it fails. Its output and its error exclude what a login shell prints. */
-export async function runScript(shell: HostShell, script: string, limits: Limits = {}): Promise<Printed> {
+export async function runScript(shell: HostShell, script: string, limits: Limits = {}): Promise<ShellOutput> {
   const [program = "", ...args] = readingInput(shell);
   const input = `export LC_ALL=C SLOWNESS=${Math.ceil(shell.slowness ?? 1)}\n${PREAMBLE}\nbody() {\n${script}\n}\nrun_framed body\n`;
   const printed = await runForBytes(program, args, { ...limits, env: shell.environment, input }).catch((error) => {
@@ -87,7 +87,7 @@ export async function runCommand(shell: HostShell, command: readonly string[], l
 export const scriptOf = (command: readonly string[], input?: string): string =>
   `${command.map(quote).join(" ")} ${input === undefined ? "</dev/null" : `<<'END OF INPUT'\n${input}\nEND OF INPUT`}`;
 
-function withoutNoise(shell: HostShell, error: Failure): Error {
+function withoutNoise(shell: HostShell, error: CommandFailure): Error {
   const { stdout = "", stderr = "", code } = error;
   const [out, err] = [unframed(stdout), unframed(stderr)];
   if (out !== undefined || err !== undefined) {

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type Recorded, recordedAs } from "../lib/pulumi/recorded.ts";
+import { type RecordedResource, recordedAs } from "../lib/pulumi/recorded.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { unframed } from "./frame.ts";
 import type { Host, PinnedConnection } from "./host.ts";
@@ -18,7 +18,7 @@ interface Outputs {
 }
 
 /** A script's last successful run. */
-export type LastRun = Recorded<Outputs>;
+export type LastRun = RecordedResource<Outputs>;
 
 export type Variables = Readonly<Record<string, pulumi.Input<string>>>;
 
@@ -68,7 +68,7 @@ interface Foresight {
  * What a script will print, for a preview. The provider calls the output of every update unknown, and Pulumi would announce the
  * replacement of all that it identifies.
  */
-export function foreseenOutput(
+export function predictedOutput(
   printed: pulumi.Output<string>,
   { command, lastRun, variables, determinedBy, isLost }: Foresight,
 ): pulumi.Output<string> {

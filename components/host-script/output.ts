@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { quote } from "../lib/util/quote.ts";
 import type { Command } from "./command.ts";
-import type { Assessment } from "./drift.ts";
+import type { DriftAssessment } from "./drift.ts";
 import { unframed } from "./frame.ts";
-import { foreseenOutput } from "./lastRun.ts";
+import { predictedOutput } from "./lastRun.ts";
 import type { Step } from "./step.ts";
 
 /** What `up` has printed, without the output of the host's login shell. It is known only after `reported`. */
@@ -21,13 +21,13 @@ export function outputOf({ host, isIdle }: Step, command: Command, reported: Pro
 export function withPreviewValue(
   { args, lastRun }: Step,
   printed: pulumi.Output<string>,
-  assessed: Promise<Assessment>,
+  assessed: Promise<DriftAssessment>,
   command: Command,
 ): pulumi.Output<string> {
   const { determinedBy, variables = {} } = args;
   if (!determinedBy || !pulumi.runtime.isDryRun()) return printed;
   const isLost = assessed.then(({ answer }) => answer?.kind === "lost");
-  return foreseenOutput(printed, { command, lastRun, variables, determinedBy, isLost });
+  return predictedOutput(printed, { command, lastRun, variables, determinedBy, isLost });
 }
 
 /** Why a script has no output, although its command succeeded. */

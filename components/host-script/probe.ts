@@ -13,7 +13,7 @@ import { LOCAL_PREAMBLE, readScript } from "./scriptText.ts";
 export const PROBE_MARK = "<dockernet:probe>";
 
 /** Whether what a script has made still holds. For the kinds see verbs.sh. */
-export type Answer =
+export type DriftProbeAnswer =
   | { readonly kind: "holds" }
   | { readonly kind: "drifted" | "lost" | "unknown"; readonly reason: string };
 
@@ -28,9 +28,9 @@ export interface ProbeTarget {
 
 interface Question {
   readonly script: string;
-  readonly answer: Promise<Answer>;
+  readonly answer: Promise<DriftProbeAnswer>;
   /** Only the first answer counts. */
-  readonly settle: (answer: Answer) => void;
+  readonly settle: (answer: DriftProbeAnswer) => void;
 }
 
 /** Time to collect the questions for a host. */
@@ -44,7 +44,7 @@ const batches = perRun(() => new Map<string, Question[]>());
 /** Runs the verb `holds` of a script. Probes of one host share a connection and run in parallel. */
 export function ask({ script, place }: { readonly script: string; readonly place: ProbeTarget }) {
   let settle: Question["settle"] = () => undefined;
-  const answer = new Promise<Answer>((resolve) => {
+  const answer = new Promise<DriftProbeAnswer>((resolve) => {
     settle = resolve;
   });
   const [waiting, key] = [batches(), JSON.stringify(place)];
@@ -123,7 +123,7 @@ async function converse(
   }
 }
 
-function readAnswer(kind: string | undefined, reason: string): Answer {
+function readAnswer(kind: string | undefined, reason: string): DriftProbeAnswer {
   if (kind === "holds") return { kind };
   return kind === "drifted" || kind === "lost" ? { kind, reason } : { kind: "unknown", reason };
 }

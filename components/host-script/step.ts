@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { noteChange } from "../lib/pulumi/probing.ts";
 import { valueIfKnown } from "../lib/pulumi/sdk.ts";
 import type { HostScriptArgs } from "./args.ts";
-import { type Assessment, assess, hasProbe, isDrift, reportAssessment } from "./drift.ts";
+import { assess, type DriftAssessment, hasProbe, isDrift, reportAssessment } from "./drift.ts";
 import { type Host, isGone } from "./host.ts";
 import { type LastRun, lastRunOf, type Variables } from "./lastRun.ts";
 import { secretsOf } from "./masking.ts";
@@ -68,7 +68,7 @@ function builtInVariables(name: string, host: Host, { script, expected }: HostSc
 }
 
 /** Decides whether the script must run again although nothing in the program has changed. */
-export async function lookForDrift(step: Step): Promise<Assessment> {
+export async function lookForDrift(step: Step): Promise<DriftAssessment> {
   const { args, host, stdin, isProbed, hasExisted } = step;
   const subject = args.reaches ?? (host.kind === "ssh" ? host : undefined);
   const secretsIn = (last: LastRun) => secretsOf(last, step.variables, args.secretOutput === true);
@@ -78,7 +78,7 @@ export async function lookForDrift(step: Step): Promise<Assessment> {
 /** Waits for the command's registration, because the SDK holds all later messages back until a message's resource is registered. */
 export async function reportWhenRegistered(
   step: Step,
-  assessed: Promise<Assessment>,
+  assessed: Promise<DriftAssessment>,
   command: pulumi.Resource,
 ): Promise<void> {
   const [assessment] = await Promise.all([assessed, valueIfKnown(command.urn)]);

@@ -4,7 +4,7 @@ import { unprotected, volumesAtStake } from "../container/adoption.ts";
 import { childOptions } from "../lib/pulumi/childOptions.ts";
 import { engineOf } from "../lib/pulumi/engine.ts";
 import { recordedUnderAlias } from "../lib/pulumi/plainAliases.ts";
-import { type Recorded, recordedChild } from "../lib/pulumi/recorded.ts";
+import { type RecordedResource, recordedChild } from "../lib/pulumi/recorded.ts";
 import { declaredLater, possibleUrns, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { refuseInPreviewIfReplaced, veto } from "../lib/pulumi/veto.ts";
 import { type NetworkSettings, spelledOutDefaults } from "./defaults.ts";
@@ -57,7 +57,7 @@ async function ignoredForImport(
 }
 
 /** The replacement of a plain network would delete its plain containers, with their volumes. */
-const mismatch = ({ name }: Recorded<{ name: string }>): string =>
+const mismatch = ({ name }: RecordedResource<{ name: string }>): string =>
   `the arguments differ from the existing network ${name}, so this update would replace the network. Take it over with the settings ` +
   "that docker network inspect shows, and change them in a later up (docs/guides/existing-containers.md)";
 

@@ -1,6 +1,6 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { foreseen, gated } from "../lib/pulumi/gated.ts";
+import { gated, gatedExceptInPreview } from "../lib/pulumi/gated.ts";
 import type { Pool } from "./pools.ts";
 
 /** Outputs of a component that is a network, known once the network exists. A preview knows those that the program has given. */
@@ -19,7 +19,7 @@ export function networkOutputs(
 ): NetworkOutputs {
   const ipv4 = pulumi.output(pools).apply((all = []) => all.find(({ subnet }) => !subnet?.includes(":")));
   // The URN makes the network a dependency in a preview too. Without that, an update would not match its plan.
-  const onceCreated = (value: pulumi.Input<string>) => foreseen(gated(value, urn), id);
+  const onceCreated = (value: pulumi.Input<string>) => gatedExceptInPreview(gated(value, urn), id);
   return {
     networkId: id,
     networkName: onceCreated(name),

@@ -3,7 +3,7 @@ import { hostAddress, hostProblem, isInside, isPartOf } from "../lib/cidr.ts";
 import { reservedProblem } from "../lib/util/ranges.ts";
 
 /** The subnets of a network, and what its engine does with their addresses. */
-export interface Blocks {
+export interface NetworkSubnets {
   readonly subnet?: string | undefined;
   readonly gateway?: string | undefined;
   readonly ipRange?: string | undefined;
@@ -18,7 +18,7 @@ export interface Pool {
 }
 
 /** An error message if no network can have these subnets; undefined otherwise. */
-export function poolProblem({ subnet, gateway, ipRange, ipv6 }: Blocks): string | undefined {
+export function poolProblem({ subnet, gateway, ipRange, ipv6 }: NetworkSubnets): string | undefined {
   if (subnet === undefined) {
     const [alone] = Object.entries({ gateway, ipRange, ipv6 }).find(([, value]) => value !== undefined) ?? [];
     return alone && `${alone} needs a subnet`;
@@ -41,7 +41,7 @@ function ipv6Problem(text: string): string | undefined {
 }
 
 /** The pools of a network; undefined if the engine chooses. */
-export const poolsOf = ({ subnet, gateway, ipRange, ipv6 }: Blocks): Pool[] | undefined =>
+export const poolsOf = ({ subnet, gateway, ipRange, ipv6 }: NetworkSubnets): Pool[] | undefined =>
   subnet === undefined
     ? undefined
     : [

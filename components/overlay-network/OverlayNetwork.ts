@@ -3,7 +3,7 @@ import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { isGone } from "../host-script/host.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
-import { foreseen, gated } from "../lib/pulumi/gated.ts";
+import { gated, gatedExceptInPreview } from "../lib/pulumi/gated.ts";
 import { ownLabels } from "../lib/pulumi/ownLabels.ts";
 import { recordedOfType } from "../lib/pulumi/recorded.ts";
 import { networkNameProblem } from "../lib/util/dockerNames.ts";
@@ -162,9 +162,9 @@ export class OverlayNetwork extends pulumi.ComponentResource {
     );
 
     const ready = pulumi.all([id, ...seen.map(({ stdout }) => stdout)]);
-    this.networkId = foreseen(id, ready);
-    this.networkName = foreseen(gated(known.networkName, network.done), ready);
-    this.subnet = foreseen(known.subnet, ready);
+    this.networkId = gatedExceptInPreview(id, ready);
+    this.networkName = gatedExceptInPreview(gated(known.networkName, network.done), ready);
+    this.subnet = gatedExceptInPreview(known.subnet, ready);
     this.registerOutputs({ networkId: this.networkId, networkName: this.networkName, subnet: this.subnet });
   }
 }

@@ -1,17 +1,17 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { type After, withAfter } from "../compat/firstRelease.ts";
+import { containerContextOf } from "../container/context.ts";
 import { reconnect } from "../container/networks.ts";
 import { containerOptions } from "../container/options.ts";
-import { sceneOf } from "../container/scene.ts";
 import { dataVolume } from "../data-volume/dataVolume.ts";
 import { HostScript, type SshHost } from "../host-script/HostScript.ts";
 import { readScript } from "../host-script/scriptText.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
+import { appendToChain, lastInChain } from "../lib/pulumi/dependencyChain.ts";
 import { gated } from "../lib/pulumi/gated.ts";
 import { labelList } from "../lib/pulumi/labels.ts";
-import { previousAt, takeTurn } from "../lib/pulumi/turns.ts";
 import { SshKey } from "../ssh-key/SshKey.ts";
 import { nodeHosts } from "./nodeHosts.ts";
 
@@ -127,7 +127,9 @@ export class PracticeNode extends pulumi.ComponentResource {
     };
     const { containerName, volumeName = containerName } = args;
     const volume = dataVolume(this, name, { volumeName, containerName, labels }, opts);
-    const reconnected = sceneOf({ component: this, name, inputs, opts }).then((scene) => reconnect(scene));
+    const reconnected = containerContextOf({ component: this, name, inputs, opts }).then((context) =>
+      reconnect(context),
+    );
     const container = new docker.Container(
       name,
       {
@@ -137,14 +139,14 @@ export class PracticeNode extends pulumi.ComponentResource {
       },
       pulumi.mergeOptions(containerOptions(this, opts), {
         // Containers leave a network one after the other (docs/internals/container.md).
-        dependsOn: previousAt(args.network),
+        dependsOn: lastInChain(args.network),
         // What was installed and stored outside of the volume would be gone with the old container. Nodes of the first release
         // have the network mode `default`, which is the same as `bridge`.
         ignoreChanges: ["image", "networkMode", ...ENGINE_DEFAULTS],
         additionalSecretOutputs: ["uploads"],
       }),
     );
-    takeTurn(args.network, container);
+    appendToChain(args.network, container);
     const ready = new HostScript(
       name,
       {

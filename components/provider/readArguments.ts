@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { isUnknown, unknown, valueWithUnknowns } from "../lib/pulumi/sdk.ts";
 import { argumentProblem } from "./argumentProblem.ts";
-import { type Built, REFINED } from "./refine.ts";
+import { type ComponentsByUrn, REFINED } from "./refine.ts";
 import { isComponent, type NamedType, nameOf, type Property, typeOf } from "./schema.ts";
 
 /** The fields of an object, or the arguments of a component. */
@@ -20,7 +20,11 @@ interface Given {
  * Converts the inputs of a program in any language to arguments of the classes. Inputs remain secret, unknown, or
  * dependent on other resources. Rejects with an error that names the argument and the problem.
  */
-export async function readArguments(inputs: object, type: ObjectType, built: Built): Promise<Record<string, unknown>> {
+export async function readArguments(
+  inputs: object,
+  type: ObjectType,
+  built: ComponentsByUrn,
+): Promise<Record<string, unknown>> {
   return readFields({ value: inputs, secret: false, output: undefined }, type, "", built);
 }
 
@@ -28,7 +32,7 @@ async function readFields(
   given: Given,
   { properties, required }: ObjectType,
   path: string,
-  built: Built,
+  built: ComponentsByUrn,
 ): Promise<Record<string, unknown>> {
   const at = (field: string) => (path === "" ? field : `${path}.${field}`);
   const fields: Record<string, unknown> = {};
@@ -43,7 +47,7 @@ async function readFields(
   return fields;
 }
 
-async function readValue(given: Given, property: Property, path: string, built: Built): Promise<unknown> {
+async function readValue(given: Given, property: Property, path: string, built: ComponentsByUrn): Promise<unknown> {
   const { value, output } = given;
   if (isUnknown(value)) {
     if (!property.plain && !isComponent(property) && !typeOf(property)?.properties)

@@ -5,12 +5,12 @@ import { PracticeNode } from "../practice-node/PracticeNode.ts";
 import { argumentProblem } from "./argumentProblem.ts";
 
 /** The components that this provider has created, by URN. */
-export type Built = ReadonlyMap<string, pulumi.ComponentResource>;
+export type ComponentsByUrn = ReadonlyMap<string, pulumi.ComponentResource>;
 
 type Fields = Readonly<Record<string, unknown>>;
 
 /** Converters for objects of the schema that are not types of the classes, by name. */
-export const REFINED: Readonly<Record<string, (fields: Fields, path: string, built: Built) => unknown>> = {
+export const REFINED: Readonly<Record<string, (fields: Fields, path: string, built: ComponentsByUrn) => unknown>> = {
   Host: hostOf,
   ServiceImageSource: imageSourceOf,
   EtcdClusterSource: etcdSourceOf,
@@ -19,7 +19,7 @@ export const REFINED: Readonly<Record<string, (fields: Fields, path: string, bui
 /** Fields that only a host of kind ssh has. */
 const SSH_FIELDS = ["bootSec", "connection", "gone", "identity", "jump", "keyFile", "name", "node", "slowness", "sudo"];
 
-function hostOf(fields: Fields, path: string, built: Built): Host {
+function hostOf(fields: Fields, path: string, built: ComponentsByUrn): Host {
   if (fields.kind === "local") {
     const wrong = SSH_FIELDS.find((field) => fields[field] !== undefined);
     if (wrong) throw argumentProblem(`${path}.${wrong}`, "only for a host of kind ssh");

@@ -3,10 +3,10 @@ import { type Endpoint, type Outcome, outcomeIn } from "./connect.ts";
 
 // Which connections decide whether one container reaches a port of another, and what their outcomes mean. It needs no Pulumi.
 
-export type Expected = "open" | "blocked";
+export type ExpectedReachability = "open" | "blocked";
 
 /** A container at one end, as its engine describes it. */
-export interface End {
+export interface ContainerEndpoint {
   readonly name: string;
   /** Its IPv4 address on each network. */
   readonly addresses: Readonly<Record<string, string>>;
@@ -14,9 +14,9 @@ export interface End {
   readonly published: readonly (Endpoint & { readonly inside: number })[];
 }
 
-export interface Question {
-  readonly from: End;
-  readonly to: End;
+export interface ReachabilityQuestion {
+  readonly from: ContainerEndpoint;
+  readonly to: ContainerEndpoint;
   readonly port: number;
   /** The target's networks whose addresses mean the target on the sender's host. Every host has its own bridges, with the same subnets. */
   readonly visibleNetworks: readonly string[];
@@ -37,11 +37,11 @@ export const PROBES = { sender: "sender", target: "target" } as const;
 const LOOPBACK = "127.0.0.1";
 
 /** The connections that the target makes to itself. They show whether it listens, without which a failed connection proves nothing. */
-export const ownEndpoints = ({ to, port }: Pick<Question, "to" | "port">): Endpoint[] =>
+export const ownEndpoints = ({ to, port }: Pick<ReachabilityQuestion, "to" | "port">): Endpoint[] =>
   [...Object.values(to.addresses), LOOPBACK].map((address) => ({ address, port }));
 
 /** The connections that the sender tries. They go to addresses, because a name that does not resolve proves nothing. */
-export function routesOf({ to, port, visibleNetworks, hostAddresses, isOnHost }: Question): Route[] {
+export function routesOf({ to, port, visibleNetworks, hostAddresses, isOnHost }: ReachabilityQuestion): Route[] {
   const overNetworks = Object.entries(to.addresses)
     .filter(([network]) => visibleNetworks.includes(network))
     .map(([network, address]) => ({ network, address, port }));
@@ -54,7 +54,7 @@ export function routesOf({ to, port, visibleNetworks, hostAddresses, isOnHost }:
 }
 
 /** Why an expectation does not hold. */
-export interface Breach {
+export interface Violation {
   readonly id:
     | "listener-missing"
     | "listener-address"
@@ -72,7 +72,11 @@ export interface Breach {
 const shown = ({ address, port }: Endpoint): string => `${address}:${port}`;
 
 /** Judges the output of both probes. Throws a ProbeFailure if a probe could not run. */
-export function breachesOf(question: Question, expected: Expected, printed: string): Breach[] {
+export function violationsOf(
+  question: ReachabilityQuestion,
+  expected: ExpectedReachability,
+  printed: string,
+): Violation[] {
   const notListening = listenerBreach(question, printed);
   if (notListening) return [notListening];
   const tried = routesOf(question).map((route) => ({ ...route, outcome: outcomeIn(printed, PROBES.sender, route) }));
@@ -81,7 +85,7 @@ export function breachesOf(question: Question, expected: Expected, printed: stri
   return open.length > 0 ? [] : [noWay(question, tried)];
 }
 
-function listenerBreach({ to, port }: Question, printed: string): Breach | undefined {
+function listenerBreach({ to, port }: ReachabilityQuestion, printed: string): Violation | undefined {
   const listening = ownEndpoints({ to, port }).filter(
     (endpoint) => outcomeIn(printed, PROBES.target, endpoint) === "open",
   );
@@ -98,11 +102,11 @@ function listenerBreach({ to, port }: Question, printed: string): Breach | undef
   };
 }
 
-function leaks({ from, to }: Question, open: readonly Route[]): Breach[] {
+function leaks({ from, to }: ReachabilityQuestion, open: readonly Route[]): Violation[] {
   const overNetworks = open.filter(({ network }) => network !== undefined);
   const shared = overNetworks.filter(({ network = "" }) => network in from.addresses);
   const found = shared.map(
-    ({ network = "", ...endpoint }): Breach => ({
+    ({ network = "", ...endpoint }): Violation => ({
       id: "leak-network",
       what: `${from.name} reaches ${to.name} at ${shown(endpoint)}, because both are on the network ${network}`,
       network,
@@ -129,7 +133,10 @@ function leaks({ from, to }: Question, open: readonly Route[]): Breach[] {
   return found;
 }
 
-function noWay({ from, to, port }: Question, tried: readonly (Route & { readonly outcome: Outcome })[]): Breach {
+function noWay(
+  { from, to, port }: ReachabilityQuestion,
+  tried: readonly (Route & { readonly outcome: Outcome })[],
+): Violation {
   const shared = tried.find(({ network = "" }) => network in from.addresses);
   if (shared) {
     return {
@@ -138,7 +145,7 @@ function noWay({ from, to, port }: Question, tried: readonly (Route & { readonly
       fix: `find the cause as root on the engine's host: npx dockernet explain ${word(from.name)} ${word(`${to.name}:${port}`)}`,
     };
   }
-  const networksOf = ({ addresses }: End) => Object.keys(addresses).join(", ") || "no network";
+  const networksOf = ({ addresses }: ContainerEndpoint) => Object.keys(addresses).join(", ") || "no network";
   return {
     id: "no-shared-network",
     what: `${from.name} does not reach ${to.name}: ${from.name} is on ${networksOf(from)}, and ${to.name} on ${networksOf(to)}`,

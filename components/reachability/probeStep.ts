@@ -5,12 +5,12 @@ import { commandOptions } from "../lib/pulumi/commandProvider.ts";
 import { type Engine, engineOf } from "../lib/pulumi/engine.ts";
 import { gated } from "../lib/pulumi/gated.ts";
 import { reportDrift, reportUnknown } from "../lib/pulumi/probing.ts";
-import { type Recorded, recordedChild } from "../lib/pulumi/recorded.ts";
+import { type RecordedResource, recordedChild } from "../lib/pulumi/recorded.ts";
 import { connection, possibleUrns, refusal, unknown } from "../lib/pulumi/sdk.ts";
 import { digest } from "../lib/util/digest.ts";
 import { quote } from "../lib/util/quote.ts";
 import { connectCommand, inNetworkOf, ProbeFailure } from "./connect.ts";
-import { breachesOf, type Expected, ownEndpoints, PROBES, routesOf } from "./expectation.ts";
+import { type ExpectedReachability, ownEndpoints, PROBES, routesOf, violationsOf } from "./expectation.ts";
 import { type AskedOnEngine, askEngine, EndProblem } from "./question.ts";
 
 // The step of a `Reachability`: whether it runs in this update, its inputs, and the verdict on its output.
@@ -21,11 +21,11 @@ export interface Inputs {
   readonly from: string;
   readonly to: string;
   readonly port: number;
-  readonly expect: Expected;
+  readonly expect: ExpectedReachability;
   readonly image: string;
 }
 
-type LastProbe = Recorded<{ create: string; stdin: string; stdout: string }>;
+type LastProbe = RecordedResource<{ create: string; stdin: string; stdout: string }>;
 
 /** What the step does in this run. */
 type Plan =
@@ -34,7 +34,7 @@ type Plan =
       readonly engine: Engine;
       readonly last: LastProbe | undefined;
       readonly asked: AskedOnEngine;
-      readonly expect: Expected;
+      readonly expect: ExpectedReachability;
       readonly script: string;
     }
   /** The last probe stays valid, or nothing can be known. */
@@ -128,9 +128,9 @@ export function judge(component: pulumi.Resource, plan: Plan, printed: string): 
 }
 
 /** Undefined if the expectation holds. */
-function failureOf(asked: AskedOnEngine, expect: Expected, printed: string): string | undefined {
+function failureOf(asked: AskedOnEngine, expect: ExpectedReachability, printed: string): string | undefined {
   try {
-    const breaches = breachesOf(asked, expect, printed);
+    const breaches = violationsOf(asked, expect, printed);
     return breaches.length === 0 ? undefined : breaches.map(({ what, fix }) => `${what}\nFix: ${fix}`).join("\n");
   } catch (error) {
     if (error instanceof ProbeFailure)

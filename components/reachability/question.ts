@@ -1,12 +1,12 @@
 import type { Engine } from "../lib/pulumi/engine.ts";
-import type { Inspected } from "../lib/util/inspected.ts";
-import type { End, Question } from "./expectation.ts";
+import type { InspectedContainer } from "../lib/util/inspected.ts";
+import type { ContainerEndpoint, ReachabilityQuestion } from "./expectation.ts";
 
 /** An end cannot be probed. */
 export class EndProblem extends Error {}
 
 /** A question about two containers of one engine, with the ids of the containers in whose networks the probes run. */
-export interface AskedOnEngine extends Question {
+export interface AskedOnEngine extends ReachabilityQuestion {
   readonly senderId: string;
   readonly targetId: string;
 }
@@ -36,9 +36,9 @@ export async function askEngine(engine: Engine, from: string, to: string, port: 
 }
 
 interface Joined {
-  readonly container: Inspected;
+  readonly container: InspectedContainer;
   /** The container whose network namespace it has: usually itself. */
-  readonly owner: Inspected;
+  readonly owner: InspectedContainer;
 }
 
 async function withNetworkOwner(engine: Engine, argument: string, name: string): Promise<Joined> {
@@ -47,7 +47,7 @@ async function withNetworkOwner(engine: Engine, argument: string, name: string):
   return { container, owner: joined === undefined ? container : await running(engine, argument, joined) };
 }
 
-async function running(engine: Engine, argument: string, name: string): Promise<Inspected> {
+async function running(engine: Engine, argument: string, name: string): Promise<InspectedContainer> {
   const found = await engine.inspect(name);
   if (!found) {
     throw new EndProblem(
@@ -61,7 +61,7 @@ async function running(engine: Engine, argument: string, name: string): Promise<
   );
 }
 
-function endOf({ container, owner: { NetworkSettings } }: Joined): End {
+function endOf({ container, owner: { NetworkSettings } }: Joined): ContainerEndpoint {
   const addresses = Object.entries(NetworkSettings.Networks ?? {})
     .filter(([, { IPAddress }]) => IPAddress !== "")
     .map(([network, { IPAddress }]) => [network, IPAddress] as const);

@@ -5,7 +5,7 @@ import { isGone } from "../host-script/host.ts";
 import { readScript } from "../host-script/scriptText.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
-import { foreseen, gated } from "../lib/pulumi/gated.ts";
+import { gated, gatedExceptInPreview } from "../lib/pulumi/gated.ts";
 import { PORTS } from "../lib/util/ports.ts";
 import { dataPortProblem, managersWarning, nodeLine, poolsProblem, type SwarmPlace, swarmProblem } from "./settings.ts";
 
@@ -180,8 +180,8 @@ export class SwarmCluster extends pulumi.ComponentResource {
       );
 
     this.size = gated(roles.stdout, pulumi.all(demoted));
-    this.clusterId = foreseen(cluster, this.size);
-    this.nodeIds = foreseen(
+    this.clusterId = gatedExceptInPreview(cluster, this.size);
+    this.nodeIds = gatedExceptInPreview(
       pulumi
         .all(ids)
         .apply((all) => Object.fromEntries(nodes.map(({ nodeName }, index) => [nodeName, all[index] ?? ""]))),

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
-import { foreseen, gated } from "../lib/pulumi/gated.ts";
+import { gated, gatedExceptInPreview } from "../lib/pulumi/gated.ts";
 import { ownLabels } from "../lib/pulumi/ownLabels.ts";
 import { networkNameProblem } from "../lib/util/dockerNames.ts";
 import { labelLines, labelLinesProblem } from "../lib/util/labelLines.ts";
@@ -128,7 +128,7 @@ export class SwarmNetwork extends pulumi.ComponentResource {
         ).stdout,
     );
 
-    const ready = (value: pulumi.Input<string>) => foreseen(value, pulumi.all(used));
+    const ready = (value: pulumi.Input<string>) => gatedExceptInPreview(value, pulumi.all(used));
     this.networkId = ready(network.stdout);
     this.networkName = ready(gated(known.networkName, network.done));
     this.registerOutputs({ networkId: this.networkId, networkName: this.networkName });

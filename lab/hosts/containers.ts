@@ -21,11 +21,11 @@ export interface Container {
   /** What the host publishes for it, as `ADDRESS:PORT->PORT/tcp`. */
   readonly published: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
-  readonly details: Details;
+  readonly details: ContainerDetails;
 }
 
 /** What only an explanation needs to know of a container. */
-export interface Details {
+export interface ContainerDetails {
   readonly exitCode: number;
   /** Whether it waits to be started again by its restart policy, and how often that has happened. */
   readonly isRestarting: boolean;
@@ -126,7 +126,7 @@ export const readContainers = (json: string): Container[] =>
     };
   });
 
-function detailsOf(inspected: Inspected): Details {
+function detailsOf(inspected: Inspected): ContainerDetails {
   const { State, Config, HostConfig } = inspected;
   // A link is written as /TARGET:/NAME/ALIAS.
   const links = (HostConfig.Links ?? []).map((link) => /^\/?(.+?):.*\/(.+)$/.exec(link) ?? []);

@@ -4,7 +4,7 @@ import type { Advice } from "./finding.ts";
 import { type Network, readNetworks } from "./networks.ts";
 import { parsed } from "./readJson.ts";
 import type { HostSession } from "./session.ts";
-import { inTurn, sh } from "./shell.ts";
+import { chainedWithAnd, sh } from "./shell.ts";
 
 /** Script that inspects how an engine was started; {@link readEngineSettings} reads its output. */
 export const SETTINGS_FACTS: FactScript = { script: new URL("engineSettings.sh", import.meta.url), call: "settings" };
@@ -106,7 +106,7 @@ const apartInWords = (host: string): string =>
  * Why running engines may not reach each other, by host: stray threads, which can also be
  * harmless, and gossip groups that have not discovered each other.
  */
-export function hindrances(engines: ReadonlyMap<string, EngineSettings>): ReadonlyMap<string, readonly string[]> {
+export function gossipProblems(engines: ReadonlyMap<string, EngineSettings>): ReadonlyMap<string, readonly string[]> {
   const apart = apartFrom(engines);
   return new Map(
     [...engines].map(([host, settings]) => [
@@ -130,5 +130,5 @@ export function restartOf(settings: EngineSettings | undefined, needed: readonly
     return { fix: sh`restart dockerd, which is the process ${pid} and was started as: ${command}`, caution };
   }
   const start = keepsContainers || needed.length === 0 ? [] : [sh`docker start ${needed}`];
-  return { fix: inTurn([sh`systemctl restart docker`, ...start]), caution };
+  return { fix: chainedWithAnd([sh`systemctl restart docker`, ...start]), caution };
 }

@@ -27,7 +27,7 @@ export interface Netns {
 }
 
 /** The network namespaces of a host. */
-export interface Census {
+export interface HostNamespaces {
   readonly root: Netns;
   /** Without root, only the host's own. */
   readonly all: readonly Netns[];
@@ -36,7 +36,7 @@ export interface Census {
 }
 
 /** `isBrief` leaves out the interfaces of containers, which cost two processes each. */
-export async function censusOf(host: ObservedHost, isBrief: boolean): Promise<Census> {
+export async function readHostNamespaces(host: ObservedHost, isBrief: boolean): Promise<HostNamespaces> {
   const { session, name } = host;
   const [listed, known] = await Promise.all([ifSeen(session.containers()), ifSeen(session.networks())]);
   const networks = [...(known?.values() ?? [])];

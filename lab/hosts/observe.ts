@@ -10,7 +10,7 @@ import { ifSeen, ProbeError } from "./probeError.ts";
 import type { HostSession } from "./session.ts";
 
 /** An interface in a container, and its veth peer. */
-export interface Cable {
+export interface VethLink {
   readonly own: Interface;
   /** Undefined if the host has no such interface. */
   readonly peer: Interface | undefined;
@@ -45,7 +45,7 @@ export function observe(session: HostSession) {
     return readFirewall(facts);
   }
 
-  async function cables(container: Container): Promise<Cable[]> {
+  async function cables(container: Container): Promise<VethLink[]> {
     const [own, outside, all] = await Promise.all([inside(container), interfaces(), networks()]);
     const networkOf = (each: Interface) =>
       Object.keys(container.addresses).find((name) => hasAddress(each, container.addresses[name]));

@@ -2,14 +2,14 @@ import { resolve } from "node:path";
 import {
   type HostShell,
   type Limits,
-  type Printed,
   runScript,
+  type ShellOutput,
   SSH_FAILED,
   sshShell,
   textOf,
 } from "../../components/host-script/hostShell.ts";
 import { KEPT_SEC, type SshTarget, sshOptions } from "../../components/host-script/sshOptions.ts";
-import { type Failure, run, TimeoutError } from "../../components/lib/util/run.ts";
+import { type CommandFailure, run, TimeoutError } from "../../components/lib/util/run.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { accountHome } from "../../toolchain/home.ts";
@@ -28,14 +28,14 @@ export async function askOverSsh(
   script: string,
   limits: Limits = {},
   first: readonly string[] = [],
-): Promise<Printed> {
+): Promise<ShellOutput> {
   const shell = shellOn(access, first);
   try {
     if (first.length === 0 && !limits.signal?.aborted) await opened(shell, limits);
     return await runScript(shell, script, limits);
   } catch (error) {
     // With a kept connection, OpenSSH drops the errors of the ssh that connects through a jump host (sshconnect.c).
-    if (!access.jump || !/UNKNOWN port \d+/.test((error as Failure).stderr ?? "")) throw error;
+    if (!access.jump || !/UNKNOWN port \d+/.test((error as CommandFailure).stderr ?? "")) throw error;
     throw new Error(
       `jump host ${access.jump.address} did not connect to ${access.address}:${access.port}; npx lab doctor says why`,
       { cause: error },

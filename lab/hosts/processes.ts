@@ -75,7 +75,7 @@ export const isRun = ({ program }: Process): boolean => program === "pulumi";
 const isHelper = ({ program }: Process): boolean => /^pulumi-(resource|language)-/.test(program);
 
 /** Owner of runs: a checkout with a backend. */
-export interface Owner {
+export interface RunOwner {
   readonly checkout: string;
   readonly backendUrl: string;
 }
@@ -85,7 +85,7 @@ export interface Owner {
  * and their descendants. The new parent of an orphan is init or a session manager, which is in another session; the CLI
  * that started a helper is in the same session.
  */
-export function orphans(all: readonly Process[], { checkout, backendUrl }: Owner): Process[] {
+export function orphans(all: readonly Process[], { checkout, backendUrl }: RunOwner): Process[] {
   const byPid = new Map(all.map((process) => [process.pid, process]));
   const isOurs = ({ cwd, environment }: Process) =>
     (cwd === checkout || cwd.startsWith(`${checkout}/`)) && (environment.PULUMI_BACKEND_URL ?? "") === backendUrl;

@@ -15,11 +15,11 @@ export const Route = z.object({
 export type Route = z.infer<typeof Route>;
 
 /** The kernel's decision, or its words for why it would drop the packet. */
-export type Lookup = Route | { readonly error: string };
+export type RouteLookup = Route | { readonly error: string };
 
 interface Batch {
   readonly queries: string[];
-  readonly answers: Promise<Lookup[]>;
+  readonly answers: Promise<RouteLookup[]>;
 }
 
 const waiting = new WeakMap<Netns, Batch>();
@@ -27,7 +27,7 @@ const waiting = new WeakMap<Netns, Batch>();
 const SCRIPT = 'exec 3>&1; errors=$(printf "route get %s\\n" "$@" | ip -j -force -batch - 2>&1 >&3); echo "$errors"';
 
 /** `ip route get QUERY`. Concurrent lookups share one process, because a picture needs hundreds. */
-export async function lookUpRoute(netns: Netns, query: string): Promise<Lookup> {
+export async function lookUpRoute(netns: Netns, query: string): Promise<RouteLookup> {
   let batch = waiting.get(netns);
   if (!batch) {
     const queries: string[] = [];
@@ -49,9 +49,9 @@ export async function lookUpRoute(netns: Netns, query: string): Promise<Lookup> 
 }
 
 /** ip prints routes in the order of the queries, and errors with their query's number. */
-export function readLookups(printed: string): Lookup[] {
+export function readLookups(printed: string): RouteLookup[] {
   const routes = printed.split("\n").filter((line) => line.startsWith("[{"));
-  const answers: Lookup[] = routes.flatMap((line) => readJson(z.array(Route), line, "ip route get"));
+  const answers: RouteLookup[] = routes.flatMap((line) => readJson(z.array(Route), line, "ip route get"));
   for (const [, error = "", number] of printed.matchAll(/^RTNETLINK answers: (.*)\nCommand failed -:(\d+)$/gm)) {
     answers.splice(Number(number) - 1, 0, { error });
   }

@@ -21,11 +21,11 @@ export type { Shell };
 export const isShell = (value: unknown): value is Shell => value instanceof Shell;
 
 /** A string or a number is one word, and a list is several. */
-export type Words = string | number | Shell | readonly Words[];
+export type ShellWords = string | number | Shell | readonly ShellWords[];
 
-const isPlaced = (words: Words): boolean => isShell(words) && words.isPlaced;
+const isPlaced = (words: ShellWords): boolean => isShell(words) && words.isPlaced;
 
-function codeOf(words: Words): string {
+function codeOf(words: ShellWords): string {
   if (isShell(words)) return String(words);
   return typeof words === "object" ? words.map(codeOf).join(" ") : word(String(words));
 }
@@ -34,11 +34,12 @@ function codeOf(words: Words): string {
  * A command, or advice that somebody might paste as one: sh`ip link set dev ${name} up`. Every value is quoted, so put none inside
  * quotes, and join foreign parts of one word before you pass them.
  */
-export const sh = (code: TemplateStringsArray, ...values: readonly Words[]): Shell =>
+export const sh = (code: TemplateStringsArray, ...values: readonly ShellWords[]): Shell =>
   new Shell(String.raw({ raw: code }, ...values.map(codeOf)).trim(), values.some(isPlaced));
 
 /** Runs each command if the one before it has succeeded. */
-export const inTurn = (commands: readonly Shell[]): Shell => new Shell(commands.join(" && "), commands.some(isPlaced));
+export const chainedWithAnd = (commands: readonly Shell[]): Shell =>
+  new Shell(commands.join(" && "), commands.some(isPlaced));
 
 /** The last arguments of a program that would take a leading dash for an option. A Docker network may have any name. */
 export const operands = (...names: readonly string[]): readonly string[] =>

@@ -1,4 +1,4 @@
-import type { On } from "../topology/parts.ts";
+import type { HostName } from "../topology/parts.ts";
 import type { Source, Target } from "./fields.ts";
 import type { LabCheck } from "./schema.ts";
 
@@ -6,7 +6,7 @@ import type { LabCheck } from "./schema.ts";
  * Moves the check of a single-host lab to that lab's host. Labs write their checks as if they ran locally; what already names a host
  * keeps it.
  */
-export function checkOn(on: On, check: LabCheck): LabCheck {
+export function checkOn(on: HostName, check: LabCheck): LabCheck {
   if (on === undefined) return check;
   const moved = {
     ...("container" in check && { on }),

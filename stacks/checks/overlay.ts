@@ -1,8 +1,8 @@
 import { driver, ping, silence } from "./lines.ts";
-import { DEMO, type Placed } from "./overlayNames.ts";
+import { type ContainerOnHost, DEMO } from "./overlayNames.ts";
 import type { LabCheck } from "./schema.ts";
 
-export { DEMO, OUTSIDER, overlayContainer, type Placed } from "./overlayNames.ts";
+export { type ContainerOnHost, DEMO, OUTSIDER, overlayContainer } from "./overlayNames.ts";
 
 /** Ping payload that fills a packet at a host MTU of 1500: VXLAN takes 50 bytes, the IP and ICMP headers 28. */
 const FULL_SIZE = 1422;
@@ -13,7 +13,7 @@ const FULL_SIZE = 1422;
  */
 export function overlayNetworkChecks(
   hosts: readonly { readonly name: string; readonly address: string }[],
-  [first, second, ...further]: readonly Placed[],
+  [first, second, ...further]: readonly ContainerOnHost[],
   outsider: string,
 ): LabCheck[] {
   const names = hosts.map(({ name }) => name);
@@ -50,7 +50,12 @@ export function overlayNetworkChecks(
 type Addresses = Record<string, string>;
 
 /** Checks between two containers on different hosts. */
-const pairChecks = (first: Placed, second: Placed, outsider: string, between: Addresses): LabCheck[] => [
+const pairChecks = (
+  first: ContainerOnHost,
+  second: ContainerOnHost,
+  outsider: string,
+  between: Addresses,
+): LabCheck[] => [
   ...pings(first, second, between),
   ...pings(second, first, between),
   silence(
@@ -69,7 +74,7 @@ const pairChecks = (first: Placed, second: Placed, outsider: string, between: Ad
   },
 ];
 
-const pings = (from: Placed, to: Placed, between: Addresses): LabCheck[] => [
+const pings = (from: ContainerOnHost, to: ContainerOnHost, between: Addresses): LabCheck[] => [
   reaches(from, to),
   ping(`9.8-full-${from.container}`, "and by its address, with full-size packets", from, to, {
     size: FULL_SIZE,
@@ -77,7 +82,7 @@ const pings = (from: Placed, to: Placed, between: Addresses): LabCheck[] => [
   }),
 ];
 
-function reaches(from: Placed, to: Placed): LabCheck {
+function reaches(from: ContainerOnHost, to: ContainerOnHost): LabCheck {
   const title = `${from.container} on ${from.on} reaches ${to.container} on ${to.on} by its name`;
   return ping(`9.8-name-${from.container}`, title, from, { address: to.container });
 }

@@ -18,7 +18,7 @@ export const overlayObjects = (
 });
 
 /** A container on a host, by their names. */
-export interface Placed {
+export interface ContainerOnHost {
   readonly container: string;
   readonly on: string;
 }

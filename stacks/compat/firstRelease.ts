@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as z from "zod";
-import { type Existing, lastOutputs } from "../settings/lastOutputs.ts";
+import { type ExistingResource, lastOutputs } from "../settings/lastOutputs.ts";
 
 // Needed by: states of the first 0.1.0 release (81c5658).
 
@@ -18,7 +18,7 @@ const outside = (alias: pulumi.Input<pulumi.URN | pulumi.Alias>) =>
 const Checks = z.array(z.object({ lab: z.string() })).default([]);
 
 /** A state of the first release has no component per lab. */
-export function checkedLabs(state: readonly Existing[]): string[] {
+export function checkedLabs(state: readonly ExistingResource[]): string[] {
   const checks = Checks.parse(lastOutputs(state)?.checks);
   return [...new Set(checks.map(({ lab }) => lab))];
 }

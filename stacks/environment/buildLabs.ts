@@ -23,9 +23,9 @@ import { joinParts, type Topology } from "../topology/topology.ts";
 import type { Directions } from "./directions.ts";
 import { Lab } from "./lab.ts";
 import { accessToAll, isAlive } from "./labHosts.ts";
-import { type Shared, share } from "./shared.ts";
+import { type SharedResources, share } from "./shared.ts";
 
-type Build<L extends LabName> = (lab: Lab, settings: LabSettings[L], shared: Shared) => LabOutputs;
+type Build<L extends LabName> = (lab: Lab, settings: LabSettings[L], shared: SharedResources) => LabOutputs;
 
 const BUILDS: { readonly [L in LabName]: Build<L> } = {
   ports: buildPorts,
@@ -46,7 +46,7 @@ interface Built extends LabOutputs {
   readonly parts: readonly TopologyPart[];
 }
 
-function build<L extends LabName>(name: L, config: Config, shared: Shared): Built {
+function build<L extends LabName>(name: L, config: Config, shared: SharedResources): Built {
   const on = homeOf(config, name);
   const lab = new Lab(name, name, shared, shared.siteOf(on));
   const outputs = BUILDS[name](lab, config.settings[name], shared);
@@ -54,7 +54,7 @@ function build<L extends LabName>(name: L, config: Config, shared: Shared): Buil
 }
 
 /** Labs across hosts come first: they restart the engines, and have the network that others join. */
-function buildAll(config: Config, shared: Shared): Built[] {
+function buildAll(config: Config, shared: SharedResources): Built[] {
   const { labs } = config;
   const isAcross = (name: LabName) => hostsOf(config, name) === "all";
   const across = labs.filter(isAcross).map((name) => build(name, config, shared));
@@ -66,7 +66,7 @@ function buildAll(config: Config, shared: Shared): Built[] {
 }
 
 /** The images of a host that is gone stay in the program when their lab leaves it, or Pulumi would delete them there. */
-function keepLostImages(config: Config, shared: Shared): void {
+function keepLostImages(config: Config, shared: SharedResources): void {
   const placed = config.labs.filter((name) => homeOf(config, name) !== undefined);
   const images = placed.flatMap((name) => describedLab(name).needs.images);
   if (placed.includes("app") && config.settings.app.expect.length > 0) images.push("tiny");

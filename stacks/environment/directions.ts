@@ -7,7 +7,7 @@ import type { OwnHost } from "../settings/hosts.ts";
 import { publishAddressOn } from "../settings/placement.ts";
 import { nodeAddresses } from "../settings/practiceNodes.ts";
 import type { Config } from "../settings/resolved.ts";
-import type { On } from "../topology/parts.ts";
+import type { HostName } from "../topology/parts.ts";
 
 /** How the user gets to a lab's services. */
 export interface Directions {
@@ -27,7 +27,7 @@ const FIRST_USER_PORT = 1024;
 export function directionsTo(
   config: Config,
   service: string,
-  on: On,
+  on: HostName,
   port: number,
   publishAddress = publishAddressOn(config, on),
 ): Directions {

@@ -3,14 +3,17 @@ import { HostImage } from "../../components/host-image/HostImage.ts";
 import { ImageCopy } from "../../components/image-copy/ImageCopy.ts";
 import { LAB_TYPE } from "../labs/index.ts";
 import type { Config } from "../settings/resolved.ts";
-import type { Ground, HostImages, LabHost } from "./ground.ts";
 import { type ServiceName, sourceOnHost } from "./images.ts";
+import type { HostImages, LabDependencies, LabHost } from "./labDependencies.ts";
 
 const ADVICE =
   "Hosts need a registry and Debian's package mirror. Name a registry of yours in dockernet:hostImages, " +
   "or copy the images from a local engine with dockernet:hostImages: {copy: true} (docs/guides/setup.md)";
 
-export function hostImages(config: Config, { image, reservation }: Pick<Ground, "image" | "reservation">): HostImages {
+export function hostImages(
+  config: Config,
+  { image, reservation }: Pick<LabDependencies, "image" | "reservation">,
+): HostImages {
   // The reservation comes after the installation of the hosts' engines.
   const options = { dependsOn: reservation };
 

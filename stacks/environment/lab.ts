@@ -10,8 +10,8 @@ import type { SwarmNetworkArgs } from "../../components/swarm-network/SwarmNetwo
 import { withAliasesOutsideLab } from "../compat/firstRelease.ts";
 import { LAB_TYPE, type LabName } from "../labs/index.ts";
 import { type ContainerPart, containerPart, networkPart, publishPart, type TopologyPart } from "../topology/parts.ts";
-import type { Ground, Site } from "./ground.ts";
 import type { ServiceName } from "./images.ts";
+import type { LabDependencies, Site } from "./labDependencies.ts";
 
 /** A network that containers of a lab join. */
 export interface Network {
@@ -96,7 +96,7 @@ export interface ContainerSettings extends Omit<ContainerArgs, Own> {
 export const TINY = { image: "tiny", capabilities: ["NET_RAW"] } satisfies Partial<ContainerSettings>;
 
 /** A container of a lab. */
-export interface Made {
+export interface CreatedContainer {
   /** Its name in the tutorial. */
   readonly base: string;
   /** Its name on the engine. */
@@ -115,22 +115,22 @@ export class Lab extends pulumi.ComponentResource {
   readonly labels: Record<string, string>;
   /** Where its networks and containers are. */
   readonly site: Site;
-  protected readonly ground: Ground;
+  protected readonly dependencies: LabDependencies;
   /** The last container that has joined each user-defined network, by {@link networkOnHost}. */
   private readonly lastJoined = new Map<string, Container>();
 
   /** `lab` goes into the labels of its objects; `type` is the Pulumi type token. */
-  constructor(name: string, lab: LabName, ground: Ground, site: Site, type = LAB_TYPE) {
+  constructor(name: string, lab: LabName, dependencies: LabDependencies, site: Site, type = LAB_TYPE) {
     // Children wait until the engine is verified and the addresses are reserved.
-    super(type, name, {}, { dependsOn: ground.reservation, transformations: [formerlyOutside] });
-    this.ground = ground;
+    super(type, name, {}, { dependsOn: dependencies.reservation, transformations: [formerlyOutside] });
+    this.dependencies = dependencies;
     this.site = site;
-    this.labels = { ...ownerLabels(ground.identity, lab), ...site.labels };
+    this.labels = { ...ownerLabels(dependencies.identity, lab), ...site.labels };
   }
 
   /** The name on the engine of what the tutorial calls `base`. */
   named(base: string): string {
-    return objectName(this.ground.identity, base);
+    return objectName(this.dependencies.identity, base);
   }
 
   /** Options for a child on the engine of its site. */
@@ -169,7 +169,7 @@ export class Lab extends pulumi.ComponentResource {
   }
 
   /** Creates the container that the tutorial calls `base`. A lab across hosts says where, and the name is then used unchanged. */
-  container(base: string, settings: ContainerSettings, remote?: ContainerHost): Made {
+  container(base: string, settings: ContainerSettings, remote?: ContainerHost): CreatedContainer {
     const { image, network, address, publish, listens = publish?.port, ...args } = settings;
     const name = remote ? base : this.named(base);
     const { on } = remote ?? this.site;

@@ -16,8 +16,8 @@ import { nodeAddresses, nodeVolume } from "../settings/practiceNodes.ts";
 import type { Config } from "../settings/resolved.ts";
 import { practiceNodeParts } from "../topology/ofComponents.ts";
 import { hostPart, type TopologyPart } from "../topology/parts.ts";
-import type { Ground, LabHost, Site } from "./ground.ts";
 import { type ContainerHost, Lab, type Network } from "./lab.ts";
+import type { LabDependencies, LabHost, Site } from "./labDependencies.ts";
 import { userKeyFile, vmInterface, vmName } from "./unlabelled.ts";
 
 /** All hosts of an environment, with their topology parts. */
@@ -27,8 +27,8 @@ export interface LabHosts {
 }
 
 /** The configured hosts, or practice nodes if there are none. */
-export const labHosts = (config: Config, ground: Ground, here: Site): LabHosts =>
-  config.hosts.length > 0 ? ownLabHosts(config.hosts) : practiceNodes(config, ground, here);
+export const labHosts = (config: Config, dependencies: LabDependencies, here: Site): LabHosts =>
+  config.hosts.length > 0 ? ownLabHosts(config.hosts) : practiceNodes(config, dependencies, here);
 
 /** A host that is gone keeps its scripts, which then do nothing and can be deleted without it. It has no containers or checks. */
 export const isAlive = ({ ssh }: LabHost): boolean => !ssh.gone;
@@ -126,14 +126,14 @@ const ownLabHosts = (hosts: readonly OwnHost[]): LabHosts => ({
 /** Practice nodes get their own LAN, because several labs may share them. */
 function practiceNodes(
   { identity, nodes: { lab, subnet, count, kind, image, slowness } }: Config,
-  ground: Ground,
+  dependencies: LabDependencies,
   here: Site,
 ): LabHosts {
-  const nodes = new Lab("practice-nodes", lab, ground, here, "dockernet:index:PracticeNodes");
+  const nodes = new Lab("practice-nodes", lab, dependencies, here, "dockernet:index:PracticeNodes");
   const lan = nodes.network(lab, `${lab}-lan`, { subnet, gateway: hostAddress(subnet, 1) });
   const userKey = new SshKey("user-key", { file: userKeyFile(identity) }, { parent: nodes });
   const addresses = nodeAddresses({ subnet, count });
-  const common = { identity, ground, nodes, lab, lan, userKey, addresses, image, slowness };
+  const common = { identity, dependencies, nodes, lab, lan, userKey, addresses, image, slowness };
   const make = (kind === "vm" ? machines : containers)(common);
 
   const hosts = Object.entries(addresses).map(([name, address], index): LabHost => {
@@ -146,7 +146,7 @@ function practiceNodes(
 /** What practice nodes of an environment have in common. */
 interface Common {
   readonly identity: Identity;
-  readonly ground: Ground;
+  readonly dependencies: LabDependencies;
   readonly nodes: Lab;
   /** The lab that they are for. */
   readonly lab: LabName;
@@ -171,7 +171,7 @@ interface NodeSetting {
 type Maker = (common: Common) => (place: NodeSetting) => SshHost;
 
 const containers: Maker =
-  ({ ground, nodes, lab, lan, userKey, image, slowness }) =>
+  ({ dependencies, nodes, lab, lan, userKey, image, slowness }) =>
   ({ name, address }) => {
     const container = nodes.named(name);
     const node = new PracticeNode(
@@ -179,7 +179,7 @@ const containers: Maker =
       {
         containerName: container,
         hostname: name,
-        image: ground.image(image),
+        image: dependencies.image(image),
         network: lan.networkName,
         address,
         volumeName: nodes.named(nodeVolume(name)),
@@ -189,14 +189,14 @@ const containers: Maker =
         labels: { ...nodes.labels, ...(lab === "swarm" && image === "node" && { "dockernet.debian": "12" }) },
       },
       // Switching labs also replaces the node's volume.
-      { parent: nodes, dependsOn: ground.reservation, replacementTrigger: lab },
+      { parent: nodes, dependsOn: dependencies.reservation, replacementTrigger: lab },
     );
     nodes.record(...practiceNodeParts(name, container, lan.name, address));
     return node.host;
   };
 
-const machines: Maker = ({ identity, ground, nodes, lan, userKey, addresses }) => {
-  const { folder, acceleration } = new VmDisk("vm-disk", { image: ground.image("vm") }, { parent: nodes });
+const machines: Maker = ({ identity, dependencies, nodes, lan, userKey, addresses }) => {
+  const { folder, acceleration } = new VmDisk("vm-disk", { image: dependencies.image("vm") }, { parent: nodes });
   return ({ name, address, index }) => {
     const { [name]: _, ...neighbours } = addresses;
     const vm = vmName(identity, name);

@@ -8,12 +8,12 @@ import { publishAddressOn, usesThisHost } from "../settings/placement.ts";
 import { reservationsOn } from "../settings/reservations.ts";
 import type { Config } from "../settings/resolved.ts";
 import { archiveInput } from "../settings/secrets.ts";
-import type { On } from "../topology/parts.ts";
+import type { HostName } from "../topology/parts.ts";
 import { ownLabHost } from "./labHosts.ts";
 import { hostInterfaces } from "./unlabelled.ts";
 
 /** What comes before all labs. */
-export interface Prepared {
+export interface Prerequisites {
   /** The engines on the user's hosts, by the names of the hosts. */
   readonly engines: ReadonlyMap<string, DockerEngine>;
   /** A lab depends on each of these directly, so that it is deleted before those that leave in the same update. */
@@ -21,7 +21,7 @@ export interface Prepared {
 }
 
 /** Installs missing engines on the user's hosts, and refuses names, subnets and ports that are taken there or on this host. */
-export function prepare(config: Config, after: pulumi.Resource[]): Prepared {
+export function prepare(config: Config, after: pulumi.Resource[]): Prerequisites {
   const engines = new Map<string, DockerEngine>();
   const onHosts = config.hosts.map(ownLabHost).flatMap(({ name, ssh: host }) => {
     // A host that is gone may have had labs that are now elsewhere. Its scripts must stay, or Pulumi would delete them there.
@@ -39,7 +39,7 @@ export function prepare(config: Config, after: pulumi.Resource[]): Prepared {
   return { engines, resources: [...here, ...onHosts] };
 }
 
-function reserve(config: Config, on: On, host: Host, dependsOn: pulumi.Resource[]): AddressReservation {
+function reserve(config: Config, on: HostName, host: Host, dependsOn: pulumi.Resource[]): AddressReservation {
   const { identity } = config;
   const { subnets, ports, names } = reservationsOn(config, on);
   return new AddressReservation(

@@ -2,25 +2,25 @@ import { EngineIdentity } from "../../components/engine-identity/EngineIdentity.
 import { ServiceImage } from "../../components/ServiceImage.ts";
 import { usesLocalEngine } from "../settings/hostNeeds.ts";
 import type { Config } from "../settings/resolved.ts";
-import type { On, TopologyPart } from "../topology/parts.ts";
+import type { HostName, TopologyPart } from "../topology/parts.ts";
 import { type Directions, directionsTo } from "./directions.ts";
-import type { Ground, LabHost, Site } from "./ground.ts";
 import { hostImages } from "./hostImages.ts";
 import { imageSource, type ServiceName } from "./images.ts";
 import type { Overlay } from "./lab.ts";
+import type { LabDependencies, LabHost, Site } from "./labDependencies.ts";
 import { type LabHosts, labHosts } from "./labHosts.ts";
 import { prepare } from "./prepare.ts";
 import { localSite, remoteSite } from "./sites.ts";
 
 /** What the labs of an environment share. */
-export interface Shared
-  extends Ground,
+export interface SharedResources
+  extends LabDependencies,
     Pick<Config, "publishAddress" | "secret" | "continueFrom" | "copiesImages" | "application"> {
   /** The hosts in the settings, or practice nodes; created once. */
   readonly hosts: () => readonly LabHost[];
-  readonly siteOf: (on: On) => Site;
+  readonly siteOf: (on: HostName) => Site;
   /** How the user opens the page of a service that a host publishes on a port, by default at `publishAddress`. */
-  readonly directionsTo: (service: string, on: On, port: number, address?: string) => Directions;
+  readonly directionsTo: (service: string, on: HostName, port: number, address?: string) => Directions;
   /** The network across the hosts, if a lab supplies one. */
   readonly overlay?: Overlay;
   /** Topology parts of the hosts created so far. */
@@ -28,7 +28,7 @@ export interface Shared
 }
 
 /** Creates what the labs share. */
-export function share(config: Config): Shared {
+export function share(config: Config): SharedResources {
   const { identity, images, publishAddress, secret = false, continueFrom } = config;
   const engine = usesLocalEngine(config)
     ? new EngineIdentity("engine", { identity, address: config.engine })
@@ -45,23 +45,23 @@ export function share(config: Config): Shared {
     return made;
   };
   const image = (service: ServiceName) => bring(service).imageId;
-  const ground = { identity, reservation, image, ...hostImages(config, { image, reservation }) };
-  const here = localSite(config, ground);
+  const dependencies = { identity, reservation, image, ...hostImages(config, { image, reservation }) };
+  const here = localSite(config, dependencies);
   let made: LabHosts | undefined;
   const hosts = () => {
-    made ??= labHosts(config, ground, here);
+    made ??= labHosts(config, dependencies, here);
     return made.hosts;
   };
   let sites: readonly Site[] | undefined;
-  const siteOf = (on: On): Site => {
+  const siteOf = (on: HostName): Site => {
     if (on === undefined) return here;
-    sites ??= hosts().map((host) => remoteSite(config, ground, host, engines.get(host.name)?.version));
+    sites ??= hosts().map((host) => remoteSite(config, dependencies, host, engines.get(host.name)?.version));
     const site = sites.find((each) => each.on === on);
     if (!site) throw new Error(`there is no host ${on}`);
     return site;
   };
   return {
-    ...ground,
+    ...dependencies,
     publishAddress,
     secret,
     continueFrom,

@@ -6,7 +6,7 @@ import type { ServiceName } from "../environment/images.ts";
 import { LOCAL, text } from "../settings/fields.ts";
 
 /** What a lab requires of its host. */
-export interface Needs {
+export interface HostRequirements {
   /** Kernel modules. */
   readonly modules: readonly string[];
   /**
@@ -44,7 +44,7 @@ export interface Needs {
 export const BRIDGED = { modules: ["veth", "bridge", "br_netfilter"], engine: true };
 
 /** A lab's share of the environment's addresses and ports. */
-export interface Share {
+export interface LabAllocation {
   readonly identity: Identity;
   readonly subnet: string;
   /** Port of this host. */
@@ -69,7 +69,7 @@ export interface LabDescription<S extends z.ZodObject = z.ZodObject, R = unknown
   /** Schema of its settings, all of which have a default or are optional. */
   readonly settings: S;
   /** Fills in what the settings leave out. */
-  resolve(settings: z.output<S>, share: Share): R;
+  resolve(settings: z.output<S>, share: LabAllocation): R;
   /**
    * Subnets and ports that it reserves on its host, keyed by setting.
    * @default - none
@@ -98,7 +98,7 @@ export interface LabDescription<S extends z.ZodObject = z.ZodObject, R = unknown
    * @default - any, if it needs one
    */
   hostEngine?(settings: NoInfer<R>): EngineSource;
-  readonly needs: Needs;
+  readonly needs: HostRequirements;
   /**
    * What it creates on this host, or on the one that its settings name, by the names in `practice`: other environments have names
    * derived from these. Each has the owner's labels, or the owner mark as its alias.

@@ -8,12 +8,12 @@ import { OWN_COMPOSE, PROJECT } from "../../toolchain/environment.ts";
 import { expectationProblems } from "../labs/app/expectations.ts";
 import { hostOfService } from "../labs/app/networks.ts";
 import { spreadProblems } from "../labs/app/problems.ts";
-import type { Existing } from "./lastOutputs.ts";
+import type { ExistingResource } from "./lastOutputs.ts";
 import { hostsOf, machineOf } from "./placement.ts";
 import type { Config } from "./resolved.ts";
 
 /** Adds the Compose project of the lab `app`. Throws a RunError for all that can be refused without asking an engine. */
-export function withApplication(config: Config, state: readonly Existing[]): Config {
+export function withApplication(config: Config, state: readonly ExistingResource[]): Config {
   if (!config.labs.includes("app")) return config;
   try {
     return { ...config, application: checkedProject(config, state) };
@@ -23,7 +23,7 @@ export function withApplication(config: Config, state: readonly Existing[]): Con
   }
 }
 
-function checkedProject(config: Config, state: readonly Existing[]): Project {
+function checkedProject(config: Config, state: readonly ExistingResource[]): Project {
   const settings = config.settings.app;
   const command = findCompose([OWN_COMPOSE]);
   if (!command) {

@@ -1,7 +1,7 @@
 import { nameIn } from "../../components/lib/util/urn.ts";
 import { checkedLabs } from "../compat/firstRelease.ts";
 import { LAB_TYPE } from "../labs/index.ts";
-import type { Existing } from "./lastOutputs.ts";
+import type { ExistingResource } from "./lastOutputs.ts";
 import { nodeNames } from "./practiceNodes.ts";
 import type { Config } from "./resolved.ts";
 
@@ -18,7 +18,7 @@ export interface StackConfig extends Config {
 const reliesOnDefaults = ({ given }: StackConfig): boolean => !given.includes("labs");
 
 /** Says what the defaults would delete from a running environment; undefined if nothing. */
-export function displacementProblem(config: StackConfig, state: readonly Existing[]): string | undefined {
+export function displacementProblem(config: StackConfig, state: readonly ExistingResource[]): string | undefined {
   if (!reliesOnDefaults(config)) return undefined;
   const lost = [...displacedLabs(config, state), ...displacedHosts(config, state), ...displacedSwarm(config, state)];
   if (lost.length === 0) return undefined;
@@ -28,16 +28,16 @@ export function displacementProblem(config: StackConfig, state: readonly Existin
   );
 }
 
-const namesOf = (state: readonly Existing[], ...types: readonly string[]): string[] =>
+const namesOf = (state: readonly ExistingResource[], ...types: readonly string[]): string[] =>
   state.filter(({ type }) => types.includes(type)).map(({ urn }) => nameIn(urn));
 
-function displacedLabs({ labs }: StackConfig, state: readonly Existing[]): string[] {
+function displacedLabs({ labs }: StackConfig, state: readonly ExistingResource[]): string[] {
   const components = namesOf(state, LAB_TYPE);
   const running = components.length > 0 ? components : checkedLabs(state);
   return running.filter((name) => !labs.some((lab) => lab === name)).map((name) => `the lab ${name}`);
 }
 
-function displacedHosts({ given, nodes }: StackConfig, state: readonly Existing[]): string[] {
+function displacedHosts({ given, nodes }: StackConfig, state: readonly ExistingResource[]): string[] {
   if (given.includes("hosts")) return [];
   const practiceNodes = namesOf(state, "dockernet:index:PracticeNode", "dockernet:index:PracticeVm");
   if (practiceNodes.length === 0) {
@@ -50,7 +50,7 @@ function displacedHosts({ given, nodes }: StackConfig, state: readonly Existing[
 }
 
 /** Another address pool means another swarm. */
-function displacedSwarm({ given, labs, settings }: StackConfig, state: readonly Existing[]): string[] {
+function displacedSwarm({ given, labs, settings }: StackConfig, state: readonly ExistingResource[]): string[] {
   if (!labs.includes("swarm") || given.includes("swarm")) return [];
   const other = state
     .filter(({ urn }) => urn.includes(":SwarmCluster$"))

@@ -1,13 +1,13 @@
 import { unframed } from "../../components/host-script/frame.ts";
 import { nameIn } from "../../components/lib/util/urn.ts";
-import type { Existing } from "./lastOutputs.ts";
+import type { ExistingResource } from "./lastOutputs.ts";
 import type { Config } from "./resolved.ts";
 
 /** The major version of Docker in Debian 12. */
 const DEBIAN_12_ENGINE = 20;
 
 /** An error message if the settings would start an older Docker on the volume of a practice node; undefined otherwise. */
-export function downgradeProblem({ hosts, nodes }: Config, state: readonly Existing[]): string | undefined {
+export function downgradeProblem({ hosts, nodes }: Config, state: readonly ExistingResource[]): string | undefined {
   if (hosts.length > 0 || nodes.lab !== "swarm" || nodes.image !== "node") return undefined;
   // The script that waits for a node prints its engine's version. A refresh keeps it even if the container is gone.
   for (const { urn, outputs } of state.filter(({ urn }) => urn.includes(":PracticeNode$command:local:Command::"))) {

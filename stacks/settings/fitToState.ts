@@ -3,7 +3,7 @@ import { withApplication } from "./application.ts";
 import { downgradeProblem } from "./downgrade.ts";
 import { swarmCounterProblem } from "./hitCounters.ts";
 import { withKnownHosts } from "./knownHosts.ts";
-import type { Existing } from "./lastOutputs.ts";
+import type { ExistingResource } from "./lastOutputs.ts";
 import { withRecordedImages } from "./recordedImages.ts";
 import { redisMoveProblem } from "./redisHome.ts";
 import type { Config } from "./resolved.ts";
@@ -12,7 +12,7 @@ import type { Config } from "./resolved.ts";
  * Completes the settings with what the state knows, and throws a RunError for a change that would lose data. The program and the
  * doctor both call this function, so the doctor refuses what `up` would refuse.
  */
-export function fitToState(given: Config, state: readonly Existing[]): Config {
+export function fitToState(given: Config, state: readonly ExistingResource[]): Config {
   const config = withKnownHosts(withRecordedImages(given, state), state);
   const problem =
     downgradeProblem(config, state) ?? redisMoveProblem(config, state) ?? swarmCounterProblem(config, state);

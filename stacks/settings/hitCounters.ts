@@ -2,7 +2,7 @@ import { REDIS } from "../../components/hit-counter/services.ts";
 import { nameIn } from "../../components/lib/util/urn.ts";
 import type { LabSettings } from "../labs/index.ts";
 import { HITS } from "../labs/swarm/description.ts";
-import type { Existing } from "./lastOutputs.ts";
+import type { ExistingResource } from "./lastOutputs.ts";
 import { isCounterAcrossHosts, type Labs } from "./placement.ts";
 
 // The lab `swarm` has a hit counter of its own, and the lab `counter` can join the swarm's network. Only one of the two counters
@@ -34,7 +34,7 @@ export function twoCountersProblems(config: Labs): string[] {
 }
 
 /** An error message if the swarm's own counter is running, and only a default would delete its volume. */
-export function swarmCounterProblem(config: Labs, state: readonly Existing[]): string | undefined {
+export function swarmCounterProblem(config: Labs, state: readonly ExistingResource[]): string | undefined {
   const successor = successorOfSwarmCounter(config);
   if (successor === undefined || !state.some(isOfSwarmCounter)) return undefined;
   const keep = successor === "counter" ? "remove counter.redisHost" : "set swarm.services: true";
@@ -44,7 +44,7 @@ export function swarmCounterProblem(config: Labs, state: readonly Existing[]): s
   );
 }
 
-function isOfSwarmCounter({ type, urn }: Existing): boolean {
+function isOfSwarmCounter({ type, urn }: ExistingResource): boolean {
   if (type === "docker:index/volume:Volume") return nameIn(urn) === HITS;
   return type === "dockernet:index:SwarmService" && nameIn(urn) === REDIS.host;
 }

@@ -3,13 +3,13 @@ import { InferredHostRecord } from "../compat/inferredHosts.ts";
 import { firstHostProblem, inRecordedOrder, withGoneLast } from "./hostOrder.ts";
 import { HostRecord } from "./hostRecord.ts";
 import type { OwnHost } from "./hosts.ts";
-import { type Existing, lastOutputs } from "./lastOutputs.ts";
+import { type ExistingResource, lastOutputs } from "./lastOutputs.ts";
 import { usesHosts } from "./placement.ts";
 import { nodeAddresses, type PracticeNodes } from "./practiceNodes.ts";
 import type { Config } from "./resolved.ts";
 
 /** Adds what the last `up` recorded about the hosts. Rejects settings that would replace practice nodes and lose their data. */
-export function withKnownHosts(config: Config, state: readonly Existing[]): Config {
+export function withKnownHosts(config: Config, state: readonly ExistingResource[]): Config {
   if (!usesHosts(config)) return config;
   const record = readHostRecord(config.identity.stack, state);
   const problem = config.hosts.length === 0 ? nodesProblem(config.nodes, record) : firstHostProblem(config, record);
@@ -18,7 +18,7 @@ export function withKnownHosts(config: Config, state: readonly Existing[]): Conf
 }
 
 /** Throws if the record is unreadable: without the record, hosts would be renumbered and no guard would protect their data. */
-export function readHostRecord(stack: string, state: readonly Existing[]): HostRecord {
+export function readHostRecord(stack: string, state: readonly ExistingResource[]): HostRecord {
   const outputs = lastOutputs(state);
   if (outputs === undefined) return { hosts: [] };
   const read =

@@ -5,7 +5,7 @@ export const RECORD_TYPE = "dockernet:index:OutputRecord";
 export const PROBE_IMAGES_TYPE = "dockernet:index:ProbeImageRecord";
 
 type Outputs = Readonly<Record<string, unknown>>;
-type State = readonly Pick<Existing, "type" | "outputs">[];
+type State = readonly Pick<ExistingResource, "type" | "outputs">[];
 
 /** Undefined if the resource is missing, or has no outputs yet. */
 function outputsOf(state: State, type: string): Outputs | undefined {
@@ -23,7 +23,7 @@ export const lastOutputs = (state: State): Outputs | undefined => outputsOf(stat
 export const probeImagesIn = (state: State): unknown => outputsOf(state, PROBE_IMAGES_TYPE)?.images;
 
 /** A resource in the state of an environment. */
-export interface Existing {
+export interface ExistingResource {
   readonly urn: string;
   readonly type: string;
   readonly outputs?: Readonly<Record<string, unknown>> | undefined;

@@ -1,5 +1,5 @@
 import { describedLab, type LabName } from "../labs/index.ts";
-import type { On } from "../topology/parts.ts";
+import type { HostName } from "../topology/parts.ts";
 import { EVERY_ADDRESS, LOCAL } from "./fields.ts";
 import type { Config } from "./resolved.ts";
 
@@ -14,13 +14,13 @@ export const hostsOf = ({ settings }: Labs, lab: LabName): "all" | readonly stri
   describedLab(lab).hosts?.(settings[lab]);
 
 /** The host that has the networks and ports of a single-host lab. */
-export function homeOf(config: Labs, lab: LabName): On {
+export function homeOf(config: Labs, lab: LabName): HostName {
   const hosts = hostsOf(config, lab);
   return hosts === "all" ? undefined : hosts?.[0];
 }
 
 /** The labs that have something on a host. */
-export const labsOn = (config: Labs, on: On): LabName[] =>
+export const labsOn = (config: Labs, on: HostName): LabName[] =>
   config.labs.filter((lab) => {
     const hosts = hostsOf(config, lab);
     return on === undefined ? hosts === undefined : hosts === "all" || hosts?.includes(on);
@@ -41,7 +41,7 @@ export const usesThisHost = (config: Config): boolean =>
   hasPracticeNodes(config) || labsOn(config, undefined).length > 0;
 
 /** The address on which a host publishes ports. Only the host that runs Pulumi reaches practice nodes, so they use all of theirs. */
-export const publishAddressOn = ({ hosts, publishAddress }: Config, on: On): string =>
+export const publishAddressOn = ({ hosts, publishAddress }: Config, on: HostName): string =>
   on !== undefined && hosts.length === 0 ? EVERY_ADDRESS : publishAddress;
 
 /**

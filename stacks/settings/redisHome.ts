@@ -1,14 +1,14 @@
 import * as z from "zod";
 import { nameIn } from "../../components/lib/util/urn.ts";
 import { LOCAL } from "./fields.ts";
-import type { Existing } from "./lastOutputs.ts";
+import type { ExistingResource } from "./lastOutputs.ts";
 import { MACHINE_LABEL, machineOf } from "./placement.ts";
 import type { Config } from "./resolved.ts";
 
 const Labels = z.array(z.object({ label: z.string(), value: z.string() })).nullish();
 
 /** An error message if the settings would move redis away from its volume. */
-export function redisMoveProblem(config: Config, state: readonly Existing[]): string | undefined {
+export function redisMoveProblem(config: Config, state: readonly ExistingResource[]): string | undefined {
   const volume = state.find(
     ({ type, urn }) => type === "docker:index/volume:Volume" && nameIn(urn) === "hit-counter-hits",
   );

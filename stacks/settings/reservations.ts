@@ -2,7 +2,7 @@ import { overlap } from "../../components/lib/cidr.ts";
 import { type Identity, interfaceName, objectName } from "../../components/lib/util/identity.ts";
 import type { HostObjects } from "../labs/describe.ts";
 import { describedLab, LAB_NAMES, type LabName } from "../labs/index.ts";
-import type { On } from "../topology/parts.ts";
+import type { HostName } from "../topology/parts.ts";
 import { hasPracticeNodes, homeOf, labsOn } from "./placement.ts";
 import { practiceObjects } from "./practiceNodes.ts";
 import type { Config } from "./resolved.ts";
@@ -21,7 +21,7 @@ export interface Reservations {
   readonly names: readonly string[];
 }
 
-export function reservationsOn(config: Config, on: On): Reservations {
+export function reservationsOn(config: Config, on: HostName): Reservations {
   const { identity, settings, nodes } = config;
   const present = labsOn(config, on);
   const labs = LAB_NAMES.filter((lab) => present.includes(lab));
@@ -62,7 +62,7 @@ const objectNames = (identity: Identity, objects: HostObjects = {}): string[] =>
   );
 
 /** The names on one of the user's hosts that are the same in all environments. */
-function fixedNames({ hosts, settings }: Config, lab: LabName, on: On): string[] {
+function fixedNames({ hosts, settings }: Config, lab: LabName, on: HostName): string[] {
   const host = hosts.find(({ name }) => name === on);
   const isFirst = host === hosts.find(({ gone }) => !gone);
   const objects = (host && describedLab(lab).hostObjects?.(settings[lab], host.number, isFirst)) ?? {};

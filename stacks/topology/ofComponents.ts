@@ -6,11 +6,11 @@ import {
   type CableEnd,
   cable,
   containerPart,
+  type HostName,
   hostPart,
   meshPart,
   networkPart,
   node,
-  type On,
   type TopologyPart,
 } from "./parts.ts";
 
@@ -20,7 +20,7 @@ export interface NamespaceEnd extends CableEnd {
 }
 
 /** The topology of a veth pair and its two namespaces on a host. */
-export function vethPairPart([from, to]: readonly [NamespaceEnd, NamespaceEnd], on: On): TopologyPart {
+export function vethPairPart([from, to]: readonly [NamespaceEnd, NamespaceEnd], on: HostName): TopologyPart {
   const [a, b] = [node("namespace", from.namespace, on, {}), node("namespace", to.namespace, on, {})];
   return { nodes: [a, b], links: [cable(a.id, from, b.id, to)] };
 }
@@ -31,7 +31,7 @@ export function outsideHostParts(
   image: string,
   { subnet, ...end }: { readonly interface: string; readonly subnet: string },
   port: number,
-  on?: On,
+  on?: HostName,
 ): TopologyPart[] {
   const { subnetMask: prefix } = parseCidr(subnet);
   const { in: _, ...outside } = node("namespace", keeper, on, { listens: `${port}/tcp`, keeper });
@@ -49,7 +49,7 @@ export const linkedContainerParts = (
   image: string,
   target: string,
   alias: string,
-  on?: On,
+  on?: HostName,
 ): TopologyPart[] => [
   containerPart({ name, image, networks: ["bridge"], on }),
   {

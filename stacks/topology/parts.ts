@@ -42,7 +42,7 @@ export interface TopologyPart {
 }
 
 /** A host by its name; undefined is the one that runs Pulumi. */
-export type On = string | undefined;
+export type HostName = string | undefined;
 
 /** An engine's built-in networks. */
 const ENGINE_NETWORKS = {
@@ -54,7 +54,7 @@ const ENGINE_NETWORKS = {
 };
 type EngineNetwork = keyof typeof ENGINE_NETWORKS;
 
-export const node = (kind: PartNode["kind"], name: string, on: On, facts: Record<string, string>): PartNode => ({
+export const node = (kind: PartNode["kind"], name: string, on: HostName, facts: Record<string, string>): PartNode => ({
   id: nodeId(kind, name, on),
   kind,
   name,
@@ -90,7 +90,7 @@ export const parentNetworkPart = (
   name: string,
   { parent, ...facts }: { readonly parent: string; readonly subnet: string; readonly gateway: string },
   lan: string,
-  on?: On,
+  on?: HostName,
 ): TopologyPart => {
   const network = node("network", name, on, { driver, ...facts, parent });
   const to = nodeId("namespace", lan, on);
@@ -111,7 +111,7 @@ export interface ContainerPart {
    */
   readonly by?: (typeof INTERFACE_LINKS)[number];
   readonly listens?: number;
-  readonly on?: On;
+  readonly on?: HostName;
   /** The container on the same host whose network namespace it has. It then has no networks. */
   readonly joins?: string | undefined;
   /** Further facts of its node. */
@@ -162,7 +162,7 @@ export function publishPart(
   port: number,
   container: string,
   containerPort: number,
-  on?: On,
+  on?: HostName,
   protocol = "tcp",
 ): TopologyPart {
   const outside = node("port", `${address}:${port}`, on, { address, port: String(port) });

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CAUSES } from "../support/explain/causes.ts";
+import { type Fixture, fixtureIn } from "../support/explain/fixture.ts";
 import { itMends } from "../support/explain/mending.ts";
-import { type Scene, sceneIn } from "../support/explain/scene.ts";
 import { SURPRISES } from "../support/explain/surprises.ts";
 import { bringImages } from "../support/images/bring.ts";
 import { scratchFolder } from "../support/workshop.ts";
@@ -15,18 +15,18 @@ const ADVICE = /^[^>]*mount[^>]*$/;
 describe("lab explain FROM TO[:PORT], without an environment", function () {
   this.timeout(300_000);
   let world: World;
-  let scene: Scene;
+  let fixture: Fixture;
 
   before(async () => {
     const [IMAGE] = await bringImages(["tiny"]);
     world = await makeWorld();
-    scene = sceneIn(world, { IMAGE });
-    await scene.sh("build");
+    fixture = fixtureIn(world, { IMAGE });
+    await fixture.sh("build");
   });
   after(() => world?.remove());
 
   const hopsOf = async (words: string) =>
-    [...(await scene.explain(words)).text.matchAll(/^ {2}((?:this )?\w+ \S+)/gm)].map(([, hop]) =>
+    [...(await fixture.explain(words)).text.matchAll(/^ {2}((?:this )?\w+ \S+)/gm)].map(([, hop]) =>
       hop?.replace(/veth\w+/, "veth"),
     );
 
@@ -39,27 +39,27 @@ describe("lab explain FROM TO[:PORT], without an environment", function () {
       "this host veth",
       "db eth0",
     ]);
-    await scene.isHealthy("api database:5432");
+    await fixture.isHealthy("api database:5432");
   });
 
   it("does not run the user's .bashrc", async () => {
     const HOME = scratchFolder();
     writeFileSync(join(HOME, ".bashrc"), "sleep 5\n");
-    await sceneIn(world, { HOME, SHLVL: "0" }).isHealthy("api database:5432");
+    await fixtureIn(world, { HOME, SHLVL: "0" }).isHealthy("api database:5432");
   });
 
-  for (const cause of CAUSES) itMends(() => scene, cause);
+  for (const cause of CAUSES) itMends(() => fixture, cause);
 
   it("reads the mounted files that a container sees, not what their source links to, and does not write to them", async () => {
     const folder = scratchFolder();
     writeFileSync(join(folder, "resolv.conf"), "nameserver 192.0.2.2\n");
     writeFileSync(join(folder, "hosts"), "");
     writeFileSync(join(folder, "private"), "172.30.1.11 db host.docker.internal\n");
-    await scene.sh(`start one front - -v ${folder}/resolv.conf:/etc/resolv.conf:ro -v ${folder}/hosts:/etc/hosts`);
+    await fixture.sh(`start one front - -v ${folder}/resolv.conf:/etc/resolv.conf:ro -v ${folder}/hosts:/etc/hosts`);
     rmSync(join(folder, "hosts"));
     symlinkSync(join(folder, "private"), join(folder, "hosts"));
-    assert.match(await scene.names("one db", "name-server"), ADVICE);
-    assert.match(await scene.names("one host.docker.internal", "name-host"), ADVICE);
+    assert.match(await fixture.names("one db", "name-server"), ADVICE);
+    assert.match(await fixture.names("one host.docker.internal", "name-host"), ADVICE);
   });
 
   it("resolves a link in a mounted /etc among the container's files", async () => {
@@ -67,38 +67,38 @@ describe("lab explain FROM TO[:PORT], without an environment", function () {
     mkdirSync(join(folder, "etc"));
     symlinkSync("/first", join(folder, "etc/resolv.conf"));
     writeFileSync(join(folder, "second"), "nameserver 127.0.0.11\n");
-    await scene.sh(`start one front - -v ${folder}/etc:/etc`);
+    await fixture.sh(`start one front - -v ${folder}/etc:/etc`);
     const relink = `mkdir -p ${folder}; echo nameserver 192.0.2.2 >${folder}/second; ln -sf ${folder}/second /etc/resolv.conf`;
-    await scene.sh(`docker exec one sh -ec '${relink}'`);
-    assert.match(await scene.names("one db", "name-server"), ADVICE);
+    await fixture.sh(`docker exec one sh -ec '${relink}'`);
+    assert.match(await fixture.names("one db", "name-server"), ADVICE);
   });
 
   for (const { what, breaks, undo, ask, last } of SURPRISES) {
     it(`${what}: names the last hop`, async () => {
-      await scene.sh(breaks);
-      const { code, lost, text } = await scene.explain(ask).finally(() => scene.sh(undo));
-      assert.deepEqual([code, lost?.last], [1, await scene.sh(`echo "${last}"`)], text);
-      await scene.isHealthy(ask);
+      await fixture.sh(breaks);
+      const { code, lost, text } = await fixture.explain(ask).finally(() => fixture.sh(undo));
+      assert.deepEqual([code, lost?.last], [1, await fixture.sh(`echo "${last}"`)], text);
+      await fixture.isHealthy(ask);
     });
   }
 
   it("sends nothing if packets for the target would go to somebody else", async () => {
-    const received = () => scene.sh("ip netns exec wan nft list chain inet count c");
-    await scene.sh(
+    const received = () => fixture.sh("ip netns exec wan nft list chain inet count c");
+    await fixture.sh(
       "ip netns exec wan nft 'table inet count { chain c { type filter hook prerouting priority 0; ip protocol icmp counter; }; }'",
     );
-    await scene.sh("ip -n wan address add 198.51.100.2/32 dev lo");
+    await fixture.sh("ip -n wan address add 198.51.100.2/32 dev lo");
     const before = await received();
-    assert.equal((await scene.explain("app left")).faults[0]?.id, "address-twice");
+    assert.equal((await fixture.explain("app left")).faults[0]?.id, "address-twice");
     assert.equal(await received(), before);
   });
 
   it("names the cause without tcpdump, and says what it has not seen", async () => {
-    await scene.sh("iptables -I DOCKER-USER -d 172.30.1.11 -j DROP");
+    await fixture.sh("iptables -I DOCKER-USER -d 172.30.1.11 -j DROP");
     const hidden = `unshare --mount sh -c 'mount --bind /dev/null "$(command -v tcpdump)"; exec "$@"' sh`;
-    const { faults, lost, text } = await scene
+    const { faults, lost, text } = await fixture
       .explain("app db", hidden)
-      .finally(() => scene.sh("iptables -D DOCKER-USER 1"));
+      .finally(() => fixture.sh("iptables -D DOCKER-USER 1"));
     assert.deepEqual([faults.map(({ id }) => id), lost], [["firewall-rule"], undefined]);
     assert.match(text, /^Not seen: .*tcpdump/m);
   });
@@ -113,7 +113,7 @@ describe("lab explain FROM TO[:PORT], without an environment", function () {
       "app :::1",
       "192.0.2.1 db",
     ]) {
-      assert.match(await scene.sh(`lab explain ${words} 2>&1 || echo $?`), /^error: .*\n2$/, words);
+      assert.match(await fixture.sh(`lab explain ${words} 2>&1 || echo $?`), /^error: .*\n2$/, words);
     }
   });
 });

@@ -3,10 +3,10 @@ import * as pulumi from "@pulumi/pulumi";
 import { runCommand } from "../../host-script/hostShell.ts";
 import { hostAddress } from "../cidr.ts";
 import { GWBRIDGE } from "../util/dockerNames.ts";
-import type { Config, Inspected, InspectedNetwork, InspectedVolume } from "../util/inspected.ts";
+import type { Config, InspectedContainer, InspectedNetwork, InspectedVolume } from "../util/inspected.ts";
 import { inspectObjects, type ObjectKind } from "../util/inspectObjects.ts";
 import { quote } from "../util/quote.ts";
-import { type Failure, TimeoutError } from "../util/run.ts";
+import { type CommandFailure, TimeoutError } from "../util/run.ts";
 import { dockerProviderOf, type EngineShell, engineShellOf, providerEnvironment } from "./engineShell.ts";
 import { ANSWER_MS, progress } from "./probing.ts";
 import { connection, perRun } from "./sdk.ts";
@@ -18,7 +18,7 @@ export class Engine {
   readonly shell: EngineShell;
   private readonly environment: NodeJS.ProcessEnv;
   private readonly images = new Map<string, Promise<Config | undefined>>();
-  private batch?: { readonly names: Set<string>; readonly found: Promise<readonly Inspected[]> };
+  private batch?: { readonly names: Set<string>; readonly found: Promise<readonly InspectedContainer[]> };
   private busy: Promise<unknown> = Promise.resolve();
 
   constructor(shell: EngineShell, environment: NodeJS.ProcessEnv) {
@@ -27,7 +27,7 @@ export class Engine {
   }
 
   /** A container by its name or full id; undefined if the engine says that there is none. Calls that overlap share one command. */
-  async inspect(container: string): Promise<Inspected | undefined> {
+  async inspect(container: string): Promise<InspectedContainer | undefined> {
     if (!this.batch) {
       const names = new Set<string>();
       const found = Promise.allSettled([this.busy, setImmediate()]).then(() => {
@@ -42,7 +42,7 @@ export class Engine {
   }
 
   /** Those of these containers that the engine has. */
-  inspectAll(names: readonly string[]): Promise<readonly Inspected[]> {
+  inspectAll(names: readonly string[]): Promise<readonly InspectedContainer[]> {
     return this.existing("container", names);
   }
 
@@ -62,7 +62,7 @@ export class Engine {
   }
 
   /** The containers, running or not, that have all of these labels. A label is `KEY` or `KEY=VALUE`. */
-  async labelled(labels: readonly string[]): Promise<readonly Inspected[]> {
+  async labelled(labels: readonly string[]): Promise<readonly InspectedContainer[]> {
     const filters = labels.flatMap((label) => ["--filter", `label=${label}`]);
     const ids = await this.read(["docker", "ps", "--all", "--quiet", "--no-trunc", ...filters]);
     return this.inspectAll(ids === "" ? [] : ids.split("\n"));
@@ -104,7 +104,7 @@ export class Engine {
     if (silence !== undefined) throw new Error(silence);
     const timeoutMs = Math.ceil((pulumi.runtime.isDryRun() ? ANSWER_MS : TIMEOUT_MS) * (this.shell.slowness ?? 1));
     return runCommand({ ...this.shell, environment: this.environment }, words, { timeoutMs }).catch(
-      (error: Failure) => {
+      (error: CommandFailure) => {
         // Its own message begins with the whole command.
         const lastLine = error.stderr?.trim().split("\n").at(-1);
         const said = error instanceof TimeoutError ? `no answer within ${timeoutMs / 1000} s` : lastLine;

@@ -10,5 +10,5 @@ export const gated = <T>(value: pulumi.Input<T>, gate: pulumi.Input<unknown>): p
  * after the gate's step, in which Pulumi finds what a replacement of the gate takes with it. Not for an address, to which a provider
  * would connect in the preview.
  */
-export const foreseen = <T>(value: pulumi.Input<T>, gate: pulumi.Input<unknown>): pulumi.Output<T> =>
+export const gatedExceptInPreview = <T>(value: pulumi.Input<T>, gate: pulumi.Input<unknown>): pulumi.Output<T> =>
   gated(value, pulumi.runtime.isDryRun() ? valueIfKnown(gate) : gate);

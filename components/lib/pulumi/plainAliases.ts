@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { typeIn } from "../util/urn.ts";
-import { type Recorded, recordedOfType } from "./recorded.ts";
+import { type RecordedResource, recordedOfType } from "./recorded.ts";
 import { valueIfKnown } from "./sdk.ts";
 
 // A component takes over a plain resource of the Docker provider through an alias that has the plain resource's type. That alias is meant
@@ -37,7 +37,7 @@ export async function recordedUnderAlias<Outputs>(
   type: string,
   aliases: Aliases,
   owner: AliasOwner,
-): Promise<Recorded<Outputs> | undefined> {
+): Promise<RecordedResource<Outputs> | undefined> {
   if (!aliases?.length) return undefined;
   const urns = await Promise.all(aliases.map((alias) => urnOf(alias, owner)));
   const recorded = await recordedOfType<Outputs>(type);

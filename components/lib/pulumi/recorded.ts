@@ -4,7 +4,7 @@ import { childUrn, nameIn } from "../util/urn.ts";
 import { connection, keepResourcesOnError, perRun, readState, type StoredResource, valueIfKnown } from "./sdk.ts";
 
 /** A resource as the state had it when this run began. Its secrets are plain: do not pass them on to a resource. */
-export type Recorded<Outputs> = Partial<Outputs> & { readonly urn: string };
+export type RecordedResource<Outputs> = Partial<Outputs> & { readonly urn: string };
 
 const READ_ATTEMPTS = 20;
 
@@ -32,18 +32,18 @@ export async function recordedChild<Outputs>(
   parents: readonly string[],
   type: string,
   suffix = "",
-): Promise<Recorded<Outputs> | undefined> {
+): Promise<RecordedResource<Outputs> | undefined> {
   const all = await byUrn();
   return parents.map((parent) => all.get(childUrn(parent, type, nameIn(parent) + suffix))).find(Boolean) as
-    | Recorded<Outputs>
+    | RecordedResource<Outputs>
     | undefined;
 }
 
 /** The resources of a type in the stack's state, which is read once in a run. */
-export const recordedOfType = async <Outputs>(type: string): Promise<readonly Recorded<Outputs>[]> =>
+export const recordedOfType = async <Outputs>(type: string): Promise<readonly RecordedResource<Outputs>[]> =>
   (await recordedState())
     .filter((resource) => resource.type === type)
-    .map(({ urn, outputs }) => ({ ...outputs, urn }) as Recorded<Outputs>);
+    .map(({ urn, outputs }) => ({ ...outputs, urn }) as RecordedResource<Outputs>);
 
 /**
  * What the state has for a resource. If no other of its type has its name, its parents do not matter: it may have moved, and the URN of
@@ -53,7 +53,7 @@ export async function recordedAs<Outputs>(
   type: string,
   name: string,
   parent: pulumi.Resource | undefined,
-): Promise<Recorded<Outputs> | undefined> {
+): Promise<RecordedResource<Outputs> | undefined> {
   const namesakes = (await recordedOfType<Outputs>(type)).filter(({ urn }) => nameIn(urn) === name);
   if (namesakes.length <= 1) return namesakes[0];
   const own = await valueIfKnown(pulumi.createUrn(name, type, parent));

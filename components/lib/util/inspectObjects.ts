@@ -1,4 +1,4 @@
-import type { Failure } from "./run.ts";
+import type { CommandFailure } from "./run.ts";
 
 export type ObjectKind = "container" | "image" | "network" | "service" | "task" | "volume";
 
@@ -16,7 +16,7 @@ export async function inspectObjects(
 ): Promise<string> {
   if (names.length === 0) return "[]";
   const verb = kind === "task" ? ["inspect", "--type", kind] : [kind, "inspect"];
-  return run(["docker", ...verb, "--", ...names]).catch((error: Failure) => {
+  return run(["docker", ...verb, "--", ...names]).catch((error: CommandFailure) => {
     const { stdout = "", stderr = "" } = error;
     const missing = stderr.split("\n").filter((line) => ABSENT.test(line)).length;
     if (missing > 0 && stdout.trim().endsWith("]") && JSON.parse(stdout).length + missing === names.length)

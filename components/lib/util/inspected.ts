@@ -15,7 +15,7 @@ export interface Config {
 
 type Ports = Readonly<Record<string, readonly { readonly HostIp: string; readonly HostPort: string }[] | null>> | null;
 
-export interface Inspected {
+export interface InspectedContainer {
   readonly Id: string;
   readonly Name: string;
   readonly Image: string;

@@ -4,7 +4,7 @@ import { promisify } from "node:util";
 const execFileAsync = promisify(execFile);
 
 /** The error of a command. */
-export interface Failure extends Error {
+export interface CommandFailure extends Error {
   readonly stdout?: string;
   readonly stderr?: string;
   readonly code?: unknown;
@@ -12,7 +12,7 @@ export interface Failure extends Error {
 
 /** The last lines of a failed command's output, for an error message. */
 export const errorTail = (error: unknown, lines = 20): string => {
-  const { stdout = "", stderr = "", message } = error as Failure;
+  const { stdout = "", stderr = "", message } = error as CommandFailure;
   return (stderr.trim() || stdout.trim() || message).split("\n").slice(-lines).join("\n");
 };
 

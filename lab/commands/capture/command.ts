@@ -7,7 +7,7 @@ import { findNamed } from "../../network/trace/named.ts";
 import { requireEngine } from "../../operate/state/engineIdentity.ts";
 import { environments } from "../../operate/state/environments.ts";
 import { readOutputs } from "../../operate/state/outputs.ts";
-import { type Context, contextOf } from "../../verify/findings/context.ts";
+import { contextOf, type EnvironmentContext } from "../../verify/findings/context.ts";
 import { inventoryOf } from "../../verify/findings/inventory.ts";
 import { findNode } from "../explain/explain.ts";
 import { type Options, run, withOptions } from "./run.ts";
@@ -38,7 +38,7 @@ async function captureNamed(
   await run(inventoryOf(context), start, end, options);
 }
 
-async function findTarget(context: Context, text: string): Promise<CaptureTarget> {
+async function findTarget(context: EnvironmentContext, text: string): Promise<CaptureTarget> {
   const { id, kind, name, facts } = await findNode(context, text);
   const published = context.outputs.topology.links.find((link) => link.kind === "publish" && link.from === id);
   return { id, kind, name, facts: { ...facts, containerPort: published?.facts.port } };

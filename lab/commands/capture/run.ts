@@ -6,12 +6,12 @@ import { Command, Option } from "commander";
 import { LabError } from "../../hosts/errors.ts";
 import { PATIENCE_SEC, pingAnswer, pingCommand } from "../../hosts/ping.ts";
 import { capture } from "../../network/capture/capture.ts";
-import type { Journey, Way } from "../../network/capture/journeys.ts";
+import type { CapturePath, Journey } from "../../network/capture/journeys.ts";
 import { pcapngWriter } from "../../network/capture/pcapng.ts";
 import { type CaptureTarget, type Tap, tapsAlong, tapsAt, tapsBehind } from "../../network/capture/taps.ts";
 import type { Inventory } from "../../network/inventory.ts";
-import { atlasOf } from "../../network/trace/atlas.ts";
-import { type End, endAt, isAstray, traceBetween } from "../../network/trace/ends.ts";
+import { endAt, isAstray, type PathEndpoint, traceBetween } from "../../network/trace/ends.ts";
+import { namespaceGraphOf } from "../../network/trace/namespaceGraph.ts";
 import { endingOf, type Path } from "../../network/trace/path.ts";
 import { wholeNumber } from "../terminal/numbers.ts";
 import { reportOf, reportText } from "../terminal/packets.ts";
@@ -91,22 +91,22 @@ export async function run(
 }
 
 interface Traced {
-  readonly from: End;
-  readonly to: End;
+  readonly from: PathEndpoint;
+  readonly to: PathEndpoint;
   readonly path: Path;
 }
 
 async function traceFor(inventory: Inventory, start: CaptureTarget, end: CaptureTarget): Promise<Traced> {
-  const atlas = atlasOf(inventory);
-  const [from, to] = await Promise.all([endAt(atlas, start.id), endAt(atlas, end.id)]);
+  const graph = namespaceGraphOf(inventory);
+  const [from, to] = await Promise.all([endAt(graph, start.id), endAt(graph, end.id)]);
   if ([from, to].some(({ netns }) => netns.inode === undefined))
     throw new LabError("capturing needs root on the engine's machine");
-  const path = await traceBetween(atlas, from, to);
+  const path = await traceBetween(graph, from, to);
   if (!path) throw new LabError(`nothing to capture: ${to.name} has no address`);
   return { from, to, path };
 }
 
-function tapsFor(inventory: Inventory, start: CaptureTarget, path: Path | undefined): Promise<Way<Tap>> {
+function tapsFor(inventory: Inventory, start: CaptureTarget, path: Path | undefined): Promise<CapturePath<Tap>> {
   if (!path) return tapsAt(inventory, start);
   return start.kind === "port" ? tapsBehind(inventory, start, path) : tapsAlong(inventory, path);
 }

@@ -7,7 +7,7 @@ import { type Journal, readJournal, undoDrill, updateJournal } from "../../opera
 import { readOutputs } from "../../operate/state/outputs.ts";
 import { DRILLS, type Drill } from "../../teach/drills/catalogue.ts";
 import { causes, drillsOf, failing, start } from "../../teach/drills/drill.ts";
-import { type Context, contextOf } from "../../verify/findings/context.ts";
+import { contextOf, type EnvironmentContext } from "../../verify/findings/context.ts";
 import { wholeNumber } from "../terminal/numbers.ts";
 import { labelled, table } from "../terminal/table.ts";
 
@@ -83,7 +83,7 @@ function pick(offered: readonly Drill[], { start: name, seed = randomInt(2 ** 32
   return offered[createHash("sha256").update(String(seed)).digest().readUInt32BE() % offered.length];
 }
 
-async function goOn(context: Context, journal: Journal, { hint, check, solve }: Options): Promise<Answer> {
+async function goOn(context: EnvironmentContext, journal: Journal, { hint, check, solve }: Options): Promise<Answer> {
   const { environment } = context;
   const drill = DRILLS.find(({ name }) => name === journal.drill);
   if (!drill)

@@ -4,8 +4,8 @@ import { NODE_KINDS } from "../../../stacks/topology/parts.ts";
 import type { TopologyNode } from "../../../stacks/topology/topology.ts";
 import { LabError } from "../../hosts/errors.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
-import { type Context, contextOf, namesOf } from "../../verify/findings/context.ts";
-import type { Finder, Found } from "./finder.ts";
+import { contextOf, type EnvironmentContext, namesOf } from "../../verify/findings/context.ts";
+import type { Finder, FoundObject } from "./finder.ts";
 import type { Explanation } from "./format.ts";
 import { findAddress } from "./kinds/address.ts";
 import { findCheck } from "./kinds/check.ts";
@@ -62,7 +62,7 @@ export async function explainWay(
  * Finds the object of `[KIND:]NAME[@HOST]`. Kinds are tried in the order of their list, and this host before the
  * others. Throws if there is no object of that name.
  */
-async function findObject(context: Context, text: string): Promise<Found> {
+async function findObject(context: EnvironmentContext, text: string): Promise<FoundObject> {
   const [, kind = "", rest = ""] = /^(?:([a-z]+)[: ])?(.*)$/.exec(text) ?? [];
   const isKind = Object.hasOwn(KINDS, kind);
   const { name: given, on } = parseNodeId(isKind ? `${kind}:${rest}` : `:${text}`);
@@ -85,11 +85,11 @@ async function findObject(context: Context, text: string): Promise<Found> {
 }
 
 /** The first container of a service of the lab `app`. */
-const containerOfService = ({ outputs }: Context, service: string): string | undefined =>
+const containerOfService = ({ outputs }: EnvironmentContext, service: string): string | undefined =>
   outputs.topology.nodes.find(({ facts }) => facts.service === service)?.name;
 
 /** The same for an object that packets can come from or go to, in the state or not. */
-export async function findNode(context: Context, text: string): Promise<TopologyNode> {
+export async function findNode(context: EnvironmentContext, text: string): Promise<TopologyNode> {
   const { id, name } = await findObject(context, text);
   const node = context.outputs.topology.nodes.find((each) => each.id === id);
   if (node) return node;
@@ -103,7 +103,7 @@ export async function findNode(context: Context, text: string): Promise<Topology
 const SHOWN = 5;
 
 /** Names like this one, without the environment's prefix. */
-function hint(context: Context, name: string): string {
+function hint(context: EnvironmentContext, name: string): string {
   const { topology, checks } = context.outputs;
   const known = [...topology.nodes.map((node) => node.facts.service ?? node.name), ...checks.map(({ id }) => id)];
   const [prefix = ""] = namesOf(context, "");

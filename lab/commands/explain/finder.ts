@@ -1,13 +1,13 @@
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
 import type { TopologyNode } from "../../../stacks/topology/topology.ts";
 import { ifSeen } from "../../hosts/probeError.ts";
-import { type Context, type EnvironmentHost, namesOf } from "../../verify/findings/context.ts";
+import { type EnvironmentContext, type EnvironmentHost, namesOf } from "../../verify/findings/context.ts";
 import { objectFaults } from "../../verify/findings/object.ts";
 import { labelled } from "../terminal/table.ts";
 import { type Explanation, explanation, faultRows } from "./format.ts";
 
 /** An object that the user named. */
-export interface Found {
+export interface FoundObject {
   readonly name: string;
   /**
    * Id of its node in the topology.
@@ -19,13 +19,21 @@ export interface Found {
 }
 
 /** Finds the object of a kind by its name on one of the hosts. */
-export type Finder = (context: Context, hosts: readonly EnvironmentHost[], name: string) => Promise<Found | undefined>;
+export type Finder = (
+  context: EnvironmentContext,
+  hosts: readonly EnvironmentHost[],
+  name: string,
+) => Promise<FoundObject | undefined>;
 
 /** Searches each host for the object's possible names, then the state, which also covers unreachable hosts. */
 export const onHosts =
   (
     kind: TopologyNode["kind"],
-    find: (context: Context, host: EnvironmentHost, names: readonly string[]) => Promise<Found | undefined>,
+    find: (
+      context: EnvironmentContext,
+      host: EnvironmentHost,
+      names: readonly string[],
+    ) => Promise<FoundObject | undefined>,
   ): Finder =>
   async (context, hosts, name) => {
     const names = namesOf(context, name);
@@ -44,7 +52,10 @@ export const onHosts =
   };
 
 /** Explains an object that is in the state but was not found on any host. */
-async function explainMissing(context: Context, { id, kind, name, lab }: TopologyNode): Promise<Explanation> {
+async function explainMissing(
+  context: EnvironmentContext,
+  { id, kind, name, lab }: TopologyNode,
+): Promise<Explanation> {
   const faults = await objectFaults(context, { kind, name, on: hostOf(id) });
   const there = faults.some(({ level }) => level === "skipped") ? "cannot be inspected" : "is missing";
   const head = `${name} is a ${kind}${lab ? ` of the lab ${lab}` : ""}, and ${there}`;

@@ -5,8 +5,8 @@ import { bypassingRules } from "../../network/diagnosis/causes/rules.ts";
 import { knowsObject, reachObject } from "../../network/diagnosis/questions.ts";
 import { merged } from "../../network/diagnosis/reach.ts";
 import { endAt } from "../../network/trace/ends.ts";
-import type { Context } from "../../verify/findings/context.ts";
-import { environmentAtlas, inventoryOf } from "../../verify/findings/inventory.ts";
+import type { EnvironmentContext } from "../../verify/findings/context.ts";
+import { environmentNamespaceGraph, inventoryOf } from "../../verify/findings/inventory.ts";
 import { objectFaults } from "../../verify/findings/object.ts";
 import { withObserved } from "../../verify/findings/traffic.ts";
 import { explainDiagnosis } from "./diagnosis.ts";
@@ -14,8 +14,13 @@ import type { Explanation } from "./format.ts";
 import { servedPort } from "./probe.ts";
 
 /** Follows packets between two objects of an environment, by their ids. Without a port, it probes the one that the second serves. */
-export async function explainPath(context: Context, start: string, end: string, port?: number): Promise<Explanation> {
-  const atlas = environmentAtlas(context);
+export async function explainPath(
+  context: EnvironmentContext,
+  start: string,
+  end: string,
+  port?: number,
+): Promise<Explanation> {
+  const graph = environmentNamespaceGraph(context);
   const nodeOf = (id: string) => context.outputs.topology.nodes.find((node) => node.id === id);
   const judged = [start, end].map((id) => {
     const keeper = nodeOf(id)?.facts.keeper;
@@ -26,11 +31,11 @@ export async function explainPath(context: Context, start: string, end: string, 
     });
   });
   const probe = async () => {
-    const [from, to] = await Promise.all([endAt(atlas, start), endAt(atlas, end)]);
+    const [from, to] = await Promise.all([endAt(graph, start), endAt(graph, end)]);
     const service = port === undefined ? { port: servedPort(context, end), answersPing: true } : { port };
-    const found = merged(...(await Promise.all([reachObject(atlas, from, to, service), knowsObject(atlas, from, to)])));
+    const found = merged(...(await Promise.all([reachObject(graph, from, to, service), knowsObject(graph, from, to)])));
     return merged(found, {
-      faults: (await Promise.all(found.paths.map((path) => bypassingRules(atlas, path)))).flat(),
+      faults: (await Promise.all(found.paths.map((path) => bypassingRules(graph, path)))).flat(),
     });
   };
   const declared = Promise.all(judged).then((all) => all.flat());

@@ -15,12 +15,12 @@ import { type Diagnosis, merged, notProbed } from "../../network/diagnosis/reach
 import { reachAsClient } from "../../network/diagnosis/throughProxy.ts";
 import { stoppedFault } from "../../network/faults/containerState.ts";
 import { type Inventory, localInventory } from "../../network/inventory.ts";
-import { atlasOf } from "../../network/trace/atlas.ts";
 import { endAt } from "../../network/trace/ends.ts";
-import { findNamed, type Named } from "../../network/trace/named.ts";
+import { findNamed, type NamedEndpoint } from "../../network/trace/named.ts";
+import { namespaceGraphOf } from "../../network/trace/namespaceGraph.ts";
 import { explainDiagnosis } from "./diagnosis.ts";
 import { type Explanation, print } from "./format.ts";
-import { parseTarget, targetInWords, type Wanted } from "./target.ts";
+import { parseTarget, type RequestedTarget, targetInWords } from "./target.ts";
 
 export const FROM =
   "a container, a Compose service, a network namespace, `host`, or the IPv4 address of a client on another machine";
@@ -54,7 +54,7 @@ export async function explainStandalone(
   const wanted = parseTarget(target, port);
   const found = from
     ? await diagnose(inventory, from, wanted)
-    : await reachFromOutside(atlasOf(inventory), sender, wanted.name, wanted).catch(notProbed);
+    : await reachFromOutside(namespaceGraphOf(inventory), sender, wanted.name, wanted).catch(notProbed);
 
   // With its full paths, because sudo has its own PATH.
   const sudo = needsRoot(inventory.here.session)
@@ -69,7 +69,7 @@ export async function explainStandalone(
 }
 
 /** By probes where they can be sent, and else by the settings. */
-async function diagnose(inventory: Inventory, from: Named, wanted: Wanted): Promise<Diagnosis> {
+async function diagnose(inventory: Inventory, from: NamedEndpoint, wanted: RequestedTarget): Promise<Diagnosis> {
   const { container } = from;
   const stale = container ? await leftBehind(inventory.here, container) : [];
   if (stale.length > 0) return merged({ faults: stale });
@@ -93,15 +93,19 @@ async function diagnose(inventory: Inventory, from: Named, wanted: Wanted): Prom
   return faults.length > 0 ? { ...probed, faults } : probed;
 }
 
-async function probe(inventory: Inventory, { id }: Named, { name, ...service }: Wanted): Promise<Diagnosis> {
-  const [atlas, seen] = [atlasOf(inventory), observe(inventory.here.session)];
+async function probe(
+  inventory: Inventory,
+  { id }: NamedEndpoint,
+  { name, ...service }: RequestedTarget,
+): Promise<Diagnosis> {
+  const [graph, seen] = [namespaceGraphOf(inventory), observe(inventory.here.session)];
   const [from, namespaces, containers] = await Promise.all([
-    endAt(atlas, id),
+    endAt(graph, id),
     seen.namespaces(),
     ifSeen(seen.containers()),
   ]);
   const isNamespace = namespaces.includes(name) && !containers?.has(name);
-  if (name !== "host" && !isNamespace) return reachAsClient(atlas, from, name, service);
-  const to = await endAt(atlas, name === "host" ? hostId(undefined) : nodeId("namespace", name, undefined));
-  return reachObject(atlas, from, to, service);
+  if (name !== "host" && !isNamespace) return reachAsClient(graph, from, name, service);
+  const to = await endAt(graph, name === "host" ? hostId(undefined) : nodeId("namespace", name, undefined));
+  return reachObject(graph, from, to, service);
 }

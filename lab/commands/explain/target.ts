@@ -1,7 +1,7 @@
 import { isIPv6 } from "node:net";
 import { LabError } from "../../hosts/errors.ts";
 import { bracketed } from "../../hosts/listeners.ts";
-import type { Service } from "../../network/diagnosis/service.ts";
+import type { TargetService } from "../../network/diagnosis/service.ts";
 
 const PORTS = new Map(
   Object.entries({
@@ -28,12 +28,12 @@ const PORTS = new Map(
 const IN_URL = /^(?:jdbc:)?([a-z][a-z\d]*)(?:\+\w+)?:\/\/(?:[^/]*@)?([^/?#;]*)/i;
 const NAME_AND_PORT = /^(?:((?:\w[\w-]{0,62}\.)*\w[\w-]{0,62}\.?)|\[([\da-f:]+)\])(?::(\d{1,5})(?:\/(tcp|udp))?)?$/i;
 
-export interface Wanted extends Service {
+export interface RequestedTarget extends TargetService {
   readonly name: string;
 }
 
 /** Reads `NAME[:PORT[/udp]]` or a URL. `given` is the port of an option. */
-export function parseTarget(text: string, given?: number): Wanted {
+export function parseTarget(text: string, given?: number): RequestedTarget {
   const [, written, rest = isIPv6(text) ? `[${text}]` : text] = IN_URL.exec(text) ?? [];
   const scheme = written?.toLowerCase();
   const [, plain, six = "", digits, protocol = scheme] = NAME_AND_PORT.exec(rest) ?? [];
@@ -51,7 +51,7 @@ export function parseTarget(text: string, given?: number): Wanted {
 }
 
 /** Without the password and the path of a URL. */
-export function targetInWords({ name, port, protocol, scheme }: Wanted): string {
+export function targetInWords({ name, port, protocol, scheme }: RequestedTarget): string {
   const address = `${isIPv6(name) ? bracketed(name) : name}${port === undefined ? "" : `:${port}`}`;
   return scheme ? `${scheme}://${address}` : `${address}${protocol ? "/udp" : ""}`;
 }

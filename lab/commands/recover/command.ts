@@ -1,11 +1,11 @@
 import { Command, Option } from "commander";
 import type { Finding } from "../../hosts/finding.ts";
-import { type Plan, planFor } from "../../operate/repair/plan.ts";
+import { planFor, type RepairPlan } from "../../operate/repair/plan.ts";
 import { requireSettings } from "../../operate/state/environments.ts";
 import { agreed } from "../terminal/confirm.ts";
 import { jsonOf } from "../terminal/json.ts";
 import { resultTable, tally } from "../terminal/results.ts";
-import { type Recovered, recover } from "./run.ts";
+import { type RecoveryResult, recover } from "./run.ts";
 
 interface Options {
   readonly yes?: true;
@@ -58,7 +58,7 @@ async function run(environment: string, options: Options, afterDrill = false): P
   return recovered.results.every(({ passed }) => passed) ? 0 : 1;
 }
 
-function planText(environment: string, { steps, first, foreign, checks }: Plan): string {
+function planText(environment: string, { steps, first, foreign, checks }: RepairPlan): string {
   if (first.length > 0) {
     const lines = first.map((finding) => listed("- ", finding));
     const head = `Environment ${environment} needs manual fixes first:`;
@@ -74,7 +74,7 @@ function listed(bullet: string, { what, caution, fix }: Finding): string {
   return bullet + lines.join(`\n${" ".repeat(bullet.length)}`);
 }
 
-const planJson = (environment: string, { steps, first, foreign }: Plan): string =>
+const planJson = (environment: string, { steps, first, foreign }: RepairPlan): string =>
   jsonOf(
     {
       environment,
@@ -85,7 +85,7 @@ const planJson = (environment: string, { steps, first, foreign }: Plan): string 
     "fix",
   );
 
-function outcome(environment: string, { results, foreign }: Recovered): string {
+function outcome(environment: string, { results, foreign }: RecoveryResult): string {
   const failed = results.filter(({ passed }) => !passed);
   if (failed.length === 0) return `Environment ${environment} recovered: ${tally(results)}`;
   return [resultTable(failed), "", tally(results), ...foreignText(foreign)].join("\n");

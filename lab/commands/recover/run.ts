@@ -8,7 +8,7 @@ import { hasNodes, rebuild, renewNodes } from "../../operate/repair/rebuild.ts";
 import { findSwarm } from "../../operate/repair/swarmNodes.ts";
 import { readOutputs } from "../../operate/state/outputs.ts";
 import { slowest } from "../../verify/checks/probe.ts";
-import type { Result } from "../../verify/checks/verify.ts";
+import type { CheckResult } from "../../verify/checks/verify.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { foreigners } from "../../verify/findings/foreign.ts";
 import { verifyInSight } from "../terminal/progress.ts";
@@ -24,18 +24,22 @@ const NEVER_RECREATED = ["etcd", "app"];
 /** What a round of checks found. */
 interface Round {
   readonly outputs: Outputs;
-  readonly results: readonly Result[];
+  readonly results: readonly CheckResult[];
 }
 
 /** The result of a repair. */
-export interface Recovered {
-  readonly results: readonly Result[];
+export interface RecoveryResult {
+  readonly results: readonly CheckResult[];
   /** Objects of other owners that may cause the checks that still fail. */
   readonly foreign: readonly Finding[];
 }
 
 /** Runs the steps of a plan, prints each, and runs all checks at the end. With `newNodes`, practice nodes may lose their data. */
-export async function recover(environment: string, steps: readonly Finding[], newNodes = false): Promise<Recovered> {
+export async function recover(
+  environment: string,
+  steps: readonly Finding[],
+  newNodes = false,
+): Promise<RecoveryResult> {
   for (const [index, { fix, repair }] of steps.entries()) {
     if (!repair) continue;
     console.log(`\n${index + 1}. ${fix}`);
@@ -119,10 +123,10 @@ async function proveAgain({ outputs, results }: Round): Promise<Round> {
   return { outputs, results: results.map((result) => latest.get(result.check.id) ?? result) };
 }
 
-const failedIn = ({ results }: { readonly results: readonly Result[] }): Result[] =>
+const failedIn = ({ results }: { readonly results: readonly CheckResult[] }): CheckResult[] =>
   results.filter(({ passed }) => !passed);
 
-const hasPassed = (round: { readonly results: readonly Result[] }): boolean => failedIn(round).length === 0;
+const hasPassed = (round: { readonly results: readonly CheckResult[] }): boolean => failedIn(round).length === 0;
 
 async function prove(environment: string): Promise<Round> {
   const outputs = await readOutputs(environment).catch((error: Error) => {

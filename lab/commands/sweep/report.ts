@@ -1,12 +1,12 @@
 import type { Removal } from "../../operate/orphans/remove.ts";
-import type { Leftover, Survey } from "../../operate/orphans/survey.ts";
+import type { Leftover, OrphanSurvey } from "../../operate/orphans/survey.ts";
 import { jsonOf } from "../terminal/json.ts";
 import { table } from "../terminal/table.ts";
 
 const hostName = ({ host }: Leftover): string => host ?? "this host";
 
 /** Formats the orphans for people. */
-export function surveyTables({ leftovers, alone, warnings, unseen }: Survey): string {
+export function surveyTables({ leftovers, alone, warnings, unseen }: OrphanSurvey): string {
   const rows = leftovers.map((each) => [
     each.kind,
     each.name,
@@ -27,7 +27,10 @@ export const removalLine = ({ leftover, outcome, reason }: Removal): string =>
   `${outcome.padEnd(7)}  ${leftover.kind} ${leftover.name} on ${hostName(leftover)}${reason && `: ${reason}`}`;
 
 /** Formats everything as JSON; after removals, each orphan has its outcome. */
-export const surveyJson = ({ leftovers, alone, warnings, unseen }: Survey, removals: readonly Removal[]): string =>
+export const surveyJson = (
+  { leftovers, alone, warnings, unseen }: OrphanSurvey,
+  removals: readonly Removal[],
+): string =>
   jsonOf(
     {
       leftovers: leftovers.map((leftover) => {

@@ -1,12 +1,12 @@
 import { COMPOSE_SERVICE } from "../../../components/lib/util/dockerNames.ts";
 import { statusOf } from "../../hosts/containers.ts";
-import type { Inspected } from "../../verify/inspect/look.ts";
+import type { InspectedHost } from "../../verify/inspect/look.ts";
 import { table } from "./table.ts";
 
 type Rows = readonly (readonly string[])[];
 
 /** The tables, each with its header and what a host adds to it. */
-const TABLES: Readonly<Record<string, readonly [header: string, rows: (found: Inspected) => Rows]>> = {
+const TABLES: Readonly<Record<string, readonly [header: string, rows: (found: InspectedHost) => Rows]>> = {
   hosts: [
     "HOST, ADDRESS, ENGINE, CLUSTER STORE, ETCD MEMBER",
     ({ host, address, engine, store, member, missing }) => {
@@ -98,18 +98,18 @@ const TABLES: Readonly<Record<string, readonly [header: string, rows: (found: In
   ],
 };
 
-const missingRows = ({ host, missing }: Inspected, kind: string, columns: number): Rows =>
+const missingRows = ({ host, missing }: InspectedHost, kind: string, columns: number): Rows =>
   missing
     .filter((each) => each.kind === kind)
     .map(({ name }) => [name, host, "missing", ...Array.from({ length: columns - 3 }, () => "-")]);
 
-const mark = ({ unexpected }: Inspected, kind: string, name: string): string =>
+const mark = ({ unexpected }: InspectedHost, kind: string, name: string): string =>
   unexpected.some((each) => each.kind === kind && each.name === name) ? ", unexpected" : "";
 
-export const containerTable = (found: readonly Inspected[]): string => tables(found, ["containers"]);
+export const containerTable = (found: readonly InspectedHost[]): string => tables(found, ["containers"]);
 
 /** All tables that have rows. Every host has the same keys. */
-export function inspectTables(found: readonly Inspected[]): string {
+export function inspectTables(found: readonly InspectedHost[]): string {
   const first = found.find(({ keys }) => keys.length > 0);
   return tables(
     found.map((each) => (each === first ? each : { ...each, keys: [] })),
@@ -117,7 +117,7 @@ export function inspectTables(found: readonly Inspected[]): string {
   );
 }
 
-const tables = (found: readonly Inspected[], names: readonly string[]): string =>
+const tables = (found: readonly InspectedHost[], names: readonly string[]): string =>
   names
     .flatMap((name) => {
       const [header = "", rowsOf = () => []] = TABLES[name] ?? [];

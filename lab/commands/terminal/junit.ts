@@ -1,9 +1,9 @@
 import { XMLBuilder } from "fast-xml-parser";
 import { printable } from "../../../toolchain/printable.ts";
-import type { Result } from "../../verify/checks/verify.ts";
+import type { CheckResult } from "../../verify/checks/verify.ts";
 
 /** Formats results as JUnit XML: one suite per lab, one case per check, times in seconds. */
-export function resultJunit(environment: string, results: readonly Result[]): string {
+export function resultJunit(environment: string, results: readonly CheckResult[]): string {
   const labs = [...new Set(results.map(({ check }) => check.lab))];
   const suite = (lab: string) => {
     const own = results.filter(({ check }) => check.lab === lab);
@@ -23,7 +23,7 @@ export function resultJunit(environment: string, results: readonly Result[]): st
   return `<?xml version="1.0" encoding="UTF-8"?>\n${builder.build({ testsuites: root })}`.trimEnd();
 }
 
-function testcase(environment: string, { check, passed, actual, ms }: Result) {
+function testcase(environment: string, { check, passed, actual, ms }: CheckResult) {
   const name = `${check.id}: ${check.title}`;
   const head = attributes({ classname: `${environment}.${check.lab}`, name, time: seconds(ms) });
   if (passed) return head;
@@ -31,7 +31,7 @@ function testcase(environment: string, { check, passed, actual, ms }: Result) {
   return { ...head, failure: { ...attributes({ type: check.kind, message: actual }), "#text": printable(hint) } };
 }
 
-const totals = (results: readonly Result[]) => ({
+const totals = (results: readonly CheckResult[]) => ({
   tests: results.length,
   failures: results.filter(({ passed }) => !passed).length,
   time: seconds(results.reduce((sum, { ms }) => sum + ms, 0)),

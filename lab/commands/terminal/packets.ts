@@ -1,10 +1,10 @@
 import { PORTS } from "../../../components/lib/util/ports.ts";
-import type { End, Packet } from "../../network/capture/decode.ts";
+import type { Packet, PacketEndpoint } from "../../network/capture/decode.ts";
 import type { Journey } from "../../network/capture/journeys.ts";
 import { table } from "./table.ts";
 
 /** A journey as `lab capture --json` prints it. */
-export interface Report {
+export interface PacketReport {
   readonly number: number;
   readonly protocol: Packet["protocol"];
   readonly summary: string;
@@ -23,10 +23,10 @@ export interface ReportedHop {
   readonly tunnel: Packet["tunnel"];
 }
 
-const written = ({ address, port }: End): string => (port === undefined ? address : `${address}:${port}`);
+const written = ({ address, port }: PacketEndpoint): string => (port === undefined ? address : `${address}:${port}`);
 const endsOf = ({ source, destination }: Packet): string => `${written(source)} ${written(destination)}`;
 
-export function reportOf({ number, sightings }: Journey): Report {
+export function reportOf({ number, sightings }: Journey): PacketReport {
   const { protocol = "other", summary = "" } = sightings[0]?.packet ?? {};
   const hops = sightings.map(({ place, frame, packet }, index) => ({
     at: place.name,
@@ -45,5 +45,5 @@ export function hopText({ source, destination, nat, tunnel }: ReportedHop): stri
   return [`${source} > ${destination}`, nat && "NAT", outer].filter(Boolean).join("  ");
 }
 
-export const reportText = ({ number, summary, hops }: Report): string =>
+export const reportText = ({ number, summary, hops }: PacketReport): string =>
   `${number}. ${summary}\n${table(hops.map((hop) => [`   ${hop.at}`, hopText(hop)]))}`;

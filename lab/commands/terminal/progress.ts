@@ -2,7 +2,7 @@ import { createLogUpdate } from "log-update";
 import type { Check } from "../../../stacks/checks/kinds.ts";
 import { printable } from "../../../toolchain/printable.ts";
 import { elapsed } from "../../../toolchain/step.ts";
-import { type Environment, type Observer, type Result, verify } from "../../verify/checks/verify.ts";
+import { type CheckResult, type Environment, type Observer, verify } from "../../verify/checks/verify.ts";
 
 const INTERVAL_MS = 200;
 
@@ -11,7 +11,7 @@ interface Progress extends Observer {
   readonly stop: () => void;
 }
 
-export function verifyInSight(environment: Environment, timeoutSec?: number): Promise<Result[]> {
+export function verifyInSight(environment: Environment, timeoutSec?: number): Promise<CheckResult[]> {
   const progress = showProgress(environment.checks.length);
   return verify(environment, { timeoutSec, observer: progress }).finally(progress?.stop);
 }

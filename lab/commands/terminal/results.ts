@@ -1,15 +1,15 @@
-import type { Result } from "../../verify/checks/verify.ts";
+import type { CheckResult } from "../../verify/checks/verify.ts";
 import { jsonOf } from "./json.ts";
 import { table } from "./table.ts";
 
-export const resultTable = (results: readonly Result[]): string =>
+export const resultTable = (results: readonly CheckResult[]): string =>
   table([
     ["ROW", "RESULT", "CHECK", "ACTUAL"],
     ...results.map(({ check, passed, actual }) => [check.row, passed ? "passed" : "FAILED", check.title, actual]),
   ]);
 
 /** A line for each lab, and a table of the failed checks. */
-export function labSummary(results: readonly Result[]): string {
+export function labSummary(results: readonly CheckResult[]): string {
   const labs = [...new Set(results.map(({ check }) => check.lab))];
   const of = (lab: string) => results.filter(({ check }) => check.lab === lab);
   const lines = table(labs.map((lab) => [lab, tally(of(lab)).replace(/, 0 failed$/, "")]));
@@ -17,7 +17,7 @@ export function labSummary(results: readonly Result[]): string {
   return failed.length === 0 ? lines : `${lines}\n\n${resultTable(failed)}`;
 }
 
-export const resultJson = (results: readonly Result[]): string =>
+export const resultJson = (results: readonly CheckResult[]): string =>
   jsonOf(
     results.map(({ check: { id, row, lab, title }, passed, actual, ms }) => ({
       id,
@@ -32,18 +32,18 @@ export const resultJson = (results: readonly Result[]): string =>
     "actual",
   );
 
-export const tally = (results: readonly Result[]): string => {
+export const tally = (results: readonly CheckResult[]): string => {
   const failed = results.filter(({ passed }) => !passed).length;
   return `${results.length - failed} passed, ${failed} failed`;
 };
 
 /** Returns the tally and, after failures, the commands to run next. */
-export function conclusion(environment: string, results: readonly Result[]): string {
+export function conclusion(environment: string, results: readonly CheckResult[]): string {
   const failed = results.filter(({ passed }) => !passed);
   if (failed.length === 0) return tally(results);
   const hints = failed.map(({ check }) => `hint: npx lab explain ${environment} ${check.id}`);
   // `recover` closes no leak: that needs a change of the application, or the removal of somebody's link.
-  const isLeak = ({ check }: Result) => check.kind === "reach" && check.expect === "blocked";
+  const isLeak = ({ check }: CheckResult) => check.kind === "reach" && check.expect === "blocked";
   const repair = failed.every(isLeak) ? "" : `; to repair: npx lab recover ${environment}`;
   return [...hints, "", `${tally(results)}${repair}`].join("\n");
 }

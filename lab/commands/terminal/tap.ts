@@ -1,7 +1,7 @@
-import type { Result } from "../../verify/checks/verify.ts";
+import type { CheckResult } from "../../verify/checks/verify.ts";
 
 /** Formats results in the Test Anything Protocol, version 14 (testanything.org), with details as YAML diagnostics. */
-export function resultTap(results: readonly Result[]): string {
+export function resultTap(results: readonly CheckResult[]): string {
   const lines = results.flatMap(({ check: { id, row, lab, title, kind }, passed, actual, ms }, index) => [
     `${passed ? "ok" : "not ok"} ${index + 1} - ${escaped(`${id}: ${title}`)}`,
     "  ---",

@@ -4,7 +4,7 @@ import { requireEngine } from "../../operate/state/engineIdentity.ts";
 import { readOutputs } from "../../operate/state/outputs.ts";
 import { TIMEOUT_SEC } from "../../verify/checks/probe.ts";
 import { select } from "../../verify/checks/select.ts";
-import type { Result } from "../../verify/checks/verify.ts";
+import type { CheckResult } from "../../verify/checks/verify.ts";
 import { resultJunit } from "../terminal/junit.ts";
 import { verifyInSight } from "../terminal/progress.ts";
 import { conclusion, resultJson, resultTable } from "../terminal/results.ts";
@@ -26,7 +26,7 @@ interface Options {
   readonly timeout: number;
 }
 
-const formats: Readonly<Record<Options["format"], (environment: string, results: readonly Result[]) => string>> = {
+const formats: Readonly<Record<Options["format"], (environment: string, results: readonly CheckResult[]) => string>> = {
   table: (environment, results) => `${resultTable(results)}\n\n${conclusion(environment, results)}`,
   tap: (_, results) => resultTap(results),
   junit: resultJunit,

@@ -1,7 +1,7 @@
 import { createLogUpdate } from "log-update";
 import { UserError } from "../../../components/lib/util/userError.ts";
 import { printable } from "../../../toolchain/printable.ts";
-import { type Environment, type Result, type VerifyOptions, verify } from "../../verify/checks/verify.ts";
+import { type CheckResult, type Environment, type VerifyOptions, verify } from "../../verify/checks/verify.ts";
 import { tally } from "../terminal/results.ts";
 import { table } from "../terminal/table.ts";
 
@@ -12,7 +12,7 @@ interface Change {
   readonly line: string;
 }
 
-export interface Watched extends VerifyOptions {
+export interface WatchOptions extends VerifyOptions {
   readonly pauseSec: number;
   readonly signal: AbortSignal;
   /** Output: redrawn in place on a terminal, else a line per change. */
@@ -26,12 +26,12 @@ export interface Watched extends VerifyOptions {
 export async function watch(
   name: string,
   environment: Environment,
-  { pauseSec, signal, out, timeoutSec }: Watched,
-): Promise<Result[] | undefined> {
+  { pauseSec, signal, out, timeoutSec }: WatchOptions,
+): Promise<CheckResult[] | undefined> {
   const draw = out.isTTY ? createLogUpdate(out) : undefined;
   const known = new Map<string, boolean>();
   const changes: Change[] = [];
-  let [last, trouble]: [Result[] | undefined, string] = [undefined, ""];
+  let [last, trouble]: [CheckResult[] | undefined, string] = [undefined, ""];
   for (let round = 1; !signal.aborted; round += 1) {
     const found = await untilAborted(verify(environment, { timeoutSec }).catch(asTrouble), signal);
     if (found === undefined) break;
@@ -66,7 +66,7 @@ function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T | und
 }
 
 /** A line for each check whose result has changed; in the first round, for each failed check. */
-function changesOf(known: Map<string, boolean>, results: readonly Result[], isFirst: boolean): string[] {
+function changesOf(known: Map<string, boolean>, results: readonly CheckResult[], isFirst: boolean): string[] {
   const changed = results.filter(({ check, passed }) => (isFirst ? !passed : known.get(check.id) !== passed));
   for (const { check, passed } of results) known.set(check.id, passed);
   return changed.map(
@@ -78,7 +78,7 @@ function picture(
   name: string,
   round: number,
   at: string,
-  results: readonly Result[],
+  results: readonly CheckResult[],
   trouble: string,
   changes: readonly Change[],
 ): string {

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import { inTurn, type Shell, sh } from "../shell.ts";
-import { firewallCmd, type Owner, opening } from "./managers.ts";
+import { chainedWithAnd, type Shell, sh } from "../shell.ts";
+import { type ChainOwner, firewallCmd, opening } from "./managers.ts";
 import { type NftMatch, nftAccept } from "./nftCommands.ts";
 import type { Chain, Rule } from "./rules.ts";
 
@@ -53,17 +53,17 @@ const knowsConnections = ({ table, hook, prio = 0 }: Chain): boolean =>
   !/^(raw$|netdev |bridge )/.test(table) && hook !== "ingress" && (prio > CONNTRACK || hook === "forward");
 
 /** Lets this traffic, and no other, through a chain. A manager would refuse or undo a change of its rules, so the manager makes the change. */
-export function admitting(owner: Owner | undefined, chain: Chain, traffic: Traffic): Shell {
+export function admitting(owner: ChainOwner | undefined, chain: Chain, traffic: Traffic): Shell {
   const { source = "", destination, port } = traffic;
   if (owner?.manager === "firewalld") return byFirewalld(owner, chain, traffic);
   if (owner?.manager === "ufw" && port !== undefined) return byUfw(chain, traffic, port);
   const there = accepting(chain, [...between(source, destination), service(traffic)]);
   if (chain.hook !== "forward" || !knowsConnections(chain)) return there;
-  return inTurn([there, accepting(chain, [...between(destination, source), ESTABLISHED])]);
+  return chainedWithAnd([there, accepting(chain, [...between(destination, source), ESTABLISHED])]);
 }
 
 /** What else the reader of {@link admitting}'s fix must know. */
-export function remarkOn(owner: Owner | undefined, chain: Chain, { port }: Traffic): string | undefined {
+export function remarkOn(owner: ChainOwner | undefined, chain: Chain, { port }: Traffic): string | undefined {
   if (owner?.manager === "ufw" && port === undefined) {
     return "ufw has no command for ping, so to keep the rule, add it to /etc/ufw/before.rules";
   }
@@ -80,10 +80,10 @@ function byUfw({ hook }: Chain, { protocol, source = "", destination }: Traffic,
 }
 
 /** The rules of a zone apply only to packets for the host itself. All others need a policy (firewalld.policies(5)). */
-const needsNewPolicy = ({ scope }: Owner, { hook }: Chain): boolean =>
+const needsNewPolicy = ({ scope }: ChainOwner, { hook }: Chain): boolean =>
   hook !== "input" && !scope?.startsWith("--policy=");
 
-function byFirewalld(owner: Owner, chain: Chain, { protocol, source, destination, port }: Traffic): Shell {
+function byFirewalld(owner: ChainOwner, chain: Chain, { protocol, source, destination, port }: Traffic): Shell {
   const what = port === undefined ? `protocol value=${protocol}` : `port port=${port} protocol=${protocol}`;
   // The lowest priority comes first, also before the user's own rules that reject.
   const rule = `rule priority=-32768 family=ipv4 source address=${source} destination address=${destination} ${what} accept`;
@@ -92,7 +92,7 @@ function byFirewalld(owner: Owner, chain: Chain, { protocol, source, destination
   const policy = `admit-${createHash("sha256").update(rule).digest("hex").slice(0, 8)}`;
   const from = chain.hook === "output" ? "HOST" : "ANY";
   const settings = [sh`--add-ingress-zone=${from}`, sh`--add-egress-zone=ANY`, addRule];
-  return inTurn([
+  return chainedWithAnd([
     sh`firewall-cmd --permanent --new-policy=${policy}`,
     ...settings.map((setting) => sh`firewall-cmd --permanent --policy=${policy} ${setting}`),
     sh`firewall-cmd --reload`,
@@ -109,7 +109,7 @@ export function admittingReplies(chain: Chain, reply: Traffic, device?: string):
 
 /** Lets containers open connections through a chain whose policy drops them. Its rules still come first, and nobody else gets in. */
 export const admittingContainers = (chain: Chain): Shell =>
-  inTurn([entering("docker+"), entering("br-+"), REPLIES].map((match) => accepting(chain, [match], "add")));
+  chainedWithAnd([entering("docker+"), entering("br-+"), REPLIES].map((match) => accepting(chain, [match], "add")));
 
 /** Whether a rule picks out single machines, rather than closing a host or a network to all but some. */
 export const isAimed = ({ conditions }: Rule, { hook }: Chain): boolean =>

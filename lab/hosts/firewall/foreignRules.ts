@@ -4,7 +4,7 @@ import { admitting, admittingContainers, isAimed } from "./admit.ts";
 import { managerOfRule } from "./managers.ts";
 import { reachIn } from "./reach.ts";
 import type { Firewall, Rule } from "./rules.ts";
-import { mayHold, onBridges, type Packets, type Way, waysIn } from "./ways.ts";
+import { mayHold, onBridges, type PacketProperties, type RulePath, rulePathsIn } from "./ways.ts";
 
 /** The iptables rules that Docker engines 20.10 to 29 write (libnetwork, iptables and drivers/bridge), by table. */
 const ENGINES: Readonly<Record<string, readonly RegExp[]>> = {
@@ -42,7 +42,7 @@ interface Effect {
   readonly words: string;
 }
 
-function effectOf({ rule, base, hook }: Way): Effect | undefined {
+function effectOf({ rule, base, hook }: RulePath): Effect | undefined {
   const { target, backend, table } = rule;
   const isNat = backend !== "nftables" && table === "nat";
   if (target === "DROP" || target === "REJECT") return { kind: "stops", words: "it drops what it matches" };
@@ -67,7 +67,7 @@ function effectOf({ rule, base, hook }: Way): Effect | undefined {
 }
 
 /** What happened to packets: lost, or arrived although they should not; undefined if unknown. */
-export type Failure = "lost" | "arrived" | undefined;
+export type PacketOutcome = "lost" | "arrived" | undefined;
 
 /** Hooks of packets that are neither from this host nor for it. */
 const PASSING: readonly string[] = ["ingress", "prerouting", "forward", "postrouting"];
@@ -76,13 +76,18 @@ const DECIDES: readonly string[] = ["ACCEPT", "DROP", "MASQUERADE", "DNAT"];
 const OWN: readonly string[] = ["input", "output"];
 
 /** The effects of a rule that may cause a failure. */
-const CAUSES: Readonly<Record<NonNullable<Failure>, readonly Effect["kind"][]>> = {
+const CAUSES: Readonly<Record<NonNullable<PacketOutcome>, readonly Effect["kind"][]>> = {
   lost: ["stops", "changes"],
   arrived: ["changes", "passes"],
 };
 
 /** Returns the rules and policies that are not the engine's and may be why packets are lost or arrive. */
-export const foreignRules = (firewall: Firewall, packets: Packets, failure?: Failure, own = false): Finding[] => [
+export const foreignRules = (
+  firewall: Firewall,
+  packets: PacketProperties,
+  failure?: PacketOutcome,
+  own = false,
+): Finding[] => [
   ...rulesThat(
     firewall,
     packets,
@@ -98,15 +103,15 @@ export const foreignRules = (firewall: Firewall, packets: Packets, failure?: Fai
  */
 export function rulesThat(
   firewall: Firewall,
-  packets: Packets,
+  packets: PacketProperties,
   effects: readonly Effect["kind"][],
   hooks = PASSING,
   isWanted: (rule: Rule) => boolean = () => true,
 ): Finding[] {
-  const all = waysIn(firewall);
+  const all = rulePathsIn(firewall);
   const bases = firewall.chains.filter(({ hook = "" }) => hooks.includes(hook));
   const reached = new Map(bases.map((base) => [base, reachIn(firewall, base, packets).rules]));
-  const decides = ({ rule }: Way) => isEngines(rule) && DECIDES.includes(rule.target);
+  const decides = ({ rule }: RulePath) => isEngines(rule) && DECIDES.includes(rule.target);
   const last = new Map(all.flatMap((way, index) => (decides(way) ? [[way.base, index] as const] : [])));
   const rules = all.flatMap((way, index) => {
     const { rule, base, conditions } = way;
@@ -127,7 +132,7 @@ export const ASK_EXPLAIN: Shell = placed(
 );
 
 /** The fix for a rule that stops a lab's packets. */
-function passing({ rule, base }: Way, packets: Packets): Shell {
+function passing({ rule, base }: RulePath, packets: PacketProperties): Shell {
   if (managerOfRule(rule)) return ASK_EXPLAIN;
   if (isAimed(rule, base)) return rule.removal;
   const [protocol, source, destination, port] = [
@@ -150,8 +155,8 @@ function foreignRule({ program, table, text }: Rule, { words }: Effect, fix: She
  * Returns the chains without engine rules whose policy drops what none of their rules accepts: a packet has to pass all
  * chains, of every backend.
  */
-export function dropping(firewall: Firewall, packets: Packets): Finding[] {
-  const all = waysIn(firewall);
+export function dropping(firewall: Firewall, packets: PacketProperties): Finding[] {
+  const all = rulePathsIn(firewall);
   return firewall.chains
     .filter((chain) => chain.hook === "forward" && chain.policy === "DROP")
     .filter((chain) => {

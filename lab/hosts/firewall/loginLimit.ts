@@ -4,7 +4,7 @@ import { reachIn } from "./reach.ts";
 import type { Firewall, Rule } from "./rules.ts";
 
 /** An SSH connection as its server sees it, after any NAT or jump host. */
-export interface Login {
+export interface SshConnection {
   readonly client: string;
   readonly server: string;
   readonly port: string;
@@ -20,7 +20,7 @@ export const isRateLimit = ({ text, target, conditions }: Rule): boolean =>
  * The limit on the rate of such logins, if there is one. An update cannot stay below it, nor wait: the command provider opens a
  * connection for each step, and retries so often that the refused attempts keep the limit exceeded.
  */
-export function loginLimit(firewall: Firewall, { client, server, port }: Login): Finding | undefined {
+export function loginLimit(firewall: Firewall, { client, server, port }: SshConnection): Finding | undefined {
   const packets = { protocol: ["tcp"], port: [port], source: [client], destination: [server] };
   const reached = firewall.chains
     .filter(({ hook }) => hook === "input")

@@ -2,7 +2,7 @@ import { type EngineSettings, settingOf } from "../engineSettings.ts";
 import type { Network } from "../networks.ts";
 import { isEngines } from "./foreignRules.ts";
 import type { Firewall, Rule } from "./rules.ts";
-import { mayHold, type Way, waysIn } from "./ways.ts";
+import { mayHold, type RulePath, rulePathsIn } from "./ways.ts";
 
 /** An address (RFC 5737) and an interface outside that no engine rule names. */
 const OUTSIDE = { address: "192.0.2.1", interface: "outside" };
@@ -10,7 +10,7 @@ const HIDES: readonly string[] = ["MASQUERADE", "SNAT"];
 
 /** Returns the rule that translates the source addresses of a subnet to the host's when packets leave. */
 export const masquerade = (firewall: Firewall, subnet: string): Rule | undefined =>
-  waysIn(firewall).find(
+  rulePathsIn(firewall).find(
     ({ hook, rule, conditions }) =>
       hook === "postrouting" &&
       HIDES.includes(rule.target) &&
@@ -20,7 +20,7 @@ export const masquerade = (firewall: Firewall, subnet: string): Rule | undefined
 
 /** Returns the engine's rules that drop packets from one bridge to another, and the rules that lead to them. */
 export const isolation = (firewall: Firewall, from: string, to: string): Rule[] => {
-  const drop = dropsBetween(waysIn(firewall), from, to);
+  const drop = dropsBetween(rulePathsIn(firewall), from, to);
   return drop ? [...drop.trail, drop.rule].filter((rule) => rule === drop.rule || asksInterface(rule)) : [];
 };
 
@@ -28,7 +28,7 @@ export const isolation = (firewall: Firewall, from: string, to: string): Rule[] 
 export const isolationOf = (firewall: Firewall, bridge: string): Rule[] => {
   const names = ({ conditions }: Pick<Rule, "conditions">) =>
     conditions.some(({ of, values }) => (of === "in" || of === "out") && values.includes(bridge));
-  const drops = waysIn(firewall).filter((way) => isEngines(way.rule) && way.rule.target === "DROP" && names(way));
+  const drops = rulePathsIn(firewall).filter((way) => isEngines(way.rule) && way.rule.target === "DROP" && names(way));
   const found = drops.flatMap(({ trail, rule }) => [
     ...trail.filter(names),
     ...(names(rule) || !asksInterface(rule) ? [rule] : []),
@@ -38,7 +38,7 @@ export const isolationOf = (firewall: Firewall, bridge: string): Rule[] => {
 
 const asksInterface = ({ conditions }: Rule): boolean => conditions.some(({ of }) => of === "in" || of === "out");
 
-const dropsBetween = (all: readonly Way[], from: string, to: string): Way | undefined =>
+const dropsBetween = (all: readonly RulePath[], from: string, to: string): RulePath | undefined =>
   all.find(
     ({ hook, rule, conditions }) =>
       hook === "forward" &&
@@ -56,24 +56,24 @@ export const publishing = ({ rules }: Firewall, port: string): Rule[] =>
   );
 
 /** What the engine's rules do for a network. */
-export type Service = "address translation" | "outbound traffic" | "isolation";
+export type EngineRulePurpose = "address translation" | "outbound traffic" | "isolation";
 
 /** The services that a network lacks: the engine's rules for them are missing, or no packet reaches them. */
-export interface Lost {
+export interface MissingEngineRules {
   readonly network: Network;
-  readonly services: readonly Service[];
+  readonly services: readonly EngineRulePurpose[];
 }
 
 /** Formats what networks lack: `bridge (isolation), counter-net (address translation, outbound traffic)`. */
-export const lostInWords = (lost: readonly Lost[]): string =>
+export const lostInWords = (lost: readonly MissingEngineRules[]): string =>
   lost.map(({ network, services }) => `${network.name} (${services.join(", ")})`).join(", ");
 
 /** Returns an option of a network of driver `bridge` (docs.docker.com, bridge network driver). */
 const option = ({ options }: Network, name: string): string | undefined => options[`com.docker.network.bridge.${name}`];
 
 /** Returns the networks without all the rules that the engine writes for them. */
-export function lostBy(firewall: Firewall, networks: readonly Network[]): Lost[] {
-  const all = waysIn(firewall);
+export function lostBy(firewall: Firewall, networks: readonly Network[]): MissingEngineRules[] {
+  const all = rulePathsIn(firewall);
   // Chains outlive their rules. If there is no engine chain either, the rules may be where they cannot be read.
   if (!firewall.hasNftables && !firewall.chains.some(({ name }) => name === "DOCKER")) return [];
   // A routed or internal network has other rules.
@@ -84,7 +84,7 @@ export function lostBy(firewall: Firewall, networks: readonly Network[]): Lost[]
       each.subnets.some((subnet) => subnet.includes(".")) &&
       (option(each, "gateway_mode_ipv4") ?? "nat") === "nat",
   );
-  return bridges.flatMap((network): Lost[] => {
+  return bridges.flatMap((network): MissingEngineRules[] => {
     const { bridge } = network;
     const [subnet = ""] = network.subnets.filter((each) => each.includes("."));
     const hidden = option(network, "enable_ip_masquerade") !== "false";
@@ -97,7 +97,7 @@ export function lostBy(firewall: Firewall, networks: readonly Network[]): Lost[]
         mayHold(conditions, { ...out, destination: [OUTSIDE.address] }),
     );
     const apart = bridges.every((other) => other === network || dropsBetween(all, other.bridge, bridge));
-    const services: readonly (readonly [Service, boolean])[] = [
+    const services: readonly (readonly [EngineRulePurpose, boolean])[] = [
       ["address translation", !hidden || masquerade(firewall, subnet) !== undefined],
       ["outbound traffic", leaves],
       ["isolation", apart],
@@ -108,5 +108,5 @@ export function lostBy(firewall: Firewall, networks: readonly Network[]): Lost[]
 }
 
 /** Returns what a restart of the engine would bring back. An engine that writes no rules has lost none. */
-export const lostByEngine = (firewall: Firewall, settings: EngineSettings): Lost[] =>
+export const lostByEngine = (firewall: Firewall, settings: EngineSettings): MissingEngineRules[] =>
   settingOf(settings, "iptables") === "false" ? [] : lostBy(firewall, settings.networks ?? []);

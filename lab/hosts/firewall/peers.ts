@@ -3,10 +3,10 @@ import { rulesThat } from "./foreignRules.ts";
 import { managerOf, managerOfRule, opening } from "./managers.ts";
 import { reachIn } from "./reach.ts";
 import type { Firewall } from "./rules.ts";
-import type { Packets } from "./ways.ts";
+import type { PacketProperties } from "./ways.ts";
 
 /** A host's end of the traffic with another one. */
-export interface Peering {
+export interface PeerTraffic {
   readonly own: string;
   /** The interface with that address; undefined if it is not known. */
   readonly device: string | undefined;
@@ -16,11 +16,11 @@ export interface Peering {
 }
 
 /** Returns what keeps another host from a port of this one, or this one from the same port of the other. */
-export function peerFaults(firewall: Firewall, { own, device, peer, port }: Peering): Finding[] {
+export function peerFaults(firewall: Firewall, { own, device, peer, port }: PeerTraffic): Finding[] {
   const [protocol = "", number = ""] = port.split("/");
   const [kind, devices] = [{ protocol: [protocol], port: [number] }, device === undefined ? undefined : [device]];
-  const incoming: Packets = { ...kind, source: [peer], destination: [own], in: devices };
-  const outgoing: Packets = { ...kind, source: [own], destination: [peer], out: devices };
+  const incoming: PacketProperties = { ...kind, source: [peer], destination: [own], in: devices };
+  const outgoing: PacketProperties = { ...kind, source: [own], destination: [peer], out: devices };
   const effects = ["stops", "changes"] as const;
   const manager = managerOf(firewall);
   const unmanaged = rulesThat(
@@ -39,7 +39,7 @@ export function peerFaults(firewall: Firewall, { own, device, peer, port }: Peer
 }
 
 /** Whether incoming packets end at a policy that drops them, or at a manager's rule that does. */
-const isClosed = (firewall: Firewall, packets: Packets): boolean =>
+const isClosed = (firewall: Firewall, packets: PacketProperties): boolean =>
   firewall.chains
     .filter(({ hook }) => hook === "input")
     .some((chain) => {

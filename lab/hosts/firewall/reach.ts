@@ -1,8 +1,8 @@
 import type { Chain, Firewall, Rule } from "./rules.ts";
-import { mayHold, mustHold, type Packets } from "./ways.ts";
+import { mayHold, mustHold, type PacketProperties } from "./ways.ts";
 
 /** What packets meet in a chain at a hook. */
-export interface Reach {
+export interface ReachableRules {
   /** The rules that may match some of them. */
   readonly rules: ReadonlySet<Rule>;
   /** Whether some may come to the chain's policy. */
@@ -14,7 +14,7 @@ const FINAL: readonly string[] = ["ACCEPT", "DROP", "REJECT"];
 const ROUTED: Readonly<Record<string, readonly string[]>> = { input: ["local"], forward: ["unicast"] };
 
 /** Follows packets through a chain and those that it jumps to. A rule after one that certainly takes all of them is not reached. */
-export function reachIn({ rules: all }: Firewall, base: Chain, known: Packets): Reach {
+export function reachIn({ rules: all }: Firewall, base: Chain, known: PacketProperties): ReachableRules {
   const packets = { ...known, destinationType: ROUTED[base.hook ?? ""] ?? known.destinationType };
   const own = all.filter(({ backend, table }) => backend === base.backend && table === base.table);
   const chains = new Map(own.map(({ chain }) => [chain, [] as Rule[]]));

@@ -2,7 +2,7 @@ import { overlap, parseCidr } from "../../../components/lib/cidr.ts";
 import type { Chain, Condition, Firewall, Rule } from "./rules.ts";
 
 /** A rule, and the rules that lead to it from the chain where packets enter. */
-export interface Way {
+export interface RulePath {
   readonly hook: string;
   readonly base: Chain;
   readonly rule: Rule;
@@ -13,14 +13,20 @@ export interface Way {
 }
 
 /** Returns the paths of packets through the rules, in the order of the rules. */
-export function waysIn({ chains, rules }: Firewall): Way[] {
+export function rulePathsIn({ chains, rules }: Firewall): RulePath[] {
   const keyOf = ({ backend, table }: Rule | Chain, name: string) => `${backend} ${table} ${name}`;
   const byChain = new Map<string, Rule[]>();
   for (const rule of rules) {
     const key = keyOf(rule, rule.chain);
     byChain.set(key, [...(byChain.get(key) ?? []), rule]);
   }
-  const walk = (base: Chain, hook: string, name: string, trail: readonly Rule[], before: readonly Condition[]): Way[] =>
+  const walk = (
+    base: Chain,
+    hook: string,
+    name: string,
+    trail: readonly Rule[],
+    before: readonly Condition[],
+  ): RulePath[] =>
     (byChain.get(keyOf(base, name)) ?? []).flatMap((rule) => {
       const conditions = [...before, ...rule.conditions];
       const deeper = [...trail, rule];
@@ -34,7 +40,7 @@ export function waysIn({ chains, rules }: Firewall): Way[] {
 }
 
 /** Known properties of packets. A condition on an unknown property may hold. */
-export interface Packets {
+export interface PacketProperties {
   /** Source addresses or subnets. */
   readonly source?: readonly string[] | undefined;
   readonly destination?: readonly string[] | undefined;
@@ -72,27 +78,27 @@ export const between = (
   addresses: readonly string[],
   bridges: readonly string[],
   others: readonly string[] = [],
-): Packets => {
+): PacketProperties => {
   const interfaces = [...bridges, ...others];
   return { source: addresses, destination: addresses, in: interfaces, out: interfaces, bridges };
 };
 
 /** Restricts packets to those that enter and leave by the engine's bridges, if these are known. */
-export const onBridges = ({ bridges, ...packets }: Packets): Packets => ({
+export const onBridges = ({ bridges, ...packets }: PacketProperties): PacketProperties => ({
   ...packets,
   in: packets.in && (bridges ?? packets.in),
   out: packets.out && (bridges ?? packets.out),
 });
 
 /** Whether conditions may hold for some of the packets. */
-export const mayHold = (conditions: readonly Condition[], packets: Packets): boolean =>
+export const mayHold = (conditions: readonly Condition[], packets: PacketProperties): boolean =>
   conditions.every(({ of, not, values }) => {
     const known = of === "state" ? (packets.state ?? ["new"]) : packets[of];
     return known === undefined || known.some((each) => not !== values.some((value) => fits(of, value, each)));
   });
 
 /** Whether conditions hold for all of the packets. */
-export const mustHold = (conditions: readonly Condition[], packets: Packets): boolean =>
+export const mustHold = (conditions: readonly Condition[], packets: PacketProperties): boolean =>
   conditions.every(({ of, not, values }) => {
     const known = of === "state" ? (packets.state ?? ["new"]) : packets[of];
     const holds = (each: string) =>

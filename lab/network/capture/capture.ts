@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { setTimeout } from "node:timers/promises";
 import type { Inventory } from "../inventory.ts";
 import { decode } from "./decode.ts";
-import { type Journey, Journeys, type Way } from "./journeys.ts";
+import { type CapturePath, type Journey, Journeys } from "./journeys.ts";
 import type { Tap } from "./taps.ts";
 import { listen } from "./tcpdump.ts";
 
@@ -23,7 +23,7 @@ export interface CaptureOptions {
 /** Captures at all taps at once. Returns the number of packets that kernels dropped. */
 export async function capture(
   inventory: Inventory,
-  way: Way<Tap>,
+  way: CapturePath<Tap>,
   { filter, signal, during, show, isLive }: CaptureOptions,
 ): Promise<number> {
   const journeys = new Journeys(way);

@@ -1,7 +1,7 @@
 import { PORTS } from "../../../components/lib/util/ports.ts";
 
 /** An IPv4 address, with the port for TCP and UDP. */
-export interface End {
+export interface PacketEndpoint {
   readonly address: string;
   readonly port?: number | undefined;
 }
@@ -9,8 +9,8 @@ export interface End {
 export interface Packet {
   readonly protocol: "ARP" | "ICMP" | "TCP" | "UDP" | "other";
   readonly summary: string;
-  readonly source: End;
-  readonly destination: End;
+  readonly source: PacketEndpoint;
+  readonly destination: PacketEndpoint;
   /** The same at every hop: made of fields that routing and NAT leave alone. */
   readonly key: string;
   /** The UDP packet that carries it (RFC 7348). */

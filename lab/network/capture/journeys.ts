@@ -2,15 +2,15 @@ import type { Packet } from "./decode.ts";
 import type { Frame } from "./pcap.ts";
 
 /** An interface at which packets are captured. */
-export interface Waypoint {
+export interface CapturePoint {
   /** Its object and its own name: `test5 eth0`. */
   readonly name: string;
   /** Id of that object in the topology. */
   readonly node: string;
 }
 
-export interface Sighting {
-  readonly place: Waypoint;
+export interface CapturedPacket {
+  readonly place: CapturePoint;
   readonly frame: Frame;
   readonly packet: Packet;
 }
@@ -18,11 +18,11 @@ export interface Sighting {
 /** One packet at each place that saw it, in the order in which it passed them. */
 export interface Journey {
   readonly number: number;
-  readonly sightings: readonly Sighting[];
+  readonly sightings: readonly CapturedPacket[];
 }
 
 /** Where to capture. */
-export interface Way<P extends Waypoint = Waypoint> {
+export interface CapturePath<P extends CapturePoint = CapturePoint> {
   /** From the first object to the second. */
   readonly places: readonly P[];
   /** The addresses along it, in the same order; packets of others are left out. Undefined for a single object. */
@@ -32,22 +32,22 @@ export interface Way<P extends Waypoint = Waypoint> {
 interface Open {
   readonly key: string;
   readonly since: number;
-  readonly sightings: Sighting[];
+  readonly sightings: CapturedPacket[];
 }
 
 /** Joins the sightings of each packet, which arrive from several processes in any order. */
 export class Journeys {
-  readonly #way: Way;
+  readonly #way: CapturePath;
   /** Oldest first. */
   readonly #open = new Set<Open>();
   readonly #byKey = new Map<string, Open[]>();
   #count = 0;
 
-  constructor(way: Way) {
+  constructor(way: CapturePath) {
     this.#way = way;
   }
 
-  add(sighting: Sighting, now: number): void {
+  add(sighting: CapturedPacket, now: number): void {
     const { key, source, destination } = sighting.packet;
     if ([source, destination].some(({ address }) => this.#way.addresses?.includes(address) === false)) return;
     const alike = this.#byKey.get(key) ?? [];
@@ -80,7 +80,7 @@ export class Journeys {
   }
 
   /** Along a path, addresses give the direction: the clocks of two hosts differ by more than a hop takes. */
-  #inOrder(sightings: readonly Sighting[]): readonly Sighting[] {
+  #inOrder(sightings: readonly CapturedPacket[]): readonly CapturedPacket[] {
     const [{ addresses }, packet] = [this.#way, sightings[0]?.packet];
     if (!addresses || !packet) return sightings.toSorted((a, b) => a.frame.time - b.frame.time);
     const returns = addresses.indexOf(packet.source.address) > addresses.indexOf(packet.destination.address);

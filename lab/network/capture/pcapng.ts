@@ -1,5 +1,5 @@
 import { decode } from "./decode.ts";
-import type { Journey, Sighting, Waypoint } from "./journeys.ts";
+import type { CapturedPacket, CapturePoint, Journey } from "./journeys.ts";
 
 /** Types of blocks and codes of options (draft-ietf-opsawg-pcapng). */
 const BLOCK = { section: 0x0a0d0d0a, interface: 1, packet: 6 } as const;
@@ -26,7 +26,7 @@ function block(type: number, ...parts: readonly Buffer[]): Buffer {
  * its journey as comment.
  */
 export function pcapngWriter(write: (bytes: Buffer) => void): (journey: Journey) => void {
-  const places: Waypoint[] = [];
+  const places: CapturePoint[] = [];
   write(block(BLOCK.section, words(0x1a2b3c4d, 1, 0xffffffff, 0xffffffff)));
   return ({ number, sightings }) => {
     for (const { place, frame } of sightings) {
@@ -51,8 +51,8 @@ export function pcapngWriter(write: (bytes: Buffer) => void): (journey: Journey)
 /** Reads a file of {@link pcapngWriter}; undefined for any other, or a damaged one. */
 export function readPcapng(file: Buffer): Journey[] | undefined {
   if (file.length < 12 || file.readUInt32LE(0) !== BLOCK.section) return undefined;
-  const places: (Waypoint & { readonly linkType: number })[] = [];
-  const journeys = new Map<number, Sighting[]>();
+  const places: (CapturePoint & { readonly linkType: number })[] = [];
+  const journeys = new Map<number, CapturedPacket[]>();
   for (let rest = file; rest.length > 0; ) {
     const length = rest.length < 12 ? 0 : rest.readUInt32LE(4);
     if (length < 20 || length > rest.length) return undefined;

@@ -9,13 +9,13 @@ import { netnsExecOfOverlay } from "../../hosts/overlayFacts.ts";
 import { networkOf, running } from "../../hosts/required.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { hostIn, type Inventory, type NamespaceBehind } from "../inventory.ts";
-import { atlasOf } from "../trace/atlas.ts";
+import { namespaceGraphOf } from "../trace/namespaceGraph.ts";
 import { objectOf } from "../trace/objects.ts";
 import type { Path } from "../trace/path.ts";
-import type { Way, Waypoint } from "./journeys.ts";
+import type { CapturePath, CapturePoint } from "./journeys.ts";
 
 /** A place, and how tcpdump gets there. */
-export interface Tap extends Waypoint {
+export interface Tap extends CapturePoint {
   readonly on: string | undefined;
   /** The command that enters its network namespace; empty for the host's own. */
   readonly enter: readonly string[];
@@ -46,7 +46,7 @@ export interface CaptureTarget {
 export const TUNNEL = `udp port ${PORTS.vxlan}`;
 
 /** All interfaces of one object. */
-export async function tapsAt(inventory: Inventory, node: CaptureTarget): Promise<Way<Tap>> {
+export async function tapsAt(inventory: Inventory, node: CaptureTarget): Promise<CapturePath<Tap>> {
   const outside = outsideNamespaces(inventory).find(({ id }) => id === node.id);
   if (!outside) return { places: await tapsOf(inventory, node) };
   // The outside is seen at the host's end of its veth pair.
@@ -56,7 +56,7 @@ export async function tapsAt(inventory: Inventory, node: CaptureTarget): Promise
 }
 
 /** The interfaces of a path at which a packet looks different, or enters another object: not both ends of each veth pair. */
-export async function tapsAlong(inventory: Inventory, { hops, flow }: Path): Promise<Way<Tap>> {
+export async function tapsAlong(inventory: Inventory, { hops, flow }: Path): Promise<CapturePath<Tap>> {
   const outside = outsideNamespaces(inventory);
   const shown = hops.filter(({ netns, device, isTunnelled, direction }) => {
     if (netns.kind === "network") return device.kind === "vxlan";
@@ -64,7 +64,7 @@ export async function tapsAlong(inventory: Inventory, { hops, flow }: Path): Pro
   });
   const taps = shown.map(async (hop): Promise<Tap[]> => {
     const { netns, device, isTunnelled } = hop;
-    const node = await objectOf(atlasOf(inventory), hop, hops);
+    const node = await objectOf(namespaceGraphOf(inventory), hop, hops);
     if (device.state === "down" || outside.some(({ id }) => id === node)) return [];
     const { kind, name, on } = parseNodeId(node);
     const label = kind === "network" && on !== undefined ? `${name}@${on}` : name || netns.name;
@@ -88,7 +88,7 @@ export async function tapsAlong(inventory: Inventory, { hops, flow }: Path): Pro
 }
 
 /** The interfaces from a published port to its container, for the packets of any client. */
-export async function tapsBehind(inventory: Inventory, port: CaptureTarget, path: Path): Promise<Way<Tap>> {
+export async function tapsBehind(inventory: Inventory, port: CaptureTarget, path: Path): Promise<CapturePath<Tap>> {
   const inside = port.facts.containerPort ?? "";
   const filter = `host ${path.flow.destination} and tcp port ${Number.parseInt(inside, 10)}`;
   const behind = (await tapsAlong(inventory, path)).places.map((tap) => ({ ...tap, filter }));

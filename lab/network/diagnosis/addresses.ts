@@ -7,14 +7,14 @@ import { ifSeen } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { sh } from "../../hosts/shell.ts";
 import { pausedFaults } from "../faults/containerState.ts";
-import type { Atlas } from "../trace/atlas.ts";
-import type { End } from "../trace/ends.ts";
+import type { PathEndpoint } from "../trace/ends.ts";
+import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import { trace } from "../trace/trace.ts";
 import { ambiguousName } from "./causes/names.ts";
 import { forwardedTraffic } from "./causes/tunnels.ts";
 import { reachIpv6, routedIpv6, withoutIpv6 } from "./ipv6.ts";
 import { type Diagnosis, merged, reach, type Target } from "./reach.ts";
-import { flowOf, type Service } from "./service.ts";
+import { flowOf, type TargetService } from "./service.ts";
 import { judgePath } from "./unsent.ts";
 
 /** Of each family. */
@@ -22,11 +22,11 @@ const MAX_ADDRESSES = 16;
 
 /** Probes every address of a name, since a client may get any of them. */
 export async function reachAddresses(
-  atlas: Atlas,
-  from: End,
+  graph: NamespaceGraph,
+  from: PathEndpoint,
   name: string,
   addresses: readonly string[],
-  service: Service,
+  service: TargetService,
 ): Promise<Diagnosis> {
   const { host } = from.netns;
   const four = addresses.filter((each) => isIPv4(each));
@@ -38,16 +38,16 @@ export async function reachAddresses(
 
   const probe = async (address: string): Promise<Diagnosis> => {
     const [owner] = await containersAt(host, [address]);
-    const netns = owner && (await ifSeen(atlas.ofContainer(host, owner)));
+    const netns = owner && (await ifSeen(graph.ofContainer(host, owner)));
     // The kernel takes 0.0.0.0 for the loopback.
     if (isIPv4(address))
-      return reachTarget(atlas, from.netns, {
+      return reachTarget(graph, from.netns, {
         address: address.replace(/^0\.0\.0\.0$/, "127.0.0.1"),
         netns,
         ...service,
       });
     return merged(
-      await reachIpv6(atlas, from.netns, address, address === "::1" ? from.netns : netns, service),
+      await reachIpv6(graph, from.netns, address, address === "::1" ? from.netns : netns, service),
       pausedIn(netns),
     );
   };
@@ -62,11 +62,11 @@ export async function reachAddresses(
   return merged({ untested: cached }, found);
 }
 
-export async function reachTarget(atlas: Atlas, from: Netns, target: Target): Promise<Diagnosis> {
+export async function reachTarget(graph: NamespaceGraph, from: Netns, target: Target): Promise<Diagnosis> {
   const found =
     target.protocol === "udp"
-      ? judgePath(atlas, from, await trace(atlas, from, flowOf(target.address, target)))
-      : reach(atlas, from, target);
+      ? judgePath(graph, from, await trace(graph, from, flowOf(target.address, target)))
+      : reach(graph, from, target);
   const diagnosis = await found;
   const forwarded = await Promise.all(diagnosis.paths.map(forwardedTraffic));
   return merged(diagnosis, pausedIn(target.netns), { untested: forwarded.flat() });
@@ -83,7 +83,13 @@ async function probeAll(
 }
 
 /** Clients try IPv6 first, and only some go on to IPv4. */
-function ofBothFamilies({ netns }: End, name: string, four: Diagnosis, six: Diagnosis, { port }: Service): Diagnosis {
+function ofBothFamilies(
+  { netns }: PathEndpoint,
+  name: string,
+  four: Diagnosis,
+  six: Diagnosis,
+  { port }: TargetService,
+): Diagnosis {
   const [[ofFour], [ofSix]] = [four.faults, six.faults];
   if (ofFour && !ofSix)
     return merged(six, { untested: [`clients that use only IPv4, which would fail: ${ofFour.what}`] });

@@ -5,18 +5,18 @@ import type { Netns } from "../../hosts/netns.ts";
 import { hasAddress } from "../../hosts/observe.ts";
 import { pausedFaults, stoppedFault } from "../faults/containerState.ts";
 import type { Inventory } from "../inventory.ts";
-import type { Atlas } from "../trace/atlas.ts";
-import { type End, nearestAddress } from "../trace/ends.ts";
-import type { Named } from "../trace/named.ts";
+import { nearestAddress, type PathEndpoint } from "../trace/ends.ts";
+import type { NamedEndpoint } from "../trace/named.ts";
+import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import { isLoopback } from "../trace/path.ts";
-import { RecordedAtlas } from "../trace/recordedAtlas.ts";
+import { RecordedNamespaceGraph } from "../trace/recordedNamespaceGraph.ts";
 import { proxiedFlow } from "../trace/trace.ts";
 import { containersAt } from "./addresses.ts";
 import { containerMeant, HOST_NAME, hostNameMissing, unknownContainer, unknownName } from "./causes/names.ts";
 import { keptApart } from "./causes/networks.ts";
 import { socketCauses } from "./causes/sockets.ts";
 import { firstOf } from "./firstOf.ts";
-import { flowOf, type Service } from "./service.ts";
+import { flowOf, type TargetService } from "./service.ts";
 
 /**
  * The causes that the engine's records and /proc show, for a container that does not run or a user without root. Finding none proves
@@ -24,17 +24,17 @@ import { flowOf, type Service } from "./service.ts";
  */
 export async function configuredFaults(
   inventory: Inventory,
-  { id, container }: Named,
+  { id, container }: NamedEndpoint,
   name: string,
-  service: Service,
+  service: TargetService,
 ): Promise<Finding[]> {
-  const atlas = new RecordedAtlas(inventory);
-  const { root } = await atlas.census(inventory.here);
-  const netns = container ? await atlas.ofContainer(root.host, container) : root;
-  const from: End = { id, name: container?.name ?? root.name, netns, container };
+  const graph = new RecordedNamespaceGraph(inventory);
+  const { root } = await graph.hostNamespaces(inventory.here);
+  const netns = container ? await graph.ofContainer(root.host, container) : root;
+  const from: PathEndpoint = { id, name: container?.name ?? root.name, netns, container };
   const owner = netns.kind === "container" ? netns.containers[0] : container;
   const target = (owner && listedAs(owner, name)) ?? name;
-  const arrive = (to: Netns, address?: string) => arrivalFaults(atlas, netns, to, address, service);
+  const arrive = (to: Netns, address?: string) => arrivalFaults(graph, netns, to, address, service);
 
   if (target === "localhost") {
     const found = await arrive(netns, "127.0.0.1");
@@ -46,24 +46,24 @@ export async function configuredFaults(
   if (root.interfaces.some((each) => hasAddress(each, target))) return arrive(root, target);
   if (isIP(target)) {
     const [holder] = await containersAt(root.host, [target]);
-    return holder ? arrive(await atlas.ofContainer(root.host, holder), target) : keptApart(atlas, netns, undefined);
+    return holder ? arrive(await graph.ofContainer(root.host, holder), target) : keptApart(graph, netns, undefined);
   }
   // A file of the user's may have any name.
   if (container?.details.mounts.some((path) => /^\/etc(\/hosts|\/resolv\.conf)?$/.test(path))) return [];
-  if (container && target === HOST_NAME) return hostNameMissing(atlas, from, container, undefined);
+  if (container && target === HOST_NAME) return hostNameMissing(graph, from, container, undefined);
 
   const linked = owner?.details.links.get(target);
   const meant = await containerMeant(from, linked ?? target);
   if (meant && !meant.running) return [stoppedFault(meant)];
   if (meant) {
     return firstOf(
-      () => (container && !linked && meant !== container ? unknownContainer(atlas, from, target, meant) : []),
-      async () => arrive(await atlas.ofContainer(root.host, meant)),
+      () => (container && !linked && meant !== container ? unknownContainer(graph, from, target, meant) : []),
+      async () => arrive(await graph.ofContainer(root.host, meant)),
     );
   }
   // Other name servers may know it, so only a likely misspelling counts.
   const unknown = await unknownName(from, target);
-  return unknown.fix && !target.includes(".") ? [unknown] : keptApart(atlas, netns, undefined);
+  return unknown.fix && !target.includes(".") ? [unknown] : keptApart(graph, netns, undefined);
 }
 
 /** The address that `--add-host` gives to a name. */
@@ -71,26 +71,26 @@ const listedAs = ({ details }: Container, name: string): string | undefined =>
   details.extraHosts.find((entry) => entry.split(/[:=]/)[0] === name)?.slice(name.length + 1);
 
 async function arrivalFaults(
-  atlas: Atlas,
+  graph: NamespaceGraph,
   from: Netns,
   at: Netns,
   given: string | undefined,
-  service: Service,
+  service: TargetService,
 ): Promise<Finding[]> {
   const apart = await keptApart(
-    atlas,
+    graph,
     from,
     at,
     given === undefined ? undefined : { target: given, port: service.port },
   );
-  const address = given ?? (await nearestAddress(atlas, from, at));
+  const address = given ?? (await nearestAddress(graph, from, at));
   if (apart.length > 0 || !address || service.port === undefined) return apart;
   const flow = flowOf(address, service);
   const proxied = await proxiedFlow({ ending: "delivered", at, flow });
   if (proxied)
-    return socketCauses(atlas, at, { at: await atlas.ofContainer(at.host, proxied.container), flow: proxied.flow });
+    return socketCauses(graph, at, { at: await graph.ofContainer(at.host, proxied.container), flow: proxied.flow });
   return firstOf(
     () => (at.kind === "container" ? at.containers.flatMap(pausedFaults) : []),
-    () => socketCauses(atlas, from, { at, flow }),
+    () => socketCauses(graph, from, { at, flow }),
   );
 }

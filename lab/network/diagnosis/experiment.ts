@@ -4,16 +4,16 @@ import type { Firewall } from "../../hosts/firewall/rules.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { decode, type Packet } from "../capture/decode.ts";
 import { listen } from "../capture/tcpdump.ts";
-import type { Atlas } from "../trace/atlas.ts";
+import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import { type Hop, labelOf, type Path } from "../trace/path.ts";
 import { traceReply } from "../trace/trace.ts";
-import { type Loss, lossIn, type Sightings } from "./loss.ts";
-import type { Answer, Probe } from "./probes.ts";
+import { type Loss, lossIn, type PacketsByInterface } from "./loss.ts";
+import type { Probe, ProbeAnswer } from "./probes.ts";
 
 /** A probe, sent again while every hop of its path is watched. */
-export interface Experiment {
+export interface TracedProbe {
   readonly probe: Probe;
-  readonly answer: Answer;
+  readonly answer: ProbeAnswer;
   readonly request: Path;
   /** Undefined if the request is not delivered within sight. */
   readonly reply: Path | undefined;
@@ -23,18 +23,23 @@ export interface Experiment {
   readonly firewalls: ReadonlyMap<Netns, { readonly before: Firewall; readonly after: Firewall }>;
 }
 
-export const patienceOf = ({ inventory }: Atlas): number => Math.ceil(inventory.slowness);
+export const patienceOf = ({ inventory }: NamespaceGraph): number => Math.ceil(inventory.slowness);
 
-export async function experiment(atlas: Atlas, from: Netns, probe: Probe, request: Path): Promise<Experiment> {
-  const reply = request.ending === "delivered" ? await traceReply(atlas, request) : undefined;
+export async function experiment(
+  graph: NamespaceGraph,
+  from: Netns,
+  probe: Probe,
+  request: Path,
+): Promise<TracedProbe> {
+  const reply = request.ending === "delivered" ? await traceReply(graph, request) : undefined;
   const hops = [...request.hops, ...(reply?.hops ?? [])];
   const places = [...new Set(hops.map(({ netns }) => netns))];
   const counters = () => Promise.all(places.map(currentFirewallIn));
-  const watch = startWatching(atlas, hops, probe);
+  const watch = startWatching(graph, hops, probe);
   const measure = async () => {
     const [unseen, first] = await Promise.all([watch.ready, counters()]);
     // A second try also gives a distant host, or a busy one, more time.
-    const send = () => probe.send(from, patienceOf(atlas) * (request.ending === "leaves" ? 2 : 1));
+    const send = () => probe.send(from, patienceOf(graph) * (request.ending === "leaves" ? 2 : 1));
     let answer = await send();
     if (!answer.ok && unseen === undefined && (await hasMissedArp(lossIn(request, reply, watch.sightings))))
       answer = await send();
@@ -63,12 +68,12 @@ async function hasMissedArp({ isArp, next }: Loss): Promise<boolean> {
 /** Longer than an ordinary ping, also in a tunnel, and shorter than any MTU. */
 const SMALL_FRAME = 200;
 
-function startWatching({ inventory }: Atlas, hops: readonly Hop[], { flow, size }: Probe) {
+function startWatching({ inventory }: NamespaceGraph, hops: readonly Hop[], { flow, size }: Probe) {
   const isAllowed = hops.every(({ netns }) => netns.inode !== undefined);
   const watched = hops.filter(
     ({ direction, device }) => isAllowed && direction !== "across" && device.state !== "down",
   );
-  const sightings: Sightings = new Map(watched.map(({ device }) => [device, []]));
+  const sightings: PacketsByInterface = new Map(watched.map(({ device }) => [device, []]));
   const isProbe = ({ protocol }: Packet, length: number) =>
     protocol !== "ICMP" || length > SMALL_FRAME === (size !== undefined);
   const listeners = [...new Map(watched.map((hop) => [hop.device, hop])).values()].map((hop) => {

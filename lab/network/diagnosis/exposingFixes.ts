@@ -1,25 +1,25 @@
 import type { Container } from "../../hosts/containers.ts";
 import type { Advice } from "../../hosts/finding.ts";
 import { admitting, remarkOn } from "../../hosts/firewall/admit.ts";
-import { movingToDockerZone, type Owner } from "../../hosts/firewall/managers.ts";
+import { type ChainOwner, movingToDockerZone } from "../../hosts/firewall/managers.ts";
 import type { Chain } from "../../hosts/firewall/rules.ts";
 import { commandIn, type Netns } from "../../hosts/netns.ts";
 import { type Shell, sh } from "../../hosts/shell.ts";
-import type { Nic } from "../trace/atlas.ts";
-import type { Passage } from "../trace/firewall.ts";
+import type { FirewallTraversal } from "../trace/firewall.ts";
+import type { Nic } from "../trace/namespaceGraph.ts";
 import { type Flow, flowInWords, isLoopback } from "../trace/path.ts";
 
 // Every fix that lets through what was kept out. Each is made here together with its caution, so that no cause can omit the caution.
 
 /** A port of a host, and the container's port that it leads to. */
-export interface Mapping {
+export interface PortMapping {
   readonly address: string;
   readonly port: number;
   readonly inside: number;
   readonly protocol: string;
 }
 
-export function publishing({ name }: Container, { address, port, inside, protocol }: Mapping): Advice {
+export function publishing({ name }: Container, { address, port, inside, protocol }: PortMapping): Advice {
   const suffix = protocol === "udp" ? "/udp" : [];
   return {
     fix: sh`create ${name} again with --publish ${address}:${port}:${inside}${suffix}`,
@@ -65,7 +65,12 @@ export const usingProxy = ({ name }: Container, url: string): Advice => ({
 });
 
 /** An exception for the packets of a passage, in front of the rules of a chain. */
-export function admittingFlow({ netns, hops }: Passage, owner: Owner | undefined, chain: Chain, flow: Flow): Advice {
+export function admittingFlow(
+  { netns, hops }: FirewallTraversal,
+  owner: ChainOwner | undefined,
+  chain: Chain,
+  flow: Flow,
+): Advice {
   const isKillSwitch = netns.kind === "container" && chain.hook === "output";
   const exposure = isKillSwitch
     ? `if it is a VPN's kill switch, check the tunnel first; with the fix, ${flowInWords(flow)} leaves by ${hops.at(-1)?.device.name} without it`
@@ -93,14 +98,14 @@ export const endingIsolation = ({ netns, device }: Nic): Advice => ({
 });
 
 /** A route beside a tunnel, in the table that leads into the tunnel. */
-export interface Bypass {
+export interface TunnelBypassRoute {
   readonly destination: string;
   readonly gateway: string;
   readonly device: string;
   readonly table: string | undefined;
 }
 
-export function bypassing(tunnel: Nic, { destination, gateway, device, table = "main" }: Bypass): Advice {
+export function bypassing(tunnel: Nic, { destination, gateway, device, table = "main" }: TunnelBypassRoute): Advice {
   return {
     fix: commandIn(tunnel.netns, sh`ip route add ${destination} via ${gateway} dev ${device} table ${table}`),
     caution: `with the fix, all packets to ${destination} bypass ${tunnel.device.name}`,

@@ -3,13 +3,13 @@ import { problem } from "../../hosts/finding.ts";
 import { type Netns, readIn } from "../../hosts/netns.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
 import { sh } from "../../hosts/shell.ts";
-import type { Atlas } from "../trace/atlas.ts";
+import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import { socketCauses } from "./causes/sockets.ts";
 import { patienceOf } from "./experiment.ts";
 import { firstOf } from "./firstOf.ts";
 import { pingProbe, tcpProbe } from "./probes.ts";
 import { type Diagnosis, merged, resultRow } from "./reach.ts";
-import type { Service } from "./service.ts";
+import type { TargetService } from "./service.ts";
 
 /** The IPv6 addresses that a sender has a route to. Programs try those before IPv4, and the others last. */
 export async function routedIpv6(from: Netns, addresses: readonly string[]): Promise<string[]> {
@@ -28,20 +28,20 @@ export function withoutIpv6({ name, kind }: Netns, target: string): Diagnosis {
 
 /** Connects over IPv6, and looks at the listeners if that is refused. Its hops are not traced. */
 export async function reachIpv6(
-  atlas: Atlas,
+  graph: NamespaceGraph,
   from: Netns,
   address: string,
   at: Netns | undefined,
-  { port, protocol }: Service,
+  { port, protocol }: TargetService,
 ): Promise<Diagnosis> {
   if (protocol === "udp") throw new ProbeError("UDP over IPv6 cannot be judged");
   const probe = port === undefined ? pingProbe(address) : tcpProbe(address, port);
-  const first = await probe.send(from, patienceOf(atlas));
-  const answer = first.result === "silence" ? await probe.send(from, 2 * patienceOf(atlas)) : first;
+  const first = await probe.send(from, patienceOf(graph));
+  const answer = first.result === "silence" ? await probe.send(from, 2 * patienceOf(graph)) : first;
   const rows = [resultRow(probe, answer)];
   if (answer.ok) return merged({ rows, untested: ["large packets over IPv6"] });
   const faults = await firstOf(
-    () => (at && answer.result === "refused" ? socketCauses(atlas, from, { at, flow: probe.flow }) : []),
+    () => (at && answer.result === "refused" ? socketCauses(graph, from, { at, flow: probe.flow }) : []),
     () => [
       problem("packet-lost", `${probe.label} to ${address} fails (${answer.result}); the hops of IPv6 are not traced`),
     ],

@@ -3,8 +3,8 @@ import { changeMount } from "../../hosts/etc/read.ts";
 import { type Finding, problem } from "../../hosts/finding.ts";
 import { addressesInHosts, EMBEDDED_DNS, type Resolver, resolverOf } from "../../hosts/resolver.ts";
 import { sh } from "../../hosts/shell.ts";
-import type { Atlas } from "../trace/atlas.ts";
-import type { End } from "../trace/ends.ts";
+import type { PathEndpoint } from "../trace/ends.ts";
+import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import { staleNameServer } from "./causes/nameServers.ts";
 import {
   containerMeant,
@@ -17,22 +17,22 @@ import {
 import { keptApart } from "./causes/networks.ts";
 import { patienceOf } from "./experiment.ts";
 import { firstOf } from "./firstOf.ts";
-import { type Answer, dnsProbe } from "./probes.ts";
+import { dnsProbe, type ProbeAnswer } from "./probes.ts";
 import { type Diagnosis, investigate, merged } from "./reach.ts";
 import { searchFor } from "./search.ts";
 
 /** A command on a host may take ten seconds. */
 const LONGEST_WAIT_SEC = 9;
 
-export interface Resolved extends Diagnosis {
+export interface ResolvedName extends Diagnosis {
   /** Of both families; empty if there is a fault. */
   readonly addresses: readonly string[];
 }
 
 /** Resolves a name as the sender's programs do, by its hosts file and then its name servers, and finds out why that fails. */
-export async function lookUp(atlas: Atlas, from: End, name: string): Promise<Resolved> {
+export async function lookUp(graph: NamespaceGraph, from: PathEndpoint, name: string): Promise<ResolvedName> {
   const resolver = await resolverOf(from.netns.host.session, from.container);
-  const known = (addresses: readonly string[], how = "", more: Partial<Diagnosis> = {}): Resolved => ({
+  const known = (addresses: readonly string[], how = "", more: Partial<Diagnosis> = {}): ResolvedName => ({
     ...merged({ rows: [["name", `${from.name} knows ${name} as ${addresses.join(", ")}${how}`]] }, more),
     addresses: more.faults?.length ? [] : addresses,
   });
@@ -43,12 +43,12 @@ export async function lookUp(atlas: Atlas, from: End, name: string): Promise<Res
     searchFor(wanted, resolver, (server, each) => bothFamilies(from, server, each, patienceSec));
   const { container } = from;
   const meant = container && (await containerMeant(from, name));
-  const answer = await ask(name, patienceOf(atlas));
+  const answer = await ask(name, patienceOf(graph));
   const { addresses = [], name: found = name } = answer;
   const ownResolver = meant ? [`a program with its own resolver, which must ask ${EMBEDDED_DNS}`] : [];
   if (addresses.length > 0 && found === name) return known(addresses, "", { untested: ownResolver });
   if (addresses.length > 0) {
-    const { addresses: alone = [] } = await ask(`${name}.`, patienceOf(atlas));
+    const { addresses: alone = [] } = await ask(`${name}.`, patienceOf(graph));
     const what = `with ndots:${resolver.ndots}, ${from.name} finds ${found} in its search domains before ${name}, which is ${alone.join(", ")}`;
     const isHidden = alone.length > 0 && !alone.some((each) => addresses.includes(each));
     const faults = isHidden ? [problem("name-search", what, sh`connect to ${name}.`)] : [];
@@ -56,24 +56,24 @@ export async function lookUp(atlas: Atlas, from: End, name: string): Promise<Res
   }
 
   const unknown = await unknownName(from, name);
-  const failed = (why: Partial<Diagnosis>): Resolved => ({
+  const failed = (why: Partial<Diagnosis>): ResolvedName => ({
     ...merged({ rows: [["name", `${name} does not resolve in ${from.name}`]] }, why),
     addresses: [],
   });
-  const stale = async () => (meant ? [] : staleNameServer(atlas, from, resolver, name));
+  const stale = async () => (meant ? [] : staleNameServer(graph, from, resolver, name));
   const faults = await firstOf(
-    () => (container && name === HOST_NAME ? hostNameMissing(atlas, from, container, resolver.hosts) : []),
-    () => (meant ? unknownContainer(atlas, from, name, meant) : []),
+    () => (container && name === HOST_NAME ? hostNameMissing(graph, from, container, resolver.hosts) : []),
+    () => (meant ? unknownContainer(graph, from, name, meant) : []),
     () => (meant ? wrongServer(from, resolver) : []),
     () => (answer.addresses ? stale() : []),
     () => (answer.addresses || (unknown.fix && !meant) ? [unknown] : []),
-    () => (meant ? [] : keptApart(atlas, from.netns, undefined)),
+    () => (meant ? [] : keptApart(graph, from.netns, undefined)),
   );
   if (faults.length > 0) return failed({ faults });
   // Docker's server waits four seconds for a dead upstream server before it asks the next.
   const [late, failure] = await Promise.all([
-    ask(name, Math.max(2 * patienceOf(atlas), Math.min(resolver.timeoutSec, LONGEST_WAIT_SEC))),
-    serverFailure(atlas, from, resolver, name, answer),
+    ask(name, Math.max(2 * patienceOf(graph), Math.min(resolver.timeoutSec, LONGEST_WAIT_SEC))),
+    serverFailure(graph, from, resolver, name, answer),
   ]);
   if (late.addresses?.length)
     return known(late.addresses, "", {
@@ -85,7 +85,12 @@ export async function lookUp(atlas: Atlas, from: End, name: string): Promise<Res
 }
 
 /** Docker's server forwards the query for IPv6 of some names that it knows, so only the other decides whether a server works. */
-async function bothFamilies({ netns }: End, server: string, name: string, patienceSec: number): Promise<Answer> {
+async function bothFamilies(
+  { netns }: PathEndpoint,
+  server: string,
+  name: string,
+  patienceSec: number,
+): Promise<ProbeAnswer> {
   const [four, { addresses = [] }] = await Promise.all([
     dnsProbe(server, name).send(netns, patienceSec),
     dnsProbe(server, name, "AAAA").send(netns, patienceSec),
@@ -95,11 +100,11 @@ async function bothFamilies({ netns }: End, server: string, name: string, patien
 
 /** Follows a query to the server that fails: Docker's own, or the one that it forwards to. */
 async function serverFailure(
-  atlas: Atlas,
-  from: End,
+  graph: NamespaceGraph,
+  from: PathEndpoint,
   resolver: Resolver,
   name: string,
-  answer: Answer,
+  answer: ProbeAnswer,
 ): Promise<Partial<Diagnosis>> {
   const { netns, container } = from;
   const {
@@ -107,7 +112,7 @@ async function serverFailure(
     settings,
   } = resolver;
   const forwards =
-    first === EMBEDDED_DNS && container && (await dnsProbe(first, container.name).send(netns, patienceOf(atlas))).ok;
+    first === EMBEDDED_DNS && container && (await dnsProbe(first, container.name).send(netns, patienceOf(graph))).ok;
   // Only a server that the container was given is known; the engine picks others from several files.
   const server = forwards ? container.details.dns[0] : first;
   // --dns does not change a mounted file.
@@ -122,7 +127,7 @@ async function serverFailure(
     fix,
   );
   if (server === undefined || !isIPv4(server)) return { faults: [failing] };
-  const found = await investigate(atlas, netns, undefined, dnsProbe(server, name), answer);
+  const found = await investigate(graph, netns, undefined, dnsProbe(server, name), answer);
   const causes = found.faults.filter((each) => each.fix !== undefined);
   return {
     ...found,

@@ -2,7 +2,7 @@ import type { Interface } from "../../hosts/interfaces.ts";
 import type { Packet } from "../capture/decode.ts";
 import { type Hop, nameOf, type Path } from "../trace/path.ts";
 
-export type Sightings = ReadonlyMap<Interface, Packet[]>;
+export type PacketsByInterface = ReadonlyMap<Interface, Packet[]>;
 
 /** Where a probe disappears. */
 export interface Loss {
@@ -23,7 +23,7 @@ const SUMMARIES = {
   udp: [/^UDP/, /^UDP/],
 } as const;
 
-export function lossIn(request: Path, reply: Path | undefined, sightings: Sightings): Loss {
+export function lossIn(request: Path, reply: Path | undefined, sightings: PacketsByInterface): Loss {
   const hops = [...request.hops, ...(reply?.hops ?? [])];
   const flows = request.hops.flatMap(({ flow, isTunnelled }) => (isTunnelled ? [] : flow));
   const [asking, answering] = SUMMARIES[flows[0]?.protocol ?? "icmp"];

@@ -6,23 +6,23 @@ import { hasAddress } from "../../hosts/observe.ts";
 import { lookUpRoute } from "../../hosts/routeLookup.ts";
 import { sh } from "../../hosts/shell.ts";
 import { stoppedFault } from "../faults/containerState.ts";
-import { type Atlas, nicNamed } from "../trace/atlas.ts";
 import { findNamed } from "../trace/named.ts";
+import { type NamespaceGraph, nicNamed } from "../trace/namespaceGraph.ts";
 import { isLoopback } from "../trace/path.ts";
 import { traceArrival } from "../trace/trace.ts";
 import { publishingFor } from "./causes/sockets.ts";
 import { type Diagnosis, merged } from "./reach.ts";
-import { flowOf, type Service } from "./service.ts";
+import { flowOf, type TargetService } from "./service.ts";
 import { judgePath } from "./unsent.ts";
 
 /** Does a client on another machine reach a port of this host, or the published port of a container? Sends nothing. */
 export async function reachFromOutside(
-  atlas: Atlas,
+  graph: NamespaceGraph,
   source: string,
   name: string,
-  service: Service,
+  service: TargetService,
 ): Promise<Diagnosis> {
-  const { root } = await atlas.census(atlas.inventory.here);
+  const { root } = await graph.hostNamespaces(graph.inventory.here);
   const route = await lookUpRoute(root, source);
   if ("error" in route)
     return merged({
@@ -31,7 +31,7 @@ export async function reachFromOutside(
   const back = nicNamed(root, route.dev);
   if (route.type !== "unicast" || !back || !route.prefsrc)
     throw new LabError(`${source} is not another machine; to ask from this one, write host`);
-  const network = await atlas.networkOf(back);
+  const network = await graph.networkOf(back);
   if (network) {
     const what = `${source} is in the subnet of the Docker network ${network.name}, so replies to it never leave ${root.name}`;
     const fix =
@@ -50,11 +50,11 @@ export async function reachFromOutside(
   if (container && !container.running) return merged({ faults: [stoppedFault(container)] });
   const published = container && !isIPv4(name) ? publishedPorts(container, service.protocol) : [];
   const port = published.find(({ inside }) => inside === (service.port ?? inside))?.port ?? service.port;
-  const path = await traceArrival(atlas, back, {
+  const path = await traceArrival(graph, back, {
     ...flowOf(isIPv4(name) ? name : route.prefsrc, { ...service, port }),
     source,
   });
-  const found = await judgePath(atlas, undefined, path);
+  const found = await judgePath(graph, undefined, path);
   const end = found.paths.at(-1)?.at;
   if (container && !end?.containers.includes(container)) {
     const what = `${container.name} does not publish that port; the packet goes to ${end?.name}`;

@@ -6,7 +6,7 @@ import type { Flow } from "../trace/path.ts";
 
 // Probes are the host's programs, run in the sender's namespace: an image needs no tools.
 
-export interface Answer {
+export interface ProbeAnswer {
   readonly ok: boolean;
   /** In a word: `reply`, `silence`, `open`, `refused`, `unreachable`. */
   readonly result: string;
@@ -20,10 +20,10 @@ export interface Probe {
   /** Bytes of a full-size packet. */
   readonly size?: number | undefined;
   /** Throws a ProbeError if nothing could be sent. */
-  readonly send: (from: Netns, patienceSec: number) => Promise<Answer>;
+  readonly send: (from: Netns, patienceSec: number) => Promise<ProbeAnswer>;
 }
 
-const SILENCE: Answer = { ok: false, result: "silence" };
+const SILENCE: ProbeAnswer = { ok: false, result: "silence" };
 const notSent = (what: string, { name }: Netns, said: string) =>
   new ProbeError(`no ${what} could be sent from ${name}: ${said.split("\n").at(-1)}`);
 
@@ -44,7 +44,12 @@ export const pingProbe = (destination: string, size?: number): Probe => ({
 });
 
 /** Runs a script of bash, whose redirections open sockets. Returns its output if it succeeds in time. */
-async function bySocket(from: Netns, patienceSec: number, script: string, ...args: string[]): Promise<string | Answer> {
+async function bySocket(
+  from: Netns,
+  patienceSec: number,
+  script: string,
+  ...args: string[]
+): Promise<string | ProbeAnswer> {
   // Without --norc, bash runs ~/.bashrc if its input is a socket, as the pipes of Node.js are. That can outlast the probe.
   const bash = ["bash", "--norc", "-c", script, ...args];
   const timed = ["sh", "-c", 'timeout "$@" 2>&1; echo " $?"', "sh", String(patienceSec), ...bash];
@@ -91,7 +96,7 @@ export const dnsProbe = (server: string, name: string, type: "A" | "AAAA" = "A")
   },
 });
 
-export function readDnsReply(bytes: Buffer): Answer {
+export function readDnsReply(bytes: Buffer): ProbeAnswer {
   try {
     const { flags = 0, answers = [] } = decode(bytes);
     if (![NO_ERROR, NO_SUCH_NAME].includes(flags & 0xf)) return { ok: true, result: "error" };

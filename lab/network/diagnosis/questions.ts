@@ -5,72 +5,91 @@ import { type Finding, problem } from "../../hosts/finding.ts";
 import { ifSeen } from "../../hosts/probeError.ts";
 import { sh } from "../../hosts/shell.ts";
 import { stoppedFault } from "../faults/containerState.ts";
-import type { Atlas } from "../trace/atlas.ts";
-import { aimAt, type End, endAt, sharedNetworks } from "../trace/ends.ts";
+import { aimAt, endAt, type PathEndpoint, sharedNetworks } from "../trace/ends.ts";
+import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import { containersAt, pausedIn, reachAddresses, reachTarget } from "./addresses.ts";
 import { containerMeant, unknownContainer } from "./causes/names.ts";
 import { keptApart } from "./causes/networks.ts";
 import { firstOf } from "./firstOf.ts";
 import { lookUp } from "./lookup.ts";
 import { type Diagnosis, merged } from "./reach.ts";
-import type { Service } from "./service.ts";
+import type { TargetService } from "./service.ts";
 
 /** Does one object reach another? */
-export async function reachObject(atlas: Atlas, from: End, to: End, service: Service): Promise<Diagnosis> {
-  const { address, port: published } = await aimAt(atlas, from, to);
+export async function reachObject(
+  graph: NamespaceGraph,
+  from: PathEndpoint,
+  to: PathEndpoint,
+  service: TargetService,
+): Promise<Diagnosis> {
+  const { address, port: published } = await aimAt(graph, from, to);
   if (address === undefined) {
     const faults = await firstOf(
-      () => keptApart(atlas, from.netns, to.netns),
+      () => keptApart(graph, from.netns, to.netns),
       () => [problem("address-missing", `${to.name} has no address`)],
     );
     return merged({ faults });
   }
-  const { root } = await atlas.census(to.netns.host);
+  const { root } = await graph.hostNamespaces(to.netns.host);
   const target =
     published === undefined ? { address, netns: to.netns, ...service } : { address, netns: root, port: published };
-  return merged(await reachTarget(atlas, from.netns, target), pausedIn(to.netns));
+  return merged(await reachTarget(graph, from.netns, target), pausedIn(to.netns));
 }
 
 /** Does a container know another by name? Asks only where Docker provides one. */
-export async function knowsObject(atlas: Atlas, from: End, { netns, container }: End): Promise<Diagnosis> {
+export async function knowsObject(
+  graph: NamespaceGraph,
+  from: PathEndpoint,
+  { netns, container }: PathEndpoint,
+): Promise<Diagnosis> {
   if (!container) return merged();
-  const network = (await sharedNetworks(atlas, from.netns, netns)).find((each) => each !== "bridge");
+  const network = (await sharedNetworks(graph, from.netns, netns)).find((each) => each !== "bridge");
   const [linked] = [...(from.container?.details.links ?? [])].find(([, target]) => target === container.name) ?? [];
   const name = network === undefined ? linked : (container.labels[SERVICE_LABEL] ?? container.name);
-  return name === undefined ? merged() : lookUp(atlas, from, name);
+  return name === undefined ? merged() : lookUp(graph, from, name);
 }
 
 /** Does an object reach a name or an address, as one of its programs would? */
-export async function reachName(atlas: Atlas, from: End, name: string, service: Service): Promise<Diagnosis> {
-  if (isIP(name)) return reachAddresses(atlas, from, name, [name], service);
+export async function reachName(
+  graph: NamespaceGraph,
+  from: PathEndpoint,
+  name: string,
+  service: TargetService,
+): Promise<Diagnosis> {
+  if (isIP(name)) return reachAddresses(graph, from, name, [name], service);
   // Only containers resolve container names. For other senders, the name stands for the container's address.
   const meant = from.container || name === "localhost" ? undefined : await ifSeen(containerMeant(from, name));
   if (meant && !meant.running) return merged({ faults: [stoppedFault(meant)] });
   if (meant)
     return reachObject(
-      atlas,
+      graph,
       from,
-      await endAt(atlas, nodeId("container", nameInTopology(meant), from.netns.host.on)),
+      await endAt(graph, nodeId("container", nameInTopology(meant), from.netns.host.on)),
       service,
     );
-  const found = await lookUp(atlas, from, name);
+  const found = await lookUp(graph, from, name);
   if (found.addresses.length === 0) return found;
-  const reached = merged(found, await reachAddresses(atlas, from, name, found.addresses, service));
+  const reached = merged(found, await reachAddresses(graph, from, name, found.addresses, service));
   const shadowed =
-    reached.faults.length > 0 && !atlas.inventory.declarations
-      ? await shadowedName(atlas, from, name, found.addresses)
+    reached.faults.length > 0 && !graph.inventory.declarations
+      ? await shadowedName(graph, from, name, found.addresses)
       : [];
   return shadowed.length > 0 ? { ...reached, faults: shadowed } : reached;
 }
 
 /** A container's name that leads elsewhere, by a hosts file or an outside name server. */
-async function shadowedName(atlas: Atlas, from: End, name: string, addresses: readonly string[]): Promise<Finding[]> {
+async function shadowedName(
+  graph: NamespaceGraph,
+  from: PathEndpoint,
+  name: string,
+  addresses: readonly string[],
+): Promise<Finding[]> {
   const meant = from.container && (await containerMeant(from, name));
   if (!meant?.running || meant === from.container || meant.details.networkMode === "host") return [];
   if ((await containersAt(from.netns.host, addresses)).length > 0) return [];
   const what = `in ${from.name}, ${name} is ${addresses.join(", ")}, which is not the container ${meant.name}`;
   return firstOf(
-    () => unknownContainer(atlas, from, name, meant),
+    () => unknownContainer(graph, from, name, meant),
     () => [
       problem("name-shadowed", what, sh`create ${from.name} again without its --add-host or extra_hosts for ${name}`),
     ],

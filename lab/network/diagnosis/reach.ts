@@ -1,8 +1,8 @@
 import { distinct, type Finding } from "../../hosts/finding.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { ifSeen, ProbeError } from "../../hosts/probeError.ts";
-import type { Atlas } from "../trace/atlas.ts";
 import { isAstray } from "../trace/ends.ts";
+import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import type { Path } from "../trace/path.ts";
 import { proxiedFlow, trace } from "../trace/trace.ts";
 import { bottleneckFaults, bottleneckOf, fullSize, narrowLinks } from "./causes/links.ts";
@@ -11,8 +11,8 @@ import { dropsIn } from "./causes/rules.ts";
 import { socketCauses } from "./causes/sockets.ts";
 import { experiment, patienceOf } from "./experiment.ts";
 import { describeLoss, type Loss } from "./loss.ts";
-import { type Answer, type Probe, pingProbe, tcpProbe } from "./probes.ts";
-import type { Service } from "./service.ts";
+import { type Probe, type ProbeAnswer, pingProbe, tcpProbe } from "./probes.ts";
+import type { TargetService } from "./service.ts";
 import { verdictOn, verdictOnAstray } from "./verdict.ts";
 
 /** What probes have shown. */
@@ -45,7 +45,7 @@ export function notProbed(error: unknown): Diagnosis {
   throw error;
 }
 
-export interface Target extends Service {
+export interface Target extends TargetService {
   readonly address: string;
   /** The intended namespace, if known. Nothing is then sent to any other. */
   readonly netns?: Netns | undefined;
@@ -54,20 +54,20 @@ export interface Target extends Service {
 }
 
 /** Traces the path to a target, probes it, and finds out why the first probe that fails does so. */
-export async function reach(atlas: Atlas, from: Netns, target: Target): Promise<Diagnosis> {
+export async function reach(graph: NamespaceGraph, from: Netns, target: Target): Promise<Diagnosis> {
   const { address, netns: to, port, answersPing = port === undefined } = target;
   const ping = pingProbe(address);
   const main = port === undefined ? ping : tcpProbe(address, port, target.isProxied);
-  const path = await trace(atlas, from, main.flow);
+  const path = await trace(graph, from, main.flow);
   const proxied = await proxiedFlow(path);
   if (to && isAstray(path, to)) {
     const rows = [["not sent", `packets to ${address} would not go to ${to.name}`]];
-    return merged({ paths: [path], rows, faults: await verdictOnAstray(atlas, from, to, path) });
+    return merged({ paths: [path], rows, faults: await verdictOnAstray(graph, from, to, path) });
   }
   const [sender] = path.hops;
   // A larger probe would teach the sender the bottleneck, and hide it from its programs for ten minutes.
   const size = sender && sender.device.name !== "lo" ? (bottleneckOf(path) ?? fullSize(path)) : undefined;
-  const send = (probe: Probe) => probe.send(from, patienceOf(atlas));
+  const send = (probe: Probe) => probe.send(from, patienceOf(graph));
   const pings = [ping, ...(size ? [pingProbe(address, size)] : [])];
   const [connected, pinged] = await Promise.all([
     main === ping ? [] : sendAll([main], send),
@@ -78,29 +78,29 @@ export async function reach(atlas: Atlas, from: Netns, target: Target): Promise<
   const parts: Partial<Diagnosis>[] = [{ paths: [path] }];
   for (const { probe, answer } of sent) {
     const isSettled = answer.ok || merged(...parts).faults.length > 0;
-    parts.push(isSettled ? { rows: [resultRow(probe, answer)] } : await investigate(atlas, from, to, probe, answer));
+    parts.push(isSettled ? { rows: [resultRow(probe, answer)] } : await investigate(graph, from, to, probe, answer));
   }
   if (merged(...parts).faults.length > 0) return merged(...parts);
   if (size && !isPinged && !answersPing) parts.push({ untested: ["large packets (MTU), because it answers no ping"] });
   else if (path.ending === "leaves") parts.push({ untested: ["a smaller MTU beyond this host"] });
   if (from.kind === "host" && port !== undefined && path.ending === "delivered")
     parts.push({ untested: ["clients on other machines, which meet other rules (give the address of one as FROM)"] });
-  parts.push({ faults: await bottleneckFaults(atlas, path) });
-  parts.push({ faults: await sharedMacs(atlas, path.hops, false) });
+  parts.push({ faults: await bottleneckFaults(graph, path) });
+  parts.push({ faults: await sharedMacs(graph, path.hops, false) });
   // A host that has learned the path's MTU fragments a tunnel's packets for some minutes, and a probe then passes.
   if (sender && size)
     parts.push({
       faults: await narrowLinks(
-        atlas,
+        graph,
         path.hops.filter(({ isTunnelled }) => isTunnelled),
         sender,
         size,
       ),
     });
   if (proxied) {
-    const netns = await ifSeen(atlas.ofContainer(path.at.host, proxied.container));
+    const netns = await ifSeen(graph.ofContainer(path.at.host, proxied.container));
     parts.push(
-      await reach(atlas, path.at, {
+      await reach(graph, path.at, {
         address: proxied.flow.destination,
         port: proxied.flow.port,
         netns,
@@ -111,7 +111,7 @@ export async function reach(atlas: Atlas, from: Netns, target: Target): Promise<
   return merged(...parts);
 }
 
-const sendAll = (probes: readonly Probe[], send: (probe: Probe) => Promise<Answer>) =>
+const sendAll = (probes: readonly Probe[], send: (probe: Probe) => Promise<ProbeAnswer>) =>
   Promise.all(probes.map(async (probe) => ({ probe, answer: await send(probe) })));
 
 const ifOptional = (isOptional: boolean) => (error: unknown) => {
@@ -119,36 +119,36 @@ const ifOptional = (isOptional: boolean) => (error: unknown) => {
   throw error;
 };
 
-export const resultRow = ({ label, flow }: Probe, { result }: Answer): string[] => [
+export const resultRow = ({ label, flow }: Probe, { result }: ProbeAnswer): string[] => [
   label,
   `${result} ${flow.protocol === "tcp" ? "at" : "from"} ${flow.destination}`,
 ];
 
 /** Finds out why a probe has failed. If it succeeds at the second try, nothing is wrong. */
 export async function investigate(
-  atlas: Atlas,
+  graph: NamespaceGraph,
   from: Netns,
   meant: Netns | undefined,
   probe: Probe,
-  answer: Answer,
+  answer: ProbeAnswer,
 ): Promise<Diagnosis> {
-  const path = await trace(atlas, from, probe.flow);
+  const path = await trace(graph, from, probe.flow);
   const isDelivered = path.ending === "delivered";
   const closed =
     isDelivered && probe.flow.protocol === "tcp" && answer.result === "refused"
-      ? await socketCauses(atlas, from, path)
+      ? await socketCauses(graph, from, path)
       : [];
   if (closed.length > 0) return merged({ rows: [resultRow(probe, answer)], faults: closed });
-  const tried = await experiment(atlas, from, probe, path);
+  const tried = await experiment(graph, from, probe, path);
   const { loss, unseen } = tried;
   const rows = [resultRow(probe, tried.answer)];
   if (tried.answer.ok) return merged({ rows });
   if (loss) rows.push(["lost", describeLoss(loss)]);
   if (unseen) rows.push(["not seen", unseen]);
-  rows.push(...dropsIn(atlas, tried).flatMap(({ isEngines, rule }) => (isEngines ? [["rule", rule]] : [])));
+  rows.push(...dropsIn(graph, tried).flatMap(({ isEngines, rule }) => (isEngines ? [["rule", rule]] : [])));
   return merged({
     rows,
     loss,
-    faults: await verdictOn(atlas, from, meant ?? (isDelivered ? path.at : undefined), tried),
+    faults: await verdictOn(graph, from, meant ?? (isDelivered ? path.at : undefined), tried),
   });
 }

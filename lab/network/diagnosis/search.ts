@@ -1,6 +1,6 @@
 import { ProbeError } from "../../hosts/probeError.ts";
 import type { Resolver } from "../../hosts/resolver.ts";
-import type { Answer } from "./probes.ts";
+import type { ProbeAnswer } from "./probes.ts";
 
 export const MAX_DOMAINS = 32;
 /** Each query costs several processes. */
@@ -15,8 +15,8 @@ const fitsDns = (name: string): boolean => name.length <= 254 && /^([^.]{1,63}\.
 export async function searchFor(
   name: string,
   { servers, search, ndots }: Pick<Resolver, "servers" | "search" | "ndots">,
-  ask: (server: string, name: string) => Promise<Answer>,
-): Promise<Answer & { readonly name?: string | undefined }> {
+  ask: (server: string, name: string) => Promise<ProbeAnswer>,
+): Promise<ProbeAnswer & { readonly name?: string | undefined }> {
   const domains = name.endsWith(".") ? [] : search;
   const qualified = domains
     .slice(0, MAX_DOMAINS)
@@ -25,7 +25,7 @@ export async function searchFor(
   const names = [...new Set(name.split(".").length > ndots ? [name, ...qualified] : [...qualified, name])];
   let candidates = servers;
   // What each candidate says about the name without a domain, or about the first until that is asked.
-  let alone: readonly (Answer | undefined)[] = [];
+  let alone: readonly (ProbeAnswer | undefined)[] = [];
   for (let start = 0; start < names.length; start += NAMES_AT_ONCE) {
     const some = names.slice(start, start + NAMES_AT_ONCE);
     const all = await Promise.all(candidates.map((server) => Promise.all(some.map((each) => ask(server, each)))));

@@ -1,7 +1,7 @@
 import type { Flow } from "../trace/path.ts";
 
 /** What a client wants of its target. */
-export interface Service {
+export interface TargetService {
   /** @default - it only pings */
   readonly port?: number | undefined;
   /** @default - TCP */
@@ -15,7 +15,7 @@ export interface Service {
   readonly answersPing?: boolean | undefined;
 }
 
-export const flowOf = (destination: string, { port, protocol }: Service): Flow => ({
+export const flowOf = (destination: string, { port, protocol }: TargetService): Flow => ({
   protocol: port === undefined ? "icmp" : (protocol ?? "tcp"),
   destination,
   port,

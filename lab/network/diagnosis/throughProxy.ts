@@ -5,35 +5,40 @@ import type { Container } from "../../hosts/containers.ts";
 import { type Finding, problem, withRemark } from "../../hosts/finding.ts";
 import { ifSeen } from "../../hosts/probeError.ts";
 import { sh } from "../../hosts/shell.ts";
-import type { Atlas } from "../trace/atlas.ts";
-import { type End, nearestAddress } from "../trace/ends.ts";
+import { nearestAddress, type PathEndpoint } from "../trace/ends.ts";
+import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import { isLoopback } from "../trace/path.ts";
 import { containerMeant } from "./causes/names.ts";
 import { usingProxy } from "./exposingFixes.ts";
 import { type HttpProxy, proxyIn, proxyOf, proxyVariablesOfEngine } from "./proxy.ts";
 import { reachName } from "./questions.ts";
 import { type Diagnosis, merged } from "./reach.ts";
-import type { Service } from "./service.ts";
+import type { TargetService } from "./service.ts";
 
 /** The same as {@link reachName}, but as an HTTP client does it: through the proxy that the sender's variables name. */
-export async function reachAsClient(atlas: Atlas, from: End, name: string, service: Service): Promise<Diagnosis> {
+export async function reachAsClient(
+  graph: NamespaceGraph,
+  from: PathEndpoint,
+  name: string,
+  service: TargetService,
+): Promise<Diagnosis> {
   const { container } = from;
   const { scheme = service.port === 443 ? "https" : "http" } = service;
-  if (!container || !/^https?$/.test(scheme)) return reachName(atlas, from, name, service);
+  if (!container || !/^https?$/.test(scheme)) return reachName(graph, from, name, service);
   const proxy = proxyOf(container, scheme, name);
   const isUrl = service.scheme !== undefined;
-  if (proxy && isUrl) return reachThrough(atlas, from, proxy, name);
+  if (proxy && isUrl) return reachThrough(graph, from, proxy, name);
 
-  const direct = await reachName(atlas, from, name, service);
+  const direct = await reachName(graph, from, name, service);
   const isHttp = isUrl || (service.protocol === undefined && (service.port === 80 || service.port === 443));
   const mayNeedProxy = isHttp && isPublic(name) && direct.faults.length > 0 && direct.faults.every(isUnexplained);
-  if (!proxy) return mayNeedProxy ? withEnginesProxy(atlas, from, container, { scheme, name }, direct) : direct;
+  if (!proxy) return mayNeedProxy ? withEnginesProxy(graph, from, container, { scheme, name }, direct) : direct;
   if (!mayNeedProxy) return merged({ untested: [`the proxy: ${detour(from, proxy, name)} (ask with a URL)`] }, direct);
   const untested = [`programs that ignore the proxy, which would fail: ${direct.faults[0]?.what}`];
-  return merged(await reachThrough(atlas, from, proxy, name), { untested });
+  return merged(await reachThrough(graph, from, proxy, name), { untested });
 }
 
-const detour = (from: End, proxy: HttpProxy, name: string): string =>
+const detour = (from: PathEndpoint, proxy: HttpProxy, name: string): string =>
   `${from.name} sends HTTP for ${name} to the proxy ${proxy.name}:${proxy.port}`;
 
 const isUnexplained = ({ id, fix }: Finding): boolean => fix === undefined || id === "name-upstream";
@@ -45,7 +50,12 @@ function isPublic(name: string): boolean {
 
 const isOwnMachine = (name: string): boolean => name === "localhost" || isLoopback(name);
 
-async function reachThrough(atlas: Atlas, from: End, proxy: HttpProxy, name: string): Promise<Diagnosis> {
+async function reachThrough(
+  graph: NamespaceGraph,
+  from: PathEndpoint,
+  proxy: HttpProxy,
+  name: string,
+): Promise<Diagnosis> {
   const isBehindProxy =
     isOwnMachine(name) || ((await containerMeant(from, name)) && !(await containerMeant(from, proxy.name)));
   if (isBehindProxy) {
@@ -55,14 +65,14 @@ async function reachThrough(atlas: Atlas, from: End, proxy: HttpProxy, name: str
   }
   return merged(
     { rows: [["proxy", detour(from, proxy, name)]], untested: [`whether the proxy admits and reaches ${name}`] },
-    await reachName(atlas, from, proxy.name, { port: proxy.port }),
+    await reachName(graph, from, proxy.name, { port: proxy.port }),
   );
 }
 
 /** Replaces the faults of the direct way if the engine uses a proxy that the container reaches too. */
 async function withEnginesProxy(
-  atlas: Atlas,
-  from: End,
+  graph: NamespaceGraph,
+  from: PathEndpoint,
   container: Container,
   { scheme, name }: { readonly scheme: string; readonly name: string },
   direct: Diagnosis,
@@ -72,10 +82,10 @@ async function withEnginesProxy(
   const variables = (await ifSeen(proxyVariablesOfEngine(from.netns.host.session))) ?? [];
   const proxy = proxyIn(variables, scheme, name);
   if (!proxy) return direct;
-  const { root } = await atlas.census(from.netns.host);
-  const address = isOwnMachine(proxy.name) ? await nearestAddress(atlas, from.netns, root) : proxy.name;
+  const { root } = await graph.hostNamespaces(from.netns.host);
+  const address = isOwnMachine(proxy.name) ? await nearestAddress(graph, from.netns, root) : proxy.name;
   if (address === undefined) return direct;
-  const { faults } = await reachName(atlas, from, address, { port: proxy.port });
+  const { faults } = await reachName(graph, from, address, { port: proxy.port });
   // A proxy on the host's loopback works, but must also listen where the container reaches it.
   if (faults.some(({ id }) => id !== "listener-address")) return direct;
 

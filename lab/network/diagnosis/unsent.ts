@@ -2,8 +2,8 @@ import { withoutPrefix } from "../../../components/lib/cidr.ts";
 import { deliberate, type Finding, problem } from "../../hosts/finding.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
-import type { Atlas } from "../trace/atlas.ts";
-import { obstaclesIn, passagesOf } from "../trace/firewall.ts";
+import { firewallTraversalsOf, obstaclesIn } from "../trace/firewall.ts";
+import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import { endingOf, nameOf, type Path } from "../trace/path.ts";
 import { proxiedFlow, trace, traceReply } from "../trace/trace.ts";
 import { missingBefore } from "./causes/engineRules.ts";
@@ -20,24 +20,24 @@ import { type Diagnosis, merged } from "./reach.ts";
  * Judges a path by routes, rules and sockets, where a probe would prove nothing or cannot be sent: for UDP, and for a client on another
  * machine, which has no `from`.
  */
-export async function judgePath(atlas: Atlas, from: Netns | undefined, request: Path): Promise<Diagnosis> {
+export async function judgePath(graph: NamespaceGraph, from: Netns | undefined, request: Path): Promise<Diagnosis> {
   if (request.at.inode === undefined) throw new ProbeError("only root can list firewall rules");
   const to = request.ending === "delivered" ? request.at : undefined;
-  const reply = to && (await traceReply(atlas, request));
+  const reply = to && (await traceReply(graph, request));
   const paths = reply ? [request, reply] : [request];
-  const obstacles = await obstaclesIn([...passagesOf(request), ...passagesOf(reply, true)]);
+  const obstacles = await obstaclesIn([...firewallTraversalsOf(request), ...firewallTraversalsOf(reply, true)]);
   const obstacle = obstacles.find(({ isCertain }) => isCertain);
   const isOut = !from && reply?.hops.some(({ device }) => device === request.hops[0]?.device);
   const broken = (isOut ? [request] : paths).find(({ ending }) => ending !== "delivered" && ending !== "leaves");
   const faults = await firstOf(
-    () => (from && (obstacle || broken) ? keptApart(atlas, from, to, { target: request.flow.destination }) : []),
+    () => (from && (obstacle || broken) ? keptApart(graph, from, to, { target: request.flow.destination }) : []),
     () => downLinks(request.hops),
     () => forwardingOff(request),
-    () => (obstacle ? missingBefore(atlas, request, obstacle) : []),
-    () => (to && request.flow.port !== undefined ? socketCauses(atlas, from, request) : []),
-    () => (obstacle ? [dropBy(atlas, obstacle).finding] : []),
-    () => (broken ? wrongRoutes(atlas, broken) : []),
-    () => (broken ? deadEnd(atlas, broken) : []),
+    () => (obstacle ? missingBefore(graph, request, obstacle) : []),
+    () => (to && request.flow.port !== undefined ? socketCauses(graph, from, request) : []),
+    () => (obstacle ? [dropBy(graph, obstacle).finding] : []),
+    () => (broken ? wrongRoutes(graph, broken) : []),
+    () => (broken ? deadEnd(graph, broken) : []),
     () => (!from && reply && !isOut ? [strayReply(request, reply)] : []),
   );
   const untested = [
@@ -48,7 +48,7 @@ export async function judgePath(atlas: Atlas, from: Netns | undefined, request: 
     "real packets, since none was sent",
   ];
   const proxied = faults.length === 0 ? await proxiedFlow(request) : undefined;
-  const rest = proxied ? await judgePath(atlas, request.at, await trace(atlas, request.at, proxied.flow)) : {};
+  const rest = proxied ? await judgePath(graph, request.at, await trace(graph, request.at, proxied.flow)) : {};
   return merged({ paths: [request], faults, untested }, rest);
 }
 

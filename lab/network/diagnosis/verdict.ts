@@ -5,7 +5,7 @@ import { ifSeen } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { driverOf } from "../drivers/drivers.ts";
 import { cableFaults } from "../faults/cable.ts";
-import type { Atlas } from "../trace/atlas.ts";
+import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import { endingOf, type Path } from "../trace/path.ts";
 import { missingBefore, missingNat } from "./causes/engineRules.ts";
 import { blockingSettings, downLinks, ignoredPings, narrowLinks, wrongEntries } from "./causes/links.ts";
@@ -14,16 +14,21 @@ import { keptApart } from "./causes/networks.ts";
 import { deadEnd, forwardingOff, otherNatSource, wrongRoutes } from "./causes/routes.ts";
 import { dropsIn, rewritingRules } from "./causes/rules.ts";
 import { lanBehindTunnel } from "./causes/tunnels.ts";
-import type { Experiment } from "./experiment.ts";
+import type { TracedProbe } from "./experiment.ts";
 import { firstOf } from "./firstOf.ts";
 import { describeLoss } from "./loss.ts";
 
 /** Why a probe has failed. Never empty: without a cause, it says where the packet was lost. */
-export function verdictOn(atlas: Atlas, from: Netns, to: Netns | undefined, tried: Experiment): Promise<Finding[]> {
+export function verdictOn(
+  graph: NamespaceGraph,
+  from: Netns,
+  to: Netns | undefined,
+  tried: TracedProbe,
+): Promise<Finding[]> {
   const { request, reply, loss, probe } = tried;
   const hops = [...request.hops, ...(reply?.hops ?? [])];
   const [sender] = hops;
-  const drops = dropsIn(atlas, tried);
+  const drops = dropsIn(graph, tried);
   const dropped = (id: string) => drops.flatMap(({ finding }) => (finding.id === id ? finding : []));
   const paths = reply ? [request, reply] : [request];
   const broken =
@@ -35,23 +40,23 @@ export function verdictOn(atlas: Atlas, from: Netns, to: Netns | undefined, trie
   const router = request.hops.findLast(({ route }) => route)?.netns;
   return firstOf(
     () => dropped("firewall-rule"),
-    () => (probe.size && sender ? narrowLinks(atlas, hops, sender, probe.size) : []),
-    () => keptApart(atlas, from, to, asked),
+    () => (probe.size && sender ? narrowLinks(graph, hops, sender, probe.size) : []),
+    () => keptApart(graph, from, to, asked),
     async () => {
-      const faults = await wiringFaults(atlas, [from, ...(to ? [to] : []), ...hops.map(({ netns }) => netns)]);
+      const faults = await wiringFaults(graph, [from, ...(to ? [to] : []), ...hops.map(({ netns }) => netns)]);
       // The host routes the packets of a veth end that has left its bridge, and none of the bridge's rules accepts them.
       return faults.filter(({ id }) => drops.length === 0 || id === "cable-unplugged");
     },
     () => downLinks(hops),
     ...paths.map((path) => () => forwardingOff(path)),
-    ...drops.map((drop) => () => missingBefore(atlas, request, drop.obstacle)),
-    () => (needsNat && drops.length === 0 ? missingNat(atlas, request, loss) : []),
-    ...paths.map((path) => () => wrongRoutes(atlas, path)),
+    ...drops.map((drop) => () => missingBefore(graph, request, drop.obstacle)),
+    () => (needsNat && drops.length === 0 ? missingNat(graph, request, loss) : []),
+    ...paths.map((path) => () => wrongRoutes(graph, path)),
     () => drops.map(({ finding }) => finding),
     () => (broken ? rewritingRules(request) : []),
-    () => (broken ? deadEnd(atlas, broken, broken === reply && reply.hops.length === 0 ? router : undefined) : []),
-    () => lanBehindTunnel(atlas, tried),
-    () => sharedMacs(atlas, hops, true),
+    () => (broken ? deadEnd(graph, broken, broken === reply && reply.hops.length === 0 ? router : undefined) : []),
+    () => lanBehindTunnel(graph, tried),
+    () => sharedMacs(graph, hops, true),
     () => wrongEntries(hops),
     ...(loss?.around ?? hops).map((hop) => () => blockingSettings(hop)),
     () => ignoredPings(request),
@@ -61,16 +66,16 @@ export function verdictOn(atlas: Atlas, from: Netns, to: Netns | undefined, trie
 }
 
 /** Why packets for an object would go to somebody else. */
-export const verdictOnAstray = (atlas: Atlas, from: Netns, to: Netns, path: Path): Promise<Finding[]> =>
+export const verdictOnAstray = (graph: NamespaceGraph, from: Netns, to: Netns, path: Path): Promise<Finding[]> =>
   firstOf(
-    () => keptApart(atlas, from, to, { target: path.flow.destination, port: path.flow.port }),
-    () => wiringFaults(atlas, [from, to]),
+    () => keptApart(graph, from, to, { target: path.flow.destination, port: path.flow.port }),
+    () => wiringFaults(graph, [from, to]),
     () => rewritingRules(path),
-    () => wrongRoutes(atlas, path),
-    () => deadEnd(atlas, path),
+    () => wrongRoutes(graph, path),
+    () => deadEnd(graph, path),
   );
 
-function whereLost({ loss, request, answer, probe }: Experiment): string {
+function whereLost({ loss, request, answer, probe }: TracedProbe): string {
   if (request.ending === "leaves" && loss && !loss.next)
     return `${endingOf(request)}, and ${probe.label} fails beyond it (${answer.result})`;
   return loss
@@ -79,8 +84,8 @@ function whereLost({ loss, request, answer, probe }: Experiment): string {
 }
 
 /** Where the kernel differs from the engine's records or from the declarations. Such a difference gives the most exact fix. */
-async function wiringFaults(atlas: Atlas, places: readonly Netns[]): Promise<Finding[]> {
-  const { declarations } = atlas.inventory;
+async function wiringFaults(graph: NamespaceGraph, places: readonly Netns[]): Promise<Finding[]> {
+  const { declarations } = graph.inventory;
   const found = [...new Set(places)].map(async ({ kind, host, name, containers: [owner], enter }) => {
     if (kind === "container" && owner)
       return onHost(host.on, (await ifSeen(cableFaults(host, owner, undefined))) ?? []);

@@ -3,14 +3,14 @@ import { SERVICE_LABEL } from "../../hosts/containers.ts";
 import { engineSettingsOf, restartOf } from "../../hosts/engineSettings.ts";
 import { unfitOn } from "../../hosts/engineVerdicts.ts";
 import { type Advice, type Finding, problem } from "../../hosts/finding.ts";
-import { isolationOf, lostBy, masquerade, type Service } from "../../hosts/firewall/needed.ts";
+import { type EngineRulePurpose, isolationOf, lostBy, masquerade } from "../../hosts/firewall/needed.ts";
 import { type Interface, stateInWords } from "../../hosts/interfaces.ts";
 import type { Network } from "../../hosts/networks.ts";
-import { type Cable, hasAddress, observe } from "../../hosts/observe.ts";
+import { hasAddress, observe, type VethLink } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { sh } from "../../hosts/shell.ts";
 import { interfaceDown } from "../faults/interfaceDown.ts";
-import { addressRows, type Driver, type Wired } from "./driver.ts";
+import { type AttachedContainer, addressRows, type Driver } from "./driver.ts";
 import { endFaults, missingCable, otherEnd } from "./veth.ts";
 
 const ONLY_ROOT = "only root can list firewall rules";
@@ -61,7 +61,11 @@ async function ownersOf(session: ObservedHost["session"], { name }: Network): Pr
   return new Map((await Promise.all(found)).flat());
 }
 
-function plugFaults(host: Pick<ObservedHost, "name">, { container, network, outside }: Wired, cable: Cable): Finding[] {
+function plugFaults(
+  host: Pick<ObservedHost, "name">,
+  { container, network, outside }: AttachedContainer,
+  cable: VethLink,
+): Finding[] {
   const { peer } = cable;
   const ends = endFaults(host, container, cable);
   if (!peer || ends.length > 0) return ends;
@@ -98,7 +102,7 @@ export function bridgeFaults({ name, bridge, gateway, subnets }: Network, outsid
 }
 
 /** What follows if the engine's rules for a service are missing. */
-const WITHOUT: Readonly<Record<Service, string>> = {
+const WITHOUT: Readonly<Record<EngineRulePurpose, string>> = {
   "address translation":
     "the MASQUERADE rule for the network NAME is missing, so its containers' packets reach the outside with a private address, and no answer comes back",
   "outbound traffic": "no rule lets the packets of the network NAME through to the outside",
@@ -112,7 +116,7 @@ const WITHOUT: Readonly<Record<Service, string>> = {
 export async function ruleFaults(
   host: ObservedHost,
   network: Network,
-  wanted?: readonly Service[],
+  wanted?: readonly EngineRulePurpose[],
 ): Promise<Finding[]> {
   const { firewall, networks } = observe(host.session);
   const [rules, all] = [await firewall(), await networks()];

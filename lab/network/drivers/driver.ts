@@ -2,15 +2,15 @@ import type { Container } from "../../hosts/containers.ts";
 import type { Finding } from "../../hosts/finding.ts";
 import type { Interface } from "../../hosts/interfaces.ts";
 import type { Network } from "../../hosts/networks.ts";
-import type { Cable } from "../../hosts/observe.ts";
+import type { VethLink } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 
 /** A container with an address on a network, and the interfaces in it and on its host. */
-export interface Wired {
+export interface AttachedContainer {
   readonly container: Container;
   readonly network: Network;
   /** All of the container's veth pairs, also to other networks. */
-  readonly cables: readonly Cable[];
+  readonly cables: readonly VethLink[];
   readonly inside: readonly Interface[];
   readonly outside: readonly Interface[];
 }
@@ -28,7 +28,7 @@ export interface Driver {
    * Faults of a container's connection to such a network.
    * @default - not checked
    */
-  wiring?(host: Pick<ObservedHost, "name">, wired: Wired): Finding[];
+  wiring?(host: Pick<ObservedHost, "name">, wired: AttachedContainer): Finding[];
   /**
    * Describes the network on a host, as rows of a label and a value.
    * @default - nothing

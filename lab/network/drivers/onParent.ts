@@ -7,7 +7,7 @@ import { observe } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { sh } from "../../hosts/shell.ts";
 import { interfaceDown } from "../faults/interfaceDown.ts";
-import { addressRows, containerRows, type Driver, type Wired } from "./driver.ts";
+import { type AttachedContainer, addressRows, containerRows, type Driver } from "./driver.ts";
 
 /** How the drivers with a parent differ. */
 interface Own {
@@ -41,7 +41,7 @@ export const onParent = (driver: (typeof PARENT_DRIVERS)[number], { mode, mac }:
 
 const modeOf = ({ driver, options }: Network): string | undefined => options[`${driver}_mode`];
 
-function interfaceFaults({ container, network, inside }: Wired): Finding[] {
+function interfaceFaults({ container, network, inside }: AttachedContainer): Finding[] {
   const [{ name, pid }, { driver, subnets, name: on }] = [container, network];
   const address = container.addresses[on];
   const withPrefix = `${address}/${subnets[0]?.split("/")[1]}`;

@@ -4,9 +4,9 @@ import { distinct, type Finding, problem } from "../../hosts/finding.ts";
 import type { Interface } from "../../hosts/interfaces.ts";
 import { netnsExecOfProcess } from "../../hosts/netnsExec.ts";
 import type { Network } from "../../hosts/networks.ts";
-import { type Cable, hasAddress, observe } from "../../hosts/observe.ts";
+import { hasAddress, observe, type VethLink } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
-import { inTurn, sh } from "../../hosts/shell.ts";
+import { chainedWithAnd, sh } from "../../hosts/shell.ts";
 import { driverOf } from "../drivers/drivers.ts";
 import { endFaults } from "../drivers/veth.ts";
 import { interfaceDown } from "./interfaceDown.ts";
@@ -65,7 +65,7 @@ export async function cableFaults(
 /** Interfaces that lack the address that the engine has given them, or have it with another prefix length. */
 function addressFaults(
   { name, pid, addresses }: Container,
-  cables: readonly Cable[],
+  cables: readonly VethLink[],
   networks: readonly Network[],
 ): Finding[] {
   const ip = sh`${netnsExecOfProcess(pid)} ip`;
@@ -83,6 +83,6 @@ function addressFaults(
       ...(isOnlyExit && network.gateway ? [sh`${ip} route replace default via ${network.gateway}`] : []),
     ];
     const what = `${own.name} in ${name} has ${wrong ?? (own.addresses.join(", ") || "no address")}, and the network ${network.name} gives it ${wanted}`;
-    return problem(wrong ? "address-prefix" : "address-missing", what, inTurn(fix));
+    return problem(wrong ? "address-prefix" : "address-missing", what, chainedWithAnd(fix));
   });
 }

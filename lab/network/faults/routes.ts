@@ -1,5 +1,5 @@
 import { type Finding, problem } from "../../hosts/finding.ts";
-import type { Cable } from "../../hosts/observe.ts";
+import type { VethLink } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { sh } from "../../hosts/shell.ts";
 
@@ -23,7 +23,7 @@ export async function routeFaults(
   { session }: ObservedHost,
   name: string,
   enter: readonly string[],
-  cables: readonly Cable[],
+  cables: readonly VethLink[],
 ): Promise<Finding[]> {
   const gateway = cables.find(({ network }) => network?.driver === "bridge" && !network.internal)?.network?.gateway;
   if (gateway === undefined || (await session.readOrUndefined([...enter, "ip", "route", "show", "default"])) !== "")

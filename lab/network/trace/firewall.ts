@@ -2,23 +2,23 @@ import { DOCKER_ZONE, ownerOfDrop } from "../../hosts/firewall/managers.ts";
 import { reachIn } from "../../hosts/firewall/reach.ts";
 import { firewallIn } from "../../hosts/firewall/read.ts";
 import type { Chain, Firewall, Rule } from "../../hosts/firewall/rules.ts";
-import type { Packets } from "../../hosts/firewall/ways.ts";
+import type { PacketProperties } from "../../hosts/firewall/ways.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { packetsOf } from "./nat.ts";
 import { type Flow, type Hop, type Path, visitsOf } from "./path.ts";
 
 /** A packet's visit to a namespace, as its firewall sees it. */
-export interface Passage {
+export interface FirewallTraversal {
   readonly netns: Netns;
   readonly hops: readonly Hop[];
   readonly hooks: readonly string[];
-  readonly packets: Packets;
+  readonly packets: PacketProperties;
   readonly isReply: boolean;
   /** As the filter sees it: after destination NAT, before source NAT. */
   readonly flow: Flow;
 }
 
-export function passagesOf(path: Path | undefined, isWayBack = false): Passage[] {
+export function firewallTraversalsOf(path: Path | undefined, isWayBack = false): FirewallTraversal[] {
   return visitsOf(path?.hops ?? []).flatMap((hops) => {
     const [first, last] = [hops[0], hops.at(-1)];
     if (!first || !last) return [];
@@ -49,7 +49,7 @@ export function passagesOf(path: Path | undefined, isWayBack = false): Passage[]
 }
 
 /** Tables below IP see the ports of a bridge. */
-export const packetsAt = ({ table }: Chain, { packets, hops }: Passage): Packets =>
+export const packetsAt = ({ table }: Chain, { packets, hops }: FirewallTraversal): PacketProperties =>
   /^(bridge|netdev) /.test(table)
     ? { ...packets, in: [hops[0]?.device.name ?? ""], out: [hops.at(-1)?.device.name ?? ""] }
     : packets;
@@ -60,19 +60,19 @@ export const stops = ({ target }: Rule): boolean => target === "DROP" || target 
 const DNAT = -100;
 
 /** The packet as one chain sees it. */
-export const flowAt = ({ hook, prio = DNAT }: Chain, { hops: [first], flow }: Passage): Flow =>
+export const flowAt = ({ hook, prio = DNAT }: Chain, { hops: [first], flow }: FirewallTraversal): Flow =>
   first && (hook === "ingress" || (hook === "prerouting" && prio <= DNAT)) ? first.flow : flow;
 
 /** A rule that stops a packet, or else the policy of a chain. */
-export interface Obstacle {
-  readonly passage: Passage;
+export interface BlockingRule {
+  readonly passage: FirewallTraversal;
   readonly firewall: Firewall;
   readonly base: Chain;
   readonly rule?: Rule | undefined;
 }
 
 /** The bridge from which firewalld forwards nothing, because the bridge is in another zone than Docker's. */
-export function bridgeOutsideDockerZone({ passage, firewall, base, rule }: Obstacle): Hop | undefined {
+export function bridgeOutsideDockerZone({ passage, firewall, base, rule }: BlockingRule): Hop | undefined {
   const { manager, scope = "" } = ownerOfDrop(firewall, base, rule) ?? {};
   const isByZone = manager === "firewalld" && scope !== DOCKER_ZONE && !scope.startsWith("--policy=");
   if (!isByZone || base.hook !== "forward" || passage.isReply) return undefined;
@@ -82,8 +82,8 @@ export function bridgeOutsideDockerZone({ passage, firewall, base, rule }: Obsta
 
 /** What may stop a packet, by the rules alone. It is not certain if a rule has conditions that cannot be evaluated. */
 export async function obstaclesIn(
-  passages: readonly Passage[],
-): Promise<(Obstacle & { readonly isCertain: boolean })[]> {
+  passages: readonly FirewallTraversal[],
+): Promise<(BlockingRule & { readonly isCertain: boolean })[]> {
   const found = passages.map(async (passage) => {
     const firewall = await firewallIn(passage.netns);
     if (!firewall) return [];
@@ -108,6 +108,6 @@ export async function obstaclesIn(
 export async function certainDrop(
   path: Path,
 ): Promise<{ readonly rule: Rule; readonly after: Hop | undefined } | undefined> {
-  const found = (await obstaclesIn(passagesOf(path))).find(({ rule, isCertain }) => rule && isCertain);
+  const found = (await obstaclesIn(firewallTraversalsOf(path))).find(({ rule, isCertain }) => rule && isCertain);
   return found?.rule && { rule: found.rule, after: found.passage.hops[0] };
 }

@@ -4,7 +4,7 @@ import type { Netns } from "../../hosts/netns.ts";
 import { hasAddress } from "../../hosts/observe.ts";
 import { ifSeen } from "../../hosts/probeError.ts";
 import { fdbIn, neighboursIn } from "../../hosts/tables.ts";
-import { type Atlas, type Nic, nicNamed, nicsOf } from "./atlas.ts";
+import { type NamespaceGraph, type Nic, nicNamed, nicsOf } from "./namespaceGraph.ts";
 import type { Flow, Hop, Path } from "./path.ts";
 
 /** A frame's hops from one routing namespace to the next. */
@@ -25,24 +25,24 @@ const after = (hops: readonly Hop[], rest: Segment): Segment => ({ ...rest, hops
  * the path of a tunnel's outer packet.
  */
 export async function followLink(
-  atlas: Atlas,
+  graph: NamespaceGraph,
   start: Nic,
   flow: Flow,
   nextHop: string,
   trace: Tracer,
 ): Promise<Segment> {
   const { host } = start.netns;
-  await atlas.readContainers(host, ({ addresses }) => Object.values(addresses).includes(nextHop));
-  const segment = await spread(atlas, start, flow, nextHop, trace);
+  await graph.readContainers(host, ({ addresses }) => Object.values(addresses).includes(nextHop));
+  const segment = await spread(graph, start, flow, nextHop, trace);
   // A container may have an address that the engine has not given it.
   const mayBeInContainer =
     segment.ending !== "delivered" && segment.hops.some(({ device }) => device.kind !== undefined);
-  return mayBeInContainer && (await atlas.readContainers(host)) ? spread(atlas, start, flow, nextHop, trace) : segment;
+  return mayBeInContainer && (await graph.readContainers(host)) ? spread(graph, start, flow, nextHop, trace) : segment;
 }
 
 type Tracer = (from: Netns, flow: Flow) => Promise<Path>;
 
-function spread(atlas: Atlas, start: Nic, flow: Flow, nextHop: string, trace: Tracer): Promise<Segment> {
+function spread(graph: NamespaceGraph, start: Nic, flow: Flow, nextHop: string, trace: Tracer): Promise<Segment> {
   const visited = new Set<Interface>();
   const hop = (nic: Nic, direction: Hop["direction"], ...entries: string[]): Hop => ({
     ...nic,
@@ -62,7 +62,7 @@ function spread(atlas: Atlas, start: Nic, flow: Flow, nextHop: string, trace: Tr
     const out = [hop(nic, "out")];
     if (device.kind === "bridge") return after(out, await flood(nic));
     if (device.parent !== undefined) return after(out, await throughParent(nic));
-    const peer = await atlas.peerOf(nic);
+    const peer = await graph.peerOf(nic);
     return after(out, peer ? await receive(peer) : await outOfSight(nic));
   }
 
@@ -82,7 +82,7 @@ function spread(atlas: Atlas, start: Nic, flow: Flow, nextHop: string, trace: Tr
   }
 
   async function deliver(nic: Nic): Promise<Segment> {
-    const own = nicNamed(await atlas.asHost(nic.netns), nic.device.name) ?? nic;
+    const own = nicNamed(await graph.asHost(nic.netns), nic.device.name) ?? nic;
     return { hops: [hop(own, "in")], ending: "delivered" };
   }
 
@@ -106,12 +106,14 @@ function spread(atlas: Atlas, start: Nic, flow: Flow, nextHop: string, trace: Tr
   /** The macvlan or ipvlan interface on a parent that has the address. */
   async function childOf({ netns, device }: Nic): Promise<Nic | undefined> {
     if (netns.kind !== "host") return undefined;
-    return (await atlas.nicsOn(netns.host)).find((each) => each.device.parent === device.index && answers(each));
+    return (await graph.nicsOn(netns.host)).find((each) => each.device.parent === device.index && answers(each));
   }
 
   /** The parent's own addresses are out of reach this way. */
   async function throughParent({ netns, device }: Nic): Promise<Segment> {
-    const parent = nicsOf((await atlas.census(netns.host)).root).find((each) => each.device.index === device.parent);
+    const parent = nicsOf((await graph.hostNamespaces(netns.host)).root).find(
+      (each) => each.device.index === device.parent,
+    );
     if (!parent) return { hops: [], ending: "leaves" };
     const sibling = await childOf(parent);
     return sibling ? after([hop(parent, "across")], await deliver(sibling)) : send(parent);
@@ -119,7 +121,7 @@ function spread(atlas: Atlas, start: Nic, flow: Flow, nextHop: string, trace: Tr
 
   /** What lies between two hosts of an environment is unknown, but the path goes on at the second. */
   async function outOfSight({ netns }: Nic): Promise<Segment> {
-    const far = netns.kind === "host" && netns.inode !== undefined ? await atlas.hostAt(flow.destination) : undefined;
+    const far = netns.kind === "host" && netns.inode !== undefined ? await graph.hostAt(flow.destination) : undefined;
     const nic = far && nicsOf(far).find(({ device }) => hasAddress(device, flow.destination));
     return nic ? deliver(nic) : { hops: [], ending: "leaves" };
   }
@@ -134,11 +136,11 @@ function spread(atlas: Atlas, start: Nic, flow: Flow, nextHop: string, trace: Tr
     if (destination === undefined) return after([hop(nic, "out")], NOBODY);
     const entry = hop(nic, "out", `VXLAN ${device.link.vni}`, `FDB: ${mac ?? nextHop} is behind ${destination}`);
     // The engine creates its tunnels in the host's namespace, where their sockets stay.
-    const underlay = netns.kind === "network" ? (await atlas.census(netns.host)).root : netns;
+    const underlay = netns.kind === "network" ? (await graph.hostNamespaces(netns.host)).root : netns;
     const outer = await trace(underlay, { protocol: "udp", destination, port: PORTS.vxlan });
     const hops = [entry, ...outer.hops.map((each) => ({ ...each, isTunnelled: true }))];
     if (outer.ending !== "delivered") return { hops, ending: "leaves", outer };
-    const exit = (await atlas.nicsOn(outer.at.host)).find(
+    const exit = (await graph.nicsOn(outer.at.host)).find(
       (each) =>
         each.device !== device &&
         each.device.link.vni === device.link.vni &&

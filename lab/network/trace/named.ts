@@ -5,14 +5,14 @@ import { observe } from "../../hosts/observe.ts";
 import { ifSeen, ProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 
-export interface Named {
+export interface NamedEndpoint {
   /** As in a topology. */
   readonly id: string;
   readonly container?: Container;
 }
 
 /** Finds `host`, `[container:]NAME` or `[namespace:]NAME` without an environment; undefined if it does not exist. */
-export async function findNamed({ session }: ObservedHost, text: string): Promise<Named | undefined> {
+export async function findNamed({ session }: ObservedHost, text: string): Promise<NamedEndpoint | undefined> {
   if (text === "host") return { id: hostId(undefined) };
   const seen = observe(session);
   const [containers, namespaces] = await Promise.all([

@@ -1,16 +1,16 @@
 import { reachIn } from "../../hosts/firewall/reach.ts";
 import type { Firewall, Rule } from "../../hosts/firewall/rules.ts";
-import type { Packets } from "../../hosts/firewall/ways.ts";
+import type { PacketProperties } from "../../hosts/firewall/ways.ts";
 import type { Flow } from "./path.ts";
 
-export const packetsOf = ({ protocol, source, destination, port }: Flow): Packets => ({
+export const packetsOf = ({ protocol, source, destination, port }: Flow): PacketProperties => ({
   protocol: [protocol],
   source: source === undefined ? undefined : [source],
   destination: [destination],
   port: port === undefined ? undefined : [String(port)],
 });
 
-export interface Translation {
+export interface NatTranslation {
   readonly rule: Rule;
   /** Undefined for MASQUERADE and REDIRECT, which take the interface's. */
   readonly address: string | undefined;
@@ -23,8 +23,8 @@ const TARGETS = { prerouting: ["DNAT", "REDIRECT"], output: ["DNAT", "REDIRECT"]
 export function translationAt(
   firewall: Firewall | undefined,
   hook: keyof typeof TARGETS,
-  packets: Packets,
-): Translation | undefined {
+  packets: PacketProperties,
+): NatTranslation | undefined {
   const rule = firewall?.chains
     .filter((chain) => chain.hook === hook)
     .flatMap((chain) => [...reachIn(firewall, chain, packets).rules])

@@ -1,15 +1,15 @@
 import { hostId, nodeId } from "../../../components/lib/util/nodeId.ts";
-import type { Atlas } from "./atlas.ts";
+import type { NamespaceGraph } from "./namespaceGraph.ts";
 import type { Hop } from "./path.ts";
 
 /** The id of the object that a hop belongs to in a picture. A bridge, its ports and a parent belong to their network. */
-export async function objectOf(atlas: Atlas, hop: Hop, path: readonly Hop[]): Promise<string> {
+export async function objectOf(graph: NamespaceGraph, hop: Hop, path: readonly Hop[]): Promise<string> {
   const { kind, name, host } = hop.netns;
   if (kind !== "host") return nodeId(kind, name, host.on);
   const isParent = path.some(({ device }) => device.parent === hop.device.index);
   const network = isParent
-    ? (await atlas.census(host)).networks.find(({ options }) => options.parent === hop.device.name)
-    : await atlas.networkOf(hop);
+    ? (await graph.hostNamespaces(host)).networks.find(({ options }) => options.parent === hop.device.name)
+    : await graph.networkOf(hop);
   return network ? nodeId("network", network.name, host.on) : hostId(host.on);
 }
 

@@ -1,6 +1,6 @@
 import type { Netns } from "../../hosts/netns.ts";
 import type { Route } from "../../hosts/routeLookup.ts";
-import type { Nic } from "./atlas.ts";
+import type { Nic } from "./namespaceGraph.ts";
 
 export interface Flow {
   readonly protocol: "icmp" | "tcp" | "udp";
@@ -40,12 +40,12 @@ export interface Hop extends Nic {
  * - `no-neighbour`: nothing on the last link has the next hop's address
  * - `loop`: it enters the same interface again
  */
-export type Ending = "delivered" | "leaves" | "no-route" | "no-neighbour" | "loop";
+export type PathOutcome = "delivered" | "leaves" | "no-route" | "no-neighbour" | "loop";
 
 /** Where the kernels' tables send a packet. Only a probe shows whether links and firewalls let it pass. */
 export interface Path {
   readonly hops: readonly Hop[];
-  readonly ending: Ending;
+  readonly ending: PathOutcome;
   /** The last namespace that routes it, and the packet there. */
   readonly at: Netns;
   readonly flow: Flow;

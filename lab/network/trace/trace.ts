@@ -3,32 +3,33 @@ import { type Container, publishedPorts } from "../../hosts/containers.ts";
 import { firewallIn } from "../../hosts/firewall/read.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { ifSeen, ProbeError } from "../../hosts/probeError.ts";
-import { type Lookup, lookUpRoute, type Route } from "../../hosts/routeLookup.ts";
+import { lookUpRoute, type Route, type RouteLookup } from "../../hosts/routeLookup.ts";
 import { neighboursIn } from "../../hosts/tables.ts";
-import { type Atlas, type Nic, nicNamed } from "./atlas.ts";
 import { followLink } from "./link.ts";
+import { type NamespaceGraph, type Nic, nicNamed } from "./namespaceGraph.ts";
 import { packetsOf, translationAt } from "./nat.ts";
 import type { Flow, Hop, Path } from "./path.ts";
 
 const MAX_NESTED_TUNNELS = 3;
 
 /** Asks each namespace on a packet's path where it sends it. Sends nothing. */
-export const trace = (atlas: Atlas, from: Netns, flow: Flow): Promise<Path> => follow(atlas, from, flow, undefined, 0);
+export const trace = (graph: NamespaceGraph, from: Netns, flow: Flow): Promise<Path> =>
+  follow(graph, from, flow, undefined, 0);
 
 /** The path of a packet from another machine, from the interface by which it arrives. */
-export const traceArrival = (atlas: Atlas, nic: Nic, flow: Flow): Promise<Path> =>
-  follow(atlas, nic.netns, flow, undefined, 0, [
+export const traceArrival = (graph: NamespaceGraph, nic: Nic, flow: Flow): Promise<Path> =>
+  follow(graph, nic.netns, flow, undefined, 0, [
     { ...nic, direction: "in", flow, nextHop: flow.destination, entries: [] },
   ]);
 
 /** The path of the reply to a delivered packet. */
-export function traceReply(atlas: Atlas, request: Path): Promise<Path> {
+export function traceReply(graph: NamespaceGraph, request: Path): Promise<Path> {
   const { protocol, source = "", destination } = request.flow;
-  return follow(atlas, request.at, { protocol, source: destination, destination: source }, request, 0);
+  return follow(graph, request.at, { protocol, source: destination, destination: source }, request, 0);
 }
 
 async function follow(
-  atlas: Atlas,
+  graph: NamespaceGraph,
   from: Netns,
   first: Flow,
   request: Path | undefined,
@@ -62,7 +63,7 @@ async function follow(
       return end("delivered");
     }
     const [link, arp] = await Promise.all([
-      followLink(atlas, out, flow, nextHop, (netns, outer) => follow(atlas, netns, outer, undefined, depth + 1)),
+      followLink(graph, out, flow, nextHop, (netns, outer) => follow(graph, netns, outer, undefined, depth + 1)),
       neighbourEntries(out, nextHop),
     ]);
     const decided = [...entries, routeEntry(route), ...arp];
@@ -78,7 +79,7 @@ async function follow(
 }
 
 interface Decision {
-  readonly route: Lookup;
+  readonly route: RouteLookup;
   readonly before: Flow;
   readonly after: Flow;
   /** The translations, in words. */
@@ -131,7 +132,7 @@ function routeOf(
   netns: Netns,
   { protocol, source, destination, port }: Flow,
   iif: string | undefined,
-): Promise<Lookup> {
+): Promise<RouteLookup> {
   const query = [
     destination,
     source && `from ${source}`,

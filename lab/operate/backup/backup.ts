@@ -9,7 +9,7 @@ import { hostNamed } from "../../hosts/sshSessions.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { contextOf, type EnvironmentHost, environmentHost } from "../../verify/findings/context.ts";
 import { membersOf } from "../../verify/findings/host.ts";
-import { backupName, backupsFolder, packBackup, type Taken, unpackedBytes, writeBackup } from "./backupFile.ts";
+import { backupName, backupsFolder, type ClusterData, packBackup, unpackedBytes, writeBackup } from "./backupFile.ts";
 
 const SCRIPT = new URL("backup.sh", import.meta.url);
 
@@ -17,11 +17,11 @@ const SCRIPT = new URL("backup.sh", import.meta.url);
 const MAX_BYTES = 300 * 2 ** 20;
 
 /** Prints one step of a command. */
-export type Report = (line: string) => void;
+export type ProgressReporter = (line: string) => void;
 
 /** A copy, and whether its member had a quorum: without one it may lack the last writes. */
 interface Copied {
-  readonly taken: Taken;
+  readonly taken: ClusterData;
   readonly hadQuorum: boolean;
 }
 
@@ -29,7 +29,7 @@ interface Copied {
 export async function takeBackup(
   environment: string,
   outputs: Outputs,
-  report: Report,
+  report: ProgressReporter,
   from?: string,
 ): Promise<Copied> {
   const context = contextOf(environment, outputs);
@@ -75,7 +75,12 @@ interface Where {
 }
 
 /** Takes a backup into a file, by default into one of the environment's own folder; returns it with the file's path and size. */
-export async function saveBackup(environment: string, outputs: Outputs, report: Report, { file, from }: Where = {}) {
+export async function saveBackup(
+  environment: string,
+  outputs: Outputs,
+  report: ProgressReporter,
+  { file, from }: Where = {},
+) {
   const began = performance.now();
   const { taken, hadQuorum } = await takeBackup(environment, outputs, report, from);
   const target = file ?? resolve(backupsFolder(environment), backupName(new Date(taken.time)));

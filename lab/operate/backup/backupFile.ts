@@ -51,7 +51,7 @@ export interface Backup {
 }
 
 /** Data taken from a cluster. */
-export interface Taken extends Omit<Manifest, "format" | "keys" | "files"> {
+export interface ClusterData extends Omit<Manifest, "format" | "keys" | "files"> {
   readonly keys: readonly EtcdKey[];
   readonly data: Buffer;
   readonly snapshot: Buffer;
@@ -63,7 +63,7 @@ const sumOf = (content: Buffer) => ({
 });
 
 /** Packs a backup into the content of its file. */
-export function packBackup({ keys, data, snapshot, ...about }: Taken): Buffer {
+export function packBackup({ keys, data, snapshot, ...about }: ClusterData): Buffer {
   const list = Buffer.from(JSON.stringify(keys));
   const files = { [DATA]: sumOf(data), [SNAPSHOT]: sumOf(snapshot), [KEYS]: sumOf(list) };
   const manifest: Manifest = { format: FORMAT, ...about, keys: digestOf(keys), files };

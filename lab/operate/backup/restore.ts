@@ -5,7 +5,7 @@ import { etcdScript, keysIn } from "../../hosts/etcd/script.ts";
 import { engineKeys } from "../../hosts/etcd.ts";
 import type { Facts } from "../../hosts/facts.ts";
 import type { HostSession } from "../../hosts/session.ts";
-import { type Context, environmentHost } from "../../verify/findings/context.ts";
+import { type EnvironmentContext, environmentHost } from "../../verify/findings/context.ts";
 import { membersOf } from "../../verify/findings/host.ts";
 import type { Backup } from "./backupFile.ts";
 import type { MemberLook } from "./restorePlan.ts";
@@ -13,24 +13,24 @@ import type { MemberLook } from "./restorePlan.ts";
 const SCRIPT = new URL("restore.sh", import.meta.url);
 
 /** An etcd member and its host. */
-export interface Target {
+export interface RestoreTarget {
   readonly name: string;
   readonly peer: string;
   readonly session: HostSession;
 }
 
 /** The members of an environment's cluster, each on its host. */
-export const targetsOf = (context: Context): Target[] =>
+export const targetsOf = (context: EnvironmentContext): RestoreTarget[] =>
   membersOf(context).map(({ name, on, peer }) => ({ name, peer, session: environmentHost(context, on).session }));
 
 /** Length of a part of the copy in a script, in base64; the host's shells hold it in memory. */
 const PART_LENGTH = 2 ** 23;
 
-const on = (target: Target, verb: string, variables: Readonly<Record<string, string>> = {}): Promise<Facts> =>
+const on = (target: RestoreTarget, verb: string, variables: Readonly<Record<string, string>> = {}): Promise<Facts> =>
   etcdScript(target, SCRIPT, verb, { NAME: target.name, ...variables });
 
 /** Inspects a member; changes nothing. */
-export async function lookAt(target: Target): Promise<MemberLook> {
+export async function lookAt(target: RestoreTarget): Promise<MemberLook> {
   const { get } = await on(target, "look");
   const written = get("written");
   return {
@@ -48,13 +48,13 @@ export async function lookAt(target: Target): Promise<MemberLook> {
 }
 
 /** Networks of the engines in a restored cluster: those of a living member, or of the backup, or none. */
-export type Networks = Target | "backup" | "none";
+export type NetworkSource = RestoreTarget | "backup" | "none";
 
 /** Restores a backup on all members. On failure, puts the previous data back and throws a LabError. */
 export async function restore(
-  targets: readonly Target[],
+  targets: readonly RestoreTarget[],
   { keys, data }: Pick<Backup, "keys" | "data">,
-  networks: Networks,
+  networks: NetworkSource,
   report: (line: string) => void,
 ): Promise<void> {
   const [first, ...others] = targets;
@@ -65,7 +65,7 @@ export async function restore(
   const STORE = networks === "none" ? "" : networks === "backup" ? undefined : await engineKeys(networks.session);
   if (typeof networks === "object" && STORE === undefined)
     throw new LabError(`etcd on ${networks.name} did not list the engines' networks; try again`);
-  const halted: Target[] = [];
+  const halted: RestoreTarget[] = [];
   try {
     for (const target of targets) {
       halted.push(target); // also if its answer is lost
@@ -98,7 +98,7 @@ export async function restore(
   await on(first, "drop", { STAMP });
 }
 
-async function send(target: Target, data: Buffer, STAMP: string): Promise<void> {
+async function send(target: RestoreTarget, data: Buffer, STAMP: string): Promise<void> {
   const text = data.toString("base64");
   try {
     for (let at = 0; at < text.length; at += PART_LENGTH) {
@@ -111,7 +111,11 @@ async function send(target: Target, data: Buffer, STAMP: string): Promise<void> 
 }
 
 /** Returns the names of the members on which that fails. */
-async function putBack(halted: readonly Target[], STAMP: string, report: (line: string) => void): Promise<string[]> {
+async function putBack(
+  halted: readonly RestoreTarget[],
+  STAMP: string,
+  report: (line: string) => void,
+): Promise<string[]> {
   const left: string[] = [];
   for (const target of halted) {
     await on(target, "put_back", { STAMP }).catch((error) => {

@@ -27,9 +27,9 @@ const ownOptions = (access: HostAccess): string[] => [
 const bannerSec = ({ slowness = 1 }: Pick<HostAccess, "slowness">): number => BANNER_SEC * slowness;
 
 /** What a script printed on a host, and its login shell before that, or why the SSH login failed. */
-export type Entered = { readonly printed: string; readonly noise: string } | Refusal;
+export type SshResult = { readonly printed: string; readonly noise: string } | SshRefusal;
 
-export interface Refusal {
+export interface SshRefusal {
   readonly refused: Finding;
   /** Nothing answers at the host's own address. */
   readonly isOff?: boolean;
@@ -49,7 +49,7 @@ export interface LoginFailure {
 const JUMP_LABEL = "jump host ";
 
 /** Runs a script on a host, as root where its settings say so, and diagnoses a failed login. */
-export async function enter(access: HostAccess, script: string): Promise<Entered> {
+export async function enter(access: HostAccess, script: string): Promise<SshResult> {
   const { jump } = access;
   const refused = (jump && (await keyProblemOf(jump))) ?? (await keyProblemOf(access));
   if (refused) return { refused };
@@ -90,7 +90,7 @@ const TOO_MANY_KEYS = /Too many authentication failures/i;
  * Why a host or its jump host sends no SSH banner; undefined if ssh's own error explains the failure.
  * Does not reconnect after a rejected key, since OpenSSH 9.8 and newer shut out an address that has failed a few times.
  */
-async function unreached(access: HostAccess, said: string): Promise<Refusal | undefined> {
+async function unreached(access: HostAccess, said: string): Promise<SshRefusal | undefined> {
   const { jump } = access;
   if (!NO_LOGIN.test(said)) return undefined;
   if (REJECTED.test(said)) return jump && (await refusal({ ...jump, sudo: false }, said, JUMP_LABEL));
@@ -103,13 +103,13 @@ async function unreached(access: HostAccess, said: string): Promise<Refusal | un
   return isServer(there) ? undefined : hostRefusal(access, `through jump host ${jump.address}, `, there);
 }
 
-const hostRefusal = (access: HostAccess, label: string, banner: SshBanner): Refusal => ({
+const hostRefusal = (access: HostAccess, label: string, banner: SshBanner): SshRefusal => ({
   refused: noServer(access, label, banner),
   isOff: banner.kind === "silent" || banner.kind === "unreachable",
   failure: { isJump: false, user: access.user, step: "connection" },
 });
 
-const jumpRefusal = (jump: JumpAccess, banner: SshBanner): Refusal => ({
+const jumpRefusal = (jump: JumpAccess, banner: SshBanner): SshRefusal => ({
   refused: noServer(jump, JUMP_LABEL, banner),
   failure: { isJump: true, user: jump.user, step: "connection" },
 });
@@ -117,7 +117,7 @@ const jumpRefusal = (jump: JumpAccess, banner: SshBanner): Refusal => ({
 const isServer = (banner: SshBanner): boolean => banner.kind === "banner" && banner.line.startsWith("SSH-");
 
 /** Reads a host's banner through its jump host; returns a refusal if the jump host refuses. */
-async function readBannerThrough(jump: JumpAccess, access: HostAccess): Promise<SshBanner | Refusal> {
+async function readBannerThrough(jump: JumpAccess, access: HostAccess): Promise<SshBanner | SshRefusal> {
   const { address, port } = access;
   const [ssh = "", ...args] = jumpCommand(inCheckout(jump), `${address}:${port}`);
   try {
@@ -203,7 +203,7 @@ function noServer(host: Pick<HostAccess, "address" | "port" | "slowness">, label
 const ASKS_FOR_PASSWORD = /sudo(-rs)?: .*(password|askpass|terminal|interactive authentication)/i;
 
 /** Why ssh or sudo did not run a script, from their error output. */
-async function refusal(access: HostAccess, said: string, label = ""): Promise<Refusal> {
+async function refusal(access: HostAccess, said: string, label = ""): Promise<SshRefusal> {
   const login = { isJump: label === JUMP_LABEL, user: access.user };
   if (/Host key verification failed|no matching host key type/i.test(said)) {
     return { refused: await wrongHostKey(access, label), failure: { ...login, step: "connection" } };

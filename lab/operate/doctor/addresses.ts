@@ -4,7 +4,7 @@ import { hostInterfaces } from "../../../stacks/environment/unlabelled.ts";
 import { publishAddressOn } from "../../../stacks/settings/placement.ts";
 import { type Reservation, reservationsOn } from "../../../stacks/settings/reservations.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
-import type { On } from "../../../stacks/topology/parts.ts";
+import type { HostName } from "../../../stacks/topology/parts.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import { type FactScript, type Facts, readFacts, shellScript } from "../../hosts/facts.ts";
 import { type Finding, ok, problem, skipped } from "../../hosts/finding.ts";
@@ -16,7 +16,7 @@ export const LOOK_SEC = "6";
 const RESERVATION = new URL("../../../components/address-reservation/reservation.sh", import.meta.url);
 
 /** The verb of reservation.sh that prints what occupies the reservations on a host, or `moreSubnets`; {@link obstaclesOf} reads it. */
-export function reservationFacts(config: Config, on: On, moreSubnets: readonly string[] = []): FactScript {
+export function reservationFacts(config: Config, on: HostName, moreSubnets: readonly string[] = []): FactScript {
   const { subnets, ports, names } = reservationsOn(config, on);
   return {
     script: RESERVATION,
@@ -43,7 +43,7 @@ export async function lookAtAddresses(config: Config): Promise<Finding[]> {
 }
 
 /** Attributes each conflict to a setting. */
-export function judgeAddresses(config: Config, obstacles: Facts, on?: On): Finding[] {
+export function judgeAddresses(config: Config, obstacles: Facts, on?: HostName): Finding[] {
   const { identity } = config;
   const [reservations, publishAddress] = [reservationsOn(config, on), publishAddressOn(config, on)];
   const { lab } = config.nodes;
@@ -81,7 +81,7 @@ const FREED: Readonly<Record<string, (name: string) => Shell>> = {
   namespace: (name) => sh`ip netns delete ${name}`,
 };
 
-function takenName(object: string, what: string, on: On): Finding {
+function takenName(object: string, what: string, on: HostName): Finding {
   const [kind = "", name = ""] = object.split("/");
   const fix =
     on === undefined

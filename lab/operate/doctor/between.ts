@@ -10,12 +10,12 @@ import { readFirewall } from "../../hosts/firewall/read.ts";
 import { HOST_PORTS, isClusterLab } from "../../hosts/hostPorts.ts";
 import { enter } from "./access.ts";
 import { found } from "./finding.ts";
-import type { Looked } from "./host.ts";
+import type { HostInspection } from "./host.ts";
 import { clusterSettings, needEngine } from "./needs.ts";
 import { judgeSourceAddress, sourceAddressTo } from "./sourceAddress.ts";
 
 /** A host whose SSH login succeeded. */
-type Known = Looked & { readonly facts: Facts };
+type Known = HostInspection & { readonly facts: Facts };
 
 /** The MTU of Ethernet, which overlay networks do not exceed by themselves. */
 const ETHERNET = 1500;
@@ -34,7 +34,7 @@ export interface PathNeeds {
 }
 
 /** Compares the hosts of a cluster: names, clocks, source addresses, ports and MTU. */
-export async function lookBetween(looked: readonly Looked[], config: Config): Promise<Finding[]> {
+export async function lookBetween(looked: readonly HostInspection[], config: Config): Promise<Finding[]> {
   const { labs, settings } = config;
   const etcd = clusterSettings(config);
   // TLS is on by default on the user's own hosts.
@@ -88,7 +88,7 @@ export function clocks(known: readonly Known[], certificateDays?: number): Findi
   );
 }
 
-function judgeClock(hostSec: number, between: Looked["between"], certificateDays: number | undefined): Finding {
+function judgeClock(hostSec: number, between: HostInspection["between"], certificateDays: number | undefined): Finding {
   const id = "clock";
   if (Number.isNaN(hostSec)) return skipped(id, "its clock could not be read");
   const offsetSec = clockOffset(hostSec, between);

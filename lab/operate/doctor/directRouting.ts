@@ -2,7 +2,7 @@ import { describedLab } from "../../../stacks/labs/index.ts";
 import { EVERY_ADDRESS } from "../../../stacks/settings/fields.ts";
 import { labsOn, publishAddressOn } from "../../../stacks/settings/placement.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
-import type { On } from "../../../stacks/topology/parts.ts";
+import type { HostName } from "../../../stacks/topology/parts.ts";
 import { engineInfo, majorOf, otherEngine } from "../../hosts/engineInfo.ts";
 import { readEngineSettings, settingOf } from "../../hosts/engineSettings.ts";
 import type { Facts } from "../../hosts/facts.ts";
@@ -16,7 +16,7 @@ const id = "direct-routing";
 const FILTERS_FROM = 28;
 
 /** Whether the engine keeps neighbours away from ports that are published on only one address. */
-export function judgeDirectRouting(facts: Facts, config: Config, on?: On): Finding[] {
+export function judgeDirectRouting(facts: Facts, config: Config, on?: HostName): Finding[] {
   const version = engineInfo(facts)?.ServerVersion;
   if (version === undefined || otherEngine(facts) !== undefined || !publishesOnOneAddress(config, on)) return [];
   const reaching = `neighbours from reaching ports published on ${config.publishAddress}`;
@@ -29,7 +29,7 @@ export function judgeDirectRouting(facts: Facts, config: Config, on?: On): Findi
 }
 
 /** A lab with a port and no subnet listens in the host's own namespace. */
-const publishesOnOneAddress = (config: Config, on: On): boolean =>
+const publishesOnOneAddress = (config: Config, on: HostName): boolean =>
   publishAddressOn(config, on) !== EVERY_ADDRESS &&
   labsOn(config, on)
     .map((lab) => describedLab(lab).reserves?.(config.settings[lab]))

@@ -35,8 +35,8 @@ import { HOST_FACTS } from "./hostFacts.ts";
 import { explainRefusal } from "./loginSettings.ts";
 import { clusterSettings, labsHere, labsOfUser, needEngine, onContainers, onVms } from "./needs.ts";
 import { judgePlacement } from "./placement.ts";
-import { hasHadQuorum, judgeQuorum, standingsOf } from "./quorum.ts";
-import { readDeployment, type State } from "./state.ts";
+import { hasHadQuorum, judgeQuorum, memberStatesOf } from "./quorum.ts";
+import { readDeployment, type StackInspection } from "./state.ts";
 import { judgeStoredKeys } from "./storedKeys.ts";
 import { judgeProxies, judgeRoot, judgeSystem } from "./system.ts";
 import { judgeMachines, judgeVms, VM_FACTS } from "./vms.ts";
@@ -172,16 +172,16 @@ async function judgeRegistry(): Promise<Finding[]> {
   return [problem(id, "no image registry answers, and DOCKERNET_IMAGES is not set", { why, fix })];
 }
 
-async function lookThere(config: Config, hosts: readonly PlannedHost[], state: State): Promise<Finding[]> {
+async function lookThere(config: Config, hosts: readonly PlannedHost[], state: StackInspection): Promise<Finding[]> {
   const up = Object.keys(state.hosts).length > 0;
   const isOverlayRunning = runsClusterStore(state.resources);
   const asked = up && clusterSettings(config) && hasHadQuorum(state.resources) ? hosts : [];
-  const standings = await standingsOf(asked.map(({ name, access }) => [name, access]));
+  const memberStates = await memberStatesOf(asked.map(({ name, access }) => [name, access]));
   const refused = asked.flatMap(({ name, settings }) => {
-    const standing = standings.get(name);
-    return typeof standing === "object" ? found(name, [explainRefusal(standing, settings)]) : [];
+    const memberState = memberStates.get(name);
+    return typeof memberState === "object" ? found(name, [explainRefusal(memberState, settings)]) : [];
   });
-  const lost = judgeQuorum(config.identity.stack, standings);
+  const lost = judgeQuorum(config.identity.stack, memberStates);
   const answering = hosts.filter(({ name }) => !refused.some(({ on }) => on === name));
   const hangs = lost !== undefined && config.labs.includes("overlay");
   const looked = await Promise.all(answering.map((host) => lookAtHost(config, host, { up, hangs, isOverlayRunning })));

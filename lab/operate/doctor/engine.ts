@@ -4,7 +4,7 @@ import { pulumiHome } from "../../../toolchain/plugins.ts";
 import { type EngineInfo, engineApi, engineErrors, engineInfo, majorOf, otherEngine } from "../../hosts/engineInfo.ts";
 import type { Facts } from "../../hosts/facts.ts";
 import { type Finding, ok, problem, skipped, warning } from "../../hosts/finding.ts";
-import { inTurn, type Shell, sh } from "../../hosts/shell.ts";
+import { chainedWithAnd, type Shell, sh } from "../../hosts/shell.ts";
 import { needEngine, needsOf } from "./needs.ts";
 
 /**
@@ -47,7 +47,7 @@ export function engineGone(facts: Facts): Finding {
   const wasDockers = facts.all("engine.package").some((line) => /^docker-ce(-cli)? (?!not-installed)/.test(line));
   return problem("engine", "the engine is gone: the program dockerd is not installed", {
     why: "its command or its unit is left, and up installs no engine over those",
-    fix: String(inTurn([aptInstall(wasDockers ? "docker-ce" : "docker.io"), sh`systemctl restart docker`])),
+    fix: String(chainedWithAnd([aptInstall(wasDockers ? "docker-ce" : "docker.io"), sh`systemctl restart docker`])),
   });
 }
 

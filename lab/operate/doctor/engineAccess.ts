@@ -7,7 +7,7 @@ import { LabError } from "../../hosts/errors.ts";
 import { type FactScript, type Facts, readFacts, shellScript } from "../../hosts/facts.ts";
 import { type Finding, ok, onHost, problem, skipped } from "../../hosts/finding.ts";
 import { runOverSsh, stopSharing } from "../../hosts/overSsh.ts";
-import { inTurn, type Shell, sh } from "../../hosts/shell.ts";
+import { chainedWithAnd, type Shell, sh } from "../../hosts/shell.ts";
 import { checkSettings } from "../state/checkSettings.ts";
 import { readSettingsFile } from "../state/settingsFile.ts";
 import { installationFacts, isRepairPending } from "./installation.ts";
@@ -83,7 +83,7 @@ export function judgeEngineAccess(facts: Facts, user: string): Finding {
   const remedy = isDenied(facts) && socket ? socketRemedy(facts, socket, user) : undefined;
   if (remedy) {
     const what = `${user} may not use the engine: ${remedy.cause}`;
-    return problem(id, what, { why, fix: String(inTurn(remedy.commands)) });
+    return problem(id, what, { why, fix: String(chainedWithAnd(remedy.commands)) });
   }
   const said = facts.all("access.said").at(-1) ?? "no message";
   const fix = String(

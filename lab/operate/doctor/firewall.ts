@@ -6,7 +6,7 @@ import { ASK_EXPLAIN, dropping, isEngines, rulesThat } from "../../hosts/firewal
 import { lostByEngine, lostInWords } from "../../hosts/firewall/needed.ts";
 import { readFirewall } from "../../hosts/firewall/read.ts";
 import type { Backend, Firewall } from "../../hosts/firewall/rules.ts";
-import { type Packets, waysIn } from "../../hosts/firewall/ways.ts";
+import { type PacketProperties, rulePathsIn } from "../../hosts/firewall/ways.ts";
 import type { Network } from "../../hosts/networks.ts";
 
 const id = "firewall";
@@ -21,7 +21,7 @@ export function judgeFirewall(facts: Facts): Finding[] {
   if (native && !firewall.hasNftables) return [unreadable(facts.get("nft.failed"))];
   const settings = readEngineSettings(facts);
   const networks = settings.networks ?? [];
-  const engines = waysIn(firewall).find(({ hook, rule }) => hook === "forward" && isEngines(rule))?.rule.backend;
+  const engines = rulePathsIn(firewall).find(({ hook, rule }) => hook === "forward" && isEngines(rule))?.rule.backend;
   const findings = [
     ...judgeLost(firewall, settings),
     ...(engines === undefined && networks.length === 0 && info && !native ? [noRules] : []),
@@ -59,7 +59,7 @@ function judgePrograms(firewall: Firewall, engines: Backend, version: string): F
 function judgeForeignRules(firewall: Firewall, networks: readonly Network[]): Finding[] {
   const bridges = networks.filter(({ driver }) => driver === "bridge");
   const [blocks, names] = [bridges.flatMap(({ subnets }) => subnets), bridges.map(({ bridge }) => bridge)];
-  const ways: Packets[] =
+  const ways: PacketProperties[] =
     bridges.length === 0
       ? [{}]
       : [

@@ -45,7 +45,7 @@ export interface PlannedHost {
 }
 
 /** A host that was inspected; without facts the SSH login failed. */
-export interface Looked {
+export interface HostInspection {
   readonly host: PlannedHost;
   readonly facts?: Facts;
   /** When it was looked at, by the clock of this host, in seconds since 1970. */
@@ -66,7 +66,11 @@ interface Circumstances {
 }
 
 /** Inspects a host over one connection. */
-export async function lookAtHost(config: Config, host: PlannedHost, circumstances: Circumstances): Promise<Looked> {
+export async function lookAtHost(
+  config: Config,
+  host: PlannedHost,
+  circumstances: Circumstances,
+): Promise<HostInspection> {
   const { up, hangs, isOverlayRunning = false } = circumstances;
   const began = now();
   const scripts = [

@@ -1,8 +1,8 @@
-import type { Needs } from "../../../stacks/labs/describe.ts";
+import type { HostRequirements } from "../../../stacks/labs/describe.ts";
 import { describedLab, LAB_NAMES } from "../../../stacks/labs/index.ts";
 import { FACTS_SCRIPT, type FactScript } from "../../hosts/facts.ts";
 
-const modulesAskedOf = ({ modules, without = {} }: Needs) => [...modules, ...Object.keys(without)];
+const modulesAskedOf = ({ modules, without = {} }: HostRequirements) => [...modules, ...Object.keys(without)];
 
 const MODULES = [...new Set(LAB_NAMES.flatMap((lab) => modulesAskedOf(describedLab(lab).needs)))].join(" ");
 

@@ -1,10 +1,10 @@
 import type { HostSettings } from "../../../stacks/settings/fields.ts";
 import { hostLoginAdvice, jumpLoginAdvice } from "../../../stacks/settings/loginAdvice.ts";
 import type { Finding } from "../../hosts/finding.ts";
-import type { LoginFailure, Refusal } from "./access.ts";
+import type { LoginFailure, SshRefusal } from "./access.ts";
 
 /** The finding of a failed login, with the settings that are missing for the host. */
-export function explainRefusal({ refused, failure }: Refusal, settings: HostSettings | undefined): Finding {
+export function explainRefusal({ refused, failure }: SshRefusal, settings: HostSettings | undefined): Finding {
   if (!failure || !settings) return refused;
   const advice = (failure.isJump ? jumpLoginAdvice : hostLoginAdvice)(settings, failure.step);
   if (!advice) return withDefaultUser(refused, failure, settings);

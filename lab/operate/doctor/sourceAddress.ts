@@ -1,6 +1,6 @@
 import type { Facts } from "../../hosts/facts.ts";
 import { type Finding, ok, problem, skipped } from "../../hosts/finding.ts";
-import { inTurn, runOn, sh } from "../../hosts/shell.ts";
+import { chainedWithAnd, runOn, sh } from "../../hosts/shell.ts";
 import type { PlannedHost } from "./host.ts";
 
 type Peer = Pick<PlannedHost, "name" | "address">;
@@ -43,5 +43,5 @@ export function judgeSourceAddress(
   );
   const lasting =
     "the routes of the fix last until the next boot, so also add them to the host's network configuration";
-  return [problem(id, what, { why: `${why}; ${lasting}`, fix: String(runOn(host.name, inTurn(commands))) })];
+  return [problem(id, what, { why: `${why}; ${lasting}`, fix: String(runOn(host.name, chainedWithAnd(commands))) })];
 }

@@ -21,7 +21,7 @@ import { judgeWritable } from "./writable.ts";
 
 const TIMEOUT_MS = 15_000;
 /** Pulumi's data of an environment, and its problems. */
-export interface State {
+export interface StackInspection {
   readonly findings: readonly Finding[];
   /** Settings of the stack; undefined if the stack does not exist. */
   readonly settings: Readonly<Record<string, string>> | undefined;
@@ -31,7 +31,7 @@ export interface State {
 }
 
 /** Reads it through Pulumi, so from any backend. Decrypts nothing. */
-export async function readDeployment(environment: string, env: NodeJS.ProcessEnv): Promise<State> {
+export async function readDeployment(environment: string, env: NodeJS.ProcessEnv): Promise<StackInspection> {
   const pulumi = (...args: string[]) =>
     run("pulumi", [...args, "--non-interactive"], { cwd: PROJECT, env, timeoutMs: TIMEOUT_MS }).then(
       (text) => ({ text }),

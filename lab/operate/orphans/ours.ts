@@ -1,11 +1,11 @@
 import { LAB_LABEL } from "../../../components/lib/util/identity.ts";
 import type { Container } from "../../hosts/containers.ts";
-import { environmentOf, identityOf, type Marked } from "../../verify/declared/ours.ts";
+import { environmentOf, identityOf, type OwnerMarks } from "../../verify/declared/ours.ts";
 import { KINDS, SWEPT_KINDS, type SweptKind } from "./kinds.ts";
-import type { Inventory } from "./state.ts";
+import type { StateObjects } from "./state.ts";
 
 /** Something on a host that may be this project's or anybody's. */
-export interface SweptObject extends Marked {
+export interface SweptObject extends OwnerMarks {
   readonly kind: SweptKind;
   readonly name: string;
   /** The engine's id of a container or a network; the name of anything else. */
@@ -24,7 +24,7 @@ export function ownerOf(object: SweptObject): string | undefined {
 }
 
 /** Whether the state of an environment has the object; true if in doubt. */
-function isKnown({ kind, id, name, host }: SweptObject, { ids, made }: Inventory): boolean {
+function isKnown({ kind, id, name, host }: SweptObject, { ids, made }: StateObjects): boolean {
   const marked = KINDS[kind];
   if (!marked) return ids.has(id);
   const [component, ...names] = marked.madeBy(name);
@@ -52,7 +52,7 @@ export function keeper({ kind, users = [], host }: SweptObject, going: readonly 
 }
 
 /** Things of an environment that its state does not know, in the order of their removal. */
-export const strays = (found: readonly SweptObject[], environment: string, known: Inventory): SweptObject[] =>
+export const strays = (found: readonly SweptObject[], environment: string, known: StateObjects): SweptObject[] =>
   found
     .filter((each) => ownerOf(each) === environment && !isKnown(each, known))
     .sort((a, b) => SWEPT_KINDS.indexOf(a.kind) - SWEPT_KINDS.indexOf(b.kind) || (a.name < b.name ? -1 : 1));

@@ -11,7 +11,7 @@ import { configOf, parseStackConfig } from "../state/stackConfig.ts";
 import { engineHostOf, exportOf, hostsIn, parseExport, type Resource } from "../state/stackExport.ts";
 
 /** The objects in a state. */
-export interface Inventory {
+export interface StateObjects {
   /** Ids of containers and networks, names of volumes. */
   readonly ids: ReadonlySet<string>;
   /**
@@ -30,7 +30,7 @@ export interface Inventory {
 }
 
 /** The inventory of an environment without a state. */
-export const NOTHING: Inventory = { ids: new Set(), made: [], hosts: {} };
+export const NOTHING: StateObjects = { ids: new Set(), made: [], hosts: {} };
 
 /** Returns the JSON output of a `pulumi` command. Throws its error with this advice. */
 async function pulumi(args: readonly string[], env: NodeJS.ProcessEnv, advice: string): Promise<unknown> {
@@ -59,7 +59,7 @@ export async function listStacks(
 }
 
 /** Reads the objects in the state of an environment; secrets stay encrypted. */
-export const readInventory = async (environment: string, env: NodeJS.ProcessEnv): Promise<Inventory> =>
+export const readInventory = async (environment: string, env: NodeJS.ProcessEnv): Promise<StateObjects> =>
   parseInventory(environment, await pulumi(exportOf(environment), env, `npx lab recover ${environment}`));
 
 /** The user's hosts in the settings of an environment: its state has no hosts after a destroy. */
@@ -74,7 +74,7 @@ export async function hostsInSettings(environment: string, env: NodeJS.ProcessEn
 }
 
 /** Reads the output of `pulumi stack export`. */
-export function parseInventory(environment: string, printed: unknown): Inventory {
+export function parseInventory(environment: string, printed: unknown): StateObjects {
   const resources = resourcesOf(environment, printed);
   // A component can be in the state after everything in it was removed.
   const real = resources.filter(({ type }) => /^(docker|command):/.test(type));
@@ -107,7 +107,7 @@ export const idsOf = ({ type, id, outputs }: Resource): string[] =>
 
 const Triggers = z.array(z.string());
 
-function madeBy(resource: Resource): Inventory["made"][number] {
+function madeBy(resource: Resource): StateObjects["made"][number] {
   const { urn, outputs } = resource;
   const [, , types = "", name = ""] = urn.split("::");
   return {

@@ -14,7 +14,7 @@ import type { OwnHosts } from "../state/ownHosts.ts";
 import { SWEPT_KINDS } from "./kinds.ts";
 import { type HostSearch, keyFiles, searchHost } from "./look.ts";
 import { keeper, ownerOf, type SweptObject, strays, whyOurs } from "./ours.ts";
-import { hostsInSettings, type Inventory, listStacks, NOTHING, readInventory } from "./state.ts";
+import { hostsInSettings, listStacks, NOTHING, readInventory, type StateObjects } from "./state.ts";
 
 /** An orphan: an object of an environment that no state has. */
 export interface Leftover extends SweptObject {
@@ -29,7 +29,7 @@ export interface Leftover extends SweptObject {
 }
 
 /** Orphans, and what was not inspected. */
-export interface Survey {
+export interface OrphanSurvey {
   readonly leftovers: readonly Leftover[];
   /** Environments that are skipped because their objects may be in use. */
   readonly alone: readonly { readonly environment: string; readonly objects: number; readonly why: string }[];
@@ -60,7 +60,7 @@ async function isOnlyOnHosts({ environment }: Scope, env: NodeJS.ProcessEnv): Pr
  * Finds the orphans of environments on all of their hosts; changes nothing. Throws a LabError if the named environment
  * is being updated, if a state cannot be read, or if it needs an engine here and none answers.
  */
-export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise<Survey> {
+export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise<OrphanSurvey> {
   const hasEngine = await engineAnswers();
   if (!hasEngine && !(await isOnlyOnHosts(scope, env))) {
     throw new LabError(
@@ -78,7 +78,7 @@ export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise
   const names = new Set(named ? [scope.environment] : [...stacks.keys(), ...found.map(ownerOf)]);
 
   const leftovers: Omit<Leftover, "stays">[] = [];
-  const alone: Survey["alone"][number][] = [];
+  const alone: OrphanSurvey["alone"][number][] = [];
   const warnings: string[] = [];
   const unseen = look.unseen.map((what) => `this host: ${what}`);
   for (const environment of [...names].sort()) {
@@ -175,14 +175,14 @@ const statelessWarning = (environment: string): string =>
   `environment ${environment} has no state here: another checkout or user may have one, npx lab recover ${environment} restores one ` +
   "that was lost; the hosts of its settings were not inspected";
 
-const isEmpty = ({ ids, made }: Inventory): boolean => ids.size === 0 && made.length === 0;
+const isEmpty = ({ ids, made }: StateObjects): boolean => ids.size === 0 && made.length === 0;
 
 /**
  * The other hosts of an environment to inspect. A practice node that is missing or an orphan is left out: its objects
  * are removed with it.
  */
 async function placesOf(
-  known: Inventory,
+  known: StateObjects,
   own: OwnHosts,
   here: HostSession,
   isMachine: (host: string) => boolean,

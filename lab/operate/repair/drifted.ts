@@ -5,15 +5,19 @@ import type { Finding } from "../../hosts/finding.ts";
 import { ifSeen } from "../../hosts/probeError.ts";
 import { NO_IMAGE, swarmTasks } from "../../hosts/swarm.ts";
 import { swarmMembership } from "../../hosts/swarmMembership.ts";
-import type { Result } from "../../verify/checks/verify.ts";
+import type { CheckResult } from "../../verify/checks/verify.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { lostNetworks } from "../../verify/findings/container.ts";
-import { type Context, contextOf, environmentHost } from "../../verify/findings/context.ts";
+import { contextOf, type EnvironmentContext, environmentHost } from "../../verify/findings/context.ts";
 import { memberSessions } from "./members.ts";
 import { byUpdate } from "./step.ts";
 
 /** Names what the update will repair. It does so also if a host does not tell it now. */
-export async function driftSteps(environment: string, outputs: Outputs, failed: readonly Result[]): Promise<Finding[]> {
+export async function driftSteps(
+  environment: string,
+  outputs: Outputs,
+  failed: readonly CheckResult[],
+): Promise<Finding[]> {
   const context = contextOf(environment, outputs);
   const said = (...kinds: string[]) =>
     failed.flatMap(({ check, actual }) => (kinds.includes(check.kind) ? actual : []));
@@ -33,7 +37,7 @@ export async function driftSteps(environment: string, outputs: Outputs, failed: 
   ];
 }
 
-async function stoppedMembers({ environment, outputs }: Context): Promise<string[]> {
+async function stoppedMembers({ environment, outputs }: EnvironmentContext): Promise<string[]> {
   const looks = memberSessions(environment, outputs).map(async ({ name, client, session }) => {
     const room = (await etcdStopped(session)) && (await etcdRoom(session, name, [client]));
     return room && roomProblems(room).length === 0 ? name : [];
@@ -41,7 +45,7 @@ async function stoppedMembers({ environment, outputs }: Context): Promise<string
   return (await Promise.all(looks)).flat();
 }
 
-async function detachedContainers(context: Context): Promise<string[]> {
+async function detachedContainers(context: EnvironmentContext): Promise<string[]> {
   const containers = context.outputs.topology.nodes.filter(({ kind }) => kind === "container");
   const looks = containers.map(async ({ id, name }) => {
     const host = environmentHost(context, hostOf(id));
@@ -51,7 +55,7 @@ async function detachedContainers(context: Context): Promise<string[]> {
   return (await Promise.all(looks)).flat();
 }
 
-async function nodesThatLeft(context: Context): Promise<string[]> {
+async function nodesThatLeft(context: EnvironmentContext): Promise<string[]> {
   const names = new Set(
     context.outputs.checks.flatMap((check) => (check.kind === "swarmNodes" ? Object.keys(check.expect) : [])),
   );
@@ -61,7 +65,7 @@ async function nodesThatLeft(context: Context): Promise<string[]> {
   return (await Promise.all(looks)).flat();
 }
 
-async function servicesWithoutImage(context: Context, failed: readonly Result[]): Promise<string[]> {
+async function servicesWithoutImage(context: EnvironmentContext, failed: readonly CheckResult[]): Promise<string[]> {
   const looks = failed.map(async ({ check }) => {
     if (check.kind !== "swarmService") return [];
     const tasks = await ifSeen(swarmTasks(environmentHost(context, check.on).session, check.service));

@@ -5,7 +5,7 @@ import type { Finding } from "../../hosts/finding.ts";
 import { end, type Process } from "../../hosts/processes.ts";
 import { restore } from "../state/copies.ts";
 import type { Lock } from "../state/locks.ts";
-import type { Lost } from "../state/lost.ts";
+import type { LostState } from "../state/lost.ts";
 import { pulumi, pulumiAnywhere } from "../state/pulumi.ts";
 import { nameOf, type Resource } from "../state/stackExport.ts";
 import { refuseUnknown, removeUnknown } from "./leftovers.ts";
@@ -54,7 +54,7 @@ export const hasUnfinishedContainer = (resources: readonly Resource[]): boolean 
       );
     });
 
-export const lostStep = (environment: string, backend: string, { copy, why }: Lost): Finding =>
+export const lostStep = (environment: string, backend: string, { copy, why }: LostState): Finding =>
   step({
     id: "state-lost",
     what: `${why}; the newest good copy is from ${copy.time.toISOString()}, with ${copy.resources} resources`,

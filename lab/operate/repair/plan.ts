@@ -7,7 +7,7 @@ import { isClusterLab } from "../../hosts/hostPorts.ts";
 import { expectedMachines, type HostMachine, machineNames, readMachines } from "../../hosts/machines.ts";
 import { orphans, visibleProcesses } from "../../hosts/processes.ts";
 import { here } from "../../hosts/sessions.ts";
-import { type Result, verify } from "../../verify/checks/verify.ts";
+import { type CheckResult, verify } from "../../verify/checks/verify.ts";
 import { markOf } from "../../verify/declared/ours.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { foreigners } from "../../verify/findings/foreign.ts";
@@ -35,7 +35,7 @@ import { quorumForUser, survivorSteps } from "./survivor.ts";
 import { findSwarm } from "./swarmNodes.ts";
 
 /** What is wrong with an environment. */
-export interface Plan {
+export interface RepairPlan {
   /** The repairs, cheapest first; none if nothing is wrong, or a person must begin. */
   readonly steps: readonly Finding[];
   /** What a person must do first. */
@@ -57,7 +57,7 @@ export interface PlanOptions {
  * Inspects an environment; changes nothing. Throws a LabError if it cannot be recovered, is not up, or is on another
  * engine and does not move (`moves`).
  */
-export async function planFor(environment: string, { moves, from, afterDrill }: PlanOptions = {}): Promise<Plan> {
+export async function planFor(environment: string, { moves, from, afterDrill }: PlanOptions = {}): Promise<RepairPlan> {
   const url = await backendUrl();
   const deadRun = stepsAfterDeadRun(environment, url);
 
@@ -95,10 +95,10 @@ export async function planFor(environment: string, { moves, from, afterDrill }: 
 
 type State = Awaited<ReturnType<typeof readExport>>;
 
-const EMPTY_PLAN: Plan = { steps: [], first: [], foreign: [], checks: 0 };
+const EMPTY_PLAN: RepairPlan = { steps: [], first: [], foreign: [], checks: 0 };
 
 /** The plan for an environment whose checks can run only after these steps. */
-const planWithoutChecks = (environment: string, steps: readonly Finding[]): Plan => ({
+const planWithoutChecks = (environment: string, steps: readonly Finding[]): RepairPlan => ({
   ...EMPTY_PLAN,
   steps: [...steps, ...updateSteps(environment, UNKNOWN)],
 });
@@ -172,7 +172,7 @@ async function planFromChecks(
   state: State,
   outputs: Outputs,
   { deadRun, halfDone }: { readonly deadRun: readonly Finding[]; readonly halfDone: readonly Finding[] },
-): Promise<Plan> {
+): Promise<RepairPlan> {
   const machines = await faultyMachines(environment, outputs);
   // Checks on a host that is off would only wait for it.
   const isAnyOff = machines.some((machine) => machine.state !== "unsupervised");
@@ -247,13 +247,15 @@ export async function update(environment: string): Promise<void> {
   if ((await up(environment)) !== 0) await up(environment);
 }
 
-const failedIn = (results: readonly Result[], failed: readonly Result[]): string =>
+const failedIn = (results: readonly CheckResult[], failed: readonly CheckResult[]): string =>
   failed.length === 0
     ? `all ${results.length} checks pass, but a run was interrupted`
     : `${failed.length} of ${results.length} checks fail, in ${labsOf(failed).join(", ")}: ` +
       failed.map(({ check, actual }) => `${check.id} (${actual})`).join(", ");
 
-export const labsOf = (results: readonly Result[]): string[] => [...new Set(results.map(({ check }) => check.lab))];
+export const labsOf = (results: readonly CheckResult[]): string[] => [
+  ...new Set(results.map(({ check }) => check.lab)),
+];
 
 /** Whether a lab across hosts has failed checks. */
-export const isAcrossHosts = (failed: readonly Result[]): boolean => labsOf(failed).some(isClusterLab);
+export const isAcrossHosts = (failed: readonly CheckResult[]): boolean => labsOf(failed).some(isClusterLab);

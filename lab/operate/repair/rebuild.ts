@@ -30,10 +30,10 @@ const remade = (labs: readonly string[], resources: readonly Resource[]): Resour
   ownedBy(labs, resources).filter(isRemade);
 
 /** Containers, with which their connections are made anew; or everything that can be recreated. */
-export type Extent = "containers" | "everything";
+export type RebuildScope = "containers" | "everything";
 
 /** Recreates resources of labs, except what holds data, in one update; returns its exit code. */
-export async function rebuild(environment: string, labs: readonly string[], extent: Extent): Promise<number> {
+export async function rebuild(environment: string, labs: readonly string[], extent: RebuildScope): Promise<number> {
   const all = remade(labs, (await readExport(environment)).resources);
   const containers = all.filter(({ type }) => type === "docker:index/container:Container");
   return replace(environment, urnsOf(extent === "containers" ? containers : all));

@@ -1,6 +1,6 @@
 import { hostId } from "../../../components/lib/util/nodeId.ts";
 import type { TopologyNode } from "../../../stacks/topology/topology.ts";
-import { engineSettingsOf, enginesOf, hindrances, isLive, restartOf } from "../../hosts/engineSettings.ts";
+import { engineSettingsOf, enginesOf, gossipProblems, isLive, restartOf } from "../../hosts/engineSettings.ts";
 import type { Finding } from "../../hosts/finding.ts";
 import { lostByEngine, lostInWords } from "../../hosts/firewall/needed.ts";
 import { firewallOf } from "../../hosts/firewall/read.ts";
@@ -20,7 +20,7 @@ export async function restartSteps(environment: string, { hosts, topology }: Out
   const all = hostSessions(hosts);
   const names = Object.keys(hosts);
   const engines = await enginesOf(names.map((name) => ({ name, session: all(name) })));
-  const hindered = hindrances(engines);
+  const hindered = gossipProblems(engines);
   const local = isWhollyOnHosts({ hosts, topology }) ? [] : [undefined];
   const looks = [...local, ...names].map(async (on): Promise<Finding[]> => {
     const session = all(on);
@@ -28,8 +28,8 @@ export async function restartSteps(environment: string, { hosts, topology }: Out
     const firewall = await firewallOf(session);
     if (!settings) return [];
     const lost = firewall ? lostByEngine(firewall, settings) : [];
-    const [hindrance] = (on !== undefined && hindered.get(on)) || [];
-    if (lost.length === 0 && hindrance === undefined) return [];
+    const [gossipProblem] = (on !== undefined && hindered.get(on)) || [];
+    if (lost.length === 0 && gossipProblem === undefined) return [];
     const running = [...(await session.containers()).values()].filter((each) => each.running);
     const isOurs =
       on === undefined
@@ -40,7 +40,7 @@ export async function restartSteps(environment: string, { hosts, topology }: Out
     const what =
       lost.length > 0
         ? `the engine of ${on ?? "this host"} has lost firewall rules, which it writes when it starts: ${lostInWords(lost)}`
-        : (hindrance ?? "");
+        : (gossipProblem ?? "");
     if (settings.isUnit && (isOurs || isLive(settings))) {
       const repair = async () => void (await session.run(["systemctl", "restart", "docker"], RESTART_MS));
       return [step({ id, what, fix: `restarts it: ${fix}`, caution, repair })];

@@ -6,30 +6,30 @@ import type { Outputs } from "../../verify/declared/outputs.ts";
 import { contextOf } from "../../verify/findings/context.ts";
 import { membersOf } from "../../verify/findings/host.ts";
 import { saveBackup } from "../backup/backup.ts";
-import { having, judgeQuorum, standingsOf } from "../doctor/quorum.ts";
+import { having, judgeQuorum, memberStatesOf } from "../doctor/quorum.ts";
 import { goneHosts, hostsOfSettings } from "../state/logins.ts";
 import { pulumi } from "../state/pulumi.ts";
 import { step } from "./step.ts";
 
 const askMembers = (environment: string, outputs: Outputs) =>
-  standingsOf(membersOf(contextOf(environment, outputs)).map(({ name }) => [name, hostNamed(outputs.hosts, name)]));
+  memberStatesOf(membersOf(contextOf(environment, outputs)).map(({ name }) => [name, hostNamed(outputs.hosts, name)]));
 
 /** A loss of the quorum that no update repairs: too many members have no data, or are on hosts of the user's that do not answer. */
 export async function quorumForUser(environment: string, outputs: Outputs): Promise<Finding | undefined> {
-  const standings = await askMembers(environment, outputs);
+  const memberStates = await askMembers(environment, outputs);
   const own = [...hostsOfSettings(environment).map(({ name }) => name), ...goneHosts(environment)];
-  const silent = own.filter((name) => typeof standings.get(name) === "object");
-  const lost = having(standings, "empty").length + silent.length;
-  return lost > failureTolerance(standings.size) ? judgeQuorum(environment, standings) : undefined;
+  const silent = own.filter((name) => typeof memberStates.get(name) === "object");
+  const lost = having(memberStates, "empty").length + silent.length;
+  return lost > failureTolerance(memberStates.size) ? judgeQuorum(environment, memberStates) : undefined;
 }
 
 /** Continues the etcd cluster from one member, after a backup. Throws a LabError if that is not needed, or the member has no data. */
 export async function survivorSteps(environment: string, outputs: Outputs, survivor: string): Promise<Finding[]> {
-  const standings = await askMembers(environment, outputs);
-  if (standings.size === 0) throw new LabError(`environment ${environment} has no etcd cluster`);
-  if (having(standings, "quorum").length > 0)
+  const memberStates = await askMembers(environment, outputs);
+  if (memberStates.size === 0) throw new LabError(`environment ${environment} has no etcd cluster`);
+  if (having(memberStates, "quorum").length > 0)
     throw new LabError(`etcd has a quorum, so its other members can join it: npm start -- ${environment}`);
-  const kept = having(standings, "data");
+  const kept = having(memberStates, "data");
   if (!kept.includes(survivor)) {
     const choice = kept.length > 0 ? `one of ${kept.join(", ")}` : "and none answers";
     throw new LabError(`--from: expected a member that has its data, ${choice}; got ${JSON.stringify(survivor)}`);

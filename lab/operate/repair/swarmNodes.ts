@@ -7,7 +7,7 @@ import { swarmMembership } from "../../hosts/swarmMembership.ts";
 import { slowest } from "../../verify/checks/probe.ts";
 import { identityOf } from "../../verify/declared/ours.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
-import { type Context, contextOf, environmentHost } from "../../verify/findings/context.ts";
+import { contextOf, type EnvironmentContext, environmentHost } from "../../verify/findings/context.ts";
 import { goneHosts } from "../state/logins.ts";
 
 /**
@@ -111,21 +111,25 @@ async function isLeaderless(ask: () => Promise<unknown>, slowness: number): Prom
   return false;
 }
 
-const here = ({ here }: Context) => here.session.containers().catch(() => undefined);
+const here = ({ here }: EnvironmentContext) => here.session.containers().catch(() => undefined);
 
 /** The container of a practice node. */
-function containerOf({ outputs }: Context, name: string): string | undefined {
+function containerOf({ outputs }: EnvironmentContext, name: string): string | undefined {
   const within = outputs.topology.nodes.find(({ id }) => id === hostId(name))?.in;
   return within === undefined ? undefined : parseNodeId(within).name;
 }
 
-function isOff(context: Context, name: string, all: ReadonlyMap<string, { readonly running: boolean }>): boolean {
+function isOff(
+  context: EnvironmentContext,
+  name: string,
+  all: ReadonlyMap<string, { readonly running: boolean }>,
+): boolean {
   const container = containerOf(context, name);
   return container !== undefined && !all.get(container)?.running;
 }
 
 async function foundOn(
-  context: Context,
+  context: EnvironmentContext,
   name: string,
   nodes: readonly Pick<SwarmNode, "id">[] | undefined,
 ): Promise<FoundNode> {
@@ -142,7 +146,7 @@ async function foundOn(
 }
 
 /** Whether a practice node was removed with its volume, on which the data of its engine was. */
-async function isRemoved(context: Context, name: string): Promise<boolean> {
+async function isRemoved(context: EnvironmentContext, name: string): Promise<boolean> {
   if (containerOf(context, name) === undefined) return false;
   const volumes = await context.here.session.runOrUndefined(["docker", "volume", "ls", "--quiet"]);
   const own = objectName(identityOf(context.environment), `${name}-docker`);

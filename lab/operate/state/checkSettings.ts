@@ -1,7 +1,7 @@
 import { RunError } from "@pulumi/pulumi/errors.js";
 import { parseConfig } from "../../../stacks/settings/config.ts";
 import { fitToState } from "../../../stacks/settings/fitToState.ts";
-import type { Existing } from "../../../stacks/settings/lastOutputs.ts";
+import type { ExistingResource } from "../../../stacks/settings/lastOutputs.ts";
 import { withPreset } from "../../../stacks/settings/presets.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 import { type Finding, problem } from "../../hosts/finding.ts";
@@ -20,7 +20,7 @@ export function checkSettings(environment: string, raw: Readonly<Record<string, 
 }
 
 /** Checks that the running environment can be changed to these settings. */
-export const checkAgainstState = (config: Config, state: readonly Existing[]): Checked =>
+export const checkAgainstState = (config: Config, state: readonly ExistingResource[]): Checked =>
   refusalAsFinding(() => fitToState(config, state));
 
 function refusalAsFinding(validate: () => Config): Checked {

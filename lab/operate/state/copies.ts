@@ -12,13 +12,13 @@ import {
 } from "../../../toolchain/fileBackend.ts";
 
 /** Condition of a stack's state in a file backend. */
-export type State =
+export type StateFileCondition =
   | { readonly kind: "good" }
   | { readonly kind: "missing" }
   | { readonly kind: "damaged"; readonly reason: string };
 
 /** A state that has made nothing counts as missing: it may have been begun after a loss. Throws if the system does not let it be read. */
-export function lookAtState(backend: string, stack: string): State {
+export function lookAtState(backend: string, stack: string): StateFileCondition {
   const file = stateFile(backend, stack);
   if (!isThere(file)) {
     // With PULUMI_DIY_BACKEND_COMPRESSION the state is in a file that only Pulumi reads.

@@ -26,7 +26,7 @@ export const isMisplaced = ({ id }: Finding): boolean =>
   id !== "no-engine" && [...Object.values(REFUSALS), "renamed", "other-state"].includes(id);
 
 /** What is checked: before an `up` also whether the stack was renamed. */
-export type Question = "check" | "same_engine";
+export type IdentityCheck = "check" | "same_engine";
 
 /**
  * Returns the resource that records the engine of an environment (see EngineIdentity); none if nothing is on an engine.
@@ -38,7 +38,7 @@ export const engineRecord = (resources: readonly Resource[]): Resource | undefin
 export async function engineProblem(
   environment: string,
   resources: readonly Resource[],
-  question: Question = "same_engine",
+  question: IdentityCheck = "same_engine",
   env: NodeJS.ProcessEnv = {},
 ): Promise<Finding | undefined> {
   if (question === "check" && !resources.some(isMade)) {

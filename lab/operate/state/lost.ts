@@ -1,11 +1,11 @@
 import { backendFolder, CHECKOUT_BACKEND, CHECKOUT_URL, type Checkpoint } from "../../../toolchain/fileBackend.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { sh } from "../../hosts/shell.ts";
-import { goodCopies, idsIn, lookAtState, type State } from "./copies.ts";
+import { goodCopies, idsIn, lookAtState, type StateFileCondition } from "./copies.ts";
 import { labelledObjects } from "./labelled.ts";
 
 /** A lost state: why, and the copy that replaces it. */
-export interface Lost {
+export interface LostState {
   readonly copy: Checkpoint;
   readonly why: string;
 }
@@ -22,7 +22,7 @@ export function refuseDamaged(environment: string, backendUrl = process.env.PULU
 }
 
 /** Returns the copy that replaces a lost state; undefined if the state is good, or nothing needs one. */
-export async function lostState(backend: string, environment: string): Promise<Lost | undefined> {
+export async function lostState(backend: string, environment: string): Promise<LostState | undefined> {
   const state = lookAtState(backend, environment);
   if (state.kind === "good") return undefined;
   const { ids: there, unseen } = await labelledObjects(environment);
@@ -55,7 +55,11 @@ export async function lostState(backend: string, environment: string): Promise<L
  * Returns the copy that replaces a state: the newest with resources. Exception: if the first run ever, or the first
  * after a destroy, has damaged the state, the empty copy from before that run, which created everything that exists.
  */
-export function copyFor(state: State, copies: readonly Checkpoint[], there: readonly string[]): Checkpoint | undefined {
+export function copyFor(
+  state: StateFileCondition,
+  copies: readonly Checkpoint[],
+  there: readonly string[],
+): Checkpoint | undefined {
   const [newest] = copies;
   const full = copies.find(({ resources }) => resources > 0);
   if (state.kind === "damaged" && newest?.resources === 0 && !(full && knows(full, there))) return newest;
@@ -85,7 +89,11 @@ function knows(copy: Checkpoint, there: readonly string[]): boolean {
   return there.some((id) => known.has(id));
 }
 
-export const stateProblem = (environment: string, state: Exclude<State, { kind: "good" }>, objects: number): string =>
+export const stateProblem = (
+  environment: string,
+  state: Exclude<StateFileCondition, { kind: "good" }>,
+  objects: number,
+): string =>
   state.kind === "damaged"
     ? `the state of environment ${environment} is damaged: ${state.reason}`
     : `environment ${environment} has no state here, but ${objects} containers and networks carry its labels`;

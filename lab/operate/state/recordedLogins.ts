@@ -19,10 +19,10 @@ interface Recorded {
 }
 
 /** Which logins a command uses. Scripts keep theirs for a refresh, so that the next update runs them again: the host may be new. */
-export type Use = "refresh" | "destroy";
+export type LoginPurpose = "refresh" | "destroy";
 
 /** Writes the logins of the settings into the state of a stack, where they differ. */
-export async function adoptLogins(stack: string, use: Use): Promise<void> {
+export async function adoptLogins(stack: string, use: LoginPurpose): Promise<void> {
   const hosts = hostsOfSettings(stack.split("/").at(-1) ?? stack);
   if (hosts.length === 0) return;
   await editState<Recorded>(stack, "the logins in the state could not be compared with the settings", (resources) =>
@@ -30,7 +30,11 @@ export async function adoptLogins(stack: string, use: Use): Promise<void> {
   );
 }
 
-export const withLoginsOf = (hosts: readonly OwnHost[], resources: readonly Recorded[], use: Use): Recorded[] =>
+export const withLoginsOf = (
+  hosts: readonly OwnHost[],
+  resources: readonly Recorded[],
+  use: LoginPurpose,
+): Recorded[] =>
   resources.map((resource) => {
     const [name, { type, inputs, outputs }] = [nameOf(resource), resource];
     const isScript = type === "command:remote:Command" && use === "destroy";

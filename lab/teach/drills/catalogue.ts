@@ -1,12 +1,12 @@
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
 import { PORTS } from "../../../components/lib/util/ports.ts";
-import type { Context } from "../../verify/findings/context.ts";
+import type { EnvironmentContext } from "../../verify/findings/context.ts";
 import {
   addressOf,
-  type Break,
   cableDown,
   down,
   extraInterface,
+  type FaultPlanner,
   loopbackDown,
   memberStopped,
   nameAdded,
@@ -29,7 +29,7 @@ export interface Drill {
   readonly lab: string;
   /** 1: one command finds it. 2: two objects must be compared. 3: packets must be followed. */
   readonly level: 1 | 2 | 3;
-  readonly breaks: Break;
+  readonly breaks: FaultPlanner;
   readonly symptom: string;
   /** The object with the symptom, the check that fails (as for `lab verify --only`), and the id of the finding that names the cause. */
   readonly shows: { readonly at: string; readonly check: string; readonly finding: string };
@@ -37,9 +37,9 @@ export interface Drill {
   readonly teaches: string;
 }
 
-const portOf = (context: Context, base: string): number =>
+const portOf = (context: EnvironmentContext, base: string): number =>
   Number.parseInt(nodeNamed(context, base).facts.listens ?? "", 10);
-const hostAddressOf = (context: Context, base: string): string | undefined =>
+const hostAddressOf = (context: EnvironmentContext, base: string): string | undefined =>
   context.outputs.hosts[hostOf(nodeNamed(context, base).id) ?? ""]?.address;
 
 const BY_LAB: Readonly<Record<string, Readonly<Record<string, Omit<Drill, "name" | "lab">>>>> = {

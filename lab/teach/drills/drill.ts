@@ -5,27 +5,27 @@ import { LabError } from "../../hosts/errors.ts";
 import { distinct, type Finding } from "../../hosts/finding.ts";
 import { beginJournal, refuseRunning, runLocked, undoDrill } from "../../operate/state/journal.ts";
 import { select } from "../../verify/checks/select.ts";
-import { type Result, verify } from "../../verify/checks/verify.ts";
-import { type Context, environmentHost } from "../../verify/findings/context.ts";
+import { type CheckResult, verify } from "../../verify/checks/verify.ts";
+import { type EnvironmentContext, environmentHost } from "../../verify/findings/context.ts";
 import { causesOf } from "../../verify/findings/failedCheck.ts";
-import type { Change } from "./breaks.ts";
+import type { FaultScripts } from "./breaks.ts";
 import { DRILLS, type Drill } from "./catalogue.ts";
 import { nodeNamed } from "./objects.ts";
 
 const FUNCTIONS = readScript(new URL("undo.sh", import.meta.url));
 
 /** The drills for the labs of an environment. */
-export const drillsOf = ({ outputs }: Context): Drill[] =>
+export const drillsOf = ({ outputs }: EnvironmentContext): Drill[] =>
   DRILLS.filter(({ lab }) => outputs.checks.some((check) => check.lab === lab));
 
 /** The whole scripts of a drill. */
-export async function changeOf(context: Context, { breaks }: Pick<Drill, "breaks">): Promise<Change> {
+export async function changeOf(context: EnvironmentContext, { breaks }: Pick<Drill, "breaks">): Promise<FaultScripts> {
   const { on, apply, undo } = await breaks(context);
   return { on, apply: `${FUNCTIONS}\n${apply}`, undo: `${FUNCTIONS}\n${undo}` };
 }
 
 /** Breaks a healthy lab. A drill without effect is undone and refused. */
-export async function start(context: Context, drill: Drill, onOwnHosts: boolean): Promise<void> {
+export async function start(context: EnvironmentContext, drill: Drill, onOwnHosts: boolean): Promise<void> {
   const { environment } = context;
   const { name, lab, symptom, shows } = drill;
   refuseRunning(environment);
@@ -44,17 +44,17 @@ export async function start(context: Context, drill: Drill, onOwnHosts: boolean)
   }
 }
 
-function isUsersHost({ outputs }: Context, on: string | undefined): boolean {
+function isUsersHost({ outputs }: EnvironmentContext, on: string | undefined): boolean {
   const node = outputs.topology.nodes.find(({ id }) => id === hostId(on));
   return on !== undefined && node?.in === undefined && node?.facts.machine === undefined;
 }
 
 /** The failed checks among those of a lab, or with an id. */
-export const failing = async ({ outputs }: Context, which: string): Promise<Result[]> =>
+export const failing = async ({ outputs }: EnvironmentContext, which: string): Promise<CheckResult[]> =>
   (await verify({ ...outputs, checks: select(outputs.checks, [which]) })).filter(({ passed }) => !passed);
 
 /** What is wrong behind a drill's symptom. */
-export async function causes(context: Context, { shows }: Drill): Promise<Finding[]> {
+export async function causes(context: EnvironmentContext, { shows }: Drill): Promise<Finding[]> {
   const found = await Promise.all(
     select(context.outputs.checks, [shows.check]).map((check) => causesOf(context, check)),
   );

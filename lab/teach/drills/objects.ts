@@ -7,11 +7,11 @@ import { observe } from "../../hosts/observe.ts";
 import { netnsExecOfOverlay } from "../../hosts/overlayFacts.ts";
 import { networkOf, running } from "../../hosts/required.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
-import { environmentOf, type Marked, markOf } from "../../verify/declared/ours.ts";
-import { type Context, environmentHost, namesOf } from "../../verify/findings/context.ts";
+import { environmentOf, markOf, type OwnerMarks } from "../../verify/declared/ours.ts";
+import { type EnvironmentContext, environmentHost, namesOf } from "../../verify/findings/context.ts";
 
 /** A container, namespace or network that carries the environment's mark, as it is now. */
-export interface Owned {
+export interface OwnedObject {
   readonly host: ObservedHost;
   readonly name: string;
   /** The command that enters its network namespace; empty for a bridge. */
@@ -27,23 +27,23 @@ export interface Owned {
 }
 
 /** The node of an object, by its name in the tutorial. */
-export function nodeNamed(context: Context, base: string): TopologyNode {
+export function nodeNamed(context: EnvironmentContext, base: string): TopologyNode {
   const node = context.outputs.topology.nodes.find(({ name }) => namesOf(context, base).includes(name));
   if (!node) throw new LabError(`environment ${context.environment} has no ${base}`);
   return node;
 }
 
 /** Looks up an object; throws if the environment does not own it. */
-export async function owned(context: Context, base: string): Promise<Owned> {
+export async function owned(context: EnvironmentContext, base: string): Promise<OwnedObject> {
   const { id, kind, name } = nodeNamed(context, base);
   const host = environmentHost(context, hostOf(id));
   const { session } = host;
   if (needsRoot(session)) throw new LabError("this drill needs root");
   const found = (
-    marked: Marked,
+    marked: OwnerMarks,
     device: Interface | undefined,
-    rest: Omit<Owned, "host" | "name" | "device">,
-  ): Owned => {
+    rest: Omit<OwnedObject, "host" | "name" | "device">,
+  ): OwnedObject => {
     if (environmentOf(marked) !== context.environment) {
       throw new LabError(`${name} does not belong to environment ${context.environment}, so no drill touches it`);
     }

@@ -5,14 +5,14 @@ import type { Check } from "../../../stacks/checks/kinds.ts";
 import { EVERY_ADDRESS } from "../../../stacks/settings/fields.ts";
 import type { Topology, TopologyNode } from "../../../stacks/topology/topology.ts";
 import { participantsOf } from "../../verify/checks/kinds.ts";
-import type { Named } from "../../verify/checks/participants.ts";
-import type { Result } from "../../verify/checks/verify.ts";
+import type { ParticipantFields } from "../../verify/checks/participants.ts";
+import type { CheckResult } from "../../verify/checks/verify.ts";
 import { identityOf } from "../../verify/declared/ours.ts";
 import { pathBetween } from "../../verify/topology/paths.ts";
 import { linkId, type ModelCheck } from "./model.ts";
 
 /** Check results, each with the nodes that it concerns and the links on the path between them. */
-export function withMarks(environment: string, topology: Topology, results: readonly Result[]): ModelCheck[] {
+export function withMarks(environment: string, topology: Topology, results: readonly CheckResult[]): ModelCheck[] {
   const find = finderIn(environment, topology);
   return results.map(({ check, passed, actual }) => {
     const { id, row, lab, title } = check;
@@ -23,7 +23,7 @@ export function withMarks(environment: string, topology: Topology, results: read
 
 /** Ids of the nodes that a check concerns, in the order in which packets pass them. */
 function marked(check: Check, { node, host, published, end }: ReturnType<typeof finderIn>): (string | undefined)[] {
-  const { from, to, at = from, port } = check as Named & { readonly port?: number };
+  const { from, to, at = from, port } = check as ParticipantFields & { readonly port?: number };
   if (to) {
     const source = from ?? "host";
     return [end(source), (isHost(source) ? published(to, port, hostOfSource(source)) : undefined) ?? end(to)];

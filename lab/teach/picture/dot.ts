@@ -25,10 +25,10 @@ export function drawDot(model: Model): string {
     const own = nodes.map(drawNode).reverse();
     const within = [...own, ...[...frames].reverse().flatMap(drawFrame)];
     if (!host) return within;
-    const standing = alone.has(host.id) ? [drawNode(host)] : [];
+    const memberState = alone.has(host.id) ? [drawNode(host)] : [];
     return [
       `subgraph ${quoted(`cluster ${host.id}`)} {`,
-      ...[`graph ${list(frameAttributes(host))}`, ...standing, ...within].map(indented),
+      ...[`graph ${list(frameAttributes(host))}`, ...memberState, ...within].map(indented),
       "}",
     ];
   };

@@ -12,19 +12,19 @@ import { hostFaults } from "../../verify/findings/host.ts";
 import { presenceOf } from "../../verify/findings/presence.ts";
 import type { ModelLink, ModelNode, State } from "./model.ts";
 
-export interface Seen {
+export interface LiveObservation {
   readonly state: State;
   readonly live: Readonly<Record<string, string>>;
 }
 
 /** A node, and its host if that can be inspected. */
-export interface Placed {
+export interface NodeOnHost {
   readonly node: ModelNode;
   readonly host: ObservedHost | undefined;
 }
 
-const UNKNOWN: Seen = { state: "unknown", live: {} };
-const MISSING: Seen = { state: "missing", live: {} };
+const UNKNOWN: LiveObservation = { state: "unknown", live: {} };
+const MISSING: LiveObservation = { state: "missing", live: {} };
 const stateOf = (up: boolean): State => (up ? "up" : "down");
 
 const known = (facts: Readonly<Record<string, string | undefined>>): Record<string, string> =>
@@ -32,12 +32,13 @@ const known = (facts: Readonly<Record<string, string | undefined>>): Record<stri
 
 export const canBeSeen = async (host: ObservedHost): Promise<boolean> => (await hostFaults(host)).length === 0;
 
-export const seeNode = async (placed: Placed): Promise<Seen> => (await ifSeen(observedNode(placed))) ?? UNKNOWN;
+export const seeNode = async (placed: NodeOnHost): Promise<LiveObservation> =>
+  (await ifSeen(observedNode(placed))) ?? UNKNOWN;
 
-export const seeLink = async (link: ModelLink, from: Placed, to: Placed): Promise<Seen> =>
+export const seeLink = async (link: ModelLink, from: NodeOnHost, to: NodeOnHost): Promise<LiveObservation> =>
   (await ifSeen(observedLink(link, from, to))) ?? UNKNOWN;
 
-async function observedNode({ node, host }: Placed): Promise<Seen> {
+async function observedNode({ node, host }: NodeOnHost): Promise<LiveObservation> {
   const { kind, name, facts } = node;
   if (kind === "host") {
     return { state: stateOf(host !== undefined), live: known({ route: host && (await defaultRoute(host.session)) }) };
@@ -55,18 +56,18 @@ async function observedNode({ node, host }: Placed): Promise<Seen> {
 }
 
 /** A one-off task that has succeeded is no fault, and has no links to look at. */
-async function isCompletedTask({ node, host }: Placed): Promise<boolean> {
+async function isCompletedTask({ node, host }: NodeOnHost): Promise<boolean> {
   if (!host || node.facts.oneOff === undefined) return false;
   const container = (await observe(host.session).containers()).get(node.name);
   return container !== undefined && hasCompleted(container);
 }
 
-async function containerFacts({ session }: ObservedHost, name: string): Promise<Seen["live"]> {
+async function containerFacts({ session }: ObservedHost, name: string): Promise<LiveObservation["live"]> {
   const container = (await observe(session).containers()).get(name);
   return container ? { id: container.id.slice(0, 12), status: statusOf(container) } : {};
 }
 
-async function networkFacts({ session }: ObservedHost, name: string): Promise<Seen["live"]> {
+async function networkFacts({ session }: ObservedHost, name: string): Promise<LiveObservation["live"]> {
   const seen = observe(session);
   const network = (await seen.networks()).get(name);
   if (!network) return {};
@@ -90,7 +91,7 @@ async function networkFacts({ session }: ObservedHost, name: string): Promise<Se
   });
 }
 
-async function seePort({ session }: ObservedHost, { name, facts }: ModelNode): Promise<Seen> {
+async function seePort({ session }: ObservedHost, { name, facts }: ModelNode): Promise<LiveObservation> {
   const { containers, firewall } = observe(session);
   const published = [...(await containers()).values()]
     .filter(({ running }) => running)
@@ -100,7 +101,7 @@ async function seePort({ session }: ObservedHost, { name, facts }: ModelNode): P
   return { state: stateOf(published.length > 0), live: known({ published: published.join(", "), nat }) };
 }
 
-async function observedLink(link: ModelLink, from: Placed, to: Placed): Promise<Seen> {
+async function observedLink(link: ModelLink, from: NodeOnHost, to: NodeOnHost): Promise<LiveObservation> {
   const [{ host }, { host: far }] = [from, to];
   if (!host || !far || (await isCompletedTask(from))) return UNKNOWN;
   const { kind, facts } = link;
@@ -139,7 +140,7 @@ async function insideOf({ session }: ObservedHost, container: Container): Promis
  * A container's veth pair: finds the end whose peer is a port of the bridge. An overlay's ports are in its own
  * namespace.
  */
-async function seePlug(host: ObservedHost, { facts }: ModelLink, from: string, to: string): Promise<Seen> {
+async function seePlug(host: ObservedHost, { facts }: ModelLink, from: string, to: string): Promise<LiveObservation> {
   const { containers, networks, interfaces } = observe(host.session);
   const [container, network, outside] = [
     (await containers()).get(from),
@@ -168,7 +169,12 @@ async function seePlug(host: ObservedHost, { facts }: ModelLink, from: string, t
 }
 
 /** A container's interface on its network's parent, or the parent itself. */
-async function seeOnParent(host: ObservedHost, { facts }: ModelLink, from: ModelNode, network: string): Promise<Seen> {
+async function seeOnParent(
+  host: ObservedHost,
+  { facts }: ModelLink,
+  from: ModelNode,
+  network: string,
+): Promise<LiveObservation> {
   const { containers, interfaces } = observe(host.session);
   const container = from.kind === "container" ? (await containers()).get(from.name) : undefined;
   if (from.kind === "container" && (!container || !(network in container.addresses))) return MISSING;
@@ -189,7 +195,7 @@ async function seeCable(
   { facts }: ModelLink,
   from: ModelNode,
   to: ModelNode,
-): Promise<Seen> {
+): Promise<LiveObservation> {
   const { interfaces, namespaces, inside } = observe(session);
   const there = await namespaces();
   const [own, other] = await Promise.all(
@@ -216,7 +222,7 @@ async function seeCable(
   };
 }
 
-async function seeTunnel(name: string, ...hosts: readonly ObservedHost[]): Promise<Seen> {
+async function seeTunnel(name: string, ...hosts: readonly ObservedHost[]): Promise<LiveObservation> {
   const [here, there] = await Promise.all(
     hosts.map(async ({ session }) => {
       const { networks, overlay } = observe(session);

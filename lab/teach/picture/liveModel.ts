@@ -11,7 +11,7 @@ import { contextOf } from "../../verify/findings/context.ts";
 import { unexpectedOn } from "../../verify/findings/presence.ts";
 import { undeclaredOn } from "../../verify/findings/undeclared.ts";
 import { withMarks } from "./checkMarks.ts";
-import { canBeSeen, type Placed, type Seen, seeLink, seeNode } from "./live.ts";
+import { canBeSeen, type LiveObservation, type NodeOnHost, seeLink, seeNode } from "./live.ts";
 import { linkId, type Model, type ModelCheck, offlineModel } from "./model.ts";
 
 /** The topology with its live state and the results of its checks. */
@@ -24,12 +24,12 @@ export async function liveModel(environment: string, outputs: Outputs): Promise<
   const whole = offlineModel(environment, await withUndeclared(environment, topology, own, reached));
   const answering = hosts.includes(here) ? reached : [here, ...reached];
   const places = new Map(
-    whole.nodes.map((node): [string, Placed] => {
+    whole.nodes.map((node): [string, NodeOnHost] => {
       const on = hostOf(node.id);
       return [node.id, { node, host: answering.find((host) => host.on === on) }];
     }),
   );
-  const placeOf = (id: string) => places.get(id) as Placed;
+  const placeOf = (id: string) => places.get(id) as NodeOnHost;
   const [nodes, links] = await Promise.all([
     Promise.all(whole.nodes.map(({ id }) => seeNode(placeOf(id)))),
     Promise.all(whole.links.map((link) => seeLink(link, placeOf(link.from), placeOf(link.to)))),
@@ -40,7 +40,7 @@ export async function liveModel(environment: string, outputs: Outputs): Promise<
   const ownIds = idsOf(own);
   const failures = checks.filter(({ passed }) => !passed);
   const drill = readJournal(environment);
-  const seen = <T extends { readonly id: string }>(part: T, found: Seen | undefined) => ({
+  const seen = <T extends { readonly id: string }>(part: T, found: LiveObservation | undefined) => ({
     ...part,
     ...found,
     ...(drill?.node === part.id && { live: { ...found?.live, symptom: drill.symptom } }),

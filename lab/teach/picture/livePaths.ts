@@ -1,34 +1,39 @@
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
 import { ifSeen } from "../../hosts/probeError.ts";
-import type { Atlas } from "../../network/trace/atlas.ts";
-import { type End, endAt, isAstray, traceBetween } from "../../network/trace/ends.ts";
+import { endAt, isAstray, type PathEndpoint, traceBetween } from "../../network/trace/ends.ts";
 import { certainDrop } from "../../network/trace/firewall.ts";
+import type { NamespaceGraph } from "../../network/trace/namespaceGraph.ts";
 import { objectOf } from "../../network/trace/objects.ts";
 import { endingOf, nameOf } from "../../network/trace/path.ts";
-import type { Context } from "../../verify/findings/context.ts";
-import { environmentAtlas } from "../../verify/findings/inventory.ts";
+import type { EnvironmentContext } from "../../verify/findings/context.ts";
+import { environmentNamespaceGraph } from "../../verify/findings/inventory.ts";
 import type { LivePath, LivePaths, Model } from "./model.ts";
 
 /** The kernels' paths between the hosts, containers and namespaces of a picture, as `lab explain` traces them. Sends nothing. */
-export async function livePaths(context: Context, { nodes }: Model): Promise<LivePaths> {
-  const atlas = environmentAtlas(context);
+export async function livePaths(context: EnvironmentContext, { nodes }: Model): Promise<LivePaths> {
+  const graph = environmentNamespaceGraph(context);
   const isUp = (on: string | undefined) =>
     nodes.some(({ id, kind, state }) => kind === "host" && hostOf(id) === on && state === "up");
   const wanted = nodes.filter(({ id, kind }) => ["host", "container", "namespace"].includes(kind) && isUp(hostOf(id)));
-  const found = await Promise.all(wanted.map(({ id }) => ifSeen(endAt(atlas, id))));
+  const found = await Promise.all(wanted.map(({ id }) => ifSeen(endAt(graph, id))));
   const ends = found.flatMap((end) => (end?.netns.inode === undefined ? [] : end));
   const drawn = new Set(nodes.map(({ id }) => id));
   const pairs = ends.flatMap((from) =>
     ends.map(async (to) => {
-      const path = from.netns === to.netns ? undefined : await ifSeen(pathOf(atlas, from, to, drawn));
+      const path = from.netns === to.netns ? undefined : await ifSeen(pathOf(graph, from, to, drawn));
       return path ? [[`${from.id} ${to.id}`, path] as const] : [];
     }),
   );
   return Object.fromEntries((await Promise.all(pairs)).flat());
 }
 
-async function pathOf(atlas: Atlas, from: End, to: End, drawn: ReadonlySet<string>): Promise<LivePath> {
-  const path = await traceBetween(atlas, from, to);
+async function pathOf(
+  graph: NamespaceGraph,
+  from: PathEndpoint,
+  to: PathEndpoint,
+  drawn: ReadonlySet<string>,
+): Promise<LivePath> {
+  const path = await traceBetween(graph, from, to);
   if (!path) return { steps: [], blocked: `${to.name} has no address` };
   const drop = await certainDrop(path);
   const down = path.hops.find(({ device }) => device.state === "down");
@@ -36,7 +41,7 @@ async function pathOf(atlas: Atlas, from: End, to: End, drawn: ReadonlySet<strin
   const steps: { to: string; by: string }[] = [];
   let entries: string[] = [];
   for (const hop of path.hops.slice(0, cut < 0 ? undefined : cut + 1).filter(({ isTunnelled }) => !isTunnelled)) {
-    const id = await objectOf(atlas, hop, path.hops);
+    const id = await objectOf(graph, hop, path.hops);
     entries.push([hop.device.name, ...hop.entries].join("; "));
     if (!drawn.has(id) || id === (steps.at(-1)?.to ?? from.id)) continue;
     steps.push({ to: id, by: entries.join(" → ") });

@@ -29,9 +29,9 @@ export function drawMermaid(model: Model): string {
   const drawFrame = ({ host, nodes, frames }: Frame): string[] => {
     const within = [...nodes.map(drawNode), ...frames.flatMap(drawFrame)];
     if (!host) return within;
-    const standing = alone.has(host.id) ? [drawNode(host)] : [];
+    const memberState = alone.has(host.id) ? [drawNode(host)] : [];
     const head = `subgraph ${nameOf(host.id)}f["${escaped(host.name)}"]`;
-    return [head, ...[...standing, ...within].map((line) => `  ${line}`), "end"];
+    return [head, ...[...memberState, ...within].map((line) => `  ${line}`), "end"];
   };
   const drawLink = (link: ModelLink) => {
     const [words, { mermaid }] = [alongLink(link), linkLook(link.kind)];

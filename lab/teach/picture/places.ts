@@ -9,7 +9,7 @@ export interface Frame {
 }
 
 /** Layout of the picture. */
-export interface Places {
+export interface PictureLayout {
   readonly paper: Frame;
   /** Id of the node at which a link to this node ends: a host is a frame, so a node in it represents it. */
   readonly endOf: (id: string) => string;
@@ -21,7 +21,7 @@ export interface Places {
  * Finds a place for every node. A practice node, which is a host in a container, is one frame, represented by that
  * container. Other hosts are represented by the engine's network `host`.
  */
-export function placesOf({ nodes, links }: Model): Places {
+export function placesOf({ nodes, links }: Model): PictureLayout {
   const byId = new Map(nodes.map((node) => [node.id, node]));
   const inside = new Map(nodes.flatMap((node) => (isHostIn(node, byId) ? [[node.in, node.id] as const] : [])));
   const frameOf = ({ id, kind, in: within }: ModelNode): string | undefined => {

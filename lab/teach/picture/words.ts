@@ -3,12 +3,12 @@ import { INTERFACE_LINKS } from "../../../stacks/topology/parts.ts";
 import { linkLook } from "./looks.ts";
 import { factOf, type Model, type ModelLink, type ModelNode } from "./model.ts";
 
-export interface Words {
+export interface NodeLabel {
   readonly name: string;
   readonly lines: readonly string[];
 }
 
-export function wordsOf(node: ModelNode, model: Model): Words {
+export function wordsOf(node: ModelNode, model: Model): NodeLabel {
   const ends = model.links.flatMap((link) => endsAt(link, node.id));
   return {
     // A member of etcd has the name of its host.

@@ -10,7 +10,7 @@ export const PAGE_SEC = 2 * PATIENCE_SEC;
 /** Marks a probe, so that the hit counter (images/web) does not count it as a visit. */
 const CHECK_HEADER = { "lab-check": "1" };
 
-export interface Visits {
+export interface PageRequests {
   readonly from: Source;
   readonly url: string;
   /**
@@ -24,7 +24,7 @@ export interface Visits {
 /** The bodies of all successful responses, one after the other; undefined if there is none. */
 export async function fetchPages(
   sessions: HostSessions,
-  { from, url, count = 1, timeoutSec }: Visits,
+  { from, url, count = 1, timeoutSec }: PageRequests,
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const urls = Array.from({ length: count }, () => url);

@@ -36,14 +36,14 @@ export async function addressOf(sessions: HostSessions, target: Target): Promise
 }
 
 /** Whether a command runs inside the container, or only in its network namespace. */
-export type By = "container" | "network";
+export type ExecMode = "container" | "network";
 
 /** What a command printed there; undefined when it failed. */
 export async function runFrom(
   sessions: HostSessions,
   source: Source,
   command: readonly string[],
-  by: By = "container",
+  by: ExecMode = "container",
 ): Promise<string | undefined> {
   const { ok, text } = await sayFrom(sessions, source, command, by);
   return ok ? text : undefined;
@@ -54,7 +54,7 @@ export async function sayFrom(
   sessions: HostSessions,
   source: Source,
   command: readonly string[],
-  by: By = "container",
+  by: ExecMode = "container",
 ): Promise<CommandOutcome> {
   const session = sessions(hostOfSource(source));
   if (isHost(source)) return session.outcome(command);

@@ -4,7 +4,7 @@ import type { ProbeResult } from "./from.ts";
 import type { Participant } from "./participants.ts";
 
 /** What `lab` does with the checks of a kind. */
-export interface Proof<C> {
+export interface CheckImplementation<C> {
   /** How a check verifies its title, in a sentence without a full stop. */
   readonly how: string;
   /** Possible causes of a failure. */
@@ -29,7 +29,7 @@ export interface Proof<C> {
 }
 
 /** Defines the probe for a kind of check. */
-export const checkKind = <K extends Check["kind"]>(kind: K, proof: Proof<CheckOf<K>>) => ({
+export const checkKind = <K extends Check["kind"]>(kind: K, proof: CheckImplementation<CheckOf<K>>) => ({
   kind,
   ...proof,
   probe: (check: CheckOf<K>, sessions: HostSessions, signal = new AbortController().signal, slowness = 1) =>

@@ -1,5 +1,5 @@
 import type { Check } from "../../../stacks/checks/kinds.ts";
-import type { Proof } from "./kind.ts";
+import type { CheckImplementation } from "./kind.ts";
 import answers from "./kinds/answers.ts";
 import attached from "./kinds/attached.ts";
 import bridged from "./kinds/bridged.ts";
@@ -68,7 +68,7 @@ export const KINDS = {
   vxlan,
 };
 
-export const kindOf = ({ kind }: Check): Proof<Check> => KINDS[kind];
+export const kindOf = ({ kind }: Check): CheckImplementation<Check> => KINDS[kind];
 
 /** The objects whose faults make a check fail. */
 export const participantsOf = (check: Check): readonly Participant[] =>

@@ -11,7 +11,7 @@ export const host = (name: string): Participant => ({ kind: "host", name, on: na
 export const container = (name: string, on?: string): Participant => ({ kind: "container", name, on });
 
 /** The fields of a check that name objects. */
-export interface Named {
+export interface ParticipantFields {
   readonly from?: Source;
   readonly to?: Target;
   readonly at?: Source;
@@ -24,7 +24,7 @@ export interface Named {
   readonly hosts?: readonly string[];
 }
 
-export function namedIn(check: Named): Participant[] {
+export function namedIn(check: ParticipantFields): Participant[] {
   const { from, to, at, on, holder = on, like, network, hosts = on === undefined ? [] : [on], ...rest } = check;
   const ends = [from, to, at].flatMap((end) => (end === undefined ? [] : endOf(end)));
   const networks = hosts.length > 0 ? hosts : [typeof from === "object" && "on" in from ? from.on : undefined];

@@ -7,13 +7,13 @@ import {
   ProbeFailure,
 } from "../../../components/reachability/connect.ts";
 import {
-  type Breach,
-  breachesOf,
-  type End,
+  type ContainerEndpoint,
   ownEndpoints,
   PROBES,
-  type Question,
+  type ReachabilityQuestion,
   routesOf,
+  type Violation,
+  violationsOf,
 } from "../../../components/reachability/expectation.ts";
 import type { Probed } from "../../../stacks/checks/fields.ts";
 import type { CheckOf } from "../../../stacks/checks/kinds.ts";
@@ -29,7 +29,7 @@ type ReachCheck = CheckOf<"reach">;
 
 export interface Verdict {
   /** Empty if the expectation holds. */
-  readonly breaches: readonly Breach[];
+  readonly breaches: readonly Violation[];
   /** The sender's connections, each with its outcome. */
   readonly tried: string;
 }
@@ -69,7 +69,7 @@ async function probeService(check: ReachCheck, to: Probed, sessions: HostSession
     connect(from.on, `container:${sender.container.id}`, PROBES.sender, endpoints),
   ]);
   const printed = outputs.join("\n");
-  const breaches = breachesOf(question, expect, printed);
+  const breaches = violationsOf(question, expect, printed);
   return {
     breaches: breaches.length > 0 ? breaches : byName.flatMap((endpoint) => unreached(from, endpoint, printed)),
     tried: outcomesOf(endpoints, printed) || "the target has no address that is valid on the sender's host",
@@ -104,7 +104,7 @@ async function probeOutside(
   };
 }
 
-function unreached({ container }: Probed, endpoint: Endpoint, printed: string): Breach[] {
+function unreached({ container }: Probed, endpoint: Endpoint, printed: string): Violation[] {
   const outcome = outcomeIn(printed, PROBES.sender, endpoint);
   if (outcome === "open") return [];
   const reason = outcome === "unknown" ? "the name does not resolve" : `the port is ${outcome}`;
@@ -126,7 +126,7 @@ async function joined(sessions: HostSessions, { container, on, owner }: Probed):
   return { container: await running(session, container), owner: await running(session, owner?.container ?? container) };
 }
 
-const endOf = ({ container, owner }: Joined): End => ({
+const endOf = ({ container, owner }: Joined): ContainerEndpoint => ({
   name: container.name,
   addresses: Object.fromEntries(Object.entries(owner.addresses).filter(([, address]) => address !== "")),
   published: publishedPorts(owner),
@@ -138,7 +138,7 @@ async function questionOf(
   sender: Joined,
   target: Joined,
   sessions: HostSessions,
-): Promise<Question> {
+): Promise<ReachabilityQuestion> {
   const ends = { from: endOf(sender), to: endOf(target), port };
   const targetNetworks = Object.keys(ends.to.addresses);
   if (targetNetworks.length === 0) throw new ProbeError(`the container ${to.container} has no address`);
@@ -153,7 +153,7 @@ async function questionOf(
 }
 
 /** The addresses at which a container reaches its host. From an overlay, that is the address on the bridge that leads outside. */
-async function bridgeGateways(session: HostSession, { addresses }: End): Promise<string[]> {
+async function bridgeGateways(session: HostSession, { addresses }: ContainerEndpoint): Promise<string[]> {
   const all = await session.networks();
   const own = Object.keys(addresses).flatMap((name) => all.get(name) ?? []);
   const leadsOutside = own.some(({ driver, internal }) => driver === "overlay" && !internal);

@@ -11,7 +11,7 @@ import type { ProbeResult } from "./from.ts";
 import { kindOf, participantsOf } from "./kinds.ts";
 import { probe, slowest, timeLimit } from "./probe.ts";
 
-export interface Result extends ProbeResult {
+export interface CheckResult extends ProbeResult {
   readonly check: Check;
   readonly ms: number;
 }
@@ -24,7 +24,7 @@ export interface Environment {
 /** Notified when each check starts and ends. */
 export interface Observer {
   readonly begins: (check: Check) => void;
-  readonly ends: (result: Result) => void;
+  readonly ends: (result: CheckResult) => void;
 }
 
 export interface VerifyOptions {
@@ -46,13 +46,13 @@ const atOnce = (hosts: Environment["hosts"]): number =>
   Math.max(AT_ONCE.least, Math.floor(AT_ONCE.most / slowest(hosts)));
 
 /** Runs the checks in parallel. Those that must run alone come last, one at a time per kind. */
-export async function verify({ checks, hosts }: Environment, options: VerifyOptions = {}): Promise<Result[]> {
+export async function verify({ checks, hosts }: Environment, options: VerifyOptions = {}): Promise<CheckResult[]> {
   if (checks.some(needsLocalEngine) && !(await engineAnswers())) {
     throw new LabError("no Docker engine answers, so nothing can be verified");
   }
   const looked = await lookAt({ checks, hosts });
   const limitSec = timeLimit(hosts, options.timeoutSec);
-  const prove = async (check: Check): Promise<Result> => {
+  const prove = async (check: Check): Promise<CheckResult> => {
     options.observer?.begins(check);
     const began = performance.now();
     const finding = await probe(check, looked, limitSec);

@@ -5,7 +5,7 @@ import { PROJECT_NAME } from "../../../toolchain/environment.ts";
 export const markOf = (environment: string): string => ownerOf(identityOf(environment));
 
 /** Identifies an object's owner: the labels of a Docker object, the mark of anything else. */
-export interface Marked {
+export interface OwnerMarks {
   readonly labels?: Readonly<Record<string, string>>;
   readonly mark?: string;
 }
@@ -14,7 +14,7 @@ export interface Marked {
 const STACK = /^[\w.-]{1,100}$/;
 
 /** The environment of this project that an object claims to belong to; undefined for everything that is not certainly ours. */
-export function environmentOf({ labels, mark }: Marked): string | undefined {
+export function environmentOf({ labels, mark }: OwnerMarks): string | undefined {
   const [project, stack = "", ...more] = labels
     ? [labels["dockernet.project"], labels["dockernet.stack"]]
     : (mark?.split("/") ?? []);

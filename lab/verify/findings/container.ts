@@ -5,18 +5,18 @@ import { observe } from "../../hosts/observe.ts";
 import { operands, sh } from "../../hosts/shell.ts";
 import { cableFaults } from "../../network/faults/cable.ts";
 import { pausedFaults, stoppedFault } from "../../network/faults/containerState.ts";
-import { type Context, type EnvironmentHost, upAgain } from "./context.ts";
-import { type Expected, expectedOf } from "./expected.ts";
+import { type EnvironmentContext, type EnvironmentHost, upAgain } from "./context.ts";
+import { type ExpectedContainer, expectedOf } from "./expected.ts";
 import { foreignObject } from "./foreign.ts";
 import { hostsFileFaults } from "./hostsFile.ts";
 import { isTask } from "./swarm.ts";
 import { judged } from "./unseen.ts";
 
 /** What is wrong with a container of an environment, the likeliest cause first. */
-export const containerFaults = (context: Context, host: EnvironmentHost, name: string): Promise<Finding[]> =>
+export const containerFaults = (context: EnvironmentContext, host: EnvironmentHost, name: string): Promise<Finding[]> =>
   judged(host, faultsOf(context, host, name));
 
-async function faultsOf(context: Context, host: EnvironmentHost, name: string): Promise<Finding[]> {
+async function faultsOf(context: EnvironmentContext, host: EnvironmentHost, name: string): Promise<Finding[]> {
   const expected = expectedOf(context.outputs.topology, name, host.on);
   const container = (await observe(host.session).containers()).get(name);
   // The managers know why: they start another container for a task, and never the same one again.
@@ -41,7 +41,7 @@ async function faultsOf(context: Context, host: EnvironmentHost, name: string): 
   ]);
 }
 
-const ownerFaults = (context: Context, container: Container): Finding[] =>
+const ownerFaults = (context: EnvironmentContext, container: Container): Finding[] =>
   foreignObject(context.environment, "container", container).map((each) => ({
     ...each,
     fix: [each.fix, upAgain(context)].join(" && "),
@@ -49,21 +49,27 @@ const ownerFaults = (context: Context, container: Container): Finding[] =>
   }));
 
 /** The engine does not list the gateway bridge among an overlay container's networks. */
-const wantedNetworks = ({ networks }: Pick<Expected, "networks">): string[] =>
+const wantedNetworks = ({ networks }: Pick<ExpectedContainer, "networks">): string[] =>
   networks.filter((network) => network !== GWBRIDGE);
 
 /** The networks on which a container should be and is not. */
-const missingNetworks = ({ addresses }: Pick<Container, "addresses">, expected: Pick<Expected, "networks">): string[] =>
-  wantedNetworks(expected).filter((network) => !(network in addresses));
+const missingNetworks = (
+  { addresses }: Pick<Container, "addresses">,
+  expected: Pick<ExpectedContainer, "networks">,
+): string[] => wantedNetworks(expected).filter((network) => !(network in addresses));
 
 /** The same by its name; none unless it runs. */
-export async function lostNetworks({ outputs }: Context, host: EnvironmentHost, name: string): Promise<string[]> {
+export async function lostNetworks(
+  { outputs }: EnvironmentContext,
+  host: EnvironmentHost,
+  name: string,
+): Promise<string[]> {
   const expected = expectedOf(outputs.topology, name, host.on);
   const container = (await observe(host.session).containers()).get(name);
   return container?.running && expected ? missingNetworks(container, expected) : [];
 }
 
-function networkFaults(context: Context, container: Container, expected: Expected): Finding[] {
+function networkFaults(context: EnvironmentContext, container: Container, expected: ExpectedContainer): Finding[] {
   const { name, addresses, details } = container;
   const wanted = wantedNetworks(expected);
   const found = Object.keys(addresses);
@@ -84,7 +90,7 @@ function networkFaults(context: Context, container: Container, expected: Expecte
   });
 }
 
-function publishFaults({ name, published }: Container, expected: Expected): Finding[] {
+function publishFaults({ name, published }: Container, expected: ExpectedContainer): Finding[] {
   const lab = expected.published.length === 0 ? "none" : expected.published.join(", ");
   const isChosenByEngine = (port: string) => expected.anyPorts.some((inside) => port.endsWith(`->${inside}`));
   const extra = published.filter((each) => !expected.published.includes(each) && !isChosenByEngine(each));
@@ -98,7 +104,7 @@ function publishFaults({ name, published }: Container, expected: Expected): Find
 }
 
 /** Reports names that a DNS check expects and the container lacks. */
-function nameFaults({ outputs }: Context, { name, addresses, details }: Container): Finding[] {
+function nameFaults({ outputs }: EnvironmentContext, { name, addresses, details }: Container): Finding[] {
   const known = [name, ...Object.values(details.aliases).flat()];
   const asked = outputs.checks.flatMap((check) => {
     if (check.kind !== "dns" || check.expect === "unknown" || check.expect.container !== name) return [];
@@ -113,7 +119,7 @@ function nameFaults({ outputs }: Context, { name, addresses, details }: Containe
   });
 }
 
-function environmentFaults(context: Context, { name, details }: Container): Finding[] {
+function environmentFaults(context: EnvironmentContext, { name, details }: Container): Finding[] {
   return context.outputs.checks.flatMap((check) => {
     if (check.kind !== "environment" || check.container !== name) return [];
     const found = details.env.find((each) => each.startsWith(`${check.variable}=`));

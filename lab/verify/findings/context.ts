@@ -17,7 +17,7 @@ export interface EnvironmentHost extends ObservedHost {
 }
 
 /** An environment as recorded in its state, and the hosts that can be inspected. */
-export interface Context extends Omit<Inventory, "declarations"> {
+export interface EnvironmentContext extends Omit<Inventory, "declarations"> {
   readonly environment: string;
   readonly outputs: Outputs;
   readonly here: EnvironmentHost;
@@ -25,7 +25,7 @@ export interface Context extends Omit<Inventory, "declarations"> {
   readonly hosts: readonly EnvironmentHost[];
 }
 
-export function contextOf(environment: string, outputs: Outputs): Context {
+export function contextOf(environment: string, outputs: Outputs): EnvironmentContext {
   const all = hostSessions(outputs.hosts);
   const here = { name: "this host", on: undefined, session: all(undefined) };
   const machines = machineNames(outputs.topology);
@@ -55,12 +55,14 @@ export function contextOf(environment: string, outputs: Outputs): Context {
 }
 
 /** Returns the host of that name; this host if there is none. */
-export const environmentHost = (context: Context, on: string | undefined): EnvironmentHost => hostIn(context, on);
+export const environmentHost = (context: EnvironmentContext, on: string | undefined): EnvironmentHost =>
+  hostIn(context, on);
 
 /** The names that an object named by the user may have. The environment's own is first: `practice` may have the bare one. */
-export const namesOf = ({ environment }: Context, base: string): string[] => [
+export const namesOf = ({ environment }: EnvironmentContext, base: string): string[] => [
   ...new Set([objectName(identityOf(environment), base), base]),
 ];
 
 /** Returns the command that makes Pulumi restore everything to what the program declares. */
-export const upAgain = ({ environment }: Context): Shell => placed(sh`npx pulumi up -s ${environment} --refresh`);
+export const upAgain = ({ environment }: EnvironmentContext): Shell =>
+  placed(sh`npx pulumi up -s ${environment} --refresh`);

@@ -4,7 +4,7 @@ import type { Topology, TopologyLink } from "../../../stacks/topology/topology.t
 import type { ExpectedInterfaces } from "../../network/faults/cable.ts";
 
 /** A container as recorded in the state. */
-export interface Expected extends ExpectedInterfaces {
+export interface ExpectedContainer extends ExpectedInterfaces {
   readonly lab: string | undefined;
   /** Its networks, that of eth0 first. */
   readonly networks: readonly string[];
@@ -21,7 +21,11 @@ export interface Expected extends ExpectedInterfaces {
 const CONNECTIONS: readonly TopologyLink["kind"][] = INTERFACE_LINKS;
 
 /** Returns a container as recorded in the state; undefined if it is not recorded. */
-export function expectedOf({ nodes, links }: Topology, name: string, on: string | undefined): Expected | undefined {
+export function expectedOf(
+  { nodes, links }: Topology,
+  name: string,
+  on: string | undefined,
+): ExpectedContainer | undefined {
   const id = nodeId("container", name, on);
   const node = nodes.find((each) => each.id === id);
   if (!node) return undefined;

@@ -8,11 +8,11 @@ import type { Diagnosis } from "../../network/diagnosis/reach.ts";
 import { participantsOf } from "../checks/kinds.ts";
 import { probeReach } from "../checks/reachProbe.ts";
 import { settingsThatSpoil } from "../declared/labNeeds.ts";
-import { type Context, environmentHost } from "./context.ts";
+import { type EnvironmentContext, environmentHost } from "./context.ts";
 import { expectedOf } from "./expected.ts";
 import { foreignInterfaces } from "./foreign.ts";
 import { gossipFaults, memberFaults, storedFaults, withoutWaitingEngines } from "./host.ts";
-import { type Named, objectFaults } from "./object.ts";
+import { type ObjectRef, objectFaults } from "./object.ts";
 import { hostPortFaults, listenerFaults } from "./packet.ts";
 import { portFaults } from "./port.ts";
 import { serviceFaults, swarmNodeFaults } from "./swarm.ts";
@@ -32,7 +32,7 @@ const SYMPTOMS = [
 
 /** Faults that make a check fail: those of its packets and its objects, and else those of the rest of its lab. */
 export async function causesOf(
-  context: Context,
+  context: EnvironmentContext,
   check: Check,
   probed: Promise<Diagnosis> = diagnoseCheck(context, check),
 ): Promise<Finding[]> {
@@ -59,14 +59,14 @@ export async function causesOf(
   return distinct([...rest.flat(), ...faults]);
 }
 
-const objectsOf = ({ outputs: { topology } }: Context, lab: string): Named[] =>
+const objectsOf = ({ outputs: { topology } }: EnvironmentContext, lab: string): ObjectRef[] =>
   topology.nodes
     .filter((node) => node.lab === lab && node.in !== undefined)
     .filter(({ kind }) => ["container", "namespace", "network"].includes(kind))
     .map(({ kind, name, id }) => ({ kind, name, on: hostOf(id) }));
 
 /** Faults that belong to none of the objects: of a port, or known to a cluster alone. */
-async function betweenFaults(context: Context, check: Check): Promise<Finding[]> {
+async function betweenFaults(context: EnvironmentContext, check: Check): Promise<Finding[]> {
   switch (check.kind) {
     case "http":
     case "counts":
@@ -101,7 +101,7 @@ async function betweenFaults(context: Context, check: Check): Promise<Finding[]>
 }
 
 /** Why a connection is not blocked. A network that was connected by hand is left to the findings of its container, which have the fix. */
-async function leaks(context: Context, check: CheckOf<"reach">): Promise<Finding[]> {
+async function leaks(context: EnvironmentContext, check: CheckOf<"reach">): Promise<Finding[]> {
   const { breaches } = await probeReach(check, (on) => environmentHost(context, on).session);
   const isDeclared = (network: string) =>
     [check.from, check.to].every((end) => {
@@ -115,7 +115,7 @@ async function leaks(context: Context, check: CheckOf<"reach">): Promise<Finding
     .map(({ id, what, fix }) => problem(id, what, fix));
 }
 
-async function extraInterface(context: Context, at: Source, name: string): Promise<Finding[]> {
+async function extraInterface(context: EnvironmentContext, at: Source, name: string): Promise<Finding[]> {
   const host = environmentHost(context, hostOfSource(at));
   const interfaces = observe(host.session).interfaces();
   return judged(

@@ -12,7 +12,7 @@ import type { Network } from "../../hosts/networks.ts";
 import { ifSeen } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { operands, sh } from "../../hosts/shell.ts";
-import type { Result } from "../checks/verify.ts";
+import type { CheckResult } from "../checks/verify.ts";
 import { environmentOf } from "../declared/ours.ts";
 import type { Outputs } from "../declared/outputs.ts";
 import { contextOf } from "./context.ts";
@@ -26,7 +26,7 @@ type Named = Pick<Container | Network, "name" | "labels">;
 export async function foreigners(
   environment: string,
   outputs: Outputs,
-  results: readonly Result[],
+  results: readonly CheckResult[],
 ): Promise<Finding[]> {
   if (results.every(({ passed }) => passed)) return [];
   const hasOwnLab = ({ on }: ObservedHost) =>
@@ -44,7 +44,7 @@ async function foreignersOn(
   { name, on, session }: ObservedHost,
   environment: string,
   outputs: Outputs,
-  results: readonly Result[],
+  results: readonly CheckResult[],
 ): Promise<Finding[]> {
   const [containers, networks] = [await session.containers(), await session.networks()];
   const ours = [...containers.values()].filter((each) => environmentOf(each) === environment);

@@ -1,7 +1,7 @@
 import { failureTolerance } from "../../../components/etcd-cluster/settings.ts";
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
 import { clusterStore, lacksEngine } from "../../hosts/engineInfo.ts";
-import { enginesOf, hindrances, restartOf } from "../../hosts/engineSettings.ts";
+import { enginesOf, gossipProblems, restartOf } from "../../hosts/engineSettings.ts";
 import { hostCertificates, judgeCertificates } from "../../hosts/etcd/certificates.ts";
 import { etcdRoom, roomProblems } from "../../hosts/etcd/room.ts";
 import { etcdHealthy, etcdStopped, etcdVersion, storedNetwork } from "../../hosts/etcd.ts";
@@ -9,7 +9,7 @@ import { type Finding, onHost, problem, skipped } from "../../hosts/finding.ts";
 import { ifSeen, ProbeError } from "../../hosts/probeError.ts";
 import { placed, runOn, type Shell, sh } from "../../hosts/shell.ts";
 import { hasStore } from "../declared/outputs.ts";
-import { type Context, type EnvironmentHost, environmentHost, upAgain } from "./context.ts";
+import { type EnvironmentContext, type EnvironmentHost, environmentHost, upAgain } from "./context.ts";
 
 /** Reports an unreachable host. */
 async function reachFaults({ session, name, machine }: EnvironmentHost): Promise<Finding[]> {
@@ -45,7 +45,7 @@ export function withoutWaitingEngines(findings: readonly Finding[]): Finding[] {
 /** What keeps engines of an environment from reaching each other, though each answers. */
 export async function gossipFaults(hosts: readonly EnvironmentHost[]): Promise<Finding[]> {
   const engines = await enginesOf(hosts.filter(({ on }) => on !== undefined));
-  const found = hindrances(engines);
+  const found = gossipProblems(engines);
   return [...engines].flatMap(([name, settings]) => {
     const { fix, caution } = restartOf(settings);
     return (found.get(name) ?? []).map((what) => problem("engine-gossip", what, { fix: runOn(name, fix), caution }));
@@ -53,7 +53,7 @@ export async function gossipFaults(hosts: readonly EnvironmentHost[]): Promise<F
 }
 
 /** What is wrong with the member of an etcd cluster on a host, and with the store of its engine. */
-export async function memberFaults(context: Context, host: EnvironmentHost): Promise<Finding[]> {
+export async function memberFaults(context: EnvironmentContext, host: EnvironmentHost): Promise<Finding[]> {
   const { session, name, on } = host;
   const members = membersOf(context);
   const own = members.find((each) => each.on === on);
@@ -106,7 +106,11 @@ export async function memberFaults(context: Context, host: EnvironmentHost): Pro
   ];
 }
 
-async function stoppedFaults(context: Context, { session, name }: EnvironmentHost, member: string): Promise<Finding[]> {
+async function stoppedFaults(
+  context: EnvironmentContext,
+  { session, name }: EnvironmentHost,
+  member: string,
+): Promise<Finding[]> {
   if (!(await etcdStopped(session))) return [];
   const unit = `dockernet-etcd-${member}`;
   const hasUnit = (await session.readOrUndefined(["systemctl", "cat", unit])) !== undefined;
@@ -140,7 +144,7 @@ const curesOf = (environment: string, host: string, withoutData: Shell): Readonl
 
 /** Checks that etcd has the overlay network that a host's engine shows. memberFaults reports an unresponsive etcd. */
 export async function storedFaults(
-  { environment }: Context,
+  { environment }: EnvironmentContext,
   { session, name }: EnvironmentHost,
   network: string,
 ): Promise<Finding[]> {
@@ -153,7 +157,7 @@ export async function storedFaults(
   return [problem("etcd-network", what, placed(sh`npx lab recover ${environment}`))];
 }
 
-export const membersOf = ({ outputs: { topology } }: Context) =>
+export const membersOf = ({ outputs: { topology } }: EnvironmentContext) =>
   topology.nodes
     .filter(({ kind }) => kind === "member")
     .map(({ id, name, facts }) => ({ name, on: hostOf(id), client: facts.client ?? "", peer: facts.peer ?? "" }));

@@ -1,23 +1,24 @@
 import { hostId } from "../../../components/lib/util/nodeId.ts";
 import type { Topology } from "../../../stacks/topology/topology.ts";
 import type { Inventory, NamespaceBehind } from "../../network/inventory.ts";
-import { type Atlas, atlasOf } from "../../network/trace/atlas.ts";
-import { type Context, environmentHost } from "./context.ts";
+import { type NamespaceGraph, namespaceGraphOf } from "../../network/trace/namespaceGraph.ts";
+import { type EnvironmentContext, environmentHost } from "./context.ts";
 import { namespaceFaults } from "./namespace.ts";
 import { networkFaults } from "./network.ts";
 
-const inventories = new WeakMap<Context, Inventory>();
+const inventories = new WeakMap<EnvironmentContext, Inventory>();
 
 /** An environment as lab/network takes it. A context has one inventory, so that each host is read once. */
-export function inventoryOf(context: Context): Inventory {
+export function inventoryOf(context: EnvironmentContext): Inventory {
   const inventory = inventories.get(context) ?? makeInventory(context);
   inventories.set(context, inventory);
   return inventory;
 }
 
-export const environmentAtlas = (context: Context): Atlas => atlasOf(inventoryOf(context));
+export const environmentNamespaceGraph = (context: EnvironmentContext): NamespaceGraph =>
+  namespaceGraphOf(inventoryOf(context));
 
-function makeInventory(context: Context): Inventory {
+function makeInventory(context: EnvironmentContext): Inventory {
   const { here, hosts, slowness, sshTo, outputs } = context;
   const hostNode = (on: string | undefined) => outputs.topology.nodes.find(({ id }) => id === hostId(on));
   return {

@@ -5,16 +5,16 @@ import { observe } from "../../hosts/observe.ts";
 import { sh } from "../../hosts/shell.ts";
 import { interfaceDown } from "../../network/faults/interfaceDown.ts";
 import { neighbourFaults } from "../../network/faults/routes.ts";
-import { type Context, type EnvironmentHost, upAgain } from "./context.ts";
+import { type EnvironmentContext, type EnvironmentHost, upAgain } from "./context.ts";
 import { type ExpectedEnd, endsOf } from "./expected.ts";
 import { judged } from "./unseen.ts";
 
 const LOOPBACK = { interface: "lo", address: "127.0.0.1/8" };
 
-export const namespaceFaults = (context: Context, host: EnvironmentHost, name: string): Promise<Finding[]> =>
+export const namespaceFaults = (context: EnvironmentContext, host: EnvironmentHost, name: string): Promise<Finding[]> =>
   judged(host, faultsOf(context, host, name));
 
-async function faultsOf(context: Context, host: EnvironmentHost, name: string): Promise<Finding[]> {
+async function faultsOf(context: EnvironmentContext, host: EnvironmentHost, name: string): Promise<Finding[]> {
   const seen = observe(host.session);
   if (!(await seen.namespaces()).includes(name)) {
     const what = `there is no network namespace ${name} on ${host.name}: it was deleted, or the host was rebooted`;

@@ -2,13 +2,13 @@ import { nodeId } from "../../../components/lib/util/nodeId.ts";
 import { type Finding, onHost, problem } from "../../hosts/finding.ts";
 import { observe } from "../../hosts/observe.ts";
 import { driverOf } from "../../network/drivers/drivers.ts";
-import { type Context, type EnvironmentHost, upAgain } from "./context.ts";
+import { type EnvironmentContext, type EnvironmentHost, upAgain } from "./context.ts";
 import { judged } from "./unseen.ts";
 
-export const networkFaults = (context: Context, host: EnvironmentHost, name: string): Promise<Finding[]> =>
+export const networkFaults = (context: EnvironmentContext, host: EnvironmentHost, name: string): Promise<Finding[]> =>
   judged(host, faultsOf(context, host, name));
 
-async function faultsOf(context: Context, host: EnvironmentHost, name: string): Promise<Finding[]> {
+async function faultsOf(context: EnvironmentContext, host: EnvironmentHost, name: string): Promise<Finding[]> {
   const network = (await observe(host.session).networks()).get(name);
   if (!network) {
     return [problem("network-missing", `there is no network ${name} on ${host.name}`, upAgain(context))];

@@ -1,19 +1,19 @@
 import type { Finding } from "../../hosts/finding.ts";
 import { containerFaults } from "./container.ts";
-import { type Context, environmentHost } from "./context.ts";
+import { type EnvironmentContext, environmentHost } from "./context.ts";
 import { hostFaults } from "./host.ts";
 import { namespaceFaults } from "./namespace.ts";
 import { networkFaults } from "./network.ts";
 
 /** An object of an environment, by its name on a host; `on` is undefined for the host that runs `lab`. */
-export interface Named {
+export interface ObjectRef {
   readonly kind: string;
   readonly name: string;
   readonly on: string | undefined;
 }
 
 /** What is wrong with a container, network or namespace, or else with its host. */
-export function objectFaults(context: Context, { kind, name, on }: Named): Promise<Finding[]> {
+export function objectFaults(context: EnvironmentContext, { kind, name, on }: ObjectRef): Promise<Finding[]> {
   const host = environmentHost(context, on);
   if (kind === "container") return containerFaults(context, host, name);
   if (kind === "network") return networkFaults(context, host, name);

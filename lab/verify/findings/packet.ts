@@ -8,7 +8,7 @@ import { hasAddress, observe } from "../../hosts/observe.ts";
 import { ifSeen, ProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { runOn, sh } from "../../hosts/shell.ts";
-import type { Context } from "./context.ts";
+import type { EnvironmentContext } from "./context.ts";
 import { judged } from "./unseen.ts";
 
 /** Returns the listeners on a port that should be closed, in the namespace of a container's processes. */
@@ -28,7 +28,7 @@ export async function listenerFaults({ session, on }: ObservedHost, name: string
 }
 
 /** What the firewalls of a lab's hosts block between them. It asks no engine, which hangs while its cluster store has no quorum. */
-export async function hostPortFaults({ outputs, hosts }: Context, lab: string): Promise<Finding[]> {
+export async function hostPortFaults({ outputs, hosts }: EnvironmentContext, lab: string): Promise<Finding[]> {
   if (!isClusterLab(lab)) return [];
   const addressOf = (on: string | undefined) =>
     outputs.topology.nodes.find(({ id }) => id === hostId(on))?.facts.address;

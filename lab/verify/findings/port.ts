@@ -5,7 +5,7 @@ import { listeners } from "../../hosts/listeners.ts";
 import { observe } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { containerFaults } from "./container.ts";
-import type { Context, EnvironmentHost } from "./context.ts";
+import type { EnvironmentContext, EnvironmentHost } from "./context.ts";
 import { hostFaults } from "./host.ts";
 import { judged } from "./unseen.ts";
 
@@ -19,7 +19,7 @@ export const behind = async ({ session }: ObservedHost, port: number) =>
   );
 
 /** The containers that the state publishes at a port of a host. */
-export const meantAt = ({ outputs: { topology } }: Context, { on }: ObservedHost, port: number) =>
+export const meantAt = ({ outputs: { topology } }: EnvironmentContext, { on }: ObservedHost, port: number) =>
   topology.links.flatMap(({ kind, from, to, facts }) => {
     const [outside, container] = [from, to].map((id) => topology.nodes.find((node) => node.id === id));
     return kind === "publish" && outside?.in === hostId(on) && container && outside.facts.port === String(port)
@@ -27,7 +27,7 @@ export const meantAt = ({ outputs: { topology } }: Context, { on }: ObservedHost
       : [];
   });
 
-export async function portFaults(context: Context, host: EnvironmentHost, port: number): Promise<Finding[]> {
+export async function portFaults(context: EnvironmentContext, host: EnvironmentHost, port: number): Promise<Finding[]> {
   const meant = meantAt(context, host, port);
   if (meant.length === 0) return [];
   const down = await hostFaults(host);

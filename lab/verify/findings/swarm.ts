@@ -13,28 +13,28 @@ import {
   swarmTasks,
 } from "../../hosts/swarm.ts";
 import { swarmMembership } from "../../hosts/swarmMembership.ts";
-import { type Context, type EnvironmentHost, environmentHost } from "./context.ts";
+import { type EnvironmentContext, type EnvironmentHost, environmentHost } from "./context.ts";
 
 /** The command that reverts manual changes to a swarm. */
-const again = ({ environment }: Context): Shell => placed(sh`npx lab recover ${environment}`);
+const again = ({ environment }: EnvironmentContext): Shell => placed(sh`npx lab recover ${environment}`);
 
 /** Whether a container of an environment is a task of a service, which its swarm replaces. */
-export const isTask = ({ outputs: { checks } }: Context, name: string): boolean =>
+export const isTask = ({ outputs: { checks } }: EnvironmentContext, name: string): boolean =>
   checks.some((check) => check.kind === "swarmService" && check.service === name);
 
 /** Returns the faults that a manager reports, or a fault if it does not answer. */
-const unlessUnanswered = (context: Context, ask: () => Promise<Finding[]>): Promise<Finding[]> =>
+const unlessUnanswered = (context: EnvironmentContext, ask: () => Promise<Finding[]>): Promise<Finding[]> =>
   ask().catch((error) => {
     if (error instanceof ProbeError) return [problem("swarm-managers", error.message, again(context))];
     throw error;
   });
 
-const allManagers = ({ outputs: { checks } }: Context): string[] => [
+const allManagers = ({ outputs: { checks } }: EnvironmentContext): string[] => [
   ...new Set(checks.flatMap((check) => (check.kind === "swarmNodes" ? managersOf(check) : []))),
 ];
 
 /** What is wrong with nodes of a swarm, as a manager sees them. */
-export async function swarmNodeFaults(context: Context, names: readonly string[]): Promise<Finding[]> {
+export async function swarmNodeFaults(context: EnvironmentContext, names: readonly string[]): Promise<Finding[]> {
   return unlessUnanswered(context, async () => {
     const sessions = (name: string | undefined) => environmentHost(context, name).session;
     const nodes = await nodesOfAny(sessions, allManagers(context));
@@ -52,7 +52,7 @@ export async function swarmNodeFaults(context: Context, names: readonly string[]
 }
 
 /** Why a node does not answer the managers, as far as its engine tells. */
-async function silentFault(context: Context, name: string): Promise<Finding> {
+async function silentFault(context: EnvironmentContext, name: string): Promise<Finding> {
   const membership = await swarmMembership(environmentHost(context, name).session);
   if (membership.kind === "left") {
     const what = `${name} is not in a swarm: its engine has left, or lost the data of the swarm`;
@@ -65,7 +65,7 @@ async function silentFault(context: Context, name: string): Promise<Finding> {
 }
 
 /** Manual changes to a node. */
-function changedFaults(context: Context, { name, role, availability, labels }: SwarmNode): Finding[] {
+function changedFaults(context: EnvironmentContext, { name, role, availability, labels }: SwarmNode): Finding[] {
   const checks = context.outputs.checks.flatMap((check) => (check.kind === "swarmNodes" ? [check] : []));
   const roles = checks.flatMap(({ expect }) => expect[name] ?? []);
   const missing = checks.flatMap((check) => missingLabels(check.labels?.[name], labels));
@@ -87,7 +87,7 @@ function changedFaults(context: Context, { name, role, availability, labels }: S
 
 /** What is wrong with a service, as a manager sees it. */
 export async function serviceFaults(
-  context: Context,
+  context: EnvironmentContext,
   { session }: EnvironmentHost,
   service: string,
   tasks: number,
@@ -116,7 +116,7 @@ export async function serviceFaults(
 }
 
 function taskFault(
-  context: Context,
+  context: EnvironmentContext,
   service: string,
   { state, problem: why }: Pick<SwarmTask, "state" | "problem">,
   on: string | undefined,

@@ -8,10 +8,10 @@ import { bypassingRules } from "../../network/diagnosis/causes/rules.ts";
 import { lookUp } from "../../network/diagnosis/lookup.ts";
 import { reachName, reachObject } from "../../network/diagnosis/questions.ts";
 import { type Diagnosis, merged, notProbed, reach } from "../../network/diagnosis/reach.ts";
-import type { Atlas } from "../../network/trace/atlas.ts";
 import { endAt, traceBetween } from "../../network/trace/ends.ts";
-import { type Context, namesOf } from "./context.ts";
-import { environmentAtlas } from "./inventory.ts";
+import type { NamespaceGraph } from "../../network/trace/namespaceGraph.ts";
+import { type EnvironmentContext, namesOf } from "./context.ts";
+import { environmentNamespaceGraph } from "./inventory.ts";
 
 // The checks of a lab say which packets must arrive, and so what to probe for a check or an object.
 
@@ -65,32 +65,32 @@ function trafficOf(check: Check): Traffic | undefined {
   }
 }
 
-async function probeTraffic(atlas: Atlas, { from: source, to, port, wants }: Traffic): Promise<Diagnosis> {
-  const from = await endAt(atlas, idOf(source));
+async function probeTraffic(graph: NamespaceGraph, { from: source, to, port, wants }: Traffic): Promise<Diagnosis> {
+  const from = await endAt(graph, idOf(source));
   if (wants === "nothing") {
-    const path = "address" in to ? undefined : await traceBetween(atlas, from, await endAt(atlas, idOf(to)));
-    return merged({ faults: path ? await bypassingRules(atlas, path) : [] });
+    const path = "address" in to ? undefined : await traceBetween(graph, from, await endAt(graph, idOf(to)));
+    return merged({ faults: path ? await bypassingRules(graph, path) : [] });
   }
-  if (!("address" in to)) return reachObject(atlas, from, await endAt(atlas, idOf(to)), { port });
+  if (!("address" in to)) return reachObject(graph, from, await endAt(graph, idOf(to)), { port });
   const { address, of } = to;
-  if (wants === "name") return lookUp(atlas, from, address);
-  if (of === undefined) return reachName(atlas, from, address, { port });
-  return reach(atlas, from.netns, {
+  if (wants === "name") return lookUp(graph, from, address);
+  if (of === undefined) return reachName(graph, from, address, { port });
+  return reach(graph, from.netns, {
     address,
     port,
-    netns: (await endAt(atlas, nodeId("namespace", of, to.on))).netns,
+    netns: (await endAt(graph, nodeId("namespace", of, to.on))).netns,
   });
 }
 
 /** Probes what a check sends. An end that is missing or out of reach has findings of its own. */
-export async function diagnoseCheck(context: Context, check: Check): Promise<Diagnosis> {
+export async function diagnoseCheck(context: EnvironmentContext, check: Check): Promise<Diagnosis> {
   const traffic = trafficOf(check);
   if (!traffic) return merged();
-  return probeTraffic(environmentAtlas(context), traffic).catch(notProbed);
+  return probeTraffic(environmentNamespaceGraph(context), traffic).catch(notProbed);
 }
 
 /** The ids of the objects that traffic concerns: its ends, and their networks and ports. */
-function concerned(context: Context, { from, to, port }: Traffic): string[] {
+function concerned(context: EnvironmentContext, { from, to, port }: Traffic): string[] {
   const { nodes, links } = context.outputs.topology;
   const isOnSender = (id: string) => isHost(from) && hostOf(id) === hostOfSource(from);
   const owners = (address: string, of: string | undefined) => [
@@ -115,7 +115,11 @@ function concerned(context: Context, { from, to, port }: Traffic): string[] {
 }
 
 /** An object's own faults, and those of the traffic that its lab expects it to take part in. */
-export async function withTrafficFaults(context: Context, id: string, own: readonly Finding[]): Promise<Finding[]> {
+export async function withTrafficFaults(
+  context: EnvironmentContext,
+  id: string,
+  own: readonly Finding[],
+): Promise<Finding[]> {
   if (own.some(({ level }) => level === "skipped")) return [...own];
   const checks = context.outputs.checks.filter((check) => {
     const traffic = trafficOf(check);

@@ -8,7 +8,7 @@ import { identityOf } from "../declared/ours.ts";
 import { expectedOf } from "./expected.ts";
 
 /** A container's place on a network that the environment does not declare. */
-export interface Undeclared {
+export interface UndeclaredAttachment {
   readonly container: string;
   readonly network: string;
   /** Empty if the container has no address there. */
@@ -21,14 +21,18 @@ export interface Undeclared {
 const INGRESS = "ingress";
 
 /** What has been connected to the environment's networks, or to its containers, on a host. */
-export async function undeclaredOn(environment: string, topology: Topology, host: ObservedHost): Promise<Undeclared[]> {
+export async function undeclaredOn(
+  environment: string,
+  topology: Topology,
+  host: ObservedHost,
+): Promise<UndeclaredAttachment[]> {
   const seen = observe(host.session);
   const [containers, networks] = await Promise.all([seen.containers(), seen.networks()]);
   const labels = stackLabels(identityOf(environment));
   const ownNetworks = labelled(networks, labels).map(({ name }) => name);
   const ownIds = new Set(ownContainers(containers, labels).map(({ id }) => id));
 
-  const found: Undeclared[] = [];
+  const found: UndeclaredAttachment[] = [];
   for (const [name, { id, running, addresses }] of containers) {
     const declared = expectedOf(topology, name, host.on)?.networks;
     const isForeign = declared === undefined && !ownIds.has(id);

@@ -1,17 +1,17 @@
 import type { Outputs } from "../declared/outputs.ts";
 import { contextOf } from "../findings/context.ts";
-import { type Inspected, inspectHost } from "./look.ts";
+import { type InspectedHost, inspectHost } from "./look.ts";
 
-export type { Inspected } from "./look.ts";
+export type { InspectedHost } from "./look.ts";
 
-export function inspect(environment: string, outputs: Outputs): Promise<Inspected[]> {
+export function inspect(environment: string, outputs: Outputs): Promise<InspectedHost[]> {
   const { here, hosts } = contextOf(environment, outputs);
   return Promise.all([...new Set([here, ...hosts])].map((host) => inspectHost(environment, outputs, host)));
 }
 
 /** Exit code: 0 as the state says, 1 not as the state says, 2 a host could not be inspected. */
 export function inspectCode(
-  found: readonly Pick<Inspected, "seen" | "missing" | "unexpected" | "undeclared">[],
+  found: readonly Pick<InspectedHost, "seen" | "missing" | "unexpected" | "undeclared">[],
 ): 0 | 1 | 2 {
   if (found.some(({ seen }) => !seen)) return 2;
   return found.some(({ missing, unexpected, undeclared }) => [...missing, ...unexpected, ...undeclared].length > 0)

@@ -16,15 +16,15 @@ import { swarmRole } from "../../hosts/swarm.ts";
 import { identityOf } from "../declared/ours.ts";
 import { isWhollyOnHosts, type Outputs } from "../declared/outputs.ts";
 import { isListed, markedNamespaces, presenceOf, unexpectedOn } from "../findings/presence.ts";
-import { type Undeclared, undeclaredOn } from "../findings/undeclared.ts";
+import { type UndeclaredAttachment, undeclaredOn } from "../findings/undeclared.ts";
 
-export interface Named {
+export interface NamedObject {
   readonly kind: string;
   readonly name: string;
 }
 
 /** One host of an environment, and the objects of the environment on it. */
-export interface Inspected {
+export interface InspectedHost {
   readonly host: string;
   readonly address: string;
   /** Whether it could be inspected; if not, only its name and address are known. */
@@ -45,11 +45,11 @@ export interface Inspected {
   readonly machines: readonly HostMachine[];
   readonly keys: readonly { readonly key: string; readonly meaning: string }[];
   /** In the state, but missing or stopped on the host. */
-  readonly missing: readonly Named[];
+  readonly missing: readonly NamedObject[];
   /** Marked as the environment's, but not in the state. */
-  readonly unexpected: readonly Named[];
+  readonly unexpected: readonly NamedObject[];
   /** Other people's containers on the environment's networks, and links of its containers that the state does not have. */
-  readonly undeclared: readonly Undeclared[];
+  readonly undeclared: readonly UndeclaredAttachment[];
 }
 
 const NOTHING = {
@@ -67,7 +67,7 @@ const NOTHING = {
 };
 
 /** An unreachable host gives `seen: false`, not an error. */
-export async function inspectHost(environment: string, outputs: Outputs, host: ObservedHost): Promise<Inspected> {
+export async function inspectHost(environment: string, outputs: Outputs, host: ObservedHost): Promise<InspectedHost> {
   const { name, on } = host;
   const known = { host: name, address: on === undefined ? "-" : (outputs.hosts[on]?.address ?? "-") };
   if (on === undefined && isWhollyOnHosts(outputs)) return { ...known, seen: true, engine: "not used", ...NOTHING };
@@ -106,7 +106,7 @@ async function objectsOn(environment: string, { topology }: Outputs, host: Obser
       return { ...network, count, ...(overlay && { overlay }) };
     }),
   );
-  const isMissing = async ({ kind, name }: Named) =>
+  const isMissing = async ({ kind, name }: NamedObject) =>
     isListed(kind) ? (await presenceOf(host, kind, name)) === "missing" : kind === "member" && member?.name !== name;
   const missing = await Promise.all(expected.map(async (each) => ((await isMissing(each)) ? [each] : [])));
   const unexpected = await unexpectedOn(environment, topology, host);
@@ -127,16 +127,16 @@ async function objectsOn(environment: string, { topology }: Outputs, host: Obser
   };
 }
 
-async function withoutEngine(environment: string, host: ObservedHost, expected: readonly Named[]) {
+async function withoutEngine(environment: string, host: ObservedHost, expected: readonly NamedObject[]) {
   const [member, namespaces] = await Promise.all([etcdMember(host.session), namespacesOf(environment, host, expected)]);
-  const isThere = ({ kind, name }: Named) =>
+  const isThere = ({ kind, name }: NamedObject) =>
     kind === "member" ? member?.name === name : kind === "namespace" && namespaces.some((each) => each.name === name);
   const missing = expected.filter((each) => (isListed(each.kind) || each.kind === "member") && !isThere(each));
   return { ...NOTHING, engine: "none", member, namespaces, missing };
 }
 
 /** The namespaces that the state has, and those with the environment's mark. */
-async function namespacesOf(environment: string, host: ObservedHost, expected: readonly Named[]) {
+async function namespacesOf(environment: string, host: ObservedHost, expected: readonly NamedObject[]) {
   const { namespaces, inside } = observe(host.session);
   const wanted = [...expected.map(({ name }) => name), ...(await markedNamespaces(environment, host))];
   const shown = async (name: string) => ({

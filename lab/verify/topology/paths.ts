@@ -6,13 +6,13 @@ import { type Adjacency, adjacencyOf, bridgeOf, type Hop, type Neighbour } from 
 export type { Hop } from "./adjacency.ts";
 
 /** A path of packets from end to end, and of the responses back. */
-export interface Open {
+export interface OpenPath {
   readonly blocked?: undefined;
   readonly hops: readonly Hop[];
 }
 
 /** A path that ends early. */
-export interface Blocked {
+export interface BlockedPath {
   /** Why, in a sentence without a full stop. */
   readonly blocked: string;
   /** The hops up to that point. */
@@ -27,7 +27,7 @@ export interface Blocked {
   readonly apart?: readonly [from: string, to: string];
 }
 
-export type Path = Open | Blocked;
+export type Path = OpenPath | BlockedPath;
 
 /**
  * Returns the path of a packet between two nodes of a topology, as Docker and the kernel are known to forward it;
@@ -123,7 +123,7 @@ interface Stage {
 }
 
 /** Returns why the packet goes no further; undefined if it does. */
-function troubleOf(adjacency: Adjacency, stage: Stage): Omit<Blocked, "hops" | "at"> | undefined {
+function troubleOf(adjacency: Adjacency, stage: Stage): Omit<BlockedPath, "hops" | "at"> | undefined {
   const { stack, target, entry, ways, way, goals } = stage;
   const dropped = (blocked: string) => ({ blocked, astray: false });
   if (ways.length === 0) return dropped(alone(stack));

@@ -9,20 +9,20 @@ import type { LabOutputs } from "../../checks/schema.ts";
 import type { Directions } from "../../environment/directions.ts";
 import type { Lab } from "../../environment/lab.ts";
 import { ProbeImageRecord } from "../../environment/probeImages.ts";
-import type { Shared } from "../../environment/shared.ts";
+import type { SharedResources } from "../../environment/shared.ts";
 import { LOCAL } from "../../settings/fields.ts";
 import { MACHINE_LABEL } from "../../settings/placement.ts";
-import type { On } from "../../topology/parts.ts";
+import type { HostName } from "../../topology/parts.ts";
 import { checksOfContainer, checksOfExpectation } from "./checks.ts";
 import { type Expectation, expectationsIn } from "./expectations.ts";
 import { type AppSettings, hostOfService, overlayName, placedNetworks } from "./networks.ts";
 import { type AppContainer, appContainers, appParts } from "./topology.ts";
 
 /** The user's Compose project. A network whose services are on several hosts is an overlay of the lab `swarm`. */
-export function buildApp(lab: Lab, settings: AppSettings, shared: Shared): LabOutputs {
+export function buildApp(lab: Lab, settings: AppSettings, shared: SharedResources): LabOutputs {
   const project = shared.application;
   if (!project) throw new Error("the Compose project has not been read");
-  const sites = new Map<On, ComposeSite>();
+  const sites = new Map<HostName, ComposeSite>();
   const placement: Placement = {
     project,
     siteOf(service) {
@@ -44,12 +44,12 @@ export function buildApp(lab: Lab, settings: AppSettings, shared: Shared): LabOu
   new ComposeProject("app", { files: settings.files, placement }, { parent: lab, dependsOn: shared.reservation });
 
   const containers = appContainers(project.model, settings, (on) => shared.siteOf(on).publishAddress);
-  const hostNamed = (on: On) => shared.hosts().filter(({ name }) => name === on);
+  const hostNamed = (on: HostName) => shared.hosts().filter(({ name }) => name === on);
   lab.record(...appParts(containers, placedNetworks(project.model, settings), hostNamed));
 
   const expectations = expectationsIn(settings.expect);
   declareProbeImages(lab, shared, expectations, containers);
-  const addressOfHost = (on: On) => hostNamed(on)[0]?.address;
+  const addressOfHost = (on: HostName) => hostNamed(on)[0]?.address;
   const checks = [
     ...containers.flatMap(checksOfContainer),
     ...expectations.flatMap((each) => checksOfExpectation(each, project.model, containers, addressOfHost)),
@@ -60,7 +60,7 @@ export function buildApp(lab: Lab, settings: AppSettings, shared: Shared): LabOu
 /** Brings the probes' image to the hosts of the services that the expectations name. */
 function declareProbeImages(
   lab: Lab,
-  shared: Shared,
+  shared: SharedResources,
   expectations: readonly Expectation[],
   containers: readonly AppContainer[],
 ): void {
@@ -71,7 +71,7 @@ function declareProbeImages(
   new ProbeImageRecord("probe-images", images, { parent: lab });
 }
 
-function composeSite(lab: Lab, shared: Shared, on: On): ComposeSite {
+function composeSite(lab: Lab, shared: SharedResources, on: HostName): ComposeSite {
   const site = shared.siteOf(on);
   const ssh = site.host.kind === "ssh" ? site.host : undefined;
   const copyImage = (name: string, image: pulumi.Output<string>, opts: pulumi.ComponentResourceOptions) => {
@@ -94,7 +94,7 @@ function composeSite(lab: Lab, shared: Shared, on: On): ComposeSite {
 /** The usual ports of SSH, mail, DNS, MQTT, databases and queues, which a browser cannot open. */
 const NOT_HTTP = [22, 25, 53, 1433, 1883, 3306, 5432, 5672, 6379, 9092, 11_211, 27_017];
 
-function directionsToAll(containers: readonly AppContainer[], shared: Shared): Directions {
+function directionsToAll(containers: readonly AppContainer[], shared: SharedResources): Directions {
   const all = containers.flatMap(({ name, serviceName, on, ports }) => {
     const pages = ports.filter(
       ({ protocol, containerPort }) => protocol === "tcp" && !NOT_HTTP.includes(containerPort),

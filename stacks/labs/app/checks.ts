@@ -1,8 +1,8 @@
-import type { Model } from "../../../components/compose/model.ts";
+import type { ComposeModel } from "../../../components/compose/model.ts";
 import type { Probed } from "../../checks/fields.ts";
 import type { LabCheck } from "../../checks/schema.ts";
 import { reachableAddress } from "../../settings/config.ts";
-import type { On } from "../../topology/parts.ts";
+import type { HostName } from "../../topology/parts.ts";
 import { type Expectation, isService } from "./expectations.ts";
 import type { AppContainer } from "./topology.ts";
 
@@ -28,9 +28,9 @@ export function checksOfContainer({ name, on, ports, isOneOff }: AppContainer): 
 /** A check for each pair of a sender's container and a target's container. */
 export function checksOfExpectation(
   { from, verb, to, port }: Expectation,
-  model: Model,
+  model: ComposeModel,
   containers: readonly AppContainer[],
-  addressOfHost: (on: On) => string | undefined,
+  addressOfHost: (on: HostName) => string | undefined,
 ): LabCheck[] {
   const containersOf = (service: string) => containers.filter(({ serviceName }) => serviceName === service);
   const common = (sender: AppContainer, target: string) =>

@@ -1,6 +1,6 @@
 import { distance } from "fastest-levenshtein";
 import * as z from "zod";
-import type { Model } from "../../../components/compose/model.ts";
+import type { ComposeModel } from "../../../components/compose/model.ts";
 import { isJob, networkOwnerOf, replicasOf, runningServices } from "../../../components/compose/services.ts";
 import { isAddress } from "../../../components/lib/cidr.ts";
 import { text } from "../../settings/fields.ts";
@@ -54,10 +54,10 @@ export const expectationsIn = (setting: ExpectSetting): Expectation[] =>
     return { from, verb: reaches === undefined ? "blocked" : "reaches", to, port: portOf(value) };
   });
 
-export const isService = ({ services }: Model, name: string): boolean => Object.hasOwn(services, name);
+export const isService = ({ services }: ComposeModel, name: string): boolean => Object.hasOwn(services, name);
 
 /** Why expectations cannot be checked. Each problem begins with its key. */
-export function expectationProblems(model: Model, setting: ExpectSetting): string[] {
+export function expectationProblems(model: ComposeModel, setting: ExpectSetting): string[] {
   const expectations = expectationsIn(setting);
   const problems: string[] = [];
   for (const [index, expectation] of expectations.entries()) {
@@ -83,7 +83,7 @@ export function expectationProblems(model: Model, setting: ExpectSetting): strin
   return problems;
 }
 
-function serviceProblem(model: Model, name: string): string | undefined {
+function serviceProblem(model: ComposeModel, name: string): string | undefined {
   if (!isService(model, name)) {
     const running = runningServices(model).map(([each]) => each);
     const [nearest] = running.sort((a, b) => typingDistance(name, a) - typingDistance(name, b));
@@ -101,7 +101,7 @@ function typingDistance(typed: string, name: string): number {
   return distance(typed, name) + distance(sorted(typed), sorted(name));
 }
 
-function targetProblem(model: Model, { verb, to }: Expectation): string | undefined {
+function targetProblem(model: ComposeModel, { verb, to }: Expectation): string | undefined {
   // A name without a dot is taken for a service, so that a typing error never sends a packet outside.
   if (!isService(model, to) && to.includes(".")) {
     if (isAddress(to)) return undefined;

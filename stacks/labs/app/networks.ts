@@ -1,13 +1,13 @@
-import type { Model, Network } from "../../../components/compose/model.ts";
+import type { ComposeModel, Network } from "../../../components/compose/model.ts";
 import { placesByNetwork } from "../../../components/compose/sites.ts";
 import { LOCAL } from "../../settings/fields.ts";
-import type { On } from "../../topology/parts.ts";
+import type { HostName } from "../../topology/parts.ts";
 import type { LabSettings } from "../index.ts";
 
 export type AppSettings = LabSettings["app"];
 
 /** The host of a service; undefined for the host that runs Pulumi. */
-export function hostOfService({ host, placement }: AppSettings, service: string): On {
+export function hostOfService({ host, placement }: AppSettings, service: string): HostName {
   const name = Object.hasOwn(placement, service) ? placement[service] : host;
   return name === LOCAL ? undefined : name;
 }
@@ -22,10 +22,10 @@ export interface PlacedNetwork {
   /** Its name on the engines. */
   readonly name: string;
   readonly driver: "bridge" | "overlay" | "external";
-  readonly hosts: readonly On[];
+  readonly hosts: readonly HostName[];
 }
 
-export function placedNetworks(model: Model, settings: AppSettings): PlacedNetwork[] {
+export function placedNetworks(model: ComposeModel, settings: AppSettings): PlacedNetwork[] {
   const places = placesByNetwork(model, (service) => hostOfService(settings, service));
   return [...places].map(([key, hosts]) => {
     const declared = model.networks?.[key] ?? { name: key };

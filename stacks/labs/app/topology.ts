@@ -1,4 +1,4 @@
-import type { Model, Service } from "../../../components/compose/model.ts";
+import type { ComposeModel, Service } from "../../../components/compose/model.ts";
 import {
   containerNames,
   isAwaitedAs,
@@ -12,9 +12,16 @@ import {
 } from "../../../components/compose/services.ts";
 import { blocksOf } from "../../../components/compose/subnets.ts";
 import { GWBRIDGE, isEngineNetwork } from "../../../components/lib/util/dockerNames.ts";
-import type { LabHost } from "../../environment/ground.ts";
+import type { LabHost } from "../../environment/labDependencies.ts";
 import { overlayNetworkParts } from "../../topology/ofComponents.ts";
-import { containerPart, networkPart, node, type On, publishPart, type TopologyPart } from "../../topology/parts.ts";
+import {
+  containerPart,
+  type HostName,
+  networkPart,
+  node,
+  publishPart,
+  type TopologyPart,
+} from "../../topology/parts.ts";
 import { type AppSettings, hostOfService, type PlacedNetwork } from "./networks.ts";
 
 /** A port that a container publishes. */
@@ -31,7 +38,7 @@ export interface AppContainer {
   readonly name: string;
   readonly serviceName: string;
   readonly service: Service;
-  readonly on: On;
+  readonly on: HostName;
   readonly ports: readonly AppPort[];
   /** The container whose network namespace it has, if that is another container of the application. */
   readonly joins: string | undefined;
@@ -40,9 +47,9 @@ export interface AppContainer {
 }
 
 export function appContainers(
-  model: Model,
+  model: ComposeModel,
   settings: AppSettings,
-  publishAddressOn: (on: On) => string,
+  publishAddressOn: (on: HostName) => string,
 ): AppContainer[] {
   return runningServices(model).flatMap(([serviceName, service]) => {
     const on = hostOfService(settings, serviceName);
@@ -68,7 +75,7 @@ export function appContainers(
 }
 
 /** Whether a service may be a one-off task: nothing restarts it after a success, and nothing shows that it is a server. */
-function mayComplete(model: Model, name: string, service: Service): boolean {
+function mayComplete(model: ComposeModel, name: string, service: Service): boolean {
   if (isJob(model, name)) return true;
   const hasCheck = service.healthcheck !== undefined && !isHealthcheckOff(service);
   const isNeeded = isAwaitedAs(model, name, "service_started") || isAwaitedAs(model, name, "service_healthy");
@@ -80,7 +87,7 @@ function mayComplete(model: Model, name: string, service: Service): boolean {
 export function appParts(
   containers: readonly AppContainer[],
   networks: readonly PlacedNetwork[],
-  hostNamed: (name: On) => LabHost[],
+  hostNamed: (name: HostName) => LabHost[],
 ): TopologyPart[] {
   return [
     ...networks.flatMap((network) => networkParts(network, hostNamed)),
@@ -91,7 +98,7 @@ export function appParts(
 
 function networkParts(
   { name, driver, declared, hosts }: PlacedNetwork,
-  hostNamed: (name: On) => LabHost[],
+  hostNamed: (name: HostName) => LabHost[],
 ): TopologyPart[] {
   const { subnet, ipv6 } = blocksOf(declared);
   const isolation = declared.internal ? { internal: "true" } : undefined;

@@ -3,8 +3,8 @@ import { interfaceName, ownerOf } from "../../../components/lib/util/identity.ts
 import { OutsideHost } from "../../../components/OutsideHost.ts";
 import { attached, driver, interfaces, knows, knowsNot, page, ping, silence, stack, tcp } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
-import { ENGINE, type Lab, type Made, type Network } from "../../environment/lab.ts";
-import type { Shared } from "../../environment/shared.ts";
+import { type CreatedContainer, ENGINE, type Lab, type Network } from "../../environment/lab.ts";
+import type { SharedResources } from "../../environment/shared.ts";
 import { outsideHostParts } from "../../topology/ofComponents.ts";
 import type { LabSettings } from "../index.ts";
 import { OUTSIDE_INTERFACE } from "./description.ts";
@@ -19,13 +19,13 @@ interface Outside {
 const [OPEN, CLOSED] = [8080, 8081];
 
 /** A container: its name in the tutorial (which has no peer5 and peer6), and its name on the engine. */
-type Named = Pick<Made, "base" | "name">;
+type Named = Pick<CreatedContainer, "base" | "name">;
 
 /**
  * Rows 1 to 4 of the tutorial: two containers on the engine's default bridge, two on a user-defined one, and an outside
  * host that returns each client's source address.
  */
-export function buildBridge(lab: Lab, settings: LabSettings["bridge"], shared: Shared): LabOutputs {
+export function buildBridge(lab: Lab, settings: LabSettings["bridge"], shared: SharedResources): LabOutputs {
   const box = (base: string, on: Network) => lab.container(base, { image: "box", hostname: base, network: on });
   const [test5, test6] = [box("test5", ENGINE.bridge), box("test6", ENGINE.bridge)];
   const own = lab.network("bridge", "bridge-net", settings);
@@ -63,7 +63,7 @@ export function buildBridge(lab: Lab, settings: LabSettings["bridge"], shared: S
 }
 
 /** Creates the outside host: a web server behind a veth pair to the lab's host. */
-function outsideHost(lab: Lab, subnet: string, { identity }: Shared): Outside {
+function outsideHost(lab: Lab, subnet: string, { identity }: SharedResources): Outside {
   const containerName = lab.named("outside");
   const cable = { interface: interfaceName(identity, OUTSIDE_INTERFACE), subnet };
   new OutsideHost(

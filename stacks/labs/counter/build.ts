@@ -5,13 +5,13 @@ import { counts, GREETING } from "../../checks/hitCounter.ts";
 import { knows, page, ping, published, tcp } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
 import { attachedNames, type Lab } from "../../environment/lab.ts";
-import type { Shared } from "../../environment/shared.ts";
+import type { SharedResources } from "../../environment/shared.ts";
 import { reachableAddress } from "../../settings/config.ts";
 import { containerPart, publishPart } from "../../topology/parts.ts";
 import type { LabSettings } from "../index.ts";
 
 /** Row 8 of the tutorial: a Flask application that counts visits in redis. Only the application is published. */
-export function buildCounter(lab: Lab, settings: LabSettings["counter"], shared: Shared): LabOutputs {
+export function buildCounter(lab: Lab, settings: LabSettings["counter"], shared: SharedResources): LabOutputs {
   const { port, host, redisHost } = settings;
   // On one host the two share a bridge, and on two hosts the overlay.
   const overlay = redisHost === host ? undefined : shared.overlay;

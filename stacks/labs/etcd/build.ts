@@ -3,14 +3,14 @@ import { clientUrl, type MemberIdentity } from "../../../components/etcd-cluster
 import { ownerOf } from "../../../components/lib/util/identity.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
 import type { Lab } from "../../environment/lab.ts";
-import type { Shared } from "../../environment/shared.ts";
+import type { SharedResources } from "../../environment/shared.ts";
 import { archiveInput } from "../../settings/secrets.ts";
 import { etcdClusterParts } from "../../topology/ofComponents.ts";
 import type { LabSettings } from "../index.ts";
 import { etcdChecks } from "./checks.ts";
 
 /** Rows 9.1 to 9.3 of the tutorial: an etcd cluster, on hosts with or without Docker. */
-export function buildEtcd(lab: Lab, settings: LabSettings["etcd"], shared: Shared): LabOutputs {
+export function buildEtcd(lab: Lab, settings: LabSettings["etcd"], shared: SharedResources): LabOutputs {
   const { etcd, members } = clusterOf(lab, settings, shared);
   lab.record(...etcdClusterParts(members));
   return {
@@ -28,7 +28,7 @@ function howToConnect({ memberName, tls }: MemberIdentity, members: readonly Mem
 }
 
 /** One member on each host. The resource has the same name in both labs, so a change between them keeps the data. */
-export function clusterOf(lab: Lab, settings: LabSettings["etcd"], shared: Shared) {
+export function clusterOf(lab: Lab, settings: LabSettings["etcd"], shared: SharedResources) {
   const { supervisor, archive, certificates } = settings;
   const hosts = shared.hosts();
   // On practice nodes etcd has no TLS by default, as in the tutorial.

@@ -2,7 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { LinkedContainer } from "../../../components/linked-container/LinkedContainer.ts";
 import { knows, knowsNot, ping, tcp } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
-import { type ContainerSettings, ENGINE, type Lab, type Made } from "../../environment/lab.ts";
+import { type ContainerSettings, type CreatedContainer, ENGINE, type Lab } from "../../environment/lab.ts";
 import { linkedContainerParts } from "../../topology/ofComponents.ts";
 import type { LabSettings } from "../index.ts";
 
@@ -36,7 +36,7 @@ export function buildLinks(lab: Lab, settings: LabSettings["links"]): LabOutputs
 }
 
 /** Creates a container on the default bridge with a legacy link to another one there, which it knows by `alias`. */
-function linked(lab: Lab, image: pulumi.Input<string>, hostname: string, to: Made, alias: string): string {
+function linked(lab: Lab, image: pulumi.Input<string>, hostname: string, to: CreatedContainer, alias: string): string {
   const containerName = lab.named(hostname);
   const target = to.container.containerId;
   new LinkedContainer(

@@ -4,8 +4,8 @@ import { MacvlanNetwork } from "../../../components/MacvlanNetwork.ts";
 import { OutsideHost } from "../../../components/OutsideHost.ts";
 import { driver, knows, page, ping, published, silence, up } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
-import type { Lab, Made } from "../../environment/lab.ts";
-import type { Shared } from "../../environment/shared.ts";
+import type { CreatedContainer, Lab } from "../../environment/lab.ts";
+import type { SharedResources } from "../../environment/shared.ts";
 import { outsideHostParts } from "../../topology/ofComponents.ts";
 import { parentNetworkPart } from "../../topology/parts.ts";
 import type { LabSettings } from "../index.ts";
@@ -21,7 +21,7 @@ interface Kept {
 }
 
 /** A container on the LAN. */
-interface OnLan extends Pick<Made, "base" | "name"> {
+interface OnLan extends Pick<CreatedContainer, "base" | "name"> {
   readonly address: string;
 }
 
@@ -32,7 +32,7 @@ interface OnLan extends Pick<Made, "base" | "name"> {
 export function buildMacvlan(
   lab: Lab,
   { subnet, ipRange, addresses }: LabSettings["macvlan"],
-  shared: Shared,
+  shared: SharedResources,
 ): LabOutputs {
   const { parent, output, machine } = lanOf(lab, subnet, shared);
   const lan = { address: addresses.machine, of: machine };
@@ -77,7 +77,7 @@ export function buildMacvlan(
  * Creates the veth pair. Returns its end on the lab's host, and the name of the container that keeps the machine at the
  * other end.
  */
-function lanOf(lab: Lab, subnet: string, { identity }: Shared) {
+function lanOf(lab: Lab, subnet: string, { identity }: SharedResources) {
   const machine = lab.named("lan");
   const cable = { interface: interfaceName(identity, PARENT), subnet };
   const { interface: output } = new OutsideHost(

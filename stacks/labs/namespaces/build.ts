@@ -5,7 +5,7 @@ import { VethPair } from "../../../components/veth-pair/VethPair.ts";
 import { absent, ping, up } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
 import type { Lab } from "../../environment/lab.ts";
-import type { Shared } from "../../environment/shared.ts";
+import type { SharedResources } from "../../environment/shared.ts";
 import { CABLE_ENDS, namespaceNames } from "../../environment/unlabelled.ts";
 import { type NamespaceEnd, vethPairPart } from "../../topology/ofComponents.ts";
 import type { LabSettings } from "../index.ts";
@@ -16,7 +16,7 @@ type Pair = readonly [string, string];
 export function buildNamespaces(
   lab: Lab,
   settings: LabSettings["namespaces"],
-  { identity, reservation }: Shared,
+  { identity, reservation }: SharedResources,
 ): LabOutputs {
   const { addresses } = settings;
   const { host, on } = lab.site;

@@ -1,6 +1,6 @@
 import { ClusterStoreEngine } from "../../../components/cluster-store-engine/ClusterStoreEngine.ts";
 import { lastHostAddress } from "../../../components/lib/cidr.ts";
-import { engineTurnKey, takeTurn } from "../../../components/lib/pulumi/turns.ts";
+import { appendToChain, engineChainKey } from "../../../components/lib/pulumi/dependencyChain.ts";
 import { GWBRIDGE } from "../../../components/lib/util/dockerNames.ts";
 import { ownerOf } from "../../../components/lib/util/identity.ts";
 import { OverlayNetwork } from "../../../components/overlay-network/OverlayNetwork.ts";
@@ -8,7 +8,7 @@ import { DEMO, OUTSIDER, overlayContainer } from "../../checks/overlay.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
 import { ENGINE, type Lab, TINY } from "../../environment/lab.ts";
 import { containerHost, isAlive } from "../../environment/labHosts.ts";
-import type { Shared } from "../../environment/shared.ts";
+import type { SharedResources } from "../../environment/shared.ts";
 import { MOST_HOSTS } from "../../settings/fields.ts";
 import { clusterStorePart, etcdClusterParts, overlayNetworkParts } from "../../topology/ofComponents.ts";
 import { clusterOf } from "../etcd/build.ts";
@@ -16,7 +16,7 @@ import type { LabSettings } from "../index.ts";
 import { overlayChecks } from "./checks.ts";
 
 /** Row 9 of the tutorial: one network across hosts, whose engines keep it in an etcd cluster. */
-export function buildOverlay(lab: Lab, settings: LabSettings["overlay"], shared: Shared): LabOutputs {
+export function buildOverlay(lab: Lab, settings: LabSettings["overlay"], shared: SharedResources): LabOutputs {
   const { network: subnet, mtu, listen } = settings;
   const owner = ownerOf(shared.identity);
   const inLab = { parent: lab };
@@ -63,7 +63,7 @@ export function buildOverlay(lab: Lab, settings: LabSettings["overlay"], shared:
   if (first) lab.container(OUTSIDER, { ...TINY, network: ENGINE.bridge }, first);
 
   // Other labs on these hosts wait for the network, whose scripts may restart the engines.
-  for (const { ssh } of hosts) takeTurn(engineTurnKey(ssh), demo);
+  for (const { ssh } of hosts) appendToChain(engineChainKey(ssh), demo);
 
   const alive = hosts.filter(isAlive);
   lab.record(...etcdClusterParts(members), clusterStorePart(members), ...overlayNetworkParts(DEMO, subnet, alive));

@@ -1,13 +1,13 @@
 import type { MemberIdentity } from "../../../components/etcd-cluster/settings.ts";
 import { PORTS } from "../../../components/lib/util/ports.ts";
-import { DEMO, overlayNetworkChecks, type Placed } from "../../checks/overlay.ts";
+import { type ContainerOnHost, DEMO, overlayNetworkChecks } from "../../checks/overlay.ts";
 import type { LabCheck } from "../../checks/schema.ts";
 import { etcdChecks } from "../etcd/checks.ts";
 
 /** What must be true of the lab `overlay`, on hosts with a member and a container each and an outsider on the first one. */
 export function overlayChecks(
   members: readonly MemberIdentity[],
-  containers: readonly Placed[],
+  containers: readonly ContainerOnHost[],
   outsider: string,
 ): LabCheck[] {
   const names = members.map(({ memberName }) => memberName);
@@ -41,7 +41,7 @@ const storeCheck = ({ memberName: name, address }: MemberIdentity): LabCheck => 
   expect: { store: `etcd://${address}:${PORTS.etcdClient}`, advertise: `${address}:2375` },
 });
 
-const duplicateCheck = (first: Placed, second: Placed): LabCheck => ({
+const duplicateCheck = (first: ContainerOnHost, second: ContainerOnHost): LabCheck => ({
   id: "9.7-duplicate",
   title: `a second ${first.container}, on ${second.on}, is refused: names are unique on the whole network`,
   kind: "duplicate",

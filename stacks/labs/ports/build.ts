@@ -1,7 +1,7 @@
 import { page, ping, published } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
 import type { ContainerSettings, Lab } from "../../environment/lab.ts";
-import type { Shared } from "../../environment/shared.ts";
+import type { SharedResources } from "../../environment/shared.ts";
 import { reachableAddress } from "../../settings/config.ts";
 import type { LabSettings } from "../index.ts";
 
@@ -10,7 +10,7 @@ const WELCOME = "Welcome to nginx!";
 const CAPABILITIES = ["CHOWN", "DAC_OVERRIDE", "NET_BIND_SERVICE", "SETGID", "SETUID"];
 
 /** Row 6 of the tutorial: nginx that is reachable only at its container address, and nginx with a published port. */
-export function buildPorts(lab: Lab, settings: LabSettings["ports"], { directionsTo }: Shared): LabOutputs {
+export function buildPorts(lab: Lab, settings: LabSettings["ports"], { directionsTo }: SharedResources): LabOutputs {
   const { on, publishAddress } = lab.site;
   const publish = { address: publishAddress, port: settings.port };
   const nginx = {

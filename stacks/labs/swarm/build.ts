@@ -9,10 +9,10 @@ import { SwarmNetwork } from "../../../components/swarm-network/SwarmNetwork.ts"
 import { SwarmService } from "../../../components/swarm-service/SwarmService.ts";
 import { DEMO, OUTSIDER, overlayContainer } from "../../checks/overlay.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
-import type { LabHost } from "../../environment/ground.ts";
 import { type ContainerHost, ENGINE, type Lab, type Network, type Overlay, TINY } from "../../environment/lab.ts";
+import type { LabHost } from "../../environment/labDependencies.ts";
 import { containerHost, isAlive } from "../../environment/labHosts.ts";
-import type { Shared } from "../../environment/shared.ts";
+import type { SharedResources } from "../../environment/shared.ts";
 import { EVERY_ADDRESS } from "../../settings/fields.ts";
 import { isSwarmPublished } from "../../settings/publicAddresses.ts";
 import { settingInput } from "../../settings/secrets.ts";
@@ -30,7 +30,7 @@ type SuppliedHost = LabHost & { readonly tiny: pulumi.Output<string> };
  * Rows 9.5 to 9.8 of the tutorial, and the application of row 8, on engines in Swarm mode: the managers keep the network, and
  * decide where the tasks of a service run.
  */
-export function buildSwarm(lab: Lab, settings: Settings, shared: Shared): LabOutputs {
+export function buildSwarm(lab: Lab, settings: Settings, shared: SharedResources): LabOutputs {
   const hosts = shared.hosts().map((host): SuppliedHost => ({ ...host, tiny: shared.imageOn("tiny", host) }));
   const [first] = hosts;
   if (!first) throw new Error("expected at least one member");
@@ -70,7 +70,7 @@ export function buildSwarm(lab: Lab, settings: Settings, shared: Shared): LabOut
 const swarmOf = (
   lab: Lab,
   { managers, pool }: Settings,
-  { identity }: Shared,
+  { identity }: SharedResources,
   hosts: readonly SuppliedHost[],
 ): SwarmCluster =>
   new SwarmCluster(
@@ -114,7 +114,7 @@ interface RunningSwarm {
 }
 
 /** The hit counter: redis on the host that has the label, and a front end on each host, published there. */
-function hitCounter(lab: Lab, { port, environment }: Settings, shared: Shared, place: RunningSwarm): void {
+function hitCounter(lab: Lab, { port, environment }: Settings, shared: SharedResources, place: RunningSwarm): void {
   const { hosts, first, engine, clusterId, network, isPublished } = place;
   const alive = hosts.filter(isAlive);
   const variables = Object.fromEntries(

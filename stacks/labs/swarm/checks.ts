@@ -1,9 +1,9 @@
 import { REDIS, WEB } from "../../../components/hit-counter/services.ts";
 import { counts, GREETING } from "../../checks/hitCounter.ts";
 import { knows, page } from "../../checks/lines.ts";
-import { DEMO, overlayNetworkChecks, type Placed } from "../../checks/overlay.ts";
+import { type ContainerOnHost, DEMO, overlayNetworkChecks } from "../../checks/overlay.ts";
 import type { LabCheck } from "../../checks/schema.ts";
-import type { LabHost } from "../../environment/ground.ts";
+import type { LabHost } from "../../environment/labDependencies.ts";
 import type { LabSettings } from "../index.ts";
 
 /** The lab's services. The front end finds redis by its service name. */
@@ -15,7 +15,7 @@ export const STORE_LABEL = "store";
 export function swarmChecks(
   settings: LabSettings["swarm"],
   hosts: readonly LabHost[],
-  containers: readonly Placed[],
+  containers: readonly ContainerOnHost[],
   outsider: string,
   isPublished: boolean,
 ): LabCheck[] {
@@ -46,7 +46,7 @@ export function swarmChecks(
   ];
 }
 
-const namesakeCheck = (first: Placed, second: Placed): LabCheck => ({
+const namesakeCheck = (first: ContainerOnHost, second: ContainerOnHost): LabCheck => ({
   id: "11.3-namesake",
   title: `a second ${first.container}, on ${second.on}, is accepted: names are unique only per engine, so DNS returns both addresses`,
   kind: "namesake",

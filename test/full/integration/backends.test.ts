@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Failure, run } from "../../../components/lib/util/run.ts";
+import { type CommandFailure, run } from "../../../components/lib/util/run.ts";
 import type { Finding } from "../../../lab/hosts/finding.ts";
 import { OWN } from "../../../toolchain/environment.ts";
 import { stateFile } from "../../../toolchain/fileBackend.ts";
@@ -50,7 +50,7 @@ describe("the backend of an environment, for users of Pulumi Cloud", function ()
     const script = `npx() { name=$1; shift; sh "${clone.folder}/toolchain/commands/$name.sh" "$@"; }; ${code}`;
     const ended = await run("sh", ["-ec", `exec 2>${stderrFile}; ${script}`], { cwd: clone.folder, env }).then(
       (stdout) => ({ code: 0, stdout }),
-      ({ code, stdout = "" }: Failure) => ({ code, stdout }),
+      ({ code, stdout = "" }: CommandFailure) => ({ code, stdout }),
     );
     return { ...ended, stderr: readFileSync(stderrFile, "utf8") };
   };

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import type { Report } from "../../../lab/commands/terminal/packets.ts";
+import type { PacketReport } from "../../../lab/commands/terminal/packets.ts";
 import { type Environment, makeEnvironment } from "../../support/environment/environment.ts";
-import { type Scene, sceneIn } from "../../support/explain/scene.ts";
+import { type Fixture, fixtureIn } from "../../support/explain/fixture.ts";
 import { bringImages } from "../../support/images/bring.ts";
 import { makeWorld, type World } from "../../support/world.ts";
 
@@ -39,7 +39,7 @@ describe("lab explain, capture and graph on labs that were changed by hand", fun
   this.timeout(400_000);
   let world: World;
   let lab: Environment;
-  let scene: Scene;
+  let fixture: Fixture;
 
   before(async () => {
     await bringImages(["box", "nginx"]);
@@ -49,39 +49,39 @@ describe("lab explain, capture and graph on labs that were changed by hand", fun
       publishAddress: "0.0.0.0",
       ports: { port: 8080 },
     });
-    scene = sceneIn(world, { ...lab.env, E: lab.name, P: `dockernet-${lab.name}` });
-    await scene.sh("pulumi up --yes --skip-preview -s $E; build_router; build_wan");
+    fixture = fixtureIn(world, { ...lab.env, E: lab.name, P: `dockernet-${lab.name}` });
+    await fixture.sh("pulumi up --yes --skip-preview -s $E; build_router; build_wan");
   });
-  afterEach(() => scene.sh("lab drill $E --stop"));
+  afterEach(() => fixture.sh("lab drill $E --stop"));
   after(() => {
     world?.remove();
     lab?.forget();
   });
 
-  const captured = async (words: string): Promise<Report["hops"]> =>
-    JSON.parse(await scene.sh(`lab capture $E ${words} --count 1 --json`)).hops;
+  const captured = async (words: string): Promise<PacketReport["hops"]> =>
+    JSON.parse(await fixture.sh(`lab capture $E ${words} --count 1 --json`)).hops;
 
   for (const [breaks, finding, ...questions] of FAULTS) {
     it(`${finding} for ${questions.join(", ")}: one fix, which works`, async () => {
-      await scene.sh(breaks);
+      await fixture.sh(breaks);
       const fixes = new Set<string>();
-      for (const question of questions) fixes.add(await scene.names(`$E ${question}`, finding));
+      for (const question of questions) fixes.add(await fixture.names(`$E ${question}`, finding));
       assert.equal(fixes.size, 1, [...fixes].join("\n"));
-      await scene.sh([...fixes].join());
-      for (const question of questions) await scene.isHealthy(`$E ${question}`);
+      await fixture.sh([...fixes].join());
+      for (const question of questions) await fixture.isHealthy(`$E ${question}`);
     });
   }
 
   it("turns forwarding on again in lab recover, and keeps the containers", async () => {
-    const before = await scene.sh("docker ps --quiet; sysctl -qw net.ipv4.ip_forward=0");
-    await scene.sh("lab recover $E --yes");
-    assert.equal(await scene.sh("docker ps --quiet"), before);
+    const before = await fixture.sh("docker ps --quiet; sysctl -qw net.ipv4.ip_forward=0");
+    await fixture.sh("lab recover $E --yes");
+    assert.equal(await fixture.sh("docker ps --quiet"), before);
   });
 
   it("follows a network that was connected by hand, in all three commands", async () => {
     const id = (kind: string, base: string) => `${kind}:dockernet-${lab.name}-${base}`;
-    await scene.sh(await scene.names("$E peer5 peer7", "network-unshared"));
-    const { faults, lost } = await scene.explain("$E peer5 peer7");
+    await fixture.sh(await fixture.names("$E peer5 peer7", "network-unshared"));
+    const { faults, lost } = await fixture.explain("$E peer5 peer7");
     // It arrives, and differs from the state.
     assert.deepEqual([faults.map((each) => each.id), lost], [["container-network"], undefined]);
     const [start, ...rest] = [id("container", "peer5"), id("network", "links-net"), id("container", "peer7")];
@@ -89,16 +89,16 @@ describe("lab explain, capture and graph on labs that were changed by hand", fun
       (await captured("peer5 peer7 --ping --filter icmp")).map(({ node }) => node),
       [start, ...rest],
     );
-    const page = await scene.sh("lab graph $E --live --format html || :");
+    const page = await fixture.sh("lab graph $E --live --format html || :");
     const { paths } = JSON.parse(/id="data">(.*?)<\/script>/.exec(page)?.[1] ?? "");
     const { steps, blocked } = paths[`${start} ${rest[1]}`];
     assert.deepEqual([steps.map(({ to }: { to: string }) => to), blocked], [rest, undefined]);
     assert.match(paths[`${id("container", "peer6")} ${rest[1]}`].blocked, /DROP|drop$/);
-    await scene.sh(faults[0]?.fix ?? "false");
+    await fixture.sh(faults[0]?.fix ?? "false");
   });
 
   it("follows a router between two namespaces", async () => {
-    await scene.isHealthy("$E left right");
+    await fixture.isHealthy("$E left right");
     const hops = await captured("left right --ping --filter icmp");
     assert.deepEqual(
       hops.map(({ at }) => at),
@@ -122,14 +122,14 @@ describe("lab explain, capture and graph on labs that were changed by hand", fun
         ends,
       );
     }
-    await assert.rejects(scene.sh("lab capture $E outside web --filter udp --run true"), { code: 1 });
+    await assert.rejects(fixture.sh("lab capture $E outside web --filter udp --run true"), { code: 1 });
   });
 
   it("takes a container that was connected again as the solution of a drill", async () => {
     const again = "docker network disconnect bridge $P-test6; docker network connect bridge $P-test6";
     for (const end of ["--check", "--stop"]) {
       assert.match(
-        await scene.sh(`lab drill $E --start deaf; ${again}; lab drill $E ${end}; lab verify $E --only bridge`),
+        await fixture.sh(`lab drill $E --start deaf; ${again}; lab drill $E ${end}; lab verify $E --only bridge`),
         / 0 failed$/,
       );
     }
@@ -137,7 +137,7 @@ describe("lab explain, capture and graph on labs that were changed by hand", fun
 
   it("leaves no hint in the rule of a drill", async () => {
     assert.match(
-      await scene.sh("lab drill $E --start invisible; iptables -S OUTPUT"),
+      await fixture.sh("lab drill $E --start invisible; iptables -S OUTPUT"),
       /^-A OUTPUT -d \S+ -p icmp -j DROP$/m,
     );
   });

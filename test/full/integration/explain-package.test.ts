@@ -7,9 +7,9 @@ import { readFirewall } from "../../../lab/hosts/firewall/read.ts";
 import { bundle } from "../../../toolchain/package/bundle.js";
 import { VPN, WITH_CHECKED_ADVICE } from "../../support/explain/advice.ts";
 import { type Cause, NO_TABLE, nft } from "../../support/explain/causes.ts";
+import { type Fixture, fixtureIn } from "../../support/explain/fixture.ts";
 import { itMends } from "../../support/explain/mending.ts";
 import { DOWNLOAD, ON_REAL_HOSTS, WIDE_UPLINK } from "../../support/explain/realHosts.ts";
-import { type Scene, sceneIn } from "../../support/explain/scene.ts";
 import { ON_A_SERVER, SERVER, UNDER_FIREWALLD, UNDER_UFW } from "../../support/explain/servers.ts";
 import { bringImages } from "../../support/images/bring.ts";
 import { buildTestImage } from "../../support/images/build.ts";
@@ -22,7 +22,7 @@ const AS_MEMBER =
 describe("the command dockernet, copied to a server as one file", function () {
   this.timeout(300_000);
   let world: World;
-  let scene: Scene;
+  let fixture: Fixture;
 
   before(async () => {
     const [IMAGE, BOX] = await bringImages(["tiny", "box"]);
@@ -32,8 +32,8 @@ describe("the command dockernet, copied to a server as one file", function () {
     await bundle(join(folder, "dockernet"));
     const FIREWALLS = await buildTestImage("firewalls");
     world = await makeWorld();
-    scene = sceneIn(world, { IMAGE, BOX, FIREWALLS }, `${folder}/node ${folder}/dockernet`);
-    await scene.sh(`build
+    fixture = fixtureIn(world, { IMAGE, BOX, FIREWALLS }, `${folder}/node ${folder}/dockernet`);
+    await fixture.sh(`build
       docker network create --subnet 172.30.3.0/24 --internal sealed
       docker network create --subnet 172.30.5.0/24 --opt com.docker.network.bridge.enable_icc=false apart
       docker network create --subnet 172.30.4.0/24 --ipv6 --subnet fd00:30::/64 six`);
@@ -41,84 +41,87 @@ describe("the command dockernet, copied to a server as one file", function () {
   after(() => world?.remove());
 
   function itMendsForAClient(causes: readonly Cause[]): void {
-    for (const cause of causes) itMends(() => scene, { client: 'connects "$1" "$2"', ...cause });
+    for (const cause of causes) itMends(() => fixture, { client: 'connects "$1" "$2"', ...cause });
   }
 
   itMendsForAClient(ON_REAL_HOSTS);
   itMendsForAClient(WITH_CHECKED_ADVICE);
 
   it("advises no route past a VPN for a public address, or for an address that the host does not reach either", async () => {
-    await scene.sh(`start one front -; ${VPN}`);
+    await fixture.sh(`start one front -; ${VPN}`);
     for (const target of ["203.0.113.9:80", "192.0.2.77:80"]) {
-      assert.equal((await scene.finds(`one ${target}`, "packet-lost")).fix, undefined);
+      assert.equal((await fixture.finds(`one ${target}`, "packet-lost")).fix, undefined);
     }
   });
 
   it("says that forwarded traffic is not tested, if a container forwards", async () => {
-    await scene.sh("start one front -; start two front 80 --sysctl net.ipv4.ip_forward=1");
-    assert.doesNotMatch(await scene.isHealthy("one two:80"), /forwards/);
-    await scene.sh("inside two iptables -t nat -A POSTROUTING -s 10.13.13.0/24 -o eth0 -j MASQUERADE");
-    assert.match(await scene.isHealthy("one two:80"), /two forwards/);
-    assert.match(await scene.isHealthy("two db:5432"), /two forwards/);
+    await fixture.sh("start one front -; start two front 80 --sysctl net.ipv4.ip_forward=1");
+    assert.doesNotMatch(await fixture.isHealthy("one two:80"), /forwards/);
+    await fixture.sh("inside two iptables -t nat -A POSTROUTING -s 10.13.13.0/24 -o eth0 -j MASQUERADE");
+    assert.match(await fixture.isHealthy("one two:80"), /two forwards/);
+    assert.match(await fixture.isHealthy("two db:5432"), /two forwards/);
   });
 
   it("has a fix for the doctor that lets containers out through a policy, and nobody in", async () => {
     const policies = async () =>
-      dropping(readFirewall(readFacts(await scene.sh(". lab/hosts/firewall/read.sh; firewall"))) ?? assert.fail(), {});
-    await scene.sh(`start one back -; ${nft("forward", "counter", "drop")}`);
+      dropping(
+        readFirewall(readFacts(await fixture.sh(". lab/hosts/firewall/read.sh; firewall"))) ?? assert.fail(),
+        {},
+      );
+    await fixture.sh(`start one back -; ${nft("forward", "counter", "drop")}`);
     try {
-      await assert.rejects(scene.sh("connects one 203.0.113.9:80"));
-      await scene.sh(`${(await policies())[0]?.fix}; connects one 203.0.113.9:80`);
-      await assert.rejects(scene.sh("connects 203.0.113.9 192.0.2.1:15432"));
+      await assert.rejects(fixture.sh("connects one 203.0.113.9:80"));
+      await fixture.sh(`${(await policies())[0]?.fix}; connects one 203.0.113.9:80`);
+      await assert.rejects(fixture.sh("connects 203.0.113.9 192.0.2.1:15432"));
       assert.deepEqual(await policies(), []);
     } finally {
-      await scene.sh(NO_TABLE);
+      await fixture.sh(NO_TABLE);
     }
   });
 
   it("gives a container without a network no way out by joining it to another", async () => {
-    await scene.sh("start one none -; start two front 80");
+    await fixture.sh("start one none -; start two front 80");
     try {
-      const { fix = "false" } = await scene.finds("one two:80", "network-unshared");
-      await scene.sh(`${fix} && connects one two:80 && connects two 203.0.113.9:80`);
-      await assert.rejects(scene.sh("connects one 203.0.113.9:80"));
+      const { fix = "false" } = await fixture.finds("one two:80", "network-unshared");
+      await fixture.sh(`${fix} && connects one two:80 && connects two 203.0.113.9:80`);
+      await assert.rejects(fixture.sh("connects one 203.0.113.9:80"));
     } finally {
-      await scene.sh("docker rm -f one two; docker network rm one-two");
+      await fixture.sh("docker rm -f one two; docker network rm one-two");
     }
   });
 
   it("bypasses neither a container's own resolver nor an egress proxy", async () => {
-    await scene.sh(`start one front -; docker exec one sh -c 'echo nameserver 127.0.0.1 >/etc/resolv.conf'
+    await fixture.sh(`start one front -; docker exec one sh -c 'echo nameserver 127.0.0.1 >/etc/resolv.conf'
       start three front -; docker network connect sealed three; serve three download 3128
       start two sealed - -e http_proxy=http://user:secret@three:3128; docker exec two wget -qO /dev/null http://example.test/`);
     for (const [ask, id] of [
       ["one db:5432", "name-server"],
       ["two example.test:80", "network-internal"],
     ] as const) {
-      await assert.rejects(scene.sh(`connects ${ask}`));
-      const { fix = ">", caution } = await scene.finds(ask, id);
+      await assert.rejects(fixture.sh(`connects ${ask}`));
+      const { fix = ">", caution } = await fixture.finds(ask, id);
       assert.ok(caution);
       assert.doesNotMatch(fix, />|docker |secret/);
     }
-    assert.match(await scene.isHealthy("two http://example.test/"), /proxy/);
+    assert.match(await fixture.isHealthy("two http://example.test/"), /proxy/);
   });
 
   describe("raises no alarm", () => {
     it("for a dead first name server", async () => {
       for (const network of ["front", "bridge"]) {
-        await scene.sh(
+        await fixture.sh(
           `start one ${network} - --dns 192.0.2.77 --dns 192.0.2.2; WAIT_SEC=20 connects one example.test:80`,
         );
-        await scene.isHealthy("one example.test:80");
+        await fixture.isHealthy("one example.test:80");
       }
     });
 
     it("for a server with only IPv6, unless the client has none", async () => {
-      await scene.sh(
+      await fixture.sh(
         'start one six -; start two six -; serve two ipv6-only 80; docker run --rm --network container:one "$BOX" bash -c "</dev/tcp/two/80"',
       );
-      assert.match(await scene.isHealthy("one two:80"), /IPv4/);
-      await scene.finds("app six.test:80", "ipv6-route");
+      assert.match(await fixture.isHealthy("one two:80"), /IPv4/);
+      await fixture.finds("app six.test:80", "ipv6-route");
     });
 
     it("for a small MTU if a rule clamps TCP to it", async () => {
@@ -127,51 +130,51 @@ describe("the command dockernet, copied to a server as one file", function () {
         [nft("forward", "tcp flags syn tcp option maxseg size set 1360"), NO_TABLE],
       ];
       for (const [clamp, undo] of clamps) {
-        await scene
+        await fixture
           .sh(`start one front -; narrow_uplink; ${clamp}; ${DOWNLOAD}`)
-          .then(() => scene.isHealthy("one 198.51.100.34:80"))
-          .finally(() => scene.sh(`${WIDE_UPLINK}; ${undo}`));
+          .then(() => fixture.isHealthy("one 198.51.100.34:80"))
+          .finally(() => fixture.sh(`${WIDE_UPLINK}; ${undo}`));
       }
     });
   });
 
   it("sends nothing to an outside client", async () => {
-    const received = () => scene.sh("ip netns exec wan nft list chain inet mine c");
-    await scene.sh(`ip netns exec wan ${nft("prerouting", "ip daddr 203.0.113.77 counter")}`);
+    const received = () => fixture.sh("ip netns exec wan nft list chain inet mine c");
+    await fixture.sh(`ip netns exec wan ${nft("prerouting", "ip daddr 203.0.113.77 counter")}`);
     const before = await received();
-    for (const target of ["host:15432", "db", "db:5432"]) await scene.isHealthy(`203.0.113.77 ${target}`);
+    for (const target of ["host:15432", "db", "db:5432"]) await fixture.isHealthy(`203.0.113.77 ${target}`);
     assert.equal(await received(), before);
   });
 
   it("says what a healthy answer does not prove", async () => {
-    await scene.sh("start one front -; start two front 80");
-    assert.match(await scene.isHealthy("one two:80"), /resolver.*cached/);
-    assert.doesNotMatch(await scene.isHealthy("one db:5432"), /cached/);
-    assert.match(await scene.isHealthy("host localhost:15432"), /FROM/);
+    await fixture.sh("start one front -; start two front 80");
+    assert.match(await fixture.isHealthy("one two:80"), /resolver.*cached/);
+    assert.doesNotMatch(await fixture.isHealthy("one db:5432"), /cached/);
+    assert.match(await fixture.isHealthy("host localhost:15432"), /FROM/);
   });
 
   it("names a UDP server that is published as TCP, also if it is asked for TCP", async () => {
-    await scene.sh("start one front - -p 5140:514; serve one udp 514");
-    assert.match(await scene.names("host 127.0.0.1:5140", "port-protocol"), /5140:514\/udp/);
+    await fixture.sh("start one front - -p 5140:514; serve one udp 514");
+    assert.match(await fixture.names("host 127.0.0.1:5140", "port-protocol"), /5140:514\/udp/);
   });
 
   it("judges a sender that has ended, or restarts in a loop, by its settings", async () => {
-    await scene.sh("service shop cache two front 6379");
+    await fixture.sh("service shop cache two front 6379");
     for (const policy of ["no", "always"]) {
       const crash = (network: string, target: string) =>
-        scene.sh(`docker rm -f one; docker run -d --name one --restart ${policy} --dns 192.0.2.2 --network ${network} "$IMAGE" nc ${target}
+        fixture.sh(`docker rm -f one; docker run -d --name one --restart ${policy} --dns 192.0.2.2 --network ${network} "$IMAGE" nc ${target}
           until docker ps --all --filter name=one | grep -Eq '(Exited|Restarting) .1'; do sleep 0.1; done`);
       await crash("front", "localhost 6379");
-      assert.equal(await scene.names("one redis://localhost", "localhost"), "connect to cache:6379");
+      assert.equal(await fixture.names("one redis://localhost", "localhost"), "connect to cache:6379");
       await crash("back", "cache 6379");
-      await scene.finds("one cache:6379", "network-unshared");
+      await fixture.finds("one cache:6379", "network-unshared");
     }
-    await scene.sh("start one front -; docker kill one");
-    await scene.finds("one cache:6379", "container-stopped");
+    await fixture.sh("start one front -; docker kill one");
+    await fixture.finds("one cache:6379", "container-stopped");
   });
 
   it("names simple causes without root, and else prints the command for sudo", async () => {
-    await scene.sh("start one bridge -; start two bridge 8081; start three front 127.0.0.1:80");
+    await fixture.sh("start one bridge -; start two bridge 8081; start three front 127.0.0.1:80");
     const causes = {
       "app localhost:5432": "localhost",
       "one db:5432": "network-unshared",
@@ -182,35 +185,35 @@ describe("the command dockernet, copied to a server as one file", function () {
       "app host.docker.internal:7000": "name-host",
       "host localhost:8081": "port-unpublished",
     };
-    for (const [ask, id] of Object.entries(causes)) await scene.finds(ask, id, AS_MEMBER);
-    const { code, faults, text } = await scene.explain("app postgres://me:secret@db/shop", AS_MEMBER);
+    for (const [ask, id] of Object.entries(causes)) await fixture.finds(ask, id, AS_MEMBER);
+    const { code, faults, text } = await fixture.explain("app postgres://me:secret@db/shop", AS_MEMBER);
     assert.deepEqual([code, text.includes("secret")], [2, false], text);
-    await scene.sh(/^sudo (.*)/.exec(faults[0]?.fix ?? "")?.[1] ?? assert.fail(text));
+    await fixture.sh(/^sudo (.*)/.exec(faults[0]?.fix ?? "")?.[1] ?? assert.fail(text));
   });
 
   it("captures at a container, and between two", async () => {
-    assert.match(await scene.sh("lab capture api db --ping"), /echo reply/);
-    assert.match(await scene.sh("node lab/main.js capture db --run 'docker exec app nc db 5432'"), /SYN/);
+    assert.match(await fixture.sh("lab capture api db --ping"), /echo reply/);
+    assert.match(await fixture.sh("node lab/main.js capture db --run 'docker exec app nc db 5432'"), /SYN/);
   });
 
   // Last, because these tests restart the engine and replace its firewall.
   describe("on a server", () => {
-    before(() => scene.sh(SERVER));
+    before(() => fixture.sh(SERVER));
     itMendsForAClient(ON_A_SERVER);
 
     it("advises no restart if the host's name server does not know the name either", async () => {
-      await scene.sh("use_name_server 192.0.2.3; start_with_hosts_servers one bridge; use_name_server 192.0.2.2");
-      await scene.finds("one nowhere.test:5432", "name-unknown");
+      await fixture.sh("use_name_server 192.0.2.3; start_with_hosts_servers one bridge; use_name_server 192.0.2.2");
+      await fixture.finds("one nowhere.test:5432", "name-unknown");
     });
 
     describe("under ufw", () => {
-      before(() => scene.sh("ufw --force enable"));
-      after(() => scene.sh("ufw disable"));
+      before(() => fixture.sh("ufw --force enable"));
+      after(() => fixture.sh("ufw disable"));
       itMendsForAClient(UNDER_UFW);
     });
 
     describe("under firewalld", () => {
-      before(() => scene.sh("start_firewalld"));
+      before(() => fixture.sh("start_firewalld"));
       itMendsForAClient(UNDER_FIREWALLD);
     });
   });

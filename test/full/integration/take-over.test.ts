@@ -6,7 +6,7 @@ import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { BridgeNetwork, type BridgeNetworkArgs } from "../../../components/BridgeNetwork.ts";
 import { Container } from "../../../components/Container.ts";
-import { CONTAINER_TYPE } from "../../../components/container/scene.ts";
+import { CONTAINER_TYPE } from "../../../components/container/context.ts";
 import { hostAddress } from "../../../components/lib/cidr.ts";
 import { run } from "../../../components/lib/util/run.ts";
 import { NETWORK_TYPE } from "../../../components/network/declareNetwork.ts";

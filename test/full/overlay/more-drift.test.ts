@@ -2,19 +2,19 @@ import assert from "node:assert/strict";
 import { run } from "../../../components/lib/util/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { DRIFTS, itLeavesSilentHost, itRepairs, repairedByUp } from "../../support/environment/drift.ts";
-import { sharedScene } from "../../support/environment/driftScene.ts";
+import { sharedFixture } from "../../support/environment/driftFixture.ts";
 import { on } from "../../support/environment/onNode.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 
 describe("drift in an environment", function () {
   this.timeout(900_000);
-  const scene = sharedScene();
+  const fixture = sharedFixture();
 
-  itRepairs(scene, DRIFTS.slice(1));
-  itLeavesSilentHost(scene);
+  itRepairs(fixture, DRIFTS.slice(1));
+  itLeavesSilentHost(fixture);
 
   it("never starts a new cluster with a member that has lost its data", async () => {
-    const lab = scene();
+    const lab = fixture();
     const data = "/var/lib/dockernet-etcd-docker-node2/data";
     await on(lab, 1, "systemctl stop dockernet-etcd-docker-node1");
     await on(lab, 2, `systemctl stop dockernet-etcd-docker-node2; mv ${data} ${data}.away`);
@@ -28,7 +28,7 @@ describe("drift in an environment", function () {
   });
 
   it("looks for none if the setting probes is false", async () => {
-    const lab = scene();
+    const lab = fixture();
     await run("ip", ["netns", "delete", `${lab.prefix}test1`]);
     await lab.stack.setConfig("dockernet:probes", { value: "false" });
     await unchanged(lab).finally(() => lab.stack.removeConfig("dockernet:probes"));
@@ -36,7 +36,7 @@ describe("drift in an environment", function () {
   });
 
   it("prints at most 25 lines for an unchanged npx pulumi up, and still has the outputs", async () => {
-    const { name, env } = scene();
+    const { name, env } = fixture();
     const pulumi = (...args: string[]) =>
       run(`${PROJECT}/node_modules/.bin/pulumi`, [...args, "--stack", name], { cwd: PROJECT, env });
     const printed = await pulumi("up", "--yes");

@@ -3,7 +3,7 @@ import { run } from "../../../components/lib/util/run.ts";
 import { here } from "../../../lab/hosts/sessions.ts";
 import { liveModel } from "../../../lab/teach/picture/liveModel.ts";
 import type { Model } from "../../../lab/teach/picture/model.ts";
-import type { Undeclared } from "../../../lab/verify/findings/undeclared.ts";
+import type { UndeclaredAttachment } from "../../../lab/verify/findings/undeclared.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { naming } from "../../support/assertions.ts";
 import type { Environment } from "../../support/environment/environment.ts";
@@ -86,7 +86,7 @@ describe("lab graph", function () {
         [`container:${visitor}`, cable("peer5", network), cable("visitor", network)],
       );
       const { code, stdout } = await labCommand(environment, "inspect", "--json");
-      const found = JSON.parse(stdout)[0].undeclared.map(({ container, isForeign }: Undeclared) => [
+      const found = JSON.parse(stdout)[0].undeclared.map(({ container, isForeign }: UndeclaredAttachment) => [
         container,
         isForeign,
       ]);

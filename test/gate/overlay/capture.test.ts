@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../../../components/lib/util/run.ts";
-import type { Report } from "../../../lab/commands/terminal/packets.ts";
+import type { PacketReport } from "../../../lab/commands/terminal/packets.ts";
 import { processes } from "../../../lab/hosts/processes.ts";
 import { eventually } from "../../support/assertions.ts";
 import type { Environment } from "../../support/environment/environment.ts";
@@ -23,7 +23,7 @@ describe("lab capture, here and on practice nodes", function () {
     lab = await sharedEnvironment();
   });
 
-  async function captured(...args: string[]): Promise<Report[]> {
+  async function captured(...args: string[]): Promise<PacketReport[]> {
     const { code, stdout, stderr } = await labCommand(lab, "capture", ...args, "--json");
     assert.equal(code, 0, stderr);
     return stdout

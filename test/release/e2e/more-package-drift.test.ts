@@ -1,10 +1,10 @@
 import { DRIFTS, itLeavesSilentHost, itRepairs } from "../../support/environment/drift.ts";
-import { packageScene } from "../../support/package/driftScene.ts";
+import { packageFixture } from "../../support/package/driftFixture.ts";
 
 describe("more drift in a program that has only the package", function () {
   this.timeout(900_000);
-  const scene = packageScene();
+  const fixture = packageFixture();
 
-  itRepairs(scene, DRIFTS.slice(1));
-  itLeavesSilentHost(scene);
+  itRepairs(fixture, DRIFTS.slice(1));
+  itLeavesSilentHost(fixture);
 });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { basename } from "node:path";
 import { defaultSubnet } from "../../../components/lib/util/identity.ts";
 import { run } from "../../../components/lib/util/run.ts";
-import type { Result } from "../../../lab/verify/checks/verify.ts";
+import type { CheckResult } from "../../../lab/verify/checks/verify.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { beginPulumi } from "../../support/environment/begin.ts";
 import {
@@ -40,7 +40,7 @@ describe("an environment with the overlay lab that breaks", function () {
 
   /** Checks that failed in some test. */
   const broken = new Set<string>();
-  const noted = (results: readonly Result[]): string[] => {
+  const noted = (results: readonly CheckResult[]): string[] => {
     const failed = failures(results);
     for (const id of failed) broken.add(id);
     return failed;

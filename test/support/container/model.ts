@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { local } from "@pulumi/command";
 import fc from "fast-check";
 import type { ContainerArgs } from "../../../components/Container.ts";
-import { CONTAINER_TYPE } from "../../../components/container/scene.ts";
+import { CONTAINER_TYPE } from "../../../components/container/context.ts";
 import { IMAGES, makeRig, type Program, type Rig } from "./rig.ts";
 import { adding, retained } from "./steps.ts";
 import { SHARED, VALUES } from "./values.ts";

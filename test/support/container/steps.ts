@@ -3,7 +3,7 @@ import { join } from "node:path";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { Container } from "../../../components/Container.ts";
-import { CONTAINER_TYPE } from "../../../components/container/scene.ts";
+import { CONTAINER_TYPE } from "../../../components/container/context.ts";
 import { dataVolume } from "../../../components/data-volume/dataVolume.ts";
 import { defaultPort } from "../../../components/lib/util/identity.ts";
 import { MISSING_STEPS } from "../../../lab/operate/state/pulumi.ts";

@@ -2,7 +2,7 @@ import pMap from "p-map";
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
 import { distinct, type Finding } from "../../../lab/hosts/finding.ts";
 import type { Outputs } from "../../../lab/verify/declared/outputs.ts";
-import { type Context, contextOf, environmentHost } from "../../../lab/verify/findings/context.ts";
+import { contextOf, type EnvironmentContext, environmentHost } from "../../../lab/verify/findings/context.ts";
 import { causesOf } from "../../../lab/verify/findings/failedCheck.ts";
 import { memberFaults } from "../../../lab/verify/findings/host.ts";
 import { objectFaults } from "../../../lab/verify/findings/object.ts";
@@ -29,7 +29,7 @@ export async function accusations(
   return distinct([...faults.flat(), ...causes.flat()]);
 }
 
-function faultsOf(context: Context, { id, kind, name, facts }: TopologyNode): Promise<Finding[]> {
+function faultsOf(context: EnvironmentContext, { id, kind, name, facts }: TopologyNode): Promise<Finding[]> {
   const on = hostOf(id);
   if (kind === "port") return portFaults(context, environmentHost(context, on), Number(facts.port));
   return kind === "member"

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { endAt } from "../../../lab/network/trace/ends.ts";
 import { verify } from "../../../lab/verify/checks/verify.ts";
-import { environmentAtlas } from "../../../lab/verify/findings/inventory.ts";
+import { environmentNamespaceGraph } from "../../../lab/verify/findings/inventory.ts";
 import { eventually } from "../assertions.ts";
 import { contextIn, type Environment, failures, recovers } from "./environment.ts";
 
@@ -15,7 +15,7 @@ export async function noticesEachCutOff(lab: Environment): Promise<void> {
   assert.notEqual(containers.length, 0);
   for (const node of containers) {
     const kept = nodes.find(({ facts }) => facts.keeper === node.name);
-    const { netns } = await endAt(environmentAtlas(await contextIn(lab)), (kept ?? node).id);
+    const { netns } = await endAt(environmentNamespaceGraph(await contextIn(lab)), (kept ?? node).id);
     const external = netns.interfaces.length > 1 ? ["!", "-i", "lo"] : [];
     const match = netns.kind === "host" ? ["-p", "tcp", "--dport", node.facts.listens?.split("/")[0] ?? ""] : external;
     const rule = (verb: string) =>

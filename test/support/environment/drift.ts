@@ -50,7 +50,7 @@ export async function repairedByUp(
 }
 
 /** A stack with the resources and objects of the labs `namespaces`, `links` and `overlay`. */
-export interface Scene {
+export interface Fixture {
   readonly stack: TestStack;
   /** The beginning of its names on this host. */
   readonly prefix: string;
@@ -58,7 +58,7 @@ export interface Scene {
 }
 
 /** `$P` is the prefix of names, and `on N SCRIPT` runs a script on a node. */
-const shell = ({ prefix, keyFile }: Scene, script: string): Promise<string> =>
+const shell = ({ prefix, keyFile }: Fixture, script: string): Promise<string> =>
   run("sh", ["-euc", `on() { docker exec "$P"docker-node"$1" sh -euc "$2"; }\n${script}`], {
     env: { P: prefix, KEY_FILE: keyFile },
   });
@@ -124,27 +124,27 @@ const WHOLE = `on 2 '[ "$(ETCDCTL_API=3 etcdctl get --print-value-only kept)" = 
   test -s "$KEY_FILE"`;
 
 /** After an outage of its store, an engine learns the names of other hosts' containers at its next heartbeat, within 20 s. */
-const becomesWhole = (scene: Scene, withinMs: number): Promise<void> =>
-  eventually(() => shell(scene, WHOLE), withinMs, 1000);
+const becomesWhole = (fixture: Fixture, withinMs: number): Promise<void> =>
+  eventually(() => shell(fixture, WHOLE), withinMs, 1000);
 
 /** A test for each drift, which causes it `times` times. */
-export function itRepairs(scene: () => Scene, drifts: readonly Drift[], times = 1): void {
+export function itRepairs(fixture: () => Fixture, drifts: readonly Drift[], times = 1): void {
   for (const { what, cause, names, refresh } of drifts) {
     it(`previews and repairs it when ${what}`, async () => {
-      await shell(scene(), FILL);
+      await shell(fixture(), FILL);
       for (let time = 0; time < times; time += 1) {
-        await shell(scene(), cause);
-        await repairedByUp(scene(), names, { refresh });
-        await becomesWhole(scene(), 60_000);
+        await shell(fixture(), cause);
+        await repairedByUp(fixture(), names, { refresh });
+        await becomesWhole(fixture(), 60_000);
       }
     });
   }
 }
 
-export function itLeavesSilentHost(scene: () => Scene): void {
+export function itLeavesSilentHost(fixture: () => Fixture): void {
   it("reports the lost quorum while a host does not answer, and changes nothing there", async () => {
-    const { stack } = scene();
-    await shell(scene(), `${FILL}; on 2 'iptables --insert INPUT ! --in-interface lo --jump DROP'`);
+    const { stack } = fixture();
+    await shell(fixture(), `${FILL}; on 2 'iptables --insert INPUT ! --in-interface lo --jump DROP'`);
     try {
       const { stdout, updated, removed, unknown } = await previewed(stack);
       assert.deepEqual([updated, removed], [["etcd-docker-node1", "etcd-quorum"], []], stdout);
@@ -158,9 +158,9 @@ export function itLeavesSilentHost(scene: () => Scene): void {
       assert.match(refusal, /error: .*docker-node2/);
       assert.doesNotMatch(refusal, /serializing/);
     } finally {
-      await shell(scene(), "on 2 'iptables --delete INPUT ! --in-interface lo --jump DROP'");
+      await shell(fixture(), "on 2 'iptables --delete INPUT ! --in-interface lo --jump DROP'");
       await stack.removeConfig("dockernet:probes");
     }
-    await becomesWhole(scene(), 120_000);
+    await becomesWhole(fixture(), 120_000);
   });
 }

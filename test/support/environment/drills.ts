@@ -5,7 +5,7 @@ import type { Explanation } from "../../../lab/commands/explain/format.ts";
 import { readJournal, runLocked } from "../../../lab/operate/state/journal.ts";
 import type { Drill } from "../../../lab/teach/drills/catalogue.ts";
 import { changeOf, failing, start } from "../../../lab/teach/drills/drill.ts";
-import { type Context, environmentHost } from "../../../lab/verify/findings/context.ts";
+import { type EnvironmentContext, environmentHost } from "../../../lab/verify/findings/context.ts";
 import { contextIn, type Environment } from "./environment.ts";
 import { labCommand } from "./labCommand.ts";
 import { sharedEnvironment } from "./overlay.ts";
@@ -21,7 +21,7 @@ const SNAPSHOT = `iptables -S; iptables -t nat -S
   docker inspect --format '{{.State.Status}} {{.HostsPath}}' $(docker ps --quiet) | while read -r status file; do echo "$status"; cat "$file"; done
   systemctl is-active 'dockernet-etcd-*' || :`;
 
-export const snapshot = (context: Context, on?: string): Promise<string> =>
+export const snapshot = (context: EnvironmentContext, on?: string): Promise<string> =>
   environmentHost(context, on).session.run(["sh", "-c", SNAPSHOT, context.environment], 60_000);
 
 /** Runs a verb of `lab` with `--json`, asserts its exit code, and returns its answer. */

@@ -9,9 +9,9 @@ import type { Explanation } from "../../../lab/commands/explain/format.ts";
 import { labelFilters, labelled } from "../../../lab/hosts/labels.ts";
 import { here } from "../../../lab/hosts/sessions.ts";
 import { readOutputs } from "../../../lab/operate/state/outputs.ts";
-import { type Result, verify } from "../../../lab/verify/checks/verify.ts";
+import { type CheckResult, verify } from "../../../lab/verify/checks/verify.ts";
 import type { Outputs } from "../../../lab/verify/declared/outputs.ts";
-import { type Context, contextOf } from "../../../lab/verify/findings/context.ts";
+import { contextOf, type EnvironmentContext } from "../../../lab/verify/findings/context.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { eventually } from "../assertions.ts";
 import { shared } from "../shared.ts";
@@ -27,7 +27,7 @@ export interface Environment {
   /** Writes its settings file, with the given keys and values. */
   readonly settle: (settings: Readonly<Record<string, unknown>>) => void;
   /** Runs the checks of the last `up` from outside, like `lab verify`. */
-  readonly verify: () => Promise<Result[]>;
+  readonly verify: () => Promise<CheckResult[]>;
   /** The outputs of the last `up`, as the lab command reads them. */
   readonly outputs: () => Promise<Outputs>;
   /** Names of this environment's containers, networks and volumes on the engine. */
@@ -110,7 +110,8 @@ async function listObjects(name: string): Promise<string[]> {
 }
 
 /** The environment as `lab` sees it now. */
-export const contextIn = async ({ name, outputs }: Environment): Promise<Context> => contextOf(name, await outputs());
+export const contextIn = async ({ name, outputs }: Environment): Promise<EnvironmentContext> =>
+  contextOf(name, await outputs());
 
 /** Waits until all checks pass, for at most this time. */
 export async function recovers(environment: Environment, withinMs: number): Promise<void> {
@@ -139,5 +140,5 @@ export async function explains(environment: Environment, object: string, fault: 
 }
 
 /** Ids of the failed checks. */
-export const failures = (results: readonly Result[]): string[] =>
+export const failures = (results: readonly CheckResult[]): string[] =>
   results.filter(({ passed }) => !passed).map(({ check }) => check.id);

@@ -1,9 +1,9 @@
 import { run } from "../../../components/lib/util/run.ts";
 import {
   addressOf,
-  type Break,
   down,
   extraInterface,
+  type FaultPlanner,
   loopbackDown,
   nameAdded,
   nameRemoved,
@@ -40,7 +40,7 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
   };
 
   /** The changes of drills, several at once. */
-  const by = (...all: readonly Break[]) => {
+  const by = (...all: readonly FaultPlanner[]) => {
     const undos: string[] = [];
     const script = (text: string) => run("sh", ["-euc", text]);
     return {

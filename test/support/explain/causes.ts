@@ -1,4 +1,4 @@
-/** A fault in the scene of scene.sh. Its healthy twin is the same question after the fix. */
+/** A fault in the scene of fixture.sh. Its healthy twin is the same question after the fix. */
 export interface Cause {
   readonly what: string;
   readonly breaks?: string;

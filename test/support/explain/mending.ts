@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Cause } from "./causes.ts";
-import type { Fault, Scene } from "./scene.ts";
+import type { Fault, Fixture } from "./fixture.ts";
 
 /** The question after the advice `connect to X`, which keeps the port if it names none. */
 function redirected(ask: string, target: string): string {
@@ -13,31 +13,31 @@ const EXPOSING =
   /--publish|network connect|listen on|firewall-cmd|ufw |forward(ing)?=1|isolated off|_proxy=| via .* table /;
 
 /** A test that `explain` names a cause, and that its fix mends that and opens nothing else. */
-export function itMends(sceneOf: () => Scene, cause: Cause): void {
+export function itMends(fixtureOf: () => Fixture, cause: Cause): void {
   const { what, breaks = ":", finds, tidies = ":", client, blocked, survives } = cause;
   it(`${what}: ${finds}, and nothing after its fix`, async () => {
-    const scene = sceneOf();
-    const connect = (question: string) => scene.sh(`set -- ${question}; ${client}`);
+    const fixture = fixtureOf();
+    const connect = (question: string) => fixture.sh(`set -- ${question}; ${client}`);
     try {
-      await scene.sh(breaks);
-      const ask = cause.ask.includes("$(") ? await scene.sh(`echo "${cause.ask}"`) : cause.ask;
-      const fault = await scene.finds(ask, finds);
+      await fixture.sh(breaks);
+      const ask = cause.ask.includes("$(") ? await fixture.sh(`echo "${cause.ask}"`) : cause.ask;
+      const fault = await fixture.finds(ask, finds);
       assertTold(fault, cause);
       // After the answer, whose probes must not hide the fault.
       if (client) await assert.rejects(connect(ask), "the client works before the fix");
 
-      const twin = await follow(scene, fault, cause, ask);
-      await scene.isHealthy(twin);
+      const twin = await follow(fixture, fault, cause, ask);
+      await fixture.isHealthy(twin);
       if (client) await connect(twin);
       if (survives) {
-        await scene.sh(survives);
+        await fixture.sh(survives);
         await connect(twin);
       }
-      if (blocked) await assert.rejects(scene.sh(blocked), `${fault.fix} has opened too much`);
+      if (blocked) await assert.rejects(fixture.sh(blocked), `${fault.fix} has opened too much`);
     } finally {
-      await scene.sh(tidies);
+      await fixture.sh(tidies);
     }
-    if (blocked) await scene.sh(blocked);
+    if (blocked) await fixture.sh(blocked);
   });
 }
 
@@ -51,13 +51,18 @@ function assertTold({ id, title, fix = "", caution }: Fault, { isDeliberate, isG
 }
 
 /** Does what the answer says, and returns the question to ask afterwards. */
-async function follow(scene: Scene, { fix = "", connectTo }: Fault, { follows }: Cause, ask: string): Promise<string> {
+async function follow(
+  fixture: Fixture,
+  { fix = "", connectTo }: Fault,
+  { follows }: Cause,
+  ask: string,
+): Promise<string> {
   const [, target] = /^connect to (\S+)$/.exec(fix) ?? [];
   if (follows) {
     const [pattern, script] = follows;
-    await scene.sh(script.replace("$1", pattern.exec(fix)?.[1] ?? assert.fail(fix)));
+    await fixture.sh(script.replace("$1", pattern.exec(fix)?.[1] ?? assert.fail(fix)));
   } else if (target === undefined) {
-    await scene.sh(fix);
+    await fixture.sh(fix);
   }
   const newTarget = target ?? connectTo;
   return newTarget === undefined ? ask : redirected(ask, newTarget);

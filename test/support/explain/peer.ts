@@ -2,7 +2,7 @@ import { createSocket } from "node:dgram";
 import { createServer as createHttpServer } from "node:http";
 import { connect, createServer } from "node:net";
 
-// Servers (`KIND PORT`) and a client (`connect ADDRESS:PORT[/udp] [SOURCE]`) for scene.sh.
+// Servers (`KIND PORT`) and a client (`connect ADDRESS:PORT[/udp] [SOURCE]`) for fixture.sh.
 
 const [kind, where = "", localAddress] = process.argv.slice(2);
 

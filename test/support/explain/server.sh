@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Makes the world of scene.sh more like a server: its engine can restart, and it has its own name server, a real firewalld and a real ufw.
+# Makes the world of fixture.sh more like a server: its engine can restart, and it has its own name server, a real firewalld and a real ufw.
 # All of this lives in the world's own mounts. Variable: FIREWALLS, the image that has both managers.
 
 PROGRAMS=/run/server/bin
@@ -42,7 +42,7 @@ use_name_server() {
   echo "nameserver $1" >/run/server/resolv.conf
 }
 
-# start_with_hosts_servers NAME NETWORK: a container without --dns, which scene.sh gives to all others.
+# start_with_hosts_servers NAME NETWORK: a container without --dns, which fixture.sh gives to all others.
 start_with_hosts_servers() {
   docker ps --all --quiet --filter "name=^/$1\$" | xargs -r docker rm --force >/dev/null
   docker run --detach --name "$1" --network "$2" --stop-timeout 0 "${IMAGE:?}" sleep 9999 >/dev/null

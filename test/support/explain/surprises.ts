@@ -1,4 +1,4 @@
-/** A fault in the scene of scene.sh that `lab explain` has no rule for. */
+/** A fault in the scene of fixture.sh that `lab explain` has no rule for. */
 export interface Surprise {
   readonly what: string;
   readonly breaks: string;

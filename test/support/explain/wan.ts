@@ -2,7 +2,7 @@ import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
 import { decode, encode, RECURSION_AVAILABLE } from "dns-packet";
 
-// The internet of scene.sh: a name server that knows example.test, that site, and a second name server that knows nothing.
+// The internet of fixture.sh: a name server that knows example.test, that site, and a second name server that knows nothing.
 
 const RECORDS = [
   [/^example\.test$/, "A", "203.0.113.9"],

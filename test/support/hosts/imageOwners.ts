@@ -12,7 +12,7 @@ import { scratchFolder } from "../workshop.ts";
 export const ALL_IMAGES =
   "docker images --all --digests --format '{{.Repository}} {{.Tag}} {{.Digest}} {{.ID}}' | sort";
 
-interface Scene {
+interface Fixture {
   readonly host: SshHost;
   /** Runs a script there, as root. */
   readonly on: (script: string) => Promise<string>;
@@ -30,13 +30,13 @@ COPY --from=first /word /said
 `;
 
 /** Tests of `HostImage` on a host whose engine has no images. */
-export function itSharesImages(scene: () => Scene): void {
+export function itSharesImages(fixture: () => Fixture): void {
   let stack: TestStack;
   let pulled: string;
-  const on = (script: string) => scene().on(script);
+  const on = (script: string) => fixture().on(script);
   const having = (sources: Sources) => ({
     program: async () => {
-      const common = { host: scene().host, advice: "the-advice" };
+      const common = { host: fixture().host, advice: "the-advice" };
       const made = Object.entries(sources).map(([repository, source]) => {
         return [repository, new HostImage(repository, { ...common, repository, ...source }).imageId];
       });
@@ -49,7 +49,7 @@ export function itSharesImages(scene: () => Scene): void {
 
   before(async () => {
     stack = await inlineStack("images", "One_.stack", scratchFolder());
-    pulled = await scene().registry.pinned("tiny");
+    pulled = await fixture().registry.pinned("tiny");
   });
 
   it("builds, builds again after a change or a prune, and leaves no image", async () => {
@@ -69,14 +69,14 @@ export function itSharesImages(scene: () => Scene): void {
   });
 
   it("says why a pull or a build failed, and leaves no image", async () => {
-    const absent = `${scene().registry.hostImages.tiny}:absent`;
+    const absent = `${fixture().registry.hostImages.tiny}:absent`;
     await assert.rejects(stack.up(having({ plain: { pulled: absent } })), naming(absent, "the-advice"));
     await assert.rejects(stack.up(having({ built: saying("") })), naming("test -s /word", "the-advice"));
     assert.equal(await on(ALL_IMAGES), "");
   });
 
   it("keeps an image that the host's owner has pulled, by tag or by digest", async () => {
-    const tagged = scene().registry.hostImages.tiny ?? "";
+    const tagged = fixture().registry.hostImages.tiny ?? "";
     for (const [theirs, ours = ""] of [
       [tagged, pulled],
       [pulled, tagged],

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { ComposeError, composeConfig, findCompose } from "../../../components/compose/command.ts";
-import { type Keys, SUPPORTED } from "../../../components/compose/keys.ts";
+import { SUPPORTED, type SupportedKeys } from "../../../components/compose/keys.ts";
 import { MOST_COPIED_FILES, MOST_COPIED_MIB, readMountedFiles } from "../../../components/compose/mountedFiles.ts";
 import { readProject } from "../../../components/compose/readProject.ts";
 import { ComposeProject, RemoteEngine } from "../../../components/index.ts";
@@ -180,7 +180,7 @@ describe("ComposeProject", function () {
     const file = fixture();
     const options = ["--file", file, "--file", join(dirname(file), "mocked.yaml"), "--profile", "debug"];
     const model = JSON.parse(composeConfig({ command: composeCommand(), options, folder: dirname(file) }).json);
-    const unused = (keys: Keys, values: readonly unknown[], path: string): string[] =>
+    const unused = (keys: SupportedKeys, values: readonly unknown[], path: string): string[] =>
       Object.entries(keys).flatMap(([key, inner]) => {
         const maps = values
           .flat()

@@ -4,11 +4,11 @@ import { type AddressInfo, createServer } from "node:net";
 import { run } from "../../../components/lib/util/run.ts";
 import { connectCommand, type Endpoint, outcomeIn, ProbeFailure } from "../../../components/reachability/connect.ts";
 import {
-  breachesOf,
-  type Expected,
+  type ExpectedReachability,
   ownEndpoints,
-  type Question,
+  type ReachabilityQuestion,
   routesOf,
+  violationsOf,
 } from "../../../components/reachability/expectation.ts";
 
 const QUESTION = {
@@ -26,14 +26,19 @@ const publishing = (address: string, inside = 5432) => ({
 const ON_BOTH = { ...QUESTION, from: { ...QUESTION.from, addresses: { front: "172.30.1.2", back: "172.30.2.3" } } };
 
 /** The ids of the breaches, if the sender reaches the addresses `open`, and the target listens on the addresses `listening`. */
-function judged(question: Question, expected: Expected, open: string[], listening = ["172.30.2.2", "127.0.0.1"]) {
+function judged(
+  question: ReachabilityQuestion,
+  expected: ExpectedReachability,
+  open: string[],
+  listening = ["172.30.2.2", "127.0.0.1"],
+) {
   const lines = (label: string, endpoints: Endpoint[], answering: string[]) =>
     endpoints.map(
       ({ address, port }) =>
         `<dockernet:tcp> ${label} ${address} ${port} ${answering.includes(address) ? "open" : "silent"}`,
     );
   const printed = [...lines("target", ownEndpoints(question), listening), ...lines("sender", routesOf(question), open)];
-  return breachesOf(question, expected, printed.join("\n")).map(({ id }) => id);
+  return violationsOf(question, expected, printed.join("\n")).map(({ id }) => id);
 }
 
 describe("an expectation between two containers", () => {
@@ -59,7 +64,7 @@ describe("an expectation between two containers", () => {
   });
 
   it("tries no address that may be a stranger's", () => {
-    const addresses = (question: Question) => routesOf(question).map(({ address }) => address);
+    const addresses = (question: ReachabilityQuestion) => routesOf(question).map(({ address }) => address);
     assert.deepEqual(addresses({ ...QUESTION, visibleNetworks: [] }), []);
     assert.deepEqual(addresses(publishing("127.0.0.1")), ["172.30.2.2"]);
     assert.deepEqual(addresses(publishing("0.0.0.0", 80)), ["172.30.2.2"]);
@@ -69,7 +74,7 @@ describe("an expectation between two containers", () => {
   it("has no verdict if a probe has not run", () => {
     const onlyTarget = ownEndpoints(QUESTION).map(({ address }) => `<dockernet:tcp> target ${address} 5432 open`);
     for (const printed of ["", "docker: no such image", onlyTarget.join("\n")]) {
-      assert.throws(() => breachesOf(QUESTION, "blocked", printed), ProbeFailure);
+      assert.throws(() => violationsOf(QUESTION, "blocked", printed), ProbeFailure);
     }
   });
 });

@@ -8,7 +8,7 @@ import { pathBetween } from "../../../lab/verify/topology/paths.ts";
 import { Check } from "../../../stacks/checks/kinds.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
 import { fitToState } from "../../../stacks/settings/fitToState.ts";
-import type { Existing } from "../../../stacks/settings/lastOutputs.ts";
+import type { ExistingResource } from "../../../stacks/settings/lastOutputs.ts";
 import { naming } from "../../support/assertions.ts";
 import { writeProject } from "../../support/compose/projects.ts";
 import { scratchFolder } from "../../support/workshop.ts";
@@ -50,11 +50,11 @@ describe("the lab app", function () {
       Object.entries(settings).map(([key, value]) => [key, typeof value === "string" ? value : JSON.stringify(value)]),
     );
   }
-  const fitted = (settings: Record<string, string>, state: readonly Existing[] = []) =>
+  const fitted = (settings: Record<string, string>, state: readonly ExistingResource[] = []) =>
     fitToState(parseConfig({ project: "dockernet", stack: "vms" }, settings), state);
 
   /** The project's part of the state that an `up` with these settings leaves. */
-  async function stateAfter(settings: Record<string, string>): Promise<Existing[]> {
+  async function stateAfter(settings: Record<string, string>): Promise<ExistingResource[]> {
     const { seen, requests } = await built("vms", settings);
     const project = "urn:pulumi:vms::dockernet::dockernet:index:ComposeProject";
     return requests.map((request) => {

@@ -2,19 +2,19 @@ import assert from "node:assert/strict";
 import { deletedBy } from "../../../lab/operate/state/dataLoss.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
 import { displacementProblem } from "../../../stacks/settings/displaced.ts";
-import type { Existing } from "../../../stacks/settings/lastOutputs.ts";
+import type { ExistingResource } from "../../../stacks/settings/lastOutputs.ts";
 import { withPreset } from "../../../stacks/settings/presets.ts";
 import { RELEASES } from "../../support/released/releases.ts";
 import { readStored } from "../../support/released/stored.ts";
 
-const stateOf = (commit: string): Existing[] => JSON.parse(readStored(commit).state).deployment.resources;
+const stateOf = (commit: string): ExistingResource[] => JSON.parse(readStored(commit).state).deployment.resources;
 
-function problemOf(stack: string, own: Record<string, string>, state: readonly Existing[]) {
+function problemOf(stack: string, own: Record<string, string>, state: readonly ExistingResource[]) {
   const config = parseConfig({ project: "dockernet", stack }, withPreset(stack, own));
   return displacementProblem({ ...config, given: Object.keys(own) }, state);
 }
 
-const resource = (types: string, name: string, outputs = {}): Existing => ({
+const resource = (types: string, name: string, outputs = {}): ExistingResource => ({
   urn: `urn:pulumi:swarm::dockernet::${types}::${name}`,
   type: types.split("$").at(-1) ?? "",
   outputs,
@@ -61,7 +61,7 @@ describe("default settings", () => {
 });
 
 describe("the data that an update deletes", () => {
-  const names = (op: string, state: readonly Existing[]) =>
+  const names = (op: string, state: readonly ExistingResource[]) =>
     deletedBy(state.map(({ urn }) => ({ op, urn }))).map((each) => each.split(" ").at(-1));
 
   for (const { commit } of RELEASES) {

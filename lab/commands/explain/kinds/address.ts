@@ -6,7 +6,7 @@ import { needsRoot } from "../../../hosts/netnsExec.ts";
 import { hasAddress, observe } from "../../../hosts/observe.ts";
 import { ifSeen } from "../../../hosts/probeError.ts";
 import { routeTo } from "../../../hosts/routes.ts";
-import type { Context, EnvironmentHost } from "../../../verify/findings/context.ts";
+import type { EnvironmentContext, EnvironmentHost } from "../../../verify/findings/context.ts";
 import { labelled } from "../../terminal/table.ts";
 import { unseenRows } from "../diagnosis.ts";
 import type { Finder } from "../finder.ts";
@@ -27,7 +27,7 @@ interface Owner {
 }
 
 async function explainAddress(
-  context: Context,
+  context: EnvironmentContext,
   address: string,
   owner: Owner | undefined,
   port: number | undefined,
@@ -47,7 +47,10 @@ async function explainAddress(
   );
 }
 
-async function ownerOf({ hosts, outputs: { topology } }: Context, address: string): Promise<Owner | undefined> {
+async function ownerOf(
+  { hosts, outputs: { topology } }: EnvironmentContext,
+  address: string,
+): Promise<Owner | undefined> {
   const unseen: string[] = [];
   for (const host of hosts) {
     const found = await ifSeen(ownerOn(host, address).then((owner) => ({ owner })));

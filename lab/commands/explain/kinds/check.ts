@@ -2,7 +2,7 @@ import type { Check } from "../../../../stacks/checks/kinds.ts";
 import { hostSessions } from "../../../hosts/sshSessions.ts";
 import { kindOf } from "../../../verify/checks/kinds.ts";
 import { probe, timeLimit } from "../../../verify/checks/probe.ts";
-import type { Context } from "../../../verify/findings/context.ts";
+import type { EnvironmentContext } from "../../../verify/findings/context.ts";
 import { causesOf } from "../../../verify/findings/failedCheck.ts";
 import { diagnoseCheck } from "../../../verify/findings/traffic.ts";
 import { labelled } from "../../terminal/table.ts";
@@ -19,13 +19,13 @@ export const findCheck: Finder = async (context, _, name) => {
 };
 
 /** With several checks, the passed ones are abbreviated. */
-async function explainChecks(context: Context, checks: readonly Check[]): Promise<Explanation> {
+async function explainChecks(context: EnvironmentContext, checks: readonly Check[]): Promise<Explanation> {
   const told: Explanation[] = [];
   for (const check of checks) told.push(await explainCheck(context, check, checks.length > 1));
   return together(told);
 }
 
-async function explainCheck(context: Context, check: Check, short: boolean): Promise<Explanation> {
+async function explainCheck(context: EnvironmentContext, check: Check, short: boolean): Promise<Explanation> {
   const { hosts } = context.outputs;
   const probed = diagnoseCheck(context, check);
   const [{ passed, actual }, found] = await Promise.all([probe(check, hostSessions(hosts), timeLimit(hosts)), probed]);

@@ -11,8 +11,8 @@ import { flowTo } from "../../../network/trace/ends.ts";
 import type { Path } from "../../../network/trace/path.ts";
 import { trace } from "../../../network/trace/trace.ts";
 import { containerFaults } from "../../../verify/findings/container.ts";
-import type { Context, EnvironmentHost } from "../../../verify/findings/context.ts";
-import { environmentAtlas } from "../../../verify/findings/inventory.ts";
+import type { EnvironmentContext, EnvironmentHost } from "../../../verify/findings/context.ts";
+import { environmentNamespaceGraph } from "../../../verify/findings/inventory.ts";
 import { withObserved, withTrafficFaults } from "../../../verify/findings/traffic.ts";
 import { labelled } from "../../terminal/table.ts";
 import { hopRows } from "../diagnosis.ts";
@@ -32,7 +32,7 @@ export const findContainer = onHosts("container", async (context, host, names) =
 });
 
 async function explainContainer(
-  context: Context,
+  context: EnvironmentContext,
   host: EnvironmentHost,
   container: Container,
   port: number | undefined,
@@ -93,12 +93,12 @@ async function nameServer({ session }: EnvironmentHost, container: Container) {
 const FAR_AWAY = "203.0.113.1";
 
 /** The paths of a container's packets: to the internet, and on each other network to its gateway or to a container of another host. */
-async function waysOut(context: Context, host: EnvironmentHost, container: Container): Promise<Path[]> {
-  const atlas = environmentAtlas(context);
-  const netns = await atlas.ofContainer(host, container);
-  const to = (address: string) => ifSeen(trace(atlas, netns, flowTo(address)));
+async function waysOut(context: EnvironmentContext, host: EnvironmentHost, container: Container): Promise<Path[]> {
+  const graph = environmentNamespaceGraph(context);
+  const netns = await graph.ofContainer(host, container);
+  const to = (address: string) => ifSeen(trace(graph, netns, flowTo(address)));
   const outward = await to(FAR_AWAY);
-  const own = (await atlas.census(host)).networks.filter(({ name }) => container.addresses[name]);
+  const own = (await graph.hostNamespaces(host)).networks.filter(({ name }) => container.addresses[name]);
   const others = own.map(async (network) => {
     if (outward?.hops[0]?.flow.source === container.addresses[network.name]) return undefined;
     const peer =

@@ -6,7 +6,7 @@ import { machineNames } from "../../../hosts/machines.ts";
 import { observe } from "../../../hosts/observe.ts";
 import { routesOf } from "../../../hosts/routes.ts";
 import { swarmRole } from "../../../hosts/swarm.ts";
-import type { Context, EnvironmentHost } from "../../../verify/findings/context.ts";
+import type { EnvironmentContext, EnvironmentHost } from "../../../verify/findings/context.ts";
 import { hostFaults, memberFaults } from "../../../verify/findings/host.ts";
 import { withTrafficFaults } from "../../../verify/findings/traffic.ts";
 import { labelled } from "../../terminal/table.ts";
@@ -19,7 +19,7 @@ export const findHost: Finder = async (context, hosts, name) => {
   return host && { name, id: hostId(host.on), explain: () => explainHost(context, host) };
 };
 
-async function explainHost(context: Context, host: EnvironmentHost): Promise<Explanation> {
+async function explainHost(context: EnvironmentContext, host: EnvironmentHost): Promise<Explanation> {
   const { session, name, on } = host;
   const { environment, outputs } = context;
   const head =

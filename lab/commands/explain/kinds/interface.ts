@@ -1,7 +1,7 @@
 import { type Interface, inWords } from "../../../hosts/interfaces.ts";
 import { observe } from "../../../hosts/observe.ts";
 import { ifSeen } from "../../../hosts/probeError.ts";
-import type { Context, EnvironmentHost } from "../../../verify/findings/context.ts";
+import type { EnvironmentContext, EnvironmentHost } from "../../../verify/findings/context.ts";
 import { labelled } from "../../terminal/table.ts";
 import type { Finder } from "../finder.ts";
 import { explanation, sections } from "../format.ts";
@@ -18,7 +18,7 @@ interface Placed {
 }
 
 /** The interfaces that can be seen on all hosts, including those in containers and namespaces. */
-const allInterfaces = async ({ hosts }: Context): Promise<Placed[]> =>
+const allInterfaces = async ({ hosts }: EnvironmentContext): Promise<Placed[]> =>
   (await Promise.all(hosts.map((host) => ifSeen(placedOn(host))))).flatMap((found) => found ?? []);
 
 async function placedOn({ session, name }: EnvironmentHost): Promise<Placed[]> {

@@ -2,7 +2,7 @@ import { nodeId } from "../../../../components/lib/util/nodeId.ts";
 import { hostCertificates, judgeCertificates } from "../../../hosts/etcd/certificates.ts";
 import { etcdHealthy, etcdMembers, etcdSelf, etcdVersion, storeKeys } from "../../../hosts/etcd.ts";
 import { ifSeen } from "../../../hosts/probeError.ts";
-import { type Context, environmentHost } from "../../../verify/findings/context.ts";
+import { type EnvironmentContext, environmentHost } from "../../../verify/findings/context.ts";
 import { arithmetic, memberFaults, membersOf } from "../../../verify/findings/host.ts";
 import { labelled } from "../../terminal/table.ts";
 import type { Finder } from "../finder.ts";
@@ -14,7 +14,7 @@ export const findMember: Finder = async (context, _, name) => {
 };
 
 /** Describes an etcd member, and whether its cluster has a quorum. */
-async function explainMember(context: Context, name: string): Promise<Explanation> {
+async function explainMember(context: EnvironmentContext, name: string): Promise<Explanation> {
   const members = membersOf(context);
   const own = members.find((each) => each.name === name);
   const host = environmentHost(context, own?.on);

@@ -4,7 +4,7 @@ import { netnsExec } from "../../../hosts/netnsExec.ts";
 import { observe } from "../../../hosts/observe.ts";
 import { ifSeen } from "../../../hosts/probeError.ts";
 import { routesOf } from "../../../hosts/routes.ts";
-import type { Context, EnvironmentHost } from "../../../verify/findings/context.ts";
+import type { EnvironmentContext, EnvironmentHost } from "../../../verify/findings/context.ts";
 import { endsOf } from "../../../verify/findings/expected.ts";
 import { namespaceFaults } from "../../../verify/findings/namespace.ts";
 import { withTrafficFaults } from "../../../verify/findings/traffic.ts";
@@ -20,7 +20,11 @@ export const findNamespace = onHosts("namespace", async (context, host, names) =
     : { name, id: nodeId("namespace", name, host.on), explain: () => explainNamespace(context, host, name) };
 });
 
-async function explainNamespace(context: Context, host: EnvironmentHost, namespace: string): Promise<Explanation> {
+async function explainNamespace(
+  context: EnvironmentContext,
+  host: EnvironmentHost,
+  namespace: string,
+): Promise<Explanation> {
   const { name: on, session } = host;
   const inside = netnsExec(namespace);
   const interfaces = await observe(session).inside(namespace);

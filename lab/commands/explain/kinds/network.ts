@@ -2,7 +2,7 @@ import { nodeId } from "../../../../components/lib/util/nodeId.ts";
 import type { Network } from "../../../hosts/networks.ts";
 import { observe } from "../../../hosts/observe.ts";
 import { driverOf } from "../../../network/drivers/drivers.ts";
-import type { Context, EnvironmentHost } from "../../../verify/findings/context.ts";
+import type { EnvironmentContext, EnvironmentHost } from "../../../verify/findings/context.ts";
 import { networkFaults } from "../../../verify/findings/network.ts";
 import { withTrafficFaults } from "../../../verify/findings/traffic.ts";
 import { labelled } from "../../terminal/table.ts";
@@ -20,7 +20,11 @@ export const findNetwork = onHosts("network", async (context, host, names) => {
   return { name, id: nodeId("network", name, host.on), explain: () => explainNetwork(context, host, found) };
 });
 
-async function explainNetwork(context: Context, host: EnvironmentHost, network: Network): Promise<Explanation> {
+async function explainNetwork(
+  context: EnvironmentContext,
+  host: EnvironmentHost,
+  network: Network,
+): Promise<Explanation> {
   const { what, look } = driverOf(network);
   const faults = await withTrafficFaults(
     context,

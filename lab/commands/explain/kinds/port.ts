@@ -7,7 +7,7 @@ import { listeners } from "../../../hosts/listeners.ts";
 import { observe } from "../../../hosts/observe.ts";
 import { ifSeen } from "../../../hosts/probeError.ts";
 import { probeTcpFrom } from "../../../verify/checks/kinds/tcp.ts";
-import { type Context, type EnvironmentHost, upAgain } from "../../../verify/findings/context.ts";
+import { type EnvironmentContext, type EnvironmentHost, upAgain } from "../../../verify/findings/context.ts";
 import { hostFaults } from "../../../verify/findings/host.ts";
 import { behind, meantAt, portFaults } from "../../../verify/findings/port.ts";
 import { withTrafficFaults } from "../../../verify/findings/traffic.ts";
@@ -30,7 +30,12 @@ export const findPort: Finder = async (context, hosts, name) => {
   return { name, id, explain: () => explainPort(context, host, port, id) };
 };
 
-async function explainPort(context: Context, host: EnvironmentHost, port: number, id = ""): Promise<Explanation> {
+async function explainPort(
+  context: EnvironmentContext,
+  host: EnvironmentHost,
+  port: number,
+  id = "",
+): Promise<Explanation> {
   const unseen = await hostFaults(host);
   if (unseen.length > 0) return explanation(unseen, `port ${port} of ${host.name}`, labelled(faultRows(unseen)));
   const [containers, programs, firewall] = await Promise.all([
@@ -68,7 +73,11 @@ async function explainPort(context: Context, host: EnvironmentHost, port: number
 }
 
 /** The containers that have the host's network, and listen on this port. */
-const sharing = ({ outputs: { topology } }: Context, { on }: EnvironmentHost, port: number): TopologyNode[] =>
+const sharing = (
+  { outputs: { topology } }: EnvironmentContext,
+  { on }: EnvironmentHost,
+  port: number,
+): TopologyNode[] =>
   topology.nodes.filter(
     ({ id, facts }) =>
       facts.listens === `${port}/tcp` &&

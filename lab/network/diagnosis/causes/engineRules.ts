@@ -1,9 +1,9 @@
 import { type Finding, onHost, problem } from "../../../hosts/finding.ts";
 import { hasDockerZone } from "../../../hosts/firewall/managers.ts";
-import type { Service } from "../../../hosts/firewall/needed.ts";
+import type { EngineRulePurpose } from "../../../hosts/firewall/needed.ts";
 import { engineRestart, ruleFaults } from "../../drivers/bridge.ts";
-import type { Atlas } from "../../trace/atlas.ts";
-import { bridgeOutsideDockerZone, type Obstacle } from "../../trace/firewall.ts";
+import { type BlockingRule, bridgeOutsideDockerZone } from "../../trace/firewall.ts";
+import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 import type { Hop, Path } from "../../trace/path.ts";
 import type { Loss } from "../loss.ts";
 
@@ -11,26 +11,30 @@ import type { Loss } from "../loss.ts";
 // that rule would have saved the packet. A missing isolation rule never does.
 
 /** The engine's missing rules or zone, if they would have let the packet pass this obstacle. */
-export async function missingBefore(atlas: Atlas, request: Path, obstacle: Obstacle): Promise<Finding[]> {
+export async function missingBefore(graph: NamespaceGraph, request: Path, obstacle: BlockingRule): Promise<Finding[]> {
   const { base, rule, firewall } = obstacle;
   const bridge = bridgeOutsideDockerZone(obstacle);
-  if (bridge && !hasDockerZone(firewall)) return missingZone(atlas, bridge);
+  if (bridge && !hasDockerZone(firewall)) return missingZone(graph, bridge);
   const isEnginesChain = base.backend !== "nftables" && base.table === "filter" && base.hook === "forward";
   const isDefault = !rule || (rule.chain === base.name && rule.conditions.length === 0);
   if (!isEnginesChain || !isDefault) return [];
-  return (await missingOn(atlas, request.hops, "outbound traffic")).slice(0, 1);
+  return (await missingOn(graph, request.hops, "outbound traffic")).slice(0, 1);
 }
 
 /** The engine's missing NAT rule, if a request has left its bridge and no reply has come back. */
-export function missingNat(atlas: Atlas, { hops }: Path, loss: Loss | undefined): Promise<Finding[]> | Finding[] {
+export function missingNat(
+  graph: NamespaceGraph,
+  { hops }: Path,
+  loss: Loss | undefined,
+): Promise<Finding[]> | Finding[] {
   const hasLeft = !loss || (!loss.isArp && (loss.isReply || !loss.next || loss.last === hops.at(-1)));
   const bridgesLeft = hops.slice(0, -1).filter(({ direction }) => direction === "in");
-  return hasLeft ? missingOn(atlas, bridgesLeft, "address translation") : [];
+  return hasLeft ? missingOn(graph, bridgesLeft, "address translation") : [];
 }
 
-async function missingOn(atlas: Atlas, hops: readonly Hop[], service: Service): Promise<Finding[]> {
+async function missingOn(graph: NamespaceGraph, hops: readonly Hop[], service: EngineRulePurpose): Promise<Finding[]> {
   const found = hops.map(async (hop) => {
-    const network = hop.device.kind === "bridge" ? await atlas.networkOf(hop) : undefined;
+    const network = hop.device.kind === "bridge" ? await graph.networkOf(hop) : undefined;
     const { host } = hop.netns;
     return network?.driver === "bridge" ? onHost(host.on, await ruleFaults(host, network, [service])) : [];
   });
@@ -38,9 +42,9 @@ async function missingOn(atlas: Atlas, hops: readonly Hop[], service: Service): 
 }
 
 /** The engine looks for firewalld only when the engine starts. */
-async function missingZone(atlas: Atlas, bridge: Hop): Promise<Finding[]> {
+async function missingZone(graph: NamespaceGraph, bridge: Hop): Promise<Finding[]> {
   const { host } = bridge.netns;
-  const network = await atlas.networkOf(bridge);
+  const network = await graph.networkOf(bridge);
   if (!network) return [];
   const what = `firewalld of ${host.name} forwards nothing from the network ${network.name}: the engine started before firewalld, and has not put its bridges into the zone docker`;
   return onHost(host.on, [problem("engine-zone", what, await engineRestart(host, network))]);

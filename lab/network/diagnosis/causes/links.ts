@@ -7,8 +7,8 @@ import { ifSeen } from "../../../hosts/probeError.ts";
 import { type Shell, sh } from "../../../hosts/shell.ts";
 import { bridgePortsIn, fdbIn, neighboursIn } from "../../../hosts/tables.ts";
 import { interfaceDown } from "../../faults/interfaceDown.ts";
-import type { Atlas } from "../../trace/atlas.ts";
-import { packetsAt, passagesOf } from "../../trace/firewall.ts";
+import { firewallTraversalsOf, packetsAt } from "../../trace/firewall.ts";
+import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 import { type Hop, nameOf, type Path } from "../../trace/path.ts";
 import { endingIsolation } from "../exposingFixes.ts";
 
@@ -47,10 +47,10 @@ export function bottleneckOf(path: Path): number | undefined {
 }
 
 /** A bottleneck is harmless if a rule on the path lowers the size that TCP announces. */
-export async function bottleneckFaults(atlas: Atlas, path: Path): Promise<Finding[]> {
+export async function bottleneckFaults(graph: NamespaceGraph, path: Path): Promise<Finding[]> {
   const [sender] = path.hops;
   if (!sender || bottleneckOf(path) === undefined) return [];
-  for (const passage of passagesOf(path)) {
+  for (const passage of firewallTraversalsOf(path)) {
     const firewall = await firewallIn(passage.netns);
     if (!firewall) return [];
     const reached = firewall.chains
@@ -58,7 +58,7 @@ export async function bottleneckFaults(atlas: Atlas, path: Path): Promise<Findin
       .flatMap((base) => [...reachIn(firewall, base, { ...packetsAt(base, passage), protocol: ["tcp"] }).rules]);
     if (reached.some(({ target, text }) => target === "TCPMSS" || text.includes("maxseg size set"))) return [];
   }
-  const found = await narrowLinks(atlas, path.hops, sender, fullSize(path));
+  const found = await narrowLinks(graph, path.hops, sender, fullSize(path));
   return found.map((each) => ({
     ...each,
     what: `${each.what}; downloads hang unless the router beyond it reports that with ICMP`,
@@ -66,13 +66,18 @@ export async function bottleneckFaults(atlas: Atlas, path: Path): Promise<Findin
 }
 
 /** The narrowest interface, if packets of this size do not fit it. A bridge only follows its ports. */
-export async function narrowLinks(atlas: Atlas, hops: readonly Hop[], sender: Hop, size: number): Promise<Finding[]> {
+export async function narrowLinks(
+  graph: NamespaceGraph,
+  hops: readonly Hop[],
+  sender: Hop,
+  size: number,
+): Promise<Finding[]> {
   const rank = (hop: Hop) => mtuOf(hop) + (hop.device.kind === "bridge" ? 0.5 : 0);
   const [hop] = hops.filter((each) => mtuOf(each) < size).sort((a, b) => rank(a) - rank(b));
   if (!hop) return [];
   const needed = size + (hop.isTunnelled ? VXLAN_BYTES : 0);
   const what = `${nameOf(hop)} has the MTU ${hop.device.link.mtu}, too small for packets of ${needed} bytes`;
-  const peer = await atlas.peerOf(hop);
+  const peer = await graph.peerOf(hop);
   if (hop.device.kind === "bridge" || (peer?.device.link.mtu ?? 0) >= needed)
     return [problem("mtu", what, set(hop, sh`mtu ${needed}`))];
   // The link itself carries no more, so the sender must send less.

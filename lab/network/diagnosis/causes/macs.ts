@@ -1,17 +1,17 @@
 import type { Container } from "../../../hosts/containers.ts";
 import { type Finding, onHost, problem } from "../../../hosts/finding.ts";
 import { sh } from "../../../hosts/shell.ts";
-import type { Atlas, Nic } from "../../trace/atlas.ts";
+import type { NamespaceGraph, Nic } from "../../trace/namespaceGraph.ts";
 import type { Hop } from "../../trace/path.ts";
 
 /**
  * Containers on a path whose MAC address another container on the same bridge has too. The bridge sends their frames to the container
  * that has spoken last, so a probe may also succeed. `isThorough` reads every container, and so finds addresses that were set by hand.
  */
-export async function sharedMacs(atlas: Atlas, hops: readonly Hop[], isThorough: boolean): Promise<Finding[]> {
+export async function sharedMacs(graph: NamespaceGraph, hops: readonly Hop[], isThorough: boolean): Promise<Finding[]> {
   const isOnPath = ({ device }: Nic) => hops.some((hop) => hop.device === device);
   for (const end of hops.filter(({ netns, device }) => netns.kind === "container" && device.kind === "veth")) {
-    const twin = await twinOf(atlas, end, isThorough);
+    const twin = await twinOf(graph, end, isThorough);
     if (!twin) continue;
     // The sender has the target's address in its ARP table, so the target keeps that address.
     const [container] = (isOnPath(twin) ? end : twin).netns.containers;
@@ -22,15 +22,15 @@ export async function sharedMacs(atlas: Atlas, hops: readonly Hop[], isThorough:
   return [];
 }
 
-async function twinOf(atlas: Atlas, end: Nic, isThorough: boolean): Promise<Nic | undefined> {
+async function twinOf(graph: NamespaceGraph, end: Nic, isThorough: boolean): Promise<Nic | undefined> {
   const { host, inode } = end.netns;
   const { mac } = end.device.link;
-  await atlas.readContainers(host, ({ details }) => isThorough || details.macs.includes(mac));
-  const others = (await atlas.nicsOn(host)).filter(
+  await graph.readContainers(host, ({ details }) => isThorough || details.macs.includes(mac));
+  const others = (await graph.nicsOn(host)).filter(
     ({ netns, device }) => netns.kind === "container" && netns.inode !== inode && device.link.mac === mac,
   );
   for (const other of others) {
-    const [port, otherPort] = await Promise.all([atlas.peerOf(end), atlas.peerOf(other)]);
+    const [port, otherPort] = await Promise.all([graph.peerOf(end), graph.peerOf(other)]);
     const bridge = port?.device.master;
     if (bridge !== undefined && otherPort?.netns === port?.netns && otherPort?.device.master === bridge) return other;
   }

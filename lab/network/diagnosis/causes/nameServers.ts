@@ -9,8 +9,8 @@ import { EMBEDDED_DNS, type Resolver, readResolvConf, resolverOf } from "../../.
 import { sh } from "../../../hosts/shell.ts";
 import { decode } from "../../capture/decode.ts";
 import { listen } from "../../capture/tcpdump.ts";
-import type { Atlas } from "../../trace/atlas.ts";
-import type { End } from "../../trace/ends.ts";
+import type { PathEndpoint } from "../../trace/ends.ts";
+import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 import { isLoopback } from "../../trace/path.ts";
 import { patienceOf } from "../experiment.ts";
 import { dnsProbe } from "../probes.ts";
@@ -20,18 +20,23 @@ import { searchFor } from "../search.ts";
 const RESOLVED = { stub: "127.0.0.53", file: "/run/systemd/resolve/resolv.conf" };
 
 /** Docker copies the host's name servers only when a container starts. A finding needs a new server that knows the name. */
-export async function staleNameServer(atlas: Atlas, from: End, own: Resolver, name: string): Promise<Finding[]> {
+export async function staleNameServer(
+  graph: NamespaceGraph,
+  from: PathEndpoint,
+  own: Resolver,
+  name: string,
+): Promise<Finding[]> {
   const { container, netns } = from;
   if (!container || !(await inheritsServers(netns, container, own))) return [];
   const current = await ifSeen(resolverAfterRestart(netns, own));
   const [server] = current?.servers ?? [];
   if (!current || server === undefined || !isIPv4(server)) return [];
-  const old = own.servers[0] === EMBEDDED_DNS ? await upstreamServers(atlas, netns, own, name) : own.servers;
+  const old = own.servers[0] === EMBEDDED_DNS ? await upstreamServers(graph, netns, own, name) : own.servers;
   if (old.length === 0 || old.includes(server)) return [];
 
-  const asker = isLoopback(server) ? (await atlas.census(netns.host)).root : netns;
+  const asker = isLoopback(server) ? (await graph.hostNamespaces(netns.host)).root : netns;
   const { addresses = [] } = await searchFor(name, { ...current, servers: [server] }, (_, candidate) =>
-    dnsProbe(server, candidate).send(asker, patienceOf(atlas)),
+    dnsProbe(server, candidate).send(asker, patienceOf(graph)),
   );
   if (addresses.length === 0) return [];
   const what = `${from.name} still asks the name server ${old.join(", ")}; its host now asks ${server}, which knows ${name}`;
@@ -58,27 +63,32 @@ async function resolverAfterRestart({ host, kind }: Netns, own: Resolver): Promi
 }
 
 /** The servers to which Docker's server forwards; empty if they are unknown. Docker 26 and newer list them in a comment. */
-async function upstreamServers(atlas: Atlas, netns: Netns, { settings }: Resolver, name: string): Promise<string[]> {
+async function upstreamServers(
+  graph: NamespaceGraph,
+  netns: Netns,
+  { settings }: Resolver,
+  name: string,
+): Promise<string[]> {
   const [, listed] = /^# ExtServers: \[(.*)\]$/m.exec(settings.text) ?? [];
-  if (listed === undefined) return watchForwarding(atlas, netns, name);
+  if (listed === undefined) return watchForwarding(graph, netns, name);
   return listed.match(/\d+(\.\d+){3}/g) ?? [];
 }
 
 /** Asks Docker's server for a name, and captures where the query goes on to. */
-async function watchForwarding(atlas: Atlas, netns: Netns, name: string): Promise<string[]> {
+async function watchForwarding(graph: NamespaceGraph, netns: Netns, name: string): Promise<string[]> {
   const { host, enter, interfaces } = netns;
   const servers = new Set<string>();
   const listeners = interfaces
     .filter((device) => device.name !== "lo" && device.state === "up")
     .map((device) => {
       const tap = { name: device.name, on: host.on, enter, interface: device, isBrief: true };
-      return listen(tap, atlas.inventory.sshTo(host.on), "ip and udp dst port 53", ({ bytes, linkType }) =>
+      return listen(tap, graph.inventory.sshTo(host.on), "ip and udp dst port 53", ({ bytes, linkType }) =>
         servers.add(decode(bytes, linkType).destination.address),
       );
     });
   try {
     await Promise.all(listeners.map(({ listening, ended }) => Promise.race([listening, ended])));
-    await dnsProbe(EMBEDDED_DNS, name).send(netns, patienceOf(atlas));
+    await dnsProbe(EMBEDDED_DNS, name).send(netns, patienceOf(graph));
   } catch (error) {
     // Without tcpdump the servers stay unknown, and the caller claims nothing about them.
     if (!(error instanceof LabError)) throw error;

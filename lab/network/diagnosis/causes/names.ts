@@ -7,8 +7,8 @@ import { isVpn } from "../../../hosts/interfaces.ts";
 import { EMBEDDED_DNS, type Resolver } from "../../../hosts/resolver.ts";
 import { operands, sh } from "../../../hosts/shell.ts";
 import { stoppedFault } from "../../faults/containerState.ts";
-import type { Atlas } from "../../trace/atlas.ts";
-import { type End, nearestAddress, sharedNetworks } from "../../trace/ends.ts";
+import { nearestAddress, type PathEndpoint, sharedNetworks } from "../../trace/ends.ts";
+import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 import { usingDockersNameServer } from "../exposingFixes.ts";
 import { leftBehind } from "./joined.ts";
 import { joining, keptApart } from "./networks.ts";
@@ -26,7 +26,7 @@ const namesFor = (container: Container): string[] => [
 ];
 
 /** The container that a name is most likely meant for. Several Compose projects may each have a `db`. */
-export async function containerMeant({ netns, container }: End, name: string): Promise<Container | undefined> {
+export async function containerMeant({ netns, container }: PathEndpoint, name: string): Promise<Container | undefined> {
   const all = [...(await netns.host.session.containers()).values()];
   const rank = (each: Container) =>
     [each.labels[COMPOSE_PROJECT] === container?.labels[COMPOSE_PROJECT], each.name === name, each.running].reduce(
@@ -37,11 +37,11 @@ export async function containerMeant({ netns, container }: End, name: string): P
 }
 
 /** Whether Docker has given a container its name server. */
-export const hasEmbeddedDns = ({ netns }: End): boolean =>
+export const hasEmbeddedDns = ({ netns }: PathEndpoint): boolean =>
   netns.kind === "container" &&
   Object.keys(netns.containers[0]?.addresses ?? {}).some((network) => !["bridge", "none"].includes(network));
 
-export function wrongServer(from: End, { servers, settings }: Resolver): Finding[] {
+export function wrongServer(from: PathEndpoint, { servers, settings }: Resolver): Finding[] {
   if (!from.container || !hasEmbeddedDns(from) || servers[0] === EMBEDDED_DNS) return [];
   const what = `/etc/resolv.conf in ${from.name} names ${servers.join(", ") || "no server"}, and only Docker's ${EMBEDDED_DNS} knows containers`;
   const line = sh`nameserver ${EMBEDDED_DNS}`;
@@ -58,12 +58,12 @@ export function wrongServer(from: End, { servers, settings }: Resolver): Finding
 }
 
 export async function hostNameMissing(
-  atlas: Atlas,
-  { name, netns }: End,
+  graph: NamespaceGraph,
+  { name, netns }: PathEndpoint,
   container: Container,
   hosts: EtcFile | undefined,
 ): Promise<Finding[]> {
-  const gateway = await nearestAddress(atlas, netns, (await atlas.census(netns.host)).root);
+  const gateway = await nearestAddress(graph, netns, (await graph.hostNamespaces(netns.host)).root);
   const what = `${name} does not know ${HOST_NAME}: on Linux, Docker adds that name only on request`;
   if (gateway === undefined) return [problem("name-host", what)];
   if (!hosts)
@@ -79,30 +79,35 @@ export async function hostNameMissing(
 }
 
 /** Why Docker does not resolve a name for this container; nothing if it should. */
-export async function unknownContainer(atlas: Atlas, from: End, name: string, meant: Container): Promise<Finding[]> {
+export async function unknownContainer(
+  graph: NamespaceGraph,
+  from: PathEndpoint,
+  name: string,
+  meant: Container,
+): Promise<Finding[]> {
   const { host } = from.netns;
   if (!meant.running) return onHost(host.on, [stoppedFault(meant)]);
   const stale = await leftBehind(host, meant);
   if (stale.length > 0) return stale;
-  const to = await atlas.ofContainer(host, meant);
+  const to = await graph.ofContainer(host, meant);
   const [owner] = to.containers;
   if (hasJoined(meant) && owner && to.kind === "container") {
     const what = `${meant.name} has the network of ${owner.name}, and so no name of its own`;
-    const target = to === from.netns ? "127.0.0.1" : await targetFor(atlas, from.netns, to);
-    const advice = target ? sh`connect to ${target}` : await joining(atlas, from.netns, to, { target: name });
+    const target = to === from.netns ? "127.0.0.1" : await targetFor(graph, from.netns, to);
+    const advice = target ? sh`connect to ${target}` : await joining(graph, from.netns, to, { target: name });
     return [problem("name-unknown", what, advice)];
   }
   if (from.netns.kind === "host" || to.kind === "host") {
     const what = `${from.netns.kind === "host" ? from.name : meant.name} is on the network host, which has no container names`;
-    const address = await nearestAddress(atlas, from.netns, to);
+    const address = await nearestAddress(graph, from.netns, to);
     return [problem("name-unknown", what, address && sh`connect to ${address}`)];
   }
-  const shared = await sharedNetworks(atlas, from.netns, to);
-  if (shared.length === 0) return keptApart(atlas, from.netns, to, { target: name });
+  const shared = await sharedNetworks(graph, from.netns, to);
+  if (shared.length === 0) return keptApart(graph, from.netns, to, { target: name });
   const network = shared.find((each) => each !== "bridge");
   if (network === undefined) {
     const what = `${from.name} and ${meant.name} share only the default bridge, which has no names`;
-    return [problem("name-default-bridge", what, await joining(atlas, from.netns, to, { target: name }))];
+    return [problem("name-default-bridge", what, await joining(graph, from.netns, to, { target: name }))];
   }
   const aliases = (meant.details.aliases[network] ?? []).filter((each) => !meant.id.startsWith(each) || each === name);
   if ([nameInTopology(meant), meant.name, ...aliases].includes(name)) return [];
@@ -115,7 +120,7 @@ export async function unknownContainer(atlas: Atlas, from: End, name: string, me
 }
 
 /** A name that nobody has, with the most similar one on the sender's networks. */
-export async function unknownName({ name: sender, netns }: End, name: string): Promise<Finding> {
+export async function unknownName({ name: sender, netns }: PathEndpoint, name: string): Promise<Finding> {
   const networks = Object.keys(netns.containers[0]?.addresses ?? {}).filter((each) => each !== "bridge");
   const all = networks.length > 0 ? [...(await netns.host.session.containers()).values()] : [];
   const known = all.flatMap((each) =>
@@ -130,7 +135,7 @@ export async function unknownName({ name: sender, netns }: End, name: string): P
 }
 
 /** A name that Docker gives to services of several Compose projects. Replicas of one service are meant to share theirs. */
-export function ambiguousName({ container }: End, name: string, owners: readonly Container[]): Finding[] {
+export function ambiguousName({ container }: PathEndpoint, name: string, owners: readonly Container[]): Finding[] {
   const projects = new Set(owners.flatMap(({ labels }) => labels[COMPOSE_PROJECT] ?? []));
   if (projects.size < 2 || !owners.some(({ labels }) => labels[COMPOSE_SERVICE] === name)) return [];
   const own = owners.find(({ labels }) => labels[COMPOSE_PROJECT] === container?.labels[COMPOSE_PROJECT]);

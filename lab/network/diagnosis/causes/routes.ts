@@ -6,8 +6,8 @@ import type { Route } from "../../../hosts/routeLookup.ts";
 import { operands, type Shell, sh } from "../../../hosts/shell.ts";
 import { routesCovering } from "../../../hosts/tables.ts";
 import { interfaceDown } from "../../faults/interfaceDown.ts";
-import type { Atlas } from "../../trace/atlas.ts";
 import { nearestAddress } from "../../trace/ends.ts";
+import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 import { endingOf, type Path } from "../../trace/path.ts";
 import { ownAddressFor } from "../../trace/trace.ts";
 import { forwarding, sendingAs } from "../exposingFixes.ts";
@@ -31,7 +31,7 @@ export async function forwardingOff({ ending, at, hops }: Path): Promise<Finding
 }
 
 /** Routes that take a packet away from the link that has its destination, or discard it. */
-export async function wrongRoutes(atlas: Atlas, path: Path): Promise<Finding[]> {
+export async function wrongRoutes(graph: NamespaceGraph, path: Path): Promise<Finding[]> {
   for (const hop of path.hops) {
     const { netns, device, route, flow } = hop;
     const { destination } = flow;
@@ -39,7 +39,7 @@ export async function wrongRoutes(atlas: Atlas, path: Path): Promise<Finding[]> 
     const others = (await routesCovering(netns, destination)).filter(
       ({ dst, type }) => dst !== "default" && type === "unicast",
     );
-    const network = await atlas.networkOf(hop);
+    const network = await graph.networkOf(hop);
     const hidden = others.find(({ dev }) => dev !== device.name);
     if (network && hidden && path.ending === "no-neighbour") return [await overlap(netns, network.name, hidden)];
     const attached = attachedTo(netns, destination);
@@ -63,13 +63,13 @@ export async function wrongRoutes(atlas: Atlas, path: Path): Promise<Finding[]> 
       ),
     );
   }
-  return ending === "no-neighbour" ? hiddenByOwnNetwork(atlas, path) : [];
+  return ending === "no-neighbour" ? hiddenByOwnNetwork(graph, path) : [];
 }
 
 /** A container looks for an address on its own network, and its host has a route that leads elsewhere. */
-async function hiddenByOwnNetwork(atlas: Atlas, { hops, flow }: Path): Promise<Finding[]> {
+async function hiddenByOwnNetwork(graph: NamespaceGraph, { hops, flow }: Path): Promise<Finding[]> {
   const last = hops.at(-1);
-  const network = last?.nextHop === flow.destination ? await atlas.networkOf(last) : undefined;
+  const network = last?.nextHop === flow.destination ? await graph.networkOf(last) : undefined;
   if (!last || network?.driver !== "bridge") return [];
   const routes = await routesCovering(last.netns, flow.destination);
   const hidden = routes.find(({ dst, type, dev }) => dst !== "default" && type === "unicast" && dev !== network.bridge);
@@ -103,15 +103,15 @@ export async function otherNatSource({ translations, hops }: Path): Promise<Find
 }
 
 /** Says where a path ends early. `router` is a neighbour that is known to have the rest of it. */
-export async function deadEnd(atlas: Atlas, path: Path, router?: Netns): Promise<Finding[]> {
+export async function deadEnd(graph: NamespaceGraph, path: Path, router?: Netns): Promise<Finding[]> {
   const { ending, at, flow } = path;
   const what = endingOf(path) ?? `${flow.destination} is also an address of ${at.name}, which gets the packet`;
   const last = path.hops.at(-1);
   const network =
     ending === "no-neighbour" &&
     last?.nextHop === flow.destination &&
-    !atlas.inventory.declarations &&
-    (await atlas.networkOf(last));
+    !graph.inventory.declarations &&
+    (await graph.networkOf(last));
   if (network) {
     const claimed = `${flow.destination} is in the subnet ${network.subnets.join(", ")} of the Docker network ${network.name}, and no container has it`;
     return [
@@ -141,9 +141,9 @@ export async function deadEnd(atlas: Atlas, path: Path, router?: Netns): Promise
         `${at.name} refuses to route from ${flow.source ?? "itself"} to ${flow.destination} (${path.error}); see ip rule and rp_filter there`,
       ),
     ];
-  const neighbour = router ?? (await onlyNeighbour(atlas, at));
+  const neighbour = router ?? (await onlyNeighbour(graph, at));
   const isBackward = path.hops.some(({ netns }) => netns === neighbour);
-  const gateway = neighbour && !isBackward && (await nearestAddress(atlas, at, neighbour));
+  const gateway = neighbour && !isBackward && (await nearestAddress(graph, at, neighbour));
   const next = link ? sh`dev ${link.name}` : gateway && attachedTo(at, gateway).length > 0 && sh`via ${gateway}`;
   return [
     problem("route-missing", what, next ? commandIn(at, sh`ip route add ${flow.destination} ${next}`) : undefined),
@@ -151,9 +151,9 @@ export async function deadEnd(atlas: Atlas, path: Path, router?: Netns): Promise
 }
 
 /** The namespace at the other end of the only veth pair, if it has further links. */
-async function onlyNeighbour(atlas: Atlas, netns: Netns): Promise<Netns | undefined> {
+async function onlyNeighbour(graph: NamespaceGraph, netns: Netns): Promise<Netns | undefined> {
   const [device, ...more] = netns.interfaces.filter(({ kind }) => kind === "veth");
-  const far = device && more.length === 0 ? (await atlas.peerOf({ netns, device }))?.netns : undefined;
+  const far = device && more.length === 0 ? (await graph.peerOf({ netns, device }))?.netns : undefined;
   return far && far.interfaces.filter(({ addresses, name }) => name !== "lo" && addresses.length > 0).length > 1
     ? far
     : undefined;

@@ -6,23 +6,23 @@ import { reachIn } from "../../../hosts/firewall/reach.ts";
 import { firewallIn } from "../../../hosts/firewall/read.ts";
 import type { Chain, Firewall, Rule } from "../../../hosts/firewall/rules.ts";
 import { commandIn, type Netns } from "../../../hosts/netns.ts";
-import type { Atlas } from "../../trace/atlas.ts";
 import {
+  type BlockingRule,
   bridgeOutsideDockerZone,
+  type FirewallTraversal,
+  firewallTraversalsOf,
   flowAt,
-  type Obstacle,
-  type Passage,
   packetsAt,
-  passagesOf,
   stops,
 } from "../../trace/firewall.ts";
+import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 import { flowInWords, type Path } from "../../trace/path.ts";
-import type { Experiment } from "../experiment.ts";
+import type { TracedProbe } from "../experiment.ts";
 import { admittingFlow, trustingBridge } from "../exposingFixes.ts";
 import type { Loss } from "../loss.ts";
 
 /** A capture sees a packet before the firewall on its way in, and after the firewall on its way out. */
-const isLostIn = ({ hops }: Passage, { last, next }: Loss): boolean =>
+const isLostIn = ({ hops }: FirewallTraversal, { last, next }: Loss): boolean =>
   hops.some(
     (hop) =>
       hop.device.name === "lo" || (hop === last && hop.direction === "in") || (hop === next && hop.direction === "out"),
@@ -34,12 +34,12 @@ export interface Drop {
   /** Docker's own rules are not to be removed: they follow from a setting. */
   readonly isEngines: boolean;
   readonly rule: string;
-  readonly obstacle: Obstacle;
+  readonly obstacle: BlockingRule;
 }
 
 /** The rules and policies where a probe was lost that match it, and whose counter has moved if they have one. */
-export function dropsIn(atlas: Atlas, { request, reply, loss, firewalls }: Experiment): Drop[] {
-  const passages = [...passagesOf(request), ...passagesOf(reply, true)].filter(
+export function dropsIn(graph: NamespaceGraph, { request, reply, loss, firewalls }: TracedProbe): Drop[] {
+  const passages = [...firewallTraversalsOf(request), ...firewallTraversalsOf(reply, true)].filter(
     (each) => !loss || (!loss.isArp && isLostIn(each, loss)),
   );
   const found = passages.flatMap((passage) => {
@@ -53,13 +53,13 @@ export function dropsIn(atlas: Atlas, { request, reply, loss, firewalls }: Exper
         const earlier = before.rules.find(
           ({ text, removal }) => text === rule.text && String(removal) === String(rule.removal),
         );
-        return ifCounted(earlier, rule, dropBy(atlas, { passage, firewall: after, base, rule }), rule.isExact);
+        return ifCounted(earlier, rule, dropBy(graph, { passage, firewall: after, base, rule }), rule.isExact);
       });
       const earlier = before.chains.find(
         ({ backend, table, name }) => backend === base.backend && table === base.table && name === base.name,
       );
       return isOpenEnded && base.policy === "DROP"
-        ? [...drops, ...ifCounted(earlier, base, dropBy(atlas, { passage, firewall: after, base }), true)]
+        ? [...drops, ...ifCounted(earlier, base, dropBy(graph, { passage, firewall: after, base }), true)]
         : drops;
     });
   });
@@ -73,7 +73,7 @@ function ifCounted(before: Rule | Chain | undefined, { packets }: Rule | Chain, 
   return packets > (before?.packets ?? 0) ? [{ drop, certainty: 2 }] : [];
 }
 
-export function dropBy({ inventory }: Atlas, obstacle: Obstacle): Drop {
+export function dropBy({ inventory }: NamespaceGraph, obstacle: BlockingRule): Drop {
   const {
     passage: { netns, flow, isReply },
     firewall,
@@ -110,7 +110,7 @@ function isPolicy({ rules }: Firewall, rule: Rule): boolean {
 }
 
 /** A finding whose fix leaves the obstacle in place. */
-function withException(id: string, what: string, obstacle: Obstacle): Finding {
+function withException(id: string, what: string, obstacle: BlockingRule): Finding {
   const { passage, firewall, base, rule } = obstacle;
   const { netns, hops, isReply } = passage;
   const owner = ownerOfDrop(firewall, base, rule);
@@ -145,7 +145,7 @@ const inNetns = (netns: Netns, firewall: Firewall): Firewall => ({
 
 /** Non-Docker rules that rewrite a packet's addresses on a host, or stop Docker's rules from doing so. */
 export async function rewritingRules(path: Path): Promise<Finding[]> {
-  const found = passagesOf(path).map(async ({ netns, packets, hooks }) => {
+  const found = firewallTraversalsOf(path).map(async ({ netns, packets, hooks }) => {
     const firewall = netns.kind === "host" ? await firewallIn(netns) : undefined;
     return firewall ? rulesThat(inNetns(netns, firewall), packets, ["changes"], hooks) : [];
   });
@@ -153,9 +153,9 @@ export async function rewritingRules(path: Path): Promise<Finding[]> {
 }
 
 /** Rules that let a packet pass from one Docker network to another. */
-export async function bypassingRules(atlas: Atlas, path: Path): Promise<Finding[]> {
-  const found = passagesOf(path).map(async ({ netns, packets, hops }) => {
-    const networks = new Set((await Promise.all(hops.map((hop) => atlas.networkOf(hop)))).filter(Boolean));
+export async function bypassingRules(graph: NamespaceGraph, path: Path): Promise<Finding[]> {
+  const found = firewallTraversalsOf(path).map(async ({ netns, packets, hops }) => {
+    const networks = new Set((await Promise.all(hops.map((hop) => graph.networkOf(hop)))).filter(Boolean));
     const firewall = networks.size > 1 ? await firewallIn(netns) : undefined;
     return firewall ? foreignRules(inNetns(netns, firewall), packets, "arrived") : [];
   });

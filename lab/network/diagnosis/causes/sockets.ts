@@ -7,8 +7,8 @@ import { ifSeen } from "../../../hosts/probeError.ts";
 import type { ObservedHost } from "../../../hosts/session.ts";
 import { type Shell, sh } from "../../../hosts/shell.ts";
 import { stoppedFault } from "../../faults/containerState.ts";
-import type { Atlas } from "../../trace/atlas.ts";
 import { nearestAddress } from "../../trace/ends.ts";
+import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 import { type Flow, isLoopback, type Path } from "../../trace/path.ts";
 import { listening, publishing } from "../exposingFixes.ts";
 import { firstOf } from "../firstOf.ts";
@@ -36,7 +36,11 @@ const otherThan = (protocol: string): string => (protocol === "udp" ? "tcp" : "u
 type Arrival = Pick<Path, "at" | "flow"> & Partial<Pick<Path, "translations">>;
 
 /** Why no socket takes a packet at the end of its path; nothing if one does, or that cannot be seen. */
-export async function socketCauses(atlas: Atlas, from: Netns | undefined, arrival: Arrival): Promise<Finding[]> {
+export async function socketCauses(
+  graph: NamespaceGraph,
+  from: Netns | undefined,
+  arrival: Arrival,
+): Promise<Finding[]> {
   const { at, flow } = arrival;
   const { protocol, destination, port = 0 } = flow;
   const seen = await socketsOf(at, protocol);
@@ -53,11 +57,11 @@ export async function socketCauses(atlas: Atlas, from: Netns | undefined, arriva
         .slice(0, 1)
         .map((socket) => boundElsewhere(at, socket, destination)),
     () => (owner ? leftBehindBy(at.host, owner) : []),
-    () => otherProtocol(atlas, from, arrival),
-    () => (owner && at === from && isLoopback(destination) ? localhost(atlas, from, owner, flow) : []),
+    () => otherProtocol(graph, from, arrival),
+    () => (owner && at === from && isLoopback(destination) ? localhost(graph, from, owner, flow) : []),
     () => (at.kind === "host" ? unpublished(at, flow) : []),
     // A container that has ended might have listened there itself.
-    async () => (!seen || owner?.running === false ? [] : [await nobodyListens(atlas, from, arrival, open)]),
+    async () => (!seen || owner?.running === false ? [] : [await nobodyListens(graph, from, arrival, open)]),
   );
 }
 
@@ -77,12 +81,12 @@ function publishedFor(container: Container, { flow, translations = [] }: Arrival
 }
 
 /** What a client that connects directly should call its target: a name if the name resolves, or else the same address. */
-async function directTarget(atlas: Atlas, from: Netns | undefined, { at, flow }: Arrival): Promise<string> {
-  const name = from === at ? undefined : await targetFor(atlas, from, at);
+async function directTarget(graph: NamespaceGraph, from: Netns | undefined, { at, flow }: Arrival): Promise<string> {
+  const name = from === at ? undefined : await targetFor(graph, from, at);
   return name ?? (isIPv6(flow.destination) ? bracketed(flow.destination) : flow.destination);
 }
 
-async function otherProtocol(atlas: Atlas, from: Netns | undefined, arrival: Arrival): Promise<Finding[]> {
+async function otherProtocol(graph: NamespaceGraph, from: Netns | undefined, arrival: Arrival): Promise<Finding[]> {
   const { at, flow } = arrival;
   const { protocol, port = 0, destination } = flow;
   const other = otherThan(protocol);
@@ -94,12 +98,12 @@ async function otherProtocol(atlas: Atlas, from: Netns | undefined, arrival: Arr
     const advice = publishing(owner, { ...published, protocol: other });
     return [problem("port-protocol", `${what}, as which it is published`, advice)];
   }
-  const target = await directTarget(atlas, from, arrival);
+  const target = await directTarget(graph, from, arrival);
   return [problem("listener-protocol", what, sh`connect to ${target}:${port}/${other}`)];
 }
 
 async function nobodyListens(
-  atlas: Atlas,
+  graph: NamespaceGraph,
   from: Netns | undefined,
   arrival: Arrival,
   open: readonly number[],
@@ -111,7 +115,7 @@ async function nobodyListens(
     problem("listener-missing", `nothing listens on port ${port} of ${name}${more}`, fix);
   if (kind !== "container" || !container) return missing("", sh`start the service on port ${port}`);
 
-  const target = await directTarget(atlas, from, arrival);
+  const target = await directTarget(graph, from, arrival);
   const published = publishedFor(container, arrival);
   const using = (inside: number) =>
     published
@@ -145,7 +149,7 @@ async function listeningOn(
   return [];
 }
 
-async function localhost(atlas: Atlas, from: Netns, own: Container, flow: Flow): Promise<Finding[]> {
+async function localhost(graph: NamespaceGraph, from: Netns, own: Container, flow: Flow): Promise<Finding[]> {
   const { port = 0, protocol } = flow;
   const fault = (owner: string, target: string | undefined, inside = port) => {
     const what = `localhost in ${from.name} is that container itself, and port ${port} belongs to ${owner}`;
@@ -158,12 +162,12 @@ async function localhost(atlas: Atlas, from: Netns, own: Container, flow: Flow):
   const meant = near.find(insideOf) ?? (await listeningOn(from.host, near, flow))[0];
   if (meant === own) return [];
   if (meant) {
-    const target = await targetFor(atlas, from, await atlas.ofContainer(from.host, meant));
+    const target = await targetFor(graph, from, await graph.ofContainer(from.host, meant));
     return fault(meant.name, target, insideOf(meant));
   }
-  const { root } = await atlas.census(from.host);
+  const { root } = await graph.hostNamespaces(from.host);
   const isOnHost = (await socketsOf(root, protocol))?.some((each) => each.port === port);
-  return isOnHost ? fault(root.name, await nearestAddress(atlas, from, root)) : [];
+  return isOnHost ? fault(root.name, await nearestAddress(graph, from, root)) : [];
 }
 
 /** The port is published, but on another address or for the other protocol. */

@@ -1,19 +1,19 @@
 import { type Container, nameInTopology, serviceName } from "../../../hosts/containers.ts";
 import type { Netns } from "../../../hosts/netns.ts";
 import { keepsContainersApart, type Network } from "../../../hosts/networks.ts";
-import type { Atlas } from "../../trace/atlas.ts";
 import { sharedNetworks } from "../../trace/ends.ts";
+import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 
 // What a client must connect to, for advice that names another target.
 
 /** The networks that two containers have in common: those that let them talk, and those with enable_icc=false. */
 export async function networksBetween(
-  atlas: Atlas,
+  graph: NamespaceGraph,
   from: Netns,
   to: Netns,
 ): Promise<{ readonly open: Network[]; readonly closed: Network[] }> {
-  const names = await sharedNetworks(atlas, from, to);
-  const { networks } = await atlas.census(from.host);
+  const names = await sharedNetworks(graph, from, to);
+  const { networks } = await graph.hostNamespaces(from.host);
   const shared = networks.filter(({ name }) => names.includes(name));
   return {
     open: shared.filter((network) => !keepsContainersApart(network)),
@@ -22,10 +22,14 @@ export async function networksBetween(
 }
 
 /** The name or address by which one container reaches another. Undefined if the two have no open network in common. */
-export async function targetFor(atlas: Atlas, from: Netns | undefined, to: Netns): Promise<string | undefined> {
+export async function targetFor(
+  graph: NamespaceGraph,
+  from: Netns | undefined,
+  to: Netns,
+): Promise<string | undefined> {
   const [container] = to.containers;
   if (!from || !container || to.kind !== "container") return undefined;
-  const { open, closed } = await networksBetween(atlas, from, to);
+  const { open, closed } = await networksBetween(graph, from, to);
   const withNames = open.find(({ name }) => name !== "bridge");
   if (withNames) return nameOn(withNames.name, from, container, closed);
   return open.length > 0 ? container.addresses.bridge : undefined;

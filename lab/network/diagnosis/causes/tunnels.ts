@@ -4,24 +4,24 @@ import { deliberate, type Finding, problem } from "../../../hosts/finding.ts";
 import { firewallIn } from "../../../hosts/firewall/read.ts";
 import { isVpn } from "../../../hosts/interfaces.ts";
 import { type Netns, sysctlIn } from "../../../hosts/netns.ts";
-import type { Atlas } from "../../trace/atlas.ts";
 import { nearestAddress } from "../../trace/ends.ts";
+import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 import { nameOf, type Path } from "../../trace/path.ts";
-import { type Experiment, patienceOf } from "../experiment.ts";
+import { patienceOf, type TracedProbe } from "../experiment.ts";
 import { bypassing } from "../exposingFixes.ts";
 import { attachedTo } from "./routes.ts";
 
 /** A container's VPN takes the packets for a machine on the LAN. A finding needs the same probe to succeed from the host. */
-export async function lanBehindTunnel(atlas: Atlas, { request, probe }: Experiment): Promise<Finding[]> {
+export async function lanBehindTunnel(graph: NamespaceGraph, { request, probe }: TracedProbe): Promise<Finding[]> {
   const tunnel = request.hops.findLast(({ route }) => route);
   if (tunnel?.netns.kind !== "container" || !isVpn(tunnel.device)) return [];
   const { destination } = tunnel.flow;
-  const { root } = await atlas.census(tunnel.netns.host);
+  const { root } = await graph.hostNamespaces(tunnel.netns.host);
   const lan = lanOf(root, destination);
-  const gateway = await nearestAddress(atlas, tunnel.netns, root);
+  const gateway = await nearestAddress(graph, tunnel.netns, root);
   const [device] = gateway === undefined ? [] : attachedTo(tunnel.netns, gateway);
   if (lan === undefined || gateway === undefined || !device) return [];
-  if (!(await probe.send(root, patienceOf(atlas))).ok) return [];
+  if (!(await probe.send(root, patienceOf(graph))).ok) return [];
 
   const what = `the route ${tunnel.route?.dst} sends packets for ${destination} into ${nameOf(tunnel)}; ${root.name} reaches that address without the tunnel`;
   const route = { destination: lan, gateway, device: device.name, table: tunnel.route?.table };

@@ -2,7 +2,7 @@ import { counted } from "../../../../components/lib/util/lists.ts";
 import type { ModelNode } from "../../picture/model.ts";
 import { byId, h, sign } from "./dom.ts";
 import { mark } from "./parts.ts";
-import type { State } from "./state.ts";
+import type { PageSelection } from "./state.ts";
 import { makeTree } from "./tree.ts";
 import { factsOf, troubleOf, type View } from "./view.ts";
 import { kindsWords, kindWords, NODE_KIND_ORDER } from "./words.ts";
@@ -29,7 +29,7 @@ export function makeList(view: View, choose: (id: string) => void) {
     ...outermost.filter(({ kind }) => kind === "host").map(itemOf),
     ...(outside.length > 0 ? [group("Outside all hosts", outside)] : []),
   );
-  let state: State = {};
+  let state: PageSelection = {};
 
   function itemOf(node: ModelNode): HTMLElement {
     const trouble = troubleOf(node);
@@ -97,7 +97,7 @@ export function makeList(view: View, choose: (id: string) => void) {
     tree.settle();
   }
 
-  function show(next: State): void {
+  function show(next: PageSelection): void {
     state = next;
     filter();
     for (const [id, item] of items) {

@@ -5,7 +5,7 @@ import { makePanel } from "./panel.ts";
 import { routeBetween } from "./path.ts";
 import { makePicture } from "./picture.ts";
 import { makePlayer } from "./player.ts";
-import { parseFragment, type State, writeState } from "./state.ts";
+import { type PageSelection, parseFragment, writeState } from "./state.ts";
 import { makeTheme } from "./theme.ts";
 import { type PageData, summaryOf, troubleOf, View } from "./view.ts";
 import { kindWords } from "./words.ts";
@@ -40,7 +40,7 @@ render();
 if (data.played) makePlayer(data.played, picture.showPacket);
 
 /** State from the fragment, without objects that do not exist. */
-function current(): State {
+function current(): PageSelection {
   const { select, to, lab } = parseFragment(location.hash);
   const known = (id: string | undefined) => view.node(id)?.id;
   return {
@@ -50,7 +50,7 @@ function current(): State {
   };
 }
 
-function go(state: State): void {
+function go(state: PageSelection): void {
   picking = false;
   const fragment = writeState(state);
   if (fragment === location.hash.slice(1)) render();
@@ -91,7 +91,7 @@ function render(): void {
   say(words(state));
 }
 
-function words({ select, to }: State): string {
+function words({ select, to }: PageSelection): string {
   const [from, end] = [view.node(select), view.node(to)];
   if (!from) return "";
   if (!end) return [`${from.name}, ${kindWords(from.kind)}`, troubleOf(from)].filter(Boolean).join(", ");

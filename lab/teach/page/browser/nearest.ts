@@ -1,10 +1,15 @@
 import type { Box } from "./viewport.ts";
 
 /** A direction: left, right, up or down. */
-export type Towards = readonly [right: -1 | 0 | 1, down: -1 | 0 | 1];
+export type Direction = readonly [right: -1 | 0 | 1, down: -1 | 0 | 1];
 
 /** The nearest item in a direction; sideways distance counts twice. */
-export function nearest<T>(from: T, all: readonly T[], [right, down]: Towards, boxOf: (each: T) => Box): T | undefined {
+export function nearest<T>(
+  from: T,
+  all: readonly T[],
+  [right, down]: Direction,
+  boxOf: (each: T) => Box,
+): T | undefined {
   const start = centre(boxOf(from));
   const distances = all.flatMap((each) => {
     const { x, y } = centre(boxOf(each));

@@ -1,14 +1,14 @@
 import type { ModelNode } from "../../picture/model.ts";
 import { h, sign } from "./dom.ts";
 import { type Actions, button, factList, type Parts, stateSign } from "./parts.ts";
-import type { State } from "./state.ts";
+import type { PageSelection } from "./state.ts";
 import { factsOf, troubleOf, type View } from "./view.ts";
 import { factWords, kindWords, linkFacts, linkWords } from "./words.ts";
 
 export function makeObject(view: View, { go, pick }: Actions, { name, checkList, command }: Parts) {
   const { live, links, checks } = view.model;
 
-  function connections(state: State, { id, name: own, in: holder }: ModelNode): HTMLElement {
+  function connections(state: PageSelection, { id, name: own, in: holder }: ModelNode): HTMLElement {
     const items = links
       .filter(({ from, to }) => from === id || to === id)
       .map((link) => {
@@ -25,7 +25,7 @@ export function makeObject(view: View, { go, pick }: Actions, { name, checkList,
     return all.length > 0 ? h("ul", { class: "plain" }, ...all) : none("None.");
   }
 
-  return (state: State, node: ModelNode): HTMLElement[] => {
+  return (state: PageSelection, node: ModelNode): HTMLElement[] => {
     const about = view.checksOf(node.id);
     const facts = Object.entries(factsOf(node)).map(([key, value]) => [factWords(key), value] as const);
     const toPath = button("Path to…", (event) => pick((event as MouseEvent).detail === 0));

@@ -1,7 +1,7 @@
 import { byId, h, sign } from "./dom.ts";
 import { makeObject } from "./object.ts";
 import { type Actions, makeParts, mark } from "./parts.ts";
-import type { State } from "./state.ts";
+import type { PageSelection } from "./state.ts";
 import { summaryOf, type View } from "./view.ts";
 import { makeWay } from "./way.ts";
 import { kindWords, NODE_KIND_ORDER } from "./words.ts";
@@ -14,13 +14,13 @@ export function makePanel(view: View, actions: Actions) {
   const object = makeObject(view, actions, parts);
   const way = makeWay(view, actions, parts);
 
-  function show(state: State): void {
+  function show(state: PageSelection): void {
     const [from, to] = [view.node(state.select), view.node(state.to)];
     panel.replaceChildren(...(from && to ? way(state, from, to) : from ? object(state, from) : overview(state)));
     byId("side").scrollTop = 0;
   }
 
-  function overview(state: State): HTMLElement[] {
+  function overview(state: PageSelection): HTMLElement[] {
     const failed = checks.filter(({ passed, lab }) => !passed && (state.lab ?? lab) === lab);
     const labs = [...new Set(checks.map(({ lab }) => lab))].filter(
       (lab) => state.lab === undefined || lab === state.lab,
@@ -37,14 +37,14 @@ export function makePanel(view: View, actions: Actions) {
     ];
   }
 
-  function undeclaredLinks(state: State): HTMLElement[] {
+  function undeclaredLinks(state: PageSelection): HTMLElement[] {
     const items = view.model.links
       .filter((link) => link.state === "undeclared")
       .map(({ from, to }) => h("li", {}, parts.name(from, state), " is on ", parts.name(to, state)));
     return items.length === 0 ? [] : [h("h3", {}, "Undeclared links"), h("ul", { class: "plain" }, ...items)];
   }
 
-  function ofLab(lab: string, state: State): HTMLElement {
+  function ofLab(lab: string, state: PageSelection): HTMLElement {
     const all = checks.filter((check) => check.lab === lab);
     const failed = all.filter(({ passed }) => !passed).length;
     const result =

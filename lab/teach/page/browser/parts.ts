@@ -1,12 +1,12 @@
 import { word } from "../../../../components/lib/util/quote.ts";
 import type { ModelCheck, ModelNode } from "../../picture/model.ts";
 import { h, sign } from "./dom.ts";
-import type { State } from "./state.ts";
+import type { PageSelection } from "./state.ts";
 import type { View } from "./view.ts";
 
 /** Actions of the page that the panel can call. */
 export interface Actions {
-  readonly go: (state: State) => void;
+  readonly go: (state: PageSelection) => void;
   /** Uses the next object chosen as the other end of a path. */
   readonly pick: (byKeyboard: boolean) => void;
   readonly say: (words: string) => void;
@@ -14,13 +14,13 @@ export interface Actions {
 
 export function makeParts(view: View, { go, say }: Actions) {
   /** A button with the name of an object; selects the object. */
-  function name(id: string, state: State): HTMLElement | string {
+  function name(id: string, state: PageSelection): HTMLElement | string {
     const node = view.node(id);
     const click = () => go({ lab: view.inLab(id, state.lab) ? state.lab : undefined, select: id });
     return node ? h("button", { class: "link", type: "button", click }, view.label(node)) : id;
   }
 
-  const checkList = (checks: readonly ModelCheck[], state: State): HTMLElement =>
+  const checkList = (checks: readonly ModelCheck[], state: PageSelection): HTMLElement =>
     h(
       "ul",
       { class: "plain checks" },

@@ -1,12 +1,12 @@
 import { byId, svg } from "./dom.ts";
-import { nearest, type Towards } from "./nearest.ts";
+import { type Direction, nearest } from "./nearest.ts";
 import { isCut, type Route } from "./path.ts";
-import type { State } from "./state.ts";
+import type { PageSelection } from "./state.ts";
 import { troubleOf, type View } from "./view.ts";
 import { type Box, makeViewport } from "./viewport.ts";
 import { kindWords } from "./words.ts";
 
-const TOWARDS: Readonly<Record<string, Towards>> = {
+const TOWARDS: Readonly<Record<string, Direction>> = {
   ArrowLeft: [-1, 0],
   ArrowRight: [1, 0],
   ArrowUp: [0, -1],
@@ -100,7 +100,7 @@ export function makePicture(view: View, choose: (id: string) => void) {
 
   let lab: string | undefined;
 
-  function show(state: State, route: Route | undefined): void {
+  function show(state: PageSelection, route: Route | undefined): void {
     const onPath = new Set(
       route ? [state.select, ...route.steps.flatMap(({ from, to, link }) => [from, to, link?.id])] : [],
     );

@@ -1,5 +1,5 @@
 /** The selection on the page, kept in the fragment of its address so that links can point at it. */
-export interface State {
+export interface PageSelection {
   readonly select?: string | undefined;
   /** Id of the object at the other end of the path. */
   readonly to?: string | undefined;
@@ -10,14 +10,14 @@ export interface State {
 const KEYS = ["select", "to", "lab"] as const;
 
 /** Reads a fragment such as `#select=container:web&to=host:`. */
-export function parseFragment(fragment: string): State {
+export function parseFragment(fragment: string): PageSelection {
   const given = new URLSearchParams(fragment.replace(/^#/, ""));
   const value = (key: string) => given.get(key) ?? undefined;
   return { select: value("select"), to: value("to"), lab: value("lab") };
 }
 
 /** The fragment of a state, with the colons of ids unescaped; empty without a selection. */
-export const writeState = (state: State): string =>
+export const writeState = (state: PageSelection): string =>
   KEYS.flatMap((key) => (state[key] === undefined ? [] : [`${key}=${encodeURIComponent(state[key])}`]))
     .join("&")
     .replaceAll("%3A", ":");

@@ -2,11 +2,11 @@ import type { ModelNode } from "../../picture/model.ts";
 import { h, sign } from "./dom.ts";
 import { type Actions, button, factList, type Parts, stateSign } from "./parts.ts";
 import { type Route, routeBetween, type Step } from "./path.ts";
-import type { State } from "./state.ts";
+import type { PageSelection } from "./state.ts";
 import type { View } from "./view.ts";
 
 export function makeWay(view: View, { go }: Actions, { name, command }: Parts) {
-  function way(state: State, from: ModelNode, { steps, blocked, at, broken }: Route): HTMLElement[] {
+  function way(state: PageSelection, from: ModelNode, { steps, blocked, at, broken }: Route): HTMLElement[] {
     const end = (id: string) => (blocked !== undefined && id === at ? sign("failed", "stops here", true) : undefined);
     const hop = ({ to, by, facts, trouble }: Step) =>
       h(
@@ -28,7 +28,7 @@ export function makeWay(view: View, { go }: Actions, { name, command }: Parts) {
     ];
   }
 
-  return (state: State, from: ModelNode, to: ModelNode): HTMLElement[] => {
+  return (state: PageSelection, from: ModelNode, to: ModelNode): HTMLElement[] => {
     const swap = button("Swap ends", () => go({ ...state, select: to.id, to: from.id }));
     const close = button("Close path", () => go({ ...state, to: undefined }));
     return [

@@ -11,7 +11,7 @@ import {
   masquerade,
   publishing,
 } from "../../../../lab/hosts/firewall/needed.ts";
-import { between, mayHold, waysIn } from "../../../../lab/hosts/firewall/ways.ts";
+import { between, mayHold, rulePathsIn } from "../../../../lab/hosts/firewall/ways.ts";
 import { bridgeNetwork, ENGINES, firewall, firewallIn, NETWORKS, recorded } from "./firewall/samples.ts";
 
 const PACKETS = between(["10.1.0.2", "10.2.0.2"], ["br-1", "br-2"]);
@@ -195,7 +195,7 @@ describe("foreign rules", () => {
     ["-p tcp -j DROP", false],
   ] as const) {
     it(`concern echo requests or not: ${text}`, () => {
-      const way = waysIn(firewall(...HEAD, `-A DOCKER-USER ${text}`)).at(-1);
+      const way = rulePathsIn(firewall(...HEAD, `-A DOCKER-USER ${text}`)).at(-1);
       assert.equal(mayHold(way?.conditions ?? [], { ...PACKETS, protocol: ["icmp"] }), yes);
     });
   }

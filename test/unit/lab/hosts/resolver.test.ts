@@ -7,7 +7,7 @@ import { etcFile, MAX_BYTES } from "../../../../lab/hosts/etc/read.ts";
 import { ProbeError } from "../../../../lab/hosts/probeError.ts";
 import { addressesInHosts, readResolvConf, resolverOf } from "../../../../lab/hosts/resolver.ts";
 import { here } from "../../../../lab/hosts/sessions.ts";
-import { type Answer, dnsProbe } from "../../../../lab/network/diagnosis/probes.ts";
+import { dnsProbe, type ProbeAnswer } from "../../../../lab/network/diagnosis/probes.ts";
 import { MAX_DOMAINS, NAMES_AT_ONCE, searchFor } from "../../../../lab/network/diagnosis/search.ts";
 import { hostsFileFaults } from "../../../../lab/verify/findings/hostsFile.ts";
 import { which } from "../../../../toolchain/run.ts";
@@ -64,11 +64,11 @@ describe("a search for a name", () => {
   const settings = readResolvConf(
     ["search replaced", ...numbers.map((n) => `nameserver 192.0.2.${n}`), `search d${numbers.join(" d")}`].join("\n"),
   );
-  const SILENCE: Answer = { ok: false, result: "silence" };
+  const SILENCE: ProbeAnswer = { ok: false, result: "silence" };
   /** The first server is down. */
   const knowing =
     (known: string) =>
-    async (server: string, name: string): Promise<Answer> =>
+    async (server: string, name: string): Promise<ProbeAnswer> =>
       server === "192.0.2.1" ? SILENCE : { ok: true, result: "reply", addresses: name === known ? [server] : [] };
 
   it("stops at the first address", async () => {

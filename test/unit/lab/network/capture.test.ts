@@ -6,7 +6,7 @@ import fc from "fast-check";
 import { readScript } from "../../../../components/host-script/scriptText.ts";
 import { reportOf } from "../../../../lab/commands/terminal/packets.ts";
 import { decode, ETHERNET } from "../../../../lab/network/capture/decode.ts";
-import { Journeys, type Waypoint } from "../../../../lab/network/capture/journeys.ts";
+import { type CapturePoint, Journeys } from "../../../../lab/network/capture/journeys.ts";
 import { framesIn } from "../../../../lab/network/capture/pcap.ts";
 import { pcapngWriter, readPcapng } from "../../../../lab/network/capture/pcapng.ts";
 
@@ -15,8 +15,11 @@ const hex = (text: string) => Buffer.from(text.replaceAll(" ", ""), "hex");
 /** An ICMP echo between two addresses of 10.0.0.0/24. */
 const echo = (type: string, from: string, to: string) =>
   hex(`${"02".repeat(12)} 0800 4500001c 00074000 40010000 0a0000${from} 0a0000${to} ${type}000000 00010001`);
-const [NEAR, FAR] = ["near", "fär"].map((name) => ({ name, node: `container:${name}` })) as [Waypoint, Waypoint];
-const seen = (place: Waypoint, time: number, bytes: Buffer) => ({
+const [NEAR, FAR] = ["near", "fär"].map((name) => ({ name, node: `container:${name}` })) as [
+  CapturePoint,
+  CapturePoint,
+];
+const seen = (place: CapturePoint, time: number, bytes: Buffer) => ({
   place,
   frame: { time, bytes, linkType: ETHERNET },
   packet: decode(bytes),

@@ -124,11 +124,11 @@ const PRODUCERS: Readonly<Record<string, (text: string) => Case | Promise<Case>>
     call(`docker network rm ${operand(name)}`, name),
   ],
   "a network to join": async (name) => {
-    const atlas = { census: async () => ({ networks: [bridgeNetwork(name, "br0", "10.0.0.0/24")] }) } as never;
+    const graph = { hostNamespaces: async () => ({ networks: [bridgeNetwork(name, "br0", "10.0.0.0/24")] }) } as never;
     const container = (addresses: object) =>
       netnsOf(name, { kind: "container", containers: [{ name: "web", addresses, labels: {} }] });
     return [
-      (await joining(atlas, container({}), container({ [name]: "10.0.0.2" }))).fix,
+      (await joining(graph, container({}), container({ [name]: "10.0.0.2" }))).fix,
       call(`docker network connect ${operand(name)} web`, name),
     ];
   },

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { engineProblem, type Question } from "../../../../lab/operate/state/engineIdentity.ts";
+import { engineProblem, type IdentityCheck } from "../../../../lab/operate/state/engineIdentity.ts";
 import { type Resource, recordedResources } from "../../../../lab/operate/state/stackExport.ts";
 import { engineSettingProblem } from "../../../../stacks/settings/engineSetting.ts";
 import { fakeProgramsHere } from "../../fakes.ts";
@@ -28,7 +28,7 @@ describe("an environment is changed only where its objects are, and under their 
     id: "x",
   };
   const onHost = { ...container, type: "command:remote:Command", outputs: { stdin: "OWNER='dockernet/before'\n" } };
-  const cases: readonly [what: string, state: Resource[], answers: Record<string, string>, Question, string?][] = [
+  const cases: readonly [what: string, state: Resource[], answers: Record<string, string>, IdentityCheck, string?][] = [
     ["the same engine and name", made(DATA, "now"), { ps: "echo a" }, "check"],
     ["a state of an older version", made(DATA, "now", 1), { ps: "echo a" }, "check"],
     ["an up after a rename", made(DATA, "before"), {}, "check", "renamed"],

@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { interfaceName, objectName } from "../../../../components/lib/util/identity.ts";
 import { SWEPT_KINDS, type SweptKind } from "../../../../lab/operate/orphans/kinds.ts";
 import { keeper, type SweptObject, strays } from "../../../../lab/operate/orphans/ours.ts";
-import { type Inventory, NOTHING, parseInventory } from "../../../../lab/operate/orphans/state.ts";
+import { NOTHING, parseInventory, type StateObjects } from "../../../../lab/operate/orphans/state.ts";
 import { userKeyFile } from "../../../../stacks/environment/unlabelled.ts";
 import { PROJECT as CHECKOUT } from "../../../../toolchain/environment.ts";
 
@@ -141,7 +141,7 @@ describe("orphans of lab sweep", () => {
     fc.assert(
       fc.property(mixed, ({ environment, objects }) => {
         const isIn = ({ known, found }: (typeof objects)[number]) => known && DOCKER.includes(found.kind);
-        const state: Inventory = { ...NOTHING, ids: new Set(objects.filter(isIn).map(({ found }) => found.id)) };
+        const state: StateObjects = { ...NOTHING, ids: new Set(objects.filter(isIn).map(({ found }) => found.id)) };
         const expected = objects.filter((each) => each.mine && !isIn(each)).map(({ found }) => found);
         const all = objects.map(({ found }) => found);
         assert.deepEqual(ids(strays(all, environment, state)), ids(expected));
@@ -180,7 +180,7 @@ describe("lab sweep reads from a state", () => {
     host: on,
     mark: `${PROJECT}/sw1`,
   });
-  const left = (state: Inventory, ...found: SweptObject[]) =>
+  const left = (state: StateObjects, ...found: SweptObject[]) =>
     strays(found, "sw1", state).map(({ name, host: on }) => `${name}@${on}`);
   const namespace = objectName({ project: PROJECT, stack: "sw1" }, "test1");
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { HostSession } from "../../../../lab/hosts/session.ts";
-import type { Context } from "../../../../lab/verify/findings/context.ts";
+import type { EnvironmentContext } from "../../../../lab/verify/findings/context.ts";
 import { serviceFaults, swarmNodeFaults } from "../../../../lab/verify/findings/swarm.ts";
 import type { Check } from "../../../../stacks/checks/kinds.ts";
 
@@ -23,7 +23,11 @@ describe("what is wrong with a swarm", () => {
   });
   const manager = node("a", { Role: "manager" });
   /** An environment whose manager knows these nodes and tasks, and whose other engine says this of itself. */
-  const contextOf = (nodes: readonly object[], self: object = {}, tasks: readonly object[] = []): Context => {
+  const contextOf = (
+    nodes: readonly object[],
+    self: object = {},
+    tasks: readonly object[] = [],
+  ): EnvironmentContext => {
     const session = {
       outcome: async () => ({ ok: true, text: JSON.stringify(nodes) }),
       run: async ([, verb, action]: readonly string[]) => {
@@ -33,7 +37,7 @@ describe("what is wrong with a swarm", () => {
     } as unknown as HostSession;
     const hosts = ["a", "b"].map((on) => ({ name: on, on, session }));
     const [here] = hosts;
-    return { environment: "s", outputs: { checks: [check], hosts: {} }, hosts, here } as unknown as Context;
+    return { environment: "s", outputs: { checks: [check], hosts: {} }, hosts, here } as unknown as EnvironmentContext;
   };
   const faults = async (...of: Parameters<typeof contextOf>) =>
     (await swarmNodeFaults(contextOf(...of), ["a", "b"])).map(({ id }) => id);

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { type Facts, readFacts } from "../../../../../lab/hosts/facts.ts";
-import type { Manager } from "../../../../../lab/hosts/firewall/managers.ts";
+import type { FirewallManager } from "../../../../../lab/hosts/firewall/managers.ts";
 import { readFirewall } from "../../../../../lab/hosts/firewall/read.ts";
 import type { Firewall } from "../../../../../lab/hosts/firewall/rules.ts";
 import type { Network } from "../../../../../lab/hosts/networks.ts";
@@ -17,7 +17,7 @@ const linesOf = (name: string): string[] =>
 export const recorded = (engine: (typeof ENGINES)[number]): string[] => linesOf(`engine-${engine}`);
 
 /** Output of read.sh on a host whose manager allows SSH, and tcp/2379 for 10.0.0.12 by the command that `opening` gives. */
-export const managed = (manager: Manager): string[] => linesOf(manager);
+export const managed = (manager: FirewallManager): string[] => linesOf(manager);
 
 /** The rules in lines of read.sh. */
 export const firewallIn = (...lines: readonly string[]): Firewall => {

@@ -1,15 +1,15 @@
 import { type Container, nameInTopology, networkOwner } from "../../hosts/containers.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
-import { Atlas } from "./atlas.ts";
+import { NamespaceGraph } from "./namespaceGraph.ts";
 
 /** Knows containers by the engine's records alone, so they need neither run nor be entered. No path can be traced in it. */
-export class RecordedAtlas extends Atlas {
+export class RecordedNamespaceGraph extends NamespaceGraph {
   readonly #known = new Map<Container, Netns>();
 
   override async ofContainer(host: ObservedHost, container: Container): Promise<Netns> {
     const owner = networkOwner(container, [...(await host.session.containers()).values()]) ?? container;
-    if (owner.details.networkMode === "host") return (await this.census(host)).root;
+    if (owner.details.networkMode === "host") return (await this.hostNamespaces(host)).root;
     const netns = this.#known.get(owner) ?? {
       host,
       kind: "container",

@@ -19,15 +19,15 @@ export interface Told {
   readonly text: string;
 }
 
-export type Scene = ReturnType<typeof sceneIn>;
+export type Fixture = ReturnType<typeof fixtureIn>;
 
-/** A root shell in a world, with the functions of scene.sh and the command `lab`. */
-export function sceneIn(
+/** A root shell in a world, with the functions of fixture.sh and the command `lab`. */
+export function fixtureIn(
   { inside: [program = "", ...args] }: World,
   env: NodeJS.ProcessEnv,
   command = "node lab/main.js",
 ) {
-  const prelude = `. test/support/explain/scene.sh; lab() { ${command} "$@"; }`;
+  const prelude = `. test/support/explain/fixture.sh; lab() { ${command} "$@"; }`;
   const sh = (script: string) => run(program, [...args, "sh", "-euc", `${prelude}\n${script}`], { cwd: PROJECT, env });
   const explain = async (words: string, prefix = ""): Promise<Told> => {
     const { stdout, stderr, code } = await sh(`${prefix} ${command} explain ${words} --json`).then(

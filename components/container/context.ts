@@ -3,9 +3,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { type Engine, engineOf } from "../lib/pulumi/engine.ts";
 import { recordedUnderAlias } from "../lib/pulumi/plainAliases.ts";
 import { progress } from "../lib/pulumi/probing.ts";
-import { type Recorded, recordedChild, recordedOfType } from "../lib/pulumi/recorded.ts";
+import { type RecordedResource, recordedChild, recordedOfType } from "../lib/pulumi/recorded.ts";
 import { perRun, possibleUrns, valueIfKnown } from "../lib/pulumi/sdk.ts";
-import type { Inspected } from "../lib/util/inspected.ts";
+import type { InspectedContainer } from "../lib/util/inspected.ts";
 import { nameIn } from "../lib/util/urn.ts";
 
 export const CONTAINER_TYPE = "docker:index/container:Container";
@@ -14,10 +14,10 @@ export const FORMER_TYPES = ["dockernet:index:LabContainer", "dockernet:index:Pu
 export const COMPONENT_TYPES = [COMPONENT_TYPE, ...FORMER_TYPES];
 
 type Outputs = pulumi.Unwrap<docker.ContainerArgs & Pick<docker.Container, "id" | "networkDatas">>;
-export type RecordedContainer = Recorded<Outputs> & { readonly id: string };
+export type RecordedContainer = RecordedResource<Outputs> & { readonly id: string };
 
 /** What a component knows before it declares its container. */
-export interface Scene {
+export interface ContainerContext {
   readonly component: pulumi.ComponentResource;
   readonly name: string;
   /** The inputs of the container, before any transformation. */
@@ -32,7 +32,9 @@ export interface Scene {
   isRepaired?: boolean;
 }
 
-export async function sceneOf(given: Pick<Scene, "component" | "name" | "inputs" | "opts">): Promise<Scene> {
+export async function containerContextOf(
+  given: Pick<ContainerContext, "component" | "name" | "inputs" | "opts">,
+): Promise<ContainerContext> {
   const { component, name, opts } = given;
   const [engine] = await Promise.all([engineOf(component), recordedContainers()]);
   // At once: by the component's turn, a replaced dependency may have taken the container with it. Later calls report an error.
@@ -41,7 +43,7 @@ export async function sceneOf(given: Pick<Scene, "component" | "name" | "inputs"
   const old =
     (await recordedChild(urns, CONTAINER_TYPE)) ??
     (await recordedUnderAlias(CONTAINER_TYPE, opts?.aliases, { name, parent: opts?.parent }));
-  return { ...given, urns, engine, old: old as Scene["old"] };
+  return { ...given, urns, engine, old: old as ContainerContext["old"] };
 }
 
 export const recordedContainers = perRun(async () =>
@@ -49,11 +51,11 @@ export const recordedContainers = perRun(async () =>
 );
 
 const surveys = perRun(
-  () => new Map<Engine, { readonly changes: number; readonly all: Promise<readonly Inspected[]> }>(),
+  () => new Map<Engine, { readonly changes: number; readonly all: Promise<readonly InspectedContainer[]> }>(),
 );
 
 /** A container of the state. Each engine is asked for all of them at once, and again after a script has run. */
-export async function survey(engine: Engine, id: string): Promise<Inspected | undefined> {
+export async function survey(engine: Engine, id: string): Promise<InspectedContainer | undefined> {
   const [last, { changes }] = [surveys().get(engine), progress()];
   const all =
     last?.changes === changes
@@ -64,7 +66,7 @@ export async function survey(engine: Engine, id: string): Promise<Inspected | un
 }
 
 /** Explains why a creation is going to fail if another resource has the container's name on this engine. */
-export async function warnIfRenamed({ component, engine, old, inputs }: Scene): Promise<void> {
+export async function warnIfRenamed({ component, engine, old, inputs }: ContainerContext): Promise<void> {
   if (old || !engine) return;
   const wanted = await valueIfKnown(inputs.name);
   for (const { id, urn } of (await recordedContainers()).filter(({ name }) => name === wanted)) {

@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import type { Scene } from "./drift.ts";
+import type { Fixture } from "./drift.ts";
 import { type Environment, recovers } from "./environment.ts";
 import { sharedEnvironment } from "./overlay.ts";
 
 /** The shared overlay environment for the drift tests of a `describe`. All its checks must pass after each. */
-export function sharedScene(): () => Scene & Environment {
+export function sharedFixture(): () => Fixture & Environment {
   let lab: Environment;
   beforeEach(async () => {
     lab = await sharedEnvironment();

@@ -8,16 +8,16 @@ import type { SshHost } from "../../host-script/HostScript.ts";
 const turns = new WeakMap<object, pulumi.Resource>();
 
 /** For `dependsOn`: what had its turn at `place` before. A plain name does not count as a place. */
-export const previousAt = (place: unknown): pulumi.Resource[] => {
+export const lastInChain = (place: unknown): pulumi.Resource[] => {
   const previous = isPlace(place) ? turns.get(place) : undefined;
   return previous ? [previous] : [];
 };
 
-export const takeTurn = (place: unknown, resource: pulumi.Resource): void => {
+export const appendToChain = (place: unknown, resource: pulumi.Resource): void => {
   if (isPlace(place)) turns.set(place, resource);
 };
 
 const isPlace = (value: unknown): value is object => typeof value === "object" && value !== null;
 
 /** The place of a host's engine: a practice node has two hosts, one for each of its users. */
-export const engineTurnKey = ({ resource, connection }: SshHost): object => resource ?? connection;
+export const engineChainKey = ({ resource, connection }: SshHost): object => resource ?? connection;

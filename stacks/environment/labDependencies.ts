@@ -2,7 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { Host, SshHost } from "../../components/host-script/HostScript.ts";
 import type { Identity } from "../../components/lib/util/identity.ts";
 import type { RemoteEngine } from "../../components/RemoteEngine.ts";
-import type { On } from "../topology/parts.ts";
+import type { HostName } from "../topology/parts.ts";
 import type { ServiceName } from "./images.ts";
 
 /** A host that labs reach over SSH. Practice nodes and the user's hosts are treated alike. */
@@ -24,7 +24,7 @@ export interface HostImages {
 }
 
 /** What every lab of an environment depends on. */
-export interface Ground extends HostImages {
+export interface LabDependencies extends HostImages {
   readonly identity: Identity;
   /** Resources that use a subnet or a host port depend on this. */
   readonly reservation: pulumi.Resource[];
@@ -34,7 +34,7 @@ export interface Ground extends HostImages {
 
 /** Where a single-host lab runs. */
 export interface Site {
-  readonly on: On;
+  readonly on: HostName;
   /** For its scripts. */
   readonly host: Host;
   readonly publishAddress: string;

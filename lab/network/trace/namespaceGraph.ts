@@ -2,7 +2,7 @@ import pMap from "p-map";
 import { nodeId } from "../../../components/lib/util/nodeId.ts";
 import type { Container } from "../../hosts/containers.ts";
 import { farNamespaces, type Interface, interfacesOf } from "../../hosts/interfaces.ts";
-import { type Census, censusOf, type Netns, netnsByExec, readIn } from "../../hosts/netns.ts";
+import { type HostNamespaces, type Netns, netnsByExec, readHostNamespaces, readIn } from "../../hosts/netns.ts";
 import type { Network } from "../../hosts/networks.ts";
 import { hasAddress } from "../../hosts/observe.ts";
 import { ifSeen } from "../../hosts/probeError.ts";
@@ -19,37 +19,37 @@ export const nicsOf = (netns: Netns): Nic[] => netns.interfaces.map((device) => 
 export const nicNamed = (netns: Netns, name: string | undefined): Nic | undefined =>
   nicsOf(netns).find(({ device }) => device.name === name);
 
-const atlases = new WeakMap<Inventory, Atlas>();
+const graphs = new WeakMap<Inventory, NamespaceGraph>();
 
-export function atlasOf(inventory: Inventory): Atlas {
-  const atlas = atlases.get(inventory) ?? new Atlas(inventory);
-  atlases.set(inventory, atlas);
-  return atlas;
+export function namespaceGraphOf(inventory: Inventory): NamespaceGraph {
+  const graph = graphs.get(inventory) ?? new NamespaceGraph(inventory);
+  graphs.set(inventory, graph);
+  return graph;
 }
 
 /**
  * The network namespaces of all hosts, and how their interfaces are joined. A host is read when a path first reaches it.
  * Without declarations, most containers have no part in a question, so each is read only when it is needed.
  */
-export class Atlas {
+export class NamespaceGraph {
   readonly inventory: Inventory;
-  readonly #censuses = new Map<ObservedHost, Promise<Census>>();
+  readonly #censuses = new Map<ObservedHost, Promise<HostNamespaces>>();
   readonly #entered = new Map<string, Promise<Netns>>();
 
   constructor(inventory: Inventory) {
     this.inventory = inventory;
   }
 
-  census(host: ObservedHost): Promise<Census> {
-    const census =
+  hostNamespaces(host: ObservedHost): Promise<HostNamespaces> {
+    const hostNamespaces =
       this.#censuses.get(host) ??
-      censusOf(host, !this.inventory.declarations).then((found) => this.#withDeclaredNames(found));
-    this.#censuses.set(host, census);
-    return census;
+      readHostNamespaces(host, !this.inventory.declarations).then((found) => this.#withDeclaredNames(found));
+    this.#censuses.set(host, hostNamespaces);
+    return hostNamespaces;
   }
 
   async ofContainer(host: ObservedHost, container: Container): Promise<Netns> {
-    const listed = (await this.census(host)).all.find(({ containers }) =>
+    const listed = (await this.hostNamespaces(host)).all.find(({ containers }) =>
       containers.some(({ id }) => id === container.id),
     );
     if (listed) return this.asHost(await this.#withInterfaces(listed));
@@ -58,7 +58,7 @@ export class Atlas {
 
   /** Reads the interfaces of these containers of a host, by default of all. Returns whether any were left unread at first. */
   async readContainers(host: ObservedHost, isWanted: (container: Container) => boolean = () => true): Promise<boolean> {
-    const unread = (await this.census(host)).all.filter(
+    const unread = (await this.hostNamespaces(host)).all.filter(
       ({ interfaces, containers }) => interfaces.length === 0 && containers.some(isWanted),
     );
     await pMap(unread, (netns) => ifSeen(this.#withInterfaces(netns)), { concurrency: 8 });
@@ -74,19 +74,19 @@ export class Atlas {
       if (declarations?.containerOf(each.on) === id) return true;
       return isLocal && netns.interfaces.some((device) => hasAddress(device, declarations?.addressOf(each.on)));
     });
-    return host ? (await this.census(host)).root : netns;
+    return host ? (await this.hostNamespaces(host)).root : netns;
   }
 
   /** The namespace of the host with this address. */
   async hostAt(address: string): Promise<Netns | undefined> {
     const host = this.inventory.hosts.find((each) => this.inventory.declarations?.addressOf(each.on) === address);
-    return host && (await this.census(host)).root;
+    return host && (await this.hostNamespaces(host)).root;
   }
 
   async nicsOn(host: ObservedHost): Promise<Nic[]> {
     const entered = await Promise.allSettled(host === this.inventory.here ? this.#entered.values() : []);
     const more = entered.flatMap((each) => (each.status === "fulfilled" ? each.value : []));
-    return [...(await this.census(host)).all, ...more].flatMap(nicsOf);
+    return [...(await this.hostNamespaces(host)).all, ...more].flatMap(nicsOf);
   }
 
   /** The other end of a veth pair; undefined if it is out of sight. */
@@ -99,12 +99,12 @@ export class Atlas {
     const isPracticeNode =
       netns.kind === "host" && this.inventory.declarations?.containerOf(netns.host.on) !== undefined;
     if (found.length === 1 || !isPracticeNode) return found[0];
-    return nicsOf((await this.census(this.inventory.here)).root).find((each) => arePeers(each.device, device));
+    return nicsOf((await this.hostNamespaces(this.inventory.here)).root).find((each) => arePeers(each.device, device));
   }
 
   /** The Docker network that an interface is the bridge of, or a port of that bridge. */
   async networkOf({ netns, device }: Nic): Promise<Network | undefined> {
-    const { networks } = await this.census(netns.host);
+    const { networks } = await this.hostNamespaces(netns.host);
     if (netns.kind === "network") return networks.find(({ name }) => name === netns.name);
     const name = device.master ?? device.name;
     return netns.kind === "host"
@@ -125,16 +125,16 @@ export class Atlas {
   }
 
   /** Adds the declared names of namespaces that have none in the kernel. */
-  #withDeclaredNames(census: Census): Census {
-    const declared = this.inventory.declarations?.namespacesBehind(census.root.host.on) ?? [];
-    const all = census.all.map((netns) => {
+  #withDeclaredNames(hostNamespaces: HostNamespaces): HostNamespaces {
+    const declared = this.inventory.declarations?.namespacesBehind(hostNamespaces.root.host.on) ?? [];
+    const all = hostNamespaces.all.map((netns) => {
       const name = declared.find(({ hostInterface }) => {
-        const near = nicNamed(census.root, hostInterface);
+        const near = nicNamed(hostNamespaces.root, hostInterface);
         return near && netns.kind === "namespace" && netns.interfaces.some((each) => arePeers(each, near.device));
       })?.name;
       return name === undefined ? netns : { ...netns, name };
     });
-    return { ...census, all };
+    return { ...hostNamespaces, all };
   }
 }
 

@@ -1,7 +1,7 @@
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
-import type { Scene } from "../environment/drift.ts";
+import type { Fixture } from "../environment/drift.ts";
 import { testStack } from "../stacks/stack.ts";
 import { workshop } from "../workshop.ts";
 import { installPackage } from "./built.ts";
@@ -9,9 +9,9 @@ import { sourceHere } from "./examples.ts";
 import { writeProject } from "./installed.ts";
 
 /** A program that has only the package, for the drift tests of a `describe`. */
-export function packageScene(): () => Scene {
+export function packageFixture(): () => Fixture {
   const { name, subnet, work, keyFile } = workshop();
-  let scene: Scene;
+  let fixture: Fixture;
 
   before(async () => {
     const { program: workDir } = await installPackage(work);
@@ -27,9 +27,9 @@ export function packageScene(): () => Scene {
       SOURCES: JSON.stringify({ node: await sourceHere("node"), tiny: await sourceHere("tiny") }),
     };
     const stack = testStack(await LocalWorkspace.createStack({ stackName: name, workDir }, { envVars }));
-    scene = { stack, prefix: envVars.PREFIX, keyFile };
+    fixture = { stack, prefix: envVars.PREFIX, keyFile };
     await stack.up();
   });
-  after(() => scene?.stack.destroy());
-  return () => scene;
+  after(() => fixture?.stack.destroy());
+  return () => fixture;
 }
