@@ -48,7 +48,9 @@ await main(async () => {
   const [name = "goals", ...rest] = positionals;
   const [benchmark, rounds] = [BENCHMARKS[name], Number(values.rounds)];
   if (!benchmark || rest.length > 0 || !Number.isInteger(rounds) || rounds < 1) {
-    throw new SetupError(`usage: npm run bench -- [${Object.keys(BENCHMARKS).join("|")}] [--rounds 3]`);
+    throw new SetupError(
+      `usage: npm run bench -- [${Object.keys(BENCHMARKS).join("|")}] [--rounds 3]`,
+    );
   }
   await setUp();
   const work = mkdtempSync(join(tmpdir(), "dockernet-bench-"));

@@ -2,7 +2,10 @@ import { errorTail } from "../components/lib/util/run.ts";
 import { SetupError } from "../toolchain/step.ts";
 import { watchMemory } from "./memory.ts";
 
-/** One run of a benchmark: a folder that is removed afterwards, and a signal that aborts when it is interrupted. */
+/**
+ * One run of a benchmark: a folder that is removed afterwards, and a signal that aborts when it is
+ * interrupted.
+ */
 export interface BenchmarkRun {
   readonly rounds: number;
   readonly work: string;
@@ -48,7 +51,10 @@ export async function compare(
   return timings;
 }
 
-async function measure({ name, tasks, before, check, after }: ComparedTool, size: number): Promise<Timing[]> {
+async function measure(
+  { name, tasks, before, check, after }: ComparedTool,
+  size: number,
+): Promise<Timing[]> {
   const timings: Timing[] = [];
   await before?.();
   try {
@@ -70,11 +76,19 @@ async function measure({ name, tasks, before, check, after }: ComparedTool, size
 }
 
 /** A Markdown table of medians, and of the ratios between the first subject and each other. */
-export function report(title: string, timings: readonly Timing[], unit: "seconds" | "MiB" = "seconds"): string {
+export function report(
+  title: string,
+  timings: readonly Timing[],
+  unit: "seconds" | "MiB" = "seconds",
+): string {
   const each = <T>(of: (timing: Timing) => T) => [...new Set(timings.map(of))];
   const [own = "", ...others] = each(({ subject }) => subject);
   const time = (subject: string, size: number, task: string) =>
-    median(timings.filter((t) => t.subject === subject && t.size === size && t.task === task).map((t) => t[unit]));
+    median(
+      timings
+        .filter((t) => t.subject === subject && t.size === size && t.task === task)
+        .map((t) => t[unit]),
+    );
   const rows = each(({ size }) => size).flatMap((size) =>
     each(({ task }) => task).map((task) => {
       const [first, ...rest] = [own, ...others].map((subject) => time(subject, size, task));

@@ -13,8 +13,14 @@ import { BENCH_LABEL, COMMAND } from "./sleeper.ts";
 /** Each workload takes the next /24: a network that could not be removed keeps its block. */
 const SUBNETS = "10.64.0.0/12";
 
-/** N sleeping containers on a network of their own, by `Container`, the Docker provider alone, `ComposeProject` and Docker Compose. */
-export async function containers(benchmark: BenchmarkRun, sizes: readonly number[]): Promise<Timing[]> {
+/**
+ * N sleeping containers on a network of their own, by `Container`, the Docker provider alone,
+ * `ComposeProject` and Docker Compose.
+ */
+export async function containers(
+  benchmark: BenchmarkRun,
+  sizes: readonly number[],
+): Promise<Timing[]> {
   const image = await sleeperImage();
   await bring([[compose]]);
   let made = process.pid % 2048;
@@ -50,7 +56,8 @@ function byPulumi(
   const { begin, call, end } = project(new URL("pulumi", import.meta.url), join(work, id), signal);
   return {
     name: kind,
-    before: () => begin({ kind, id, size: String(size), image, subnet, file: composeFile(workload, work) }),
+    before: () =>
+      begin({ kind, id, size: String(size), image, subnet, file: composeFile(workload, work) }),
     tasks: {
       up: () => call("up"),
       "preview, nothing to do": () => call("preview"),
@@ -71,29 +78,49 @@ function composeFile({ id, size, image, subnet }: Workload, work: string): strin
   ]);
   const networks = { default: { ipam: { config: [{ subnet }] }, labels } };
   const file = join(work, `compose-${id}.json`);
-  writeFileSync(file, JSON.stringify({ name: `bench-${id}`, services: Object.fromEntries(services), networks }));
+  writeFileSync(
+    file,
+    JSON.stringify({ name: `bench-${id}`, services: Object.fromEntries(services), networks }),
+  );
   return file;
 }
 
 function byCompose(workload: Workload, { work }: BenchmarkRun): ComparedTool {
-  const [program = "", ...args] = [...(presentCompose() ?? []), "--file", composeFile(workload, work)];
+  const [program = "", ...args] = [
+    ...(presentCompose() ?? []),
+    "--file",
+    composeFile(workload, work),
+  ];
   const call = (...task: string[]) => run(program, [...args, ...task]);
   return {
     name: "Compose",
-    tasks: { up: () => call("up", "--wait", "--pull", "never"), down: () => call("down").catch(unlessStuck) },
+    tasks: {
+      up: () => call("up", "--wait", "--pull", "never"),
+      down: () => call("down").catch(unlessStuck),
+    },
     check: checkOf(workload),
     after: () => sweep(workload),
   };
 }
 
-/** Parallel removals may leave a network that old engines cannot remove (docs/internals/container.md). Their time counts all the same. */
+/**
+ * Parallel removals may leave a network that old engines cannot remove
+ * (docs/internals/container.md). Their time counts all the same.
+ */
 function unlessStuck(error: unknown): void {
   if (!errorTail(error, 1).includes("has active endpoints")) throw error;
-  console.log("the engine has lost count of the endpoints, and keeps the network until it restarts");
+  console.log(
+    "the engine has lost count of the endpoints, and keeps the network until it restarts",
+  );
 }
 
 const idsOf = async ({ id }: Workload, ...kind: string[]): Promise<string[]> => {
-  const printed = await run("docker", [...kind, "--quiet", "--filter", `label=${BENCH_LABEL}=${id}`]);
+  const printed = await run("docker", [
+    ...kind,
+    "--quiet",
+    "--filter",
+    `label=${BENCH_LABEL}=${id}`,
+  ]);
   return printed.split("\n").filter((each) => each !== "");
 };
 
@@ -101,13 +128,19 @@ const idsOf = async ({ id }: Workload, ...kind: string[]): Promise<string[]> => 
 const checkOf = (workload: Workload) => async (task: string) => {
   const running = (await idsOf(workload, "ps")).length;
   const expected = task === "down" ? 0 : workload.size;
-  if (running !== expected) throw new Error(`${running} containers run after ${task} instead of ${expected}`);
+  if (running !== expected)
+    throw new Error(`${running} containers run after ${task} instead of ${expected}`);
 };
 
-/** Removes leftovers. The network may stay: an engine that lost count of its endpoints never removes it. */
+/**
+ * Removes leftovers. The network may stay: an engine that lost count of its endpoints never removes
+ * it.
+ */
 async function sweep(workload: Workload): Promise<void> {
-  for (const id of await idsOf(workload, "ps", "--all")) await runOrUndefined("docker", ["rm", "--force", id]);
-  for (const id of await idsOf(workload, "network", "ls")) await runOrUndefined("docker", ["network", "rm", id]);
+  for (const id of await idsOf(workload, "ps", "--all"))
+    await runOrUndefined("docker", ["rm", "--force", id]);
+  for (const id of await idsOf(workload, "network", "ls"))
+    await runOrUndefined("docker", ["network", "rm", id]);
 }
 
 /** Id of an image with `sleep`: the base of the project's own images. */

@@ -15,18 +15,29 @@ import { byHand, type EtcdHost } from "./etcd/byHand.ts";
 import { makeNodes } from "./nodes.ts";
 import { project } from "./project.ts";
 
-/** etcd refuses another member until the others have been connected for 5 seconds (`--strict-reconfig-check`). */
+/**
+ * etcd refuses another member until the others have been connected for 5 seconds
+ * (`--strict-reconfig-check`).
+ */
 const CONNECTED_MS = 6_000;
 
 export async function members(benchmark: BenchmarkRun): Promise<Timing[]> {
   const { work, signal } = benchmark;
   const nodes = await makeNodes(3, "node");
   const hosts = nodes.addresses.map(
-    (address, index): EtcdHost => ({ name: `node${index + 1}`, address, hostKey: nodes.hostKeys[index] ?? "" }),
+    (address, index): EtcdHost => ({
+      name: `node${index + 1}`,
+      address,
+      hostKey: nodes.hostKeys[index] ?? "",
+    }),
   );
   const [first, , third] = hosts as [EtcdHost, EtcdHost, EtcdHost];
   const member = byHand(first, third, nodes.keyFile, signal);
-  const { begin, call, end } = project(new URL("etcd/cluster", import.meta.url), join(work, "growth"), signal);
+  const { begin, call, end } = project(
+    new URL("etcd/cluster", import.meta.url),
+    join(work, "growth"),
+    signal,
+  );
   const resize = (count: number) => call("up", "--config", `members=${count}`);
   const before = () => setTimeout(CONNECTED_MS, undefined, { signal });
   try {
@@ -79,8 +90,9 @@ export async function backup(benchmark: BenchmarkRun): Promise<Timing[]> {
     const plain = "/var/tmp/bench-plain";
     const save = `etcdctl snapshot save ${plain}.db; etcdctl snapshot restore ${plain}.db --data-dir ${plain}`;
     const access = (await environment.outputs()).hosts[NODE] ?? assert.fail(NODE);
-    // What a backup promises, by etcd's tools alone and without the v2 keys: a member starts from the copy and has the cluster's keys,
-    // and both files of the format are on this disk, with a checksum.
+    // What a backup promises, by etcd's tools alone and without the v2 keys: a member starts from
+    // the copy and has the cluster's keys, and both files of the format are on this disk, with a
+    // checksum.
     const least = async () => {
       const list = "etcdctl get '' --prefix -w protobuf >/dev/null";
       const url = "http://127.0.0.1:12379";
@@ -90,7 +102,9 @@ export async function backup(benchmark: BenchmarkRun): Promise<Timing[]> {
         until ss -Hltn sport = :12379 | grep -q .; do kill -0 $!; sleep 0.02; done
         ${list} --endpoints ${url}; kill -9 $!; cat ${plain}.db ${plain}/member/snap/db`;
       const fetch = '"$@" | tee "$0" | openssl sha256; sync "$0"; rm "$0"';
-      await run("bash", ["-euo", "pipefail", "-c", fetch, file, ...readingInput(shellOn(access))], { input });
+      await run("bash", ["-euo", "pipefail", "-c", fetch, file, ...readingInput(shellOn(access))], {
+        input,
+      });
     };
     const other: ComparedTool = {
       name: "etcdctl",
@@ -117,8 +131,15 @@ async function fill(environment: Environment, signal: AbortSignal): Promise<void
   await pMap(
     numbers,
     async (number) => {
-      const body = JSON.stringify({ key: encoded(`bench/${number}`), value: encoded(randomBytes(VALUE)) });
-      const answer = await fetch(`http://${address}:2379/v3/kv/put`, { method: "POST", body, signal });
+      const body = JSON.stringify({
+        key: encoded(`bench/${number}`),
+        value: encoded(randomBytes(VALUE)),
+      });
+      const answer = await fetch(`http://${address}:2379/v3/kv/put`, {
+        method: "POST",
+        body,
+        signal,
+      });
       if (!answer.ok) throw new SetupError(`etcd did not take a key: ${await answer.text()}`);
     },
     { concurrency: 16 },

@@ -7,7 +7,9 @@ import { makeWorld, type World } from "../test/support/world.ts";
 import { bundle } from "../toolchain/package/bundle.js";
 import { type BenchmarkRun, type ComparedTool, compare, type Timing } from "./compare.ts";
 
-/** `lab explain` among all single-host labs, while a rule drops the probe and while nothing does. */
+/**
+ * `lab explain` among all single-host labs, while a rule drops the probe and while nothing does.
+ */
 export async function explain(benchmark: BenchmarkRun): Promise<Timing[]> {
   const lab = await makeEnvironment(
     { labs: ["namespaces", "bridge", "links", "ports", "isolation", "counter"] },
@@ -23,9 +25,17 @@ export async function explain(benchmark: BenchmarkRun): Promise<Timing[]> {
     object: command(code, lab, "explain", "web-unpublished"),
     pair: command(code, lab, "explain", "host", "web-unpublished"),
     check: command(code, lab, "explain", "6.1-ping"),
-    "no environment": command(code, { ...lab, name: "host" }, "explain", `dockernet-${lab.name}-web-unpublished`),
+    "no environment": command(
+      code,
+      { ...lab, name: "host" },
+      "explain",
+      `dockernet-${lab.name}-web-unpublished`,
+    ),
   });
-  const drill = { before: command(0, lab, "drill", "--start", "invisible"), after: command(0, lab, "drill", "--stop") };
+  const drill = {
+    before: command(0, lab, "drill", "--start", "invisible"),
+    after: command(0, lab, "drill", "--stop"),
+  };
   try {
     await lab.stack.up();
     return await compare(
@@ -39,7 +49,10 @@ export async function explain(benchmark: BenchmarkRun): Promise<Timing[]> {
   }
 }
 
-/** The package's command on two hosts, which have 3 and 100 containers. All but one are on the sender's network, and listen. */
+/**
+ * The package's command on two hosts, which have 3 and 100 containers. All but one are on the
+ * sender's network, and listen.
+ */
 export async function explainAmongMany(benchmark: BenchmarkRun): Promise<Timing[]> {
   const [IMAGE] = await bringImages(["tiny"]);
   const command = join(benchmark.work, "dockernet");
@@ -53,7 +66,8 @@ export async function explainAmongMany(benchmark: BenchmarkRun): Promise<Timing[
     const tasks = {
       healthy: () => fixture.isHealthy("app db:5432"),
       localhost: () => fixture.finds("app localhost:5432", "localhost"),
-      "localhost, no container has the port": () => fixture.finds("app localhost:7000", "localhost"),
+      "localhost, no container has the port": () =>
+        fixture.finds("app localhost:7000", "localhost"),
       "from outside": () => fixture.isHealthy("203.0.113.9 host:15432"),
     };
     return () => ({ name: `${count} containers`, tasks });

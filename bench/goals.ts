@@ -15,7 +15,10 @@ interface Goal {
   readonly own: Timed;
   readonly beside: Timed;
   readonly most: readonly [number, "s" | "times"];
-  /** Where the time goes; printed if the goal is missed. `time` gives the seconds of a task in the same run. */
+  /**
+   * Where the time goes; printed if the goal is missed. `time` gives the seconds of a task in the
+   * same run.
+   */
   readonly cause: (time: (...timed: Timed) => string) => string;
 }
 
@@ -53,7 +56,8 @@ const GOALS: readonly Goal[] = [
     own: ["Container", "down"],
     beside: ["provider", "down"],
     most: [1.5, "times"],
-    cause: () => "a Container is four resources, and a file backend writes the whole state at every step",
+    cause: () =>
+      "a Container is four resources, and a file backend writes the whole state at every step",
   },
   {
     what: `preview --refresh, ${MANY} containers`,
@@ -61,7 +65,8 @@ const GOALS: readonly Goal[] = [
     own: ["Container", "preview --refresh"],
     beside: ["Container", "preview, nothing to do"],
     most: [MANY * 0.05, "s"],
-    cause: (time) => `a preview takes ${time("Container", "preview, nothing to do")} without a refresh`,
+    cause: (time) =>
+      `a preview takes ${time("Container", "preview, nothing to do")} without a refresh`,
   },
   {
     what: "backup of etcd, 100 MB",
@@ -91,7 +96,13 @@ export async function goals(run: BenchmarkRun): Promise<string> {
       (unit === "s" ? seconds : ratio) <= most
         ? "met"
         : `missed: ${cause((...timed) => `${time(timed).toFixed(1)} s`)}`;
-    return [what, seconds.toFixed(1), `${ratio.toFixed(2)} times ${beside.join(", ")}`, `${most} ${unit}`, result];
+    return [
+      what,
+      seconds.toFixed(1),
+      `${ratio.toFixed(2)} times ${beside.join(", ")}`,
+      `${most} ${unit}`,
+      result,
+    ];
   });
   return markdown(["what", "seconds", "ratio", "goal", "result"], rows);
 }

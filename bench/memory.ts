@@ -2,7 +2,10 @@ import { readdirSync, readFileSync } from "node:fs";
 
 const SAMPLE_MS = 250;
 
-/** Samples the resident memory of all processes below this one. The result ends that, and returns the highest sum in MiB. */
+/**
+ * Samples the resident memory of all processes below this one. The result ends that, and returns
+ * the highest sum in MiB.
+ */
 export function watchMemory(): () => number {
   let peak = 0;
   const timer = setInterval(() => {
@@ -16,9 +19,14 @@ export function watchMemory(): () => number {
 
 function kibibytes(pid: string): number {
   try {
-    const own = Number(/^VmRSS:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1] ?? 0);
+    const own = Number(
+      /^VmRSS:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1] ?? 0,
+    );
     return readdirSync(`/proc/${pid}/task`)
-      .flatMap((thread) => readFileSync(`/proc/${pid}/task/${thread}/children`, "utf8").match(/\d+/g) ?? [])
+      .flatMap(
+        (thread) =>
+          readFileSync(`/proc/${pid}/task/${thread}/children`, "utf8").match(/\d+/g) ?? [],
+      )
       .reduce((sum, child) => sum + kibibytes(child), own);
   } catch {
     // It has just ended.

@@ -8,5 +8,8 @@ export type Nodes = PracticeNodes & { readonly keyFile: string };
 export async function makeNodes(count: number, image: "node" | "node13"): Promise<Nodes> {
   const shop = workshop("dockernet-bench");
   const names = Array.from({ length: count }, (_, i) => `node${i + 1}`);
-  return { ...(await makePracticeNodes(shop, { names, image, readyTimeoutSec: 900 })), keyFile: shop.keyFile };
+  return {
+    ...(await makePracticeNodes(shop, { names, image, readyTimeoutSec: 900 })),
+    keyFile: shop.keyFile,
+  };
 }

@@ -7,8 +7,12 @@ import { type BenchmarkRun, markdown } from "./compare.ts";
 
 const seconds = (ms: number): string => (ms / 1000).toFixed(1);
 
-/** What clients notice while services and etcd members restart, each beside the same clients without a disturbance. */
-export const outages = async (run: BenchmarkRun): Promise<string> => `${await ofSwarm(run)}\n\n${await ofEtcd(run)}`;
+/**
+ * What clients notice while services and etcd members restart, each beside the same clients without
+ * a disturbance.
+ */
+export const outages = async (run: BenchmarkRun): Promise<string> =>
+  `${await ofSwarm(run)}\n\n${await ofEtcd(run)}`;
 
 async function ofSwarm({ signal }: BenchmarkRun): Promise<string> {
   const lab = await makeEnvironment({ labs: ["swarm"] }, "bench");
@@ -44,11 +48,15 @@ const rowsOf = (what: string, { groups, wholeMs }: Round) =>
   ]);
 
 async function ofEtcd({ signal }: BenchmarkRun): Promise<string> {
-  const settings = (supervisor: string) => ({ labs: ["overlay"], overlay: { nodes: 3, supervisor } });
+  const settings = (supervisor: string) => ({
+    labs: ["overlay"],
+    overlay: { nodes: 3, supervisor },
+  });
   const lab = await makeEnvironment(settings("systemd"), "bench");
   try {
     await lab.stack.up({ signal });
-    const quorum = (await lab.outputs()).checks.find((check) => check.kind === "quorum") ?? assert.fail();
+    const quorum =
+      (await lab.outputs()).checks.find((check) => check.kind === "quorum") ?? assert.fail();
     const rows = [];
     // Another supervisor restarts every member, as another version does.
     const ups = { "an up without changes": "systemd", "the members restart in turn": "nohup" };

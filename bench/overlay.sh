@@ -1,7 +1,8 @@
 #!/bin/sh
 # The lab `overlay` with plain commands, in sequence: the baseline of `npm run bench -- overlay`.
 #   overlay.sh up|down
-# Variables: ID, the prefix of all names; NODE and TINY, images; LAN, the first three bytes of a /24; SCRATCH, a folder.
+# Variables: ID, the prefix of all names; NODE and TINY, images; LAN, the first three bytes of a
+# /24; SCRATCH, a folder.
 set -eu
 
 : "${ID:?}" "${NODE:?}" "${TINY:?}" "${LAN:?}" "${SCRATCH:?}"

@@ -4,7 +4,11 @@ import { fileURLToPath } from "node:url";
 import { run } from "../components/lib/util/run.ts";
 import { contentHash } from "../components/service-image/contentHash.ts";
 import { type ImageOrigin, imageSource, type ServiceName } from "../stacks/environment/images.ts";
-import { type Environment, failures, makeEnvironment } from "../test/support/environment/environment.ts";
+import {
+  type Environment,
+  failures,
+  makeEnvironment,
+} from "../test/support/environment/environment.ts";
 import { SetupError } from "../toolchain/step.ts";
 import { type BenchmarkRun, type ComparedTool, compare, type Timing } from "./compare.ts";
 
@@ -20,7 +24,9 @@ export async function overlay(benchmark: BenchmarkRun): Promise<Timing[]> {
 function byPulumi(): ComparedTool {
   let environment: Environment;
   const up = () =>
-    run("pulumi", ["up", "--yes", "--skip-preview", "--stack", environment.name], { env: environment.env });
+    run("pulumi", ["up", "--yes", "--skip-preview", "--stack", environment.name], {
+      env: environment.env,
+    });
   return {
     name: "Pulumi",
     async before() {

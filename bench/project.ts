@@ -3,7 +3,10 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { run } from "../components/lib/util/run.ts";
 
-/** A Pulumi project of a benchmark, run by the CLI; its state and its settings are in a scratch folder. */
+/**
+ * A Pulumi project of a benchmark, run by the CLI; its state and its settings are in a scratch
+ * folder.
+ */
 export interface Project {
   /** Creates its stack, with these settings. */
   readonly begin: (settings: Readonly<Record<string, string>>) => Promise<void>;
@@ -19,10 +22,17 @@ export function project(folder: URL, work: string, signal: AbortSignal): Project
   mkdirSync(state, { recursive: true });
   // A plain CLI, without what the set-up tunes.
   const untuned = { PULUMI_PARALLEL: undefined, NODE_COMPILE_CACHE: undefined, GOGC: undefined };
-  const environment = { ...untuned, PULUMI_BACKEND_URL: `file://${state}`, PULUMI_CONFIG_PASSPHRASE: "bench" };
+  const environment = {
+    ...untuned,
+    PULUMI_BACKEND_URL: `file://${state}`,
+    PULUMI_CONFIG_PASSPHRASE: "bench",
+  };
   const options = { cwd: fileURLToPath(folder), env: environment };
   const pulumi = (...args: string[]) =>
-    run(process.env.DOCKERNET_PULUMI ?? "pulumi", [...args, "--non-interactive"], { ...options, signal });
+    run(process.env.DOCKERNET_PULUMI ?? "pulumi", [...args, "--non-interactive"], {
+      ...options,
+      signal,
+    });
   const file = ["--config-file", join(work, "Pulumi.bench.yaml")];
   return {
     async begin(settings) {
@@ -40,6 +50,7 @@ export function project(folder: URL, work: string, signal: AbortSignal): Project
         "bench",
         ...file,
       ),
-    end: () => run("pulumi", ["stack", "rm", "bench", "--yes", "--force", "--non-interactive"], options),
+    end: () =>
+      run("pulumi", ["stack", "rm", "bench", "--yes", "--force", "--non-interactive"], options),
   };
 }

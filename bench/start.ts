@@ -8,12 +8,18 @@ import { PROJECT } from "../toolchain/environment.ts";
 import { SetupError } from "../toolchain/step.ts";
 import { type BenchmarkRun, compare, type Timing } from "./compare.ts";
 
-/** `npm start` in a new clone with empty caches, on an engine without images: once for the first time, then with nothing to do. */
+/**
+ * `npm start` in a new clone with empty caches, on an engine without images: once for the first
+ * time, then with nothing to do.
+ */
 export async function start(benchmark: BenchmarkRun): Promise<Timing[]> {
-  if (!canMakeWorld()) throw new SetupError("this benchmark starts a second engine, which needs root");
+  if (!canMakeWorld())
+    throw new SetupError("this benchmark starts a second engine, which needs root");
   const { scratch, inside, remove } = await makeWorld({ ENGINE: "dockerd" });
   const cwd = join(scratch, "dockernet");
-  const inherited = Object.keys(process.env).filter((name) => /^(PULUMI|DOCKERNET|NODE_COMPILE)_/.test(name));
+  const inherited = Object.keys(process.env).filter((name) =>
+    /^(PULUMI|DOCKERNET|NODE_COMPILE)_/.test(name),
+  );
   const caches = ["DOCKERNET_CACHE", "GOCACHE", "GOMODCACHE", "npm_config_cache"];
   const env = {
     ...Object.fromEntries([
@@ -34,7 +40,11 @@ export async function start(benchmark: BenchmarkRun): Promise<Timing[]> {
     await run("sh", ["-euc", `${PACK} | tar -x -C "$2"`, "sh", PROJECT, cwd]);
     // The second engine is handed the base image, which a first start has to build.
     await shell("docker image ls --quiet dockernet/debian | xargs -r docker image rm")();
-    const up = subject("pulumi up", "unchanged", "npx pulumi up --refresh --yes --skip-preview -s practice");
+    const up = subject(
+      "pulumi up",
+      "unchanged",
+      "npx pulumi up --refresh --yes --skip-preview -s practice",
+    );
     const preview = subject("pulumi preview", "unchanged", "npx pulumi preview -s practice");
     const verify = subject("lab verify", "unchanged", "npx lab verify practice");
     return [

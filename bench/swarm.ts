@@ -12,7 +12,10 @@ const SCRIPT = new URL("swarm/manager.sh", import.meta.url);
 const [NODES, MANAGERS] = [7, 3];
 const TASKS = 100;
 
-/** Services on seven practice nodes, by Pulumi, by `docker stack deploy` and by `docker service create`. */
+/**
+ * Services on seven practice nodes, by Pulumi, by `docker stack deploy` and by
+ * `docker service create`.
+ */
 export async function swarm(benchmark: BenchmarkRun): Promise<string> {
   const nodes = await makeNodes(NODES, "node13");
   try {
@@ -20,10 +23,17 @@ export async function swarm(benchmark: BenchmarkRun): Promise<string> {
     const made = await makeSwarm(benchmark.work, nodes, MANAGERS);
     const [pulumi, stack, service] = [byPulumi, byStack, byService].map(
       (make) => (size: number) => make(made, size / REPLICAS, benchmark),
-    ) as [(size: number) => ComparedTool, (size: number) => ComparedTool, (size: number) => ComparedTool];
+    ) as [
+      (size: number) => ComparedTool,
+      (size: number) => ComparedTool,
+      (size: number) => ComparedTool,
+    ];
     // The first containers of a node take longer.
     await compare({ ...benchmark, rounds: 1 }, [REPLICAS], stack);
-    return report(`N tasks, ${REPLICAS} of each service`, await compare(benchmark, [TASKS], pulumi, stack, service));
+    return report(
+      `N tasks, ${REPLICAS} of each service`,
+      await compare(benchmark, [TASKS], pulumi, stack, service),
+    );
   } finally {
     await nodes.remove();
   }
@@ -38,7 +48,9 @@ function onManager(swarm: Swarm, services: number, signal: AbortSignal) {
     const STACK = stackFile(names, IMAGE, NETWORK, revision);
     const counts = { REPLICAS: String(REPLICAS), REVISION: String(revision) };
     const variables = { SERVICES: names.join(" "), ...counts, IMAGE, NETWORK, STACK };
-    return runOverSsh(access, [assignments(variables), readScript(SCRIPT), verb].join("\n"), { signal });
+    return runOverSsh(access, [assignments(variables), readScript(SCRIPT), verb].join("\n"), {
+      signal,
+    });
   };
   /** A task ends when it has the effect that all are measured by. */
   const until = (task: () => Promise<unknown>, verb: string, revision?: number) => () =>
@@ -56,7 +68,8 @@ function byPulumi(swarm: Swarm, services: number, { work, signal }: BenchmarkRun
   );
   return {
     name: "Pulumi",
-    before: () => begin({ swarm: JSON.stringify(swarm), services: String(services), revision: "1" }),
+    before: () =>
+      begin({ swarm: JSON.stringify(swarm), services: String(services), revision: "1" }),
     tasks: {
       up: until(() => call("up"), "settle"),
       "preview, nothing to do": () => call("preview", "--expect-no-changes"),

@@ -4,12 +4,21 @@ import { makeEnvironment } from "../test/support/environment/environment.ts";
 import { PROJECT } from "../toolchain/environment.ts";
 import { type BenchmarkRun, compare, type Timing } from "./compare.ts";
 
-/** A preview of all labs that fit together, without the stack traces that index.ts turns off and with them. */
+/**
+ * A preview of all labs that fit together, without the stack traces that index.ts turns off and
+ * with them.
+ */
 export async function traces(benchmark: BenchmarkRun): Promise<Timing[]> {
-  const lab = await makeEnvironment({ labs: LAB_NAMES.filter((name) => name !== "swarm" && name !== "etcd") }, "bench");
+  const lab = await makeEnvironment(
+    { labs: LAB_NAMES.filter((name) => name !== "swarm" && name !== "etcd") },
+    "bench",
+  );
   const subject = (name: string, env: NodeJS.ProcessEnv) => () => ({
     name,
-    tasks: { preview: () => run("pulumi", ["preview", "-s", lab.name], { cwd: PROJECT, env: { ...lab.env, ...env } }) },
+    tasks: {
+      preview: () =>
+        run("pulumi", ["preview", "-s", lab.name], { cwd: PROJECT, env: { ...lab.env, ...env } }),
+    },
   });
   try {
     const withTraces = subject("with", { NODE_OPTIONS: "--stack-trace-limit=11" });

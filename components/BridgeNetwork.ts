@@ -11,7 +11,8 @@ export interface BridgeNetworkArgs {
   /** The network's name on the engine, as `docker network ls` shows it. */
   readonly networkName: pulumi.Input<string>;
   /**
-   * IPv4 subnet of the network in CIDR notation, for example `172.20.8.0/24`. It must not overlap another network.
+   * IPv4 subnet of the network in CIDR notation, for example `172.20.8.0/24`. It must not overlap
+   * another network.
    * @default - the engine chooses a free one; no container can have a fixed address then
    */
   readonly subnet?: pulumi.Input<string>;
@@ -21,12 +22,14 @@ export interface BridgeNetworkArgs {
    */
   readonly gateway?: pulumi.Input<string>;
   /**
-   * IPv4 range within the subnet from which the engine allocates addresses. The others are free for containers with an `address`.
+   * IPv4 range within the subnet from which the engine allocates addresses. The others are free for
+   * containers with an `address`.
    * @default - the subnet
    */
   readonly ipRange?: pulumi.Input<string>;
   /**
-   * IPv6 subnet in addition to the IPv4 one, for example `fd00:1::/64`. The bridge gets its first host address.
+   * IPv6 subnet in addition to the IPv4 one, for example `fd00:1::/64`. The bridge gets its first
+   * host address.
    * @default - none: IPv4 only
    */
   readonly ipv6?: pulumi.Input<string>;
@@ -50,15 +53,15 @@ export interface BridgeNetworkArgs {
 }
 
 /**
- * An engine whose settings enable IPv6 on new networks (`default-network-opts`) would add a second subnet, and after a refresh
- * Pulumi would replace the network to remove it.
+ * An engine whose settings enable IPv6 on new networks (`default-network-opts`) would add a second
+ * subnet, and after a refresh Pulumi would replace the network to remove it.
  */
 const IPV4_ONLY = { "com.docker.network.enable_ipv6": "false" };
 
 /**
- * A user-defined bridge network, like `docker network create -d bridge`. Containers on it reach each other by address
- * and, through the engine's embedded DNS server, by name; they reach the outside through NAT
- * (docker-network-create(1)).
+ * A user-defined bridge network, like `docker network create -d bridge`. Containers on it reach
+ * each other by address and, through the engine's embedded DNS server, by name; they reach the
+ * outside through NAT (docker-network-create(1)).
  *
  * All outputs are known once the network exists.
  *
@@ -96,14 +99,20 @@ export class BridgeNetwork extends pulumi.ComponentResource {
         internal: pulumi.output(args.internal).apply(Boolean),
         ...(ipv6 !== undefined && { ipv6: true }),
         ipamConfigs: pools,
-        options: pulumi.output(options).apply((given) => ({ ...(ipv6 === undefined && IPV4_ONLY), ...given })),
+        options: pulumi
+          .output(options)
+          .apply((given) => ({ ...(ipv6 === undefined && IPV4_ONLY), ...given })),
         labels: labelInputs(withFingerprint(args.labels, [options])),
       },
       opts,
       ["options"],
     );
 
-    const outputs = networkOutputs(network, args.networkName, subnet === undefined ? network.ipamConfigs : pools);
+    const outputs = networkOutputs(
+      network,
+      args.networkName,
+      subnet === undefined ? network.ipamConfigs : pools,
+    );
     this.networkId = outputs.networkId;
     this.networkName = outputs.networkName;
     this.subnet = outputs.subnet;

@@ -21,13 +21,15 @@ import { quote } from "./lib/util/quote.ts";
 export type { ContainerArgs, Publish };
 
 /**
- * A container with safe defaults: no new privileges, only the listed capabilities, time to stop, and volumes that survive a
- * replacement. For a whole Compose file use {@link ComposeProject}.
+ * A container with safe defaults: no new privileges, only the listed capabilities, time to stop,
+ * and volumes that survive a replacement. For a whole Compose file use {@link ComposeProject}.
  *
- * Every change is a step that the preview lists (docs/internals/container.md). If a container has lost a network, `up` reconnects it.
+ * Every change is a step that the preview lists (docs/internals/container.md). If a container has
+ * lost a network, `up` reconnects it.
  *
- * All outputs are known once the container is ready: its health check passes, or without one it has stayed up for 3 seconds. A
- * container that never becomes ready fails the `up`, which shows its last output. It stays, and the next `up` restarts it.
+ * All outputs are known once the container is ready: its health check passes, or without one it has
+ * stayed up for 3 seconds. A container that never becomes ready fails the `up`, which shows its
+ * last output. It stays, and the next `up` restarts it.
  *
  * @example
  * ```ts
@@ -48,14 +50,18 @@ export class Container extends pulumi.ComponentResource {
   readonly containerId: pulumi.Output<string>;
   /** The container's name on the engine. */
   readonly containerName: pulumi.Output<string>;
-  /** Its IPv4 address when Pulumi last started or refreshed it; empty on the networks `none`, `host` and `container:…`. */
+  /**
+   * Its IPv4 address when Pulumi last started or refreshed it; empty on the networks `none`, `host`
+   * and `container:…`.
+   */
   readonly address: pulumi.Output<string>;
   /** Its hostname. */
   readonly hostname: pulumi.Output<string>;
   /** The host's port for each published port, by names such as `80/tcp`. */
   readonly hostPorts: pulumi.Output<Record<string, number>>;
   /**
-   * For `dependsOn` of a resource that waits until the container has started, and not until it is ready.
+   * For `dependsOn` of a resource that waits until the container has started, and not until it is
+   * ready.
    * @internal
    */
   readonly started: Promise<docker.Container>;
@@ -68,7 +74,12 @@ export class Container extends pulumi.ComponentResource {
   }
 
   constructor(name: string, args: ContainerArgs, opts?: pulumi.ComponentResourceOptions) {
-    super("dockernet:index:Container", name, {}, componentOptions(opts, FORMER_TYPES, CONTAINER_TYPE));
+    super(
+      "dockernet:index:Container",
+      name,
+      {},
+      componentOptions(opts, FORMER_TYPES, CONTAINER_TYPE),
+    );
     ensureCommandProvider(this, name);
 
     const inputs = containerInputs(this, args);
@@ -89,7 +100,11 @@ export class Container extends pulumi.ComponentResource {
       const ready = await becomeReady(context, args, declared, wasCutOff);
 
       const { container } = declared;
-      return { context, container, id: gated(args.job ? succeeded(container) : container.id, ready) };
+      return {
+        context,
+        container,
+        id: gated(args.job ? succeeded(container) : container.id, ready),
+      };
     });
 
     this.started = Promise.race([announcedStart, children.then(({ container }) => container)]);
@@ -100,13 +115,21 @@ export class Container extends pulumi.ComponentResource {
       pulumi.output(children.then((made) => gated(value(made), made.id))) as pulumi.Output<T>;
     this.containerId = onceReady(({ id }) => id);
     this.containerName = onceReady(({ container }) => container.name);
-    this.address = onceReady(({ context, container }) => addressOf(context, container, args.network));
+    this.address = onceReady(({ context, container }) =>
+      addressOf(context, container, args.network),
+    );
     this.hostname = onceReady(({ container }) =>
       pulumi.all([args.hostname, container.hostname]).apply(([given, found]) => given || found),
     );
     this.hostPorts = onceReady(({ context, container }) => hostPortsOf(context, container));
     const { containerId, containerName, address, hostname, hostPorts } = this;
-    const outputs = children.then(() => ({ containerId, containerName, address, hostname, hostPorts }));
+    const outputs = children.then(() => ({
+      containerId,
+      containerName,
+      address,
+      hostname,
+      hostPorts,
+    }));
     // The outputs report a refusal. The SDK would repeat it here, with a stack trace.
     this.registerOutputs(outputs.catch(() => ({})));
   }

@@ -12,7 +12,10 @@ export interface HitCounterArgs {
   readonly network: pulumi.Input<string>;
   /** Ids of the images. */
   readonly images: { readonly redis: pulumi.Input<string>; readonly web: pulumi.Input<string> };
-  /** Names on the engine: of the two containers, and of the volume for the hits. An existing volume is refused. */
+  /**
+   * Names on the engine: of the two containers, and of the volume for the hits. An existing volume
+   * is refused.
+   */
   readonly names: {
     readonly redis: pulumi.Input<string>;
     readonly web: pulumi.Input<string>;
@@ -50,8 +53,9 @@ export interface HitCounterArgs {
 }
 
 /**
- * A web application that counts its visits in redis: a published front end, and a back end that only containers reach.
- * The hits are on a volume, so they survive the loss of either container; destroying the stack removes them.
+ * A web application that counts its visits in redis: a published front end, and a back end that
+ * only containers reach. The hits are on a volume, so they survive the loss of either container;
+ * destroying the stack removes them.
  *
  * @example
  * ```ts
@@ -121,7 +125,10 @@ export class HitCounter extends pulumi.ComponentResource {
         ...IN_A_LAB,
       },
       acrossHosts
-        ? pulumi.mergeOptions(acrossHosts.webOptions, { parent: this, dependsOn: onceReady(this.redis) })
+        ? pulumi.mergeOptions(acrossHosts.webOptions, {
+            parent: this,
+            dependsOn: onceReady(this.redis),
+          })
         : childOptions(opts, { parent: this, dependsOn: this.redis }),
     );
 
@@ -129,6 +136,9 @@ export class HitCounter extends pulumi.ComponentResource {
   }
 }
 
-/** Waits for a container on another host, but records no dependency: if that host is lost, its dependents leave the state with it. */
+/**
+ * Waits for a container on another host, but records no dependency: if that host is lost, its
+ * dependents leave the state with it.
+ */
 const onceReady = (container: Container): Promise<pulumi.Resource[]> =>
   valueIfKnown(container.containerId).then(() => []);

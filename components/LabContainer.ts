@@ -11,7 +11,9 @@ export interface LabContainerArgs extends Omit<ContainerArgs, "network" | "publi
   readonly after?: After;
 }
 
-/** @deprecated The first release's name of {@link Container}, for programs that were written for it. */
+/**
+ * @deprecated The first release's name of {@link Container}, for programs that were written for it.
+ */
 export class LabContainer extends Container {
   constructor(
     name: string,
@@ -19,6 +21,10 @@ export class LabContainer extends Container {
     opts?: pulumi.ComponentResourceOptions,
   ) {
     const joined = typeof network === "string" ? network : network.network;
-    super(name, { ...args, network: joined }, withAfter(pulumi.mergeOptions(engine?.options, opts), after));
+    super(
+      name,
+      { ...args, network: joined },
+      withAfter(pulumi.mergeOptions(engine?.options, opts), after),
+    );
   }
 }

@@ -14,26 +14,31 @@ export interface MacvlanNetworkArgs {
   /** The network's name on the engine, as `docker network ls` shows it. */
   readonly networkName: pulumi.Input<string>;
   /**
-   * Interface of the engine's host that is connected to the LAN, at most 15 bytes (IFNAMSIZ in netdevice(7)). It must
-   * exist. Older engines refuse an interface that another macvlan network uses.
+   * Interface of the engine's host that is connected to the LAN, at most 15 bytes (IFNAMSIZ in
+   * netdevice(7)). It must exist. Older engines refuse an interface that another macvlan network
+   * uses.
    */
   readonly parent: pulumi.Input<string>;
-  /** IPv4 subnet of the LAN in CIDR notation, for example `192.168.1.0/24`. It must not overlap another network. */
+  /**
+   * IPv4 subnet of the LAN in CIDR notation, for example `192.168.1.0/24`. It must not overlap
+   * another network.
+   */
   readonly subnet: pulumi.Input<string>;
   /**
-   * IPv4 address of the LAN's router, the containers' default gateway. The engine creates nothing with this address.
+   * IPv4 address of the LAN's router, the containers' default gateway. The engine creates nothing
+   * with this address.
    * @default - the first host address of the subnet
    */
   readonly gateway?: pulumi.Input<string>;
   /**
-   * IPv4 range within the subnet from which the engine allocates addresses. Exclude those of other machines and of the
-   * LAN's DHCP server, which the engine does not know.
+   * IPv4 range within the subnet from which the engine allocates addresses. Exclude those of other
+   * machines and of the LAN's DHCP server, which the engine does not know.
    * @default - the subnet
    */
   readonly ipRange?: pulumi.Input<string>;
   /**
-   * How the containers of this network reach each other: `bridge`, directly; `vepa`, through a switch that sends frames
-   * back to the port that they came from; `private`, not at all.
+   * How the containers of this network reach each other: `bridge`, directly; `vepa`, through a
+   * switch that sends frames back to the port that they came from; `private`, not at all.
    * @default "bridge"
    */
   readonly mode?: pulumi.Input<"bridge" | "vepa" | "private">;
@@ -45,12 +50,13 @@ export interface MacvlanNetworkArgs {
 }
 
 /**
- * A macvlan network, like `docker network create -d macvlan -o parent=INTERFACE`. Each of its containers is on the LAN
- * of the parent interface, with its own MAC address and without an engine's bridge, NAT or published ports. The host
- * and the containers cannot reach each other through the parent.
+ * A macvlan network, like `docker network create -d macvlan -o parent=INTERFACE`. Each of its
+ * containers is on the LAN of the parent interface, with its own MAC address and without an
+ * engine's bridge, NAT or published ports. The host and the containers cannot reach each other
+ * through the parent.
  *
- * All outputs are known once the network exists. If `parent` is an output of the resource that creates the interface,
- * the network is replaced with that resource.
+ * All outputs are known once the network exists. If `parent` is an output of the resource that
+ * creates the interface, the network is replaced with that resource.
  *
  * @example
  * ```ts
@@ -73,7 +79,11 @@ export class MacvlanNetwork extends pulumi.ComponentResource {
     super("dockernet:index:MacvlanNetwork", name, {}, componentOptions(opts, [], NETWORK_TYPE));
     const { networkName, ipRange, mode = "bridge" } = args;
     const parent = checked(this, args.parent, interfaceNameProblem);
-    const pools = checked(this, { subnet: args.subnet, gateway: args.gateway, ipRange }, poolProblem).apply(poolsOf);
+    const pools = checked(
+      this,
+      { subnet: args.subnet, gateway: args.gateway, ipRange },
+      poolProblem,
+    ).apply(poolsOf);
 
     const network = declareNetwork(
       this,
@@ -98,4 +108,6 @@ export class MacvlanNetwork extends pulumi.ComponentResource {
 }
 
 const modeProblem = (mode: string): string | undefined =>
-  MODES.some((each) => each === mode) ? undefined : `expected one of ${MODES.join(", ")}, got ${JSON.stringify(mode)}`;
+  MODES.some((each) => each === mode)
+    ? undefined
+    : `expected one of ${MODES.join(", ")}, got ${JSON.stringify(mode)}`;

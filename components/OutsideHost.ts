@@ -16,7 +16,10 @@ export interface OutsideHostArgs {
   readonly image: pulumi.Input<string>;
   /** Name of the host's end of the veth pair, at most 15 bytes (IFNAMSIZ in netdevice(7)). */
   readonly interface: pulumi.Input<string>;
-  /** IPv4 subnet of the veth pair in CIDR notation: the host gets the first address, the outside host the second. */
+  /**
+   * IPv4 subnet of the veth pair in CIDR notation: the host gets the first address, the outside
+   * host the second.
+   */
   readonly subnet: pulumi.Input<string>;
   /**
    * TCP port of its web server, which returns each visitor's source address.
@@ -40,10 +43,11 @@ export interface OutsideHostArgs {
 const PORT = 8080;
 
 /**
- * A simulated outside host: a network namespace behind a veth pair to the engine's host, with a web server in it. Its
- * only route is to the subnet of the veth pair, so it can only reply to packets from an address of the host. The
- * container that keeps it uses the host's network and the capabilities NET_ADMIN, for the veth pair, and SYS_ADMIN, for
- * the namespace (network_namespaces(7)). Both are removed with the container.
+ * A simulated outside host: a network namespace behind a veth pair to the engine's host, with a web
+ * server in it. Its only route is to the subnet of the veth pair, so it can only reply to packets
+ * from an address of the host. The container that keeps it uses the host's network and the
+ * capabilities NET_ADMIN, for the veth pair, and SYS_ADMIN, for the namespace
+ * (network_namespaces(7)). Both are removed with the container.
  *
  * @example
  * ```ts
@@ -58,7 +62,8 @@ export class OutsideHost extends pulumi.ComponentResource {
   /** Its IPv4 address. Known once its web server answers. */
   readonly address: pulumi.Output<string>;
   /**
-   * IPv4 address of the host's end of the veth pair: the host as seen from outside. Known once the web server answers.
+   * IPv4 address of the host's end of the veth pair: the host as seen from outside. Known once the
+   * web server answers.
    */
   readonly gateway: pulumi.Output<string>;
   /** Name of the host's end of the veth pair. Known once the web server answers. */
@@ -71,7 +76,8 @@ export class OutsideHost extends pulumi.ComponentResource {
     const cable = checked(
       this,
       { name: args.interface, subnet: args.subnet },
-      ({ name, subnet }) => interfaceNameProblem(name) ?? reservedProblem(subnet) ?? hostProblem(subnet, 2),
+      ({ name, subnet }) =>
+        interfaceNameProblem(name) ?? reservedProblem(subnet) ?? hostProblem(subnet, 2),
     );
     const gateway = cable.apply(({ subnet }) => hostAddress(subnet, 1));
     const address = cable.apply(({ subnet }) => hostAddress(subnet, 2));
@@ -83,8 +89,16 @@ export class OutsideHost extends pulumi.ComponentResource {
         image: args.image,
         network: "host",
         command: pulumi.all([cable, port, owner]).apply(([{ name, subnet }, port, owner]) => {
-          const ends = [1, 2].map((index) => `${hostAddress(subnet, index)}/${parseCidr(subnet).subnetMask}`);
-          return ["outside.sh", name, ...ends, String(port), ...(owner === undefined ? [] : [owner])];
+          const ends = [1, 2].map(
+            (index) => `${hostAddress(subnet, index)}/${parseCidr(subnet).subnetMask}`,
+          );
+          return [
+            "outside.sh",
+            name,
+            ...ends,
+            String(port),
+            ...(owner === undefined ? [] : [owner]),
+          ];
         }),
         capabilities: ["NET_ADMIN", "SYS_ADMIN"],
         healthcheck: pulumi.interpolate`curl -fsS -o /dev/null http://${address}:${port}/`,
@@ -100,6 +114,10 @@ export class OutsideHost extends pulumi.ComponentResource {
       cable.apply(({ name }) => name),
       container.containerId,
     );
-    this.registerOutputs({ address: this.address, gateway: this.gateway, interface: this.interface });
+    this.registerOutputs({
+      address: this.address,
+      gateway: this.gateway,
+      interface: this.interface,
+    });
   }
 }

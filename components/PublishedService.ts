@@ -10,13 +10,19 @@ export interface PublishedServiceArgs extends Omit<ContainerArgs, "publish"> {
   readonly after?: After;
 }
 
-/** @deprecated The first release's name of {@link Container}, for programs that were written for it. */
+/**
+ * @deprecated The first release's name of {@link Container}, for programs that were written for it.
+ */
 export class PublishedService extends Container {
   constructor(
     name: string,
     { port, publish, after, ...args }: PublishedServiceArgs,
     opts?: pulumi.ComponentResourceOptions,
   ) {
-    super(name, { ...args, ...(publish && { publish: { ...publish, containerPort: port } }) }, withAfter(opts, after));
+    super(
+      name,
+      { ...args, ...(publish && { publish: { ...publish, containerPort: port } }) },
+      withAfter(opts, after),
+    );
   }
 }

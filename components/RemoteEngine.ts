@@ -8,21 +8,23 @@ import { providerHosts } from "./lib/pulumi/engineShell.ts";
 
 export interface RemoteEngineArgs {
   /**
-   * The host, with the file of its private key unless the SSH agent has the key. Its user must have access to the
-   * engine: root, or a member of the group docker.
+   * The host, with the file of its private key unless the SSH agent has the key. Its user must have
+   * access to the engine: root, or a member of the group docker.
    */
   readonly host: SshHost;
   /**
-   * The host's address, if it is known before the connection's address is. If it changes, everything on the engine is
-   * deleted from the old host and created on the new one. For a host with `resource` or `identity`, that decides instead.
+   * The host's address, if it is known before the connection's address is. If it changes,
+   * everything on the engine is deleted from the old host and created on the new one. For a host
+   * with `resource` or `identity`, that decides instead.
    * @default - the address of the connection
    */
   readonly address?: pulumi.Input<string>;
 }
 
 /**
- * The Docker engine of another host, reached over SSH with a pinned host key (dockerd(8), `ssh://`). The host needs the
- * `docker` command, this host OpenSSH 8.5 or newer. The settings of the user's own SSH client are ignored.
+ * The Docker engine of another host, reached over SSH with a pinned host key (dockerd(8),
+ * `ssh://`). The host needs the `docker` command, this host OpenSSH 8.5 or newer. The settings of
+ * the user's own SSH client are ignored.
  *
  * @example
  * ```ts
@@ -37,8 +39,9 @@ export class RemoteEngine extends pulumi.ComponentResource {
   /** The Docker provider for that engine. */
   readonly provider: docker.Provider;
   /**
-   * Options for everything on that engine: components, and resources of the Docker provider. They are replaced if the
-   * host changes. If Pulumi deletes the host, they are deleted with it, without a connection to it.
+   * Options for everything on that engine: components, and resources of the Docker provider. They
+   * are replaced if the host changes. If Pulumi deletes the host, they are deleted with it, without
+   * a connection to it.
    */
   readonly options: Pick<
     pulumi.CustomResourceOptions,
@@ -61,7 +64,8 @@ export class RemoteEngine extends pulumi.ComponentResource {
         parent: this,
         // A restart would interrupt what uses the engine.
         dependsOn: lastInChain(engineChainKey(args.host)),
-        // After a move the old provider is still needed, to delete resources on the old host. A new port or user is not a move.
+        // After a move the old provider is still needed, to delete resources on the old host. A new
+        // port or user is not a move.
         ...(!resource && { replacementTrigger: machine }),
       }),
     );

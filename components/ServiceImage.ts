@@ -18,8 +18,8 @@ export interface ServiceImageArgs {
 }
 
 /**
- * An image on the engine, pulled or built. It stays on the engine when the stack is destroyed, as a cache that
- * environments share; remove it with `docker image rm`.
+ * An image on the engine, pulled or built. It stays on the engine when the stack is destroyed, as a
+ * cache that environments share; remove it with `docker image rm`.
  *
  * @example
  * ```ts
@@ -30,7 +30,10 @@ export interface ServiceImageArgs {
  * ```
  */
 export class ServiceImage extends pulumi.ComponentResource {
-  /** The image's id, to pass to a container; unlike a tag it never moves. Known once the image is on the engine. */
+  /**
+   * The image's id, to pass to a container; unlike a tag it never moves. Known once the image is on
+   * the engine.
+   */
   readonly imageId: pulumi.Output<string>;
 
   constructor(name: string, args: ServiceImageArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -38,14 +41,21 @@ export class ServiceImage extends pulumi.ComponentResource {
 
     // The tag covers the relevant parts of `build`. The rest differs between providers and folders.
     const own = { parent: this, ignoreChanges: ["build"] };
-    const image = new docker.RemoteImage(name, imageArgs(this, args.source), childOptions(opts, own));
+    const image = new docker.RemoteImage(
+      name,
+      imageArgs(this, args.source),
+      childOptions(opts, own),
+    );
 
     this.imageId = asImageId(image.imageId);
     this.registerOutputs({ imageId: this.imageId });
   }
 }
 
-function imageArgs(component: pulumi.Resource, source: RegistryImage | BuiltImage): docker.RemoteImageArgs {
+function imageArgs(
+  component: pulumi.Resource,
+  source: RegistryImage | BuiltImage,
+): docker.RemoteImageArgs {
   if ("reference" in source) return { name: source.reference, keepLocally: true };
   const { repository, context, dockerfile, target, buildArgs, base, release } = source;
   const tag = tagOf(source);
@@ -61,7 +71,8 @@ function imageArgs(component: pulumi.Resource, source: RegistryImage | BuiltImag
         ...(release !== undefined && { RELEASE: release }),
       },
       ...withoutAttestation(component),
-      // The provider's buildx ignores the provider's host, and builds on the local engine. This option uses the engine's own BuildKit.
+      // The provider's buildx ignores the provider's host, and builds on the local engine. This
+      // option uses the engine's own BuildKit.
       ...(isOnOtherEngine(component) && { useLegacyBuilder: true }),
     },
     triggers: { context: tag },
@@ -70,8 +81,8 @@ function imageArgs(component: pulumi.Resource, source: RegistryImage | BuiltImag
 }
 
 /**
- * An attestation has the time of the build. With containerd's image store each build would get a new id, and take the tag from other
- * stacks, whose containers would then be replaced.
+ * An attestation has the time of the build. With containerd's image store each build would get a
+ * new id, and take the tag from other stacks, whose containers would then be replaced.
  */
 function withoutAttestation(component: pulumi.Resource): { provenance?: string } {
   const version = getVersion();

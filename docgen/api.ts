@@ -63,7 +63,11 @@ export function apiReport({ names }: PublicApi): string {
   const printer = ts.createPrinter({ removeComments: true });
   const texts = names.flatMap(({ declarations }) =>
     declarations.map((each) =>
-      printer.printNode(ts.EmitHint.Unspecified, withoutPrivate(statementOf(each)), each.getSourceFile()),
+      printer.printNode(
+        ts.EmitHint.Unspecified,
+        withoutPrivate(statementOf(each)),
+        each.getSourceFile(),
+      ),
     ),
   );
   return `${texts.join("\n\n")}\n`;
@@ -86,7 +90,14 @@ function withoutPrivate(node: ts.Node): ts.Node {
   if (!ts.isClassDeclaration(node)) return node;
   const { modifiers, name, typeParameters, heritageClauses, members } = node;
   const open = members.filter((member) => !isPrivate(member));
-  return ts.factory.updateClassDeclaration(node, modifiers, name, typeParameters, heritageClauses, open);
+  return ts.factory.updateClassDeclaration(
+    node,
+    modifiers,
+    name,
+    typeParameters,
+    heritageClauses,
+    open,
+  );
 }
 
 /** A member of an interface or a class, as its comment describes it. */
@@ -131,7 +142,9 @@ export const componentsOf = ({ names, checker }: PublicApi): PublicComponent[] =
 /** The public names that are not components. */
 export const typesOf = ({ names, checker }: PublicApi): PublicItem[] =>
   names.flatMap(({ declarations }) =>
-    declarations.filter((each) => !ts.isClassDeclaration(each)).map((each) => itemOf(each, checker)),
+    declarations
+      .filter((each) => !ts.isClassDeclaration(each))
+      .map((each) => itemOf(each, checker)),
   );
 
 function itemOf(declaration: ts.Declaration, checker: ts.TypeChecker): PublicItem {
@@ -151,7 +164,9 @@ function itemOf(declaration: ts.Declaration, checker: ts.TypeChecker): PublicIte
   return {
     name: symbol?.name ?? "",
     text: commentText(comment?.comment),
-    members: own.filter((each) => ts.isPropertySignature(each) || ts.isPropertyDeclaration(each)).map(memberOf),
+    members: own
+      .filter((each) => ts.isPropertySignature(each) || ts.isPropertyDeclaration(each))
+      .map(memberOf),
     type,
   };
 }

@@ -3,7 +3,10 @@ import { join } from "node:path";
 import { PROJECT } from "../toolchain/environment.ts";
 import type { Terminal } from "./terminal.ts";
 
-/** The lessons, in the order of the course. Each has a page in docs/course/ and a program in examples/. */
+/**
+ * The lessons, in the order of the course. Each has a page in docs/course/ and a program in
+ * examples/.
+ */
 export const LESSONS = [
   "namespaces",
   "bridge",
@@ -23,8 +26,9 @@ const EXAMPLE = /(?<=^```ts\n\/\/ (examples\/\S+)\n)[\s\S]*?(?=^```$)/gm;
 const PROMPT = "$ ";
 
 /**
- * Runs the commands of a page in order, and returns the page with their new output. In a `console` block, a line that starts
- * with `$ ` is a command, which may fail; its output follows. An `sh` block shows no output, so all of it must succeed.
+ * Runs the commands of a page in order, and returns the page with their new output. In a `console`
+ * block, a line that starts with `$ ` is a command, which may fail; its output follows. An `sh`
+ * block shows no output, so all of it must succeed.
  */
 export async function retell(page: string, terminal: Terminal): Promise<string> {
   const blocks: string[] = [];
@@ -44,7 +48,9 @@ async function transcript(block: string, terminal: Terminal): Promise<string> {
   return text;
 }
 
-/** Fills each `ts` block that starts with `// examples/FILE` from that file, without its imports. */
+/**
+ * Fills each `ts` block that starts with `// examples/FILE` from that file, without its imports.
+ */
 export const withExamples = (page: string): string =>
   page.replace(EXAMPLE, (_, file: string) =>
     readFileSync(join(PROJECT, file), "utf8").replace(/^import [^;]*;\n+/gm, ""),

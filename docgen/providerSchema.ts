@@ -2,7 +2,10 @@ import ts from "typescript";
 import { componentsOf, type PublicApi } from "./api.ts";
 import { SchemaTypes, token } from "./schemaTypes.ts";
 
-/** Components that other languages do not have, because their arguments are files or resources of the program. */
+/**
+ * Components that other languages do not have, because their arguments are files or resources of
+ * the program.
+ */
 export const NOT_OFFERED: readonly string[] = ["EndpointRelease", "HostScript", "RemoteEngine"];
 
 /** What a package schema repeats from the npm package's manifest. */
@@ -14,10 +17,14 @@ export interface Manifest {
 }
 
 /**
- * Pulumi's package schema of the components that other languages have: the arguments, outputs and comments of the
- * classes (https://www.pulumi.com/docs/iac/guides/building-extending/packages/schema/).
+ * Pulumi's package schema of the components that other languages have: the arguments, outputs and
+ * comments of the classes
+ * (https://www.pulumi.com/docs/iac/guides/building-extending/packages/schema/).
  */
-export function providerSchema(api: PublicApi, { name, version, description, license }: Manifest): object {
+export function providerSchema(
+  api: PublicApi,
+  { name, version, description, license }: Manifest,
+): object {
   const types = new SchemaTypes(api.checker);
   const offered = componentsOf(api).filter((each) => !NOT_OFFERED.includes(each.name));
   const resources = offered.map((component) => {
@@ -45,7 +52,13 @@ export function providerSchema(api: PublicApi, { name, version, description, lic
     description,
     license,
     // Without the name, a package from a git address would be the module OWNER_dockernet.
-    language: { python: { packageName: `pulumi_${name}`, pyproject: { enabled: true }, respectSchemaVersion: true } },
+    language: {
+      python: {
+        packageName: `pulumi_${name}`,
+        pyproject: { enabled: true },
+        respectSchemaVersion: true,
+      },
+    },
     provider: {},
     types: types.collected(),
     resources: Object.fromEntries(resources),

@@ -7,7 +7,10 @@ import { publicApi } from "./api.ts";
 import { schemaText } from "./providerSchema.ts";
 import { GENERATED, referencePages } from "./referencePages.ts";
 
-/** Writes the files of docs/reference/ and the provider's schema from the sources of the npm package: `npm run reference`. */
+/**
+ * Writes the files of docs/reference/ and the provider's schema from the sources of the npm
+ * package: `npm run reference`.
+ */
 await main(async () => {
   await buildPackage(PACKAGE);
   const folder = join(PROJECT, "docs", "reference");
@@ -15,7 +18,8 @@ await main(async () => {
     if (readFileSync(file, "utf8").startsWith(GENERATED)) rmSync(file);
   }
   const api = publicApi(PACKAGE);
-  for (const [file, text] of Object.entries(referencePages(api))) writeFileSync(join(folder, file), text);
+  for (const [file, text] of Object.entries(referencePages(api)))
+    writeFileSync(join(folder, file), text);
   const manifest = JSON.parse(readFileSync(join(PACKAGE, "package.json"), "utf8"));
   writeFileSync(join(PROJECT, "components", "provider", "schema.json"), schemaText(api, manifest));
   return 0;

@@ -13,13 +13,19 @@ import { settingsPage } from "./settingsPage.ts";
 
 export const GENERATED = "<!-- Written by `npm run reference`. -->\n\n";
 
-/** The generated files of docs/reference/: commands, settings, a page for each component, one for the types, and the bare declarations. */
+/**
+ * The generated files of docs/reference/: commands, settings, a page for each component, one for
+ * the types, and the bare declarations.
+ */
 export function referencePages(api: PublicApi): Record<string, string> {
   const [components, types] = [componentsOf(api), typesOf(api)];
   const args = new Set(components.map(({ argsType }) => argsType));
-  const shared = types.filter((type) => !args.has(type.name) && !types.some((each) => isPart(type, each)));
+  const shared = types.filter(
+    (type) => !args.has(type.name) && !types.some((each) => isPart(type, each)),
+  );
   const list = lister(components, shared);
-  const argsOf = ({ argsType }: PublicComponent) => types.find(({ name }) => name === argsType)?.members ?? [];
+  const argsOf = ({ argsType }: PublicComponent) =>
+    types.find(({ name }) => name === argsType)?.members ?? [];
   const pages = {
     "README.md": index(components),
     "commands.md": commandsPage(),
@@ -29,11 +35,15 @@ export function referencePages(api: PublicApi): Record<string, string> {
       components.map((component, index) => {
         const all = argsOf(component);
         const [twin] = components.slice(0, index).flatMap((each) => {
-          const same = all.filter((own) => argsOf(each).some((other) => isDeepStrictEqual(own, other)));
+          const same = all.filter((own) =>
+            argsOf(each).some((other) => isDeepStrictEqual(own, other)),
+          );
           return same.length < MANY ? [] : [{ name: each.name, same }];
         });
         const own = all.filter((each) => !twin?.same.includes(each));
-        const others = twin ? `\n- As in [\`${twin.name}\`](${twin.name}.md): ${names(twin.same)}` : "";
+        const others = twin
+          ? `\n- As in [\`${twin.name}\`](${twin.name}.md): ${names(twin.same)}`
+          : "";
         return [`${component.name}.md`, componentPage(component, list(own) + others, list)];
       }),
     ),
@@ -46,13 +56,16 @@ export function referencePages(api: PublicApi): Record<string, string> {
 
 /** A component that shares this many arguments with another links to that one's page. */
 const MANY = 5;
-const names = (members: readonly PublicMember[]): string => members.map(({ name }) => `\`${name}\``).join(", ");
+const names = (members: readonly PublicMember[]): string =>
+  members.map(({ name }) => `\`${name}\``).join(", ");
 
 /** Whether another type already documents all the fields of this one. */
 const isPart = ({ name, members }: PublicItem, whole: PublicItem): boolean =>
   members.length > 0 &&
   name !== whole.name &&
-  members.every((own) => whole.members.some((each) => each.name === own.name && each.meaning.startsWith(own.meaning)));
+  members.every((own) =>
+    whole.members.some((each) => each.name === own.name && each.meaning.startsWith(own.meaning)),
+  );
 
 const index = (components: readonly PublicComponent[]): string =>
   `# Reference
@@ -64,7 +77,11 @@ another resource. Arguments without a type are \`Input<string>\`, outputs \`Outp
 ${components.map(({ name, text }) => `- [\`${name}\`](${name}.md): ${headOf(text)}`).join("\n")}
 `;
 
-const componentPage = ({ name, text, example, members }: PublicComponent, args: string, list: Lister): string =>
+const componentPage = (
+  { name, text, example, members }: PublicComponent,
+  args: string,
+  list: Lister,
+): string =>
   `# ${name}
 
 ${linked(text)}
@@ -96,8 +113,8 @@ ${types
 type Lister = (members: readonly PublicMember[]) => string;
 
 /**
- * Lists members, required ones first, with their types unless they are strings. Links to the first public type that a
- * member names.
+ * Lists members, required ones first, with their types unless they are strings. Links to the first
+ * public type that a member names.
  */
 function lister(components: readonly PublicComponent[], types: readonly PublicItem[]): Lister {
   const places = new Map([
@@ -115,13 +132,18 @@ function lister(components: readonly PublicComponent[], types: readonly PublicIt
     [...members]
       .sort((a, b) => Number(a.byDefault !== undefined) - Number(b.byDefault !== undefined))
       .map((member) => {
-        const told = `${member.meaning} ${defaultOf(member.byDefault)}`.trim().replaceAll(/\s+/g, " ");
+        const told = `${member.meaning} ${defaultOf(member.byDefault)}`
+          .trim()
+          .replaceAll(/\s+/g, " ");
         return `- ${signature(member)}${told === "" ? "" : `: ${linked(told)}`}`;
       })
       .join("\n");
 }
 
-/** A default is a value, perhaps with an explanation in parentheses, or a description after a hyphen. */
+/**
+ * A default is a value, perhaps with an explanation in parentheses, or a description after a
+ * hyphen.
+ */
 function defaultOf(byDefault = "none"): string {
   if (/^(- )?none$/.test(byDefault)) return "";
   if (!byDefault.startsWith("- ")) return `Default: ${byDefault.replace(/^.*?(?= \(|$)/, "`$&`")}.`;
@@ -131,7 +153,9 @@ function defaultOf(byDefault = "none"): string {
 const wordsOf = (text: string): string[] => text.match(/\w+/g) ?? [];
 
 /** Turns paths under docs/ into links. */
-const linked = (text: string): string => text.replaceAll(/\bdocs\/([\w/-]+\.md)/g, "[docs/$1](../$1)");
+const linked = (text: string): string =>
+  text.replaceAll(/\bdocs\/([\w/-]+\.md)/g, "[docs/$1](../$1)");
 
 /** What a component is, up to the first detail. */
-const headOf = (text: string): string => (/^[^.:,(]+/.exec(text)?.[0] ?? "").trim().replaceAll("\n", " ");
+const headOf = (text: string): string =>
+  (/^[^.:,(]+/.exec(text)?.[0] ?? "").trim().replaceAll("\n", " ");

@@ -21,12 +21,14 @@ const INSTEAD: Readonly<Record<string, Readonly<Record<string, Property>>>> = {
     kind: {
       type: "string",
       plain: true,
-      description: "Selects the variant: `local` for the host that runs Pulumi, `ssh` for a host reached over SSH.",
+      description:
+        "Selects the variant: `local` for the host that runs Pulumi, `ssh` for a host reached over SSH.",
     },
     node: {
       type: "string",
       plain: true,
-      description: "Identifies the host's practice node. Set by the `host` and `userHost` outputs of `PracticeNode`.",
+      description:
+        "Identifies the host's practice node. Set by the `host` and `userHost` outputs of `PracticeNode`.",
     },
   },
   ServiceImageSource: {
@@ -40,7 +42,10 @@ const INSTEAD: Readonly<Record<string, Readonly<Record<string, Property>>>> = {
 };
 /** Fields that are encrypted in the state. */
 const SECRET = /^(content|password|privateKey|privateKeyPassword)$/;
-/** The type of hosts. An output is accepted for it, because practice nodes have their hosts as outputs. */
+/**
+ * The type of hosts. An output is accepted for it, because practice nodes have their hosts as
+ * outputs.
+ */
 const HOST = { $ref: `#/types/${token("Host")}` };
 
 /** Translates declared types, and collects the object types and enums that they refer to. */
@@ -57,7 +62,10 @@ export class SchemaTypes {
     return Object.fromEntries([...this.types].sort(([a], [b]) => (a < b ? -1 : 1)));
   }
 
-  /** The fields of an object type. Those of a union are the fields of all its members, required if they are in each. */
+  /**
+   * The fields of an object type. Those of a union are the fields of all its members, required if
+   * they are in each.
+   */
   fields(node: ts.TypeNode, name: string): Fields {
     const type = this.checker.getTypeFromTypeNode(node);
     const variants = type.isUnion() ? type.types : [type];
@@ -81,7 +89,9 @@ export class SchemaTypes {
 
   /** The outputs of a component. */
   outputs(component: ts.ClassDeclaration, name: string): Record<string, Property> {
-    const open = component.members.filter(ts.isPropertyDeclaration).filter((each) => !isPrivate(each));
+    const open = component.members
+      .filter(ts.isPropertyDeclaration)
+      .filter((each) => !isPrivate(each));
     return Object.fromEntries(
       open.map((each) => {
         const { name: field, meaning } = memberOf(each);
@@ -95,20 +105,30 @@ export class SchemaTypes {
     const [first] = declarations as [ts.PropertySignature];
     const { name: field, meaning, byDefault } = memberOf(first);
     const values = declarations.map(typeOf).filter(ts.isLiteralTypeNode);
-    const property = values.length > 1 ? this.values(values, name) : this.property(typeOf(first), name);
+    const property =
+      values.length > 1 ? this.values(values, name) : this.property(typeOf(first), name);
     const value = byDefault?.replace(/^- /, "").replaceAll(/\s+/g, " ");
     const own = values.length > 1 ? "Selects the variant." : meaning;
-    const text = byDefault === undefined || byDefault === "none" ? own : `${own} Default: ${value}.`;
+    const text =
+      byDefault === undefined || byDefault === "none" ? own : `${own} Default: ${value}.`;
     return { ...property, ...(text !== "" && { description: text }), ...secrecy(field) };
   }
 
-  /** A type, `plain` unless it is an input or an output; `name` is for a type without a name of its own. */
+  /**
+   * A type, `plain` unless it is an input or an output; `name` is for a type without a name of its
+   * own.
+   */
   private property(node: ts.TypeNode, name: string): Property {
     if (ts.isTypeReferenceNode(node)) return this.reference(node, name);
     if (ts.isTypeOperatorNode(node)) return this.property(node.type, name); // readonly
-    // The items are inputs: for a plain list of plain objects, the SDK for Go lacks the types of the objects.
+    // The items are inputs: for a plain list of plain objects, the SDK for Go lacks the types of
+    // the objects.
     if (ts.isArrayTypeNode(node)) {
-      return { type: "array", items: withoutPlain(this.property(node.elementType, name)), plain: true };
+      return {
+        type: "array",
+        items: withoutPlain(this.property(node.elementType, name)),
+        plain: true,
+      };
     }
     if (ts.isTupleTypeNode(node)) {
       const [item] = node.elements as readonly ts.TypeNode[] as [ts.TypeNode];
@@ -117,7 +137,10 @@ export class SchemaTypes {
     if (ts.isUnionTypeNode(node) && node.types.every(ts.isLiteralTypeNode)) {
       return this.values(node.types.filter(ts.isLiteralTypeNode), name);
     }
-    if (ts.isUnionTypeNode(node) && node.types.some((each) => each.getText() === "pulumi.Input<string>")) {
+    if (
+      ts.isUnionTypeNode(node) &&
+      node.types.some((each) => each.getText() === "pulumi.Input<string>")
+    ) {
       return { oneOf: node.types.map((each) => withoutPlain(this.property(each, name))) };
     }
     const simple = SIMPLE.get(node.kind);
@@ -127,7 +150,8 @@ export class SchemaTypes {
   private reference(node: ts.TypeReferenceNode, name: string): Property {
     const reference = node.typeName.getText().replace(/^pulumi\./, "");
     const [first, second] = node.typeArguments ?? [];
-    if ((reference === "Input" || reference === "Output") && first) return withoutPlain(this.property(first, name));
+    if ((reference === "Input" || reference === "Output") && first)
+      return withoutPlain(this.property(first, name));
     if (reference === "Readonly" && first) return this.property(first, name);
     if (reference === "Record" && second) {
       return { type: "object", additionalProperties: this.property(second, name), plain: true };
@@ -135,7 +159,8 @@ export class SchemaTypes {
     if (reference === "SshHost") return HOST;
     if (reference === "Host") return withoutPlain(this.object(node, reference));
     const { symbol } = this.checker.getTypeFromTypeNode(node);
-    if (symbol?.declarations?.some(ts.isClassDeclaration)) return { $ref: `#/resources/${token(reference)}` };
+    if (symbol?.declarations?.some(ts.isClassDeclaration))
+      return { $ref: `#/resources/${token(reference)}` };
     return this.object(node, first ? name : reference);
   }
 
@@ -143,7 +168,12 @@ export class SchemaTypes {
     if (!this.types.has(token(name))) {
       const { properties, required } = this.fields(node, name);
       const description = ts.isTypeReferenceNode(node) ? this.commentOf(node) : "";
-      const type = { ...(description !== "" && { description }), type: "object", properties, required };
+      const type = {
+        ...(description !== "" && { description }),
+        type: "object",
+        properties,
+        required,
+      };
       this.types.set(token(name), type);
     }
     return { $ref: `#/types/${token(name)}`, plain: true };
@@ -151,7 +181,8 @@ export class SchemaTypes {
 
   private values(nodes: readonly ts.LiteralTypeNode[], name: string): Property {
     const values = nodes.map(({ literal }) => {
-      if (!ts.isStringLiteral(literal)) throw new Error(`${name} is ${literal.getText()}, not a string`);
+      if (!ts.isStringLiteral(literal))
+        throw new Error(`${name} is ${literal.getText()}, not a string`);
       return { value: literal.text };
     });
     this.types.set(token(name), { type: "string", enum: values });
@@ -160,8 +191,13 @@ export class SchemaTypes {
 
   private commentOf(node: ts.TypeReferenceNode): string {
     const symbol = this.checker.getSymbolAtLocation(node.typeName);
-    const meant = symbol && symbol.flags & ts.SymbolFlags.Alias ? this.checker.getAliasedSymbol(symbol) : symbol;
-    const [comment] = (meant?.declarations ?? []).flatMap(ts.getJSDocCommentsAndTags).filter(ts.isJSDoc);
+    const meant =
+      symbol && symbol.flags & ts.SymbolFlags.Alias
+        ? this.checker.getAliasedSymbol(symbol)
+        : symbol;
+    const [comment] = (meant?.declarations ?? [])
+      .flatMap(ts.getJSDocCommentsAndTags)
+      .filter(ts.isJSDoc);
     return node.typeArguments ? "" : commentText(comment?.comment);
   }
 }
@@ -187,8 +223,13 @@ function typeOf(member: ts.PropertySignature | ts.PropertyDeclaration): ts.TypeN
 
 /** Removes `plain` recursively, making the property an input or output. */
 function withoutPlain({ plain: _, ...property }: Property): Property {
-  const inner = Object.entries(property).filter(([key]) => key === "items" || key === "additionalProperties");
-  return { ...property, ...Object.fromEntries(inner.map(([key, value]) => [key, withoutPlain(value as Property)])) };
+  const inner = Object.entries(property).filter(
+    ([key]) => key === "items" || key === "additionalProperties",
+  );
+  return {
+    ...property,
+    ...Object.fromEntries(inner.map(([key, value]) => [key, withoutPlain(value as Property)])),
+  };
 }
 
 const secrecy = (field: string): Property => (SECRET.test(field) ? { secret: true } : {});

@@ -3,11 +3,15 @@ import { Settings } from "../stacks/settings/schema.ts";
 
 type Schema = z.core.JSONSchema.JSONSchema;
 
-/** The settings with their meanings, from their schema; those with the same meaning in several labs share a row. */
+/**
+ * The settings with their meanings, from their schema; those with the same meaning in several labs
+ * share a row.
+ */
 export function settingsPage(): string {
   const { properties } = z.toJSONSchema(Settings, { io: "input", unrepresentable: "any" });
   const names = new Map<string, string[]>();
-  for (const [name, meaning] of settingsIn(properties)) names.set(meaning, [...(names.get(meaning) ?? []), name]);
+  for (const [name, meaning] of settingsIn(properties))
+    names.set(meaning, [...(names.get(meaning) ?? []), name]);
   return `# All settings
 
 Each begins with \`dockernet:\` ([how to set it](../guides/environments.md)). Subnets and ports without a default are derived from the names of
@@ -20,7 +24,10 @@ ${[...names].map(([meaning, each]) => `| ${each.map((name) => `\`${name}\``).joi
 }
 
 /** The paths and meanings of everything that has a description. */
-const settingsIn = (properties: Schema["properties"] = {}, prefix = ""): (readonly [string, string])[] =>
+const settingsIn = (
+  properties: Schema["properties"] = {},
+  prefix = "",
+): (readonly [string, string])[] =>
   Object.entries(properties).flatMap(([key, schema]) => {
     if (typeof schema === "boolean") return [];
     const path = `${prefix}${key}`;
@@ -32,10 +39,18 @@ const settingsIn = (properties: Schema["properties"] = {}, prefix = ""): (readon
     ];
   });
 
-function meaningOf({ description, enum: values = [], minimum, maximum, default: byDefault = "" }: Schema): string {
+function meaningOf({
+  description,
+  enum: values = [],
+  minimum,
+  maximum,
+  default: byDefault = "",
+}: Schema): string {
   const range = minimum === undefined || maximum === 65_535 ? [] : [`${minimum} to ${maximum}`];
   const choice = values.length === 0 ? range : [values.map((value) => `\`${value}\``).join(" or ")];
-  const value = Array.isArray(byDefault) ? byDefault.join(", ") : JSON.stringify(byDefault).replace(/^"|"$|^{}$/g, "");
+  const value = Array.isArray(byDefault)
+    ? byDefault.join(", ")
+    : JSON.stringify(byDefault).replace(/^"|"$|^{}$/g, "");
   return [description, ...choice, ...(value === "" ? [] : [`Default: \`${value}\``])]
     .map((each) => `${each}.`)
     .join(" ");

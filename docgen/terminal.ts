@@ -3,7 +3,9 @@ import { randomUUID } from "node:crypto";
 import { createInterface } from "node:readline";
 import { PROJECT } from "../toolchain/environment.ts";
 
-/** Runs shell code and returns its standard output and standard error. Rejects if the shell exits. */
+/**
+ * Runs shell code and returns its standard output and standard error. Rejects if the shell exits.
+ */
 export type Terminal = (code: string) => Promise<string>;
 
 /** Ends a lesson whose wait loop never finishes. */
@@ -11,8 +13,14 @@ const LIMIT_MS = 20 * 60_000;
 /** Printed at every call if another program has created rules with iptables-legacy. */
 const IPTABLES_WARNING = "# Warning: iptables-legacy tables present";
 
-/** Opens one shell in the checkout for all commands, so that variables last as they do for a learner. */
-export async function withTerminal<T>(env: NodeJS.ProcessEnv, use: (terminal: Terminal) => Promise<T>): Promise<T> {
+/**
+ * Opens one shell in the checkout for all commands, so that variables last as they do for a
+ * learner.
+ */
+export async function withTerminal<T>(
+  env: NodeJS.ProcessEnv,
+  use: (terminal: Terminal) => Promise<T>,
+): Promise<T> {
   const shell = spawn("sh", { cwd: PROJECT, env: { ...process.env, ...env }, timeout: LIMIT_MS });
   const lines = createInterface({ input: shell.stdout })[Symbol.asyncIterator]();
   const prompt = randomUUID();

@@ -5,7 +5,10 @@ import { main } from "../toolchain/main.ts";
 import { retell, withExamples } from "./lessons.ts";
 import { withTerminal } from "./terminal.ts";
 
-/** Runs the commands of lessons and inserts their output. Needs root, and the environment that each page starts with. */
+/**
+ * Runs the commands of lessons and inserts their output. Needs root, and the environment that each
+ * page starts with.
+ */
 await main(async () => {
   const pages = process.argv.slice(2);
   if (pages.length === 0) {

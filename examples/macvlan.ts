@@ -3,7 +3,12 @@ import { labImage } from "./shared/images.ts";
 
 const image = labImage("box");
 const subnet = "10.98.6.0/24";
-const lan = new OutsideHost("lan", { containerName: "example-lan", image, interface: "example-parent", subnet });
+const lan = new OutsideHost("lan", {
+  containerName: "example-lan",
+  image,
+  interface: "example-parent",
+  subnet,
+});
 const { networkName: network } = new MacvlanNetwork("net", {
   networkName: "example-macvlan",
   parent: lan.interface,

@@ -3,9 +3,13 @@ import { getStack, RunError } from "@pulumi/pulumi";
 import { loadProgram } from "../toolchain/loadProgram.js";
 
 export default async function example() {
-  const names = readdirSync(import.meta.dirname).flatMap((file) => /^(.+)\.ts$/.exec(file)?.[1] ?? []);
+  const names = readdirSync(import.meta.dirname).flatMap(
+    (file) => /^(.+)\.ts$/.exec(file)?.[1] ?? [],
+  );
   if (!names.includes(getStack())) {
-    throw new RunError(`There is no examples/${getStack()}.ts. Name the stack after one of: ${names.join(", ")}`);
+    throw new RunError(
+      `There is no examples/${getStack()}.ts. Name the stack after one of: ${names.join(", ")}`,
+    );
   }
   return { ...(await loadProgram(() => import(`./${getStack()}.ts`))) };
 }

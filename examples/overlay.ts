@@ -15,14 +15,27 @@ const { clientUrls, token: clusterToken } = new EtcdCluster("etcd", { members, t
 
 const engines = hosts.map(({ name, address, host }) => {
   const endpoint = clientUrls.apply((urls) => urls[name] ?? "");
-  return { host, address, store: new ClusterStoreEngine(name, { host, address, endpoint, clusterToken }).store };
+  return {
+    host,
+    address,
+    store: new ClusterStoreEngine(name, { host, address, endpoint, clusterToken }).store,
+  };
 });
-const net = new OverlayNetwork("net", { networkName: "net", subnet: "10.20.0.0/24", engines, clusterToken });
+const net = new OverlayNetwork("net", {
+  networkName: "net",
+  subnet: "10.20.0.0/24",
+  engines,
+  clusterToken,
+});
 
 const tiny = labImage("tiny");
 for (const { name, host } of hosts) {
   const { imageId: image } = new ImageCopy(name, { image: tiny, host });
   const { options } = new RemoteEngine(name, { host });
   const capabilities = ["NET_RAW"]; // for BusyBox's ping
-  new Container(`on-${name}`, { containerName: `on-${name}`, image, network: net.networkName, capabilities }, options);
+  new Container(
+    `on-${name}`,
+    { containerName: `on-${name}`, image, network: net.networkName, capabilities },
+    options,
+  );
 }

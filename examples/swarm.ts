@@ -10,7 +10,11 @@ const { clusterId } = new SwarmCluster("swarm", {
   ],
 });
 const swarm = { manager: one.host, clusterId };
-const { networkName } = new SwarmNetwork("net", { ...swarm, networkName: "net", subnet: "10.20.0.0/24" });
+const { networkName } = new SwarmNetwork("net", {
+  ...swarm,
+  networkName: "net",
+  subnet: "10.20.0.0/24",
+});
 
 const tiny = labImage("tiny");
 const onOne = new ImageCopy(one.name, { image: tiny, host: one.host });

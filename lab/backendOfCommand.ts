@@ -1,5 +1,10 @@
 import { main } from "../toolchain/main.ts";
-import { checkoutStacks, isInCheckout, isSelectedInCheckout, unselectInLogin } from "./operate/state/chooseBackend.ts";
+import {
+  checkoutStacks,
+  isInCheckout,
+  isSelectedInCheckout,
+  unselectInLogin,
+} from "./operate/state/chooseBackend.ts";
 import { parsePulumiArguments, words } from "./operate/state/pulumiArguments.ts";
 
 /** Commands that work on a stack. All others, such as `whoami` and `org`, use the login. */
@@ -20,7 +25,9 @@ async function usesCheckout(args: readonly string[]): Promise<boolean> {
 
   const subcommand = command === "stack" ? second : "";
   if (LIST.has(subcommand)) {
-    console.error(`note: these stacks are in this checkout, and are not listed: ${stacks.join(", ")}`);
+    console.error(
+      `note: these stacks are in this checkout, and are not listed: ${stacks.join(", ")}`,
+    );
     return false;
   }
   const stack = TAKE_NAME.has(subcommand) ? (operand ?? option) : option;
@@ -30,7 +37,10 @@ async function usesCheckout(args: readonly string[]): Promise<boolean> {
   return true;
 }
 
-/** Prints `checkout` or `login`, the backend for a `pulumi` command with these arguments; run by toolchain/commands/pulumi.sh. */
+/**
+ * Prints `checkout` or `login`, the backend for a `pulumi` command with these arguments; run by
+ * toolchain/commands/pulumi.sh.
+ */
 await main(async () => {
   console.log((await usesCheckout(process.argv.slice(2))) ? "checkout" : "login");
   return 0;

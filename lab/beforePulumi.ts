@@ -16,8 +16,13 @@ import { refuseUsedNetworks } from "./operate/state/usedNetworks.ts";
 /** Commands that read a stack's settings file. Pulumi's own errors do not name the file. */
 const READ_SETTINGS = words("preview pre up update destroy down dn refresh watch config");
 /** Commands that change a state; it is copied first. */
-const CHANGE_STATE = words("up update destroy down dn refresh import cancel state rm remove delete rename");
-/** Commands that change an engine's objects, or write what they find there to the state. Refused on another engine. */
+const CHANGE_STATE = words(
+  "up update destroy down dn refresh import cancel state rm remove delete rename",
+);
+/**
+ * Commands that change an engine's objects, or write what they find there to the state. Refused on
+ * another engine.
+ */
 const USE_ENGINE = words("up update destroy down dn refresh import watch");
 const SET = words("set set-all");
 const PREVIEW = words("preview pre");
@@ -27,13 +32,23 @@ const DESTROY = words("destroy down dn");
 const USE_ADDRESSES = words("destroy down dn refresh");
 /** Commands that need an intact state. For a damaged one, Pulumi only prints `EOF`. */
 const READ_STATE = words("preview pre up update destroy down dn refresh watch cancel");
-/** Commands that mislead if the environment's resources are in another state. An update has its own check. */
+/**
+ * Commands that mislead if the environment's resources are in another state. An update has its own
+ * check.
+ */
 const NEED_RESOURCES = words("preview pre destroy down dn refresh cancel");
 /** Commands whose subcommands may have one of the names above. */
 const GROUPS = words("stack state config");
 
-/** For an environment that another state has created, Pulumi reports no such stack, or that there is nothing to do. */
-async function reportOtherState(stack: string, environment: string, isPreview: boolean): Promise<void> {
+/**
+ * For an environment that another state has created, Pulumi reports no such stack, or that there is
+ * nothing to do.
+ */
+async function reportOtherState(
+  stack: string,
+  environment: string,
+  isPreview: boolean,
+): Promise<void> {
   const resources = await recordedResources({ stack });
   if (resources.some(isMade)) return;
   const exists = await hasStack(stack);
@@ -54,7 +69,8 @@ await main(async () => {
   const given = (known: ReadonlySet<string>) => args.some((each) => known.has(each));
   const own = args.slice(0, [...args.map((each) => GROUPS.has(each)), true].indexOf(true));
 
-  // The file's name leaves out the organization and project that a backend puts before a stack's name.
+  // The file's name leaves out the organization and project that a backend puts before a stack's
+  // name.
   const name = stack?.split("/").at(-1) ?? "";
   if (isOtherProject(cwd)) return 0;
   if (given(READ_SETTINGS)) refuseBrokenSettings(name);
@@ -70,17 +86,21 @@ await main(async () => {
     const isPreview = own.some((each) => PREVIEW.has(each));
     await reportOtherState(stack, name, isPreview);
   }
-  const previews = (refreshes && own.some((each) => PREVIEW.has(each))) || args.includes("--preview-only");
+  const previews =
+    (refreshes && own.some((each) => PREVIEW.has(each))) || args.includes("--preview-only");
   const uses = previews ? "refresh" : own.find((each) => USE_ENGINE.has(each));
   if (uses !== undefined) await prepareFor(uses, { stack, cwd });
   const destroysAll = own.some((each) => DESTROY.has(each)) && !isPartial;
   if (stack !== undefined && cwd === undefined && destroysAll) await refuseUsedNetworks(stack);
-  if (stack !== undefined && uses !== undefined && !previews) await forgetGoneEngines(stack, { isConfirmed });
+  if (stack !== undefined && uses !== undefined && !previews)
+    await forgetGoneEngines(stack, { isConfirmed });
   if (stack !== undefined && (refreshes || own.some((each) => USE_ADDRESSES.has(each)))) {
     refuseMoved(name, hostsIn(await recordedResources({ stack, cwd })));
-    if (!previews) await adoptLogins(stack, own.some((each) => DESTROY.has(each)) ? "destroy" : "refresh");
+    if (!previews)
+      await adoptLogins(stack, own.some((each) => DESTROY.has(each)) ? "destroy" : "refresh");
   }
   if (stack !== undefined && uses !== undefined && !previews) await warnOfSshLimits(name);
-  if (stack !== undefined && uses !== undefined && UPDATE.has(uses)) await refuseDeniedEngines(name);
+  if (stack !== undefined && uses !== undefined && UPDATE.has(uses))
+    await refuseDeniedEngines(name);
   return 0;
 });

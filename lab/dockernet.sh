@@ -1,5 +1,6 @@
 #!/bin/sh
-# The command dockernet. npx takes it from package.json in a checkout too, where it has every verb of lab.
+# The command dockernet. npx takes it from package.json in a checkout too, where it has every verb
+# of lab.
 set -eu
 # POSIX has no readlink -f.
 root=$(dirname "$(readlink -f "$0" 2>/dev/null || node --print 'fs.realpathSync(process.argv[1])' "$0")")/..

@@ -13,7 +13,9 @@ await main(async () => {
     return 0;
   }
   if (rest.length > 0 || !environments().includes(environment)) {
-    throw new LabError(`usage: npm run setup -- [ENVIRONMENT], one of ${environments().join(", ")}`);
+    throw new LabError(
+      `usage: npm run setup -- [ENVIRONMENT], one of ${environments().join(", ")}`,
+    );
   }
   refuseBrokenSettings(environment);
   await setUpFor(environment);

@@ -2,7 +2,12 @@ import { PROJECT } from "../toolchain/environment.ts";
 import { main } from "../toolchain/main.ts";
 import { agreed, isAtTerminal } from "./commands/terminal/confirm.ts";
 import { directions } from "./commands/terminal/directions.ts";
-import { findingsBeforeUp, hasProblem, report, withoutRepeats } from "./commands/terminal/findings.ts";
+import {
+  findingsBeforeUp,
+  hasProblem,
+  report,
+  withoutRepeats,
+} from "./commands/terminal/findings.ts";
 import { containerTable } from "./commands/terminal/inspectTables.ts";
 import { verifyInSight } from "./commands/terminal/progress.ts";
 import { conclusion, labSummary, resultTable } from "./commands/terminal/results.ts";
@@ -32,9 +37,13 @@ const YES = "--yes";
 /** Sets this host up, brings an environment up, and runs its checks. */
 await main(async () => {
   const words = process.argv.slice(2);
-  const [environment = DEFAULT_ENVIRONMENT, ...rest] = words.filter((word) => word !== VERBOSE && word !== YES);
+  const [environment = DEFAULT_ENVIRONMENT, ...rest] = words.filter(
+    (word) => word !== VERBOSE && word !== YES,
+  );
   if (rest.length > 0 || !environments().includes(environment)) {
-    throw new LabError(`usage: npm start -- [ENVIRONMENT] [${VERBOSE}] [${YES}], one of ${environments().join(", ")}`);
+    throw new LabError(
+      `usage: npm start -- [ENVIRONMENT] [${VERBOSE}] [${YES}], one of ${environments().join(", ")}`,
+    );
   }
   refuseBrokenSettings(environment);
   await setUpFor(environment);
@@ -52,7 +61,9 @@ await main(async () => {
   if (code !== 0) {
     const causes = await runDoctor(environment);
     if (hasProblem(causes)) console.log(`\n${report(withoutRepeats(causes, findings))}`);
-    console.log(`\npulumi up failed; its errors are above. Fix them, then run npm start -- ${environment} again`);
+    console.log(
+      `\npulumi up failed; its errors are above. Fix them, then run npm start -- ${environment} again`,
+    );
     return code;
   }
   const outputs = await readOutputs(environment);
@@ -63,7 +74,8 @@ async function confirmDataLoss(environment: string): Promise<void> {
   const warning = await dataLossWarning(environment);
   if (warning === undefined) return;
   console.log(warning);
-  if (!(await agreed())) throw new LabError(`cancelled; environment ${environment} was not updated`);
+  if (!(await agreed()))
+    throw new LabError(`cancelled; environment ${environment} was not updated`);
 }
 
 async function show(

@@ -13,9 +13,13 @@ import { useBackendOf } from "./operate/state/chooseBackend.ts";
 import { readSettingsFile } from "./operate/state/settingsFile.ts";
 import { recordedResources } from "./operate/state/stackExport.ts";
 
-const needsMoreThanSsh = (config: Config): boolean => usesThisHost(config) || usesLocalEngine(config);
+const needsMoreThanSsh = (config: Config): boolean =>
+  usesThisHost(config) || usesLocalEngine(config);
 
-/** Installs what an environment needs on this host. Errors in its settings are left to the doctor and the preview. */
+/**
+ * Installs what an environment needs on this host. Errors in its settings are left to the doctor
+ * and the preview.
+ */
 export async function setUpFor(environment: string): Promise<void> {
   const values = readSettingsFile(environment)?.values ?? {};
   const validConfig = (): Config | undefined => {
@@ -23,7 +27,8 @@ export async function setUpFor(environment: string): Promise<void> {
     return "config" in checked ? checked.config : undefined;
   };
   const given = validConfig();
-  // From the raw setting, because the settings of hosts cannot be validated before ssh is installed.
+  // From the raw setting, because the settings of hosts cannot be validated before ssh is
+  // installed.
   const steps = /"app"/.test(values.labs ?? "") ? [compose] : [];
   if (values.hosts === undefined || (given && needsMoreThanSsh(given))) {
     return setUp(given && onVms(given) ? VM_TOOLS : [], steps);
@@ -32,10 +37,15 @@ export async function setUpFor(environment: string): Promise<void> {
 
   // Reading the settings of hosts takes ssh, and reading the state takes Pulumi.
   const config = given ?? validConfig();
-  if (!config) return say(`no engine was set up: the settings cannot be used yet (npx lab doctor ${environment})`);
+  if (!config)
+    return say(
+      `no engine was set up: the settings cannot be used yet (npx lab doctor ${environment})`,
+    );
   if (needsMoreThanSsh(config)) return setUp();
   if (await stillCopies(environment, config)) {
-    say(`${environment} copies its images from a local engine; dockernet:hostImages: {copy: false} ends that`);
+    say(
+      `${environment} copies its images from a local engine; dockernet:hostImages: {copy: false} ends that`,
+    );
     await setUp();
   }
 }

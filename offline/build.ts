@@ -1,5 +1,13 @@
 import { createHash } from "node:crypto";
-import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
+import {
+  existsSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -26,7 +34,10 @@ export interface GoProgram {
 
 const PROJECT = fileURLToPath(new URL("..", import.meta.url));
 const CLI_VERSION = `github.com/pulumi/pulumi/sdk/v3/go/common/version.Version=${VERSIONS.pulumi}`;
-/** No debugging information, which the linker drops anyway. Inlining only in the standard library, where programs spend their time. */
+/**
+ * No debugging information, which the linker drops anyway. Inlining only in the standard library,
+ * where programs spend their time.
+ */
 export const COMPILER = ["'-gcflags=all=-dwarf=false -l'", "-gcflags=std=-dwarf=false"];
 const SHARED = { folder: "offline", edits: EDITS };
 
@@ -60,7 +71,12 @@ export const GO_PROGRAMS: readonly GoProgram[] = [
     binary: "docker-compose",
     ldflags: `-X github.com/docker/compose/v5/internal.Version=v${COMPOSE_VERSION}`,
   },
-  { name: "linearizable", folder: "test/support/etcd/linearizable", package: ".", binary: "linearizable" },
+  {
+    name: "linearizable",
+    folder: "test/support/etcd/linearizable",
+    package: ".",
+    binary: "linearizable",
+  },
 ];
 
 export function goProgramNamed(name: string): GoProgram {
@@ -75,7 +91,10 @@ export function isBuilt(program: GoProgram): string | undefined {
   return existsSync(path) ? path : undefined;
 }
 
-/** Builds a program unless the cache has it; returns its path. Safe to call from two processes at once. */
+/**
+ * Builds a program unless the cache has it; returns its path. Safe to call from two processes at
+ * once.
+ */
 export async function build(
   program: GoProgram,
   { log = () => {} }: { log?: (line: string) => void } = {},
@@ -115,11 +134,14 @@ export async function go(program: GoProgram, verb: string, ...args: string[]): P
 }
 
 /**
- * Environment variables for Go, for building a program and for its tests, which share Go's build cache only with the same
- * flags. Other Go settings of the machine, such as GOPROXY, apply.
+ * Environment variables for Go, for building a program and for its tests, which share Go's build
+ * cache only with the same flags. Other Go settings of the machine, such as GOPROXY, apply.
  */
 async function goEnvironment(): Promise<NodeJS.ProcessEnv> {
-  const [sumdb, flags] = await Promise.all([run("go", ["env", "GONOSUMDB"]), run("go", ["env", "GOFLAGS"])]);
+  const [sumdb, flags] = await Promise.all([
+    run("go", ["env", "GONOSUMDB"]),
+    run("go", ["env", "GOFLAGS"]),
+  ]);
   // The checksum database does not have this module; go.sum pins it.
   const unlisted = [sumdb, "github.com/kreuzwerker"].filter(Boolean);
   return {
@@ -130,7 +152,9 @@ async function goEnvironment(): Promise<NodeJS.ProcessEnv> {
     GOMEMLIMIT: "768MiB",
     GONOSUMDB: unlisted.join(","),
     // No VCS stamping: it would make builds differ, and fails if git does not trust the checkout.
-    GOFLAGS: [flags, "-mod=readonly", "-buildvcs=false", "-trimpath", ...COMPILER].filter(Boolean).join(" "),
+    GOFLAGS: [flags, "-mod=readonly", "-buildvcs=false", "-trimpath", ...COMPILER]
+      .filter(Boolean)
+      .join(" "),
   };
 }
 
@@ -141,8 +165,8 @@ const pathOf = (program: GoProgram): string =>
   cacheFolder("toolchain", `${program.name}-${hashOf(program)}`, program.binary);
 
 /**
- * The build cache's key: a hash of everything that determines the program except the version of Go, which only has to
- * be recent enough.
+ * The build cache's key: a hash of everything that determines the program except the version of Go,
+ * which only has to be recent enough.
  */
 function hashOf(program: GoProgram): string {
   const folder = goFolder(program);
@@ -159,10 +183,12 @@ function hashOf(program: GoProgram): string {
 }
 
 async function requireGo(program: GoProgram): Promise<void> {
-  const [, needed = ""] = /^go ([\d.]+)/m.exec(readFileSync(join(goFolder(program), "go.mod"), "utf8")) ?? [];
+  const [, needed = ""] =
+    /^go ([\d.]+)/m.exec(readFileSync(join(goFolder(program), "go.mod"), "utf8")) ?? [];
   const needs = `building ${program.binary} from source requires Go ${needed} or newer`;
   if (!which("go")) throw new SetupError(`missing: Go; ${needs}`);
-  // In the module's folder, where an older Go may download the required toolchain if GOTOOLCHAIN allows it.
+  // In the module's folder, where an older Go may download the required toolchain if GOTOOLCHAIN
+  // allows it.
   const says = await run("go", ["version"], { cwd: goFolder(program) }).catch((error) => {
     throw new SetupError(`${needs}; go version failed: ${errorTail(error, 1)}`);
   });

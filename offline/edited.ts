@@ -4,19 +4,22 @@ import { type RunOptions, run } from "../components/lib/util/run.ts";
 import type { Edit } from "./edits.ts";
 
 /**
- * Writes edited copies of a module's dependencies into a folder, since Go overlays no file of its module cache. Returns the flag with
- * which Go uses them.
+ * Writes edited copies of a module's dependencies into a folder, since Go overlays no file of its
+ * module cache. Returns the flag with which Go uses them.
  */
 export async function editedModules(
   edits: Readonly<Record<string, readonly Edit[]>>,
   scratch: string,
   options: RunOptions & { readonly cwd: string },
 ): Promise<string> {
-  for (const name of ["go.mod", "go.sum"]) copyFileSync(join(options.cwd, name), join(scratch, name));
+  for (const name of ["go.mod", "go.sum"])
+    copyFileSync(join(options.cwd, name), join(scratch, name));
   const flag = `-modfile=${join(scratch, "go.mod")}`;
   for (const [module, changes] of Object.entries(edits)) {
     // Go compares the download with go.sum.
-    const { Dir } = JSON.parse(await run("go", ["mod", "download", "-json", flag, module], options)) as { Dir: string };
+    const { Dir } = JSON.parse(
+      await run("go", ["mod", "download", "-json", flag, module], options),
+    ) as { Dir: string };
     const copy = join(scratch, module);
     copySources(Dir, copy);
     for (const edit of changes) apply(copy, edit);
@@ -43,6 +46,7 @@ function apply(folder: string, [name, pattern, replacement = ""]: Edit): void {
     return;
   }
   const text = readFileSync(file, "utf8");
-  if (text.search(pattern) < 0) throw new Error(`${name} has no match for ${pattern}; update offline/edits.ts`);
+  if (text.search(pattern) < 0)
+    throw new Error(`${name} has no match for ${pattern}; update offline/edits.ts`);
   writeFileSync(file, text.replace(pattern, replacement));
 }

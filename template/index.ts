@@ -5,11 +5,19 @@ const config = new pulumi.Config();
 const port = config.requireNumber("port");
 const name = `${pulumi.getProject()}-${pulumi.getStack()}`;
 
-const { networkName: network } = new BridgeNetwork("net", { networkName: name, subnet: config.require("subnet") });
+const { networkName: network } = new BridgeNetwork("net", {
+  networkName: name,
+  subnet: config.require("subnet"),
+});
 const redis = new ServiceImage("redis", { source: { reference: "redis:7.2-alpine" } }).imageId;
 const web = new ServiceImage("web", { source: packagedImage("web") }).imageId;
 const names = { redis: `${name}-redis`, web: `${name}-web`, volume: name };
-const counter = new HitCounter("hits", { network, images: { redis, web }, names, publish: { port } });
+const counter = new HitCounter("hits", {
+  network,
+  images: { redis, web },
+  names,
+  publish: { port },
+});
 
 /** Known once the application answers. */
 export const url = counter.web.containerName.apply(() => `http://127.0.0.1:${port}/`);

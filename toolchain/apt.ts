@@ -8,8 +8,8 @@ import { SetupError, say } from "./step.ts";
 const LOCK_TIMEOUT_MS = 300_000;
 
 /**
- * Throws a {@link SetupError} unless this process can install Debian packages (root and apt-get); `what` names what is
- * missing.
+ * Throws a {@link SetupError} unless this process can install Debian packages (root and apt-get);
+ * `what` names what is missing.
  */
 export async function canUseApt(what: string): Promise<void> {
   const lacks = [
@@ -17,19 +17,27 @@ export async function canUseApt(what: string): Promise<void> {
     ...(which("apt-get") ? [] : [`apt-get (this is ${distribution()})`]),
   ];
   if (lacks.length > 0) {
-    throw new SetupError(`missing: ${what}; installing it requires ${lacks.join(" and ")}: install it by hand`);
+    throw new SetupError(
+      `missing: ${what}; installing it requires ${lacks.join(" and ")}: install it by hand`,
+    );
   }
 }
 
 function distribution(): string {
   try {
-    return /^PRETTY_NAME="?([^"\n]+)/m.exec(readFileSync("/etc/os-release", "utf8"))?.[1] ?? "an unknown system";
+    return (
+      /^PRETTY_NAME="?([^"\n]+)/m.exec(readFileSync("/etc/os-release", "utf8"))?.[1] ??
+      "an unknown system"
+    );
   } catch {
     return process.platform;
   }
 }
 
-/** Installs Debian packages without recommended ones; runs `apt-get update` first if the package lists are missing. */
+/**
+ * Installs Debian packages without recommended ones; runs `apt-get update` first if the package
+ * lists are missing.
+ */
 export async function aptInstall(packages: readonly string[]): Promise<void> {
   const install = ["install", "--no-install-recommends", ...packages];
   const until = Date.now() + LOCK_TIMEOUT_MS;
@@ -42,18 +50,22 @@ export async function aptInstall(packages: readonly string[]): Promise<void> {
       await aptGet(install, until);
     });
   } catch (error) {
-    throw new SetupError(`apt-get could not install ${packages.join(", ")}:\n${errorTail(error, 8)}`);
+    throw new SetupError(
+      `apt-get could not install ${packages.join(", ")}:\n${errorTail(error, 8)}`,
+    );
   }
 }
 
 /**
- * Runs apt-get, and waits while another apt process runs, as on a machine that has just started. DPkg::Lock::Timeout
- * covers only one of apt's locks.
+ * Runs apt-get, and waits while another apt process runs, as on a machine that has just started.
+ * DPkg::Lock::Timeout covers only one of apt's locks.
  */
 async function aptGet(args: readonly string[], until: number): Promise<void> {
   for (let waits = false; ; waits = true) {
     try {
-      await run("apt-get", ["-qq", ...args], { env: { DEBIAN_FRONTEND: "noninteractive", LC_ALL: "C" } });
+      await run("apt-get", ["-qq", ...args], {
+        env: { DEBIAN_FRONTEND: "noninteractive", LC_ALL: "C" },
+      });
       return;
     } catch (error) {
       const held = /Could not get lock .*/.exec(errorTail(error))?.[0];

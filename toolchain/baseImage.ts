@@ -11,13 +11,17 @@ const DOCKER_HUB = "https://registry-1.docker.io/";
 const SCRIPT = fileURLToPath(new URL("../images/base/base.sh", import.meta.url));
 
 /**
- * Source of this machine's images: DOCKERNET_IMAGES if set, else what the last set-up chose, else `official` if a registry answers.
- * The choice is sticky: changing it replaces every container, and a machine that is offline today still has its images.
+ * Source of this machine's images: DOCKERNET_IMAGES if set, else what the last set-up chose, else
+ * `official` if a registry answers. The choice is sticky: changing it replaces every container, and
+ * a machine that is offline today still has its images.
  */
 export async function imageOrigin(): Promise<ImageOrigin> {
   const said = chosenOrigin();
   if (said === "official" || said === "debian") return said;
-  if (said) throw new SetupError(`environment variable DOCKERNET_IMAGES: expected official or debian, got ${said}`);
+  if (said)
+    throw new SetupError(
+      `environment variable DOCKERNET_IMAGES: expected official or debian, got ${said}`,
+    );
   // An engine asks its mirrors first.
   for (const registry of [...(await engineMirrors()), DOCKER_HUB]) {
     // A registry that wants a token answers 401; a proxy that blocks it, 403.
@@ -30,18 +34,25 @@ export async function imageOrigin(): Promise<ImageOrigin> {
 /** The engine's `registry-mirrors`; none if no engine runs yet. */
 async function engineMirrors(): Promise<string[]> {
   const format = "{{range .RegistryConfig.Mirrors}}{{println .}}{{end}}";
-  const listed = await runOrUndefined("docker", ["info", "--format", format], { timeoutMs: 20_000 });
+  const listed = await runOrUndefined("docker", ["info", "--format", format], {
+    timeoutMs: 20_000,
+  });
   return listed?.split("\n").filter((line) => URL.canParse(line)) ?? [];
 }
 
 async function hasImage(image: string): Promise<boolean> {
-  const found = await inspectObjects(([docker = "", ...args]) => run(docker, args), "image", [image]).catch((error) => {
+  const found = await inspectObjects(([docker = "", ...args]) => run(docker, args), "image", [
+    image,
+  ]).catch((error) => {
     throw new SetupError(`could not ask the engine for the image ${image}: ${errorTail(error, 1)}`);
   });
   return JSON.parse(found).length > 0;
 }
 
-/** The Debian base image of the project's own images, built from packages because no registry answers. */
+/**
+ * The Debian base image of the project's own images, built from packages because no registry
+ * answers.
+ */
 export const debianBase: Step = {
   name: "base image",
   async look() {

@@ -13,7 +13,8 @@ case $PWD in
 esac
 # shellcheck source=toolchain/commands/proxy.sh
 . toolchain/commands/proxy.sh
-# installed: prints what identifies an installation: its lock file, its platform, and npm's own record of it.
+# installed: prints what identifies an installation: its lock file, its platform, and npm's own
+# record of it.
 installed() {
   cksum package-lock.json node_modules/.package-lock.json 2>/dev/null
   uname -sm
@@ -28,9 +29,10 @@ if [ "$(cat "$stamp" 2>/dev/null || true)" != "$(installed)" ]; then
   fi
   began=$(date +%s)
   echo "set-up: installing the npm packages of package-lock.json"
-  # Install scripts are off: the only useful one would fetch a Pulumi plugin, which the set-up does itself. A stalled
-  # connection is retried after one minute instead of npm's five. The other options override user settings that would
-  # omit packages or their commands, such as NODE_ENV=production.
+  # Install scripts are off: the only useful one would fetch a Pulumi plugin, which the set-up does
+  # itself. A stalled connection is retried after one minute instead of npm's five. The other
+  # options override user settings that would omit packages or their commands, such as
+  # NODE_ENV=production.
   if ! npm ci --ignore-scripts --include=dev --include=optional --bin-links --package-lock --global=false --dry-run=false \
     --no-audit --no-fund --loglevel=error --fetch-timeout=60000 --fetch-retries=4; then
     echo "error: npm ci failed (see the output above); the packages come from $(npm config get registry)" >&2

@@ -1,7 +1,10 @@
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 
-/** A list does not name its algorithm, so the number of digits decides. The docker provider's has SHA-1. */
+/**
+ * A list does not name its algorithm, so the number of digits decides. The docker provider's has
+ * SHA-1.
+ */
 const ALGORITHMS: Readonly<Record<number, string>> = { 40: "sha1", 64: "sha256", 128: "sha512" };
 
 export interface Checksum {

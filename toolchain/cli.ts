@@ -6,14 +6,22 @@ import { satisfies } from "semver";
 import { errorTail, run } from "../components/lib/util/run.ts";
 import { build, goProgramNamed, isBuilt } from "../offline/build.ts";
 import { cacheFolder } from "./cache.ts";
-import { cliArchive, type Download, downloadOrigin, findArchive, withArchive } from "./downloads.ts";
+import {
+  cliArchive,
+  type Download,
+  downloadOrigin,
+  findArchive,
+  withArchive,
+} from "./downloads.ts";
 import { runOrUndefined, which } from "./run.ts";
 import { SetupError, type Step, say } from "./step.ts";
 import { VERSIONS } from "./versions.ts";
 
 /** The Pulumi release to download or build, and the oldest accepted on PATH. */
 const VERSION = VERSIONS.pulumi;
-/** Where the Automation API's installer keeps this release, shared with all programs that use it. */
+/**
+ * Where the Automation API's installer keeps this release, shared with all programs that use it.
+ */
 const OFFICIAL = join(homedir(), ".pulumi", "versions", VERSION);
 
 export type CliOrigin = "PATH" | "download" | "source";
@@ -25,9 +33,16 @@ export interface Cli {
   readonly languageHost: string;
 }
 
-/** The CLI on PATH if it is recent enough, else one that was downloaded or built before. Changes nothing. */
+/**
+ * The CLI on PATH if it is recent enough, else one that was downloaded or built before. Changes
+ * nothing.
+ */
 export async function presentCli(): Promise<Cli | undefined> {
-  return (await cliOnPath()) ?? withLanguageHost("download", join(OFFICIAL, "bin", "pulumi")) ?? builtCli();
+  return (
+    (await cliOnPath()) ??
+    withLanguageHost("download", join(OFFICIAL, "bin", "pulumi")) ??
+    builtCli()
+  );
 }
 
 async function cliOnPath(): Promise<Cli | undefined> {
@@ -48,20 +63,29 @@ function withLanguageHost(origin: CliOrigin, pulumi: string): Cli | undefined {
 }
 
 function builtCli(): Cli | undefined {
-  const [pulumi, languageHost] = [isBuilt(goProgramNamed("cli")), isBuilt(goProgramNamed("language-nodejs"))];
+  const [pulumi, languageHost] = [
+    isBuilt(goProgramNamed("cli")),
+    isBuilt(goProgramNamed("language-nodejs")),
+  ];
   return pulumi && languageHost
     ? withLanguageHost("source", join(pairFolder(pulumi, languageHost), "pulumi"))
     : undefined;
 }
 
-/** The folder that holds both built programs: the CLI warns about a language host found elsewhere on PATH. */
+/**
+ * The folder that holds both built programs: the CLI warns about a language host found elsewhere on
+ * PATH.
+ */
 const pairFolder = (pulumi: string, languageHost: string): string =>
   cacheFolder(
     "toolchain",
     `pair-${createHash("sha256").update(`${pulumi}\n${languageHost}`).digest("hex").slice(0, 12)}`,
   );
 
-/** Provides a Pulumi CLI: the user's own if it is recent enough, else the official one, else one built from source. */
+/**
+ * Provides a Pulumi CLI: the user's own if it is recent enough, else the official one, else one
+ * built from source.
+ */
 export const cli: Step = {
   name: "Pulumi CLI",
   async look() {
@@ -69,12 +93,20 @@ export const cli: Step = {
     if (present) return { there: `${VERSION} or newer (${present.origin}, ${present.pulumi})` };
     const archive = await findArchive(cliArchive(VERSION));
     return archive
-      ? { missing: `the Pulumi CLI ${VERSION} (${downloadOrigin()})`, install: () => download(archive) }
-      : { missing: `the Pulumi CLI ${VERSION} (built from source: no download site answers)`, install: make };
+      ? {
+          missing: `the Pulumi CLI ${VERSION} (${downloadOrigin()})`,
+          install: () => download(archive),
+        }
+      : {
+          missing: `the Pulumi CLI ${VERSION} (built from source: no download site answers)`,
+          install: make,
+        };
   },
 };
 
-/** Unpacks beside the final folder and then renames, so an interrupted set-up leaves no partial CLI. */
+/**
+ * Unpacks beside the final folder and then renames, so an interrupted set-up leaves no partial CLI.
+ */
 async function download(archive: Download): Promise<string> {
   mkdirSync(OFFICIAL, { recursive: true });
   const unpacked = mkdtempSync(join(OFFICIAL, "unpacking-"));

@@ -21,10 +21,15 @@ export const compose: Step = {
     const present = presentCompose();
     if (present) return { there: present.join(" ") };
     const program = goProgramNamed("compose");
-    const downloaded = cacheFolder("toolchain", `compose-${COMPOSE_VERSION}-${process.arch}`, program.binary);
+    const downloaded = cacheFolder(
+      "toolchain",
+      `compose-${COMPOSE_VERSION}-${process.arch}`,
+      program.binary,
+    );
     const cached = existsSync(downloaded) ? downloaded : isBuilt(program);
     const what = `Docker Compose ${COMPOSE_VERSION}`;
-    if (cached) return { missing: `${what} (from the cache)`, install: async () => install(cached) };
+    if (cached)
+      return { missing: `${what} (from the cache)`, install: async () => install(cached) };
 
     const release = releaseForThisMachine();
     if ((await statusOf(release.url)) !== 200) {

@@ -10,14 +10,22 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { backendFolder, copiesFolder, countResources, filesIn, stacksIn, stateFile } from "./fileBackend.ts";
+import {
+  backendFolder,
+  copiesFolder,
+  countResources,
+  filesIn,
+  stacksIn,
+  stateFile,
+} from "./fileBackend.ts";
 
 /** Maximum number of copies of a stack's state. */
 const KEPT = 20;
 
 /**
- * Copies each undamaged state in the checkout's own backend that has not been copied yet. The copy's name is the time
- * that the state was written. A copy that cannot be written is only a warning: it must not block a command.
+ * Copies each undamaged state in the checkout's own backend that has not been copied yet. The
+ * copy's name is the time that the state was written. A copy that cannot be written is only a
+ * warning: it must not block a command.
  */
 export function keepCopies(backendUrl = process.env.PULUMI_BACKEND_URL ?? ""): void {
   const backend = backendFolder(backendUrl);
@@ -41,7 +49,8 @@ function keepCopy(state: string, folder: string): void {
   if (!isGood(content) || (newest && readFileSync(join(folder, newest)).equals(content))) return;
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   writeDurably(join(folder, name), content);
-  for (const old of [...known, name].sort().slice(0, -KEPT)) rmSync(join(folder, old), { force: true });
+  for (const old of [...known, name].sort().slice(0, -KEPT))
+    rmSync(join(folder, old), { force: true });
 }
 
 function isGood(content: Buffer): boolean {
@@ -53,7 +62,10 @@ function isGood(content: Buffer): boolean {
   }
 }
 
-/** Writes a file atomically: it exists completely or not at all, even if the machine stops during the write. */
+/**
+ * Writes a file atomically: it exists completely or not at all, even if the machine stops during
+ * the write.
+ */
 export function writeDurably(file: string, content: Buffer): void {
   const draft = `${file}.${process.pid}`;
   try {

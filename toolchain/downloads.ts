@@ -28,13 +28,23 @@ const SITE = "https://get.pulumi.com";
 const NOT_ON_MIRROR = [403, 404];
 const MOST_LIST_BYTES = 2 ** 20;
 
-const locations = (repository: string, version: string, folder: string, file: string): Omit<Archive, "checksums"> => ({
+const locations = (
+  repository: string,
+  version: string,
+  folder: string,
+  file: string,
+): Omit<Archive, "checksums"> => ({
   release: `https://github.com/pulumi/${repository}/releases/download/v${version}/${file}`,
   path: `releases/${folder}/${file}`,
 });
 
 export const cliArchive = (version: string): Archive => ({
-  ...locations("pulumi", version, "sdk", `pulumi-v${version}-${process.platform}-${process.arch}.tar.gz`),
+  ...locations(
+    "pulumi",
+    version,
+    "sdk",
+    `pulumi-v${version}-${process.platform}-${process.arch}.tar.gz`,
+  ),
   checksums: `pulumi-${version}-checksums.txt`,
 });
 
@@ -42,7 +52,12 @@ export const cliArchive = (version: string): Archive => ({
 export function providerArchive(name: string, version: string): Archive {
   const machine = `${process.platform}-${process.arch === "x64" ? "amd64" : process.arch}`;
   return {
-    ...locations(`pulumi-${name}`, version, "plugins", `pulumi-resource-${name}-v${version}-${machine}.tar.gz`),
+    ...locations(
+      `pulumi-${name}`,
+      version,
+      "plugins",
+      `pulumi-resource-${name}-v${version}-${machine}.tar.gz`,
+    ),
     checksums: `pulumi-${name}_${version}_checksums.txt`,
   };
 }
@@ -52,14 +67,18 @@ export const downloadOrigin = (): string =>
   process.env.DOCKERNET_PULUMI_MIRROR ? "from your mirror" : "official download";
 
 /**
- * Finds a site that serves an archive, if any. If DOCKERNET_PULUMI_MIRROR is set, only the mirror is tried, and it must
- * have the archive.
+ * Finds a site that serves an archive, if any. If DOCKERNET_PULUMI_MIRROR is set, only the mirror
+ * is tried, and it must have the archive.
  */
 export async function findArchive(archive: Archive): Promise<Download | undefined> {
   const mirror = process.env.DOCKERNET_PULUMI_MIRROR;
   const url = await (mirror ? requireServed(mirror, archive.path) : officialUrl(archive));
   if (url === undefined) return undefined;
-  return { url, checksumsUrl: `${dirname(url)}/${archive.checksums}`, notFound: mirror ? NOT_ON_MIRROR : [404] };
+  return {
+    url,
+    checksumsUrl: `${dirname(url)}/${archive.checksums}`,
+    notFound: mirror ? NOT_ON_MIRROR : [404],
+  };
 }
 
 async function officialUrl({ release, path }: Archive): Promise<string | undefined> {
@@ -71,7 +90,9 @@ async function officialUrl({ release, path }: Archive): Promise<string | undefin
 async function requireServed(mirror: string, path: string): Promise<string> {
   const setting = "environment variable DOCKERNET_PULUMI_MIRROR";
   if (!/^https?:\/\//.test(mirror) || !URL.canParse(mirror)) {
-    throw new SetupError(`${setting}: expected an http or https URL, got ${masked(mirror)}; ${ENCODING_HINT}`);
+    throw new SetupError(
+      `${setting}: expected an http or https URL, got ${masked(mirror)}; ${ENCODING_HINT}`,
+    );
   }
   const url = `${mirror.replace(/\/+$/, "")}/${path}`;
   const status = await statusOf(url);
@@ -81,7 +102,10 @@ async function requireServed(mirror: string, path: string): Promise<string> {
 }
 
 /** Downloads an archive to a temporary file and verifies it. The file is removed after `use`. */
-export async function withArchive(download: Download, use: (file: string) => Promise<void>): Promise<void> {
+export async function withArchive(
+  download: Download,
+  use: (file: string) => Promise<void>,
+): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), "dockernet-download-"));
   try {
     const file = join(folder, "archive.tar.gz");
@@ -100,11 +124,16 @@ async function verify({ url, checksumsUrl, notFound }: Download, file: string): 
   const list = `${file}.checksums`;
   const status = await save(checksumsUrl, list, notFound);
   if (status !== 200)
-    return say(`warning: installing ${name} unverified: ${source} answers with HTTP status ${status}`);
+    return say(
+      `warning: installing ${name} unverified: ${source} answers with HTTP status ${status}`,
+    );
 
   const refusal = (why: string) =>
-    new SetupError(`${name} was not installed: ${why}. Try again; on a mirror, copy both files from the release`);
-  if (statSync(list).size > MOST_LIST_BYTES) throw refusal(`${source} has more than ${MOST_LIST_BYTES} bytes`);
+    new SetupError(
+      `${name} was not installed: ${why}. Try again; on a mirror, copy both files from the release`,
+    );
+  if (statSync(list).size > MOST_LIST_BYTES)
+    throw refusal(`${source} has more than ${MOST_LIST_BYTES} bytes`);
   const listed = listedChecksum(readFileSync(list, "utf8"), name);
   if (!listed) throw refusal(`${source} has no checksum for it`);
   const digest = await digestOf(file, listed.algorithm);

@@ -14,15 +14,18 @@ import { SetupError, type Step } from "./step.ts";
 const LOG = "/var/log/dockerd.log";
 const SETTINGS = "/etc/docker/daemon.json";
 /**
- * Option that gives each container its own cgroup namespace, which a container that runs systemd needs. On cgroup v1
- * the default is the host's (dockerd(8)).
+ * Option that gives each container its own cgroup namespace, which a container that runs systemd
+ * needs. On cgroup v1 the default is the host's (dockerd(8)).
  */
 const CGROUP_OPTION = "default-cgroupns-mode";
 const APPARMOR_SWITCH = "/sys/module/apparmor/parameters/enabled";
 const START_TIMEOUT_MS = 60_000;
 const ANSWER_TIMEOUT_MS = 20_000;
 
-/** The engine that the docker command talks to: DOCKER_HOST, else the docker context, else the default socket. */
+/**
+ * The engine that the docker command talks to: DOCKER_HOST, else the docker context, else the
+ * default socket.
+ */
 export async function engineHost(): Promise<string> {
   await enter("engine.sh");
   return process.env.DOCKER_HOST ?? DEFAULT_ENGINE;
@@ -30,32 +33,45 @@ export async function engineHost(): Promise<string> {
 
 /** Runs `docker version`: returns the engine's version, or the error output. */
 const askVersion = (): Promise<{ version: string } | { said: string }> =>
-  run("docker", ["version", "--format", "{{.Server.Version}}"], { timeoutMs: ANSWER_TIMEOUT_MS }).then(
+  run("docker", ["version", "--format", "{{.Server.Version}}"], {
+    timeoutMs: ANSWER_TIMEOUT_MS,
+  }).then(
     (version) => ({ version }),
     (error) => ({ said: errorTail(error) }),
   );
 
-/** Provides a Docker engine: uses one that answers, else starts the installed one, else installs docker.io. */
+/**
+ * Provides a Docker engine: uses one that answers, else starts the installed one, else installs
+ * docker.io.
+ */
 export const engine: Step = {
   name: "engine",
   async look() {
     const host = await engineHost();
     const [asked, socket] = await Promise.all([
       askVersion(),
-      host.startsWith("unix://") ? askSocket(host.slice("unix://".length), ANSWER_TIMEOUT_MS) : undefined,
+      host.startsWith("unix://")
+        ? askSocket(host.slice("unix://".length), ANSWER_TIMEOUT_MS)
+        : undefined,
     ]);
     if ("version" in asked) return { there: `Docker engine ${asked.version} at ${host}` };
     if (socket !== "absent" || host !== DEFAULT_ENGINE) requireCommand(host);
     refuse(asked.said);
     if (socket === "denied") {
-      throw new SetupError(`permission denied at ${host}: join the group docker, or run this as root`);
+      throw new SetupError(
+        `permission denied at ${host}: join the group docker, or run this as root`,
+      );
     }
     if (host !== DEFAULT_ENGINE) {
-      throw new SetupError(`no Docker engine answers at ${host}, the address in DOCKER_HOST or the docker context`);
+      throw new SetupError(
+        `no Docker engine answers at ${host}, the address in DOCKER_HOST or the docker context`,
+      );
     }
     // A second engine would damage the networks and data of the one that holds the socket.
     if (socket === "hangs") {
-      throw new SetupError(`the Docker engine at ${host} accepts connections but does not respond: restart it`);
+      throw new SetupError(
+        `the Docker engine at ${host} accepts connections but does not respond: restart it`,
+      );
     }
     if (socket !== "absent") {
       const said = errorTail({ stderr: asked.said }, 1);
@@ -71,7 +87,9 @@ export const engine: Step = {
       return { missing: "the installed Docker engine (not running)", install: start };
     }
     if (!which("apt-get")) {
-      throw new SetupError("no Docker engine answers, and the set-up cannot install one without apt-get");
+      throw new SetupError(
+        "no Docker engine answers, and the set-up cannot install one without apt-get",
+      );
     }
     await canUseApt("Docker engine");
     return { missing: "a Docker engine (docker.io, by apt)", install: installAndStart };
@@ -81,7 +99,8 @@ export const engine: Step = {
 /** Throws if the engine answers and refuses the docker command: waiting does not help. */
 function refuse(said: string): void {
   const refused = engineRefusal(said, process.env.DOCKER_API_VERSION);
-  if (refused) throw new SetupError(`the Docker engine cannot be used: ${refused.what}; ${refused.fix}`);
+  if (refused)
+    throw new SetupError(`the Docker engine cannot be used: ${refused.what}; ${refused.fix}`);
 }
 
 function requireCommand(host: string): void {
@@ -105,7 +124,8 @@ async function installAndStart(): Promise<string> {
 /** Installs docker.io, and what it needs but only recommends. */
 export async function installEnginePackages(appArmorSwitch = APPARMOR_SWITCH): Promise<void> {
   // Without AppArmor's parser the engine starts no container on such a kernel.
-  const hasAppArmor = existsSync(appArmorSwitch) && readFileSync(appArmorSwitch, "utf8").trim() === "Y";
+  const hasAppArmor =
+    existsSync(appArmorSwitch) && readFileSync(appArmorSwitch, "utf8").trim() === "Y";
   await aptInstall(["docker.io", "iptables", ...(hasAppArmor ? ["apparmor"] : [])]);
   // Since Debian 13 the command is a package of its own, which older releases do not have.
   if (!which("docker")) await aptInstall(["docker-cli"]);

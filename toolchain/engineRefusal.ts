@@ -5,11 +5,16 @@ export interface EngineRefusal {
 }
 
 /**
- * Interprets the docker command's error output; undefined if it only says that no engine answers. `apiVersion` is the
- * command's DOCKER_API_VERSION.
+ * Interprets the docker command's error output; undefined if it only says that no engine answers.
+ * `apiVersion` is the command's DOCKER_API_VERSION.
  */
-export function engineRefusal(said: string, apiVersion: string | undefined): EngineRefusal | undefined {
-  const [line] = said.split("\n").flatMap((each) => /client version .*|page not found/i.exec(each)?.[0] ?? []);
+export function engineRefusal(
+  said: string,
+  apiVersion: string | undefined,
+): EngineRefusal | undefined {
+  const [line] = said
+    .split("\n")
+    .flatMap((each) => /client version .*|page not found/i.exec(each)?.[0] ?? []);
   if (apiVersion && line) {
     return {
       what: `the engine refuses DOCKER_API_VERSION=${apiVersion}: ${line}`,

@@ -22,10 +22,13 @@ const STATES: Readonly<Record<string, SocketState>> = {
 /** Pings the engine at a Unix socket (GET /_ping of the Engine API). */
 export const askSocket = (socketPath: string, timeoutMs: number): Promise<SocketState> =>
   new Promise((resolve) => {
-    const asked = request({ socketPath, path: "/_ping", signal: AbortSignal.timeout(timeoutMs) }, (response) => {
-      response.resume();
-      resolve("answers");
-    });
+    const asked = request(
+      { socketPath, path: "/_ping", signal: AbortSignal.timeout(timeoutMs) },
+      (response) => {
+        response.resume();
+        resolve("answers");
+      },
+    );
     asked.on("error", (error: NodeJS.ErrnoException) => {
       // A response that is not HTTP is an answer, too.
       resolve(error.name === "AbortError" ? "hangs" : (STATES[error.code ?? ""] ?? "answers"));

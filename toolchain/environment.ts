@@ -20,7 +20,9 @@ import { SetupError } from "./step.ts";
 export const PROJECT = fileURLToPath(new URL("..", import.meta.url)).replace(/\/$/, "");
 /** The project's name in Pulumi.yaml, the prefix of labels, owner marks and object names. */
 export const PROJECT_NAME = "dockernet";
-/** Folder for data of this checkout on this machine: state, passphrase, and the set-up's results. */
+/**
+ * Folder for data of this checkout on this machine: state, passphrase, and the set-up's results.
+ */
 export const OWN = join(PROJECT, ".dockernet");
 export const PASSPHRASE = join(OWN, "passphrase");
 /** Where the set-up puts Docker Compose if the machine has none. */
@@ -48,14 +50,16 @@ export function requireOwn(): void {
 }
 
 /**
- * Creates the folders and the passphrase of the default backend, and writes the file that commands/environment.sh
- * reads.
+ * Creates the folders and the passphrase of the default backend, and writes the file that
+ * commands/environment.sh reads.
  */
 export function settle({ cli, plugins, images }: Machine): void {
-  for (const folder of [OWN, join(OWN, "state")]) mkdirSync(folder, { recursive: true, mode: 0o700 });
+  for (const folder of [OWN, join(OWN, "state")])
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
   // The compiler and the tests may have made it before, with the usual mode.
   if (statSync(OWN).uid === process.getuid?.()) chmodSync(OWN, 0o700);
-  if (!existsSync(PASSPHRASE)) writeFileSync(PASSPHRASE, randomBytes(24).toString("base64url"), { mode: 0o600 });
+  if (!existsSync(PASSPHRASE))
+    writeFileSync(PASSPHRASE, randomBytes(24).toString("base64url"), { mode: 0o600 });
   const known = {
     DOCKERNET_PULUMI: cli.pulumi,
     DOCKERNET_PATH: dirname(cli.languageHost),
@@ -68,30 +72,39 @@ export function settle({ cli, plugins, images }: Machine): void {
   if (!existsSync(file) || readFileSync(file, "utf8") !== text) writeFileSync(file, text);
 }
 
-/** The source of the local engine's images: DOCKERNET_IMAGES if set, else what the set-up chose, if anything. */
-export const chosenOrigin = (): string | undefined => process.env.DOCKERNET_IMAGES || recordedOrigin();
+/**
+ * The source of the local engine's images: DOCKERNET_IMAGES if set, else what the set-up chose, if
+ * anything.
+ */
+export const chosenOrigin = (): string | undefined =>
+  process.env.DOCKERNET_IMAGES || recordedOrigin();
 
 export function recordedOrigin(): ImageOrigin | undefined {
   try {
-    const [, origin] = /^DOCKERNET_ORIGIN='?(\w+)'?$/m.exec(readFileSync(join(OWN, "machine"), "utf8")) ?? [];
+    const [, origin] =
+      /^DOCKERNET_ORIGIN='?(\w+)'?$/m.exec(readFileSync(join(OWN, "machine"), "utf8")) ?? [];
     return origin === "official" || origin === "debian" ? origin : undefined;
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === "ENOENT") return undefined;
     // Images of another origin would replace every container.
-    throw new SetupError(`cannot tell where this machine's images come from: ${message}; make that file readable`);
+    throw new SetupError(
+      `cannot tell where this machine's images come from: ${message}; make that file readable`,
+    );
   }
 }
 
 /**
- * Gives this process the environment of the project's commands, by running a script of toolchain/commands. Variables
- * that the script unsets are removed here, too.
+ * Gives this process the environment of the project's commands, by running a script of
+ * toolchain/commands. Variables that the script unsets are removed here, too.
  */
 export async function enter(script = "environment.sh"): Promise<void> {
   const body = `. "$root/toolchain/commands/${script}"; "$0" --print 'JSON.stringify(process.env)'`;
-  const printed = await run("sh", ["-c", body, process.execPath], { env: { root: PROJECT } }).catch((error) => {
-    throw new SetupError(errorTail(error).replace(/^error: /, ""));
-  });
+  const printed = await run("sh", ["-c", body, process.execPath], { env: { root: PROJECT } }).catch(
+    (error) => {
+      throw new SetupError(errorTail(error).replace(/^error: /, ""));
+    },
+  );
   const variables = new Map(Object.entries<string>(JSON.parse(printed)));
   for (const key of Object.keys(process.env)) if (!variables.has(key)) delete process.env[key];
   for (const [key, value] of variables) process.env[key] = value;

@@ -5,14 +5,20 @@ import { accountHome } from "./home.ts";
 
 /** The folder of the checkout's own backend. */
 export const CHECKOUT_BACKEND = join(OWN, "state");
-/** Encoded as in commands/environment.sh, which adds the checkout's passphrase for exactly this URL. */
+/**
+ * Encoded as in commands/environment.sh, which adds the checkout's passphrase for exactly this URL.
+ */
 export const CHECKOUT_URL = `file://${CHECKOUT_BACKEND.replace(/[% #?\\]/g, encodeURIComponent)}`;
 
-/** The folder in which a file backend keeps the states of a project's stacks (pulumi, pkg/backend/diy/store.go). */
+/**
+ * The folder in which a file backend keeps the states of a project's stacks (pulumi,
+ * pkg/backend/diy/store.go).
+ */
 export const stacksFolder = (backend: string, project = PROJECT_NAME): string =>
   join(backend, ".pulumi", "stacks", project);
 /** The state file of a stack. */
-export const stateFile = (backend: string, stack: string): string => join(stacksFolder(backend), `${stack}.json`);
+export const stateFile = (backend: string, stack: string): string =>
+  join(stacksFolder(backend), `${stack}.json`);
 /** The folder of a stack's locks, one file per run (pkg/backend/diy/lock.go). */
 export const locksFolder = (backend: string, stack: string): string =>
   join(backend, ".pulumi", "locks", "organization", PROJECT_NAME, stack);
@@ -47,13 +53,19 @@ export interface Checkpoint {
   readonly resources: number;
 }
 
-/** Reads a checkpoint; throws an error whose message says what is wrong with the file, to be printed after its name. */
+/**
+ * Reads a checkpoint; throws an error whose message says what is wrong with the file, to be printed
+ * after its name.
+ */
 export function readCheckpoint(file: string): Checkpoint {
   const text = readFileSync(file, "utf8");
   return { file, time: statSync(file).mtime, resources: countResources(text) };
 }
 
-/** Describes what is wrong with a file's content. Rethrows I/O errors, which say nothing about the content. */
+/**
+ * Describes what is wrong with a file's content. Rethrows I/O errors, which say nothing about the
+ * content.
+ */
 export function contentProblem(error: unknown): string {
   const { syscall, message } = error as NodeJS.ErrnoException;
   if (syscall !== undefined) throw error;
@@ -85,7 +97,10 @@ function parse(text: string): { version?: unknown; checkpoint?: unknown } {
   }
 }
 
-/** The files of a folder, sorted by name; empty if the folder does not exist. Throws if it cannot be read. */
+/**
+ * The files of a folder, sorted by name; empty if the folder does not exist. Throws if it cannot be
+ * read.
+ */
 export const filesIn = (folder: string): string[] =>
   statSync(folder, { throwIfNoEntry: false }) ? readdirSync(folder).sort() : [];
 

@@ -4,8 +4,9 @@ import { SetupError } from "./step.ts";
 export const INTERRUPTED = 130;
 
 /**
- * Aborts when this process is interrupted or told to end, so that it can remove what it has created. A second interruption ends the
- * process at once. The handlers stay: without one, the Automation API ends the process itself.
+ * Aborts when this process is interrupted or told to end, so that it can remove what it has
+ * created. A second interruption ends the process at once. The handlers stay: without one, the
+ * Automation API ends the process itself.
  */
 export function interruption(): AbortSignal {
   const controller = new AbortController();

@@ -3,7 +3,8 @@ import { nodeProblem } from "./node.js";
 import { packagesProblem } from "./packages.js";
 
 /**
- * Starts a command that is written in TypeScript, or says why this Node.js or the installed packages cannot.
+ * Starts a command that is written in TypeScript, or says why this Node.js or the installed
+ * packages cannot.
  * @param {() => Promise<unknown>} load
  * @returns {Promise<void>}
  */

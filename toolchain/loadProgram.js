@@ -4,7 +4,8 @@ import { RunError } from "@pulumi/pulumi/errors.js";
 import { packagesProblem } from "./packages.js";
 
 /**
- * Loads TypeScript for Pulumi. A user's own CLI starts the node on their PATH, which may be unable to run it.
+ * Loads TypeScript for Pulumi. A user's own CLI starts the node on their PATH, which may be unable
+ * to run it.
  * @template Module
  * @param {() => Promise<Module>} load
  * @returns {Promise<Module>}

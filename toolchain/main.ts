@@ -11,15 +11,16 @@ for (const name of ["log", "error", "warn"] as const) {
 }
 
 /**
- * Runs the body of a command and exits with the code it returns, or with `failure`; errors for users are printed
- * without a stack trace.
+ * Runs the body of a command and exits with the code it returns, or with `failure`; errors for
+ * users are printed without a stack trace.
  */
 export async function main(body: () => Promise<number>, failure = 1): Promise<void> {
   try {
     process.exitCode = await body();
   } catch (error) {
     process.exitCode = failure;
-    const problem = error instanceof UserError ? error.message : (systemProblem(error) ?? packagesProblem(error));
+    const problem =
+      error instanceof UserError ? error.message : (systemProblem(error) ?? packagesProblem(error));
     console.error(problem === undefined ? error : `error: ${problem}`);
   }
 }

@@ -22,8 +22,8 @@ function outdatedPackages() {
 }
 
 /**
- * Explains an unexpected error if the installed packages are outdated, as after `git pull`. Nothing is refused beforehand, so
- * commands that do not use those packages keep working.
+ * Explains an unexpected error if the installed packages are outdated, as after `git pull`. Nothing
+ * is refused beforehand, so commands that do not use those packages keep working.
  * @param {unknown} error
  * @returns {string | undefined}
  */

@@ -5,7 +5,13 @@ import { errorTail, run } from "../components/lib/util/run.ts";
 import { build, goProgramNamed, isBuilt } from "../offline/build.ts";
 import { cacheFolder } from "./cache.ts";
 import { presentCli } from "./cli.ts";
-import { type Download, downloadOrigin, findArchive, providerArchive, withArchive } from "./downloads.ts";
+import {
+  type Download,
+  downloadOrigin,
+  findArchive,
+  providerArchive,
+  withArchive,
+} from "./downloads.ts";
 import { accountHome } from "./home.ts";
 import { runOrUndefined } from "./run.ts";
 import { SetupError, type Step, say } from "./step.ts";
@@ -20,10 +26,13 @@ type Plugin = (typeof PLUGINS)[number];
 /** The user's Pulumi home, even if this process runs with one of the project's. */
 function userHome(): string {
   const home = process.env.PULUMI_HOME;
-  return home && !home.startsWith(cacheFolder("pulumi-home")) ? home : join(accountHome(), ".pulumi");
+  return home && !home.startsWith(cacheFolder("pulumi-home"))
+    ? home
+    : join(accountHome(), ".pulumi");
 }
 
-const folderOf = (home: string, { name, version }: Plugin) => join(home, "plugins", `resource-${name}-v${version}`);
+const folderOf = (home: string, { name, version }: Plugin) =>
+  join(home, "plugins", `resource-${name}-v${version}`);
 
 /** The CLI marks an installation that is unfinished with a file beside its folder. */
 const holds = (home: string, plugin: Plugin) =>
@@ -32,15 +41,22 @@ const holds = (home: string, plugin: Plugin) =>
 const holdsAll = (home: string) => PLUGINS.every((plugin) => holds(home, plugin));
 
 /**
- * A separate Pulumi home for source-built providers, so that they are never used as official ones in the user's home.
+ * A separate Pulumi home for source-built providers, so that they are never used as official ones
+ * in the user's home.
  */
 function builtHome(): string | undefined {
   const paths = PLUGINS.map(({ name }) => isBuilt(goProgramNamed(name)));
   if (paths.some((path) => path === undefined)) return undefined;
-  return cacheFolder("pulumi-home", createHash("sha256").update(paths.join("\n")).digest("hex").slice(0, 12));
+  return cacheFolder(
+    "pulumi-home",
+    createHash("sha256").update(paths.join("\n")).digest("hex").slice(0, 12),
+  );
 }
 
-/** The Pulumi home whose providers the project uses: the user's own, or the one with the source-built providers. */
+/**
+ * The Pulumi home whose providers the project uses: the user's own, or the one with the
+ * source-built providers.
+ */
 export function pulumiHome(): { home: string; built: boolean } | undefined {
   if (holdsAll(userHome())) return { home: userHome(), built: false };
   const home = builtHome();
@@ -53,7 +69,8 @@ export const plugins: Step = {
   async look() {
     const names = PLUGINS.map(({ name, version }) => `${name} ${version}`).join(", ");
     const present = pulumiHome();
-    if (present) return { there: `${names} (${present.built ? "source, " : ""}in ${present.home})` };
+    if (present)
+      return { there: `${names} (${present.built ? "source, " : ""}in ${present.home})` };
     const lacking = PLUGINS.filter((plugin) => !holds(userHome(), plugin));
     const found = await Promise.all(
       lacking.map(async (plugin) => ({
@@ -66,7 +83,10 @@ export const plugins: Step = {
           missing: `the Pulumi providers ${names} (${downloadOrigin()})`,
           install: () => download(found).then(() => names),
         }
-      : { missing: `the Pulumi providers ${names} (built from source)`, install: () => make(names) };
+      : {
+          missing: `the Pulumi providers ${names} (built from source)`,
+          install: () => make(names),
+        };
   },
 };
 
@@ -76,30 +96,47 @@ interface Found {
 }
 
 async function download(downloads: readonly Found[]): Promise<void> {
-  for (const { plugin, archive } of downloads) await withArchive(archive, (file) => install(plugin, file, userHome()));
+  for (const { plugin, archive } of downloads)
+    await withArchive(archive, (file) => install(plugin, file, userHome()));
 }
 
 async function make(names: string): Promise<string> {
   const built: [Plugin, string][] = [];
-  for (const plugin of PLUGINS) built.push([plugin, await build(goProgramNamed(plugin.name), { log: say })]);
+  for (const plugin of PLUGINS)
+    built.push([plugin, await build(goProgramNamed(plugin.name), { log: say })]);
   const home = builtHome();
   if (!home) throw new SetupError("a built provider is missing from the cache");
   for (const [plugin, file] of built) await install(plugin, file, home);
   return `${names} from source`;
 }
 
-/** Installs from a file: the CLI downloads nothing in a folder that is both a program and a package, like this checkout. */
+/**
+ * Installs from a file: the CLI downloads nothing in a folder that is both a program and a package,
+ * like this checkout.
+ */
 async function install({ name, version }: Plugin, file: string, home: string): Promise<void> {
-  const args = ["plugin", "install", "resource", name, `v${version}`, "--file", file, "--reinstall"];
-  await run(await requireCli(), args, { env: { PULUMI_HOME: home, PULUMI_SKIP_UPDATE_CHECK: "true" } }).catch(
-    (error) => {
-      throw new SetupError(`could not install the Pulumi provider ${name} ${version}:\n${errorTail(error)}`);
-    },
-  );
+  const args = [
+    "plugin",
+    "install",
+    "resource",
+    name,
+    `v${version}`,
+    "--file",
+    file,
+    "--reinstall",
+  ];
+  await run(await requireCli(), args, {
+    env: { PULUMI_HOME: home, PULUMI_SKIP_UPDATE_CHECK: "true" },
+  }).catch((error) => {
+    throw new SetupError(
+      `could not install the Pulumi provider ${name} ${version}:\n${errorTail(error)}`,
+    );
+  });
 }
 
 async function requireCli(): Promise<string> {
   const cli = await presentCli();
-  if (!cli || !(await runOrUndefined(cli.pulumi, ["version"]))) throw new SetupError("no working Pulumi CLI was found");
+  if (!cli || !(await runOrUndefined(cli.pulumi, ["version"])))
+    throw new SetupError("no working Pulumi CLI was found");
   return cli.pulumi;
 }

@@ -1,14 +1,23 @@
-/** Characters that control a terminal, reorder text, or that XML cannot contain; not the end of a line. */
+/**
+ * Characters that control a terminal, reorder text, or that XML cannot contain; not the end of a
+ * line.
+ */
 const CONTROLS = /(?!\n)[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029\ufffe\uffff]/gu;
-/** Matches a secret at the end of a string: a URL's password (but not its port), or an HTTP URL's user, which may be a token. */
+/**
+ * Matches a secret at the end of a string: a URL's password (but not its port), or an HTTP URL's
+ * user, which may be a token.
+ */
 const SECRET = /(?<=:\/\/[^/:@]*:)(?!\d+\/).+$|(?<=https?:\/\/)[^/:@]+$/i;
-/** Same, and the password in `user:password`, which programs accept for a proxy as `user:password@host:port`. */
+/**
+ * Same, and the password in `user:password`, which programs accept for a proxy as
+ * `user:password@host:port`.
+ */
 const BARE_SECRET = new RegExp(`${SECRET.source}|(?<=(?:^|[='])[\\w.%+-]+:)(?!/).+$`, "i");
 const HOST_AND_PORT = /^@(\[[\da-f:]+\]|[\w.-]+):\d{1,5}(?![\w.])/i;
 
 /**
- * Text for a terminal or a report: control characters become escapes as in JSON, so that the values of a JSON text stay
- * as they are, and passwords in addresses become asterisks.
+ * Text for a terminal or a report: control characters become escapes as in JSON, so that the values
+ * of a JSON text stay as they are, and passwords in addresses become asterisks.
  */
 export const printable = (text: string): string =>
   text

@@ -3,7 +3,8 @@ import querystring from "node:querystring";
 import { text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 
-// Child process of network.ts: `request.ts [FILE]` gets the URL on its standard input, prints the response's status, and saves its body.
+// Child process of network.ts: `request.ts [FILE]` gets the URL on its standard input, prints the
+// response's status, and saves its body.
 const [file] = process.argv.slice(2);
 
 try {
@@ -21,7 +22,10 @@ try {
 /** `fetch` refuses a URL with a login, which a mirror may need. */
 function get(url: URL): Promise<Response> {
   // Unlike decodeURIComponent, this accepts a lone %.
-  const login = (url.username || url.password) && querystring.unescape(`${url.username}:${url.password}`);
+  const login =
+    (url.username || url.password) && querystring.unescape(`${url.username}:${url.password}`);
   [url.username, url.password] = ["", ""];
-  return fetch(url, { headers: login ? { authorization: `Basic ${Buffer.from(login).toString("base64")}` } : {} });
+  return fetch(url, {
+    headers: login ? { authorization: `Basic ${Buffer.from(login).toString("base64")}` } : {},
+  });
 }

@@ -18,9 +18,9 @@ export const runOrUndefined = (
 const LAST_LINES_MS = 2_000;
 
 /**
- * Runs a command on this terminal and returns its exit code. The command handles interrupts: it gets the signal from
- * the terminal or from this process, and this process waits until it has cleaned up. With `shown`, only those lines of its standard
- * output are printed.
+ * Runs a command on this terminal and returns its exit code. The command handles interrupts: it
+ * gets the signal from the terminal or from this process, and this process waits until it has
+ * cleaned up. With `shown`, only those lines of its standard output are printed.
  */
 export const stream = (
   command: string,
@@ -54,9 +54,15 @@ export const stream = (
   });
 
 /**
- * The path of a program on PATH, like `command -v`, ignoring folders for which `skip` is true; undefined if not found.
+ * The path of a program on PATH, like `command -v`, ignoring folders for which `skip` is true;
+ * undefined if not found.
  */
-export function which(program: string, skip: (folder: string) => boolean = () => false): string | undefined {
-  const folders = (process.env.PATH ?? "").split(delimiter).filter((folder) => folder !== "" && !skip(folder));
+export function which(
+  program: string,
+  skip: (folder: string) => boolean = () => false,
+): string | undefined {
+  const folders = (process.env.PATH ?? "")
+    .split(delimiter)
+    .filter((folder) => folder !== "" && !skip(folder));
   return search.sync(program, { nothrow: true, path: folders.join(delimiter) }) ?? undefined;
 }

@@ -9,7 +9,8 @@ const { dirname, isAbsolute, join } = require("node:path");
 const [, , folder = ""] = process.argv;
 const start = `@pulumi/pulumi/cmd/${isAbsolute(folder) ? "run-plugin" : "run"}`;
 const project = isAbsolute(folder) ? folder : process.cwd();
-if (/\btypescript"?: *false\b/.test(projectFile(project))) delete process.env.PULUMI_NODEJS_TYPESCRIPT;
+if (/\btypescript"?: *false\b/.test(projectFile(project)))
+  delete process.env.PULUMI_NODEJS_TYPESCRIPT;
 require(sdkStart());
 
 /** Reads Pulumi.yaml from the program's folder (`main`) or the nearest folder above it. */

@@ -4,7 +4,9 @@ import { UserError } from "../components/lib/util/userError.ts";
 export type StepState =
   | { readonly there: string }
   | {
-      /** Description of what will be installed, as printed: `a Docker engine (docker.io, by apt)`. */
+      /**
+       * Description of what will be installed, as printed: `a Docker engine (docker.io, by apt)`.
+       */
       readonly missing: string;
       /** Installs it and returns a description of the result. */
       readonly install: () => Promise<string>;
@@ -22,16 +24,21 @@ export class SetupError extends UserError {}
 export const say = (line: string): void => console.log(`set-up: ${line}`);
 
 /** The time since `since` (a `performance.now()` value), as seconds: `1.5 s`. */
-export const elapsed = (since: number): string => `${((performance.now() - since) / 1000).toFixed(1)} s`;
+export const elapsed = (since: number): string =>
+  `${((performance.now() - since) / 1000).toFixed(1)} s`;
 
 /**
- * Runs lanes of steps: lanes in parallel, the steps of a lane in sequence. First prints in one line what will be
- * installed, then one line with the time for each step.
+ * Runs lanes of steps: lanes in parallel, the steps of a lane in sequence. First prints in one line
+ * what will be installed, then one line with the time for each step.
  */
 export async function bring(lanes: readonly (readonly Step[])[]): Promise<void> {
   const began = performance.now();
-  const planned = new Map(await Promise.all(lanes.flat().map(async (step) => [step, await step.look()] as const)));
-  const missing = [...planned.values()].flatMap((found) => ("missing" in found ? [found.missing] : []));
+  const planned = new Map(
+    await Promise.all(lanes.flat().map(async (step) => [step, await step.look()] as const)),
+  );
+  const missing = [...planned.values()].flatMap((found) =>
+    "missing" in found ? [found.missing] : [],
+  );
   if (missing.length > 0) say(`will install or start on this machine: ${missing.join("; ")}`);
   const bringAll = async (steps: readonly Step[]) => {
     for (const step of steps) await bringOne(step, planned.get(step));

@@ -12,7 +12,10 @@ const REASONS: Readonly<Record<string, string>> = {
   EISDIR: "it is a folder",
 };
 
-/** Describes an error of a system call or of a command in one sentence; undefined for any other error. */
+/**
+ * Describes an error of a system call or of a command in one sentence; undefined for any other
+ * error.
+ */
 export function systemProblem(error: unknown): string | undefined {
   const { code, syscall, path, cmd } = error as NodeJS.ErrnoException & { readonly cmd?: string };
   if (syscall?.startsWith("spawn")) {
@@ -20,7 +23,8 @@ export function systemProblem(error: unknown): string | undefined {
       ? `the program ${path} is missing: install it, or run npm run setup`
       : `could not start the program ${path}: ${code}`;
   }
-  if (syscall && path && code) return `cannot access ${path} (${syscall}): ${REASONS[code] ?? code}`;
+  if (syscall && path && code)
+    return `cannot access ${path} (${syscall}): ${REASONS[code] ?? code}`;
   // A failed command, with its output.
   if (cmd) return `${cmd.split("\n", 1)[0]?.slice(0, 200)} failed:\n${errorTail(error)}`;
   return undefined;

@@ -15,7 +15,9 @@ export function byHand(first: EtcdHost, member: EtcdHost, keyFile: string, signa
   const on = ({ address, hostKey }: EtcdHost, verb: string, INITIAL = "") => {
     const access = { address, port: 22, user: "root", sudo: false, hostKey, keyFile };
     const variables = { NAME: member.name, ADDRESS: member.address, FIRST: first.address, INITIAL };
-    return runOverSsh(access, [assignments(variables), readScript(SCRIPT), verb].join("\n"), { signal });
+    return runOverSsh(access, [assignments(variables), readScript(SCRIPT), verb].join("\n"), {
+      signal,
+    });
   };
   return {
     async add() {

@@ -13,17 +13,22 @@ const name = `bench-${id}`;
 const labels = { [BENCH_LABEL]: id };
 
 const [image, command] = [config.require("image"), [...COMMAND]];
-const names = Array.from({ length: config.requireNumber("size") }, (_, index) => `${name}-${index + 1}`);
+const names = Array.from(
+  { length: config.requireNumber("size") },
+  (_, index) => `${name}-${index + 1}`,
+);
 
 const declareNetwork = () =>
-  new BridgeNetwork("network", { networkName: name, subnet: config.require("subnet"), labels }).networkName;
+  new BridgeNetwork("network", { networkName: name, subnet: config.require("subnet"), labels })
+    .networkName;
 
 const kind = config.require("kind");
 if (kind === "ComposeProject") {
   new ComposeProject(name, { files: [config.require("file")] });
 } else if (kind === "Container") {
   const network = declareNetwork();
-  for (const containerName of names) new Container(containerName, { containerName, image, command, network, labels });
+  for (const containerName of names)
+    new Container(containerName, { containerName, image, command, network, labels });
 } else {
   const network = declareNetwork();
   const inputs = {

@@ -1,10 +1,12 @@
 # shellcheck shell=sh
-# The services of `npm run bench -- swarm` with plain commands on a manager, and what all subjects wait for. Verbs:
+# The services of `npm run bench -- swarm` with plain commands on a manager, and what all subjects
+# wait for. Verbs:
 #   create, change, remove   with `docker service`
 #   deploy, take_down        with `docker stack`; a second deploy changes the services
 #   settle                   waits until all tasks run, and no service is being updated any more
 #   empty                    waits until no task is left
-# Variables: SERVICES, their names; REPLICAS of each; REVISION, 1 at first and 2 of a change; IMAGE; NETWORK; STACK, the stack's file.
+# Variables: SERVICES, their names; REPLICAS of each; REVISION, 1 at first and 2 of a change; IMAGE;
+# NETWORK; STACK, the stack's file.
 set -eu
 
 api() { curl -sS -m 20 -g --noproxy '*' --unix-socket /var/run/docker.sock "http://engine/$1"; }

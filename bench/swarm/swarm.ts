@@ -22,7 +22,9 @@ export interface Swarm {
 /** Block of the tasks' network: its addresses are enough for 1000 tasks. */
 const SUBNET = "10.10.0.0/22";
 
-/** Makes a swarm of practice nodes, with a network and an image on each. It is removed with them. */
+/**
+ * Makes a swarm of practice nodes, with a network and an image on each. It is removed with them.
+ */
 export async function makeSwarm(
   work: string,
   { addresses, hostKeys, keyFile }: Nodes,
@@ -36,8 +38,12 @@ export async function makeSwarm(
     });
     const [first] = hosts;
     if (!first) throw new Error("expected at least one node");
-    const tiny = new ServiceImage("tiny", { source: imageSource("tiny", process.env.DOCKERNET_IMAGES as ImageOrigin) });
-    const copies = hosts.map((host) => new ImageCopy(`tiny-${host.name}`, { image: tiny.imageId, host }));
+    const tiny = new ServiceImage("tiny", {
+      source: imageSource("tiny", process.env.DOCKERNET_IMAGES as ImageOrigin),
+    });
+    const copies = hosts.map(
+      (host) => new ImageCopy(`tiny-${host.name}`, { image: tiny.imageId, host }),
+    );
     const { clusterId } = new SwarmCluster("swarm", {
       nodes: hosts.map((host, index) => ({
         nodeName: host.name,
@@ -46,7 +52,12 @@ export async function makeSwarm(
         host,
       })),
     });
-    const network = new SwarmNetwork("bench", { networkName: "bench", subnet: SUBNET, manager: first, clusterId });
+    const network = new SwarmNetwork("bench", {
+      networkName: "bench",
+      subnet: SUBNET,
+      manager: first,
+      clusterId,
+    });
     return { clusterId, network: network.networkName, image: copies[0]?.imageId };
   };
   const stack = await inlineStack("bench-nodes", "swarm", work);

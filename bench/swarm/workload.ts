@@ -3,10 +3,16 @@ import { COMMAND } from "../sleeper.ts";
 /** Number of tasks of each service. */
 export const REPLICAS = 10;
 
-export const serviceNames = (count: number): string[] => Array.from({ length: count }, (_, i) => `bench-${i + 1}`);
+export const serviceNames = (count: number): string[] =>
+  Array.from({ length: count }, (_, i) => `bench-${i + 1}`);
 
 /** The services as `docker stack deploy` takes them: what SwarmService sets, and nothing else. */
-export function stackFile(services: readonly string[], image: string, network: string, revision: number): string {
+export function stackFile(
+  services: readonly string[],
+  image: string,
+  network: string,
+  revision: number,
+): string {
   const service = {
     image,
     command: COMMAND,

@@ -13,8 +13,9 @@ export interface AddressReservationArgs {
   /** TCP ports of the host, as `ADDRESS:PORT`. */
   readonly ports: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * The setting that chooses each subnet and port, as `SETTING VALUE`. A value that moves from one setting to another in
-   * the same update is refused, because the old network or container is deleted too late. Only on the host that runs Pulumi.
+   * The setting that chooses each subnet and port, as `SETTING VALUE`. A value that moves from one
+   * setting to another in the same update is refused, because the old network or container is
+   * deleted too late. Only on the host that runs Pulumi.
    * @default - no such check
    */
   readonly settings?: pulumi.Input<pulumi.Input<string>[]>;
@@ -31,10 +32,11 @@ export interface AddressReservationArgs {
 }
 
 /**
- * Refuses subnets, ports and names that are in use, before anything is created: a subnet that overlaps another network of
- * the engine or a route, rule or address of its host, a port that a process listens on, a publish address that no
- * interface has, and a name of an object without the owner's labels. The error names the conflict. Resources that use
- * them must depend on this component. It checks when it is created and when the reservation changes; the engine itself
+ * Refuses subnets, ports and names that are in use, before anything is created: a subnet that
+ * overlaps another network of the engine or a route, rule or address of its host, a port that a
+ * process listens on, a publish address that no interface has, and a name of an object without the
+ * owner's labels. The error names the conflict. Resources that use them must depend on this
+ * component. It checks when it is created and when the reservation changes; the engine itself
  * refuses later conflicts. Routes and ports are checked only if the engine is on the host.
  */
 export class AddressReservation extends pulumi.ComponentResource {
@@ -63,5 +65,7 @@ export class AddressReservation extends pulumi.ComponentResource {
   }
 }
 
-const joined = (texts: pulumi.Input<pulumi.Input<string>[]> = [], by: string): pulumi.Output<string> =>
-  pulumi.output(texts).apply((known) => known.join(by));
+const joined = (
+  texts: pulumi.Input<pulumi.Input<string>[]> = [],
+  by: string,
+): pulumi.Output<string> => pulumi.output(texts).apply((known) => known.join(by));

@@ -1,12 +1,16 @@
 # shellcheck shell=sh
-# Checks that names, subnets and ports are free on an engine and its host. Verbs: those of verbs.sh, and
-#   obstacles   prints a line per conflict: KIND/NAME, subnet/BLOCK, address/ADDRESS or port/ADDRESS:PORT, then a sentence.
-#               Fails with 1 if the engine does not say whose the names are, with 3 if it does not list its subnets, with 4 if
-#               the host does not list its routes or ports
-# Variables: OWNER (project/stack), whose objects are ignored; INTERFACES, whose routes are ignored; SUBNETS; PORTS
-# (ADDRESS:PORT); NAMES (KIND/NAME, of a container, network, volume or service on the engine, or of an interface or network namespace). Each list is separated by spaces and may be empty. For the verbs of verbs.sh: SETTINGS,
-# lines of a setting and its value; PULUMI_COMMAND_STDOUT, the SETTINGS of the last update. For obstacles, optional:
-# LOOK_SEC, the time limit of one request to the engine, in seconds.
+# Checks that names, subnets and ports are free on an engine and its host. Verbs: those of verbs.sh,
+# and
+#   obstacles   prints a line per conflict: KIND/NAME, subnet/BLOCK, address/ADDRESS or
+#               port/ADDRESS:PORT, then a sentence.
+#               Fails with 1 if the engine does not say whose the names are, with 3 if it does not
+#               list its subnets, with 4 if the host does not list its routes or ports
+# Variables: OWNER (project/stack), whose objects are ignored; INTERFACES, whose routes are ignored;
+# SUBNETS; PORTS (ADDRESS:PORT); NAMES (KIND/NAME, of a container, network, volume or service on the
+# engine, or of an interface or network namespace). Each list is separated by spaces and may be
+# empty. For the verbs of verbs.sh: SETTINGS, lines of a setting and its value;
+# PULUMI_COMMAND_STDOUT, the SETTINGS of the last update. For obstacles, optional: LOOK_SEC, the
+# time limit of one request to the engine, in seconds.
 # shellcheck disable=SC2016 # templates of docker and programs of awk have variables of their own
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
@@ -17,7 +21,8 @@ ANSWER_SEC=${LOOK_SEC:-300}
 
 engine() { timeout "$ANSWER_SEC" docker "$@"; }
 
-# awk functions: whether two subnets or addresses overlap, and whether the first is inside the second.
+# awk functions: whether two subnets or addresses overlap, and whether the first is inside the
+# second.
 BLOCKS='
   function number(address, octet) { split(address, octet, "."); return ((octet[1] * 256 + octet[2]) * 256 + octet[3]) * 256 + octet[4] }
   function bits(block) { return block ~ /\// ? substr(block, index(block, "/") + 1) : 32 }
@@ -25,12 +30,14 @@ BLOCKS='
   function shared(a, b) { return same(a, b, bits(a) < bits(b) ? bits(a) : bits(b)) }
   function inside(a, b) { return bits(a) >= bits(b) && same(a, b, bits(b)) }'
 
-# overlapping SUBNET: reads lines of a subnet and its description, prints the descriptions of overlapping subnets.
+# overlapping SUBNET: reads lines of a subnet and its description, prints the descriptions of
+# overlapping subnets.
 overlapping() {
   awk -v mine="$1" "$BLOCKS"' { block = $1; sub(/^[^ ]+ /, ""); if (shared(mine, block)) print }'
 }
 
-# Prints every IPv4 subnet of the engine's networks: BLOCK INTERFACE PROJECT/STACK NAME. The interface is the bridge.
+# Prints every IPv4 subnet of the engine's networks: BLOCK INTERFACE PROJECT/STACK NAME. The
+# interface is the bridge.
 engine_blocks() {
   ids=$(engine network ls --quiet) || return
   # shellcheck disable=SC2086 # one word a network
@@ -43,14 +50,15 @@ engine_blocks() {
   fi
 }
 
-# Reads the output of engine_blocks, prints the subnet and description of each network that is not the owner's.
+# Reads the output of engine_blocks, prints the subnet and description of each network that is not
+# the owner's.
 networks() {
   awk -v owner="$OWNER" 'NF && $3 != owner { print $1, "the network " $4 " (" $1 ")" ($3 == "/" ? "" : " of environment " $3) }'
 }
 
-# Reads the output of engine_blocks, prints the subnet and description of every route, address and policy rule of the
-# host, in all tables. Left out: default routes, addresses and routes of an engine's bridges, and the owner's
-# interfaces.
+# Reads the output of engine_blocks, prints the subnet and description of every route, address and
+# policy rule of the host, in all tables. Left out: default routes, addresses and routes of an
+# engine's bridges, and the owner's interfaces.
 routes() {
   host_rules=$(ip -4 -oneline rule show) && host_routes=$(ip -4 -oneline route show table all) || return
   {
@@ -79,7 +87,8 @@ routes() {
     }'
 }
 
-# Prints what listens on a port of the host: `own`, a container of another environment, or a process.
+# Prints what listens on a port of the host: `own`, a container of another environment, or a
+# process.
 holder() {
   engine ps --filter "publish=${1##*:}" --format "$OWNED {{.Ports}}" |
     awk -v owner="$OWNER" -v port=":${1##*:}->" 'index($0, port) { print $1 == owner ? "own" : "the container " $2 }'
@@ -98,7 +107,8 @@ holder() {
   echo "the process ${program##*/} ($pid)"
 }
 
-# listening ADDRESS:PORT SOCKETS: whether one of the sockets that ss has listed for the port is there, or on all addresses.
+# listening ADDRESS:PORT SOCKETS: whether one of the sockets that ss has listed for the port is
+# there, or on all addresses.
 listening() {
   echo "$2" | grep . |
     awk -v address="${1%:*}" '{ sub(/:[0-9]+$/, "", $4); sub(/%.*/, "", $4)
@@ -138,7 +148,8 @@ service_names() {
     'service/{{.Spec.Name}} {{index .Spec.Labels "dockernet.project"}}/{{index .Spec.Labels "dockernet.stack"}}'
 }
 
-# The same for interfaces and network namespaces with these names, whose owner is an alias. Only root sees that of a namespace.
+# The same for interfaces and network namespaces with these names, whose owner is an alias. Only
+# root sees that of a namespace.
 host_names() {
   for name in $NAMES; do
     path=${name#*/}

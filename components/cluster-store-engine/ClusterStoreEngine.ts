@@ -13,16 +13,19 @@ import { ownerOf } from "../lib/util/identity.ts";
 
 export interface ClusterStoreEngineArgs {
   /**
-   * The engine's host. It must run the engine as docker.service with systemd, and have the program etcdctl. Docker
-   * 20.10 is the last version with cluster stores. The script needs root.
+   * The engine's host. It must run the engine as docker.service with systemd, and have the program
+   * etcdctl. Docker 20.10 is the last version with cluster stores. The script needs root.
    */
   readonly host: Host;
-  /** Client URL of a member of the etcd cluster, with its v2 API, for example `https://192.168.174.141:2379`. */
+  /**
+   * Client URL of a member of the etcd cluster, with its v2 API, for example
+   * `https://192.168.174.141:2379`.
+   */
   readonly endpoint: pulumi.Input<string>;
   /**
-   * The CAs of the etcd cluster, in PEM. An https endpoint needs this, `clientCertificate` and `clientKey`. The engine would run
-   * without TLS if one was missing or damaged (`kv.cacertfile`, `kv.certfile`, `kv.keyfile` of `--cluster-store-opt`), so
-   * that is refused.
+   * The CAs of the etcd cluster, in PEM. An https endpoint needs this, `clientCertificate` and
+   * `clientKey`. The engine would run without TLS if one was missing or damaged (`kv.cacertfile`,
+   * `kv.certfile`, `kv.keyfile` of `--cluster-store-opt`), so that is refused.
    * @default "" (without TLS)
    */
   readonly caCertificate?: pulumi.Input<string>;
@@ -38,7 +41,9 @@ export interface ClusterStoreEngineArgs {
   readonly clientKey?: pulumi.Input<string>;
   /** Token of the etcd cluster. If the cluster changes, the store is configured again. */
   readonly clusterToken: pulumi.Input<string>;
-  /** IPv4 address at which the other engines reach this host; one of its interfaces must have it. */
+  /**
+   * IPv4 address at which the other engines reach this host; one of its interfaces must have it.
+   */
   readonly address: pulumi.Input<string>;
   /**
    * TCP port to advertise with the address. Nothing needs to listen on it.
@@ -46,27 +51,31 @@ export interface ClusterStoreEngineArgs {
    */
   readonly advertisePort?: pulumi.Input<number>;
   /**
-   * Sockets for the engine to listen on, in addition to the unit's, for example `tcp://0.0.0.0:2375`. Every client of a
-   * socket has root access to the host, so a TCP socket causes a warning.
+   * Sockets for the engine to listen on, in addition to the unit's, for example
+   * `tcp://0.0.0.0:2375`. Every client of a socket has root access to the host, so a TCP socket
+   * causes a warning.
    * @default - none: the engine is reached over SSH
    */
   readonly listen?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Owner mark, written into the drop-in: the cluster store of another owner is refused and not changed.
+   * Owner mark, written into the drop-in: the cluster store of another owner is refused and not
+   * changed.
    * @default - `PROJECT/STACK` of the program
    */
   readonly owner?: pulumi.Input<string>;
 }
 
 /**
- * Configures a Docker engine to keep its global networks in etcd (`--cluster-store`, `--cluster-advertise`), with a
- * drop-in of docker.service. The engine is restarted, and again when this resource is deleted. Running containers
- * survive both restarts; if daemon.json sets live-restore to false, they are started again. If the engine does not
- * start, the old configuration is restored. After each later start, endpoints that a crash of the host has left in the
- * store are removed, so that their containers start. Refused without a change: an engine newer than 20.10 or in Swarm
- * mode, etcd without its v2 API, an address that the host does not have.
+ * Configures a Docker engine to keep its global networks in etcd (`--cluster-store`,
+ * `--cluster-advertise`), with a drop-in of docker.service. The engine is restarted, and again when
+ * this resource is deleted. Running containers survive both restarts; if daemon.json sets
+ * live-restore to false, they are started again. If the engine does not start, the old
+ * configuration is restored. After each later start, endpoints that a crash of the host has left in
+ * the store are removed, so that their containers start. Refused without a change: an engine newer
+ * than 20.10 or in Swarm mode, etcd without its v2 API, an address that the host does not have.
  *
- * An engine that is later upgraded beyond 20.10 starts without the store. Updates then fail with that cause, and deleting still works.
+ * An engine that is later upgraded beyond 20.10 starts without the store. Updates then fail with
+ * that cause, and deleting still works.
  *
  * @example
  * ```ts
@@ -82,7 +91,10 @@ export interface ClusterStoreEngineArgs {
  * ```
  */
 export class ClusterStoreEngine extends pulumi.ComponentResource {
-  /** The store's URL, for example `etcd://192.168.174.141:2379`. Known once the engine is registered in the store. */
+  /**
+   * The store's URL, for example `etcd://192.168.174.141:2379`. Known once the engine is registered
+   * in the store.
+   */
   readonly store: pulumi.Output<string>;
 
   constructor(name: string, args: ClusterStoreEngineArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -90,8 +102,14 @@ export class ClusterStoreEngine extends pulumi.ComponentResource {
     const address = checked(this, args.address, addressProblem);
     const { caCertificate = "", clientCertificate: certificate = "", clientKey: key = "" } = args;
     const secure = args.clientKey !== undefined;
-    const store = checked(this, { endpoint: args.endpoint, caCertificate, certificate, key, secure }, storeProblem);
-    const listen = checked(this, args.listen ?? [], (sockets) => sockets.map(socketProblem).find(Boolean));
+    const store = checked(
+      this,
+      { endpoint: args.endpoint, caCertificate, certificate, key, secure },
+      storeProblem,
+    );
+    const listen = checked(this, args.listen ?? [], (sockets) =>
+      sockets.map(socketProblem).find(Boolean),
+    );
 
     const script = new HostScript(
       name,
@@ -111,7 +129,10 @@ export class ClusterStoreEngine extends pulumi.ComponentResource {
           PORT: pulumi.output(args.advertisePort ?? 2375).apply(String),
           LISTEN: listen.apply((sockets) => {
             for (const socket of sockets.filter((each) => each.startsWith("tcp:"))) {
-              pulumi.log.warn(`engine ${name}: every client of ${socket} has root access to its host`, this);
+              pulumi.log.warn(
+                `engine ${name}: every client of ${socket} has root access to its host`,
+                this,
+              );
             }
             return sockets.join(" ");
           }),
@@ -143,12 +164,18 @@ const STARTED = readScript(new URL("started.sh", import.meta.url));
 /** Time limit, in seconds: the engine may be loading an image, which has half of this. */
 const WAITING_SEC = 600;
 
-/** Time for etcd to have a quorum after the host has started, in seconds; the engine starts without one after that. */
+/**
+ * Time for etcd to have a quorum after the host has started, in seconds; the engine starts without
+ * one after that.
+ */
 const BOOT_SEC = 45;
 
 interface StoreSettings extends Credentials {
   readonly endpoint: string;
-  /** Whether there are credentials; in the unit tests of a program, with Pulumi's mocks, they are empty. */
+  /**
+   * Whether there are credentials; in the unit tests of a program, with Pulumi's mocks, they are
+   * empty.
+   */
   readonly secure: boolean;
 }
 
@@ -165,4 +192,6 @@ function storeProblem({ endpoint, secure, ...credentials }: StoreSettings): stri
 }
 
 const addressProblem = (address: string) =>
-  isAddress(address) ? undefined : `expected an IPv4 address to advertise, got ${JSON.stringify(address)}`;
+  isAddress(address)
+    ? undefined
+    : `expected an IPv4 address to advertise, got ${JSON.stringify(address)}`;

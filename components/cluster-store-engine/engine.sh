@@ -1,12 +1,13 @@
 # shellcheck shell=sh
-# Makes this host's Docker engine keep its networks in an etcd cluster, by a drop-in of its systemd unit. Verbs: those of
-# verbs.sh, and
+# Makes this host's Docker engine keep its networks in an etcd cluster, by a drop-in of its systemd
+# unit. Verbs: those of verbs.sh, and
 #   look NAME...   runs read-only checks (look.sh): engine, settings; store, with the variable OWNER
 #   owned          prints the owner of the store that is set here (owned.sh); takes no variables
-# Variables of check and up: ENDPOINT, etcd's client URL; CLUSTER, the token of the etcd cluster; ADDRESS and PORT, which the
-# engine advertises to the others; BOOT_SEC, how long it waits for etcd when it starts, in seconds; LAUNCH and STARTED, the scripts
-# of its unit (launch.sh, started.sh); CA, CERTIFICATE and KEY in PEM, all empty for an endpoint without TLS; LISTEN, further
-# sockets, may be empty; OWNER (project/stack), also of down, which without it removes anyone's store.
+# Variables of check and up: ENDPOINT, etcd's client URL; CLUSTER, the token of the etcd cluster;
+# ADDRESS and PORT, which the engine advertises to the others; BOOT_SEC, how long it waits for etcd
+# when it starts, in seconds; LAUNCH and STARTED, the scripts of its unit (launch.sh, started.sh);
+# CA, CERTIFICATE and KEY in PEM, all empty for an endpoint without TLS; LISTEN, further sockets,
+# may be empty; OWNER (project/stack), also of down, which without it removes anyone's store.
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/look.sh
@@ -46,14 +47,16 @@ etcd() {
 }
 store_url() { echo "etcd://${ENDPOINT#*://}"; }
 
-# Whether the engine is older than 23.0, by its version, or by its API if the version is not a number: 23.0 has 1.42.
+# Whether the engine is older than 23.0, by its version, or by its API if the version is not a
+# number: 23.0 has 1.42.
 has_stores() {
   major=$(printf '%s\n' "$version" | sed -n 's/^v\{0,1\}\([1-9][0-9]*\)\..*/\1/p')
   minor=$(printf '%s\n' "$api" | sed -n 's/^1\.\([0-9]\{1,\}\)$/\1/p')
   if [ -n "$major" ]; then [ "$major" -le 20 ]; else [ "${minor:-42}" -lt 42 ]; fi
 }
 
-# Prints the cause if Docker was upgraded under the store. It asks the program, because the old version runs until the next restart.
+# Prints the cause if Docker was upgraded under the store. It asks the program, because the old
+# version runs until the next restart.
 upgrade_problem() {
   [ -e "$DROP_IN" ] || return
   # shellcheck disable=SC2046 # the words of a command
@@ -68,8 +71,8 @@ put_script() {
   mv "$1.new" "$1"
 }
 
-# add_scripts FILE: writes the unit's scripts, and makes a drop-in start the engine through launch.sh. The characters before a command are
-# options of systemd.
+# add_scripts FILE: writes the unit's scripts, and makes a drop-in start the engine through
+# launch.sh. The characters before a command are options of systemd.
 add_scripts() {
   mkdir -p "$STATE"
   put_script "$LAUNCH_SCRIPT" "${LAUNCH:?}"
@@ -130,7 +133,8 @@ check_settings() {
     refuse "its settings in $CONFIG are not a JSON object; it does not start with them"
 }
 
-# The engine writes without TLS if it cannot use its certificates, so etcdctl, which reads them as the engine does, uses them first.
+# The engine writes without TLS if it cannot use its certificates, so etcdctl, which reads them as
+# the engine does, uses them first.
 check_etcd() {
   require_program etcdctl etcd-client
   (
@@ -184,7 +188,8 @@ behind_proxy() {
 
 member_hosts() { etcd 3 member list | grep -o 'https\{0,1\}://[^,: ]*' | sed 's|.*//||'; }
 
-# A prefix of the engine's command that excludes the members from its proxy, besides the unit's own list.
+# A prefix of the engine's command that excludes the members from its proxy, besides the unit's own
+# list.
 past_proxy() {
   hosts=$({
     printf '%s\n' "$ADDRESS" "${ENDPOINT#*://}"
@@ -204,8 +209,9 @@ drop_in() {
   for socket in ${LISTEN?}; do command="$command -H $socket"; done
   if behind_proxy; then command="$(past_proxy) $command"; fi
   printf '# Owner: %s\n[Service]\nExecStart=\nExecStart=%s\n' "$OWNER" "$command --cluster-store=$(store_url) --cluster-advertise=$ADDRESS:${PORT:?}$(store_options)"
-  # Waits for etcd at boot: without it, containers on networks of the store would not be started. Engines that have waited for
-  # the same quorum start one after the other: of two that write to the store at once, one leaves endpoints there for good.
+  # Waits for etcd at boot: without it, containers on networks of the store would not be started.
+  # Engines that have waited for the same quorum start one after the other: of two that write to the
+  # store at once, one leaves endpoints there for good.
   printf 'ExecStartPre=-/usr/bin/timeout %s /bin/sh -c "%s; %s"\n' "${BOOT_SEC:?}" \
     "until no_proxy=* NO_PROXY=* ETCDCTL_API=3 etcdctl $(credentials 3) --endpoints=${ENDPOINT:?} endpoint health; do waited=yes; sleep 0.3; done" \
     "test -z \$\$waited || sleep $((${ADDRESS##*.} % 4 * 4))"
@@ -242,13 +248,15 @@ gossips() {
     [ "$(curl --noproxy '*' -s -o /dev/null -m 1 -w '%{num_connects}' "http://$1:7946" </dev/null)" = 1 ]
 }
 
-# Whether the engine is the one of its group that is to start once more: the group with the lowest address stays as it is.
+# Whether the engine is the one of its group that is to start once more: the group with the lowest
+# address stays as it is.
 moves() {
   group=$(met | sort -V | head -n 1)
   [ "$group" = "$ADDRESS" ] && [ "$(printf '%s\n' "$group" "$1" | sort -V | head -n 1)" != "$group" ]
 }
 
-# Waits until the engine has met all others, and restarts it if it is in another group: then it joins one of them, at random.
+# Waits until the engine has met all others, and restarts it if it is in another group: then it
+# joins one of them, at random.
 meet_others() {
   for round in 1 2 3 4 5 last; do
     await_gossip || return
@@ -263,7 +271,8 @@ meet_others() {
   done
 }
 
-# After a move, the others give up on the old address within 10 s, and keep its name for another 30 s.
+# After a move, the others give up on the old address within 10 s, and keep its name for another 30
+# s.
 reclaim_name() {
   may_name_be_taken || { await_gossip && sleep 2; } || :
   may_name_be_taken || return 0
@@ -333,7 +342,8 @@ roll_back() {
 # setting NAME: a value of the engine's command line in the drop-in.
 setting() { sed -n "s/^ExecStart=.* --cluster-$1[= ]\([^ ]*\).*/\1/p" "$DROP_IN"; }
 
-# An engine that starts now would take this one for its neighbor until its entry expires, after a minute, and stay alone.
+# An engine that starts now would take this one for its neighbor until its entry expires, after a
+# minute, and stay alone.
 forget_engine() {
   TLS=$(certificates_of "$CERTIFICATES")
   ask 5 etcdctl 2 "$(scheme)://${1#etcd://}" rm "/docker/nodes/$2" </dev/null >/dev/null 2>&1 || :

@@ -1,12 +1,13 @@
 # shellcheck shell=sh
-# The network docker_gwbridge, which an engine makes for the first container on a network of several hosts, or for its swarm, and
-# never removes. Variables: STATE, a folder; PEERS (subnets.sh).
+# The network docker_gwbridge, which an engine makes for the first container on a network of several
+# hosts, or for its swarm, and never removes. Variables: STATE, a folder; PEERS (subnets.sh).
 # shellcheck source=components/host-script/engineObjects.sh
 . ../host-script/engineObjects.sh
 # shellcheck source=components/docker-engine/subnets.sh
 . ../docker-engine/subnets.sh
 
-# The id of one of this project's that was still in use when its engine's settings were taken away, as in a replacement.
+# The id of one of this project's that was still in use when its engine's settings were taken away,
+# as in a replacement.
 LEFT=/run/dockernet-gwbridge
 
 # To tell a docker_gwbridge of this project's from an older one.
@@ -16,7 +17,8 @@ note_networks() {
   echo "${found?}" | awk -v left="$(cat "$LEFT" 2>/dev/null)" '$0 != left' >"$STATE/networks"
 }
 
-# Creates it with the engine's own options, if the engine might pick a subnet that cuts the host off. Other pools than the default are trusted.
+# Creates it with the engine's own options, if the engine might pick a subnet that cuts the host
+# off. Other pools than the default are trusted.
 place_gwbridge() {
   endangered=$(endangered_address)
   if [ -z "$endangered" ] || engine_has network docker_gwbridge '{{.Id}}'; then return; fi

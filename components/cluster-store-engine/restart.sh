@@ -1,7 +1,7 @@
 # shellcheck shell=sh
-# Restarts this host's Docker engine while its containers keep running, which needs live-restore. The setting is added
-# to daemon.json for the restart, and the file is then restored byte for byte. The including script defines info, which
-# prints a field of `docker info`, and includes shown.sh.
+# Restarts this host's Docker engine while its containers keep running, which needs live-restore.
+# The setting is added to daemon.json for the restart, and the file is then restored byte for byte.
+# The including script defines info, which prints a field of `docker info`, and includes shown.sh.
 
 CONFIG=/etc/docker/daemon.json
 
@@ -11,8 +11,8 @@ has_settings() {
   case $(tr -d '[:space:]' <"$1") in '' | '{}') return 1 ;; esac
 }
 
-# settings_with VALUE FILE: prints a file's settings with live-restore set to VALUE. Fails if the file already sets it
-# or cannot be parsed.
+# settings_with VALUE FILE: prints a file's settings with live-restore set to VALUE. Fails if the
+# file already sets it or cannot be parsed.
 settings_with() {
   if ! has_settings "$2"; then
     echo "{ \"live-restore\": $1 }"
@@ -28,7 +28,8 @@ print(json.dumps(settings))
 ' "$1" <"$2" 2>/dev/null
 }
 
-# write_config SETTINGS: whether the file has them afterwards. An engine does not start with half a file.
+# write_config SETTINGS: whether the file has them afterwards. An engine does not start with half a
+# file.
 write_config() { printf '%s\n' "$1" >"$CONFIG" && [ "$(cat "$CONFIG")" = "$1" ]; }
 
 # An empty copy stands for no file. Without a whole copy the file is not changed.
@@ -38,13 +39,13 @@ keep_config() {
   return 1
 }
 
-# An engine without live-restore stops its containers when it stops. One that has it on its command line does not start if the
-# file sets it, too.
+# An engine without live-restore stops its containers when it stops. One that has it on its command
+# line does not start if the file sets it, too.
 lend_live_restore() {
   case $(systemctl show -p ExecStart docker.service) in *" --live-restore"*) return ;; esac
   if ! settings=$(settings_with true "$CONFIG"); then return 0; fi
-  # An engine with a cluster store must not reload its settings: 20.10 then stops announcing itself to the store, and hangs
-  # at the second reload. It was started with live-restore anyway.
+  # An engine with a cluster store must not reload its settings: 20.10 then stops announcing itself
+  # to the store, and hangs at the second reload. It was started with live-restore anyway.
   if keep_config && write_config "$settings" && { ! store=$(shown_store) || [ -n "$store" ] || reload true; }; then return; fi
   put_config_back
 }
@@ -74,7 +75,8 @@ put_config_back() {
   fi
 }
 
-# Waits for a restart that the engine has queued itself (ExecStartPost in drop_in), which also needs the setting.
+# Waits for a restart that the engine has queued itself (ExecStartPost in drop_in), which also needs
+# the setting.
 await_idle() {
   for _ in $(seq 180); do
     if [ -z "$(systemctl show -p Job --value docker.service)" ]; then return; fi
@@ -83,7 +85,8 @@ await_idle() {
   return 1
 }
 
-# Waits until no script uses the engine (engineInUse.sh), and keeps others from it until this one ends.
+# Waits until no script uses the engine (engineInUse.sh), and keeps others from it until this one
+# ends.
 unused=
 await_unused() {
   if [ "$unused" = yes ] || ! command -v flock >/dev/null; then return; fi
@@ -95,15 +98,17 @@ await_unused() {
   }
 }
 
-# Restarts the engine. Containers keep running if live-restore can be set, and are started again otherwise.
+# Restarts the engine. Containers keep running if live-restore can be set, and are started again
+# otherwise.
 running=
 restart() {
   await_unused
   put_config_back
   systemctl daemon-reload
   running=${running:-$(timeout 20 docker ps --quiet --no-trunc 2>/dev/null || true)}
-  # Needed even if no container runs, because an engine with a store cannot reload the setting later. Until its next
-  # start, containers also keep running at a shutdown of the engine (see started.sh).
+  # Needed even if no container runs, because an engine with a store cannot reload the setting
+  # later. Until its next start, containers also keep running at a shutdown of the engine (see
+  # started.sh).
   lend_live_restore
   # Restarts count towards the unit's limit, and a restart blocks while the store has no quorum.
   systemctl reset-failed docker.service docker.socket 2>/dev/null || true

@@ -1,10 +1,18 @@
 import type { Variable } from "../container/envSyntax.ts";
 
-// Needed by: env files that 1.0.0 and the last 0.1.0 release (42bc41b) have read. Another value for a line would replace its container.
+// Needed by: env files that 1.0.0 and the last 0.1.0 release (42bc41b) have read. Another value for
+// a line would replace its container.
 
 const ASSIGNMENT = /^(?:export\s+)?([^\s=]+)\s*(?:=\s*(\S.*|))?$/;
 const QUOTED = /^(?:'([^']*)'|"((?:[^"\\]|\\.)*)")\s*(?:#.*)?$/;
-const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", '"': '"', "\\": "\\", $: "$" };
+const ESCAPES: Readonly<Record<string, string>> = {
+  n: "\n",
+  r: "\r",
+  t: "\t",
+  '"': '"',
+  "\\": "\\",
+  $: "$",
+};
 
 /** Undefined if earlier releases refused the line. */
 export function releasedReading(line: string): Variable | undefined {

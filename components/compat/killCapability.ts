@@ -6,7 +6,10 @@ import { quote } from "../lib/util/quote.ts";
 
 // Needed by: containers of the 0.1.0 releases before 42bc41b, which lack the capability KILL.
 
-/** The missing capability alone does not replace a container, because a replacement stops the container, which would kill its process. */
+/**
+ * The missing capability alone does not replace a container, because a replacement stops the
+ * container, which would kill its process.
+ */
 export async function warnIfLacksKill({ old, component, inputs }: ContainerContext): Promise<void> {
   if (!old || inputs.removeVolumes || !needsKill(old.capabilities?.adds ?? [])) return;
   if (!(await valueIfKnown(inputs.capabilities))?.adds?.includes("CAP_KILL")) return;

@@ -7,11 +7,15 @@ import { normal } from "../container/mounts.ts";
 import { reportUnknown } from "../lib/pulumi/probing.ts";
 import { covers, isEmpty, sameItems } from "../lib/util/covers.ts";
 
-// Needed by: containers of the 0.1.0 releases, which have no label with the digests of their inputs.
+// Needed by: containers of the 0.1.0 releases, which have no label with the digests of their
+// inputs.
 
 type Values = Partial<pulumi.Unwrap<docker.ContainerArgs>>;
 
-/** The inputs that a container of an earlier release, which has no digests, was not made with. Undefined if the engine cannot tell. */
+/**
+ * The inputs that a container of an earlier release, which has no digests, was not made with.
+ * Undefined if the engine cannot tell.
+ */
 export async function outdatedInputs(
   { engine, old, component }: ContainerContext,
   wanted: Values,
@@ -23,13 +27,16 @@ export async function outdatedInputs(
   const image = found && (await engine.image(found.Image).catch(unread));
   if (!found || !image) return undefined;
   const { Config: config, HostConfig: host } = found;
-  const isDefault = (own: unknown, ofImage: unknown) => isEmpty(own) || isDeepStrictEqual(own, ofImage);
-  const withoutKill = (names: readonly string[] | undefined) => names?.filter((name) => name !== "CAP_KILL");
+  const isDefault = (own: unknown, ofImage: unknown) =>
+    isEmpty(own) || isDeepStrictEqual(own, ofImage);
+  const withoutKill = (names: readonly string[] | undefined) =>
+    names?.filter((name) => name !== "CAP_KILL");
   const ports = Object.entries(host.PortBindings ?? {}).flatMap(([port, all]) =>
     (all ?? []).map(({ HostIp, HostPort }) => `${HostIp}:${Number(HostPort)}:${port}`),
   );
   const mode = host.NetworkMode.replace(/^default$/, "bridge").replace(/:.*/, "");
-  const hasNoHostname = ["host", "container"].includes(mode) || found.Id.startsWith(config.Hostname ?? "");
+  const hasNoHostname =
+    ["host", "container"].includes(mode) || found.Id.startsWith(config.Hostname ?? "");
   // A `PublishedService` of the first release has no init, and its hostname only as an alias.
   const isFirstService = !old.init && typeof old.destroyGraceSeconds !== "number";
 
@@ -57,14 +64,17 @@ export async function outdatedInputs(
     ports: sameItems(
       ports,
       wanted.ports?.map(
-        ({ ip = "0.0.0.0", external = 0, internal, protocol = "tcp" }) => `${ip}:${external}:${internal}/${protocol}`,
+        ({ ip = "0.0.0.0", external = 0, internal, protocol = "tcp" }) =>
+          `${ip}:${external}:${internal}/${protocol}`,
       ),
     ),
     ulimits: covers(old.ulimits, wanted.ulimits),
     command: wanted.command?.length || isDefault(config.Cmd, image.Cmd),
     entrypoints: wanted.entrypoints?.length || isDefault(config.Entrypoint, image.Entrypoint),
     envs: wanted.envs?.length || isEmpty(old.envs),
-    hostname: wanted.hostname ? isFirstService || wanted.hostname === config.Hostname : hasNoHostname,
+    hostname: wanted.hostname
+      ? isFirstService || wanted.hostname === config.Hostname
+      : hasNoHostname,
     securityOpts: wanted.securityOpts?.length || !old.securityOpts?.includes("no-new-privileges"),
     stopSignal: wanted.stopSignal || isDefault(config.StopSignal, image.StopSignal),
     user: wanted.user || isDefault(config.User, image.User),
@@ -73,8 +83,15 @@ export async function outdatedInputs(
   return Object.entries(holds).flatMap(([key, isSame]) => (isSame ? [] : [key]));
 }
 
-/** Each release has wrapped a command in another probe, and some have given a probe to a container without a check. */
-function hasCheck(isOfImage: boolean, found: Values["healthcheck"], wanted: Values["healthcheck"]): boolean {
+/**
+ * Each release has wrapped a command in another probe, and some have given a probe to a container
+ * without a check.
+ */
+function hasCheck(
+  isOfImage: boolean,
+  found: Values["healthcheck"],
+  wanted: Values["healthcheck"],
+): boolean {
   const [had, tests] = [found?.tests ?? [], wanted?.tests ?? ["NONE"]];
   if (tests[0] === "NONE") return isOfImage || had.join().includes("exec sleep 86400");
   const command = probedCommand(tests);

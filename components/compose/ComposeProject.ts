@@ -12,7 +12,8 @@ import type { ComposeSite, Placement } from "./sites.ts";
 
 export interface ComposeProjectArgs extends ComposeSource {
   /**
-   * The address of the host for ports that name none. Compose uses all addresses, which is `0.0.0.0` here.
+   * The address of the host for ports that name none. Compose uses all addresses, which is
+   * `0.0.0.0` here.
    * @default "127.0.0.1"
    */
   readonly publishAddress?: pulumi.Input<string>;
@@ -29,20 +30,25 @@ export interface ComposeContainer {
   readonly containerId: string;
   /** The container's name on the engine, such as `shop-web-1`. */
   readonly containerName: string;
-  /** Its IPv4 address on the first of its networks, in alphabetical order; empty without a network of its own. */
+  /**
+   * Its IPv4 address on the first of its networks, in alphabetical order; empty without a network
+   * of its own.
+   */
   readonly address: string;
   /** The host's port for each published port, by names such as `80/tcp`. */
   readonly hostPorts: Record<string, number>;
 }
 
 /**
- * The application of a Compose file: a {@link Container} for each replica of a service, a {@link BridgeNetwork} for each network, and a
- * {@link ServiceImage} for each image. Docker Compose 2 or newer reads the file, so it must be installed. A key that is not supported is
- * refused before any change (docs/guides/from-compose.md).
+ * The application of a Compose file: a {@link Container} for each replica of a service, a
+ * {@link BridgeNetwork} for each network, and a {@link ServiceImage} for each image. Docker Compose
+ * 2 or newer reads the file, so it must be installed. A key that is not supported is refused before
+ * any change (docs/guides/from-compose.md).
  *
- * The project mounts the named volumes that `docker compose` has made, and a destroy keeps them. On a {@link RemoteEngine}, images are
- * built on that engine, and mounted files of the project's folder are copied to its host. The values of `environment` and the contents
- * of secrets and configs are encrypted in Pulumi's state.
+ * The project mounts the named volumes that `docker compose` has made, and a destroy keeps them. On
+ * a {@link RemoteEngine}, images are built on that engine, and mounted files of the project's
+ * folder are copied to its host. The values of `environment` and the contents of secrets and
+ * configs are encrypted in Pulumi's state.
  *
  * The outputs of a service are known once its container is ready.
  *
@@ -71,16 +77,21 @@ export class ComposeProject extends pulumi.ComponentResource {
     for (const warning of warnings) void pulumi.log.warn(warning, this);
 
     const outputs = declaredLater(this, async () => {
-      const checked = await preflight(this, placement).catch((error) => Promise.reject(withoutStack(error, this)));
+      const checked = await preflight(this, placement).catch((error) =>
+        Promise.reject(withoutStack(error, this)),
+      );
       const { containers } = new ProjectResources(this, name, placement, checked, opts?.dependsOn);
       return containerOutputs(containers);
     });
     this.projectName = pulumi.output(model.name);
     this.services = pulumi.output(outputs.then(({ services }) => services));
     this.containers = pulumi.output(outputs.then(({ containers }) => containers));
-    // An inline program ends when nothing is being registered, and Pulumi then deletes the resources that were not declared yet. So
-    // this registration waits for the children. The state has the other outputs with each container.
-    this.registerOutputs(Promise.allSettled([outputs]).then(() => ({ projectName: this.projectName })));
+    // An inline program ends when nothing is being registered, and Pulumi then deletes the
+    // resources that were not declared yet. So this registration waits for the children. The state
+    // has the other outputs with each container.
+    this.registerOutputs(
+      Promise.allSettled([outputs]).then(() => ({ projectName: this.projectName })),
+    );
   }
 }
 

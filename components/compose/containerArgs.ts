@@ -19,7 +19,8 @@ import {
   sizesOf,
 } from "./services.ts";
 
-// A service of a Compose file as the arguments of a `Container`, with Compose's defaults in place of the component's.
+// A service of a Compose file as the arguments of a `Container`, with Compose's defaults in place
+// of the component's.
 
 /** What a service refers to, as the resources of its host provide it. */
 export interface ServiceResources {
@@ -58,7 +59,9 @@ export function containerArgs(
     init: service.init ?? false,
     stopSignal: service.stop_signal,
     stopGraceSec:
-      service.stop_grace_period === undefined ? undefined : Math.floor(secondsOf(service.stop_grace_period)),
+      service.stop_grace_period === undefined
+        ? undefined
+        : Math.floor(secondsOf(service.stop_grace_period)),
     ...lifeArgs(project, name, service),
 
     ...networkArgs(name, service, resources),
@@ -105,8 +108,14 @@ export function containerArgs(
 const upperCase = (text: string): string => text.toUpperCase();
 const inMib = (bytes: number): number | undefined => (bytes === 0 ? undefined : bytes / MIB);
 
-/** The provider takes neither an empty entrypoint nor an empty word in a command. The whole line as the entrypoint runs the same process. */
-function processArgs({ entrypoint, command }: Service, resources: ServiceResources): Partial<ContainerArgs> {
+/**
+ * The provider takes neither an empty entrypoint nor an empty word in a command. The whole line as
+ * the entrypoint runs the same process.
+ */
+function processArgs(
+  { entrypoint, command }: Service,
+  resources: ServiceResources,
+): Partial<ContainerArgs> {
   const isRefused = entrypoint?.length === 0 || command?.includes("");
   if (!isRefused) return { entrypoint: entrypoint ?? undefined, command: listed(command ?? []) };
   const start = pulumi.output(entrypoint ?? resources.imageEntrypoint());
@@ -114,7 +123,9 @@ function processArgs({ entrypoint, command }: Service, resources: ServiceResourc
 }
 
 function environmentOf({ environment = {} }: Service): ContainerArgs["environment"] {
-  const variables = Object.entries(environment).filter((entry): entry is [string, string] => entry[1] !== null);
+  const variables = Object.entries(environment).filter(
+    (entry): entry is [string, string] => entry[1] !== null,
+  );
   if (variables.length === 0) return undefined;
   return Object.fromEntries(variables.map(([key, value]) => [key, pulumi.secret(value)]));
 }
@@ -133,13 +144,24 @@ function lifeArgs({ model }: Project, name: string, service: Service): Partial<C
   const { test: tests = [], interval, timeout, start_period: startPeriod } = service.healthcheck;
   return {
     ...common,
-    healthcheck: { tests, interval, timeout, startPeriod, retries: service.healthcheck.retries || undefined },
+    healthcheck: {
+      tests,
+      interval,
+      timeout,
+      startPeriod,
+      retries: service.healthcheck.retries || undefined,
+    },
   };
 }
 
-function namespaceMode(mode: string | undefined, resources: ServiceResources): pulumi.Input<string> | undefined {
+function namespaceMode(
+  mode: string | undefined,
+  resources: ServiceResources,
+): pulumi.Input<string> | undefined {
   const joined = joinedService(mode);
-  return joined === undefined ? mode : pulumi.interpolate`container:${resources.containerId(joined)}`;
+  return joined === undefined
+    ? mode
+    : pulumi.interpolate`container:${resources.containerId(joined)}`;
 }
 
 type NetworkArgs = Pick<ContainerArgs, "network" | "address" | "aliases" | "networks">;
@@ -151,7 +173,12 @@ function networkArgs(name: string, service: Service, resources: ServiceResources
     aliases: [...new Set([name, ...(service.networks?.[key]?.aliases ?? [])])],
   }));
   if (!first) return { network: namespaceMode(service.network_mode, resources) ?? "none" };
-  return { network: first.name, address: first.address, aliases: first.aliases, networks: listed(others) };
+  return {
+    network: first.name,
+    address: first.address,
+    aliases: first.aliases,
+    networks: listed(others),
+  };
 }
 
 function publishedPorts(service: Service, publishAddress: pulumi.Input<string>): Publish[] {
@@ -163,7 +190,12 @@ function publishedPorts(service: Service, publishAddress: pulumi.Input<string>):
   }));
 }
 
-function mountsOf(project: Project, name: string, { volumes = [] }: Service, resources: ServiceResources): Mount[] {
+function mountsOf(
+  project: Project,
+  name: string,
+  { volumes = [] }: Service,
+  resources: ServiceResources,
+): Mount[] {
   const ofVolumes = volumes
     .filter(({ type }) => type === "volume")
     .map(({ source, target, read_only }) => ({
@@ -183,7 +215,9 @@ function tmpfsOf({ tmpfs = [], volumes = [] }: Service): Record<string, string> 
     const [path = "", ...rest] = entry.split(":");
     options[path] = rest.join(":");
   }
-  for (const { target, read_only, tmpfs: settings } of volumes.filter(({ type }) => type === "tmpfs")) {
+  for (const { target, read_only, tmpfs: settings } of volumes.filter(
+    ({ type }) => type === "tmpfs",
+  )) {
     const words: string[] = [];
     if (read_only) words.push("ro");
     if (settings?.size) words.push(`size=${settings.size}`);

@@ -1,7 +1,9 @@
 # shellcheck shell=sh
-# Copies of the files that a Compose project mounts. A copy that has changed on this host is data: it is never overwritten or deleted.
-# Variables: PROJECT; MOUNTS, the mounted paths; FILES, lines of a SHA-256, a mode and a path; CONTENTS, a line of Base64 for each line
-# of FILES. Paths are relative to the project's folder. Prints an id that changes when lost copies are restored, and the folder.
+# Copies of the files that a Compose project mounts. A copy that has changed on this host is data:
+# it is never overwritten or deleted. Variables: PROJECT; MOUNTS, the mounted paths; FILES, lines of
+# a SHA-256, a mode and a path; CONTENTS, a line of Base64 for each line of FILES. Paths are
+# relative to the project's folder. Prints an id that changes when lost copies are restored, and the
+# folder.
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/engineObjects.sh
@@ -14,7 +16,8 @@ copies=$home/files
 # Lines of a SHA-256 and a path: what was last copied to each path.
 manifest=$home/manifest
 
-# state_of PATH: prints the SHA-256 of a regular file, `missing`, or `other`. A container may have made a symlink, which is never followed.
+# state_of PATH: prints the SHA-256 of a regular file, `missing`, or `other`. A container may have
+# made a symlink, which is never followed.
 state_of() {
   at=$copies
   rest=$1/
@@ -43,13 +46,15 @@ is_absent() { [ ! -e "$1" ] || { [ -d "$1" ] && entries=$(ls -A "$1") && [ -z "$
 
 recorded() { if [ -e "$manifest" ]; then cat "$manifest"; fi; }
 
-# under MOUNT 0|1: filters lines of the manifest for paths outside (0) or inside (1) of a mounted path.
+# under MOUNT 0|1: filters lines of the manifest for paths outside (0) or inside (1) of a mounted
+# path.
 under() {
   MOUNT=$1 awk -v wanted="$2" '{ path = substr($0, 66) "/" }
     (ENVIRON["MOUNT"] == "." || index(path, ENVIRON["MOUNT"] "/") == 1) == wanted'
 }
 
-# Prints the mounted paths that have lost all of their copies. A single file that is missing from a folder was deleted on purpose.
+# Prints the mounted paths that have lost all of their copies. A single file that is missing from a
+# folder was deleted on purpose.
 lost_mounts() {
   echo "${MOUNTS:?}" | while read -r mount; do
     if is_absent "$copies/$mount" && [ -n "$(recorded | under "$mount" 1)" ]; then echo "$mount"; fi
@@ -67,7 +72,8 @@ LOST
   echo "$lines"
 }
 
-# action_for SHA256 PATH: prints `same`, `keep`, `write` or `conflict`. Reads the variable last, which has the manifest.
+# action_for SHA256 PATH: prints `same`, `keep`, `write` or `conflict`. Reads the variable last,
+# which has the manifest.
 action_for() {
   copied=$(echo "$last" | WANTED=$2 awk 'substr($0, 66) == ENVIRON["WANTED"] { print $1 }')
   state=$(state_of "$2")
@@ -102,7 +108,8 @@ check() {
   done
 }
 
-# remove_unwanted WANTED: deletes the unchanged copies that are not among these lines of paths. Prints the manifest's lines for the changed ones.
+# remove_unwanted WANTED: deletes the unchanged copies that are not among these lines of paths.
+# Prints the manifest's lines for the changed ones.
 remove_unwanted() {
   echo "$last" | while read -r copied path; do
     if [ -z "$path" ] || echo "$1" | grep -Fqx -- "$path"; then continue; fi
@@ -125,7 +132,8 @@ write_copy() {
 
 up() {
   mkdir -p "$copies"
-  # The copies are readable for every user of a container. This folder keeps the users of the host out.
+  # The copies are readable for every user of a container. This folder keeps the users of the host
+  # out.
   chmod 700 "$home"
   if [ ! -s "$home/id" ] || [ -n "$(lost_mounts)" ]; then od -An -N8 -tx1 /dev/urandom | tr -d ' ' >"$home/id"; fi
   last=$(still_recorded)

@@ -9,7 +9,10 @@ import type { Project } from "./readProject.ts";
 export interface HostFileCopies {
   /** The path on the host for the source of a mount. */
   sourceOnHost(source: string): pulumi.Input<string>;
-  /** A value that changes with the files that a service mounts; undefined if the service mounts no copy. */
+  /**
+   * A value that changes with the files that a service mounts; undefined if the service mounts no
+   * copy.
+   */
   versionFor(service: string): pulumi.Output<string> | undefined;
 }
 
@@ -46,7 +49,9 @@ export function declareCopies(
   return {
     sourceOnHost(source) {
       const path = pathInProject(project, source);
-      return path === undefined ? source : printed.apply(({ folder }) => posix.join("/", folder, path));
+      return path === undefined
+        ? source
+        : printed.apply(({ folder }) => posix.join("/", folder, path));
     },
     versionFor(service) {
       const own = mountedPaths(project, service);

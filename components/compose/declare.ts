@@ -17,9 +17,15 @@ import { containerNames, runningServices } from "./services.ts";
 import { type ComposeSite, type Placement, placesByNetwork } from "./sites.ts";
 import { blocksOf } from "./subnets.ts";
 
-/** A label whose value changes with the copied files that a container mounts, and so replaces the container. */
+/**
+ * A label whose value changes with the copied files that a container mounts, and so replaces the
+ * container.
+ */
 const FILES_LABEL = "dockernet.files";
-/** A label with the ids of the containers whose replacement also replaces this container: `restart: true` in `depends_on`. */
+/**
+ * A label with the ids of the containers whose replacement also replaces this container:
+ * `restart: true` in `depends_on`.
+ */
 const RESTARTS_WITH_LABEL = "dockernet.restarts-with";
 
 /** Declares the resources of a project that has passed its preflight. */
@@ -58,7 +64,9 @@ export class ProjectResources {
     for (const [service] of runningServices(this.model)) this.containersOf(service);
   }
 
-  /** Everything waits for the record, so the state has the project's name before any volume exists. */
+  /**
+   * Everything waits for the record, so the state has the project's name before any volume exists.
+   */
   private optionsOn(site?: ComposeSite): pulumi.ComponentResourceOptions {
     return pulumi.mergeOptions(site?.options, { parent: this.component, dependsOn: this.record });
   }
@@ -75,12 +83,16 @@ export class ProjectResources {
     return new Map(places.map(([key, sites]) => [key, this.declareNetwork(key, sites)]));
   }
 
-  private declareNetwork(key: string, [site, ...otherSites]: readonly ComposeSite[]): pulumi.Input<string> {
+  private declareNetwork(
+    key: string,
+    [site, ...otherSites]: readonly ComposeSite[],
+  ): pulumi.Input<string> {
     const network = this.model.networks?.[key] ?? { name: key };
     const resource = `${this.name}-${key}`;
     if (network.external) return network.name;
     if (otherSites.length > 0) {
-      if (!this.placement.overlay) throw new Error(`the network ${key} is on several hosts, which have no overlay`);
+      if (!this.placement.overlay)
+        throw new Error(`the network ${key} is on several hosts, which have no overlay`);
       return this.placement.overlay(resource, network, this.optionsOn());
     }
     const args = {
@@ -90,7 +102,8 @@ export class ProjectResources {
       options: network.driver_opts,
       labels: { ...network.labels, ...site?.labels },
     };
-    return new BridgeNetwork(`${resource}${hostSuffix(site?.host)}`, args, this.optionsOn(site)).networkName;
+    return new BridgeNetwork(`${resource}${hostSuffix(site?.host)}`, args, this.optionsOn(site))
+      .networkName;
   }
 
   private declareFileCopies(): Map<ComposeSite, HostFileCopies> {
@@ -98,19 +111,32 @@ export class ProjectResources {
     for (const [site, { mounted }] of this.checked.sites) {
       if (!site.ssh || !mounted?.mounts.length) continue;
       const options = pulumi.mergeOptions(this.optionsOn(), { dependsOn: site.options.dependsOn });
-      copies.set(site, declareCopies(`${this.name}-files`, this.placement.project, mounted, site.ssh, options));
+      copies.set(
+        site,
+        declareCopies(`${this.name}-files`, this.placement.project, mounted, site.ssh, options),
+      );
     }
     return copies;
   }
 
-  /** The engine creates a plain volume when it is first mounted. Only a volume with settings needs a resource, and no volume is ever deleted. */
+  /**
+   * The engine creates a plain volume when it is first mounted. Only a volume with settings needs a
+   * resource, and no volume is ever deleted.
+   */
   private volumeName(key: string, site: ComposeSite): pulumi.Input<string> {
-    const { name = key, external, driver, driver_opts: driverOpts, labels } = this.model.volumes?.[key] ?? {};
+    const {
+      name = key,
+      external,
+      driver,
+      driver_opts: driverOpts,
+      labels,
+    } = this.model.volumes?.[key] ?? {};
     if (external || !(driver || driverOpts || labels)) return name;
     const resource = `${this.name}-${name}${hostSuffix(site.host)}`;
     const known = this.volumes.get(resource);
     if (known) return known;
-    // The engine returns an existing volume as it is. The preflight has compared the driver and its options.
+    // The engine returns an existing volume as it is. The preflight has compared the driver and its
+    // options.
     const keep = { retainOnDelete: true, ignoreChanges: ["driver", "driverOpts", "labels"] };
     const args = { name, driver, driverOpts, labels: labels && labelList(labels) };
     const volume = new docker.Volume(resource, args, { ...this.optionsOn(site), ...keep });
@@ -118,7 +144,10 @@ export class ProjectResources {
     return volume.name;
   }
 
-  /** Declares a service's containers at the first call, after the services that it depends on. Compose has refused cycles. */
+  /**
+   * Declares a service's containers at the first call, after the services that it depends on.
+   * Compose has refused cycles.
+   */
   private containersOf(name: string): Container[] {
     const service = this.model.services[name];
     // A dependency with `required: false` may belong to an inactive profile.
@@ -135,11 +164,22 @@ export class ProjectResources {
     const dependsOn = Object.entries(service.depends_on ?? {}).flatMap(([other, { condition }]) =>
       this.containersOf(other).map((container) => whenMet(container, condition)),
     );
-    const args = containerArgs(this.placement.project, name, service, this.resourcesFor(name, service, site));
+    const args = containerArgs(
+      this.placement.project,
+      name,
+      service,
+      this.resourcesFor(name, service, site),
+    );
     const options = pulumi.mergeOptions(this.optionsOn(site), { dependsOn });
     const declare = (containerName: string, replica: number) =>
-      new Container(containerResource(this.name, name, replica, site.host), { ...args, containerName }, options);
-    return new Map(names.map((containerName, replica) => [containerName, declare(containerName, replica)]));
+      new Container(
+        containerResource(this.name, name, replica, site.host),
+        { ...args, containerName },
+        options,
+      );
+    return new Map(
+      names.map((containerName, replica) => [containerName, declare(containerName, replica)]),
+    );
   }
 
   private resourcesFor(name: string, service: Service, site: ComposeSite): ServiceResources {
@@ -169,20 +209,28 @@ export class ProjectResources {
 }
 
 /** A resource for `dependsOn`, once a container meets a condition of `depends_on`. */
-async function whenMet(container: Container, condition: Dependency["condition"]): Promise<pulumi.Resource> {
+async function whenMet(
+  container: Container,
+  condition: Dependency["condition"],
+): Promise<pulumi.Resource> {
   if (condition === "service_started") return container.started;
   // Only the outputs tell that a job has failed.
   await valueIfKnown(container.containerId);
   return container;
 }
 
-function entrypointOf(image: pulumi.Output<string>, engine: Engine | undefined): pulumi.Output<string[]> {
+function entrypointOf(
+  image: pulumi.Output<string>,
+  engine: Engine | undefined,
+): pulumi.Output<string[]> {
   return image.apply(async (id) => {
     const config = await engine?.image(id);
     if (config) return [...(config.Entrypoint ?? [])];
     // Mocks have no engine.
     if (!engine) return [];
     if (pulumi.runtime.isDryRun()) return unknown as string[];
-    throw new pulumi.RunError(`the engine does not have the image ${id}; pulumi up --refresh brings it again`);
+    throw new pulumi.RunError(
+      `the engine does not have the image ${id}; pulumi up --refresh brings it again`,
+    );
   });
 }

@@ -55,7 +55,10 @@ async function composeProblems({ engine, model }: OnEngine): Promise<string[]> {
 }
 
 /** For each anonymous volume that the file does not name yet, the keys that would name it. */
-function anonymousVolumeLines({ Name, Config, Mounts }: InspectedContainer, model: ComposeModel): string[] {
+function anonymousVolumeLines(
+  { Name, Config, Mounts }: InspectedContainer,
+  model: ComposeModel,
+): string[] {
   const named = Object.values(model.volumes ?? {}).map(({ name }) => name);
   const service = Config.Labels?.[COMPOSE_SERVICE];
   return Mounts.flatMap(({ Name: volume = "", Destination }) => {
@@ -66,13 +69,20 @@ function anonymousVolumeLines({ Name, Config, Mounts }: InspectedContainer, mode
   });
 }
 
-async function volumeProblems({ engine, model, services, usedVolumes }: OnEngine): Promise<string[]> {
+async function volumeProblems({
+  engine,
+  model,
+  services,
+  usedVolumes,
+}: OnEngine): Promise<string[]> {
   const names = new Map(services.flatMap(([, service]) => [...namedVolumesOf(model, service)]));
   const existing = await engine.volumes([...new Set(names.values())]);
   return [...names].flatMap(([key, name]) => {
     const { external, driver, driver_opts } = model.volumes?.[key] ?? {};
     const found = existing.find(({ Name }) => Name === name);
-    const users = services.filter(([, service]) => namedVolumesOf(model, service).has(key)).map(([user]) => user);
+    const users = services
+      .filter(([, service]) => namedVolumesOf(model, service).has(key))
+      .map(([user]) => user);
     const subject = `services.${users[0]}.volumes`;
     const create = `docker volume create ${word(name)}`;
     if (!found && external)
@@ -90,7 +100,13 @@ async function volumeProblems({ engine, model, services, usedVolumes }: OnEngine
   });
 }
 
-async function networkProblems({ engine, model, services, bridges, ownNetworks }: OnEngine): Promise<string[]> {
+async function networkProblems({
+  engine,
+  model,
+  services,
+  bridges,
+  ownNetworks,
+}: OnEngine): Promise<string[]> {
   const existing = await engine.networks();
   // A worker of a swarm lists a network only while one of its containers is on that network.
   const isListComplete = !existing.some(({ Scope }) => Scope === "swarm");
@@ -112,7 +128,11 @@ async function networkProblems({ engine, model, services, bridges, ownNetworks }
 }
 
 /** The names that Compose also accepts for an architecture. */
-const ARCHITECTURES: Readonly<Record<string, string>> = { x86_64: "amd64", "x86-64": "amd64", aarch64: "arm64" };
+const ARCHITECTURES: Readonly<Record<string, string>> = {
+  x86_64: "amd64",
+  "x86-64": "amd64",
+  aarch64: "arm64",
+};
 
 /** Images are pulled and built for the engine's platform. */
 async function platformProblems({ engine, services }: OnEngine): Promise<string[]> {

@@ -11,23 +11,35 @@ interface ImagePlan {
   readonly source: RegistryImage | BuiltImage;
 }
 
-/** A service may name the image that another service builds. Services with the same name and build share one image. */
+/**
+ * A service may name the image that another service builds. Services with the same name and build
+ * share one image.
+ */
 function planImage(model: ComposeModel, name: string, service: Service): ImagePlan {
   const isBuilderOf = ({ image, build }: Service) =>
     build !== undefined &&
     image === service.image &&
     (!service.build || JSON.stringify(build) === JSON.stringify(service.build));
   const shared =
-    service.image === undefined ? undefined : Object.entries(model.services).find(([, other]) => isBuilderOf(other));
+    service.image === undefined
+      ? undefined
+      : Object.entries(model.services).find(([, other]) => isBuilderOf(other));
   const [builder, { build, image }] = shared ?? [name, service];
   // In the names of steps, a host follows the @.
-  if (!build) return { name: `image-${image?.replace("@", "-")}`, source: { reference: image ?? "" } };
+  if (!build)
+    return { name: `image-${image?.replace("@", "-")}`, source: { reference: image ?? "" } };
   const repository = image?.replace(/:[^:/]+$/, "") ?? `${model.name}-${builder}`.toLowerCase();
   const { context, dockerfile, target, args: buildArgs } = build;
-  return { name: `build-${builder}`, source: { repository, context, dockerfile, target, buildArgs } };
+  return {
+    name: `build-${builder}`,
+    source: { repository, context, dockerfile, target, buildArgs },
+  };
 }
 
-/** Returns a function that gives the id of a service's image on a site. It declares each image once, at its first use. */
+/**
+ * Returns a function that gives the id of a service's image on a site. It declares each image once,
+ * at its first use.
+ */
 export function projectImages(
   component: pulumi.Resource,
   name: string,
@@ -48,9 +60,15 @@ export function projectImages(
     const { copyImage } = site;
     if (!copyImage) {
       const options = pulumi.mergeOptions(site.options, own);
-      return once(resourceOnSite, (resource) => new ServiceImage(resource, { source }, options).imageId);
+      return once(
+        resourceOnSite,
+        (resource) => new ServiceImage(resource, { source }, options).imageId,
+      );
     }
-    const local = once(`${name}-${plan.name}`, (resource) => new ServiceImage(resource, { source }, own).imageId);
+    const local = once(
+      `${name}-${plan.name}`,
+      (resource) => new ServiceImage(resource, { source }, own).imageId,
+    );
     return once(resourceOnSite, (resource) => copyImage(resource, local, own));
   };
 }

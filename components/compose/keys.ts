@@ -1,6 +1,7 @@
 import type { ComposeModel } from "./model.ts";
 
-// Which keys of a Compose file are supported. Every other key is refused, so a key of a later Compose cannot be ignored by accident.
+// Which keys of a Compose file are supported. Every other key is refused, so a key of a later
+// Compose cannot be ignored by accident.
 
 /** A value with any content. */
 const ANY = true;
@@ -12,14 +13,62 @@ export interface SupportedKeys {
   readonly [key: string]: SupportedKeys | typeof ANY;
 }
 
-const plain = (...keys: readonly string[]): SupportedKeys => Object.fromEntries(keys.map((key) => [key, ANY]));
+const plain = (...keys: readonly string[]): SupportedKeys =>
+  Object.fromEntries(keys.map((key) => [key, ANY]));
 
 const SERVICE: SupportedKeys = {
-  ...plain("cap_add", "cap_drop", "command", "container_name", "cpu_shares", "cpus", "cpuset", "dns", "dns_opt"),
-  ...plain("dns_search", "domainname", "entrypoint", "environment", "expose", "extra_hosts", "group_add", "hostname"),
-  ...plain("image", "init", "ipc", "labels", "links", "mem_limit", "mem_reservation", "network_mode", "pid"),
-  ...plain("platform", "privileged", "profiles", "pull_policy", "read_only", "restart", "runtime", "scale"),
-  ...plain("security_opt", "shm_size", "stdin_open", "stop_grace_period", "stop_signal", "sysctls", "tmpfs", "tty"),
+  ...plain(
+    "cap_add",
+    "cap_drop",
+    "command",
+    "container_name",
+    "cpu_shares",
+    "cpus",
+    "cpuset",
+    "dns",
+    "dns_opt",
+  ),
+  ...plain(
+    "dns_search",
+    "domainname",
+    "entrypoint",
+    "environment",
+    "expose",
+    "extra_hosts",
+    "group_add",
+    "hostname",
+  ),
+  ...plain(
+    "image",
+    "init",
+    "ipc",
+    "labels",
+    "links",
+    "mem_limit",
+    "mem_reservation",
+    "network_mode",
+    "pid",
+  ),
+  ...plain(
+    "platform",
+    "privileged",
+    "profiles",
+    "pull_policy",
+    "read_only",
+    "restart",
+    "runtime",
+    "scale",
+  ),
+  ...plain(
+    "security_opt",
+    "shm_size",
+    "stdin_open",
+    "stop_grace_period",
+    "stop_signal",
+    "sysctls",
+    "tmpfs",
+    "tty",
+  ),
   ...plain("ulimits", "user", "working_dir"),
   // `docker compose up --detach` does not use these either.
   ...plain("attach", "develop"),
@@ -50,7 +99,16 @@ export const SUPPORTED: SupportedKeys = {
   services: { [EACH]: SERVICE },
   networks: {
     [EACH]: {
-      ...plain("name", "attachable", "driver", "driver_opts", "enable_ipv6", "external", "internal", "labels"),
+      ...plain(
+        "name",
+        "attachable",
+        "driver",
+        "driver_opts",
+        "enable_ipv6",
+        "external",
+        "internal",
+        "labels",
+      ),
       ipam: { driver: ANY, config: plain("subnet", "gateway", "ip_range") },
     },
   },
@@ -65,14 +123,35 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/\.external_links$/, "Join the other container's network, as an external network"],
   [/\.build\.dockerfile_inline$/, "Put the text into a Dockerfile"],
   [/\.build\.\w+$/, "Remove the key, or build the image yourself and name it with the key image"],
-  [/\.healthcheck\.start_interval$/, "Remove the key; interval then also applies during start_period"],
-  [/\.bind\.selinux$/, "Remove z or Z, and label the path on the host: chcon -Rt container_file_t PATH"],
-  [/\.(secrets|configs)\.(uid|gid|mode)$/, "Remove the key; every user of the container can read the file"],
+  [
+    /\.healthcheck\.start_interval$/,
+    "Remove the key; interval then also applies during start_period",
+  ],
+  [
+    /\.bind\.selinux$/,
+    "Remove z or Z, and label the path on the host: chcon -Rt container_file_t PATH",
+  ],
+  [
+    /\.(secrets|configs)\.(uid|gid|mode)$/,
+    "Remove the key; every user of the container can read the file",
+  ],
   [/^(secrets|configs)\..*\.external$/, "Give its content with file or environment"],
-  [/\.(gpus|reservations\.devices)$/, "Name the device files with the key devices, or use the key runtime"],
-  [/\.deploy\.placement$/, "Remove the key; the lab app places services with its setting placement"],
-  [/\.deploy\.(update_config|rollback_config|endpoint_mode|labels)$/, "Remove the key, which only a swarm reads"],
-  [/\.(post_start|pre_start|pre_stop)$/, "Run the command in the service's entrypoint, or as a service of its own"],
+  [
+    /\.(gpus|reservations\.devices)$/,
+    "Name the device files with the key devices, or use the key runtime",
+  ],
+  [
+    /\.deploy\.placement$/,
+    "Remove the key; the lab app places services with its setting placement",
+  ],
+  [
+    /\.deploy\.(update_config|rollback_config|endpoint_mode|labels)$/,
+    "Remove the key, which only a swarm reads",
+  ],
+  [
+    /\.(post_start|pre_start|pre_stop)$/,
+    "Run the command in the service's entrypoint, or as a service of its own",
+  ],
   [/\.env_file$/, "Upgrade Compose, whose newer versions merge the file into environment"],
 ];
 const USUAL_ADVICE = "Remove the key, or run this part with Compose";
@@ -85,7 +164,8 @@ export const unsupportedKeys = (model: ComposeModel): string[] =>
   });
 
 function unknownPaths(value: unknown, keys: SupportedKeys, path: readonly string[]): string[] {
-  if (Array.isArray(value)) return [...new Set(value.flatMap((item) => unknownPaths(item, keys, path)))];
+  if (Array.isArray(value))
+    return [...new Set(value.flatMap((item) => unknownPaths(item, keys, path)))];
   if (typeof value !== "object" || value === null) return [];
   return Object.entries(value).flatMap(([key, inner]) => {
     const known = Object.hasOwn(keys, key) ? keys[key] : keys[EACH];

@@ -1,4 +1,5 @@
-// The output of `compose config --format json`, as far as it is supported (keys.ts). All short forms are expanded, and paths are absolute.
+// The output of `compose config --format json`, as far as it is supported (keys.ts). All short
+// forms are expanded, and paths are absolute.
 
 type Strings = Readonly<Record<string, string>>;
 /** Compose prints some numbers as strings. */
@@ -25,7 +26,11 @@ export interface Service {
   readonly cpuset?: string;
   readonly depends_on?: Readonly<Record<string, Dependency>>;
   readonly deploy?: Deploy;
-  readonly devices?: readonly { readonly source: string; readonly target?: string; readonly permissions?: string }[];
+  readonly devices?: readonly {
+    readonly source: string;
+    readonly target?: string;
+    readonly permissions?: string;
+  }[];
   readonly dns?: string[];
   readonly dns_opt?: string[];
   readonly dns_search?: string[];
@@ -48,7 +53,9 @@ export interface Service {
   readonly mem_limit?: Numeric;
   readonly mem_reservation?: Numeric;
   readonly network_mode?: string;
-  readonly networks?: Readonly<Record<string, { readonly aliases?: string[]; readonly ipv4_address?: string } | null>>;
+  readonly networks?: Readonly<
+    Record<string, { readonly aliases?: string[]; readonly ipv4_address?: string } | null>
+  >;
   readonly pid?: string;
   readonly platform?: string;
   readonly ports?: readonly Port[];
@@ -68,7 +75,9 @@ export interface Service {
   /** Each is `PATH` or `PATH:OPTIONS`. */
   readonly tmpfs?: readonly string[];
   readonly tty?: boolean;
-  readonly ulimits?: Readonly<Record<string, number | { readonly soft?: number; readonly hard?: number }>>;
+  readonly ulimits?: Readonly<
+    Record<string, number | { readonly soft?: number; readonly hard?: number }>
+  >;
   readonly user?: string;
   readonly volumes?: readonly ServiceMount[];
   readonly working_dir?: string;

@@ -5,7 +5,8 @@ import { ComposeError } from "./command.ts";
 import { bindsOf, type Project } from "./readProject.ts";
 import { MIB } from "./services.ts";
 
-// The local files that services on another host mount. Their content travels in a step's input, so it is in the state, and must be small.
+// The local files that services on another host mount. Their content travels in a step's input, so
+// it is in the state, and must be small.
 
 export const MOST_COPIED_MIB = 2;
 export const MOST_COPIED_FILES = 1000;
@@ -14,7 +15,9 @@ export interface MountedFile {
   /** Relative to the project's folder. */
   readonly path: string;
   readonly sha256: string;
-  /** As in Git, only the owner's execute bit counts: the other bits depend on the umask of a clone. */
+  /**
+   * As in Git, only the owner's execute bit counts: the other bits depend on the umask of a clone.
+   */
   readonly mode: "644" | "755";
   readonly content: Buffer;
 }
@@ -25,19 +28,26 @@ export interface MountedFiles {
   readonly files: readonly MountedFile[];
 }
 
-/** A mount's source relative to the project's folder; undefined for a path outside, which belongs to the engine's host. */
+/**
+ * A mount's source relative to the project's folder; undefined for a path outside, which belongs to
+ * the engine's host.
+ */
 export function pathInProject({ folder }: Project, source: string): string | undefined {
   const parts = relative(folder, source).split(sep);
   return parts[0] === ".." ? undefined : parts.join("/") || ".";
 }
 
-export const isWithin = (mount: string, path: string): boolean => mount === "." || `${path}/`.startsWith(`${mount}/`);
+export const isWithin = (mount: string, path: string): boolean =>
+  mount === "." || `${path}/`.startsWith(`${mount}/`);
 
 /** The paths in the project's folder that a service mounts. */
 export const mountedPaths = (project: Project, service: string): string[] =>
   bindsOf(project, service).flatMap(({ source }) => pathInProject(project, source) ?? []);
 
-/** Reads what these services mount from the project's folder. Throws a ComposeError as soon as a limit is passed. */
+/**
+ * Reads what these services mount from the project's folder. Throws a ComposeError as soon as a
+ * limit is passed.
+ */
 export function readMountedFiles(project: Project, services: readonly string[]): MountedFiles {
   const files = new Map<string, MountedFile>();
   let bytes = 0;
@@ -74,12 +84,18 @@ export function readMountedFiles(project: Project, services: readonly string[]):
     }
   }
   const mounts = new Set(services.flatMap((service) => mountedPaths(project, service)));
-  return { mounts: [...mounts].sort(), files: [...files.values()].sort((a, b) => (a.path < b.path ? -1 : 1)) };
+  return {
+    mounts: [...mounts].sort(),
+    files: [...files.values()].sort((a, b) => (a.path < b.path ? -1 : 1)),
+  };
 }
 
 const shown = (path: string): string => JSON.stringify(path);
 
-/** The regular files at a path. Like the engine, this follows a symlink that is mounted, and takes a missing path for an empty folder. */
+/**
+ * The regular files at a path. Like the engine, this follows a symlink that is mounted, and takes a
+ * missing path for an empty folder.
+ */
 function* filesAt(folder: string, path: string): Generator<[string, Stats]> {
   // copies.sh reads paths as lines.
   if (/\p{Cc}|^\s|\s$/u.test(path))
@@ -94,10 +110,12 @@ function* filesAt(folder: string, path: string): Generator<[string, Stats]> {
     if (!isJournal) yield [path, stats];
     return;
   }
-  if (!stats.isDirectory()) throw new Error(`${shown(path)} is neither a file nor a folder. Remove it`);
+  if (!stats.isDirectory())
+    throw new Error(`${shown(path)} is neither a file nor a folder. Remove it`);
   for (const entry of readdirSync(join(folder, path), { withFileTypes: true })) {
     const inner = posix.join(path, entry.name);
-    if (entry.isSymbolicLink()) throw new Error(`${shown(inner)} is a symlink. Replace the symlink with a copy`);
+    if (entry.isSymbolicLink())
+      throw new Error(`${shown(inner)} is a symlink. Replace the symlink with a copy`);
     yield* filesAt(folder, inner);
   }
 }

@@ -24,8 +24,14 @@ export interface Preflight {
   readonly sites: ReadonlyMap<ComposeSite, CheckedSite>;
 }
 
-/** Compares a project with the state and with its engines. Throws a ComposeError if the project must not be changed. */
-export async function preflight(component: pulumi.Resource, placement: Placement): Promise<Preflight> {
+/**
+ * Compares a project with the state and with its engines. Throws a ComposeError if the project must
+ * not be changed.
+ */
+export async function preflight(
+  component: pulumi.Resource,
+  placement: Placement,
+): Promise<Preflight> {
   const { project, siteOf } = placement;
   const record = recordOf(project, siteOf);
   const last = lastUpOf(await possibleUrns(component), await recordedState());
@@ -33,7 +39,8 @@ export async function preflight(component: pulumi.Resource, placement: Placement
 
   const sites = new Set(runningServices(project.model).map(([name]) => siteOf(name)));
   const checks = [...sites].map(
-    async (site) => [site, await checkSite(component, placement, site, last?.usedVolumes ?? [])] as const,
+    async (site) =>
+      [site, await checkSite(component, placement, site, last?.usedVolumes ?? [])] as const,
   );
   return { record, sites: new Map(await Promise.all(checks)) };
 }
@@ -46,7 +53,9 @@ async function checkSite(
 ): Promise<CheckedSite> {
   const { model } = project;
   const services = runningServices(model).filter(([name]) => siteOf(name) === site);
-  const mounting = services.map(([name]) => name).filter((name) => mountedPaths(project, name).length > 0);
+  const mounting = services
+    .map(([name]) => name)
+    .filter((name) => mountedPaths(project, name).length > 0);
   const mounted =
     site.ssh &&
     readMountedFiles(
@@ -61,17 +70,24 @@ async function checkSite(
   const bridges = networks
     .filter(([key, sites]) => sites.length === 1 && !model.networks?.[key]?.external)
     .map(([key]) => key);
-  const ownNetworks = (await recordedOfType<{ id: string }>(NETWORK_TYPE)).flatMap(({ id }) => id ?? []);
-  const where = site.host === undefined ? "" : `on ${site.host}: `;
-  const problems = await engineProblems({ engine, model, services, bridges, ownNetworks, usedVolumes }).catch(
-    async (error: Error) => {
-      const reason = `${where}cannot check the engine's containers, volumes and networks: ${error.message}`;
-      if (!pulumi.runtime.isDryRun()) return [reason];
-      // The update may start the host first.
-      await reportUnknown(reason, component);
-      return [];
-    },
+  const ownNetworks = (await recordedOfType<{ id: string }>(NETWORK_TYPE)).flatMap(
+    ({ id }) => id ?? [],
   );
+  const where = site.host === undefined ? "" : `on ${site.host}: `;
+  const problems = await engineProblems({
+    engine,
+    model,
+    services,
+    bridges,
+    ownNetworks,
+    usedVolumes,
+  }).catch(async (error: Error) => {
+    const reason = `${where}cannot check the engine's containers, volumes and networks: ${error.message}`;
+    if (!pulumi.runtime.isDryRun()) return [reason];
+    // The update may start the host first.
+    await reportUnknown(reason, component);
+    return [];
+  });
   refuse(problems.map((problem) => (problem.startsWith(where) ? problem : `${where}${problem}`)));
   return { engine, mounted };
 }

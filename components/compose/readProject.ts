@@ -13,12 +13,16 @@ const MOST_SHOWN_PROBLEMS = 20;
 
 /** Which project to read: the options of `docker compose`. */
 export interface ComposeSource {
-  /** The Compose files, absolute or relative to the folder of Pulumi.yaml. Later files override earlier files, as with `--file`. */
+  /**
+   * The Compose files, absolute or relative to the folder of Pulumi.yaml. Later files override
+   * earlier files, as with `--file`.
+   */
   readonly files: readonly string[];
   /**
-   * The project's name, which begins the names of its containers, networks and volumes. Another name means other, empty volumes, so
-   * the name may change only with this argument.
-   * @default - as in Compose: `COMPOSE_PROJECT_NAME`, the key `name`, or the name of the first file's folder
+   * The project's name, which begins the names of its containers, networks and volumes. Another
+   * name means other, empty volumes, so the name may change only with this argument.
+   * @default - as in Compose: `COMPOSE_PROJECT_NAME`, the key `name`, or the name of the first
+   * file's folder
    */
   readonly projectName?: string;
   /**
@@ -45,10 +49,15 @@ export interface Project {
   readonly warnings: readonly string[];
 }
 
-/** Lets Compose read a project. Throws a ComposeError that lists all that is not supported. Relative paths start at `base`. */
+/**
+ * Lets Compose read a project. Throws a ComposeError that lists all that is not supported. Relative
+ * paths start at `base`.
+ */
 export function readProject(source: ComposeSource, command: ComposeCommand, base: string): Project {
   const files = source.files.map((file) => regularFile("files", resolve(base, file)));
-  const envFiles = (source.envFiles ?? []).map((file) => regularFile("envFiles", resolve(base, file)));
+  const envFiles = (source.envFiles ?? []).map((file) =>
+    regularFile("envFiles", resolve(base, file)),
+  );
   if (files[0] === undefined) throw new ComposeError("files: expected at least one Compose file");
   const folder = dirname(files[0]);
   const options = [
@@ -76,21 +85,29 @@ export function readProject(source: ComposeSource, command: ComposeCommand, base
     folder,
     isNamed: source.projectName !== undefined,
     files: new Map(ofServices),
-    warnings: [...warnings.filter((warning) => !isAboutUnsetVariable(warning)), ...unlistedOverrides(files)],
+    warnings: [
+      ...warnings.filter((warning) => !isAboutUnsetVariable(warning)),
+      ...unlistedOverrides(files),
+    ],
   };
 }
 
 /** Throws a ComposeError with these problems, if there are any. */
 export function refuse(problems: readonly string[]): void {
   if (problems.length === 0) return;
-  const shown = problems.slice(0, MOST_SHOWN_PROBLEMS).map((problem) => problem.replaceAll(/(?!\n)\p{Cc}|<\{%/gu, ""));
+  const shown = problems
+    .slice(0, MOST_SHOWN_PROBLEMS)
+    .map((problem) => problem.replaceAll(/(?!\n)\p{Cc}|<\{%/gu, ""));
   const hidden = problems.length - shown.length;
-  throw new ComposeError([...shown, ...(hidden > 0 ? [`and ${hidden} more problems`] : [])].join("\n"));
+  throw new ComposeError(
+    [...shown, ...(hidden > 0 ? [`and ${hidden} more problems`] : [])].join("\n"),
+  );
 }
 
 /** Compose would wait for ever on a pipe. */
 function regularFile(argument: string, path: string): string {
-  if (!statSync(path, { throwIfNoEntry: false })?.isFile()) refuse([`${argument}: there is no file ${path}`]);
+  if (!statSync(path, { throwIfNoEntry: false })?.isFile())
+    refuse([`${argument}: there is no file ${path}`]);
   return path;
 }
 
@@ -102,7 +119,9 @@ function sizeProblems(model: ComposeModel): string[] {
   ];
 }
 
-/** `docker compose` without `--file` also reads an override file, so a user may expect its settings. */
+/**
+ * `docker compose` without `--file` also reads an override file, so a user may expect its settings.
+ */
 function unlistedOverrides([first = "", ...others]: readonly string[]): string[] {
   const stem = /^((?:docker-)?compose)\.ya?ml$/.exec(basename(first))?.[1];
   if (stem === undefined) return [];
@@ -117,7 +136,11 @@ function unlistedOverrides([first = "", ...others]: readonly string[]): string[]
 export function bindsOf({ model, files }: Project, service: string): Bind[] {
   const binds = (model.services[service]?.volumes ?? []).filter(({ type }) => type === "bind");
   return [
-    ...binds.map(({ source = "", target, read_only = false }) => ({ source, target, readOnly: read_only })),
+    ...binds.map(({ source = "", target, read_only = false }) => ({
+      source,
+      target,
+      readOnly: read_only,
+    })),
     ...(files.get(service)?.mounted ?? []),
   ];
 }

@@ -3,7 +3,8 @@ import { ComposeError } from "./command.ts";
 import { bindsOf, type Project } from "./readProject.ts";
 import { containerNames, namedVolumesOf, runningServices } from "./services.ts";
 
-// What a project stores about itself, and the changes that this record forbids because a service would start without its data.
+// What a project stores about itself, and the changes that this record forbids because a service
+// would start without its data.
 
 export const PROJECT_TYPE = "dockernet:index:ComposeProject";
 const COMMAND_TYPE = "command:local:Command";
@@ -39,7 +40,10 @@ interface Stored {
 
 export const recordName = (component: string): string => `${component}-record`;
 
-/** The name of a container's resource. It has the host, so a service that moves starts on its new host before it stops on the old one. */
+/**
+ * The name of a container's resource. It has the host, so a service that moves starts on its new
+ * host before it stops on the old one.
+ */
 export const containerResource = (
   component: string,
   service: string,
@@ -47,7 +51,8 @@ export const containerResource = (
   host: string | undefined,
 ): string => `${component}-${service}-${replica + 1}${hostSuffix(host)}`;
 
-export const hostSuffix = (host: string | undefined): string => (host === undefined ? "" : `-${host}`);
+export const hostSuffix = (host: string | undefined): string =>
+  host === undefined ? "" : `-${host}`;
 
 export function recordOf(project: Project, placeOf: PlaceOf): ProjectRecord {
   const { model } = project;
@@ -61,7 +66,9 @@ export function recordOf(project: Project, placeOf: PlaceOf): ProjectRecord {
         host,
         machine,
         volumes: [...namedVolumesOf(model, service).values()],
-        writablePaths: writableBinds.map(({ target }) => target).filter((target) => !target.endsWith(".sock")),
+        writablePaths: writableBinds
+          .map(({ target }) => target)
+          .filter((target) => !target.endsWith(".sock")),
         containers: containerNames(model, name, service),
         ports: fixedPorts.map(({ published, protocol = "tcp" }) => `${published}/${protocol}`),
       },
@@ -75,28 +82,45 @@ export interface LastUp {
   readonly record: ProjectRecord;
   /** Whether a service's containers have anonymous volumes. */
   hasAnonymousVolumes(service: string): boolean;
-  /** The named volumes of the services that have been ready. The engine has created these volumes. */
+  /**
+   * The named volumes of the services that have been ready. The engine has created these volumes.
+   */
   readonly usedVolumes: readonly string[];
 }
 
-/** `urns` are those that the component may have. Undefined before the first `up`; throws if the record is unreadable. */
+/**
+ * `urns` are those that the component may have. Undefined before the first `up`; throws if the
+ * record is unreadable.
+ */
 export function lastUpOf(urns: readonly string[], state: readonly Stored[]): LastUp | undefined {
   const variablesOf = (urn: string) =>
-    state.find((resource) => resource.urn === urn)?.outputs?.environment as Record<string, unknown> | undefined;
-  const recordAt = (urn: string) => variablesOf(childUrn(urn, COMMAND_TYPE, recordName(nameIn(urn))));
+    state.find((resource) => resource.urn === urn)?.outputs?.environment as
+      | Record<string, unknown>
+      | undefined;
+  const recordAt = (urn: string) =>
+    variablesOf(childUrn(urn, COMMAND_TYPE, recordName(nameIn(urn))));
   const component = urns.find(recordAt);
   if (component === undefined) return undefined;
   const record = parseRecord(recordAt(component)?.RECORD);
-  // Unlike a container, its steps stay in the state if the container is removed and the state is refreshed.
+  // Unlike a container, its steps stay in the state if the container is removed and the state is
+  // refreshed.
   const stepOf = (service: string, step: string): string => {
     const name = containerResource(nameIn(component), service, 0, record.services[service]?.host);
-    return childUrn(childUrn(component, "dockernet:index:Container", name), COMMAND_TYPE, `${name}-${step}`);
+    return childUrn(
+      childUrn(component, "dockernet:index:Container", name),
+      COMMAND_TYPE,
+      `${name}-${step}`,
+    );
   };
-  const hasBeenReady = (service: string) => state.some(({ urn }) => urn === stepOf(service, "ready"));
+  const hasBeenReady = (service: string) =>
+    state.some(({ urn }) => urn === stepOf(service, "ready"));
   return {
     record,
-    hasAnonymousVolumes: (service) => (variablesOf(stepOf(service, "volumes"))?.VOLUMES ?? "[]") !== "[]",
-    usedVolumes: Object.entries(record.services).flatMap(([name, { volumes }]) => (hasBeenReady(name) ? volumes : [])),
+    hasAnonymousVolumes: (service) =>
+      (variablesOf(stepOf(service, "volumes"))?.VOLUMES ?? "[]") !== "[]",
+    usedVolumes: Object.entries(record.services).flatMap(([name, { volumes }]) =>
+      hasBeenReady(name) ? volumes : [],
+    ),
   };
 }
 
@@ -121,7 +145,11 @@ function parseRecord(text: unknown): ProjectRecord {
 }
 
 /** The changes since the last `up` that must not be made. */
-export function changeProblems(project: Project, now: ProjectRecord, last: LastUp | undefined): string[] {
+export function changeProblems(
+  project: Project,
+  now: ProjectRecord,
+  last: LastUp | undefined,
+): string[] {
   if (!last) return [];
   const was = last.record.projectName;
   if (was !== now.projectName && !project.isNamed) {
@@ -137,7 +165,9 @@ export function changeProblems(project: Project, now: ProjectRecord, last: LastU
 }
 
 function moveProblems(name: string, service: RecordedService, last: LastUp): string[] {
-  const elsewhere = Object.entries(last.record.services).filter(([, { machine }]) => machine !== service.machine);
+  const elsewhere = Object.entries(last.record.services).filter(
+    ([, { machine }]) => machine !== service.machine,
+  );
   for (const [formerName, former] of elsewhere) {
     const data = former.volumes
       .filter((volume) => service.volumes.includes(volume))
@@ -157,8 +187,16 @@ function moveProblems(name: string, service: RecordedService, last: LastUp): str
   return [];
 }
 
-/** Pulumi creates before it deletes, so a new service cannot take a name or a port from a service that leaves in the same update. */
-function successorProblems(name: string, service: RecordedService, now: ProjectRecord, last: ProjectRecord): string[] {
+/**
+ * Pulumi creates before it deletes, so a new service cannot take a name or a port from a service
+ * that leaves in the same update.
+ */
+function successorProblems(
+  name: string,
+  service: RecordedService,
+  now: ProjectRecord,
+  last: ProjectRecord,
+): string[] {
   const stays = (other: string) =>
     Object.hasOwn(now.services, other) && now.services[other]?.machine === service.machine;
   const leaving = Object.entries(last.services).filter(
@@ -168,7 +206,8 @@ function successorProblems(name: string, service: RecordedService, now: ProjectR
     const container = service.containers.find((each) => former.containers.includes(each));
     const port = service.ports.find((each) => former.ports.includes(each));
     if (container === undefined && port === undefined) return [];
-    const taken = container === undefined ? `the host port ${port}` : `the container name ${container}`;
+    const taken =
+      container === undefined ? `the host port ${port}` : `the container name ${container}`;
     return (
       `services.${name}: needs ${taken}, which the service ${formerName} has until the end of this update. ` +
       `Run one update with scale: 0 for ${name}, then remove that key`

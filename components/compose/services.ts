@@ -16,7 +16,11 @@ export const containerNames = (model: ComposeModel, name: string, service: Servi
   );
 
 /** Whether another service waits for this service with this condition. */
-export const isAwaitedAs = (model: ComposeModel, name: string, condition: Dependency["condition"]): boolean =>
+export const isAwaitedAs = (
+  model: ComposeModel,
+  name: string,
+  condition: Dependency["condition"],
+): boolean =>
   runningServices(model).some(([, { depends_on }]) => depends_on?.[name]?.condition === condition);
 
 /** A service is a job if another service waits for its end. */
@@ -31,16 +35,21 @@ export const publishedPortsOf = ({ ports = [], network_mode }: Service): readonl
 export const NAMESPACE_KEYS = ["network_mode", "pid", "ipc"] as const;
 
 /** The service in a value such as `service:vpn`; undefined for any other value. */
-export const joinedService = (mode: string | undefined): string | undefined => /^service:(.+)$/.exec(mode ?? "")?.[1];
+export const joinedService = (mode: string | undefined): string | undefined =>
+  /^service:(.+)$/.exec(mode ?? "")?.[1];
 
-/** The service whose network namespace a service has: usually that service itself. Compose refuses a circle. */
+/**
+ * The service whose network namespace a service has: usually that service itself. Compose refuses a
+ * circle.
+ */
 export function networkOwnerOf(model: ComposeModel, name: string): string {
   const joined = joinedService(model.services[name]?.network_mode);
   return joined === undefined ? name : networkOwnerOf(model, joined);
 }
 
 /** The keys of a service's networks, in the order in which Compose connects them. */
-export const networkKeysOf = ({ networks }: Service): string[] => Object.keys(networks ?? {}).sort();
+export const networkKeysOf = ({ networks }: Service): string[] =>
+  Object.keys(networks ?? {}).sort();
 
 export const isHealthcheckOff = ({ healthcheck }: Service): boolean =>
   healthcheck?.disable === true || healthcheck?.test?.[0] === "NONE";
@@ -48,7 +57,10 @@ export const isHealthcheckOff = ({ healthcheck }: Service): boolean =>
 const POLICIES: Readonly<Record<string, string>> = { none: "no", any: "always" };
 
 /** A service's restart policy, in the engine's words. `retries` is undefined without a limit. */
-export function restartOf({ restart = "no", deploy }: Service): { policy: string; retries: number | undefined } {
+export function restartOf({ restart = "no", deploy }: Service): {
+  policy: string;
+  retries: number | undefined;
+} {
   const [shortPolicy = "", shortRetries] = restart.split(":");
   const long = deploy?.restart_policy;
   const policy = long ? long.condition || "no" : shortPolicy;
@@ -56,7 +68,10 @@ export function restartOf({ restart = "no", deploy }: Service): { policy: string
   return { policy: POLICIES[policy] ?? policy, retries: retries || undefined };
 }
 
-/** The address and the name of each entry of `extra_hosts`. Older versions of Compose print a colon between the two. */
+/**
+ * The address and the name of each entry of `extra_hosts`. Older versions of Compose print a colon
+ * between the two.
+ */
 export const extraHostsOf = ({ extra_hosts = [] }: Service): [name: string, address: string][] =>
   extra_hosts.map((entry) => {
     const [, name = "", address = ""] = /^([^=:]*)[=:](.*)$/.exec(entry) ?? [];
@@ -73,9 +88,14 @@ export const sizesOf = ({ mem_limit, mem_reservation, shm_size, deploy }: Servic
 export const MIB = 2 ** 20;
 
 /** The names on the engine of the named volumes that a service mounts, by their keys. */
-export const namedVolumesOf = (model: ComposeModel, { volumes = [] }: Service): Map<string, string> =>
+export const namedVolumesOf = (
+  model: ComposeModel,
+  { volumes = [] }: Service,
+): Map<string, string> =>
   new Map(
     volumes.flatMap(({ type, source }) =>
-      type === "volume" && source !== undefined ? [[source, model.volumes?.[source]?.name ?? source]] : [],
+      type === "volume" && source !== undefined
+        ? [[source, model.volumes?.[source]?.name ?? source]]
+        : [],
     ),
   );

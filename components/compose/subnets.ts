@@ -6,5 +6,10 @@ export function blocksOf({ ipam }: Network): NetworkSubnets {
   const pools = ipam?.config ?? [];
   const ipv4 = pools.find(({ subnet }) => !subnet?.includes(":"));
   const ipv6 = pools.find(({ subnet }) => subnet?.includes(":"));
-  return { subnet: ipv4?.subnet, gateway: ipv4?.gateway, ipRange: ipv4?.ip_range, ipv6: ipv6?.subnet };
+  return {
+    subnet: ipv4?.subnet,
+    gateway: ipv4?.gateway,
+    ipRange: ipv4?.ip_range,
+    ipv6: ipv6?.subnet,
+  };
 }

@@ -18,11 +18,14 @@ import {
 } from "./services.ts";
 import { blocksOf } from "./subnets.ts";
 
-// The values of supported keys that cannot be given Compose's meaning. Each problem begins with its key.
+// The values of supported keys that cannot be given Compose's meaning. Each problem begins with its
+// key.
 
 export function unsupportedValues(model: ComposeModel): string[] {
   const ofServices = runningServices(model).flatMap(([name, service]) =>
-    RULES.flatMap((rule) => rule(service, name, model)).map((problem) => `services.${name}.${problem}`),
+    RULES.flatMap((rule) => rule(service, name, model)).map(
+      (problem) => `services.${name}.${problem}`,
+    ),
   );
   const ofNetworks = Object.entries(model.networks ?? {}).flatMap(([key, network]) =>
     networkProblems(network).map((problem) => `networks.${key}.${problem}`),
@@ -35,7 +38,9 @@ type Rule = (service: Service, name: string, model: ComposeModel) => string[];
 const imageProblems: Rule = ({ build, platform, pull_policy = "missing" }) => {
   const problems: string[] = [];
   if (platform !== undefined && !/^linux(\/|$)/.test(platform)) {
-    problems.push(`platform: ${platform} is not supported. Run this service with Compose, or use an image for Linux`);
+    problems.push(
+      `platform: ${platform} is not supported. Run this service with Compose, or use an image for Linux`,
+    );
   }
   if (!["missing", "if_not_present", ...(build ? ["build"] : [])].includes(pull_policy)) {
     problems.push(
@@ -43,11 +48,15 @@ const imageProblems: Rule = ({ build, platform, pull_policy = "missing" }) => {
     );
   }
   if (build && !isAbsolute(build.context)) {
-    problems.push("build.context: a URL is not supported. Clone the repository, and name its folder");
+    problems.push(
+      "build.context: a URL is not supported. Clone the repository, and name its folder",
+    );
   } else if (build && !statSync(build.context, { throwIfNoEntry: false })?.isDirectory()) {
     problems.push(`build.context: there is no folder ${build.context}`);
   } else if (build && !existsSync(resolve(build.context, build.dockerfile ?? "Dockerfile"))) {
-    problems.push(`build.dockerfile: there is no ${build.dockerfile ?? "Dockerfile"} in ${build.context}`);
+    problems.push(
+      `build.dockerfile: there is no ${build.dockerfile ?? "Dockerfile"} in ${build.context}`,
+    );
   }
   return problems;
 };
@@ -55,10 +64,14 @@ const imageProblems: Rule = ({ build, platform, pull_policy = "missing" }) => {
 const processProblems: Rule = ({ entrypoint, command, security_opt = [] }) => {
   const problems: string[] = [];
   if (entrypoint?.length === 0 && !command?.length) {
-    problems.push("entrypoint: an empty entrypoint needs a command. Repeat the image's command with the key command");
+    problems.push(
+      "entrypoint: an empty entrypoint needs a command. Repeat the image's command with the key command",
+    );
   }
   if (security_opt.some((option) => /^seccomp[=:](?!unconfined$|builtin$)/.test(option))) {
-    problems.push("security_opt: a file with a seccomp profile is not supported. Set seccomp-profile in daemon.json");
+    problems.push(
+      "security_opt: a file with a seccomp profile is not supported. Set seccomp-profile in daemon.json",
+    );
   }
   return problems;
 };
@@ -74,14 +87,20 @@ const lifeProblems: Rule = (service, name, model) => {
     problems.push("restart: only on-failure takes a number of attempts. Remove the number");
   }
   if (deploy?.mode !== undefined && deploy.mode !== "replicated") {
-    problems.push(`deploy.mode: ${deploy.mode} is not supported. Remove the key, which only a swarm reads`);
+    problems.push(
+      `deploy.mode: ${deploy.mode} is not supported. Remove the key, which only a swarm reads`,
+    );
   }
   const hasCheck = healthcheck !== undefined && !isHealthcheckOff(service);
   if (isJob(model, name) && policy !== "no") {
-    problems.push('restart: another service waits for the end of this service, so it runs once. Set restart: "no"');
+    problems.push(
+      'restart: another service waits for the end of this service, so it runs once. Set restart: "no"',
+    );
   }
   if (isJob(model, name) && hasCheck) {
-    problems.push("healthcheck: another service waits for the end of this service. Remove the health check");
+    problems.push(
+      "healthcheck: another service waits for the end of this service. Remove the health check",
+    );
   }
   if (hasCheck && !healthcheck.test?.length) {
     problems.push("healthcheck.test: missing. Repeat the test of the image, to change its times");
@@ -110,11 +129,15 @@ const nameProblems: Rule = (service) => {
   for (const link of service.links ?? []) {
     const [target, alias = target] = link.split(":");
     if (alias !== target)
-      problems.push(`links: an alias is not supported. Add ${alias} to the aliases of ${target}'s network`);
+      problems.push(
+        `links: an alias is not supported. Add ${alias} to the aliases of ${target}'s network`,
+      );
   }
   const twice = repeated(extraHostsOf(service).map(([name]) => name));
   if (twice !== undefined)
-    problems.push(`extra_hosts: several addresses for ${twice} are not supported. Keep one address`);
+    problems.push(
+      `extra_hosts: several addresses for ${twice} are not supported. Keep one address`,
+    );
   return problems;
 };
 
@@ -123,19 +146,26 @@ const namespaceProblems: Rule = (service, _, model) =>
     const joined = joinedService(service[key]);
     const other = joined === undefined ? undefined : model.services[joined];
     const hasContainer = joined === undefined || (other !== undefined && replicasOf(other) > 0);
-    return hasContainer ? [] : `${key}: the service ${joined} has no container. Give that service a replica`;
+    return hasContainer
+      ? []
+      : `${key}: the service ${joined} has no container. Give that service a replica`;
   });
 
 const sizeProblems: Rule = (service) =>
   Object.entries(sizesOf(service)).flatMap(([key, bytes]) =>
-    bytes % MIB === 0 ? [] : `${key}: expected whole MiB, got ${bytes} bytes. Write ${Math.ceil(bytes / MIB)}m`,
+    bytes % MIB === 0
+      ? []
+      : `${key}: expected whole MiB, got ${bytes} bytes. Write ${Math.ceil(bytes / MIB)}m`,
   );
 
 const mountProblems: Rule = ({ volumes = [] }) =>
   volumes.flatMap(({ type, source = "", target, bind }) => {
-    if (!["bind", "volume", "tmpfs"].includes(type)) return `volumes: the type ${type} is not supported. Use a volume`;
-    if (!target.startsWith("/")) return `volumes: expected an absolute path in the container, got ${target}`;
-    if (`${source}${target}`.includes(":")) return `volumes: a colon in the mount of ${target} is not supported`;
+    if (!["bind", "volume", "tmpfs"].includes(type))
+      return `volumes: the type ${type} is not supported. Use a volume`;
+    if (!target.startsWith("/"))
+      return `volumes: expected an absolute path in the container, got ${target}`;
+    if (`${source}${target}`.includes(":"))
+      return `volumes: a colon in the mount of ${target} is not supported`;
     if (bind?.create_host_path === false) {
       return "volumes.bind.create_host_path: false is not supported. Remove the key; a missing path is then created";
     }
@@ -161,13 +191,18 @@ function networkProblems(network: Network): string[] {
       `driver: ${driver} is not supported. Remove the key, or create the network first and mark it external: true`,
     ];
   }
-  if ((ipam?.driver ?? "default") !== "default") return ["ipam.driver: only default is supported. Remove the key"];
+  if ((ipam?.driver ?? "default") !== "default")
+    return ["ipam.driver: only default is supported. Remove the key"];
   const blocks = blocksOf(network);
   const pools = ipam?.config ?? [];
   const usedPools = [blocks.subnet, blocks.ipv6].filter((subnet) => subnet !== undefined).length;
-  const hasIpv6Options = pools.some(({ subnet, gateway, ip_range }) => subnet?.includes(":") && (gateway || ip_range));
+  const hasIpv6Options = pools.some(
+    ({ subnet, gateway, ip_range }) => subnet?.includes(":") && (gateway || ip_range),
+  );
   if (pools.length > usedPools || hasIpv6Options) {
-    return ["ipam.config: expected one IPv4 subnet, and at most one IPv6 subnet without gateway and ip_range"];
+    return [
+      "ipam.config: expected one IPv4 subnet, and at most one IPv6 subnet without gateway and ip_range",
+    ];
   }
   if (Boolean(enable_ipv6) !== (blocks.ipv6 !== undefined)) {
     return ["enable_ipv6: IPv6 needs this key, and both an IPv4 and an IPv6 subnet in ipam.config"];

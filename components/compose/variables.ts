@@ -1,7 +1,8 @@
 import { type ComposeCall, ComposeError, composeConfig } from "./command.ts";
 import type { ComposeModel } from "./model.ts";
 
-// Compose takes a variable that is not set for an empty string, and only warns. An empty password or path must not reach a container.
+// Compose takes a variable that is not set for an empty string, and only warns. An empty password
+// or path must not reach a container.
 
 const UNSET = /^The "(\w+)" variable is not set/;
 const MARK = "dockernet-unset-";
@@ -19,7 +20,10 @@ export function unsetVariables(call: ComposeCall, warnings: readonly string[]): 
   );
 }
 
-/** Reads the project again with a marker as the variable's value. A service of an inactive profile is no place. */
+/**
+ * Reads the project again with a marker as the variable's value. A service of an inactive profile
+ * is no place.
+ */
 function placesOf(name: string, call: ComposeCall): string[] {
   try {
     const { json } = composeConfig({ ...call, variables: { [name]: MARK } });
@@ -43,13 +47,18 @@ function markedPaths(value: unknown, path: readonly string[]): string[] {
 
 const LOOKUP_KEY = "x-dockernet-variables";
 
-/** The values of the variables that secrets and configs name. Compose looks them up, because they may be in an env file. */
+/**
+ * The values of the variables that secrets and configs name. Compose looks them up, because they
+ * may be in an env file.
+ */
 export function variablesOfFiles(
   call: ComposeCall,
   { secrets = {}, configs = {} }: ComposeModel,
 ): Record<string, string> {
   const sources = [...Object.values(secrets), ...Object.values(configs)];
-  const names = sources.flatMap(({ environment }) => environment ?? []).filter((name) => /^[A-Za-z_]\w*$/.test(name));
+  const names = sources
+    .flatMap(({ environment }) => environment ?? [])
+    .filter((name) => /^[A-Za-z_]\w*$/.test(name));
   if (names.length === 0) return {};
   const lookups = Object.fromEntries(names.map((name) => [name, `\${${name}:-}`]));
   const { json } = composeConfig({ ...call, override: JSON.stringify({ [LOOKUP_KEY]: lookups }) });

@@ -21,9 +21,10 @@ export interface ContainerArgs extends Limits {
    */
   readonly hostname?: pulumi.Input<string>;
   /**
-   * The image: an id, such as {@link ServiceImage.imageId}, or a reference, such as `nginx:1.30-alpine`, which the engine pulls if it
-   * does not have it. A tag that moves to a new image is not detected; {@link ServiceImage} pins a digest. For registry credentials
-   * use `registryAuth` of `docker.Provider`.
+   * The image: an id, such as {@link ServiceImage.imageId}, or a reference, such as
+   * `nginx:1.30-alpine`, which the engine pulls if it does not have it. A tag that moves to a new
+   * image is not detected; {@link ServiceImage} pins a digest. For registry credentials use
+   * `registryAuth` of `docker.Provider`.
    */
   readonly image: pulumi.Input<string>;
   /**
@@ -32,15 +33,16 @@ export interface ContainerArgs extends Limits {
    */
   readonly domainname?: pulumi.Input<string>;
   /**
-   * Network to join: `bridge` is the engine's default bridge, `none` no network, `host` the host's own, `container:ID` that of
-   * another container (docker-run(1), `--network`); any other value is the name of a user-defined network, such as
-   * {@link BridgeNetwork.networkName} or {@link MacvlanNetwork.networkName}. Give the other container's `containerId`, not its name:
+   * Network to join: `bridge` is the engine's default bridge, `none` no network, `host` the host's
+   * own, `container:ID` that of another container (docker-run(1), `--network`); any other value is
+   * the name of a user-defined network, such as {@link BridgeNetwork.networkName} or
+   * {@link MacvlanNetwork.networkName}. Give the other container's `containerId`, not its name:
    * then this one is replaced with it.
    */
   readonly network: pulumi.Input<string>;
   /**
-   * IPv4 address on a user-defined network. The engine refuses one that another container has: keep it out of the network's
-   * `ipRange`, from which the engine chooses the others.
+   * IPv4 address on a user-defined network. The engine refuses one that another container has: keep
+   * it out of the network's `ipRange`, from which the engine chooses the others.
    * @default - the engine chooses one
    */
   readonly address?: pulumi.Input<string>;
@@ -55,7 +57,8 @@ export interface ContainerArgs extends Limits {
    */
   readonly networks?: readonly NetworkPlace[];
   /**
-   * Whether a container that has lost a network is stopped while `up` reconnects it, so that its interface gets its former name.
+   * Whether a container that has lost a network is stopped while `up` reconnects it, so that its
+   * interface gets its former name.
    * @default false
    */
   readonly restartOnReconnect?: boolean;
@@ -70,8 +73,9 @@ export interface ContainerArgs extends Limits {
    */
   readonly ports?: readonly Publish[];
   /**
-   * Health check: a command that exits 0 when the container is ready. Runs with `sh -c` inside the container, every second until it
-   * passes, then twice a minute. For other timings, or an image without a shell, pass a {@link Healthcheck}.
+   * Health check: a command that exits 0 when the container is ready. Runs with `sh -c` inside the
+   * container, every second until it passes, then twice a minute. For other timings, or an image
+   * without a shell, pass a {@link Healthcheck}.
    * @default - ready when it has stayed up for 3 seconds
    */
   readonly healthcheck?: pulumi.Input<string> | Healthcheck;
@@ -81,8 +85,8 @@ export interface ContainerArgs extends Limits {
    */
   readonly probeTimeoutSec?: number;
   /**
-   * Whether the container is ready when the health check of its image (`HEALTHCHECK`) passes. Without this argument or a
-   * `healthcheck`, the image's check is overridden.
+   * Whether the container is ready when the health check of its image (`HEALTHCHECK`) passes.
+   * Without this argument or a `healthcheck`, the image's check is overridden.
    * @default false
    */
   readonly imageHealthcheck?: boolean;
@@ -92,19 +96,22 @@ export interface ContainerArgs extends Limits {
    */
   readonly healthTimeoutSec?: pulumi.Input<number>;
   /**
-   * Seconds that a new container without a health check must stay up to be ready; 0 for a command that cannot fail.
+   * Seconds that a new container without a health check must stay up to be ready; 0 for a command
+   * that cannot fail.
    * @default 3
    */
   readonly stayUpSec?: number;
   /**
-   * Judges readiness as Compose does: a health check counts if the container has any, and an exit with code 0 is no failure.
-   * `requiresCheck` is true if another service waits for this container's health.
+   * Judges readiness as Compose does: a health check counts if the container has any, and an exit
+   * with code 0 is no failure. `requiresCheck` is true if another service waits for this
+   * container's health.
    * @internal
    */
   readonly likeCompose?: { readonly requiresCheck: boolean };
   /**
-   * Whether the container is a one-off job, such as a migration. It is ready when it has exited with code 0; any other
-   * code fails this and every later `up` until the container is replaced. It runs again only when it is replaced.
+   * Whether the container is a one-off job, such as a migration. It is ready when it has exited
+   * with code 0; any other code fails this and every later `up` until the container is replaced. It
+   * runs again only when it is replaced.
    * @default false
    */
   readonly job?: boolean;
@@ -119,8 +126,8 @@ export interface ContainerArgs extends Limits {
    */
   readonly restartRetries?: pulumi.Input<number>;
   /**
-   * Seconds to wait after the stop signal before killing the container. A new value applies to Pulumi at once, and to
-   * `docker stop` from the next replacement on.
+   * Seconds to wait after the stop signal before killing the container. A new value applies to
+   * Pulumi at once, and to `docker stop` from the next replacement on.
    * @default 10
    */
   readonly stopGraceSec?: pulumi.Input<number>;
@@ -130,8 +137,8 @@ export interface ContainerArgs extends Limits {
    */
   readonly stopSignal?: pulumi.Input<string>;
   /**
-   * Whether the engine's init is process 1. It passes signals on, which a shell as process 1 would ignore. Images with an init of
-   * their own, such as s6-overlay or systemd, need `false`.
+   * Whether the engine's init is process 1. It passes signals on, which a shell as process 1 would
+   * ignore. Images with an init of their own, such as s6-overlay or systemd, need `false`.
    * @default true
    */
   readonly init?: boolean;
@@ -176,32 +183,34 @@ export interface ContainerArgs extends Limits {
    */
   readonly environment?: Readonly<Record<string, pulumi.Input<string>>>;
   /**
-   * Files with further variables, as `NAME=VALUE` lines, relative to the folder of Pulumi.yaml. Later files win, and `environment`
-   * wins over all. The syntax is Compose's, but `$NAME` is not expanded; a line that Compose reads differently gets a warning
-   * (docs/internals/container.md). The values are encrypted in Pulumi's state.
+   * Files with further variables, as `NAME=VALUE` lines, relative to the folder of Pulumi.yaml.
+   * Later files win, and `environment` wins over all. The syntax is Compose's, but `$NAME` is not
+   * expanded; a line that Compose reads differently gets a warning (docs/internals/container.md).
+   * The values are encrypted in Pulumi's state.
    * @default - none
    */
   readonly envFiles?: readonly string[];
   /**
-   * Kernel capabilities to add, such as `NET_ADMIN` (capabilities(7)). `SETUID` implies `KILL`, which the engine's init needs to pass
-   * the stop signal to another user's process.
+   * Kernel capabilities to add, such as `NET_ADMIN` (capabilities(7)). `SETUID` implies `KILL`,
+   * which the engine's init needs to pass the stop signal to another user's process.
    * @default - none
    */
   readonly capabilities?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Kernel capabilities to drop from those that the engine gives each container. An empty list keeps them all, which images that
-   * were made for `docker run` may need.
+   * Kernel capabilities to drop from those that the engine gives each container. An empty list
+   * keeps them all, which images that were made for `docker run` may need.
    * @default ["ALL"]
    */
   readonly dropCapabilities?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Security options, like `docker run --security-opt`. The default keeps `sudo` and other setuid programs from working; an empty list
-   * allows them.
+   * Security options, like `docker run --security-opt`. The default keeps `sudo` and other setuid
+   * programs from working; an empty list allows them.
    * @default ["no-new-privileges"]
    */
   readonly securityOpts?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Whether the container gets all capabilities and all devices of its host. Root in such a container is root on the host.
+   * Whether the container gets all capabilities and all devices of its host. Root in such a
+   * container is root on the host.
    * @default false
    */
   readonly privileged?: pulumi.Input<boolean>;
@@ -256,8 +265,8 @@ export interface ContainerArgs extends Limits {
    */
   readonly ulimits?: readonly Ulimit[];
   /**
-   * Volume to mount: its name on the engine, and the path inside the container. The engine creates it if it is missing, and it stays
-   * when the stack is destroyed.
+   * Volume to mount: its name on the engine, and the path inside the container. The engine creates
+   * it if it is missing, and it stays when the stack is destroyed.
    * @default - none
    */
   readonly volume?: { readonly name: pulumi.Input<string>; readonly path: pulumi.Input<string> };
@@ -267,13 +276,15 @@ export interface ContainerArgs extends Limits {
    */
   readonly mounts?: readonly Mount[];
   /**
-   * Additional tmpfs mounts with options: for each path, options of tmpfs(5) such as `size=64m,mode=1777`.
+   * Additional tmpfs mounts with options: for each path, options of tmpfs(5) such as
+   * `size=64m,mode=1777`.
    * @default - none
    */
   readonly tmpfs?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
-   * Whether anonymous volumes, such as those of the image's `VOLUME` lines, are deleted with the container. Otherwise the container
-   * that replaces it gets them, and they stay when the stack is destroyed, as with Compose.
+   * Whether anonymous volumes, such as those of the image's `VOLUME` lines, are deleted with the
+   * container. Otherwise the container that replaces it gets them, and they stay when the stack is
+   * destroyed, as with Compose.
    * @default false
    */
   readonly removeVolumes?: boolean;
@@ -283,12 +294,14 @@ export interface ContainerArgs extends Limits {
    */
   readonly readOnly?: pulumi.Input<boolean>;
   /**
-   * Secrets, each a file in `/run/secrets` that every user of the container can read. They need a writable container.
+   * Secrets, each a file in `/run/secrets` that every user of the container can read. They need a
+   * writable container.
    * @default - none
    */
   readonly secrets?: readonly SecretFile[];
   /**
-   * Files that are written into the container before it starts, and that all its users can read. They need a writable container.
+   * Files that are written into the container before it starts, and that all its users can read.
+   * They need a writable container.
    * @default - none
    */
   readonly files?: readonly ContainerFile[];
@@ -308,7 +321,8 @@ export interface ContainerArgs extends Limits {
    */
   readonly dnsOptions?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * Lines for the container's `/etc/hosts`: the address of each name. `host-gateway` is the address of the engine's host.
+   * Lines for the container's `/etc/hosts`: the address of each name. `host-gateway` is the address
+   * of the engine's host.
    * @default - none
    */
   readonly extraHosts?: pulumi.Input<Record<string, pulumi.Input<string>>>;

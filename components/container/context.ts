@@ -37,7 +37,8 @@ export async function containerContextOf(
 ): Promise<ContainerContext> {
   const { component, name, opts } = given;
   const [engine] = await Promise.all([engineOf(component), recordedContainers()]);
-  // At once: by the component's turn, a replaced dependency may have taken the container with it. Later calls report an error.
+  // At once: by the component's turn, a replaced dependency may have taken the container with it.
+  // Later calls report an error.
   if (engine) survey(engine, "").catch(() => undefined);
   const urns = await possibleUrns(component);
   const old =
@@ -47,14 +48,23 @@ export async function containerContextOf(
 }
 
 export const recordedContainers = perRun(async () =>
-  (await recordedOfType<Outputs>(CONTAINER_TYPE)).filter((each): each is RecordedContainer => Boolean(each.id)),
+  (await recordedOfType<Outputs>(CONTAINER_TYPE)).filter((each): each is RecordedContainer =>
+    Boolean(each.id),
+  ),
 );
 
 const surveys = perRun(
-  () => new Map<Engine, { readonly changes: number; readonly all: Promise<readonly InspectedContainer[]> }>(),
+  () =>
+    new Map<
+      Engine,
+      { readonly changes: number; readonly all: Promise<readonly InspectedContainer[]> }
+    >(),
 );
 
-/** A container of the state. Each engine is asked for all of them at once, and again after a script has run. */
+/**
+ * A container of the state. Each engine is asked for all of them at once, and again after a script
+ * has run.
+ */
 export async function survey(engine: Engine, id: string): Promise<InspectedContainer | undefined> {
   const [last, { changes }] = [surveys().get(engine), progress()];
   const all =
@@ -65,8 +75,16 @@ export async function survey(engine: Engine, id: string): Promise<InspectedConta
   return (await all).find(({ Id }) => Id === id);
 }
 
-/** Explains why a creation is going to fail if another resource has the container's name on this engine. */
-export async function warnIfRenamed({ component, engine, old, inputs }: ContainerContext): Promise<void> {
+/**
+ * Explains why a creation is going to fail if another resource has the container's name on this
+ * engine.
+ */
+export async function warnIfRenamed({
+  component,
+  engine,
+  old,
+  inputs,
+}: ContainerContext): Promise<void> {
   if (old || !engine) return;
   const wanted = await valueIfKnown(inputs.name);
   for (const { id, urn } of (await recordedContainers()).filter(({ name }) => name === wanted)) {

@@ -4,9 +4,11 @@ import { firstStatement, type Statement, type Variable } from "./envSyntax.ts";
 
 // Messages have only line numbers: any part of a line may be a secret.
 const WARNINGS = {
-  dollar: "Compose expands a $ that is kept as written here. Put the intended value in single quotes",
+  dollar:
+    "Compose expands a $ that is kept as written here. Put the intended value in single quotes",
   differs: "Compose reads this differently. Write it as NAME='VALUE'",
-  carriageReturn: "a carriage return alone does not end a line. Save the file with LF or CRLF line ends",
+  carriageReturn:
+    "a carriage return alone does not end a line. Save the file with LF or CRLF line ends",
 };
 const MOST_WARNINGS = 20;
 
@@ -23,8 +25,9 @@ interface Entry {
 }
 
 /**
- * Reads a file in the format of Compose's `env_file`, without expanding variables. A line that earlier releases accepted keeps its
- * value, because another value would replace the container. Each difference from Compose gets a warning.
+ * Reads a file in the format of Compose's `env_file`, without expanding variables. A line that
+ * earlier releases accepted keeps its value, because another value would replace the container.
+ * Each difference from Compose gets a warning.
  */
 export function readEnvFile(file: string): EnvFile {
   const text = readFileSync(file, "utf8");
@@ -38,8 +41,12 @@ export function readEnvFile(file: string): EnvFile {
   for (let rest = text.trimStart(); rest !== ""; ) {
     const offset = text.length - rest.length;
     const entry = firstEntry(rest);
-    if (!entry) throw new Error(`${lineAt(offset)}: expected NAME=VALUE, with a closing quote if the value is quoted`);
-    if (entry.warning && warnings.length < MOST_WARNINGS) warnings.push(`${lineAt(offset)}: ${entry.warning}`);
+    if (!entry)
+      throw new Error(
+        `${lineAt(offset)}: expected NAME=VALUE, with a closing quote if the value is quoted`,
+      );
+    if (entry.warning && warnings.length < MOST_WARNINGS)
+      warnings.push(`${lineAt(offset)}: ${entry.warning}`);
     if (entry.variable) {
       const { name, value = process.env[name] } = entry.variable;
       if (value !== undefined) variables.set(name, value);
@@ -53,7 +60,12 @@ function firstEntry(text: string): Entry | undefined {
   const [line = ""] = text.split("\n", 1);
   if (line.startsWith("#")) return { length: line.length };
   const released = releasedReading(line.trimEnd());
-  if (released) return { length: line.length, variable: released, warning: difference(released, firstStatement(line)) };
+  if (released)
+    return {
+      length: line.length,
+      variable: released,
+      warning: difference(released, firstStatement(line)),
+    };
   const statement = firstStatement(text);
   if (!statement) return undefined;
   const warning = statement.hasReference ? WARNINGS.dollar : undefined;

@@ -1,4 +1,5 @@
-// The syntax of Compose's `env_file`. Not Node's parseEnv: it ends a value at any #, which would silently truncate a password.
+// The syntax of Compose's `env_file`. Not Node's parseEnv: it ends a value at any #, which would
+// silently truncate a password.
 
 export interface Variable {
   readonly name: string;
@@ -7,13 +8,16 @@ export interface Variable {
 }
 
 export interface Statement extends Variable {
-  /** Whether the value has a `$NAME` or `${…}`. Compose expands these; here they stay as written. */
+  /**
+   * Whether the value has a `$NAME` or `${…}`. Compose expands these; here they stay as written.
+   */
   readonly hasReference: boolean;
   /** The number of characters that were read. */
   readonly length: number;
 }
 
-const NAME = /^(?:export[ \t]+)?([\p{L}\p{N}_.[\]-]+)[ \t\v\f\r\x85\xa0]*(?:([=:])[ \t\v\f\r\x85\xa0]*|(?=\n|$))/u;
+const NAME =
+  /^(?:export[ \t]+)?([\p{L}\p{N}_.[\]-]+)[ \t\v\f\r\x85\xa0]*(?:([=:])[ \t\v\f\r\x85\xa0]*|(?=\n|$))/u;
 const VALUE = /^(?:'((?:[^'\\]|\\.)*)'|"((?:[^"\\]|\\.)*)"|(?!["'])[^\n]*)/s;
 const ESCAPES: Readonly<Record<string, string>> = {
   a: "\x07",
@@ -32,18 +36,28 @@ const ESCAPES: Readonly<Record<string, string>> = {
 export function firstStatement(text: string): Statement | undefined {
   const [head = "", name, separator] = NAME.exec(text) ?? [];
   if (name === undefined) return undefined;
-  if (separator === undefined) return { name, value: undefined, hasReference: false, length: head.length };
+  if (separator === undefined)
+    return { name, value: undefined, hasReference: false, length: head.length };
   const [written, single, double] = VALUE.exec(text.slice(head.length)) ?? [];
   if (written === undefined) return undefined;
   const length = head.length + written.length;
-  if (single !== undefined) return { name, value: single.replaceAll("\\'", "'"), hasReference: false, length };
-  const template = double === undefined ? written.replace(/ #.*/s, "").trimEnd() : unescaped(double);
+  if (single !== undefined)
+    return { name, value: single.replaceAll("\\'", "'"), hasReference: false, length };
+  const template =
+    double === undefined ? written.replace(/ #.*/s, "").trimEnd() : unescaped(double);
   const parts = template.split("$$");
-  return { name, value: parts.join("$"), hasReference: parts.some((part) => /\$[a-z_{]/i.test(part)), length };
+  return {
+    name,
+    value: parts.join("$"),
+    hasReference: parts.some((part) => /\$[a-z_{]/i.test(part)),
+    length,
+  };
 }
 
 const unescaped = (text: string): string =>
   text.replace(/\\(?:0(\d{0,3})|(.))/g, (all, digits: string | undefined, character: string) => {
     if (digits === undefined) return ESCAPES[character] ?? all;
-    return /^[0-3][0-7]{2}$/.test(digits) ? String.fromCharCode(Number.parseInt(digits, 8)) : `\\${digits}`;
+    return /^[0-3][0-7]{2}$/.test(digits)
+      ? String.fromCharCode(Number.parseInt(digits, 8))
+      : `\\${digits}`;
   });

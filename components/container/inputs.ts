@@ -29,12 +29,17 @@ const STOP_GRACE_SEC = 10;
 const PROBE_SEC = 30;
 
 /** The arguments of a component's container in the form of the Docker provider. */
-export function containerInputs(component: pulumi.Resource, args: ContainerArgs): docker.ContainerArgs {
+export function containerInputs(
+  component: pulumi.Resource,
+  args: ContainerArgs,
+): docker.ContainerArgs {
   const { publish, ports = [], volume, mounts = [], secrets = [], logging, init = true } = args;
   checked(component, undefined, () => combinationProblem(args) ?? secretProblem(secrets));
   const published = checked(component, [...(publish ? [publish] : []), ...ports], portsProblem);
   const named = volume ? [{ source: volume.name, target: volume.path }] : [];
-  const mounted = checked(component, [...named, ...mounts], (all) => mountProblem(all.map(withAbsoluteSource)));
+  const mounted = checked(component, [...named, ...mounts], (all) =>
+    mountProblem(all.map(withAbsoluteSource)),
+  );
   const stopGraceSec = checked(component, args.stopGraceSec ?? STOP_GRACE_SEC, stopGraceProblem);
   return {
     name: args.containerName,
@@ -48,7 +53,9 @@ export function containerInputs(component: pulumi.Resource, args: ContainerArgs)
     tty: args.tty,
     stdinOpen: args.stdinOpen,
     // As the engine stores it, or every update would replace the container.
-    workingDir: checked(component, args.workingDir, workingDirProblem).apply((path) => path && normal(path)),
+    workingDir: checked(component, args.workingDir, workingDirProblem).apply(
+      (path) => path && normal(path),
+    ),
     envs: environmentList(component, args),
     ...networking(args),
     ports: published.apply(portList),
@@ -58,13 +65,17 @@ export function containerInputs(component: pulumi.Resource, args: ContainerArgs)
     hosts: args.extraHosts && pulumi.output(args.extraHosts).apply(hostList),
     volumes: mounted.apply((all) => onThisHost(component, all)).apply(volumeList),
     removeVolumes: args.removeVolumes ?? false,
-    tmpfs: pulumi.all([mounted, args.tmpfs]).apply(([all, withOptions]) => memoryMounts(all, withOptions)),
+    tmpfs: pulumi
+      .all([mounted, args.tmpfs])
+      .apply(([all, withOptions]) => memoryMounts(all, withOptions)),
     readOnly: args.readOnly,
     uploads: uploadList(component, args),
-    capabilities: pulumi.all([args.capabilities, args.dropCapabilities]).apply(([added, dropped]) => {
-      const { adds, drops } = capabilitySet(added, dropped, init);
-      return adds.length + drops.length === 0 ? undefined : { adds, drops };
-    }),
+    capabilities: pulumi
+      .all([args.capabilities, args.dropCapabilities])
+      .apply(([added, dropped]) => {
+        const { adds, drops } = capabilitySet(added, dropped, init);
+        return adds.length + drops.length === 0 ? undefined : { adds, drops };
+      }),
     securityOpts: args.securityOpts ?? ["no-new-privileges"],
     privileged: args.privileged,
     devices: listed(args.devices?.map(deviceInput)),
@@ -101,7 +112,9 @@ const commandProblem = (words: readonly string[] = []): string | undefined =>
     : undefined;
 
 const workingDirProblem = (path = ""): string | undefined =>
-  !path || path.startsWith("/") ? undefined : `workingDir: expected an absolute path, got ${JSON.stringify(path)}`;
+  !path || path.startsWith("/")
+    ? undefined
+    : `workingDir: expected an absolute path, got ${JSON.stringify(path)}`;
 
 function combinationProblem({
   job,
@@ -112,7 +125,8 @@ function combinationProblem({
   probeTimeoutSec = PROBE_SEC,
   ...args
 }: ContainerArgs): string | undefined {
-  if (!Number.isInteger(stayUpSec) || stayUpSec < 0) return `stayUpSec: expected whole seconds, got ${stayUpSec}`;
+  if (!Number.isInteger(stayUpSec) || stayUpSec < 0)
+    return `stayUpSec: expected whole seconds, got ${stayUpSec}`;
   if (!Number.isInteger(probeTimeoutSec) || probeTimeoutSec < 1)
     return `probeTimeoutSec: expected 1 or more, got ${probeTimeoutSec}`;
   if (job && restart !== undefined) return "a job runs to completion: omit restart";
@@ -123,9 +137,12 @@ function combinationProblem({
   if (readOnly === true && secrets) return "secrets need a writable container: omit readOnly";
   if (readOnly === true && args.files) return "files need a writable container: omit readOnly";
   const relative = args.files?.find(({ target }) => !target.startsWith("/"));
-  if (relative) return `files: expected an absolute path as target, got ${JSON.stringify(relative.target)}`;
-  const isOtherPolicy = restart === undefined || (typeof restart === "string" && restart !== "on-failure");
-  if (args.restartRetries !== undefined && isOtherPolicy) return 'restartRetries needs restart: "on-failure"';
+  if (relative)
+    return `files: expected an absolute path as target, got ${JSON.stringify(relative.target)}`;
+  const isOtherPolicy =
+    restart === undefined || (typeof restart === "string" && restart !== "on-failure");
+  if (args.restartRetries !== undefined && isOtherPolicy)
+    return 'restartRetries needs restart: "on-failure"';
   const mode = [args.network, ...(args.networks ?? []).map(({ name }) => name)].find(
     (name) => typeof name === "string" && isNetworkMode(name),
   );
@@ -135,11 +152,12 @@ function combinationProblem({
 }
 
 /** Whether this is a network mode, which excludes further networks. */
-const isNetworkMode = (network: string): boolean => isEngineNetwork(network) || network.startsWith("container:");
+const isNetworkMode = (network: string): boolean =>
+  isEngineNetwork(network) || network.startsWith("container:");
 
 /**
- * Network mode and networks. The mode is `bridge` for a user-defined network: without it every preview shows a change
- * (pulumi-docker#1272).
+ * Network mode and networks. The mode is `bridge` for a user-defined network: without it every
+ * preview shows a change (pulumi-docker#1272).
  */
 const networking = ({
   network,
@@ -154,7 +172,9 @@ const networking = ({
       { name: network, address, aliases },
       ...networks.map((each) => ({ ...each, aliases: each.aliases ?? aliases })),
     ])
-    .apply((places) => (places.some(({ name }) => isNetworkMode(name)) ? undefined : places.map(placeOn))),
+    .apply((places) =>
+      places.some(({ name }) => isNetworkMode(name)) ? undefined : places.map(placeOn),
+    ),
 });
 
 const placeOn = ({ name, address, aliases = [] }: pulumi.Unwrap<NetworkPlace>) => ({
@@ -165,19 +185,27 @@ const placeOn = ({ name, address, aliases = [] }: pulumi.Unwrap<NetworkPlace>) =
 
 /** Unlike a service, a container may have the host port 0, but not in a range. */
 const portsProblem = (ports: readonly pulumi.Unwrap<Publish>[]): string | undefined =>
-  publishProblem(ports.map((each) => (each.port === 0 && each.lastPort === undefined ? { ...each, port: 1 } : each)));
+  publishProblem(
+    ports.map((each) =>
+      each.port === 0 && each.lastPort === undefined ? { ...each, port: 1 } : each,
+    ),
+  );
 
-/** An entry for each port, in the order in which the provider reads them back; undefined without any. */
+/**
+ * An entry for each port, in the order in which the provider reads them back; undefined without
+ * any.
+ */
 const portList = (ports: readonly pulumi.Unwrap<Publish>[]) =>
   listed(
     ports
-      .flatMap(({ address = "127.0.0.1", port, containerPort, lastPort = port, protocol = "tcp" }) =>
-        Array.from({ length: lastPort - port + 1 }, (_, index) => ({
-          internal: containerPort + index,
-          ...(port !== 0 && { external: port + index }),
-          ip: address,
-          protocol,
-        })),
+      .flatMap(
+        ({ address = "127.0.0.1", port, containerPort, lastPort = port, protocol = "tcp" }) =>
+          Array.from({ length: lastPort - port + 1 }, (_, index) => ({
+            internal: containerPort + index,
+            ...(port !== 0 && { external: port + index }),
+            ip: address,
+            protocol,
+          })),
       )
       .sort((a, b) => a.internal - b.internal),
   );
@@ -186,7 +214,9 @@ const isRelative = ({ type, source }: pulumi.Unwrap<Mount>): boolean =>
   type === "bind" && /^(\.\.?|~)(\/|$)/.test(source ?? "");
 
 const withAbsoluteSource = (mount: pulumi.Unwrap<Mount>): pulumi.Unwrap<Mount> =>
-  isRelative(mount) ? { ...mount, source: resolve(String(mount.source).replace(/^~(?=\/|$)/, homedir)) } : mount;
+  isRelative(mount)
+    ? { ...mount, source: resolve(String(mount.source).replace(/^~(?=\/|$)/, homedir)) }
+    : mount;
 
 /** Resolves relative paths. An engine on another host would create an empty folder there. */
 async function onThisHost(component: pulumi.Resource, mounts: readonly pulumi.Unwrap<Mount>[]) {
@@ -199,7 +229,10 @@ async function onThisHost(component: pulumi.Resource, mounts: readonly pulumi.Un
   return mounts.map(withAbsoluteSource);
 }
 
-/** Volumes and binds. Not the provider's `mounts`, whose options a refresh reads back with the engine's defaults. */
+/**
+ * Volumes and binds. Not the provider's `mounts`, whose options a refresh reads back with the
+ * engine's defaults.
+ */
 const volumeList = (mounts: readonly pulumi.Unwrap<Mount>[]) =>
   listed(
     mounts
@@ -211,7 +244,10 @@ const volumeList = (mounts: readonly pulumi.Unwrap<Mount>[]) =>
       })),
   );
 
-function memoryMounts(mounts: readonly pulumi.Unwrap<Mount>[], withOptions: Readonly<Record<string, string>> = {}) {
+function memoryMounts(
+  mounts: readonly pulumi.Unwrap<Mount>[],
+  withOptions: Readonly<Record<string, string>> = {},
+) {
   const plain = mounts.filter(({ type }) => type === "tmpfs");
   const all = {
     ...Object.fromEntries(plain.map(({ target, readOnly }) => [target, readOnly ? "ro" : ""])),
@@ -224,10 +260,14 @@ function uploadList(component: pulumi.Resource, { secrets, files }: ContainerArg
   if (!secrets && !files) return undefined;
   const upload = (subject: string, file: string, content: pulumi.Input<string>) => ({
     file,
-    content: pulumi.secret(checked(component, content, (text) => (text === "" ? `${subject} is empty` : undefined))),
+    content: pulumi.secret(
+      checked(component, content, (text) => (text === "" ? `${subject} is empty` : undefined)),
+    ),
   });
   return [
-    ...(secrets ?? []).map(({ name, content }) => upload(`secret ${name}`, `/run/secrets/${name}`, content)),
+    ...(secrets ?? []).map(({ name, content }) =>
+      upload(`secret ${name}`, `/run/secrets/${name}`, content),
+    ),
     ...(files ?? []).map(({ target, content }) => upload(`file ${target}`, target, content)),
   ];
 }
@@ -239,11 +279,16 @@ const deviceInput = ({ source, target = source, permissions = "rwm" }: Device) =
   permissions,
 });
 
-const hostList = (hosts: Readonly<Record<string, string>>) => Object.entries(hosts).map(([host, ip]) => ({ host, ip }));
+const hostList = (hosts: Readonly<Record<string, string>>) =>
+  Object.entries(hosts).map(([host, ip]) => ({ host, ip }));
 
-function healthcheckOf(component: pulumi.Resource, args: ContainerArgs): docker.ContainerArgs["healthcheck"] {
+function healthcheckOf(
+  component: pulumi.Resource,
+  args: ContainerArgs,
+): docker.ContainerArgs["healthcheck"] {
   const { healthcheck, imageHealthcheck, stayUpSec, probeTimeoutSec = PROBE_SEC } = args;
-  if (healthcheck === undefined) return imageHealthcheck || stayUpSec === 0 ? undefined : { tests: ["NONE"] };
+  if (healthcheck === undefined)
+    return imageHealthcheck || stayUpSec === 0 ? undefined : { tests: ["NONE"] };
   return checked(component, healthcheck, healthcheckProblem).apply((known) =>
     typeof known === "string" ? healthProbe(known, probeTimeoutSec) : known,
   );

@@ -11,7 +11,9 @@ export interface Volume {
   readonly ofImage: boolean;
 }
 
-export type Mounts = Partial<pulumi.Unwrap<Pick<docker.ContainerArgs, "volumes" | "tmpfs" | "mounts">>>;
+export type Mounts = Partial<
+  pulumi.Unwrap<Pick<docker.ContainerArgs, "volumes" | "tmpfs" | "mounts">>
+>;
 
 export const normal = (path = ""): string => posix.resolve("/", path);
 
@@ -24,13 +26,18 @@ export const declared = ({ volumes }: Mounts): string[] =>
 /** Whether the program mounts something else at a path. */
 export const isCovered = ({ volumes, tmpfs, mounts }: Mounts, path: string): boolean =>
   [
-    ...(volumes ?? []).filter((each) => each.volumeName || each.hostPath).map(({ containerPath }) => containerPath),
+    ...(volumes ?? [])
+      .filter((each) => each.volumeName || each.hostPath)
+      .map(({ containerPath }) => containerPath),
     ...Object.keys(tmpfs ?? {}),
     ...(mounts ?? []).map(({ target }) => target),
   ].some((each) => normal(each) === path);
 
 export const mounted = (all: readonly Volume[], wanted: Mounts): Volume[] =>
-  all.filter(({ target, ofImage }) => !isCovered(wanted, target) && (ofImage || declared(wanted).includes(target)));
+  all.filter(
+    ({ target, ofImage }) =>
+      !isCovered(wanted, target) && (ofImage || declared(wanted).includes(target)),
+  );
 
 type Mounted = readonly { readonly source?: string; readonly target: string }[];
 
@@ -40,7 +47,10 @@ export const mountsOf = (found: InspectedContainer | undefined): Mounted =>
 /** Whether a volume has a name that the engine has chosen. */
 export const isAnonymous = (volume: string): boolean => /^[0-9a-f]{64}$/.test(volume);
 
-/** The anonymous volumes among a container's mounts. The second argument has the mounts that its program has declared. */
+/**
+ * The anonymous volumes among a container's mounts. The second argument has the mounts that its
+ * program has declared.
+ */
 export const anonymous = (mounts: Mounted, { volumes, tmpfs }: Mounts = {}): Volume[] =>
   mounts
     .map(({ source = "", target }) => ({

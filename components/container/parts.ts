@@ -8,12 +8,16 @@ export interface Publish {
    * @default "127.0.0.1"
    */
   readonly address?: pulumi.Input<string>;
-  /** Port of the host, 1 to 65535. With 0 the engine chooses a free one at each start: see {@link Container.hostPorts}. */
+  /**
+   * Port of the host, 1 to 65535. With 0 the engine chooses a free one at each start: see
+   * {@link Container.hostPorts}.
+   */
   readonly port: pulumi.Input<number>;
   /** Port inside the container, 1 to 65535. */
   readonly containerPort: pulumi.Input<number>;
   /**
-   * Last port of the host, if this is a range: it starts with `port`, and inside the container with `containerPort`.
+   * Last port of the host, if this is a range: it starts with `port`, and inside the container with
+   * `containerPort`.
    * @default - the same as `port`: a single port
    */
   readonly lastPort?: pulumi.Input<number>;
@@ -32,8 +36,8 @@ export interface Mount {
    */
   readonly type?: pulumi.Input<"volume" | "bind" | "tmpfs">;
   /**
-   * Name of the volume, or path on the engine's host. For a `Container` on this host, the path may start with `~/`, or with `./` or
-   * `../` for the folder of Pulumi.yaml.
+   * Name of the volume, or path on the engine's host. For a `Container` on this host, the path may
+   * start with `~/`, or with `./` or `../` for the folder of Pulumi.yaml.
    * @default - none: an anonymous volume, or a tmpfs
    */
   readonly source?: pulumi.Input<string>;
@@ -88,7 +92,8 @@ export interface Device {
    */
   readonly target?: pulumi.Input<string>;
   /**
-   * What the container may do with the device: read (`r`), write (`w`) and create a node for it (`m`).
+   * What the container may do with the device: read (`r`), write (`w`) and create a node for it
+   * (`m`).
    * @default "rwm"
    */
   readonly permissions?: pulumi.Input<string>;
@@ -110,7 +115,10 @@ export interface Logging {
 
 /** A health check with the engine's own settings. Durations are written like `10s` or `1m30s`. */
 export interface Healthcheck {
-  /** `["CMD", PROGRAM, ARGUMENT…]`, which needs no shell, or `["CMD-SHELL", COMMAND]`. It passes if it exits 0. */
+  /**
+   * `["CMD", PROGRAM, ARGUMENT…]`, which needs no shell, or `["CMD-SHELL", COMMAND]`. It passes if
+   * it exits 0.
+   */
   readonly tests: pulumi.Input<pulumi.Input<string>[]>;
   /**
    * Time before the first probe, and between two probes.
@@ -134,7 +142,10 @@ export interface Healthcheck {
   readonly startPeriod?: pulumi.Input<string>;
 }
 
-/** A limit of each process (getrlimit(2)), like `docker run --ulimit NAME=SOFT:HARD`. -1 means unlimited. */
+/**
+ * A limit of each process (getrlimit(2)), like `docker run --ulimit NAME=SOFT:HARD`. -1 means
+ * unlimited.
+ */
 export interface Ulimit {
   /** Name of the limit, such as `nofile`. */
   readonly name: pulumi.Input<string>;
@@ -195,13 +206,16 @@ export function secretProblem(secrets: readonly SecretFile[]): string | undefine
   return twice && `two secrets cannot both be ${twice}`;
 }
 
-/** A kernel capability as engines call it: `CAP_NET_RAW` for `NET_RAW` and for itself, and `ALL`. */
+/**
+ * A kernel capability as engines call it: `CAP_NET_RAW` for `NET_RAW` and for itself, and `ALL`.
+ */
 export const capabilityName = (name: string): string =>
   name === "ALL" || name.startsWith("CAP_") ? name : `CAP_${name}`;
 
 /**
- * Whether a container with only these capabilities also needs KILL. Once its process has switched to another user, the engine's init
- * may not signal it: init would exit at the first stop signal, which kills the process.
+ * Whether a container with only these capabilities also needs KILL. Once its process has switched
+ * to another user, the engine's init may not signal it: init would exit at the first stop signal,
+ * which kills the process.
  */
 export function needsKill(capabilities: readonly string[]): boolean {
   const names = capabilities.map(capabilityName);

@@ -27,18 +27,27 @@ export function startReport(start: FailedStart): string {
   const probe = found.State.Health?.Log?.at(-1);
   // The hints name arguments that a Compose file does not have.
   const hint = start.args.likeCompose ? undefined : likelyCause(start);
-  const code = found.State.Status === "running" ? "repeatedly" : `with code ${found.State.ExitCode}`;
+  const code =
+    found.State.Status === "running" ? "repeatedly" : `with code ${found.State.ExitCode}`;
   return [
     exited ? `the container exited ${code} before it was ready` : "the container is not ready",
     `Output:${output === undefined ? " not available" : shown(output)}`,
-    ...(probe && probe.ExitCode !== 0 ? [`Health check (exit code ${probe.ExitCode}):${shown(probe.Output)}`] : []),
+    ...(probe && probe.ExitCode !== 0
+      ? [`Health check (exit code ${probe.ExitCode}):${shown(probe.Output)}`]
+      : []),
     ...(hint ? [`Likely cause: ${hint}`] : []),
   ].join("\n");
 }
 
-const shown = (output: string): string => (lastLines(output) === "" ? " none" : `\n${lastLines(output)}`);
+const shown = (output: string): string =>
+  lastLines(output) === "" ? " none" : `\n${lastLines(output)}`;
 
-function likelyCause({ found: { State }, output = "", args, exited }: FailedStart): string | undefined {
+function likelyCause({
+  found: { State },
+  output = "",
+  args,
+  exited,
+}: FailedStart): string | undefined {
   const probe = State.Health?.Log?.at(-1);
   const printed = `${output}\n${probe?.Output ?? ""}`;
   const ownCheck = args.healthcheck !== undefined || args.imageHealthcheck;
@@ -46,15 +55,21 @@ function likelyCause({ found: { State }, output = "", args, exited }: FailedStar
   if (State.OOMKilled) return "it ran out of memory. Raise `memory`.";
   if (/\b(pid|process) 1\b/i.test(output) && args.init !== false)
     return "the image must be process 1. Set `init: false`.";
-  if (/no.new.privileges/i.test(printed)) return "it may not gain privileges. Set `securityOpts: []`.";
+  if (/no.new.privileges/i.test(printed))
+    return "it may not gain privileges. Set `securityOpts: []`.";
   if (/not permitted|permission denied/i.test(printed) && !keepsAll) {
     return "it lacks kernel capabilities. List them in `capabilities`, or set `dropCapabilities: []`.";
   }
   if (exited) {
     const ended = State.ExitCode === 0 && State.Status !== "running";
-    return ended ? "its command exits. Set `job: true`, or `stayUpSec: 0` if it need not stay up." : undefined;
+    return ended
+      ? "its command exits. Set `job: true`, or `stayUpSec: 0` if it need not stay up."
+      : undefined;
   }
-  if (/executable file not found|sh: no such file/.test(probe?.Output ?? "") && !args.imageHealthcheck) {
+  if (
+    /executable file not found|sh: no such file/.test(probe?.Output ?? "") &&
+    !args.imageHealthcheck
+  ) {
     return 'the image lacks the probe\'s program. Without a shell, use `healthcheck: { tests: ["CMD", …] }`.';
   }
   if (probe) return undefined;

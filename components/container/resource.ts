@@ -33,28 +33,43 @@ export interface DeclaredContainer {
   readonly isTakenOver: boolean;
 }
 
-/** The container itself. Its volumes and digests are added after the program's transformations, which may change inputs or ignore them. */
-export async function declareContainer(context: ContainerContext, volumes: KeptVolumes): Promise<DeclaredContainer> {
+/**
+ * The container itself. Its volumes and digests are added after the program's transformations,
+ * which may change inputs or ignore them.
+ */
+export async function declareContainer(
+  context: ContainerContext,
+  volumes: KeptVolumes,
+): Promise<DeclaredContainer> {
   const { component, name, inputs, opts, old, urns } = context;
   const takeOver = await takeOverOf(context);
-  const isUpgrade = old !== undefined && labelledDigests(old) === undefined && !(await recordedStep(context, "ready"));
+  const isUpgrade =
+    old !== undefined &&
+    labelledDigests(old) === undefined &&
+    !(await recordedStep(context, "ready"));
   if (!takeOver) await warnIfLacksKill(context);
   const refusal = veto(`${urns[0]}`, volumes.problem ?? (await creationProblem(context, takeOver)));
-  // The engine cannot remove a reservation. Older states lack this property, and the provider's default would count as a change.
+  // The engine cannot remove a reservation. Older states lack this property, and the provider's
+  // default would count as a change.
   const reservesMemory = inputs.memoryReservation !== undefined || Boolean(old?.memoryReservation);
   const options = pulumi.mergeOptions(containerOptions(component, opts), {
     dependsOn: volumes.record,
     replaceOnChanges: [...MISREAD, ...(reservesMemory ? ["memoryReservation"] : [])],
-    // Without a preview, an early replacement then fails on the container's name, before anything is deleted.
+    // Without a preview, an early replacement then fails on the container's name, before anything
+    // is deleted.
     ...(takeOver === "record" && { deleteBeforeReplace: false }),
-    // Pulumi passes on neither the alias of a plain container, nor any alias once a failed update has put this component in the state.
+    // Pulumi passes on neither the alias of a plain container, nor any alias once a failed update
+    // has put this component in the state.
     ...(old && opts?.aliases && { aliases: [old.urn] }),
     ...(inputs.attach && { additionalSecretOutputs: ["containerLogs"] }),
   });
 
   let changes: Promise<ChangeDetection> | undefined;
   let isTakenOver = false;
-  const compare = async (given: docker.ContainerArgs, opts: pulumi.CustomResourceOptions): Promise<ChangeDetection> => {
+  const compare = async (
+    given: docker.ContainerArgs,
+    opts: pulumi.CustomResourceOptions,
+  ): Promise<ChangeDetection> => {
     const arriving = await arrivingContainer(context, opts);
     if (!arriving) return findChanges(context, given, opts.ignoreChanges ?? []);
     isTakenOver = true;
@@ -62,8 +77,10 @@ export async function declareContainer(context: ContainerContext, volumes: KeptV
     return leftAsItIs(arriving, given);
   };
   const complete: pulumi.ResourceTransformation = ({ props, opts }) => {
-    // Mocks have no container to compare with, and a test expects the labels that its program has given.
-    if (!connection()) return { props, opts: pulumi.mergeOptions(opts, { ignoreChanges: [...MISREAD] }) };
+    // Mocks have no container to compare with, and a test expects the labels that its program has
+    // given.
+    if (!connection())
+      return { props, opts: pulumi.mergeOptions(opts, { ignoreChanges: [...MISREAD] }) };
     const given = props as docker.ContainerArgs;
     const ignored = lateList();
     changes = compare(given, opts);
@@ -77,19 +94,32 @@ export async function declareContainer(context: ContainerContext, volumes: KeptV
     return {
       props: { ...props, labels, envs, mounts: withVolumes(given, volumes) },
       // Release 42bc41b has stored another trigger. Pulumi takes no trigger for no change.
-      opts: { ...opts, ...refusal, ignoreChanges: ignored.list, ...(isUpgrade && { replacementTrigger: undefined }) },
+      opts: {
+        ...opts,
+        ...refusal,
+        ignoreChanges: ignored.list,
+        ...(isUpgrade && { replacementTrigger: undefined }),
+      },
     };
   };
-  const container = transformedLast(component, complete, () => new docker.Container(name, inputs, options));
+  const container = transformedLast(
+    component,
+    complete,
+    () => new docker.Container(name, inputs, options),
+  );
   const unlabelled = (await changes)?.unlabelled;
   if (takeOver === "record") await refuseEarlyReplacement(context, container);
   return { container, unlabelled, isUpgrade, isTakenOver };
 }
 
 /** Why Pulumi must not create or replace the container in this update. */
-async function creationProblem(context: ContainerContext, takeOver: TakeOver): Promise<string | undefined> {
+async function creationProblem(
+  context: ContainerContext,
+  takeOver: TakeOver,
+): Promise<string | undefined> {
   if (takeOver === "record") return undefined;
-  const lostData = takeOver === "replace" ? await forgottenMount(context) : await plainPredecessor(context);
+  const lostData =
+    takeOver === "replace" ? await forgottenMount(context) : await plainPredecessor(context);
   if (lostData !== undefined) return lostData;
   await warnIfRenamed(context);
   return replacementProblem(context);

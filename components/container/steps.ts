@@ -11,7 +11,10 @@ import type { ContainerContext } from "./context.ts";
 export const recordedStep = ({ urns }: Pick<ContainerContext, "urns">, suffix: string) =>
   recordedChild<pulumi.Unwrap<local.CommandArgs>>(urns, "command:local:Command", `-${suffix}`);
 
-/** Declares a step. Transformations may change its options, but not its inputs: programs use them to add inputs to the container. */
+/**
+ * Declares a step. Transformations may change its options, but not its inputs: programs use them to
+ * add inputs to the container.
+ */
 export function step<Args extends object, Made>(
   { component, name, opts }: ContainerContext,
   suffix: string,
@@ -46,8 +49,8 @@ const asSecretAsEngine = <T>({ engine }: ContainerContext, value: T): pulumi.Inp
 const FUNCTIONS = bareScript(new URL("repair.sh", import.meta.url));
 
 /**
- * Runs commands, if there are any, as a step, and waits for it. Most containers never need one, so it is declared with its first use.
- * It then stays, or the next update would not be unchanged.
+ * Runs commands, if there are any, as a step, and waits for it. Most containers never need one, so
+ * it is declared with its first use. It then stays, or the next update would not be unchanged.
  */
 export async function repair(
   context: ContainerContext,

@@ -20,8 +20,8 @@ export interface DataVolumeArgs {
 }
 
 /**
- * The volume of a component. The engine would reuse an existing volume, which a destroy would then delete, so a script
- * refuses that first. `opts` are the component's.
+ * The volume of a component. The engine would reuse an existing volume, which a destroy would then
+ * delete, so a script refuses that first. `opts` are the component's.
  */
 export function dataVolume(
   parent: pulumi.ComponentResource,
@@ -29,15 +29,21 @@ export function dataVolume(
   { volumeName, containerName, labels: given = {} }: DataVolumeArgs,
   opts: pulumi.ComponentResourceOptions | undefined,
 ): docker.Volume {
-  const labels = pulumi.all([ownLabels(), pulumi.output(given)]).apply(([own, more]) => ({ ...own, ...more }));
+  const labels = pulumi
+    .all([ownLabels(), pulumi.output(given)])
+    .apply(([own, more]) => ({ ...own, ...more }));
   const OWNER = labels.apply((all) => `${all["dockernet.project"]}/${all["dockernet.stack"]}`);
   const variables = { NAME: volumeName, CONTAINER: containerName, OWNER };
   const options = childOptions(opts, { parent });
   const isElsewhere = isOnOtherEngine(parent);
   if (isElsewhere) ensureCommandProvider(parent, name);
   const dependsOn = isElsewhere
-    ? new local.Command(`${name}-free`, checkOnEngineOf(parent, variables), { ...options, ...commandOptions(parent) })
-    : new HostScript(`${name}-free`, { script: FREE, variables, identity: ["NAME"] }, options).command;
+    ? new local.Command(`${name}-free`, checkOnEngineOf(parent, variables), {
+        ...options,
+        ...commandOptions(parent),
+      })
+    : new HostScript(`${name}-free`, { script: FREE, variables, identity: ["NAME"] }, options)
+        .command;
   return new docker.Volume(
     name,
     { name: volumeName, labels: labels.apply(labelList) },
@@ -46,7 +52,10 @@ export function dataVolume(
   );
 }
 
-/** The script's check, in the shell that reaches the engine of a component's provider. It does nothing if that host is gone. */
+/**
+ * The script's check, in the shell that reaches the engine of a component's provider. It does
+ * nothing if that host is gone.
+ */
 function checkOnEngineOf(
   component: pulumi.Resource,
   variables: Readonly<Record<string, pulumi.Input<string>>>,

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Refuses the name of a new volume if the engine has one of another owner. Changes nothing. Variables: NAME; OWNER (project/stack);
-# CONTAINER, which mounts it.
+# Refuses the name of a new volume if the engine has one of another owner. Changes nothing.
+# Variables: NAME; OWNER (project/stack); CONTAINER, which mounts it.
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/engineObjects.sh

@@ -8,10 +8,14 @@ import { peersProblem, peerVariables } from "./peers.ts";
 import { type DockerArchive, engineSourceProblem, engineVariables } from "./source.ts";
 
 export interface DockerEngineArgs {
-  /** The host. To install an engine it needs systemd, and the script needs root. With `sudo`, its user joins the group `docker`. */
+  /**
+   * The host. To install an engine it needs systemd, and the script needs root. With `sudo`, its
+   * user joins the group `docker`.
+   */
   readonly host: Host;
   /**
-   * Whether the engine is for a {@link ClusterStoreEngine}, which needs Docker 20.10. That version is unmaintained: use it for labs only.
+   * Whether the engine is for a {@link ClusterStoreEngine}, which needs Docker 20.10. That version
+   * is unmaintained: use it for labs only.
    * @default false
    */
   readonly clusterStore?: boolean;
@@ -21,14 +25,15 @@ export interface DockerEngineArgs {
    */
   readonly anyVersion?: boolean;
   /**
-   * The archive to install if the distribution's package `docker.io` does not fit: it must be 20.10 for a cluster store, and else 25 or
-   * newer.
+   * The archive to install if the distribution's package `docker.io` does not fit: it must be 20.10
+   * for a cluster store, and else 25 or newer.
    * @default - Docker's own
    */
   readonly archive?: DockerArchive;
   /**
-   * IPv4 addresses of machines that the host must still reach, in addition to the one that logs in. If Docker's default subnets would take
-   * one, a new engine gets others in its daemon.json. An engine whose bridge has taken one already is refused.
+   * IPv4 addresses of machines that the host must still reach, in addition to the one that logs in.
+   * If Docker's default subnets would take one, a new engine gets others in its daemon.json. An
+   * engine whose bridge has taken one already is refused.
    * @default - none
    */
   readonly peers?: readonly string[];
@@ -43,9 +48,11 @@ export interface DockerEngineArgs {
 const INSTALL_SEC = 1800;
 
 /**
- * Installs a Docker engine on a host that has none, with what it needs: iptables, AppArmor's parser, a unit and the group `docker`. An
- * existing engine of any version is never changed, and one installed here is never upgraded. Deleting this resource removes an engine
- * that it has installed, with its images and packages; one that still has containers or volumes stays, with a message.
+ * Installs a Docker engine on a host that has none, with what it needs: iptables, AppArmor's
+ * parser, a unit and the group `docker`. An existing engine of any version is never changed, and
+ * one installed here is never upgraded. Deleting this resource removes an engine that it has
+ * installed, with its images and packages; one that still has containers or volumes stays, with a
+ * message.
  *
  * List it in `dependsOn` of what uses the engine.
  *
@@ -60,7 +67,9 @@ const INSTALL_SEC = 1800;
  * ```
  */
 export class DockerEngine extends pulumi.ComponentResource {
-  /** Version of the engine when the script last ran; `unknown` if the host has no program `dockerd`. */
+  /**
+   * Version of the engine when the script last ran; `unknown` if the host has no program `dockerd`.
+   */
   readonly version: pulumi.Output<string>;
 
   constructor(name: string, args: DockerEngineArgs, opts?: pulumi.ComponentResourceOptions) {

@@ -1,8 +1,9 @@
 # shellcheck shell=sh
-# A Docker engine on this host: the one that it has, or else one that is installed here (source.sh) and removed again (removal.sh). Verbs:
-# those of verbs.sh, and
+# A Docker engine on this host: the one that it has, or else one that is installed here (source.sh)
+# and removed again (removal.sh). Verbs: those of verbs.sh, and
 #   look NAME...   runs read-only checks (look.sh): install, peers
-#   owned          prints the owner of an engine that was installed here (owned.sh); takes no variables
+#   owned          prints the owner of an engine that was installed here (owned.sh); takes no
+#                  variables
 # Variables: OWNER (project/stack), which is all that down needs; those of source.sh and subnets.sh.
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
@@ -27,7 +28,8 @@ STORE_DROP_IN=/etc/systemd/system/docker.service.d/zz-dockernet-cluster-store.co
 
 has_engine() { has_program dockerd || has_program docker || [ -e /etc/systemd/system/docker.service ]; }
 has_our_mark() { [ "$(cat "$STATE/owner" 2>/dev/null)" = "${OWNER:?}" ]; }
-# The mark comes before the programs. After an interruption, or over ours, somebody may have installed an engine by hand.
+# The mark comes before the programs. After an interruption, or over ours, somebody may have
+# installed an engine by hand.
 is_ours() { has_our_mark && "is_from_$(cat "$STATE/source")"; }
 is_complete() { [ -e "$STATE/complete" ] && has_program dockerd && has_program docker; }
 

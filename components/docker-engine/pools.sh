@@ -1,6 +1,7 @@
 # shellcheck shell=sh
-# Gives a new engine other address pools if its own would cut the host off. They are in daemon.json, which is written first, because a
-# package starts the engine at once. engine.sh includes this file after packages.sh.
+# Gives a new engine other address pools if its own would cut the host off. They are in daemon.json,
+# which is written first, because a package starts the engine at once. engine.sh includes this file
+# after packages.sh.
 # shellcheck source=components/docker-engine/subnets.sh
 . ./subnets.sh
 

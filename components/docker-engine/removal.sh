@@ -1,7 +1,9 @@
 # shellcheck shell=sh
-# Removes an engine that was installed here, with what it has made at run time. engine.sh includes this file after source.sh.
+# Removes an engine that was installed here, with what it has made at run time. engine.sh includes
+# this file after source.sh.
 
-# Folders that only the engine and its containerd write to. Each may have been there before, as a mount point with lost+found.
+# Folders that only the engine and its containerd write to. Each may have been there before, as a
+# mount point with lost+found.
 ENGINE_FOLDERS="/var/lib/docker /run/docker /run/docker.sock /run/docker.pid /etc/docker/key.json"
 CONTAINERD_FOLDERS="/var/lib/containerd /opt/containerd /run/containerd"
 
@@ -42,7 +44,8 @@ remove_engine() {
     for link in $LINKS; do if is_archive_link "$link"; then rm "$link"; fi; done
     rm -rf "$UNIT_FILE" "$ARCHIVE_HOME"
   elif is_complete && [ "$(apt-mark showauto docker-cli 2>/dev/null)" = docker-cli ]; then
-    # An upgrade to Debian 13 has brought the command in this package. Left alone, it would pass for an engine of the host's own.
+    # An upgrade to Debian 13 has brought the command in this package. Left alone, it would pass for
+    # an engine of the host's own.
     add_to installed docker-cli
   fi
   BEFORE_PURGE=keep_data release_packages engine
@@ -60,11 +63,13 @@ remove_engine() {
   fi
 }
 
-# Debian's package leaves this script for its purge, which would also delete what was in the folder before the installation.
+# Debian's package leaves this script for its purge, which would also delete what was in the folder
+# before the installation.
 keep_data() { rm -f /var/lib/docker/nuke-graph-directory.sh; }
 
-# A stopped engine leaves its firewall rules. Forwarding and its policy stay until the next boot, because others may rely on them by now.
-# DOCKER-USER has the user's rules, and chains named DOCKER_… are those of an outer engine, on a host that is a container.
+# A stopped engine leaves its firewall rules. Forwarding and its policy stay until the next boot,
+# because others may rely on them by now. DOCKER-USER has the user's rules, and chains named
+# DOCKER_… are those of an outer engine, on a host that is a container.
 remove_rules() {
   for program in iptables ip6tables; do
     has_program $program || continue

@@ -1,7 +1,8 @@
 # shellcheck shell=sh
-# Where a missing Docker engine comes from: the distribution's package if its version fits, else Docker's static archive. engine.sh includes
-# this file after packages.sh. Variables: OLDEST and NEWEST, the major versions that fit; VERSION of the archive; its URL, with {arch} for
-# the architecture, and its checksums (archives.sh).
+# Where a missing Docker engine comes from: the distribution's package if its version fits, else
+# Docker's static archive. engine.sh includes this file after packages.sh. Variables: OLDEST and
+# NEWEST, the major versions that fit; VERSION of the archive; its URL, with {arch} for the
+# architecture, and its checksums (archives.sh).
 # shellcheck source=components/host-script/architecture.sh
 . ../host-script/architecture.sh
 # shellcheck source=components/host-script/archives.sh
@@ -9,8 +10,9 @@
 # shellcheck source=components/host-script/kernelModule.sh
 . ../host-script/kernelModule.sh
 
-# A folder of its own: the archive's containerd and runc must not hide those of the host. SELinux labels its files usr_t, which
-# systemd runs as an unconfined service. Below lib they would be lib_t, for which the policy has no such transition.
+# A folder of its own: the archive's containerd and runc must not hide those of the host. SELinux
+# labels its files usr_t, which systemd runs as an unconfined service. Below lib they would be
+# lib_t, for which the policy has no such transition.
 CURRENT_HOME=/usr/local/dockernet-engine
 FORMER_HOME=/usr/local/lib/dockernet-engine
 # The PATH of sudo may lack /usr/local/bin.
@@ -48,7 +50,8 @@ choose_source() {
   echo archive
 }
 
-# What an engine needs, and the scripts that configure it. With AppArmor in the kernel it starts no container without the parser.
+# What an engine needs, and the scripts that configure it. With AppArmor in the kernel it starts no
+# container without the parser.
 engine_programs() {
   echo iptables:iptables ip:iproute2 curl:curl ps:procps
   # Only the checks of labs need it, so a host that cannot install it is not refused.
@@ -100,7 +103,8 @@ install_archive() {
   unit >"$UNIT_FILE"
 }
 
-# dockerd starts the archive's containerd itself. KillMode lets containers outlive a restart with live-restore.
+# dockerd starts the archive's containerd itself. KillMode lets containers outlive a restart with
+# live-restore.
 unit() {
   cat <<EOF
 [Unit]

@@ -1,5 +1,10 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { type Archive, archiveProblem, archiveVariables, type Checksums } from "../lib/util/archives.ts";
+import {
+  type Archive,
+  archiveProblem,
+  archiveVariables,
+  type Checksums,
+} from "../lib/util/archives.ts";
 
 /** A static archive of Docker, unpacked to `/usr/local/dockernet-engine`. */
 export interface DockerArchive {
@@ -14,8 +19,9 @@ export interface DockerArchive {
    */
   readonly sha256?: Checksums;
   /**
-   * URL of the archive: https, http or file. `{arch}` is replaced with the host's architecture, `x86_64` or `aarch64`.
-   * It may be a secret; one with a login or a query is always treated as a secret.
+   * URL of the archive: https, http or file. `{arch}` is replaced with the host's architecture,
+   * `x86_64` or `aarch64`. It may be a secret; one with a login or a query is always treated as a
+   * secret.
    * @default - Docker's download site
    */
   readonly url?: pulumi.Input<string>;
@@ -28,7 +34,10 @@ export interface EngineSource {
   readonly archive?: pulumi.Unwrap<DockerArchive> | undefined;
 }
 
-/** Major versions that fit. Cluster stores were removed after 20.10, and versions before 25 get no security fixes. */
+/**
+ * Major versions that fit. Cluster stores were removed after 20.10, and versions before 25 get no
+ * security fixes.
+ */
 const GENERATIONS = {
   clusterStore: { oldest: 20, newest: 20, version: "20.10.24" },
   current: { oldest: 25, newest: 999, version: "28.5.2" },
@@ -46,7 +55,8 @@ const RELEASES: Readonly<Record<string, Checksums>> = {
   },
 };
 
-const generationOf = ({ clusterStore }: EngineSource) => GENERATIONS[clusterStore ? "clusterStore" : "current"];
+const generationOf = ({ clusterStore }: EngineSource) =>
+  GENERATIONS[clusterStore ? "clusterStore" : "current"];
 
 function archiveOf(source: EngineSource): Archive {
   const { version = generationOf(source).version, url, sha256 } = source.archive ?? {};
@@ -63,7 +73,8 @@ export function engineSourceProblem(source: EngineSource): string | undefined {
   const archive = archiveOf(source);
   const [, major] = /^(\d+)\.\d+\.\d+$/.exec(archive.version) ?? [];
   const got = `got ${JSON.stringify(archive.version)}`;
-  if (major === undefined) return `expected a version of Docker such as ${generationOf(source).version}, ${got}`;
+  if (major === undefined)
+    return `expected a version of Docker such as ${generationOf(source).version}, ${got}`;
   if (source.clusterStore && Number(major) > GENERATIONS.clusterStore.newest) {
     return `expected Docker 20.10 or older, since later versions have no cluster store; ${got}`;
   }

@@ -1,11 +1,13 @@
 # shellcheck shell=sh
-# The subnets that an engine picks for docker0 and docker_gwbridge. It avoids the host's own links, but knows nothing of machines behind a
-# router, and the host can no longer answer one whose address a bridge takes. A new host may lack the program ip, so this reads /proc.
-# Variable: PEERS, the addresses of other hosts, may be empty.
+# The subnets that an engine picks for docker0 and docker_gwbridge. It avoids the host's own links,
+# but knows nothing of machines behind a router, and the host can no longer answer one whose address
+# a bridge takes. A new host may lack the program ip, so this reads /proc. Variable: PEERS, the
+# addresses of other hosts, may be empty.
 
 ROUTES=/proc/net/route
 
-# Prints the address that this SSH session comes from: the workstation's or the jump host's. sudo hides it, but its callers have it.
+# Prints the address that this SSH session comes from: the workstation's or the jump host's. sudo
+# hides it, but its callers have it.
 ssh_client() (
   pid=$$
   while [ "${pid:-0}" -gt 1 ]; do
@@ -14,7 +16,8 @@ ssh_client() (
   done
 )
 
-# awk: reads the routes, without those that stand for a default route. The file has their octets in reverse order.
+# awk: reads the routes, without those that stand for a default route. The file has their octets in
+# reverse order.
 # shellcheck disable=SC2016 # fields of awk
 READ_ROUTES='
   function digit(text, at) { return index("0123456789ABCDEF", substr(text, at, 1)) - 1 }
@@ -24,7 +27,8 @@ READ_ROUTES='
     device[++routes] = $1; start[routes] = from_hex($2); size[routes] = 2 ^ 32 - from_hex($8); is_link[routes] = from_hex($3) == 0
   }'
 
-# Prints Docker's default subnets in its order, without those of a link. After each comes `free`, `routed`, or a needed address in it.
+# Prints Docker's default subnets in its order, without those of a link. After each comes `free`,
+# `routed`, or a needed address in it.
 default_subnets() {
   awk -v needed="$(ssh_client) ${PEERS-}" "$READ_ROUTES"'
     function judge(base, bits, first, end, use, each, address) {
@@ -45,7 +49,8 @@ default_subnets() {
     }' "$ROUTES"
 }
 
-# Prints a needed address that one of the engine's next bridges would take. It has two, and may skip the subnets of name servers.
+# Prints a needed address that one of the engine's next bridges would take. It has two, and may skip
+# the subnets of name servers.
 endangered_address() { default_subnets | awk '$2 == "free" { free++ } $2 ~ /^[0-9]/ && free < 4 && !told++ { print $2 }'; }
 
 free_subnets() { default_subnets | sed -n 's/ free$//p'; }

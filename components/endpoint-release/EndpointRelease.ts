@@ -10,16 +10,19 @@ export interface EndpointReleaseArgs {
   readonly host?: Host;
   /** Name of the network. */
   readonly network: pulumi.Input<string>;
-  /** Label of the containers to disconnect, as `key=value`; other containers stay on the network. */
+  /**
+   * Label of the containers to disconnect, as `key=value`; other containers stay on the network.
+   */
   readonly label: pulumi.Input<string>;
   /** The containers of the network, or their parent components. */
   readonly containers: readonly pulumi.Resource[];
 }
 
 /**
- * Disconnects many containers from their network one after the other when a stack is destroyed, so that they can then
- * be removed in parallel. Engines up to 28.0 that remove several containers from one network at the same time may lose
- * count of its endpoints. They then refuse to remove the network until they restart. Use this component for a network with many containers, which may be
+ * Disconnects many containers from their network one after the other when a stack is destroyed, so
+ * that they can then be removed in parallel. Engines up to 28.0 that remove several containers from
+ * one network at the same time may lose count of its endpoints. They then refuse to remove the
+ * network until they restart. Use this component for a network with many containers, which may be
  * {@link Container}s or resources of the Docker provider.
  *
  * @example

@@ -6,13 +6,17 @@ import { type Identity, ownerOf } from "../lib/util/identity.ts";
 export interface EngineIdentityArgs {
   /** Name of the environment in messages. */
   readonly identity: Identity;
-  /** Address at which this host's `docker` command reaches the engine, such as `unix:///var/run/docker.sock`. */
+  /**
+   * Address at which this host's `docker` command reaches the engine, such as
+   * `unix:///var/run/docker.sock`.
+   */
   readonly address: pulumi.Input<string>;
 }
 
 /**
- * Records the id of the environment's Docker engine and refuses another engine, naming both. It checks when the address
- * changes; everything on the engine must depend on it. Replacing this resource accepts the current engine.
+ * Records the id of the environment's Docker engine and refuses another engine, naming both. It
+ * checks when the address changes; everything on the engine must depend on it. Replacing this
+ * resource accepts the current engine.
  */
 export class EngineIdentity extends pulumi.ComponentResource {
   constructor(name: string, args: EngineIdentityArgs, opts?: pulumi.ComponentResourceOptions) {

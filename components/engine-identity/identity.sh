@@ -1,9 +1,10 @@
 # shellcheck shell=sh
-# Records the Docker engine of an environment and the owner of what is on it. Refuses another engine, on which a refresh would treat
-# all missing objects as deleted.
+# Records the Docker engine of an environment and the owner of what is on it. Refuses another
+# engine, on which a refresh would treat all missing objects as deleted.
 # Exit codes: 1 another engine, 3 no engine answers, 4 the engine fails requests.
-# Variables: OWNER (project/stack); ADDRESS of the engine; PULUMI_COMMAND_STDOUT, the previous output of up: the engine's
-# id, the id of its data, the name of its host, its address, and the owner, which older versions did not record.
+# Variables: OWNER (project/stack); ADDRESS of the engine; PULUMI_COMMAND_STDOUT, the previous
+# output of up: the engine's id, the id of its data, the name of its host, its address, and the
+# owner, which older versions did not record.
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 
@@ -16,9 +17,10 @@ deny() {
 $3" "$2"
 }
 
-# engine [NAME]: prints the record of the engine that answers; NAME is the recorded engine, for messages. Up to 24.0 an
-# engine's id is a key in /etc/docker: it survives the loss of all containers, and the engines of a host share it. The
-# id of the network `none` is created once, with an engine's data.
+# engine [NAME]: prints the record of the engine that answers; NAME is the recorded engine, for
+# messages. Up to 24.0 an engine's id is a key in /etc/docker: it survives the loss of all
+# containers, and the engines of a host share it. The id of the network `none` is created once, with
+# an engine's data.
 engine() {
   if ! data=$(timeout 10 docker network inspect --format '{{.Id}}' none 2>&1); then
     error=$(echo "$data" | tail -n 1)
@@ -34,7 +36,8 @@ engine() {
 # name ID DATA HOST ADDRESS: prints the name of an engine in messages.
 name() { echo "$3 at $4 (id $(echo "$1" | cut -c 1-9), data $(echo "$2" | cut -c 1-12))"; }
 
-# The docker command, which scripts use, follows the current docker context; Pulumi's docker provider does not.
+# The docker command, which scripts use, follows the current docker context; Pulumi's docker
+# provider does not.
 one_engine() {
   [ -z "${DOCKER_HOST:-}${DOCKER_CONTEXT:-}" ] || return 0
   beside=$(timeout 10 docker --host "$ADDRESS" network inspect --format '{{.Id}}' none 2>&1) || :

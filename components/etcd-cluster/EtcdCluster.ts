@@ -32,7 +32,10 @@ import {
 
 /** A member and its host. */
 export interface EtcdClusterMember extends EtcdMemberPlace {
-  /** Name of the member, `--name` of etcd: letters, digits and hyphens. Also part of its resource name. */
+  /**
+   * Name of the member, `--name` of etcd: letters, digits and hyphens. Also part of its resource
+   * name.
+   */
   readonly memberName: string;
   /** The member's host. The scripts need root there. */
   readonly host: Host;
@@ -40,22 +43,26 @@ export interface EtcdClusterMember extends EtcdMemberPlace {
 
 export interface EtcdClusterArgs extends EtcdSettings {
   /**
-   * The members, 1 to 7. A change adds, removes or replaces members of the running cluster, one after the other, while a
-   * quorum is healthy; data and token stay. A member on a host that was lost joins again if the others have a quorum;
-   * without one the update fails and changes nothing (see `continueFrom`). Only if Pulumi replaces the disks of all members at once is the
-   * cluster empty afterwards.
+   * The members, 1 to 7. A change adds, removes or replaces members of the running cluster, one
+   * after the other, while a quorum is healthy; data and token stay. A member on a host that was
+   * lost joins again if the others have a quorum; without one the update fails and changes nothing
+   * (see `continueFrom`). Only if Pulumi replaces the disks of all members at once is the cluster
+   * empty afterwards.
    */
   readonly members: readonly EtcdClusterMember[];
   /**
-   * Prefix of the cluster's token; each creation of a cluster appends a random part. Changing the prefix replaces the cluster
-   * with a new, empty one. `protect: true` on this resource makes the preview refuse that.
+   * Prefix of the cluster's token; each creation of a cluster appends a random part. Changing the
+   * prefix replaces the cluster with a new, empty one. `protect: true` on this resource makes the
+   * preview refuse that.
    * @default "etcd-cluster"
    */
   readonly tokenPrefix?: pulumi.Input<string>;
   /**
-   * Name of the member to recover the cluster from when too many hosts have lost their data to regain a quorum. If the
-   * update finds no quorum, that member starts a cluster of its own with its data (`--force-new-cluster` of etcd), and the others join it.
-   * Writes that only the others had are lost; each member keeps a copy of its old data. This happens once: remove the argument afterwards.
+   * Name of the member to recover the cluster from when too many hosts have lost their data to
+   * regain a quorum. If the update finds no quorum, that member starts a cluster of its own with
+   * its data (`--force-new-cluster` of etcd), and the others join it. Writes that only the others
+   * had are lost; each member keeps a copy of its old data. This happens once: remove the argument
+   * afterwards.
    * @default - none: an update without a quorum fails
    */
   readonly continueFrom?: string;
@@ -65,16 +72,17 @@ export interface EtcdClusterArgs extends EtcdSettings {
    */
   readonly quorumTimeoutSec?: number;
   /**
-   * Whether members and clients talk TLS only, with certificates of the cluster's own CA, which openssl makes on the host
-   * that runs Pulumi. Clients need the outputs `caCertificate`, `clientCertificate` and `clientKey`. TLS cannot be turned on or off in
-   * a running cluster: the update fails before it changes a host. No certificate is issued while a host would reject it because of
-   * its clock, and certificates that are not valid yet by any clock are replaced.
+   * Whether members and clients talk TLS only, with certificates of the cluster's own CA, which
+   * openssl makes on the host that runs Pulumi. Clients need the outputs `caCertificate`,
+   * `clientCertificate` and `clientKey`. TLS cannot be turned on or off in a running cluster: the
+   * update fails before it changes a host. No certificate is issued while a host would reject it
+   * because of its clock, and certificates that are not valid yet by any clock are replaced.
    * @default true
    */
   readonly tls?: boolean;
   /**
-   * A label for the current certificates. Changing it renews the CA and all certificates, one member at a time, while the cluster
-   * keeps serving.
+   * A label for the current certificates. Changing it renews the CA and all certificates, one
+   * member at a time, while the cluster keeps serving.
    * @default ""
    */
   readonly rotation?: pulumi.Input<string>;
@@ -88,10 +96,11 @@ export interface EtcdClusterArgs extends EtcdSettings {
 }
 
 /**
- * An etcd cluster, with the v2 API for Docker's cluster store unless `enableV2` is false. All members of a new cluster
- * start at the same time; those of a running one are added, changed and removed one after the other, and a
- * preview says what a change does to the quorum. Members and clients talk TLS, unless `tls` is false. A change to an even size causes
- * a warning, because it tolerates no more failures than one member less.
+ * An etcd cluster, with the v2 API for Docker's cluster store unless `enableV2` is false. All
+ * members of a new cluster start at the same time; those of a running one are added, changed and
+ * removed one after the other, and a preview says what a change does to the quorum. Members and
+ * clients talk TLS, unless `tls` is false. A change to an even size causes a warning, because it
+ * tolerates no more failures than one member less.
  *
  * @example
  * ```ts
@@ -114,30 +123,53 @@ export class EtcdCluster extends pulumi.ComponentResource {
   /** Peer URL of each member, by member name. Known once every member confirms the quorum. */
   readonly peerUrls: pulumi.Output<Record<string, string>>;
   /**
-   * Members, quorum and the failures that it tolerates, in words. It is known in a preview: as an output of the stack, it
-   * shows what a change of the members does.
+   * Members, quorum and the failures that it tolerates, in words. It is known in a preview: as an
+   * output of the stack, it shows what a change of the members does.
    */
   readonly quorum: pulumi.Output<string>;
-  /** The CAs of the cluster's certificates, as concatenated PEM; empty without TLS. Known once every member confirms the quorum. */
+  /**
+   * The CAs of the cluster's certificates, as concatenated PEM; empty without TLS. Known once every
+   * member confirms the quorum.
+   */
   readonly caCertificate: pulumi.Output<string>;
   /** Certificate for clients in PEM; empty without TLS. */
   readonly clientCertificate: pulumi.Output<string>;
   /** Private key of the certificate for clients in PEM, a secret; empty without TLS. */
   readonly clientKey: pulumi.Output<string>;
-  /** The cluster's token, unique even among clusters of the same members. It stays when members change. */
+  /**
+   * The cluster's token, unique even among clusters of the same members. It stays when members
+   * change.
+   */
   readonly token: pulumi.Output<string>;
 
   constructor(name: string, args: EtcdClusterArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:EtcdCluster", name, {}, componentOptions(opts));
     opts = withAfter(opts, args.after);
-    const { members, quorumTimeoutSec = 60, tokenPrefix = "etcd-cluster", tls = true, ...others } = args;
-    const { rotation = "", certificateDays: days = 365, continueFrom = "", source, enableV2, ...settings } = others;
+    const {
+      members,
+      quorumTimeoutSec = 60,
+      tokenPrefix = "etcd-cluster",
+      tls = true,
+      ...others
+    } = args;
+    const {
+      rotation = "",
+      certificateDays: days = 365,
+      continueFrom = "",
+      source,
+      enableV2,
+      ...settings
+    } = others;
     // Only the URL may be an output.
-    const [release, url] = source?.kind === "archive" ? [{ ...source, url: undefined }, source.url] : [source];
+    const [release, url] =
+      source?.kind === "archive" ? [{ ...source, url: undefined }, source.url] : [source];
     const [first] = members;
     const problem =
-      sizeProblem(members.length) ?? sourceProblem(release, enableV2) ?? survivorProblem(continueFrom, members);
-    if (problem || !first) throw new pulumi.ResourceError(problem ?? "expected at least one member", this, true);
+      sizeProblem(members.length) ??
+      sourceProblem(release, enableV2) ??
+      survivorProblem(continueFrom, members);
+    if (problem || !first)
+      throw new pulumi.ResourceError(problem ?? "expected at least one member", this, true);
     const known = checked(
       this,
       members.map((member) => placeOf(member, tls)),
@@ -146,7 +178,10 @@ export class EtcdCluster extends pulumi.ComponentResource {
     const validity = checked(this, { rotation, days }, certificatesProblem);
     const ownFlags = checked(this, args.flags ?? {}, flagsProblem);
     const prefix = checked(this, tokenPrefix, prefixProblem);
-    const installation = { ...sourceVariables(release, enableV2), ...urlVariable(this, "etcd", url) };
+    const installation = {
+      ...sourceVariables(release, enableV2),
+      ...urlVariable(this, "etcd", url),
+    };
 
     const token = this.drawToken(name, prefix, opts);
     const own = childOptions(opts, { parent: this });
@@ -163,7 +198,11 @@ export class EtcdCluster extends pulumi.ComponentResource {
           own,
         )
       : undefined;
-    const printed = keepRoster(name, pulumi.output({ members: withHosts(known, members), token, continueFrom }), own);
+    const printed = keepRoster(
+      name,
+      pulumi.output({ members: withHosts(known, members), token, continueFrom }),
+      own,
+    );
     const roster = printed.apply(readRoster);
     const ROSTER = printed.apply(digestOf);
     const hasExisted = ROSTER.apply(isConfirmed);
@@ -177,7 +216,10 @@ export class EtcdCluster extends pulumi.ComponentResource {
     const alone = roster.apply((each) => each.alone);
     // The same for all members (etcd's tuning guide).
     const flags = pulumi
-      .all([ownFlags, pulumi.all(members.map(({ host }) => (host.kind === "ssh" && host.slowness) || 1))])
+      .all([
+        ownFlags,
+        pulumi.all(members.map(({ host }) => (host.kind === "ssh" && host.slowness) || 1)),
+      ])
       .apply(([own, factors]) => ({ ...timingFlags(Math.max(...factors)), ...own }));
     const started = members.map(
       ({ memberName, host }, index) =>
@@ -213,13 +255,20 @@ export class EtcdCluster extends pulumi.ComponentResource {
           OWNER: settings.owner ?? "",
           ROSTER,
           TIMEOUT: String(quorumTimeoutSec),
-          STARTED: pulumi.all(started.map((member) => member.started)).apply((lines) => lines.join("")),
-          REPAIRS: Promise.all(started.map((member) => member.repairs)).then((counts) => counts.join(" ")),
-          MACHINES: pulumi.all(members.map(({ host }) => machineOf(host)?.id ?? "")).apply((ids) => ids.join(" ")),
+          STARTED: pulumi
+            .all(started.map((member) => member.started))
+            .apply((lines) => lines.join("")),
+          REPAIRS: Promise.all(started.map((member) => member.repairs)).then((counts) =>
+            counts.join(" "),
+          ),
+          MACHINES: pulumi
+            .all(members.map(({ host }) => machineOf(host)?.id ?? ""))
+            .apply((ids) => ids.join(" ")),
         },
         timeoutSec: quorumTimeoutSec + REMOVALS_SEC,
       },
-      // Its down does nothing, and the host may be lost when another member takes its place as the first one.
+      // Its down does nothing, and the host may be lost when another member takes its place as the
+      // first one.
       childOptions(opts, { parent: this, retainOnDelete: true }),
     );
 
@@ -251,7 +300,11 @@ export class EtcdCluster extends pulumi.ComponentResource {
     warning: string | undefined,
     opts?: pulumi.ComponentResourceOptions,
   ): Promise<void> {
-    const last = await recordedAs<{ readonly quorum: string }>("dockernet:index:EtcdCluster", name, opts?.parent);
+    const last = await recordedAs<{ readonly quorum: string }>(
+      "dockernet:index:EtcdCluster",
+      name,
+      opts?.parent,
+    );
     if (last?.quorum === quorum) return;
     if (last?.quorum !== undefined) await pulumi.log.info(`etcd cluster ${name}: ${quorum}`, this);
     if (warning) await pulumi.log.warn(`etcd cluster ${name}: ${warning}`, this);
@@ -293,12 +346,18 @@ const withHosts = (
     })),
   );
 
-const digestOf = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 16);
+const digestOf = (text: string): string =>
+  createHash("sha256").update(text).digest("hex").slice(0, 16);
 
-/** Whether the state has a quorum script that succeeded with this roster. Its host, and so its name and type, may have changed since. */
+/**
+ * Whether the state has a quorum script that succeeded with this roster. Its host, and so its name
+ * and type, may have changed since.
+ */
 async function isConfirmed(roster: string): Promise<boolean> {
   const types = ["command:local:Command", "command:remote:Command"];
-  const scripts = await Promise.all(types.map((type) => recordedOfType<{ readonly stdin: string }>(type)));
+  const scripts = await Promise.all(
+    types.map((type) => recordedOfType<{ readonly stdin: string }>(type)),
+  );
   return scripts.flat().some(({ stdin }) => stdin?.includes(`\nROSTER='${roster}'\n`));
 }
 
@@ -315,7 +374,12 @@ const REMOVALS_SEC = 240;
 const machineOf = (host?: Host) => (host?.kind === "ssh" ? host.resource : undefined);
 
 const placeOf = (
-  { memberName, address, clientPort = PORTS.etcdClient, peerPort = PORTS.etcdPeer }: EtcdClusterMember,
+  {
+    memberName,
+    address,
+    clientPort = PORTS.etcdClient,
+    peerPort = PORTS.etcdPeer,
+  }: EtcdClusterMember,
   tls: boolean,
 ) => ({
   memberName,
@@ -334,4 +398,6 @@ const prefixProblem = (prefix: string) =>
 const hostIdOf = (host: Host): pulumi.Output<string> =>
   host.kind === "local"
     ? pulumi.output("local")
-    : pulumi.all([host.connection.host, host.disk ?? host.resource?.id]).apply(([address, id]) => id ?? address);
+    : pulumi
+        .all([host.connection.host, host.disk ?? host.resource?.id])
+        .apply(([address, id]) => id ?? address);

@@ -3,33 +3,39 @@ import { type Host, HostScript } from "../host-script/HostScript.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import type { IssuedCertificate } from "./certificates.ts";
 import type { Roster } from "./rosterRules.ts";
-import { type EtcdArchive, type EtcdPackage, flagList, type MemberIdentity, memberLine } from "./settings.ts";
+import {
+  type EtcdArchive,
+  type EtcdPackage,
+  flagList,
+  type MemberIdentity,
+  memberLine,
+} from "./settings.ts";
 
 /** Settings of a member that do not identify its cluster. */
 export interface EtcdSettings {
   /**
-   * Source of the program. Changing the version upgrades the members of a running cluster, one after the other: by one minor
-   * version at a time, and never to an older one.
+   * Source of the program. Changing the version upgrades the members of a running cluster, one
+   * after the other: by one minor version at a time, and never to an older one.
    * @default - the distribution's package; on a host without apt the archive of 3.5.21
    */
   readonly source?: EtcdPackage | EtcdArchive;
   /**
-   * Whether the members serve the v2 API too (`--enable-v2` of etcd), which Docker's cluster store needs and etcd 3.6 no
-   * longer has.
+   * Whether the members serve the v2 API too (`--enable-v2` of etcd), which Docker's cluster store
+   * needs and etcd 3.6 no longer has.
    * @default true
    */
   readonly enableV2?: boolean;
   /**
-   * How the member runs: as a systemd unit, or unsupervised with `nohup etcd … &`. With `nohup` it runs as root, and
-   * stops at a crash or a reboot.
+   * How the member runs: as a systemd unit, or unsupervised with `nohup etcd … &`. With `nohup` it
+   * runs as root, and stops at a crash or a reboot.
    * @default "systemd"
    */
   readonly supervisor?: "systemd" | "nohup";
   /**
-   * Additional etcd flags, without the hyphens, for example `{ "snapshot-count": "5000" }`. A change restarts the
-   * members; they keep their data.
-   * @default - none; in a cluster with a slow host (`slowness`) its factor times 100 ms as `heartbeat-interval`, and times 1000 ms
-   * as `election-timeout`
+   * Additional etcd flags, without the hyphens, for example `{ "snapshot-count": "5000" }`. A
+   * change restarts the members; they keep their data.
+   * @default - none; in a cluster with a slow host (`slowness`) its factor times 100 ms as
+   * `heartbeat-interval`, and times 1000 ms as `election-timeout`
    */
   readonly flags?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
@@ -43,7 +49,9 @@ export interface EtcdSettings {
 export interface EtcdMemberPlace {
   /** Name of the member, `--name` of etcd: letters, digits and hyphens. */
   readonly memberName: pulumi.Input<string>;
-  /** IPv4 address at which peers and clients reach it. One of the host's interfaces must have it. */
+  /**
+   * IPv4 address at which peers and clients reach it. One of the host's interfaces must have it.
+   */
   readonly address: pulumi.Input<string>;
   /**
    * TCP port for clients.
@@ -66,36 +74,49 @@ export interface EtcdMemberArgs extends Omit<EtcdSettings, "source" | "enableV2"
   /** The cluster's token, `--initial-cluster-token` of etcd. A change replaces the member. */
   readonly token: pulumi.Output<string>;
   /**
-   * All members as comma-separated `NAME=PEER_URL`, `--initial-cluster` of etcd. Only a member without data reads it: a
-   * change of it neither restarts nor replaces the member.
+   * All members as comma-separated `NAME=PEER_URL`, `--initial-cluster` of etcd. Only a member
+   * without data reads it: a change of it neither restarts nor replaces the member.
    */
   readonly initialCluster: pulumi.Output<string>;
-  /** Members that the cluster has or had, which a member without data asks for the running cluster to join. */
+  /**
+   * Members that the cluster has or had, which a member without data asks for the running cluster
+   * to join.
+   */
   readonly peers: pulumi.Output<readonly MemberIdentity[]>;
   /**
-   * Whether the cluster may be alive. A member without data then never starts another one: without an answer from a
-   * quorum its creation fails.
+   * Whether the cluster may be alive. A member without data then never starts another one: without
+   * an answer from a quorum its creation fails.
    */
   readonly exists: pulumi.Output<Roster["exists"]>;
-  /** Whether the cluster has had a quorum since `exists` was decided, which then no longer counts. */
+  /**
+   * Whether the cluster has had a quorum since `exists` was decided, which then no longer counts.
+   */
   readonly hasExisted: pulumi.Output<boolean>;
   /**
-   * After the loss of so many members that no quorum can come back: the name of the member that goes on without the others,
-   * and an id for the incident; empty if there was none. That member starts a single-member cluster from its data, once for each id
-   * (`--force-new-cluster` of etcd); a copy of the data stays beside it. The others join it.
+   * After the loss of so many members that no quorum can come back: the name of the member that
+   * goes on without the others, and an id for the incident; empty if there was none. That member
+   * starts a single-member cluster from its data, once for each id (`--force-new-cluster` of etcd);
+   * a copy of the data stays beside it. The others join it.
    */
   readonly alone: pulumi.Output<string>;
-  /** Its certificate for servers and clients, and the CAs that it demands of both; undefined without TLS. */
+  /**
+   * Its certificate for servers and clients, and the CAs that it demands of both; undefined without
+   * TLS.
+   */
   readonly issued: IssuedCertificate | undefined;
 }
 
 /**
- * One member of an etcd cluster. A member of a new cluster waits for the others, so all must be created at the same
- * time. If the cluster is alive, the member joins it. Deleting the member makes it leave its cluster and deletes its data;
- * changing its settings, program or supervisor keeps it. Members of a running cluster are changed one after the other.
+ * One member of an etcd cluster. A member of a new cluster waits for the others, so all must be
+ * created at the same time. If the cluster is alive, the member joins it. Deleting the member makes
+ * it leave its cluster and deletes its data; changing its settings, program or supervisor keeps it.
+ * Members of a running cluster are changed one after the other.
  */
 export class EtcdMember extends pulumi.ComponentResource {
-  /** Name, version and a hash of the running configuration. Known once the member listens for its peers. */
+  /**
+   * Name, version and a hash of the running configuration. Known once the member listens for its
+   * peers.
+   */
   readonly started: pulumi.Output<string>;
   /** Changes when the member is repaired. */
   readonly repairs: Promise<number>;
@@ -116,7 +137,9 @@ export class EtcdMember extends pulumi.ComponentResource {
           PEER_PORT: member.peerPort.apply(String),
           TOKEN: args.token,
           MEMBERS: args.initialCluster,
-          PEERS: pulumi.all([member, args.peers]).apply(([own, peers]) => memberLines([own, ...peers])),
+          PEERS: pulumi
+            .all([member, args.peers])
+            .apply(([own, peers]) => memberLines([own, ...peers])),
           EXISTS: args.exists,
           ALONE: args.alone,
           FLAGS: pulumi.output(args.flags ?? {}).apply(flagList),
@@ -146,4 +169,5 @@ export class EtcdMember extends pulumi.ComponentResource {
 const TURNS_SEC = 600;
 
 /** Lines for cluster.sh, each once. */
-const memberLines = (members: readonly MemberIdentity[]): string => [...new Set(members.map(memberLine))].join("\n");
+const memberLines = (members: readonly MemberIdentity[]): string =>
+  [...new Set(members.map(memberLine))].join("\n");

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
-# What a member does after the loss of so many others that no quorum can come back. A member's script includes this file
-# (member.sh) after membership.sh. Variable: ALONE, the name of the member that goes on without the others and a word for what
-# happened; may be empty.
+# What a member does after the loss of so many others that no quorum can come back. A member's
+# script includes this file (member.sh) after membership.sh. Variable: ALONE, the name of the member
+# that goes on without the others and a word for what happened; may be empty.
 
 # Whether that is new to this member, whose cluster does not answer.
 is_alone() { [ -n "${ALONE-}" ] && [ "$(cat "$STATE/alone" 2>/dev/null)" != "$ALONE" ]; }
@@ -21,7 +21,8 @@ after_the_loss() {
   enter
 }
 
-# Stops the member and copies its data; sets `aside` to the copy, which gets that name only when it is whole.
+# Stops the member and copies its data; sets `aside` to the copy, which gets that name only when it
+# is whole.
 stop_and_copy() {
   aside=$STATE/data.before-${ALONE#* }
   stop
@@ -32,7 +33,8 @@ stop_and_copy() {
 }
 
 # A cluster of this member, with its data, of which a copy stays
-# (https://etcd.io/docs/v3.4/op-guide/recovery/, https://etcd.io/docs/v2.3/admin_guide/#disaster-recovery).
+# (https://etcd.io/docs/v3.4/op-guide/recovery/,
+# https://etcd.io/docs/v2.3/admin_guide/#disaster-recovery).
 go_on_alone() {
   stop_and_copy
   [ -z "$TLS" ] || sh -c "$(copy_certificates)"

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Finds out from the log of the etcd member NAME why it has no quorum. A script includes this file after common.sh and cluster.sh,
-# whose variable PEERS it uses.
+# Finds out from the log of the etcd member NAME why it has no quorum. A script includes this file
+# after common.sh and cluster.sh, whose variable PEERS it uses.
 
 # Lines that name a cause. The texts are those of Go's libraries, so all versions of etcd log them.
 CAUSES='x509: |dial tcp |cluster ID mismatch'
@@ -9,7 +9,8 @@ REJECTIONS='remote error: tls: '
 # etcd logs its trouble with a peer every 5 seconds.
 WATCH_SEC=7
 
-# Prints what the member logs from now on, for WATCH_SEC. Older lines may name a cause that is over, such as a peer's restart.
+# Prints what the member logs from now on, for WATCH_SEC. Older lines may name a cause that is over,
+# such as a peer's restart.
 watch_log() {
   if [ "${SUPERVISOR:?}" = systemd ]; then
     watched_since=$(date +%s)
@@ -22,7 +23,8 @@ watch_log() {
   fi
 }
 
-# Prints the newest line that names a cause; nothing if the member logs none. Fails if the log cannot be read.
+# Prints the newest line that names a cause; nothing if the member logs none. Fails if the log
+# cannot be read.
 logged_cause() {
   recent_log=$(watch_log) || return
   for cause_pattern in "$CAUSES" "$REJECTIONS"; do
@@ -30,12 +32,14 @@ logged_cause() {
   done
 }
 
-# member_at ADDRESS: prints the name of the member with this address, or the address if no member has it.
+# member_at ADDRESS: prints the name of the member with this address, or the address if no member
+# has it.
 member_at() { printf '%s\n' "${PEERS:?}" | awk -v address="$1" 'index($3, "//" address ":") { name = $1 } END { print name ? name : address }'; }
 
 peer_addresses() { printf '%s\n' "${PEERS:?}" | sed 's|.*//||; s|:.*||' | sort -u; }
 
-# source_address_fix LINE: etcd accepts a peer only from an address that the peer's certificate names.
+# source_address_fix LINE: etcd accepts a peer only from an address that the peer's certificate
+# names.
 source_address_fix() {
   certified=$(echo "$1" | sed 's/.*certificate is valid for \([0-9.]*\).*/\1/')
   actual=$(echo "$1" | sed 's/.*certificate is valid for [0-9., ]*not \([0-9.]*\).*/\1/')
@@ -75,7 +79,8 @@ fix_for() {
   esac
 }
 
-# Prints the cause and its fix, or the end of the log if no line names a cause. Sets cause to that line, or to "unknown".
+# Prints the cause and its fix, or the end of the log if no line names a cause. Sets cause to that
+# line, or to "unknown".
 explain_no_quorum() {
   if ! cause=$(logged_cause); then
     cause=unknown

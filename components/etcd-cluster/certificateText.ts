@@ -16,7 +16,10 @@ export interface EtcdCertificates {
 }
 
 const pem = (base64 = ""): string => Buffer.from(base64, "base64").toString("utf8").trim();
-const pair = (certificate?: string, key?: string): KeyPair => ({ certificate: pem(certificate), key: pem(key) });
+const pair = (certificate?: string, key?: string): KeyPair => ({
+  certificate: pem(certificate),
+  key: pem(key),
+});
 
 /** Reads the output of certificates.sh. */
 export function readCertificates(printed: string): EtcdCertificates {
@@ -26,13 +29,16 @@ export function readCertificates(printed: string): EtcdCertificates {
   return {
     ca: trusted.join("\n"),
     client: of("client").map(([, ...words]) => pair(...words))[0] ?? pair(),
-    members: Object.fromEntries(of("member").map(([, name = "", , ...words]) => [name, pair(...words)])),
+    members: Object.fromEntries(
+      of("member").map(([, name = "", , ...words]) => [name, pair(...words)]),
+    ),
   };
 }
 
 /**
- * Serial numbers of the certificates in the output of certificates.sh that are not valid yet by any clock: neither at `nowSec` nor
- * on a host with one of these offsets. None if an offset is unknown, because then this machine's clock may be the wrong one.
+ * Serial numbers of the certificates in the output of certificates.sh that are not valid yet by any
+ * clock: neither at `nowSec` nor on a host with one of these offsets. None if an offset is unknown,
+ * because then this machine's clock may be the wrong one.
  */
 export function serialsNotValidYet(
   printed: string,
@@ -45,7 +51,9 @@ export function serialsNotValidYet(
   const { ca, client, members } = readCertificates(printed);
   const leaves = [client, ...Object.values(members)].map(({ certificate }) => certificate);
   const all = certificatesIn([ca, ...leaves].join("\n")) ?? [];
-  return all.filter(({ validFrom }) => Date.parse(validFrom) > latestMs).map(({ serialNumber }) => serialNumber);
+  return all
+    .filter(({ validFrom }) => Date.parse(validFrom) > latestMs)
+    .map(({ serialNumber }) => serialNumber);
 }
 
 /** The certificates in a text in PEM; undefined if it has none or one that is damaged. */
@@ -65,8 +73,15 @@ export interface Credentials {
   readonly key: string;
 }
 
-/** An error message if these do not belong together; undefined if they do, or if all are empty. Its texts show no key. */
-export function credentialsProblem({ caCertificate, certificate, key }: Credentials): string | undefined {
+/**
+ * An error message if these do not belong together; undefined if they do, or if all are empty. Its
+ * texts show no key.
+ */
+export function credentialsProblem({
+  caCertificate,
+  certificate,
+  key,
+}: Credentials): string | undefined {
   const given = [caCertificate, certificate, key].filter((each) => each !== "").length;
   if (given === 0) return undefined;
   if (given < 3) return "expected a CA certificate, a certificate and its key, or none of them";
@@ -79,7 +94,9 @@ export function credentialsProblem({ caCertificate, certificate, key }: Credenti
   }
   const secret = privateKey(key);
   if (!secret) return "expected the key in PEM (-----BEGIN PRIVATE KEY-----), without a passphrase";
-  return own.checkPrivateKey(secret) ? undefined : `the key does not match the certificate ${nameOf(own.subject)}`;
+  return own.checkPrivateKey(secret)
+    ? undefined
+    : `the key does not match the certificate ${nameOf(own.subject)}`;
 }
 
 function privateKey(text: string) {
@@ -91,4 +108,5 @@ function privateKey(text: string) {
 }
 
 /** The common name in a subject. */
-const nameOf = (subject: string): string => /^CN=(.*)$/m.exec(subject)?.[1] ?? subject.replaceAll("\n", ", ");
+const nameOf = (subject: string): string =>
+  /^CN=(.*)$/m.exec(subject)?.[1] ?? subject.replaceAll("\n", ", ");

@@ -1,17 +1,18 @@
 # shellcheck shell=sh
-# The certificates of an etcd cluster, made on the host that runs Pulumi and kept in the state. Prints secrets, a line each, every
-# certificate and key in base64:
+# The certificates of an etcd cluster, made on the host that runs Pulumi and kept in the state.
+# Prints secrets, a line each, every certificate and key in base64:
 #   settings -ROTATION DAYS
 #   former CERTIFICATE              the CA before the last rotation
 #   ca CERTIFICATE KEY              the CA that has signed all certificates
 #   next CERTIFICATE KEY            the CA that signs them after the next rotation
 #   client CERTIFICATE KEY
 #   member NAME ADDRESS CERTIFICATE KEY
-# Everything trusts all three CAs. So a rotation needs one pass over the members and engines: those that have their new
-# certificate and those that still have the old one trust each other.
-# Variables: MEMBERS, a line of name and address each; ROTATION, a word, another one renews everything, may be empty; DAYS, how long certificates
-# are valid; TOKEN of the cluster; DISCARDED, serial numbers of certificates to replace, may be empty;
-# PULUMI_COMMAND_STDOUT, what up printed the last time, of which everything is kept that still fits.
+# Everything trusts all three CAs. So a rotation needs one pass over the members and engines: those
+# that have their new certificate and those that still have the old one trust each other.
+# Variables: MEMBERS, a line of name and address each; ROTATION, a word, another one renews
+# everything, may be empty; DAYS, how long certificates are valid; TOKEN of the cluster; DISCARDED,
+# serial numbers of certificates to replace, may be empty; PULUMI_COMMAND_STDOUT, what up printed
+# the last time, of which everything is kept that still fits.
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/etcd-cluster/names.sh
@@ -20,7 +21,8 @@
 SUBJECT="certificates of the etcd cluster"
 # A CA outlives every certificate that it signs, also as the next one.
 CA_DAYS=7300
-# Certificates are valid from an hour ago, since the hosts' clocks may be behind (BACKDATED_SEC in etcd-cluster/clocks.ts).
+# Certificates are valid from an hour ago, since the hosts' clocks may be behind (BACKDATED_SEC in
+# etcd-cluster/clocks.ts).
 EARLIER_SEC=3600
 
 check() { require_program openssl openssl; }
@@ -68,7 +70,8 @@ authorityKeyIdentifier = keyid
 END
 }
 
-# issue KIND COMMON_NAME DAYS SIGNER_ARGUMENTS [ADDRESS]: makes a key and a certificate, in the files new.key and new.pem
+# issue KIND COMMON_NAME DAYS SIGNER_ARGUMENTS [ADDRESS]: makes a key and a certificate, in the
+# files new.key and new.pem
 issue() {
   config "$2" "${5-}" >new.cnf
   : >index
@@ -96,8 +99,9 @@ leaf() {
   pair
 }
 
-# Prints the last output without the certificates that etcd rejects: the discarded ones, and those whose curve is spelled out. The
-# genpkey of LibreSSL writes such keys, and earlier releases used it.
+# Prints the last output without the certificates that etcd rejects: the discarded ones, and those
+# whose curve is spelled out. The genpkey of LibreSSL writes such keys, and earlier releases used
+# it.
 usable() {
   printf '%s\n' "${PULUMI_COMMAND_STDOUT:-}" | while read -r line; do
     certificate=$(echo "$line" | awk '{ print ($1 == "member" ? $4 : $2) }')
@@ -132,7 +136,8 @@ up() {
 
 certificates() {
   set -e
-  # The private folder of this run, which verbs.sh removes, also after a failure or at the time limit.
+  # The private folder of this run, which verbs.sh removes, also after a failure or at the time
+  # limit.
   cd "${kept:?}"
   last=$(usable)
   authorities

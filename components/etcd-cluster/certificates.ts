@@ -15,7 +15,10 @@ export interface CertificatesArgs {
   readonly token: pulumi.Input<string>;
   readonly rotation: pulumi.Input<string>;
   readonly days: pulumi.Input<number>;
-  /** Costs an SSH login on each host, so it is called only if certificates are to be issued or seem not to be valid yet. */
+  /**
+   * Costs an SSH login on each host, so it is called only if certificates are to be issued or seem
+   * not to be valid yet.
+   */
   readonly readClocks: () => Promise<readonly HostClock[]>;
 }
 
@@ -27,12 +30,18 @@ export interface IssuedCertificate {
   readonly key: pulumi.Output<string>;
 }
 
-/** The certificates of an etcd cluster, made by openssl on the host that runs Pulumi and kept in the state as secrets. */
+/**
+ * The certificates of an etcd cluster, made by openssl on the host that runs Pulumi and kept in the
+ * state as secrets.
+ */
 export function issueCertificates(
   name: string,
   { members, token, rotation, days, readClocks }: CertificatesArgs,
   opts: pulumi.CustomResourceOptions,
-): { readonly client: IssuedCertificate; readonly memberOf: (memberName: pulumi.Input<string>) => IssuedCertificate } {
+): {
+  readonly client: IssuedCertificate;
+  readonly memberOf: (memberName: pulumi.Input<string>) => IssuedCertificate;
+} {
   const settings = {
     MEMBERS: pulumi
       .output(members)
@@ -63,13 +72,15 @@ export function issueCertificates(
   });
   return {
     client: issued(all.apply(({ client }) => client)),
-    memberOf: (memberName) => issued(pulumi.all([all, memberName]).apply(([{ members: own }, each]) => own[each])),
+    memberOf: (memberName) =>
+      issued(pulumi.all([all, memberName]).apply(([{ members: own }, each]) => own[each])),
   };
 }
 
 /**
- * Throws before certificates are issued that a host would reject because of its clock. Returns the variable DISCARDED: the serial
- * numbers of recorded certificates that were issued by a clock that was ahead.
+ * Throws before certificates are issued that a host would reject because of its clock. Returns the
+ * variable DISCARDED: the serial numbers of recorded certificates that were issued by a clock that
+ * was ahead.
  */
 async function checkClocks(
   name: string,
@@ -79,10 +90,13 @@ async function checkClocks(
 ): Promise<string> {
   const last = await lastRunOf(name, { kind: "local" }, cluster);
   const printed = unframed(last?.stdout) ?? "";
-  // The variable keeps its value after a replacement, or the next update would run the script again.
+  // The variable keeps its value after a replacement, or the next update would run the script
+  // again.
   const discardedBefore = assignedIn(last?.stdin ?? "").DISCARDED ?? "";
-  const hasSameSettings = last !== undefined && (await unchanged(last, Object.keys(settings), settings));
-  if (hasSameSettings && serialsNotValidYet(printed, nowSec(), []).length === 0) return discardedBefore;
+  const hasSameSettings =
+    last !== undefined && (await unchanged(last, Object.keys(settings), settings));
+  if (hasSameSettings && serialsNotValidYet(printed, nowSec(), []).length === 0)
+    return discardedBefore;
 
   const clocks = await readClocks();
   const offsets = clocks.map(({ offsetSec }) => offsetSec);
@@ -99,7 +113,10 @@ async function checkClocks(
   return serials.join(" ");
 }
 
-/** An error message if a host would reject certificates that this machine issues now; undefined otherwise. */
+/**
+ * An error message if a host would reject certificates that this machine issues now; undefined
+ * otherwise.
+ */
 export function clocksProblem(clocks: readonly HostClock[], validDays: number): string | undefined {
   const wrong = clocks.flatMap(({ hostName, offsetSec }) => {
     if (offsetSec === undefined || !rejectsNewCertificates(offsetSec, validDays)) return [];
@@ -110,7 +127,13 @@ export function clocksProblem(clocks: readonly HostClock[], validDays: number): 
 }
 
 /** An error message if the settings of certificates are invalid; undefined otherwise. */
-export function certificatesProblem({ rotation, days }: { readonly rotation: string; readonly days: number }) {
+export function certificatesProblem({
+  rotation,
+  days,
+}: {
+  readonly rotation: string;
+  readonly days: number;
+}) {
   if (!/^[\w.-]{0,64}$/.test(rotation)) {
     return `expected only letters, digits, dots, hyphens and underscores for the rotation, got ${JSON.stringify(rotation)}`;
   }

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Paths of the etcd member NAME on this host, its log, and what all scripts that deal with it need. Variables: SUPERVISOR; V2,
-# whether it serves the v2 API (yes or no).
+# Paths of the etcd member NAME on this host, its log, and what all scripts that deal with it need.
+# Variables: SUPERVISOR; V2, whether it serves the v2 API (yes or no).
 # shellcheck source=components/etcd-cluster/etcdctl.sh
 . ./etcdctl.sh
 # shellcheck source=components/host-script/architecture.sh
@@ -40,7 +40,8 @@ version_of() { "$1" --version | sed -n 's/^etcd Version: *//p'; }
 # minor VERSION: its second number
 minor() { echo "$1" | cut -d . -f 2; }
 
-# v2_flag FOLDER: the flag for the v2 API of the etcd there, which is on by default in 3.3, off since 3.4, and gone since 3.6.
+# v2_flag FOLDER: the flag for the v2 API of the etcd there, which is on by default in 3.3, off
+# since 3.4, and gone since 3.6.
 v2_flag() {
   case ${V2:?}-$(minor "$(version_of "$1/etcd")") in
   yes-[45]) echo " --enable-v2" ;;
@@ -63,5 +64,6 @@ keep_bootstrap() {
     last_command | sed -n 's/.* \(--initial-cluster-token .* --initial-cluster-state [a-z]*\) .*/\1/p' >"$STATE/bootstrap"
 }
 
-# The command that copies the certificates for etcd, which does not run as root, for a shell that systemd starts, too.
+# The command that copies the certificates for etcd, which does not run as root, for a shell that
+# systemd starts, too.
 copy_certificates() { echo "rm -rf $STATE/tls && cp -R $TLS/. $STATE/tls && chown -R --reference=$STATE/. $STATE/tls"; }

@@ -1,7 +1,8 @@
 # shellcheck shell=sh
-# The token that distinguishes an etcd cluster from all others. It is generated once, on the host that runs Pulumi, and
-# kept in the state, whatever happens to the members' hosts. Variables: PREFIX of the token; FORMER, the token of a cluster of
-# the first release, may be empty; PULUMI_COMMAND_STDOUT, the previous output of up, whose token is kept.
+# The token that distinguishes an etcd cluster from all others. It is generated once, on the host
+# that runs Pulumi, and kept in the state, whatever happens to the members' hosts. Variables: PREFIX
+# of the token; FORMER, the token of a cluster of the first release, may be empty;
+# PULUMI_COMMAND_STDOUT, the previous output of up, whose token is kept.
 
 check() { :; }
 

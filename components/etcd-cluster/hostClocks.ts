@@ -9,7 +9,10 @@ import { connection, valueIfKnown } from "../lib/pulumi/sdk.ts";
 import { errorTail } from "../lib/util/run.ts";
 import { clockOffset, nowSec } from "./clocks.ts";
 
-/** Longer than a preview waits for drift, because a busy host's clock would go unchecked. ssh gives up earlier on a host that is off. */
+/**
+ * Longer than a preview waits for drift, because a busy host's clock would go unchecked. ssh gives
+ * up earlier on a host that is off.
+ */
 const READ_MS = 30_000;
 
 export interface HostClock {
@@ -19,8 +22,9 @@ export interface HostClock {
 }
 
 /**
- * Reads the clocks of the members' hosts. A host that does not answer causes only a warning on `cluster`: a new VM may still be booting,
- * and a later update replaces certificates that turn out not to be valid yet.
+ * Reads the clocks of the members' hosts. A host that does not answer causes only a warning on
+ * `cluster`: a new VM may still be booting, and a later update replaces certificates that turn out
+ * not to be valid yet.
  */
 export function readHostClocks(
   members: readonly { readonly memberName: string; readonly host: Host }[],
@@ -34,14 +38,20 @@ export function readHostClocks(
       try {
         return { hostName, offsetSec: await readOffset(host) };
       } catch (error) {
-        await pulumi.log.warn(`cannot read the clock of ${hostName}: ${printable(errorTail(error, 1))}`, cluster);
+        await pulumi.log.warn(
+          `cannot read the clock of ${hostName}: ${printable(errorTail(error, 1))}`,
+          cluster,
+        );
         return { hostName, offsetSec: undefined };
       }
     });
   return Promise.all(clocks);
 }
 
-/** Undefined with Pulumi's mocks, with probes turned off, and in the preview of a host that does not exist yet. */
+/**
+ * Undefined with Pulumi's mocks, with probes turned off, and in the preview of a host that does not
+ * exist yet.
+ */
 async function readOffset(host: SshHost): Promise<number | undefined> {
   if (!connection() || !probesOn()) return undefined;
   const login = await loginOf(host);

@@ -1,7 +1,8 @@
 # shellcheck shell=sh
-# Installs the program etcd on this host and removes it again: the distribution's package or an archive. A member's script
-# includes this file (member.sh). Variables: SOURCE (package, archive, or either, which is the archive on a host without apt and without
-# the package); for an archive URL, with {arch} for the architecture, VERSION and its checksums (archives.sh); V2 (common.sh).
+# Installs the program etcd on this host and removes it again: the distribution's package or an
+# archive. A member's script includes this file (member.sh). Variables: SOURCE (package, archive, or
+# either, which is the archive on a host without apt and without the package); for an archive URL,
+# with {arch} for the architecture, VERSION and its checksums (archives.sh); V2 (common.sh).
 # shellcheck source=components/host-script/packages.sh
 . ../host-script/packages.sh
 # shellcheck source=components/host-script/archives.sh
@@ -78,7 +79,8 @@ install_package() {
   # A purge deletes that user and those settings.
   status=$(status_of etcd-server) || exit
   if [ -z "$status" ] && { id etcd >/dev/null 2>&1 || [ -e "$PACKAGED_SETTINGS" ]; }; then add_to shared etcd-server; fi
-  # Debian's package enables and starts etcd.service, also one of the host's owner, which cannot be masked.
+  # Debian's package enables and starts etcd.service, also one of the host's owner, which cannot be
+  # masked.
   if may_mask; then mask_packaged; fi
   was=$(packaged_state)
   need_programs etcd /usr/bin/etcd:etcd-server /usr/bin/etcdctl:etcd-client

@@ -1,12 +1,15 @@
 # shellcheck shell=sh
-# One etcd member on this host: its program (install.sh), its data, its process (process.sh), and its place in the cluster
-# (membership.sh). Verbs: those of verbs.sh, and
-#   look NAME...   runs read-only checks (look.sh): programs, supervisor, address, owner, data, ports, package, archive
+# One etcd member on this host: its program (install.sh), its data, its process (process.sh), and
+# its place in the cluster (membership.sh). Verbs: those of verbs.sh, and
+#   look NAME...   runs read-only checks (look.sh): programs, supervisor, address, owner, data,
+#                  ports, package, archive
 #   owned          prints the members on this host and their owners (owned.sh); takes no variables
-# Variables: NAME, which is all that down needs; with the others it leaves its cluster first. Of check, look and up: ADDRESS,
-# PEER_PORT, CLIENT_PORT; TOKEN, of look empty if the cluster does not exist yet; SUPERVISOR (systemd or nohup); V2 (yes or no);
-# SOURCE and what install.sh needs for it. Of up: MEMBERS (as in --initial-cluster); PEERS (cluster.sh) and EXISTS (membership.sh); CA, CERTIFICATE and KEY of the
-# member in PEM, all empty for a cluster without TLS; ALONE (alone.sh), FLAGS and OWNER (project/stack), each may be empty.
+# Variables: NAME, which is all that down needs; with the others it leaves its cluster first. Of
+# check, look and up: ADDRESS, PEER_PORT, CLIENT_PORT; TOKEN, of look empty if the cluster does not
+# exist yet; SUPERVISOR (systemd or nohup); V2 (yes or no); SOURCE and what install.sh needs for it.
+# Of up: MEMBERS (as in --initial-cluster); PEERS (cluster.sh) and EXISTS (membership.sh); CA,
+# CERTIFICATE and KEY of the member in PEM, all empty for a cluster without TLS; ALONE (alone.sh),
+# FLAGS and OWNER (project/stack), each may be empty.
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/look.sh
@@ -64,10 +67,12 @@ check_owner() {
   done
 }
 
-# has_same_port FOLDER: of another member. All members listen for clients on the loopback address, too.
+# has_same_port FOLDER: of another member. All members listen for clients on the loopback address,
+# too.
 has_same_port() { grep -Fqs -e "//127.0.0.1:${CLIENT_PORT:?} " -e "//${ADDRESS:?}:${PEER_PORT:?} " "$1/arguments"; }
 
-# Whose data and unit are on this host: those of another cluster, or of nobody known, are never changed or deleted.
+# Whose data and unit are on this host: those of another cluster, or of nobody known, are never
+# changed or deleted.
 check_data() {
   ours=
   for home in "$STATE" "$PRIVATE"; do

@@ -1,7 +1,8 @@
 # shellcheck shell=sh
-# How the member NAME of an etcd cluster comes into it, stays in it and leaves it. A member's script includes this file
-# (member.sh) after process.sh, cause.sh and turn.sh. Variables: MEMBERS, as in --initial-cluster, of the settings; EXISTS, whether the
-# cluster was alive when its members or hosts last changed (yes, no or lost: etcd-cluster/rosterRules.ts).
+# How the member NAME of an etcd cluster comes into it, stays in it and leaves it. A member's script
+# includes this file (member.sh) after process.sh, cause.sh and turn.sh. Variables: MEMBERS, as in
+# --initial-cluster, of the settings; EXISTS, whether the cluster was alive when its members or
+# hosts last changed (yes, no or lost: etcd-cluster/rosterRules.ts).
 
 # The member's URLs, after TLS is set.
 own_urls() {
@@ -17,8 +18,9 @@ ELECTION_SEC=3
 
 has_data() { [ -d "$STATE/data/member" ]; }
 
-# The id of the member to which the data on this host belongs, whatever its address: the log's second record begins with it
-# (walpb.Record and etcdserverpb.Metadata in etcd's sources). Nothing without data.
+# The id of the member to which the data on this host belongs, whatever its address: the log's
+# second record begins with it (walpb.Record and etcdserverpb.Metadata in etcd's sources). Nothing
+# without data.
 member_id() {
   for log in "$STATE"/data/member/wal/*.wal; do
     od -An -v -tu1 -N 64 "$log" 2>/dev/null
@@ -73,14 +75,15 @@ remember() {
   echo "--initial-cluster-token $TOKEN --initial-cluster $1 --initial-cluster-state $2" >"$STATE/bootstrap"
 }
 
-# EXISTS stays as it is after the cluster has started. From then on every run is a repair (hasExisted in EtcdCluster.ts).
+# EXISTS stays as it is after the cluster has started. From then on every run is a repair
+# (hasExisted in EtcdCluster.ts).
 may_found() {
   if repairing; then return 1; fi
   case $EXISTS-$VERB in no-up | lost-*) ;; *) return 1 ;; esac
 }
 
-# A member without data starts the first cluster together with the others, or joins the running one. etcd itself refuses to
-# start the first one again while members of it answer.
+# A member without data starts the first cluster together with the others, or joins the running one.
+# etcd itself refuses to start the first one again while members of it answer.
 enter() {
   if may_found && ! find_cluster 1; then
     remember "${MEMBERS:?}" new
@@ -105,11 +108,12 @@ enter() {
 # The name of the only other member, or a placeholder.
 other_member() { echo "$MEMBERS" | tr , '\n' | awk -F = -v own="${NAME:?}" '$1 != own { other = $1; count++ } END { print count == 1 ? other : "MEMBER" }'; }
 
-# wanted NAME PEER_URL: whether the settings have this member, which may not have its new address yet, or no name before it starts.
+# wanted NAME PEER_URL: whether the settings have this member, which may not have its new address
+# yet, or no name before it starts.
 wanted() { case ,$MEMBERS, in *",${1:-=}="* | *"=$2,"*) ;; *) return 1 ;; esac }
 
-# Removes what keeps the cluster from taking a new member: an entry of this one's own whose data is lost, and members that
-# do not answer and are not in the settings.
+# Removes what keeps the cluster from taking a new member: an entry of this one's own whose data is
+# lost, and members that do not answer and are not in the settings.
 forget() {
   rows "$CLUSTER" | while read -r row; do
     name=$(column "$row" 3) peer=$(column "$row" 4) client=$(column "$row" 5)
@@ -122,10 +126,12 @@ forget() {
   done
 }
 
-# A learner has no vote until it has caught up, so its start takes no quorum away. etcd has learners since 3.4.
+# A learner has no vote until it has caught up, so its start takes no quorum away. etcd has learners
+# since 3.4.
 learner() { [ "$(minor "$(version_of "$(program_folder)/etcd")")" = 3 ] || echo --learner; }
 
-# The members as in --initial-cluster. etcd compares the URLs only, and the name of a member that has not started is empty.
+# The members as in --initial-cluster. etcd compares the URLs only, and the name of a member that
+# has not started is empty.
 member_list() {
   rows "$CLUSTER" | awk -F ', ' -v name="$NAME" -v own="$PEER" '{
     count = split($4, urls, ",")
@@ -163,7 +169,8 @@ await_health() {
   done
 }
 
-# Each member tells for itself, because any other host may be off. Its repair makes quorum.sh wait again.
+# Each member tells for itself, because any other host may be off. Its repair makes quorum.sh wait
+# again.
 holds_quorum() {
   own_urls
   end=$(($(date +%s) + ELECTION_SEC))
@@ -174,7 +181,8 @@ holds_quorum() {
   done
 }
 
-# Unlike a health check, this tells a lost quorum from a slow answer. Before its first quorum a member answers no client.
+# Unlike a health check, this tells a lost quorum from a slow answer. Before its first quorum a
+# member answers no client.
 has_leader() {
   [ "$(unit_state)" != activating ] || return 1
   said=$(ctl "$OWN" 3 endpoint status -w fields) || :
@@ -185,7 +193,8 @@ has_leader() {
   esac
 }
 
-# Whether this host's member is a learner or a voter. Nothing while the cluster does not answer, or the log has no record yet.
+# Whether this host's member is a learner or a voter. Nothing while the cluster does not answer, or
+# the log has no record yet.
 standing() { own_row "$CLUSTER" | awk -F ', *' '{ print $6 == "true" ? "learner" : "voter" }'; }
 
 # etcd refuses to give a learner its vote before it has the leader's data.
@@ -204,8 +213,9 @@ catch_up() {
   await_health
 }
 
-# Whether the running cluster does not have the member to which this host's data belongs: it was removed there, or was added
-# once more without its data. Certain only of a cluster with this one's mark.
+# Whether the running cluster does not have the member to which this host's data belongs: it was
+# removed there, or was added once more without its data. Certain only of a cluster with this one's
+# mark.
 stranger() {
   own=$(member_id) all=$(rows "$CLUSTER")
   [ -n "$own" ] && [ -n "$all" ] && ! printf '%s\n' "$all" | grep -q "^$own, " &&
@@ -215,9 +225,10 @@ stranger() {
 # The peer URL of the last start.
 last_peer() { last_command | sed -n 's/.* --listen-peer-urls \([^ ]*\) .*/\1/p'; }
 
-# Members keep dialling each other at the addresses that their data has (quorum.sh changes these), so one that has another address now
-# finds the others only where they were. It must not start at an address that they have for another member: etcd checks
-# only in streams for whom a message is, and what is for the other one would damage its data.
+# Members keep dialling each other at the addresses that their data has (quorum.sh changes these),
+# so one that has another address now finds the others only where they were. It must not start at an
+# address that they have for another member: etcd checks only in streams for whom a message is, and
+# what is for the other one would damage its data.
 check_move() {
   [ -n "$(last_peer)" ] && [ "$(last_peer)" != "$PEER" ] || return 0
   others=$(printf '%s\n' "${PEERS:?}" | awk -v name="$NAME" '$1 != name { print $3 }')
@@ -253,8 +264,8 @@ resume() {
   if [ "${standing-voter}" != voter ]; then in_turn catch_up; fi
 }
 
-# A quorum must be healthy without this member. Of two members none can do without the other, so both must be healthy; and all
-# must be before an upgrade.
+# A quorum must be healthy without this member. Of two members none can do without the other, so
+# both must be healthy; and all must be before an upgrade.
 restart() {
   size=$(voters "$CLUSTER")
   least=$((size / 2 + 1)) why="its restart would end the quorum"
@@ -273,7 +284,8 @@ restart() {
   place_member "$OWN" "$PEER"
 }
 
-# Leaves the cluster, so that the others do not count on it any more. Without a quorum there is none to leave.
+# Leaves the cluster, so that the others do not count on it any more. Without a quorum there is none
+# to leave.
 leave() {
   if [ -z "${CLIENT_PORT:-}" ] || ! has_data || [ -z "$(healthy "$OWN" 1)" ] || [ "$(voters "$OWN")" -le 1 ]; then return 0; fi
   remove_member "$(rows "$OWN" | awk -F ', ' '$5 { print $5 }' | paste -sd , -)" "$(own_row "$OWN")" || :

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
-# Keeps etcd.service of the distribution's package from running. It listens on etcd's usual ports, and an update of the package may enable
-# it, so it is masked while this host has a member. install.sh includes this file. Variables: CLIENT_PORT, PEER_PORT.
+# Keeps etcd.service of the distribution's package from running. It listens on etcd's usual ports,
+# and an update of the package may enable it, so it is masked while this host has a member.
+# install.sh includes this file. Variables: CLIENT_PORT, PEER_PORT.
 
 # Exists if the mask was set here.
 MASK_RECORD=/var/lib/dockernet-etcd.masked
@@ -33,7 +34,8 @@ lacks_mask() {
 
 mask_packaged() {
   : >"$MASK_RECORD"
-  # Before the package is installed, systemctl remarks that there is no such unit, even with --quiet.
+  # Before the package is installed, systemctl remarks that there is no such unit, even with
+  # --quiet.
   said=$(systemctl mask --quiet etcd.service 2>&1) || refuse "etcd.service could not be masked: $said"
 }
 
@@ -50,7 +52,8 @@ keep_packaged_off() {
   mask_packaged
 }
 
-# was_never_written STATUS: the revision counts only v3 keys. Users and v2 keys show in the log, to which etcd itself adds two entries a term.
+# was_never_written STATUS: the revision counts only v3 keys. Users and v2 keys show in the log, to
+# which etcd itself adds two entries a term.
 was_never_written() {
   echo "$1" | awk -F '[" :]+' '{ is[$2] = $3 } END { exit !(is["Revision"] == 1 && is["RaftIndex"] > 0 && is["RaftIndex"] == 2 * is["RaftTerm"]) }'
 }

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Who else listens on the ports of the member NAME. A member's script includes this file (member.sh) after process.sh. Variables:
-# CLIENT_PORT, PEER_PORT.
+# Who else listens on the ports of the member NAME. A member's script includes this file (member.sh)
+# after process.sh. Variables: CLIENT_PORT, PEER_PORT.
 
 listeners() { ss -H -ltnp "sport = :$1" 2>/dev/null | sed -n 's/.*users:(("[^"]*",pid=\([0-9]*\).*/\1/p'; }
 
@@ -16,7 +16,8 @@ holder_of() {
   done
 }
 
-# Says which port is taken, and by whom; fails if none is. Beside a member that runs, others listen on other addresses.
+# Says which port is taken, and by whom; fails if none is. Beside a member that runs, others listen
+# on other addresses.
 taken_port() {
   for port in "${CLIENT_PORT:?}" "${PEER_PORT:?}"; do
     holder=$(holder_of "$port")

@@ -1,13 +1,15 @@
 # shellcheck shell=sh
-# The process of the etcd member NAME on this host: a systemd unit, or unsupervised. A member's script includes this file
-# (member.sh) after common.sh and install.sh. Variables: ADDRESS, CLIENT_PORT, PEER_PORT, SUPERVISOR (systemd or nohup), V2 (yes or
-# no); TLS (etcdctl.sh), FLAGS and OWNER, each may be empty.
+# The process of the etcd member NAME on this host: a systemd unit, or unsupervised. A member's
+# script includes this file (member.sh) after common.sh and install.sh. Variables: ADDRESS,
+# CLIENT_PORT, PEER_PORT, SUPERVISOR (systemd or nohup), V2 (yes or no); TLS (etcdctl.sh), FLAGS and
+# OWNER, each may be empty.
 # shellcheck source=components/etcd-cluster/names.sh
 . ./names.sh
 
 PID_FILE=/run/$UNIT.pid
 
-# The flags with which the member was started first. etcd reads them only without data, so they stay as they were.
+# The flags with which the member was started first. etcd reads them only without data, so they stay
+# as they were.
 bootstrap() { cat "$STATE/bootstrap"; }
 
 # etcd's command line: the tutorial's flags in the tutorial's order, then further ones.
@@ -31,13 +33,15 @@ tls_flags() {
 
 copy_line() { [ -z "$TLS" ] || printf '\nExecStartPre=+/bin/sh -c "%s"\n' "$(copy_certificates)"; }
 
-# A member that comes back empty has forgotten which writes it acknowledged, and a majority with it may lack them.
+# A member that comes back empty has forgotten which writes it acknowledged, and a majority with it
+# may lack them.
 guard_line() {
   printf 'ExecStartPre=/bin/sh -c "[ -d %s/data/member ] || [ -e %s ] || { echo Its data is gone, so it does not start: a disk to mount, or lab recover; exit 1; }"\n' "$STATE" "$MAY_BE_EMPTY"
 }
 
-# The unit is ready when there is a quorum, which may take long in a new cluster, and systemd restarts it without limit. A
-# leader that stops transfers its leadership first; when all members stop together it would wait for 7 seconds.
+# The unit is ready when there is a quorum, which may take long in a new cluster, and systemd
+# restarts it without limit. A leader that stops transfers its leadership first; when all members
+# stop together it would wait for 7 seconds.
 unit() {
   cat <<EOF
 # Owner: ${OWNER-}
@@ -116,7 +120,8 @@ stop_systemd() {
   systemctl reset-failed "$UNIT" 2>/dev/null || true
 }
 
-# Whether it runs with these settings already. What differs in comments only is written without a restart.
+# Whether it runs with these settings already. What differs in comments only is written without a
+# restart.
 unchanged_systemd() {
   unit >"$UNIT_FILE.new"
   same_settings "$UNIT_FILE.new" "$UNIT_FILE" && running || return
@@ -145,7 +150,8 @@ start_systemd() {
   systemctl daemon-reload
   systemctl --quiet enable "$UNIT"
   systemctl stop "$UNIT"
-  # systemd counts restarts until the unit is ready. Those of the old settings say nothing about the new ones.
+  # systemd counts restarts until the unit is ready. Those of the old settings say nothing about the
+  # new ones.
   systemctl reset-failed "$UNIT" 2>/dev/null || true
   # Does not wait until it is ready, which may need the other members.
   systemctl start --no-block "$UNIT"

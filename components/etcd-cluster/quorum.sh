@@ -1,10 +1,11 @@
 # shellcheck shell=sh
-# Waits until every member of an etcd cluster is healthy, which needs a quorum; then removes the members that are not in the
-# settings, one after the other, while all others stay healthy. Variables: NAME, the member on this host; PEERS and TOKEN
-# (cluster.sh), here the members of the settings only; TIMEOUT in seconds; SUPERVISOR (systemd or nohup); STARTED, REPAIRS
-# and MACHINES of the members, which make this script run again after theirs; ROSTER, which the state keeps as proof of the quorum; OWNER,
-# may be empty. After an upgrade it waits until the cluster has
-# the new version.
+# Waits until every member of an etcd cluster is healthy, which needs a quorum; then removes the
+# members that are not in the settings, one after the other, while all others stay healthy.
+# Variables: NAME, the member on this host; PEERS and TOKEN (cluster.sh), here the members of the
+# settings only; TIMEOUT in seconds; SUPERVISOR (systemd or nohup); STARTED, REPAIRS and MACHINES of
+# the members, which make this script run again after theirs; ROSTER, which the state keeps as proof
+# of the quorum; OWNER, may be empty. After an upgrade it waits until the cluster has the new
+# version.
 # shellcheck source=components/etcd-cluster/common.sh
 . ./common.sh
 # shellcheck source=components/etcd-cluster/cluster.sh
@@ -30,7 +31,8 @@ all_listen() { [ "$(listening "$(client_urls)" 3 | tr , '\n' | grep -c .)" = "$(
 
 said_of() { { [ -z "${WHY-}" ] || tls_problem "$(etcdctl_path)" "$1"; } | grep . || printf '%s\n' "$said" | sed -n "s|^$1 is unhealthy: *||p" | grep . || echo "no answer"; }
 
-# Continuing from one member can lose writes, so it is not advised while the peers run, or while any member has a quorum.
+# Continuing from one member can lose writes, so it is not advised while the peers run, or while any
+# member has a quorum.
 may_have_lost_data() {
   case $cause in "" | *"dial tcp "*) ;; *) return 1 ;; esac
   [ -z "$(healthy "$(client_urls)" 3)" ]
@@ -69,7 +71,8 @@ remove_when_safe() {
   done
 }
 
-# The leader raises the cluster's version within some seconds after the last member was upgraded. An upgrade needs curl.
+# The leader raises the cluster's version within some seconds after the last member was upgraded. An
+# upgrade needs curl.
 await_version() {
   command -v curl >/dev/null || return 0
   end=$(($(date +%s) + TIMEOUT))
@@ -87,7 +90,8 @@ await_version() {
   done
 }
 
-# Members that restarted with a larger quota are still in the alarm. If there is no room yet, the next write brings it back.
+# Members that restarted with a larger quota are still in the alarm. If there is no room yet, the
+# next write brings it back.
 end_alarm() {
   case $(alarms "$(client_urls)" || echo unknown) in
   "") ;;

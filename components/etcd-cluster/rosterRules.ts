@@ -12,7 +12,9 @@ export interface RosterMember extends MemberIdentity {
 export interface RosterSettings {
   readonly token: string;
   readonly members: readonly RosterMember[];
-  /** The member that is asked to go on alone, or empty. It is recorded, so that this happens once. */
+  /**
+   * The member that is asked to go on alone, or empty. It is recorded, so that this happens once.
+   */
   readonly continueFrom: string;
 }
 
@@ -20,7 +22,10 @@ export interface RosterSettings {
 export interface Roster extends RosterSettings {
   /** `yes` if the cluster may be alive, `no` if it is new, `lost` if all of its data is lost. */
   readonly exists: "yes" | "no" | "lost";
-  /** The member that went on without the others, and a word for the incident; empty if none ever did. */
+  /**
+   * The member that went on without the others, and a word for the incident; empty if none ever
+   * did.
+   */
   readonly alone: string;
   /** Earlier members, latest first. A new member asks them, too, for the running cluster. */
   readonly former: readonly RosterMember[];
@@ -42,7 +47,8 @@ export function nextRoster(last: Roster | undefined, settings: RosterSettings, n
 }
 
 /** Part of a folder's name on the hosts. */
-const timeWord = (time: Date): string => time.toISOString().replace(/\.\d+/, "").replaceAll(":", "-");
+const timeWord = (time: Date): string =>
+  time.toISOString().replace(/\.\d+/, "").replaceAll(":", "-");
 
 /** A roster knows a member by its client URL. */
 const inPlaceOf = (old: RosterMember, members: readonly RosterMember[]): RosterMember | undefined =>
@@ -51,11 +57,19 @@ const inPlaceOf = (old: RosterMember, members: readonly RosterMember[]): RosterM
 function mayHaveData(old: RosterMember, members: readonly RosterMember[]): boolean {
   if (!old.made) return true;
   const successor = inPlaceOf(old, members);
-  return successor ? successor.hostId === old.hostId : members.some(({ hostId }) => hostId === old.hostId);
+  return successor
+    ? successor.hostId === old.hostId
+    : members.some(({ hostId }) => hostId === old.hostId);
 }
 
-/** The first member that has its data, if too few have theirs for a quorum. The incident is named after the lost hosts. */
-function survivor(before: readonly RosterMember[], members: readonly RosterMember[]): string | undefined {
+/**
+ * The first member that has its data, if too few have theirs for a quorum. The incident is named
+ * after the lost hosts.
+ */
+function survivor(
+  before: readonly RosterMember[],
+  members: readonly RosterMember[],
+): string | undefined {
   // A member that is removed from the settings leaves with its data, so it does not count as lost.
   const staying = before.filter((old) => inPlaceOf(old, members));
   const lost = staying.filter((old) => !mayHaveData(old, members));
@@ -67,7 +81,10 @@ function survivor(before: readonly RosterMember[], members: readonly RosterMembe
 const formerMembers = (last: Roster, members: readonly RosterMember[]): RosterMember[] =>
   [...last.members, ...last.former].filter((old) => !inPlaceOf(old, members)).slice(0, MOST_FORMER);
 
-/** What the loss of hosts does to a cluster in this change, in words; undefined if it keeps its quorum. */
+/**
+ * What the loss of hosts does to a cluster in this change, in words; undefined if it keeps its
+ * quorum.
+ */
 export function lossWarning(last: Roster | undefined, next: Roster): string | undefined {
   if (next.exists === "lost")
     return "the hosts of all its members were replaced, and their data is lost: it starts empty";
@@ -77,7 +94,14 @@ export function lossWarning(last: Roster | undefined, next: Roster): string | un
 }
 
 /** A roster as the state has it. */
-export const rosterText = ({ exists, token, continueFrom, alone, members, former }: Roster): string =>
+export const rosterText = ({
+  exists,
+  token,
+  continueFrom,
+  alone,
+  members,
+  former,
+}: Roster): string =>
   [
     `exists ${exists}`,
     `token ${token}`,
@@ -93,7 +117,9 @@ export const rosterLine = (member: RosterMember): string =>
 /** Throws if a member cannot be read: without it, the cluster could seem lost. */
 export function readRoster(text: string): Roster {
   const all = (key: string): string[] =>
-    text.split("\n").flatMap((line) => (line.startsWith(`${key} `) ? line.slice(key.length + 1) : []));
+    text
+      .split("\n")
+      .flatMap((line) => (line.startsWith(`${key} `) ? line.slice(key.length + 1) : []));
   return {
     exists: (["yes", "lost"] as const).find((word) => all("exists").includes(word)) ?? "no",
     token: all("token")[0] ?? "",
@@ -108,7 +134,9 @@ function readMember(line: string): RosterMember {
   const [, memberName, scheme, address, client, peer, hostId, kind] =
     /^(\S+) (https?):\/\/([^:]+):(\d+) https?:\/\/[^:]+:(\d+) (\S+) (made|own)$/.exec(line) ?? [];
   if (memberName === undefined || address === undefined || hostId === undefined) {
-    throw new Error(`cannot read the etcd member ${JSON.stringify(line)} in the state; restore a copy of the state`);
+    throw new Error(
+      `cannot read the etcd member ${JSON.stringify(line)} in the state; restore a copy of the state`,
+    );
   }
   const ports = { clientPort: Number(client), peerPort: Number(peer) };
   return { memberName, address, ...ports, tls: scheme === "https", hostId, made: kind === "made" };

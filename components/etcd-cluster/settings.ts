@@ -1,6 +1,11 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { isAddress } from "../lib/cidr.ts";
-import { type Archive, archiveProblem, archiveVariables, type Checksums } from "../lib/util/archives.ts";
+import {
+  type Archive,
+  archiveProblem,
+  archiveVariables,
+  type Checksums,
+} from "../lib/util/archives.ts";
 import { counted, repeated } from "../lib/util/lists.ts";
 import { PORTS } from "../lib/util/ports.ts";
 
@@ -8,7 +13,9 @@ import { PORTS } from "../lib/util/ports.ts";
 export interface MemberIdentity {
   /** Name of the member, `--name` of etcd: letters, digits and hyphens. */
   readonly memberName: string;
-  /** IPv4 address at which peers and clients reach it. One of the host's interfaces must have it. */
+  /**
+   * IPv4 address at which peers and clients reach it. One of the host's interfaces must have it.
+   */
   readonly address: string;
   /**
    * TCP port for clients.
@@ -36,7 +43,8 @@ export const clientUrl = (member: MemberIdentity): string =>
 export const peerUrl = (member: MemberIdentity): string =>
   `${scheme(member)}://${member.address}:${member.peerPort ?? PORTS.etcdPeer}`;
 /** The URL at which a member listens for its own host. */
-export const ownUrl = (member: MemberIdentity): string => clientUrl({ ...member, address: "127.0.0.1" });
+export const ownUrl = (member: MemberIdentity): string =>
+  clientUrl({ ...member, address: "127.0.0.1" });
 
 /** The value of etcd's `--initial-cluster`, with members in the given order. */
 export const initialCluster = (members: readonly MemberIdentity[]): string =>
@@ -56,7 +64,10 @@ export function quorumText(members: readonly MemberIdentity[]): string {
   return `${counted(size, "member")} (${members.map(({ memberName }) => memberName).join(", ")}): quorum ${size - tolerated}, tolerates ${counted(tolerated, "failure")}`;
 }
 
-/** A warning that an even cluster size tolerates no more failures than one member less; undefined for an odd size. */
+/**
+ * A warning that an even cluster size tolerates no more failures than one member less; undefined
+ * for an odd size.
+ */
 export function evenSizeWarning(size: number): string | undefined {
   if (size % 2 === 1) return undefined;
   const tolerated = failureTolerance(size);
@@ -65,7 +76,9 @@ export function evenSizeWarning(size: number): string | undefined {
 
 /** An error message if the number of members is out of range; undefined otherwise. */
 export const sizeProblem = (size: number): string | undefined =>
-  size < 1 || size > MAX_MEMBERS ? `expected 1 to ${MAX_MEMBERS} etcd members, got ${size}` : undefined;
+  size < 1 || size > MAX_MEMBERS
+    ? `expected 1 to ${MAX_MEMBERS} etcd members, got ${size}`
+    : undefined;
 
 /** An error message if etcd cannot start with these members; undefined otherwise. */
 export function membersProblem(members: readonly MemberIdentity[]): string | undefined {
@@ -74,7 +87,10 @@ export function membersProblem(members: readonly MemberIdentity[]): string | und
   const names = members.map(({ memberName }) => memberName);
   const sockets = members.flatMap((member) => [clientUrl(member), peerUrl(member)]);
   const twice = repeated(names) ?? repeated(sockets);
-  return members.map(memberProblem).find(Boolean) ?? (twice && `two etcd members cannot both be ${twice}`);
+  return (
+    members.map(memberProblem).find(Boolean) ??
+    (twice && `two etcd members cannot both be ${twice}`)
+  );
 }
 
 /** An error message if a member is invalid; undefined otherwise. */
@@ -87,12 +103,20 @@ function memberProblem({
   if (!/^[A-Za-z0-9][A-Za-z0-9-]{0,62}$/.test(memberName)) {
     return `expected an etcd member name of 1 to 63 letters, digits and hyphens, got ${JSON.stringify(memberName)}`;
   }
-  if (!isAddress(address)) return `etcd member ${memberName}: expected an IPv4 address, got ${JSON.stringify(address)}`;
-  const port = [clientPort, peerPort].find((each) => !Number.isInteger(each) || each < 1 || each > 65_535);
-  return port === undefined ? undefined : `etcd member ${memberName}: expected a port of 1 to 65535, got ${port}`;
+  if (!isAddress(address))
+    return `etcd member ${memberName}: expected an IPv4 address, got ${JSON.stringify(address)}`;
+  const port = [clientPort, peerPort].find(
+    (each) => !Number.isInteger(each) || each < 1 || each > 65_535,
+  );
+  return port === undefined
+    ? undefined
+    : `etcd member ${memberName}: expected a port of 1 to 65535, got ${port}`;
 }
 
-/** An error message if members of an archive's version cannot run, or lack the v2 API, which 3.6 removed; undefined otherwise. */
+/**
+ * An error message if members of an archive's version cannot run, or lack the v2 API, which 3.6
+ * removed; undefined otherwise.
+ */
 function versionProblem(version: string, enableV2: boolean): string | undefined {
   if (enableV2) {
     return /^3\.[345]\.\d+$/.test(version)
@@ -132,8 +156,8 @@ export interface EtcdArchive {
   /** Selects an archive. */
   readonly kind: "archive";
   /**
-   * Version of etcd in the archive, from 3.3 to 3.5: Docker's cluster store needs the v2 API, which 3.6 removed. With
-   * `enableV2: false` also 3.6.
+   * Version of etcd in the archive, from 3.3 to 3.5: Docker's cluster store needs the v2 API, which
+   * 3.6 removed. With `enableV2: false` also 3.6.
    */
   readonly version: string;
   /**
@@ -155,7 +179,9 @@ type KnownArchive = pulumi.Unwrap<EtcdArchive>;
 export const etcdArchive = ({ version, url, sha256 }: Omit<KnownArchive, "kind">): Archive => ({
   program: "etcd",
   version,
-  url: url ?? `https://github.com/etcd-io/etcd/releases/download/v${version}/etcd-v${version}-linux-{arch}.tar.gz`,
+  url:
+    url ??
+    `https://github.com/etcd-io/etcd/releases/download/v${version}/etcd-v${version}-linux-{arch}.tar.gz`,
   sha256: sha256 ?? RELEASES[version] ?? {},
 });
 
@@ -170,7 +196,10 @@ export function sourceVariables(
 }
 
 /** An error message if etcd cannot be installed from this source; undefined otherwise. */
-export const sourceProblem = (source?: EtcdPackage | KnownArchive, enableV2 = true): string | undefined =>
+export const sourceProblem = (
+  source?: EtcdPackage | KnownArchive,
+  enableV2 = true,
+): string | undefined =>
   source?.kind === "archive"
     ? (versionProblem(source.version, enableV2) ?? archiveProblem(etcdArchive(source)))
     : undefined;
@@ -198,8 +227,8 @@ const HEARTBEAT_MS = 100;
 const ELECTION_MS = 1_000;
 
 /**
- * Flags for members whose slowest host is slower by a factor. With the defaults they miss heartbeats and elect a leader again and
- * again, during which nothing is written.
+ * Flags for members whose slowest host is slower by a factor. With the defaults they miss
+ * heartbeats and elect a leader again and again, during which nothing is written.
  */
 export const timingFlags = (slowness: number): Record<string, string> =>
   slowness === 1

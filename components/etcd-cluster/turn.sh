@@ -1,11 +1,13 @@
 # shellcheck shell=sh
-# Whose turn it is to change a running etcd cluster. A script includes this file after prelude.sh and cluster.sh, whose variable
-# CLUSTER it uses.
+# Whose turn it is to change a running etcd cluster. A script includes this file after prelude.sh
+# and cluster.sh, whose variable CLUSTER it uses.
 
-# The keys of the member that is being changed, and of the last one whose change failed, in the cluster itself (API v3).
+# The keys of the member that is being changed, and of the last one whose change failed, in the
+# cluster itself (API v3).
 TURN=dockernet/turn
 FAILED=dockernet/failed
-# A turn that is not renewed ends after this time, in seconds, and a member waits at most this long for its turn.
+# A turn that is not renewed ends after this time, in seconds, and a member waits at most this long
+# for its turn.
 TURN_SEC=60
 WAIT_SEC=240
 
@@ -33,8 +35,8 @@ starts_before() {
 
 start_of() { http 3 -f "$1/metrics" 2>/dev/null | sed -n 's/^process_start_time_seconds //p'; }
 
-# In an alarm no member can write that it has the turn. So they go in the order of the list: this one after each before it has started
-# again, or did not for TURN_SEC, since it may have no change.
+# In an alarm no member can write that it has the turn. So they go in the order of the list: this
+# one after each before it has started again, or did not for TURN_SEC, since it may have no change.
 await_others() {
   end=$(date +%s)
   echo "${starts-}" | while read -r url start; do
@@ -61,7 +63,8 @@ renew() { [ -z "${lease-}" ] || ctl "$CLUSTER" 3 lease keep-alive --once "$lease
 
 read_failure() { failed=$(revision ModRevision); }
 
-# with_quorum COMMAND: repeats it until it succeeds. A cluster of two has no quorum while the member that has the turn restarts.
+# with_quorum COMMAND: repeats it until it succeeds. A cluster of two has no quorum while the member
+# that has the turn restarts.
 with_quorum() {
   end=$(($(date +%s) + TURN_SEC))
   until "$1"; do
@@ -93,8 +96,9 @@ take_turn() {
 
 end_turn() { [ -z "${lease-}" ] || ctl "$CLUSTER" 3 lease revoke "$lease" >/dev/null || :; }
 
-# in_turn COMMAND...: runs it while no other member changes the cluster. If it fails, this script ends, and those that wait
-# for their turn are left unchanged. The exit code 75 is not a failure: it sets again to yes (EX_TEMPFAIL of sysexits.h).
+# in_turn COMMAND...: runs it while no other member changes the cluster. If it fails, this script
+# ends, and those that wait for their turn are left unchanged. The exit code 75 is not a failure: it
+# sets again to yes (EX_TEMPFAIL of sysexits.h).
 in_turn() {
   take_turn
   set +e

@@ -1,14 +1,17 @@
 # shellcheck shell=sh
-# Whether the program in the settings may follow the one with which the member NAME last used its data
-# (https://etcd.io/docs/v3.6/upgrades/). A member's script includes this file (member.sh) after process.sh and membership.sh.
-# Variables: WANTED, the version in the settings (install.sh); V2 (common.sh).
+# Whether the program in the settings may follow the one with which the member NAME last used its
+# data (https://etcd.io/docs/v3.6/upgrades/). A member's script includes this file (member.sh) after
+# process.sh and membership.sh. Variables: WANTED, the version in the settings (install.sh); V2
+# (common.sh).
 
-# The first patch release of 3.5 whose members 3.6 reads as they are (https://etcd.io/blog/2025/zombie_members_upgrade/).
+# The first patch release of 3.5 whose members 3.6 reads as they are
+# (https://etcd.io/blog/2025/zombie_members_upgrade/).
 LEAST_OF_3_5=26
 # The key of a cluster that has served the v2 API before, in the cluster itself (API v3).
 SERVED_V2=dockernet/served-v2
 
-# Refuses a version that cannot use the existing data. Sets upgrade to yes if the minor version changes.
+# Refuses a version that cannot use the existing data. Sets upgrade to yes if the minor version
+# changes.
 check_upgrade() {
   has_data || return 0
   own_urls

@@ -4,7 +4,8 @@ export const REDIS = {
   host: "redis",
   /** TCP port, redis' own default. */
   port: 6379,
-  // A hit is on the disk before the reply. With redis' default, `everysec`, a busy disk delays the write until after it.
+  // A hit is on the disk before the reply. With redis' default, `everysec`, a busy disk delays the
+  // write until after it.
   command: [
     "redis-server",
     "--appendonly",
@@ -19,8 +20,8 @@ export const REDIS = {
     "no",
   ],
   healthcheck: "redis-cli ping | grep -q PONG",
-  // The image starts as root, walks the private data of the user redis (DAC_OVERRIDE), and switches to that user. init needs KILL to
-  // signal that process.
+  // The image starts as root, walks the private data of the user redis (DAC_OVERRIDE), and switches
+  // to that user. init needs KILL to signal that process.
   capabilities: ["CHOWN", "DAC_OVERRIDE", "KILL", "SETGID", "SETUID"],
   /** Folder of its data. */
   data: "/data",

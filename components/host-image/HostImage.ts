@@ -16,7 +16,8 @@ export interface HostImageArgs {
   /** Reference of the image to pull. A build gets it in the argument `BASE`. */
   readonly pulled: string;
   /**
-   * The build context: small text files, by names without spaces or slashes. They are stored in the state.
+   * The build context: small text files, by names without spaces or slashes. They are stored in the
+   * state.
    * @default - none: the pulled image is the result
    */
   readonly files?: Readonly<Record<string, string>>;
@@ -28,8 +29,9 @@ export interface HostImageArgs {
 const TIMEOUT_SEC = 1800;
 
 /**
- * An image that a host pulls or builds itself, for its own architecture. No input depends on the machine that runs Pulumi. Deleting this
- * resource removes the image, unless it has another name or a container.
+ * An image that a host pulls or builds itself, for its own architecture. No input depends on the
+ * machine that runs Pulumi. Deleting this resource removes the image, unless it has another name or
+ * a container.
  */
 export class HostImage extends pulumi.ComponentResource {
   /** Id of the image on that engine. Known once it is there. */

@@ -1,7 +1,8 @@
 # shellcheck shell=sh
-# An image that this host's engine pulls or builds; prints its id. Variables: those of names.sh; PULLED, the reference of the image, or
-# of the base of a build; FILES, the build context as lines of a name and its content in Base64, empty for no build; ADVICE, for a host
-# that cannot pull or build.
+# An image that this host's engine pulls or builds; prints its id. Variables: those of names.sh;
+# PULLED, the reference of the image, or of the base of a build; FILES, the build context as lines
+# of a name and its content in Base64, empty for no build; ADVICE, for a host that cannot pull or
+# build.
 # shellcheck source=components/host-image/names.sh
 . ./names.sh
 
@@ -9,7 +10,8 @@ BASE=${NAME:?}-base
 
 check() { require_program docker docker.io; }
 
-# pull_as NAME: leaves PULLED on the engine under that name. Its own name stays only if the host had the image before.
+# pull_as NAME: leaves PULLED on the engine under that name. Its own name stays only if the host had
+# the image before.
 pull_as() {
   if engine_has image "${PULLED:?}" '{{.Id}}'; then
     engine_says tag "$found" "$1"
@@ -30,7 +32,8 @@ build_network() {
   case $found in *name=userns*) echo default ;; *) echo host ;; esac
 }
 
-# Uses the engine's classic builder: BuildKit needs a plugin that most hosts lack, and leaves a cache that has no owner.
+# Uses the engine's classic builder: BuildKit needs a plugin that most hosts lack, and leaves a
+# cache that has no owner.
 build() {
   context=${kept:?}/context log=$kept/build
   mkdir "$context"
@@ -45,7 +48,8 @@ $(tail -n 10 "$log" | tr -d '\000-\011\013-\037')
 ${ADVICE-}"
 }
 
-# remove_stages LOG: removes the nameless images of a build's earlier stages, or of a failed build. Without a cache all are its own.
+# remove_stages LOG: removes the nameless images of a build's earlier stages, or of a failed build.
+# Without a cache all are its own.
 remove_stages() {
   engine_says image ls --quiet --filter dangling=true
   for id in $found; do

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
-# The names that a stack gives an image on this host's engine. Only names are removed, never ids: the engine deletes an image with its
-# last name, so it stays as long as the host's owner or another stack has one for it. Variables: NAME, as REPOSITORY:TAG (ownName.ts);
-# OWNER, as project/stack.
+# The names that a stack gives an image on this host's engine. Only names are removed, never ids:
+# the engine deletes an image with its last name, so it stays as long as the host's owner or another
+# stack has one for it. Variables: NAME, as REPOSITORY:TAG (ownName.ts); OWNER, as project/stack.
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/engineObjects.sh
@@ -15,8 +15,9 @@ SUBJECT="image ${NAME##*/}"
 # Whether NAME stands for the image that up has printed.
 is_as_printed() { has_program docker && engine_has image "$NAME" '{{.Id}}' && [ "$found" = "$PULUMI_COMMAND_STDOUT" ]; }
 
-# in_turn COMMAND...: one script at a time changes names, because images share their base. Otherwise one could take another's pull for
-# the host's own image. The lock is a folder that every user can open.
+# in_turn COMMAND...: one script at a time changes names, because images share their base. Otherwise
+# one could take another's pull for the host's own image. The lock is a folder that every user can
+# open.
 in_turn() {
   exec 7</var/lib
   if has_program flock; then flock 7; fi
@@ -24,7 +25,8 @@ in_turn() {
   exec 7<&-
 }
 
-# remove_names [KEPT...]: removes the other names in the repository; sets `in_use` to those that a container still needs.
+# remove_names [KEPT...]: removes the other names in the repository; sets `in_use` to those that a
+# container still needs.
 remove_names() {
   in_use=
   engine_says image ls --format '{{.Repository}}:{{.Tag}}' "${NAME%:*}"
@@ -39,7 +41,8 @@ remove_names() {
   done
 }
 
-# tasks_of NAME [OPTION...]: sets `found` to the containers of this stack's swarm services that use an image.
+# tasks_of NAME [OPTION...]: sets `found` to the containers of this stack's swarm services that use
+# an image.
 tasks_of() {
   image=$1
   shift
@@ -47,7 +50,8 @@ tasks_of() {
     --filter "label=dockernet.project=${OWNER%/*}" --filter "label=dockernet.stack=${OWNER#*/}" "$@"
 }
 
-# A swarm keeps the ended tasks of an updated service, and stops those of a removed one with a delay. Fails while any task is left.
+# A swarm keeps the ended tasks of an updated service, and stops those of a removed one with a
+# delay. Fails while any task is left.
 clear_tasks() {
   for name in $in_use; do
     tasks_of "$name" --filter status=exited

@@ -11,14 +11,15 @@ import { describeStep, lookForDrift, reportWhenRegistered } from "./step.ts";
 export type { Host, HostScriptArgs, JumpHost, PinnedConnection, SshHost };
 
 /**
- * Runs a shell script on a host, as one resource: `up` when it is created or changed, `down` when it is deleted. List
- * in `dependsOn` the resources that `up` needs in addition to the sources of the variables, and those that must exist
- * until `down` has run.
+ * Runs a shell script on a host, as one resource: `up` when it is created or changed, `down` when
+ * it is deleted. List in `dependsOn` the resources that `up` needs in addition to the sources of
+ * the variables, and those that must exist until `down` has run.
  *
- * If the script defines `holds`, every preview and update calls it. It only reads, and ends with `drifted REASON` if what `up` has made
- * is no longer as it should be: the preview then shows an update with that reason, and `up` runs again. If it fails or its host does not
- * answer, nothing changes, with a warning. Probing a remote host needs OpenSSH 8.5 or newer locally. The setting `dockernet:probes: false`
- * turns all probes off.
+ * If the script defines `holds`, every preview and update calls it. It only reads, and ends with
+ * `drifted REASON` if what `up` has made is no longer as it should be: the preview then shows an
+ * update with that reason, and `up` runs again. If it fails or its host does not answer, nothing
+ * changes, with a warning. Probing a remote host needs OpenSSH 8.5 or newer locally. The setting
+ * `dockernet:probes: false` turns all probes off.
  *
  * @example
  * ```ts

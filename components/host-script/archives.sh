@@ -1,7 +1,8 @@
 # shellcheck shell=sh
-# Downloads an archive with a pinned checksum. A script includes this file after prelude.sh and architecture.sh, and defines
-# archive_url. Variables: URL; SHA256_AMD64 and SHA256_ARM64, each may be empty. The URL may have a password: it is never an argument
-# of a program, and messages use shown_url.
+# Downloads an archive with a pinned checksum. A script includes this file after prelude.sh and
+# architecture.sh, and defines archive_url. Variables: URL; SHA256_AMD64 and SHA256_ARM64, each may
+# be empty. The URL may have a password: it is never an argument of a program, and messages use
+# shown_url.
 
 # Only root writes to this folder.
 DOWNLOADS=/var/cache
@@ -21,10 +22,12 @@ archive_programs() {
   case ${URL:?} in https:*) ! command -v apt-get >/dev/null || echo update-ca-certificates:ca-certificates ;; esac
 }
 
-# The URL without user, password and query. A password may have any character that should have been percent-encoded.
+# The URL without user, password and query. A password may have any character that should have been
+# percent-encoded.
 shown_url() { archive_url | sed 's|://.*[?#].*@.*|://***|; s|://.*@|://***@|; s|[?#].*|?***|'; }
 
-# fetch_archive FILE: continues a partial file. Without --globoff, curl prints a URL that has a bracket.
+# fetch_archive FILE: continues a partial file. Without --globoff, curl prints a URL that has a
+# bracket.
 fetch_archive() {
   archive_url | sed 's/[\\"]/\\&/g; s/.*/url = "&"/' |
     curl -fsSL --globoff --connect-timeout 15 --speed-limit 1000 --speed-time 30 -C - -o "$1" --config -

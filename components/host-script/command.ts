@@ -11,7 +11,9 @@ import type { Step } from "./step.ts";
 /** Time limit for undoing an `up` that timed out, in seconds. */
 const UNDO_SEC = 30;
 
-/** The same on every machine, because several may share a state. The provider appends the command. */
+/**
+ * The same on every machine, because several may share a state. The provider appends the command.
+ */
 const LOCAL_INTERPRETER = ["/bin/sh", "-c", `${LOCAL_PREAMBLE}eval "$1"`, "sh"];
 
 /** Inputs of a command on another host. */
@@ -29,7 +31,10 @@ const INPUTS = [
 
 export type Command = local.Command | remote.Command;
 
-/** Declares the resource that runs a script. `repairs` is part of its update command, so a higher number causes an update. */
+/**
+ * Declares the resource that runs a script. `repairs` is part of its update command, so a higher
+ * number causes an update.
+ */
 export function declareCommand(
   step: Step,
   repairs: Promise<number>,
@@ -81,28 +86,51 @@ function optionsOf(
   };
 }
 
-/** The address of a host with `resource` does not identify a script: a replacement would connect to the old host, which may be lost. */
+/**
+ * The address of a host with `resource` does not identify a script: a replacement would connect to
+ * the old host, which may be lost.
+ */
 const hostIdentity = (host: Host): pulumi.Input<string>[] =>
   host.kind === "ssh" && !host.resource ? [host.identity ?? host.connection.host] : [];
 
 type Process = Omit<remote.CommandArgs, "connection">;
 
-function remoteCommand(name: string, host: SshHost, args: Process, options: pulumi.CustomResourceOptions) {
+function remoteCommand(
+  name: string,
+  host: SshHost,
+  args: Process,
+  options: pulumi.CustomResourceOptions,
+) {
   const { connection, resource, gone } = host;
-  const limited = { ...dialLimits(host.bootSec), ...pinned(connection), ...(host.jump && { proxy: proxy(host.jump) }) };
+  const limited = {
+    ...dialLimits(host.bootSec),
+    ...pinned(connection),
+    ...(host.jump && { proxy: proxy(host.jump) }),
+  };
   if (gone) {
-    // Without verbs a new command opens no connection. A recorded one keeps its output, and is deleted from the state.
+    // Without verbs a new command opens no connection. A recorded one keeps its output, and is
+    // deleted from the state.
     const idle = { connection: limited };
-    return new remote.Command(name, idle, { ...options, ignoreChanges: INPUTS, retainOnDelete: true });
+    return new remote.Command(name, idle, {
+      ...options,
+      ignoreChanges: INPUTS,
+      retainOnDelete: true,
+    });
   }
-  return new remote.Command(name, { ...args, connection: limited }, { deletedWith: resource, ...options });
+  return new remote.Command(
+    name,
+    { ...args, connection: limited },
+    { deletedWith: resource, ...options },
+  );
 }
 
 /**
- * The connection, once it is valid. Its host key must be ed25519, because for RSA the provider offers SHA-1, which servers
- * reject.
+ * The connection, once it is valid. Its host key must be ed25519, because for RSA the provider
+ * offers SHA-1, which servers reject.
  */
-const pinned = <T extends Pick<PinnedConnection, "host" | "user" | "port" | "hostKey">>(connection: T): T => {
+const pinned = <T extends Pick<PinnedConnection, "host" | "user" | "port" | "hostKey">>(
+  connection: T,
+): T => {
   const { host: address, user, port, hostKey } = connection;
   const valid = pulumi.output({ address, user, port, hostKey }).apply((known) => {
     const problem = loginProblem(known);
@@ -114,4 +142,11 @@ const pinned = <T extends Pick<PinnedConnection, "host" | "user" | "port" | "hos
 
 /** A jump host in the provider's form, with the dial limits of a host that is already up. */
 const proxy = ({ address, user, port, hostKey, privateKey }: JumpHost) =>
-  pinned({ ...dialLimits(), host: address, user, port, hostKey, ...(privateKey !== undefined && { privateKey }) });
+  pinned({
+    ...dialLimits(),
+    host: address,
+    user,
+    port,
+    hostKey,
+    ...(privateKey !== undefined && { privateKey }),
+  });

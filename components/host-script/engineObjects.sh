@@ -1,11 +1,13 @@
 # shellcheck shell=sh
-# What this host's Docker engine has. A script includes this file and prelude.sh. An object is gone only if the engine says "no such"
-# or "not found". If a query fails for another reason, the script ends: otherwise Pulumi would forget what comes back with the engine.
+# What this host's Docker engine has. A script includes this file and prelude.sh. An object is gone
+# only if the engine says "no such" or "not found". If a query fails for another reason, the script
+# ends: otherwise Pulumi would forget what comes back with the engine.
 
 # engine_says ARGUMENT...: sets `found` to the output of a docker command
 engine_says() { asked "$@" || unanswered; }
 
-# engine_has KIND NAME FORMAT: whether the engine has an object; sets `found` to what the format prints of it
+# engine_has KIND NAME FORMAT: whether the engine has an object; sets `found` to what the format
+# prints of it
 engine_has() {
   if asked "$1" inspect --format "$3" "$2"; then return; fi
   echo "$found" | grep -Fiq -e "no such $1" -e "$1 $2 not found" || unanswered

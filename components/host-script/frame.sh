@@ -1,12 +1,12 @@
 # shellcheck shell=sh
-# Prints output between two marks, because a login shell may print text before and after it. components/host-script/frame.ts has
-# the same marks and removes them.
+# Prints output between two marks, because a login shell may print text before and after it.
+# components/host-script/frame.ts has the same marks and removes them.
 FRAME_BEGIN='<dockernet:1>'
 FRAME_END='</dockernet:1>'
 FRAME_FOLD='<dockernet:fold>'
 
-# bounded FILE [MARK]: prints a file in lines of at most 8000 bytes, because the command provider hangs on a line of 64
-# KiB. Lines are broken after a MARK, and never inside a UTF-8 character.
+# bounded FILE [MARK]: prints a file in lines of at most 8000 bytes, because the command provider
+# hangs on a line of 64 KiB. Lines are broken after a MARK, and never inside a UTF-8 character.
 bounded() {
   awk -v mark="${2-}" -v most=8000 '{
     line = $0
@@ -39,7 +39,8 @@ unframed() {
   }'
 }
 
-# run_framed COMMAND...: runs a command with marks around both of its output streams, and exits with its exit code.
+# run_framed COMMAND...: runs a command with marks around both of its output streams, and exits with
+# its exit code.
 run_framed() {
   mark "$FRAME_BEGIN"
   code=0

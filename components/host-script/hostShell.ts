@@ -1,12 +1,21 @@
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { quote } from "../lib/util/quote.ts";
-import { type CommandFailure, errorTail, type RunOptions, run, runForBytes } from "../lib/util/run.ts";
+import {
+  type CommandFailure,
+  errorTail,
+  type RunOptions,
+  run,
+  runForBytes,
+} from "../lib/util/run.ts";
 import { noiseBefore, unframed, unframedBytes } from "./frame.ts";
 import { readScript } from "./scriptText.ts";
 
-// How a program and the lab command run something on a host. Only Pulumi's steps go another way, through the command provider.
+// How a program and the lab command run something on a host. Only Pulumi's steps go another way,
+// through the command provider.
 
-const PREAMBLE = [new URL("path.sh", import.meta.url), new URL("frame.sh", import.meta.url)].map(readScript).join("");
+const PREAMBLE = [new URL("path.sh", import.meta.url), new URL("frame.sh", import.meta.url)]
+  .map(readScript)
+  .join("");
 /** Exit code of ssh if ssh itself failed (ssh(1)). */
 export const SSH_FAILED = 255;
 
@@ -30,19 +39,35 @@ interface Destination {
 }
 
 /** ssh chooses a user or a port that is empty. It takes the first value of an option. */
-export const sshShell = ({ address, user, port }: Destination, options: readonly string[]): HostShell => ({
-  interpreter: ["ssh", ...options, ...(user ? ["-l", user] : []), ...(port ? ["-p", String(port)] : []), "--", address],
+export const sshShell = (
+  { address, user, port }: Destination,
+  options: readonly string[],
+): HostShell => ({
+  interpreter: [
+    "ssh",
+    ...options,
+    ...(user ? ["-l", user] : []),
+    ...(port ? ["-p", String(port)] : []),
+    "--",
+    address,
+  ],
   login: user ? `${user}@${address}` : address,
 });
 
-/** The command for a shell that reads its standard input. Every login shell parses these words alike. */
+/**
+ * The command for a shell that reads its standard input. Every login shell parses these words
+ * alike.
+ */
 export const readingInput = ({ interpreter, sudo }: HostShell): string[] => [
   ...interpreter,
   `exec ${sudo ? "sudo -n " : ""}sh -s`,
 ];
 
 /** Starts a shell that reads its standard input, for a caller that needs output as it comes. */
-export function openShell(shell: HostShell, { detached = false } = {}): ChildProcessWithoutNullStreams {
+export function openShell(
+  shell: HostShell,
+  { detached = false } = {},
+): ChildProcessWithoutNullStreams {
   const [program = "", ...args] = readingInput(shell);
   const child = spawn(program, args, { env: { ...process.env, ...shell.environment }, detached });
   // If it ends before it has read its input, its own error says why.
@@ -63,21 +88,39 @@ export const textOf = ({ bytes }: ShellOutput): string => String(bytes).trim();
 /** The login succeeded, and the shell ended before it ran the command. */
 export class LoginShellError extends Error {}
 
-/** Runs a sh script; throws if it fails. Its output and its error exclude what a login shell prints. */
-export async function runScript(shell: HostShell, script: string, limits: Limits = {}): Promise<ShellOutput> {
+/**
+ * Runs a sh script; throws if it fails. Its output and its error exclude what a login shell prints.
+ */
+export async function runScript(
+  shell: HostShell,
+  script: string,
+  limits: Limits = {},
+): Promise<ShellOutput> {
   const [program = "", ...args] = readingInput(shell);
   const input = `export LC_ALL=C SLOWNESS=${Math.ceil(shell.slowness ?? 1)}\n${PREAMBLE}\nbody() {\n${script}\n}\nrun_framed body\n`;
-  const printed = await runForBytes(program, args, { ...limits, env: shell.environment, input }).catch((error) => {
+  const printed = await runForBytes(program, args, {
+    ...limits,
+    env: shell.environment,
+    input,
+  }).catch((error) => {
     throw withoutNoise(shell, error);
   });
   const bytes = unframedBytes(printed);
   if (bytes === undefined) throw loginShellEnded(shell, 0, String(printed).trim());
-  return { bytes, noise: noiseBefore(String(printed.subarray(0, bytes.byteOffset - printed.byteOffset))) };
+  return {
+    bytes,
+    noise: noiseBefore(String(printed.subarray(0, bytes.byteOffset - printed.byteOffset))),
+  };
 }
 
 /** Runs one command and returns its output; throws if it fails. */
-export async function runCommand(shell: HostShell, command: readonly string[], limits: Limits = {}): Promise<string> {
-  if (shell.login !== undefined || shell.sudo) return textOf(await runScript(shell, scriptOf(command), limits));
+export async function runCommand(
+  shell: HostShell,
+  command: readonly string[],
+  limits: Limits = {},
+): Promise<string> {
+  if (shell.login !== undefined || shell.sudo)
+    return textOf(await runScript(shell, scriptOf(command), limits));
   // With exec, the time limit ends the command itself.
   const [program = "", ...args] = [...shell.interpreter, `exec ${scriptOf(command)}`];
   return run(program, args, { ...limits, env: shell.environment });

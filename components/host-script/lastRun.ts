@@ -6,7 +6,9 @@ import type { Host, PinnedConnection } from "./host.ts";
 import { assignments } from "./scriptText.ts";
 
 /** A connection as the state has it. */
-export type Login = pulumi.Unwrap<PinnedConnection> & { readonly proxy?: pulumi.Unwrap<PinnedConnection> };
+export type Login = pulumi.Unwrap<PinnedConnection> & {
+  readonly proxy?: pulumi.Unwrap<PinnedConnection>;
+};
 
 interface Outputs {
   /** The script, after its variables. */
@@ -22,10 +24,21 @@ export type LastRun = RecordedResource<Outputs>;
 
 export type Variables = Readonly<Record<string, pulumi.Input<string>>>;
 
-export const lastRunOf = (name: string, host: Host, parent?: pulumi.Resource): Promise<LastRun | undefined> =>
-  recordedAs<Outputs>(`command:${host.kind === "local" ? "local" : "remote"}:Command`, name, parent);
+export const lastRunOf = (
+  name: string,
+  host: Host,
+  parent?: pulumi.Resource,
+): Promise<LastRun | undefined> =>
+  recordedAs<Outputs>(
+    `command:${host.kind === "local" ? "local" : "remote"}:Command`,
+    name,
+    parent,
+  );
 
-/** Whether these variables have the values of the last run. A value that is unknown in a preview counts as changed. */
+/**
+ * Whether these variables have the values of the last run. A value that is unknown in a preview
+ * counts as changed.
+ */
 export async function unchanged(
   { stdin = "" }: LastRun,
   names: readonly string[],
@@ -41,8 +54,9 @@ export async function unchanged(
 }
 
 /**
- * The triggers of a script. If its `identity` has gained or lost names at the end, it keeps the recorded number of triggers until a
- * value changes: it is still the same object, and a replacement would delete it.
+ * The triggers of a script. If its `identity` has gained or lost names at the end, it keeps the
+ * recorded number of triggers until a value changes: it is still the same object, and a replacement
+ * would delete it.
  */
 export async function keptTriggers(
   last: LastRun | undefined,
@@ -51,7 +65,8 @@ export async function keptTriggers(
   variables: Variables,
 ): Promise<unknown[]> {
   const recorded = last?.triggers ?? triggers;
-  const keeps = last && recorded.length !== triggers.length && (await unchanged(last, identity, variables));
+  const keeps =
+    last && recorded.length !== triggers.length && (await unchanged(last, identity, variables));
   return keeps ? recorded.map((value, index) => triggers[index] ?? value) : [...triggers];
 }
 
@@ -65,8 +80,8 @@ interface Foresight {
 }
 
 /**
- * What a script will print, for a preview. The provider calls the output of every update unknown, and Pulumi would announce the
- * replacement of all that it identifies.
+ * What a script will print, for a preview. The provider calls the output of every update unknown,
+ * and Pulumi would announce the replacement of all that it identifies.
  */
 export function predictedOutput(
   printed: pulumi.Output<string>,
@@ -74,12 +89,21 @@ export function predictedOutput(
 ): pulumi.Output<string> {
   const foreseen = async (): Promise<string | undefined> => {
     // The id is unknown if the command is created or replaced.
-    const [last, output, id] = await Promise.all([lastRun, valueIfKnown(printed), valueIfKnown(command.id)]);
-    if (output !== undefined || id === undefined || last?.stdout === undefined || (await isLost)) return undefined;
-    return (await unchanged(last, determinedBy, variables)) ? (unframed(last.stdout) ?? last.stdout) : undefined;
+    const [last, output, id] = await Promise.all([
+      lastRun,
+      valueIfKnown(printed),
+      valueIfKnown(command.id),
+    ]);
+    if (output !== undefined || id === undefined || last?.stdout === undefined || (await isLost))
+      return undefined;
+    return (await unchanged(last, determinedBy, variables))
+      ? (unframed(last.stdout) ?? last.stdout)
+      : undefined;
   };
-  return pulumi.all([command.urn, foreseen(), pulumi.isSecret(printed)]).apply(([, text, isSecret]) => {
-    if (text === undefined) return printed;
-    return isSecret ? pulumi.secret(text) : pulumi.output(text);
-  });
+  return pulumi
+    .all([command.urn, foreseen(), pulumi.isSecret(printed)])
+    .apply(([, text, isSecret]) => {
+      if (text === undefined) return printed;
+      return isSecret ? pulumi.secret(text) : pulumi.output(text);
+    });
 }

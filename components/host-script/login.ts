@@ -6,8 +6,9 @@ import { privateFolder } from "./privateFolder.ts";
 import { loginProblem, type SshJump, sshOptions } from "./sshOptions.ts";
 
 /**
- * Calls `use` with the shell for a connection of the command provider. The provider runs
- * commands only as resources, and ssh reads keys only from files: they are in a private folder until `use` ends, or calls `loggedIn`.
+ * Calls `use` with the shell for a connection of the command provider. The provider runs commands
+ * only as resources, and ssh reads keys only from files: they are in a private folder until `use`
+ * ends, or calls `loggedIn`.
  */
 export async function withLogin<T>(
   login: Login,
@@ -19,7 +20,10 @@ export async function withLogin<T>(
     await writeFile(join(folder, name), `${text.trimEnd()}\n`, { mode });
     return join(folder, name);
   };
-  const targetOf = async (name: string, { host, user = "root", port = 22, hostKey, privateKey }: Login) => {
+  const targetOf = async (
+    name: string,
+    { host, user = "root", port = 22, hostKey, privateKey }: Login,
+  ) => {
     const keyFile = privateKey === undefined ? undefined : await write(name, privateKey, 0o600);
     const target: SshJump = { address: host, user, port, hostKey, keyFile, slowness };
     const problem = loginProblem(target);
@@ -28,7 +32,10 @@ export async function withLogin<T>(
   };
   try {
     const target = await targetOf("key", login);
-    const options = sshOptions({ ...target, jump: login.proxy && (await targetOf("jump-key", login.proxy)) });
+    const options = sshOptions({
+      ...target,
+      jump: login.proxy && (await targetOf("jump-key", login.proxy)),
+    });
     const secret = login.privateKeyPassword ?? login.password;
     const environment = {
       ...(login.agentSocketPath !== undefined && { SSH_AUTH_SOCK: login.agentSocketPath }),

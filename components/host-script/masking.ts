@@ -5,19 +5,31 @@ import type { LastRun, Variables } from "./lastRun.ts";
 import { printable } from "./probe.ts";
 import { assignedIn } from "./scriptText.ts";
 
-// Pulumi masks only the secrets of the stack's settings in a program's messages, and only if they are whole.
+// Pulumi masks only the secrets of the stack's settings in a program's messages, and only if they
+// are whole.
 
 const MASK = "[secret]";
 /** A shorter secret is masked only as a word: inside other words the gaps would give it away. */
 const SHORT = 4;
-/** A word of a secret that is this long is masked on its own, like the token in the line `token TOKEN`. */
+/**
+ * A word of a secret that is this long is masked on its own, like the token in the line
+ * `token TOKEN`.
+ */
 const LONG_WORD = 12;
 
-/** The secrets that a probe knows. It runs with the recorded values, which the program may no longer have. */
-export async function secretsOf(last: LastRun, variables: Variables, secretOutput: boolean): Promise<string[]> {
+/**
+ * The secrets that a probe knows. It runs with the recorded values, which the program may no longer
+ * have.
+ */
+export async function secretsOf(
+  last: LastRun,
+  variables: Variables,
+  secretOutput: boolean,
+): Promise<string[]> {
   const each = Object.entries(assignedIn(last.stdin ?? "")).map(async ([name, recorded]) => {
     const current = pulumi.output(variables[name]);
-    // The state reaches a program without the marks of secrets, so any former value may have been one.
+    // The state reaches a program without the marks of secrets, so any former value may have been
+    // one.
     const isSecret = (await pulumi.isSecret(current)) || (await valueIfKnown(current)) !== recorded;
     return isSecret ? [recorded] : [];
   });
@@ -25,7 +37,10 @@ export async function secretsOf(last: LastRun, variables: Variables, secretOutpu
   return [...(await Promise.all(each)).flat(), ...output];
 }
 
-/** The reason of a probe without these secrets. A reason is one line, and its end may be cut off (probes.sh). */
+/**
+ * The reason of a probe without these secrets. A reason is one line, and its end may be cut off
+ * (probes.sh).
+ */
 export function masked(reason: string, secrets: readonly string[]): string {
   // What is left of a character that was cut in two.
   const text = reason.replace(/\ufffd+$/, "");

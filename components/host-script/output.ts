@@ -6,18 +6,30 @@ import { unframed } from "./frame.ts";
 import { predictedOutput } from "./lastRun.ts";
 import type { Step } from "./step.ts";
 
-/** What `up` has printed, without the output of the host's login shell. It is known only after `reported`. */
-export function outputOf({ host, isIdle }: Step, command: Command, reported: Promise<void>): pulumi.Output<string> {
+/**
+ * What `up` has printed, without the output of the host's login shell. It is known only after
+ * `reported`.
+ */
+export function outputOf(
+  { host, isIdle }: Step,
+  command: Command,
+  reported: Promise<void>,
+): pulumi.Output<string> {
   return pulumi.all([command.stdout, command.urn, reported]).apply(([stdout, urn]) => {
     const framed = unframed(stdout);
     if (framed !== undefined) return framed;
     if (isIdle) return stdout ?? ""; // output recorded by an older version, or none: it does not run again
     if (stdout === undefined) return ""; // only with Pulumi's mocks, in the unit tests of a program
-    throw new pulumi.RunError(unrunProblem(host.kind === "ssh" ? host.name : undefined, stdout, urn));
+    throw new pulumi.RunError(
+      unrunProblem(host.kind === "ssh" ? host.name : undefined, stdout, urn),
+    );
   });
 }
 
-/** In a preview, the recorded output stands in for the unknown output of an update, as far as `determinedBy` allows. */
+/**
+ * In a preview, the recorded output stands in for the unknown output of an update, as far as
+ * `determinedBy` allows.
+ */
 export function withPreviewValue(
   { args, lastRun }: Step,
   printed: pulumi.Output<string>,

@@ -1,8 +1,10 @@
 # shellcheck shell=sh
-# Installs packages with apt and removes them again, with their dependencies. Scripts on one host share them, so a ledger records what was
-# installed here and who needs it. A script includes this file after prelude.sh. LOOK_SEC is set where nothing may be fetched (look.sh).
+# Installs packages with apt and removes them again, with their dependencies. Scripts on one host
+# share them, so a ledger records what was installed here and who needs it. A script includes this
+# file after prelude.sh. LOOK_SEC is set where nothing may be fetched (look.sh).
 
-# Its files: installed; needs.USER; unfinished, while apt runs; shared, packages whose settings or data the host had before.
+# Its files: installed; needs.USER; unfinished, while apt runs; shared, packages whose settings or
+# data the host had before.
 LEDGER=/var/lib/dockernet-packages
 
 has_apt() { command -v apt-get >/dev/null; }
@@ -15,8 +17,8 @@ locked() {
   exec 9>&-
 }
 
-# apt_get ARGUMENT...: waits for two minutes for another apt process, such as apt-daily on a host that has just started.
-# DPkg::Lock::Timeout covers only one of apt's locks.
+# apt_get ARGUMENT...: waits for two minutes for another apt process, such as apt-daily on a host
+# that has just started. DPkg::Lock::Timeout covers only one of apt's locks.
 apt_get() {
   end=$(($(date +%s) + 120)) waits=
   until said=$(DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 apt-get -qq "$@" 2>&1 >/dev/null </dev/null); do
@@ -29,7 +31,8 @@ apt_get() {
   done
 }
 
-# On a new machine cloud-init may still be writing apt's sources. Its other exit codes report errors of its own.
+# On a new machine cloud-init may still be writing apt's sources. Its other exit codes report errors
+# of its own.
 await_cloud_init() {
   command -v cloud-init >/dev/null || return 0
   timeout 300 cloud-init status --wait >/dev/null 2>&1 </dev/null || [ $? != 124 ] ||
@@ -46,7 +49,8 @@ fetch_lists() {
   has_lists=yes
 }
 
-# candidate PACKAGE: prints the upstream version that apt would install. The options keep apt from writing a cache.
+# candidate PACKAGE: prints the upstream version that apt would install. The options keep apt from
+# writing a cache.
 candidate() {
   apt-cache -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= policy "$1" |
     sed -n 's/^ *Candidate: *\([0-9]*:\)\{0,1\}\([0-9][0-9.]*\).*/\2/p' | grep .
@@ -120,7 +124,8 @@ finish_packages() {
   DEBIAN_FRONTEND=noninteractive dpkg --configure --pending >/dev/null 2>&1 </dev/null || :
   fetch_lists
   apt_get install --fix-broken --no-install-recommends --no-remove
-  # A step that was undone no longer needs its packages, and has removed its precautions, such as the mask of etcd.service.
+  # A step that was undone no longer needs its packages, and has removed its precautions, such as
+  # the mask of etcd.service.
   still_needed=$(tr ' ' '\n' <"$LEDGER/unfinished" | grep -Fx -e "$(cat "$LEDGER"/needs.*)") || [ $? = 1 ]
   if [ -z "$still_needed" ]; then
     rm "$LEDGER/unfinished"
@@ -130,8 +135,9 @@ finish_packages() {
   install_packages $still_needed
 }
 
-# release_packages USER [PACKAGE...]: the user needs these no longer, or none at all. Removes what was installed here and nobody needs.
-# BEFORE_PURGE may name a function to call between their removal and their purge.
+# release_packages USER [PACKAGE...]: the user needs these no longer, or none at all. Removes what
+# was installed here and nobody needs. BEFORE_PURGE may name a function to call between their
+# removal and their purge.
 release_packages() {
   [ -d "$LEDGER" ] || return 0
   needs=$LEDGER/needs.$1
@@ -170,7 +176,8 @@ drop_from() {
   done
 }
 
-# Prints the packages that were installed here, that no script needs, and that no other package depends on.
+# Prints the packages that were installed here, that no script needs, and that no other package
+# depends on.
 removable() {
   needed=$(cat "$LEDGER"/needs.* 2>/dev/null | xargs -r apt-cache depends --recurse --installed --important 2>/dev/null | grep '^[a-z0-9]' || :)
   needed=$(echo "$needed" | cat - "$LEDGER"/needs.* 2>/dev/null || :)

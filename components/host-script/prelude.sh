@@ -1,9 +1,11 @@
 # shellcheck shell=sh
-# Functions shared by several scripts. A script includes this file and sets SUBJECT, the object named in messages.
+# Functions shared by several scripts. A script includes this file and sets SUBJECT, the object
+# named in messages.
 # shellcheck source=components/host-script/path.sh
 . ./path.sh
 
-# refuse MESSAGE [CODE]: ends the script with an error. CODE 3 means that the answer is unknown (look.sh); default 1.
+# refuse MESSAGE [CODE]: ends the script with an error. CODE 3 means that the answer is unknown
+# (look.sh); default 1.
 refuse() {
   echo "$SUBJECT: $1" >&2
   exit "${2:-1}"
@@ -15,8 +17,8 @@ as_root() {
     refuse "only root can make or remove it, and this is $(id -un); use a host whose user is root or has sudo: true"
 }
 
-# must_own MARK [REMOVAL] [THING]: refuses the script's subject, or a part of it, which exists already, unless the mark on it is
-# OWNER. REMOVAL is the command that removes it.
+# must_own MARK [REMOVAL] [THING]: refuses the script's subject, or a part of it, which exists
+# already, unless the mark on it is OWNER. REMOVAL is the command that removes it.
 must_own() {
   [ "$1" = "${OWNER:?}" ] ||
     refuse "${3:+$3 }exists already and does not belong to $OWNER; it was left unchanged: use another name, or remove it${2:+ ($2)}"
@@ -36,8 +38,10 @@ has_address() {
   fi | grep -Fqx "$1"
 }
 
-# alias_of ARGUMENTS: prints the alias of the interface that `ip ARGUMENTS` selects. It names the owner.
+# alias_of ARGUMENTS: prints the alias of the interface that `ip ARGUMENTS` selects. It names the
+# owner.
 alias_of() { ip -o "$@" 2>/dev/null | sed -n 's/.*\\ *alias //p'; }
 
-# same_settings FILE FILE: whether two files differ in comments only, such as the owner, so that no restart is needed.
+# same_settings FILE FILE: whether two files differ in comments only, such as the owner, so that no
+# restart is needed.
 same_settings() { [ "$(grep -v '^#' "$1")" = "$(grep -v '^#' "$2" 2>/dev/null)" ]; }

@@ -35,7 +35,10 @@ interface Question {
 
 /** Time to collect the questions for a host. */
 const COLLECT_MS = 20;
-/** Time for all answers of a host that is up, in an update: it waits longer than a preview, because it has to act on them. */
+/**
+ * Time for all answers of a host that is up, in an update: it waits longer than a preview, because
+ * it has to act on them.
+ */
 const UPDATE_MS = 30_000;
 const PROBES = readScript(new URL("probes.sh", import.meta.url));
 
@@ -56,7 +59,10 @@ export function ask({ script, place }: { readonly script: string; readonly place
       void askAll(place, batch);
     }, COLLECT_MS);
   }
-  return { answer, withdraw: () => settle({ kind: "unknown", reason: "its answer is no longer needed" }) };
+  return {
+    answer,
+    withdraw: () => settle({ kind: "unknown", reason: "its answer is no longer needed" }),
+  };
 }
 
 async function askAll(place: ProbeTarget, questions: readonly Question[]): Promise<void> {
@@ -98,9 +104,13 @@ async function converse(
     hasAnswered = true;
     questions[Number(index)]?.settle(readAnswer(kind, printable(words.join(" "))));
   });
-  const asked = questions.map(({ script }, index) => `printf '%s' ${quote(script)} | answer ${index} &`);
+  const asked = questions.map(
+    ({ script }, index) => `printf '%s' ${quote(script)} | answer ${index} &`,
+  );
   const preamble = login ? PROBES : LOCAL_PREAMBLE + PROBES;
-  child.stdin.end([`LIMIT_SEC=${Math.ceil(allMs / 1000) + 1}`, preamble, ...asked, "wait\n"].join("\n"));
+  child.stdin.end(
+    [`LIMIT_SEC=${Math.ceil(allMs / 1000) + 1}`, preamble, ...asked, "wait\n"].join("\n"),
+  );
 
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<string>((resolve) => {
@@ -110,11 +120,16 @@ async function converse(
       else end(firstMs);
     }, firstMs);
   });
-  const ended = once(child, "close").then(([code]) => errors.trim().split("\n").at(-1) || `exit code ${code}`);
+  const ended = once(child, "close").then(
+    ([code]) => errors.trim().split("\n").at(-1) || `exit code ${code}`,
+  );
   const answered = Promise.all(questions.map(({ answer }) => answer)).then(() => "");
   try {
     const problem = await Promise.race([late, ended, answered]);
-    return { problem, isSilent: !hasAnswered && /no answer within|timed out|No route to host/.test(problem) };
+    return {
+      problem,
+      isSilent: !hasAnswered && /no answer within|timed out|No route to host/.test(problem),
+    };
   } finally {
     clearTimeout(timer);
     // Probes that still run end by their own time limit.

@@ -1,10 +1,12 @@
 # shellcheck shell=sh
-# Preamble for probing several scripts on one host (probe.ts). Variable: LIMIT_SEC, the time limit of each.
+# Preamble for probing several scripts on one host (probe.ts). Variable: LIMIT_SEC, the time limit
+# of each.
 
 MARK='<dockernet:probe>'
 
-# answer NUMBER: runs the verb `holds` of the script on standard input, and prints one line: the number, `holds`, `drifted`, `lost` or
-# `unknown`, and the reason. A failed probe does not mean drift.
+# answer NUMBER: runs the verb `holds` of the script on standard input, and prints one line: the
+# number, `holds`, `drifted`, `lost` or `unknown`, and the reason. A failed probe does not mean
+# drift.
 answer() {
   said=$(timeout -k 1 "${LIMIT_SEC:?}" sh -s -- holds 2>&1)
   code=$?

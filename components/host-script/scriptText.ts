@@ -6,7 +6,10 @@ const INCLUDE = /^(?:# shellcheck source=\S+\n)?\. (\.{1,2}\/\S+)$/gm;
 /** The first line of every file; the including script has it already. */
 const SHELL = /^# shellcheck shell=sh\n/;
 
-/** The `echo` of some shells, such as dash, changes backslashes in a value, and all take a leading `-n` for an option. */
+/**
+ * The `echo` of some shells, such as dash, changes backslashes in a value, and all take a leading
+ * `-n` for an option.
+ */
 const ECHO = `echo() { printf '%s\\n' "$*"; }\n`;
 
 function included(script: URL, seen = new Set<string>()): string {
@@ -18,8 +21,8 @@ function included(script: URL, seen = new Set<string>()): string {
 }
 
 /**
- * The text of a .sh file, with an `echo` that prints any value unchanged. Each line `. ./FILE` is replaced with that
- * file, once; its path is relative to the including file.
+ * The text of a .sh file, with an `echo` that prints any value unchanged. Each line `. ./FILE` is
+ * replaced with that file, once; its path is relative to the including file.
  */
 export const readScript = (script: URL): string => ECHO + included(script);
 
@@ -32,14 +35,17 @@ const withoutComments = (script: string): string =>
 /** The text of a .sh file that is stored in the state many times. */
 export const bareScript = (script: URL): string => withoutComments(included(script));
 
-/** Precedes everything that runs on the host that runs Pulumi, which may not have GNU's programs. */
+/**
+ * Precedes everything that runs on the host that runs Pulumi, which may not have GNU's programs.
+ */
 export const LOCAL_PREAMBLE: string = bareScript(new URL("timeout.sh", import.meta.url));
 
 const VERBS = included(new URL("verbs.sh", import.meta.url));
 
 /**
- * A script that defines `check`, `up` and `down`, plus the code that runs one of them (verbs.sh), without comments and
- * empty lines: each command stores the text twice in the state, which is written at every step of an `up`.
+ * A script that defines `check`, `up` and `down`, plus the code that runs one of them (verbs.sh),
+ * without comments and empty lines: each command stores the text twice in the state, which is
+ * written at every step of an `up`.
  */
 export const withVerbs = (script: string): string => withoutComments(`${script}\n${VERBS}`);
 

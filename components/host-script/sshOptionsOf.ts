@@ -3,9 +3,22 @@ import type { SshHost } from "./HostScript.ts";
 import { loginProblem, sshOptions, withoutKey } from "./sshOptions.ts";
 
 /** Arguments of ssh for a host (see {@link sshOptions}), without private keys. */
-export function sshOptionsOf({ connection, keyFile, jump, slowness }: SshHost): pulumi.Output<string[]> {
+export function sshOptionsOf({
+  connection,
+  keyFile,
+  jump,
+  slowness,
+}: SshHost): pulumi.Output<string[]> {
   const { host: address, user, port, hostKey } = connection;
-  const target = { address, user, port, hostKey, keyFile, jump: jump && withoutKey(jump), slowness };
+  const target = {
+    address,
+    user,
+    port,
+    hostKey,
+    keyFile,
+    jump: jump && withoutKey(jump),
+    slowness,
+  };
   return pulumi.output(target).apply((known) => {
     const problem = loginProblem(known) ?? (known.jump && loginProblem(known.jump));
     if (problem) throw new pulumi.RunError(problem);

@@ -28,16 +28,23 @@ export interface Step {
   readonly variables: Variables;
   /** The whole text that the host's shell reads. */
   readonly stdin: pulumi.Output<string>;
-  /** True if the script does not run again: the script generates a value once, or its host is gone. */
+  /**
+   * True if the script does not run again: the script generates a value once, or its host is gone.
+   */
   readonly isIdle: boolean;
   readonly isProbed: boolean;
   readonly hasExisted: Promise<boolean>;
   readonly lastRun: Promise<LastRun | undefined>;
 }
 
-export function describeStep(name: string, args: HostScriptArgs, parent: pulumi.Resource | undefined): Step {
+export function describeStep(
+  name: string,
+  args: HostScriptArgs,
+  parent: pulumi.Resource | undefined,
+): Step {
   const { host = LOCAL } = args;
-  const resourceName = host.kind === "ssh" && host.name !== undefined ? `${name}@${host.name}` : name;
+  const resourceName =
+    host.kind === "ssh" && host.name !== undefined ? `${name}@${host.name}` : name;
   const text = readScript(args.script);
   const variables = { ...args.variables, ...builtInVariables(name, host, args) };
   const preamble = host.kind === "local" ? LOCAL_PREAMBLE : "";
@@ -58,7 +65,11 @@ export function describeStep(name: string, args: HostScriptArgs, parent: pulumi.
   };
 }
 
-function builtInVariables(name: string, host: Host, { script, expected }: HostScriptArgs): Variables {
+function builtInVariables(
+  name: string,
+  host: Host,
+  { script, expected }: HostScriptArgs,
+): Variables {
   const fileName = script.pathname.replace(/.*\//, "");
   return {
     ...(host.kind === "ssh" && host.resource && { MACHINE: host.resource.id }),
@@ -72,10 +83,21 @@ export async function lookForDrift(step: Step): Promise<DriftAssessment> {
   const { args, host, stdin, isProbed, hasExisted } = step;
   const subject = args.reaches ?? (host.kind === "ssh" ? host : undefined);
   const secretsIn = (last: LastRun) => secretsOf(last, step.variables, args.secretOutput === true);
-  return assess({ host, subject, last: await step.lastRun, stdin, isProbed, hasExisted, secretsIn });
+  return assess({
+    host,
+    subject,
+    last: await step.lastRun,
+    stdin,
+    isProbed,
+    hasExisted,
+    secretsIn,
+  });
 }
 
-/** Waits for the command's registration, because the SDK holds all later messages back until a message's resource is registered. */
+/**
+ * Waits for the command's registration, because the SDK holds all later messages back until a
+ * message's resource is registered.
+ */
 export async function reportWhenRegistered(
   step: Step,
   assessed: Promise<DriftAssessment>,

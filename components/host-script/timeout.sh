@@ -1,7 +1,8 @@
 # shellcheck shell=sh
-# timeout(1) for the host that runs Pulumi. macOS has none, and that of BusyBox, which lacks --foreground, does not end what a command
-# has started, so nothing would be undone. It is written for Node.js, because sh cannot start a process group without a terminal.
-# It ignores SIGINT: Pulumi sends that to the provider's process group, which the real timeout has left.
+# timeout(1) for the host that runs Pulumi. macOS has none, and that of BusyBox, which lacks
+# --foreground, does not end what a command has started, so nothing would be undone. It is written
+# for Node.js, because sh cannot start a process group without a terminal. It ignores SIGINT: Pulumi
+# sends that to the provider's process group, which the real timeout has left.
 if ! timeout --foreground 60 true 2>/dev/null; then
   # timeout [--foreground] [-k DURATION] [-s SIGNAL] DURATION COMMAND...
   timeout() {

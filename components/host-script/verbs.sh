@@ -3,13 +3,16 @@
 #   check   refuses what is not possible, before anything is changed
 #   up      creates the object or updates an existing one; may be run again
 #   down    removes the object; succeeds if it is gone already
-#   holds   optional; only reads. Succeeds if the object is as up left it. If not, it calls `drifted REASON`, or `lost REASON` if
-#           up will print something else, such as a new id. If it fails in any other way, the answer is unknown, and nothing is
-#           changed. PULUMI_COMMAND_STDOUT has the last output of up, on any host
-# VERB tells them which one runs: up for a new object, update for one that this stack has made, down or holds.
-# The output of up is printed between two marks (frame.sh). A failed up is undone by down. A failed update is not,
-# because the object existed before it. Variables: STEP, the id of this step, which runs only once at a time on a
-# host; EXPECTED, may be empty, an extended regular expression that every line of up's output must match.
+#   holds   optional; only reads. Succeeds if the object is as up left it. If not, it calls
+#           `drifted REASON`, or `lost REASON` if
+#           up will print something else, such as a new id. If it fails in any other way, the answer
+#           is unknown, and nothing is changed. PULUMI_COMMAND_STDOUT has the last output of up, on
+#           any host
+# VERB tells them which one runs: up for a new object, update for one that this stack has made, down
+# or holds. The output of up is printed between two marks (frame.sh). A failed up is undone by down.
+# A failed update is not, because the object existed before it. Variables: STEP, the id of this
+# step, which runs only once at a time on a host; EXPECTED, may be empty, an extended regular
+# expression that every line of up's output must match.
 # shellcheck source=components/host-script/frame.sh
 . ./frame.sh
 # shellcheck source=components/host-script/path.sh
@@ -24,7 +27,8 @@ late() {
   exit 143
 }
 
-# Prints the path of this step's lock. It is predictable, so it is in a folder of this user. Hosts may share a home folder.
+# Prints the path of this step's lock. It is predictable, so it is in a folder of this user. Hosts
+# may share a home folder.
 dockernet_lock() {
   for prefix in /run/ ${XDG_RUNTIME_DIR:+"$XDG_RUNTIME_DIR/"} ${HOME:+"$HOME/.$(uname -n)-"}; do
     # shellcheck disable=SC3067 # dash, bash and BusyBox have -O
@@ -36,8 +40,9 @@ dockernet_lock() {
   return 1
 }
 
-# Waits for an earlier run of this step whose connection was lost: it is still running and may undo the work of this
-# one. The lock is released however its process ends (flock(2)). Without flock or a folder for the lock it does not wait.
+# Waits for an earlier run of this step whose connection was lost: it is still running and may undo
+# the work of this one. The lock is released however its process ends (flock(2)). Without flock or a
+# folder for the lock it does not wait.
 alone() {
   if [ -z "${STEP:-}" ] || ! command -v flock >/dev/null; then return; fi
   lock=$(dockernet_lock) || return 0
@@ -57,10 +62,12 @@ tidy() {
   rm -rf "${kept:-}"
 }
 
-# Called by an up that finds the object, which an earlier run has made: a failure must not remove it.
+# Called by an up that finds the object, which an earlier run has made: a failure must not remove
+# it.
 existed() { : >"$kept/existed"; }
 
-# Whether this run repairs what has existed before: drift, or an object that the component knows to be lost.
+# Whether this run repairs what has existed before: drift, or an object that the component knows to
+# be lost.
 repairing() { [ -n "$dockernet_repairs" ]; }
 
 undo() {
@@ -91,7 +98,8 @@ expected() {
   }
 }
 
-# Prints the output of the verb after it has ended. If the connection is lost, printing fails, and with it the up.
+# Prints the output of the verb after it has ended. If the connection is lost, printing fails, and
+# with it the up.
 run() {
   for folder in /run /run/lock "${TMPDIR:-/tmp}"; do
     if [ -w "$folder" ]; then break; fi
@@ -103,10 +111,12 @@ run() {
   alone
   kept=$(mktemp -d "$folder/dockernet-${STEP-}.XXXXXX")
   trap : TERM PIPE
-  # Background processes of a verb do not inherit the descriptors of the lock and the files, which they would keep open.
+  # Background processes of a verb do not inherit the descriptors of the lock and the files, which
+  # they would keep open.
   set +e
   (
-    # This shell has the lock as long as the verb runs: the timeout of uutils kills only the outermost one.
+    # This shell has the lock as long as the verb runs: the timeout of uutils kills only the
+    # outermost one.
     trap : TERM
     (
       set -e

@@ -11,7 +11,10 @@ import { ownerOf } from "../lib/util/identity.ts";
 export interface ImageCopyArgs {
   /** Id of the image on the engine that this host's `docker` command talks to. */
   readonly image: pulumi.Input<string>;
-  /** The host whose engine receives it, with the file of its private key unless the SSH agent has the key. */
+  /**
+   * The host whose engine receives it, with the file of its private key unless the SSH agent has
+   * the key.
+   */
   readonly host: SshHost;
   /**
    * The last part of a name to give the image there, as for `HostImage`.
@@ -21,8 +24,9 @@ export interface ImageCopyArgs {
 }
 
 /**
- * Sends an image to another host's engine over SSH (docker-save(1), docker-load(1)), for hosts without a registry and
- * for images that no registry has. Deleting this resource removes the image there, unless it has a name or a container.
+ * Sends an image to another host's engine over SSH (docker-save(1), docker-load(1)), for hosts
+ * without a registry and for images that no registry has. Deleting this resource removes the image
+ * there, unless it has a name or a container.
  *
  * @example
  * ```ts
@@ -35,7 +39,8 @@ export interface ImageCopyArgs {
  */
 export class ImageCopy extends pulumi.ComponentResource {
   /**
-   * Id of the image on that engine; it differs if the two engines have different image stores. Known once it is loaded.
+   * Id of the image on that engine; it differs if the two engines have different image stores.
+   * Known once it is loaded.
    */
   readonly imageId: pulumi.Output<string>;
   /**
@@ -72,7 +77,8 @@ export class ImageCopy extends pulumi.ComponentResource {
       childOptions(opts, { parent: this, ignoreChanges: ["triggers[0]"] }),
     );
     const { repository } = args;
-    const named = repository === undefined ? undefined : image.apply((id) => ownName(repository, id));
+    const named =
+      repository === undefined ? undefined : image.apply((id) => ownName(repository, id));
     const kept = new HostScript(
       `${name}-kept`,
       {

@@ -14,7 +14,8 @@ check() { docker image inspect "$IMAGE" >/dev/null || refuse "it was sent, and i
 
 up() { echo "$IMAGE"; }
 
-# An image is sent without a name, so one with a name is the host's own. One that a container uses is kept, too.
+# An image is sent without a name, so one with a name is the host's own. One that a container uses
+# is kept, too.
 down() {
   if engine_has image "$IMAGE" '{{len .RepoTags}} {{len .RepoDigests}}' && [ "$found" = "0 0" ]; then
     docker image rm "$IMAGE" >/dev/null 2>&1 || :

@@ -1,5 +1,6 @@
 # shellcheck shell=sh
-# Names an image that was sent to this host's engine (send.sh). Variables: IMAGE, its id here; those of names.sh.
+# Names an image that was sent to this host's engine (send.sh). Variables: IMAGE, its id here; those
+# of names.sh.
 # shellcheck source=components/host-image/names.sh
 . ../host-image/names.sh
 

@@ -1,8 +1,9 @@
 # shellcheck shell=sh
-# Sends an image of this host's engine to another host's engine, and prints its id there: in a containerd image store
-# the id is the digest of the manifest, else the digest of the configuration. Variables: IMAGE, its id here; NAME of the
-# host; DESTINATION, SSH_PORT and SSH_OPTIONS (one per line) of ssh; SUDO, the prefix of a command there, may be empty;
-# MACHINE, the id of a host that Pulumi creates, whose replacement runs this script again.
+# Sends an image of this host's engine to another host's engine, and prints its id there: in a
+# containerd image store the id is the digest of the manifest, else the digest of the configuration.
+# Variables: IMAGE, its id here; NAME of the host; DESTINATION, SSH_PORT and SSH_OPTIONS (one per
+# line) of ssh; SUDO, the prefix of a command there, may be empty; MACHINE, the id of a host that
+# Pulumi creates, whose replacement runs this script again.
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/engineInUse.sh
@@ -28,7 +29,8 @@ there() { login "${SUDO-} sh -c 'PATH=\$PATH:$SYSTEM_PATH; $ENGINE_IN_USE; $1'";
 # id_there IMAGE
 id_there() { there "docker image inspect --format {{.Id}} $1" </dev/null; }
 
-# Output of the login shell there would precede its engine's answers, and a Docker client could not read them.
+# Output of the login shell there would precede its engine's answers, and a Docker client could not
+# read them.
 quiet() {
   noise=$(login true </dev/null 2>/dev/null | head -n 1 | cut -c 1-60)
   [ -z "$noise" ] || refuse "the login shell of $DESTINATION prints text ($noise) that Docker mistakes for the engine's answer; let it print in interactive shells only"

@@ -7,7 +7,8 @@ const LONGEST = 60;
 const sizeOf = (prefix: number): number => 2 ** (32 - prefix);
 
 /** Whether a value is an IPv4 address in dotted-decimal form. */
-export const isAddress = (address: string): boolean => !address.includes("/") && Address4.isValid(address);
+export const isAddress = (address: string): boolean =>
+  !address.includes("/") && Address4.isValid(address);
 
 /** Parses an address with its prefix length; undefined for any other text. */
 const parse = (text: string): Address4 | undefined =>
@@ -24,8 +25,8 @@ export function parseCidr(cidr: string): Address4 {
 }
 
 /**
- * The `index`-th host address of a subnet, counted from 1; throws if the subnet has none. Docker gives the first to the
- * bridge.
+ * The `index`-th host address of a subnet, counted from 1; throws if the subnet has none. Docker
+ * gives the first to the bridge.
  */
 export function hostAddress(cidr: string, index: number): string {
   const block = parseCidr(cidr);
@@ -71,16 +72,19 @@ export function networkOf(addressWithPrefix: string): string {
 }
 
 /** An address without its prefix length. */
-export const withoutPrefix = (addressWithPrefix: string): string => addressWithPrefix.replace(/\/.*/, "");
+export const withoutPrefix = (addressWithPrefix: string): string =>
+  addressWithPrefix.replace(/\/.*/, "");
 
 /**
- * An error message unless two addresses with prefix length, for the ends of a veth pair, are two hosts of one subnet.
+ * An error message unless two addresses with prefix length, for the ends of a veth pair, are two
+ * hosts of one subnet.
  */
 export function cableProblem([one, other]: readonly [string, string]): string | undefined {
   try {
     const [network, second] = [networkOf(one), networkOf(other)];
     const stranger = [one, other].find((each) => !isHostOf(network, withoutPrefix(each)));
-    if (network !== second) return `expected two addresses in the same subnet, got ${one} and ${other}`;
+    if (network !== second)
+      return `expected two addresses in the same subnet, got ${one} and ${other}`;
     if (stranger !== undefined) return `expected a host address in ${network}, got ${stranger}`;
     return one === other ? `expected two different addresses, got ${one} twice` : undefined;
   } catch (error) {
@@ -95,11 +99,13 @@ export function overlap(a: string, b: string): boolean {
 }
 
 /** Whether all addresses of the subnet `part` are in the subnet `whole`. */
-export const isPartOf = (whole: string, part: string): boolean => parseCidr(part).isInSubnet(parseCidr(whole));
+export const isPartOf = (whole: string, part: string): boolean =>
+  parseCidr(part).isInSubnet(parseCidr(whole));
 
 /** The `index`-th subnet of `prefix` bits inside `cidr`, counted from 0. */
 export function subBlock(cidr: string, prefix: number, index: number): string {
   const [block, size] = [parseCidr(cidr), sizeOf(prefix)];
-  if ((index + 1) * size > sizeOf(block.subnetMask)) throw new Error(`${cidr} has no /${prefix} subnet ${index}`);
+  if ((index + 1) * size > sizeOf(block.subnetMask))
+    throw new Error(`${cidr} has no /${prefix} subnet ${index}`);
   return `${block.offset(index * size).correctForm()}/${prefix}`;
 }

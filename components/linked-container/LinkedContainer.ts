@@ -20,21 +20,26 @@ export interface LinkedContainerArgs {
   readonly hostname?: pulumi.Input<string>;
   /** Id of the image. */
   readonly image: pulumi.Input<string>;
-  /** Id of the container to link to, on the default bridge. If that container is recreated, this one is, too. */
+  /**
+   * Id of the container to link to, on the default bridge. If that container is recreated, this one
+   * is, too.
+   */
   readonly target: pulumi.Input<string>;
   /** Name under which this container resolves the linked one. */
   readonly alias: pulumi.Input<string>;
   /**
-   * Labels of the container. They mark its owner: an existing container of the same name without them is refused.
+   * Labels of the container. They mark its owner: an existing container of the same name without
+   * them is refused.
    * @default - `dockernet.project` and `dockernet.stack` of the program
    */
   readonly labels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
 }
 
 /**
- * A container on the default bridge with a legacy link to another one, like `docker run --link`. A link is an entry in
- * /etc/hosts, in one direction. The Docker provider no longer supports links, so this component runs the docker
- * command; engines from 30.0 on have none. On a user-defined network names resolve without links.
+ * A container on the default bridge with a legacy link to another one, like `docker run --link`. A
+ * link is an entry in /etc/hosts, in one direction. The Docker provider no longer supports links,
+ * so this component runs the docker command; engines from 30.0 on have none. On a user-defined
+ * network names resolve without links.
  *
  * @example
  * ```ts

@@ -17,7 +17,8 @@ export interface NetworkNamespaceArgs {
   /** Name of the namespace, as `ip netns` shows it. */
   readonly namespace: pulumi.Input<string>;
   /**
-   * Owner mark: an existing namespace of the same name with another owner is refused and not changed.
+   * Owner mark: an existing namespace of the same name with another owner is refused and not
+   * changed.
    * @default - `PROJECT/STACK` of the program
    */
   readonly owner?: pulumi.Input<string>;
@@ -26,8 +27,9 @@ export interface NetworkNamespaceArgs {
 }
 
 /**
- * A named network namespace with its loopback up, like `ip netns add`: a separate set of interfaces, routes, firewall
- * rules and sockets (network_namespaces(7)). It does not survive a reboot of its host.
+ * A named network namespace with its loopback up, like `ip netns add`: a separate set of
+ * interfaces, routes, firewall rules and sockets (network_namespaces(7)). It does not survive a
+ * reboot of its host.
  *
  * @example
  * ```ts

@@ -5,16 +5,19 @@ import { FINGERPRINT } from "../lib/pulumi/labels.ts";
 import { covers, sameItems } from "../lib/util/covers.ts";
 import { firstIpv6Host, type Pool } from "./pools.ts";
 
-// The components spell out defaults that `docker network create` leaves to the engine. The provider takes each such default for a
-// difference from an imported network, and would replace the network.
+// The components spell out defaults that `docker network create` leaves to the engine. The provider
+// takes each such default for a difference from an imported network, and would replace the network.
 
-export type NetworkSettings = Partial<pulumi.Unwrap<Pick<docker.NetworkArgs, "ipamConfigs" | "options" | "labels">>>;
+export type NetworkSettings = Partial<
+  pulumi.Unwrap<Pick<docker.NetworkArgs, "ipamConfigs" | "options" | "labels">>
+>;
 
 const DEFAULT_OPTIONS = { "com.docker.network.enable_ipv6": "false", macvlan_mode: "bridge" };
 
 /**
- * The inputs that differ from an existing network only in what the components add. An input that does not differ at all is not listed:
- * ignoring it would keep Pulumi from replacing the network together with the resource that supplies the input.
+ * The inputs that differ from an existing network only in what the components add. An input that
+ * does not differ at all is not listed: ignoring it would keep Pulumi from replacing the network
+ * together with the resource that supplies the input.
  */
 export function spelledOutDefaults(existing: NetworkSettings, wanted: NetworkSettings): string[] {
   const inputs: string[] = [];
@@ -23,11 +26,13 @@ export function spelledOutDefaults(existing: NetworkSettings, wanted: NetworkSet
 
   const givenLabels = wanted.labels?.filter(({ label }) => label !== FINGERPRINT);
   const wantsFingerprint = givenLabels?.length !== wanted.labels?.length;
-  if (hasOptions && wantsFingerprint && sameItems(existing.labels, givenLabels)) inputs.push("labels");
+  if (hasOptions && wantsFingerprint && sameItems(existing.labels, givenLabels))
+    inputs.push("labels");
 
   const pools = existing.ipamConfigs ?? [];
   const lacksGateway = pools.some(({ gateway }) => !gateway);
-  if (lacksGateway && sameItems(pools.map(withGateway), wanted.ipamConfigs)) inputs.push("ipamConfigs");
+  if (lacksGateway && sameItems(pools.map(withGateway), wanted.ipamConfigs))
+    inputs.push("ipamConfigs");
   return inputs;
 }
 

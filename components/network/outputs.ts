@@ -3,7 +3,10 @@ import * as pulumi from "@pulumi/pulumi";
 import { gated, gatedExceptInPreview } from "../lib/pulumi/gated.ts";
 import type { Pool } from "./pools.ts";
 
-/** Outputs of a component that is a network, known once the network exists. A preview knows those that the program has given. */
+/**
+ * Outputs of a component that is a network, known once the network exists. A preview knows those
+ * that the program has given.
+ */
 export interface NetworkOutputs {
   readonly networkId: pulumi.Output<string>;
   readonly networkName: pulumi.Output<string>;
@@ -17,8 +20,11 @@ export function networkOutputs(
   name: pulumi.Input<string>,
   pools: pulumi.Input<pulumi.Input<Pool>[] | undefined>,
 ): NetworkOutputs {
-  const ipv4 = pulumi.output(pools).apply((all = []) => all.find(({ subnet }) => !subnet?.includes(":")));
-  // The URN makes the network a dependency in a preview too. Without that, an update would not match its plan.
+  const ipv4 = pulumi
+    .output(pools)
+    .apply((all = []) => all.find(({ subnet }) => !subnet?.includes(":")));
+  // The URN makes the network a dependency in a preview too. Without that, an update would not
+  // match its plan.
   const onceCreated = (value: pulumi.Input<string>) => gatedExceptInPreview(gated(value, urn), id);
   return {
     networkId: id,

@@ -18,16 +18,24 @@ export interface Pool {
 }
 
 /** An error message if no network can have these subnets; undefined otherwise. */
-export function poolProblem({ subnet, gateway, ipRange, ipv6 }: NetworkSubnets): string | undefined {
+export function poolProblem({
+  subnet,
+  gateway,
+  ipRange,
+  ipv6,
+}: NetworkSubnets): string | undefined {
   if (subnet === undefined) {
-    const [alone] = Object.entries({ gateway, ipRange, ipv6 }).find(([, value]) => value !== undefined) ?? [];
+    const [alone] =
+      Object.entries({ gateway, ipRange, ipv6 }).find(([, value]) => value !== undefined) ?? [];
     return alone && `${alone} needs a subnet`;
   }
-  const problem = reservedProblem(subnet) ?? (gateway === undefined ? hostProblem(subnet, 1) : undefined);
+  const problem =
+    reservedProblem(subnet) ?? (gateway === undefined ? hostProblem(subnet, 1) : undefined);
   if (problem !== undefined) return problem;
   if (gateway !== undefined && !isInside(subnet, gateway))
     return `expected a host address in ${subnet}, got ${gateway}`;
-  if (ipRange !== undefined && !isPartOf(subnet, ipRange)) return `expected a range within ${subnet}, got ${ipRange}`;
+  if (ipRange !== undefined && !isPartOf(subnet, ipRange))
+    return `expected a range within ${subnet}, got ${ipRange}`;
   return ipv6 === undefined ? undefined : ipv6Problem(ipv6);
 }
 
@@ -45,7 +53,11 @@ export const poolsOf = ({ subnet, gateway, ipRange, ipv6 }: NetworkSubnets): Poo
   subnet === undefined
     ? undefined
     : [
-        { subnet, gateway: gateway ?? hostAddress(subnet, 1), ...(ipRange !== undefined && { ipRange }) },
+        {
+          subnet,
+          gateway: gateway ?? hostAddress(subnet, 1),
+          ...(ipRange !== undefined && { ipRange }),
+        },
         ...(ipv6 === undefined ? [] : [{ subnet: ipv6, gateway: firstIpv6Host(ipv6) }]),
       ];
 

@@ -19,9 +19,11 @@ export interface OverlayEngine {
   /** URL of its store: {@link ClusterStoreEngine.store}. */
   readonly store: pulumi.Input<string>;
   /**
-   * IPv4 address that the engine advertises. Endpoints on the network that a lost host or a lost engine has left in the
-   * store are released, so that containers can have their names and addresses again. After a host has changed its address or was
-   * lost, the engines that still send packets there are restarted, with their containers on the network. Give it for all engines or for none.
+   * IPv4 address that the engine advertises. Endpoints on the network that a lost host or a lost
+   * engine has left in the store are released, so that containers can have their names and
+   * addresses again. After a host has changed its address or was lost, the engines that still send
+   * packets there are restarted, with their containers on the network. Give it for all engines or
+   * for none.
    * @default - none: they are not released
    */
   readonly address?: pulumi.Input<string>;
@@ -31,21 +33,28 @@ export interface OverlayNetworkArgs {
   /** The network's name on every engine. */
   readonly networkName: pulumi.Input<string>;
   /**
-   * IPv4 subnet of the network in CIDR notation, for example `10.10.0.0/24`. It must not overlap a route of the hosts.
+   * IPv4 subnet of the network in CIDR notation, for example `10.10.0.0/24`. It must not overlap a
+   * route of the hosts.
    */
   readonly subnet: pulumi.Input<string>;
-  /** The engines, at least one; the network is created on the first, and is replaced if another host takes that place. */
+  /**
+   * The engines, at least one; the network is created on the first, and is replaced if another host
+   * takes that place.
+   */
   readonly engines: readonly OverlayEngine[];
-  /** Token of the etcd cluster behind the store. If the cluster changes, the network is replaced. */
+  /**
+   * Token of the etcd cluster behind the store. If the cluster changes, the network is replaced.
+   */
   readonly clusterToken: pulumi.Input<string>;
   /**
-   * MTU of the path between the hosts, 576 to 65485 bytes. Containers get 50 bytes less, which VXLAN needs. A change replaces the network.
+   * MTU of the path between the hosts, 576 to 65485 bytes. Containers get 50 bytes less, which
+   * VXLAN needs. A change replaces the network.
    * @default - the smallest MTU of the hosts' interfaces when the network is created, at most 1500
    */
   readonly mtu?: pulumi.Input<number>;
   /**
-   * Labels of the network, without spaces. An existing network of the same name with other labels is refused and not
-   * changed.
+   * Labels of the network, without spaces. An existing network of the same name with other labels
+   * is refused and not changed.
    * @default - `dockernet.project` and `dockernet.stack` of the program
    */
   readonly labels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
@@ -56,11 +65,12 @@ const REMOTE_SCRIPT = "command:remote:Command";
 const NETWORK_ID = "[0-9a-f]{64}";
 
 /**
- * An overlay network on engines that share a cluster store, like `docker network create -d overlay` on the first
- * engine. Its containers reach each other across hosts through VXLAN (RFC 7348).
+ * An overlay network on engines that share a cluster store, like `docker network create -d overlay`
+ * on the first engine. Its containers reach each other across hosts through VXLAN (RFC 7348).
  *
- * Give its containers fixed addresses where a host may be lost (`address` of {@link Container}): an engine keeps sending an address's
- * packets to the first host that had it, even after a container on another host takes it.
+ * Give its containers fixed addresses where a host may be lost (`address` of {@link Container}): an
+ * engine keeps sending an address's packets to the first host that had it, even after a container
+ * on another host takes it.
  *
  * All outputs are known once every engine shows the network.
  *
@@ -112,8 +122,13 @@ export class OverlayNetwork extends pulumi.ComponentResource {
     super("dockernet:index:OverlayNetwork", name, {}, componentOptions(opts));
     const [first, ...others] = args.engines;
     const { networkName, subnet, mtu = 0 } = args;
-    const known = checked(this, { networkName, subnet, mtu, labels: args.labels ?? {} }, overlayProblem);
-    if (!first) throw new pulumi.ResourceError("expected at least one engine, got none", this, true);
+    const known = checked(
+      this,
+      { networkName, subnet, mtu, labels: args.labels ?? {} },
+      overlayProblem,
+    );
+    if (!first)
+      throw new pulumi.ResourceError("expected at least one engine, got none", this, true);
 
     const addresses = pulumi
       .all(args.engines.map(({ address = "" }) => address))
@@ -165,18 +180,24 @@ export class OverlayNetwork extends pulumi.ComponentResource {
     this.networkId = gatedExceptInPreview(id, ready);
     this.networkName = gatedExceptInPreview(gated(known.networkName, network.done), ready);
     this.subnet = gatedExceptInPreview(known.subnet, ready);
-    this.registerOutputs({ networkId: this.networkId, networkName: this.networkName, subnet: this.subnet });
+    this.registerOutputs({
+      networkId: this.networkId,
+      networkName: this.networkName,
+      subnet: this.subnet,
+    });
   }
 }
 
 /**
- * The script that has created the network, whose name has that of its host. As another resource it would be deleted last, and fail
- * because the network is still in use.
+ * The script that has created the network, whose name has that of its host. As another resource it
+ * would be deleted last, and fail because the network is still in use.
  */
 const formerCreator = (component: pulumi.Resource, name: string): pulumi.Output<pulumi.Alias> =>
   component.urn.apply(async (urn) => {
     const prefix = childUrn(urn, REMOTE_SCRIPT, `${name}@`);
-    const former = (await recordedOfType(REMOTE_SCRIPT)).find((each) => each.urn.startsWith(prefix));
+    const former = (await recordedOfType(REMOTE_SCRIPT)).find((each) =>
+      each.urn.startsWith(prefix),
+    );
     return former ? { name: nameIn(former.urn) } : {};
   });
 
@@ -191,5 +212,10 @@ function overlayProblem({
   readonly mtu: number;
   readonly labels: Readonly<Record<string, string>>;
 }): string | undefined {
-  return reservedProblem(subnet) ?? networkNameProblem(networkName) ?? mtuProblem(mtu) ?? labelLinesProblem(labels);
+  return (
+    reservedProblem(subnet) ??
+    networkNameProblem(networkName) ??
+    mtuProblem(mtu) ??
+    labelLinesProblem(labels)
+  );
 }

@@ -1,8 +1,9 @@
 # shellcheck shell=sh
-# Follows a host that has got another address. A script includes this file after endpoints.sh of the cluster store, whose variables it
-# uses, and settled.sh. Variable: NAME of the network.
+# Follows a host that has got another address. A script includes this file after endpoints.sh of the
+# cluster store, whose variables it uses, and settled.sh. Variable: NAME of the network.
 
-# forwards_to_lost NETWORK_ID: whether this host still sends packets of the network to an address that no engine has.
+# forwards_to_lost NETWORK_ID: whether this host still sends packets of the network to an address
+# that no engine has.
 forwards_to_lost() {
   for namespace in /var/run/docker/netns/*-"$(echo "$1" | cut -c 1-10)"; do
     for far in $(nsenter --net="$namespace" bridge fdb show 2>/dev/null | sed -n 's/.* dst \([0-9.]*\).*/\1/p'); do
@@ -12,8 +13,8 @@ forwards_to_lost() {
   return 1
 }
 
-# follow_moves NETWORK_ID. An engine keeps the first address that it has learned for a container until it restarts, and the kernel until
-# the last container has left the network.
+# follow_moves NETWORK_ID. An engine keeps the first address that it has learned for a container
+# until it restarts, and the kernel until the last container has left the network.
 follow_moves() {
   [ -n "${ADDRESSES:-}" ] || return 0
   attached=$(timeout 20 docker ps --quiet --filter "network=${NAME:?}")

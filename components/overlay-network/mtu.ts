@@ -25,7 +25,8 @@ export function mtuVariables(
   const found = others.flatMap(({ host, joined: JOINED }, index) => {
     if (host.kind === "ssh" && host.resource) return [];
     const args = { host, script, variables: { JOINED }, expected: "[0-9]+|unknown" };
-    return new HostScript(`${name}-mtu-${index + 1}`, args, { ...opts, retainOnDelete: true }).stdout;
+    return new HostScript(`${name}-mtu-${index + 1}`, args, { ...opts, retainOnDelete: true })
+      .stdout;
   });
   return {
     MTU: mtu.apply((size) => (size === 0 ? "" : String(size))),

@@ -19,19 +19,23 @@ export interface PracticeNodeArgs {
   /** The container's name on the engine. */
   readonly containerName: pulumi.Input<string>;
   /**
-   * The node's hostname. Other nodes on its network resolve it; it is also part of the resource names of its scripts.
+   * The node's hostname. Other nodes on its network resolve it; it is also part of the resource
+   * names of its scripts.
    * @default - the name of the resource
    */
   readonly hostname?: string;
-  /** Id of the image built from `images/node`: {@link ServiceImage.imageId}. A node keeps the one that it was created from. */
+  /**
+   * Id of the image built from `images/node`: {@link ServiceImage.imageId}. A node keeps the one
+   * that it was created from.
+   */
   readonly image: pulumi.Input<string>;
   /** Name of the network that serves as the nodes' LAN. */
   readonly network: pulumi.Input<string>;
   /** IPv4 address of the node on that network. */
   readonly address: pulumi.Input<string>;
   /**
-   * Name of the volume for the data of its engine and of etcd, created and removed with the node. An existing
-   * one is refused.
+   * Name of the volume for the data of its engine and of etcd, created and removed with the node.
+   * An existing one is refused.
    * @default - the container's name
    */
   readonly volumeName?: pulumi.Input<string>;
@@ -43,7 +47,8 @@ export interface PracticeNodeArgs {
    */
   readonly readyTimeoutSec?: number;
   /**
-   * Factor for the time limits of programs that probe the node, 1 to 20. Raise it if the nodes share few processors with other work.
+   * Factor for the time limits of programs that probe the node, 1 to 20. Raise it if the nodes
+   * share few processors with other work.
    * @default 1
    */
   readonly slowness?: number;
@@ -63,16 +68,21 @@ export interface PracticeNodeArgs {
 export const CAPABILITIES = ["CAP_NET_ADMIN", "CAP_SYS_ADMIN", "CAP_SYS_PTRACE"];
 /** Extra time for the script itself, in seconds. */
 const MARGIN_SEC = 15;
-/** Time to shut down, in seconds: more than the 10 that the node's engine gives its own containers. */
+/**
+ * Time to shut down, in seconds: more than the 10 that the node's engine gives its own containers.
+ */
 const STOP_GRACE_SEC = 30;
-/** Inputs that the engine fills in from its own settings. A refresh reads them back, and Pulumi would replace the node to remove them. */
+/**
+ * Inputs that the engine fills in from its own settings. A refresh reads them back, and Pulumi
+ * would replace the node to remove them.
+ */
 const ENGINE_DEFAULTS = ["logOpts", "memorySwap", "ulimits"];
 const TO_VOLUME = readScript(new URL("toVolume.sh", import.meta.url));
 
 /**
- * A container that stands in for a virtual machine, with systemd, sshd with a pinned host key, its own engine, and a
- * fixed address. Services on it survive a restart of the container. Root on the node has power over the host that
- * runs it: it is for labs and not a security boundary.
+ * A container that stands in for a virtual machine, with systemd, sshd with a pinned host key, its
+ * own engine, and a fixed address. Services on it survive a restart of the container. Root on the
+ * node has power over the host that runs it: it is for labs and not a security boundary.
  *
  * @example
  * ```ts
@@ -86,7 +96,10 @@ const TO_VOLUME = readScript(new URL("toVolume.sh", import.meta.url));
  * ```
  */
 export class PracticeNode extends pulumi.ComponentResource {
-  /** The node as a host, with the user root. Its address is known once sshd and the node's engine answer. */
+  /**
+   * The node as a host, with the user root. Its address is known once sshd and the node's engine
+   * answer.
+   */
   readonly host: SshHost;
   /** The node as a host, with the user `lab`, which is not root; scripts run through `sudo`. */
   readonly userHost: SshHost;
@@ -96,7 +109,12 @@ export class PracticeNode extends pulumi.ComponentResource {
   constructor(name: string, args: PracticeNodeArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:PracticeNode", name, {}, componentOptions(opts));
     opts = withAfter(opts, args.after);
-    const { userKey, hostname = name, slowness = 1, readyTimeoutSec = Math.ceil(60 * slowness) } = args;
+    const {
+      userKey,
+      hostname = name,
+      slowness = 1,
+      readyTimeoutSec = Math.ceil(60 * slowness),
+    } = args;
     checked(this, slowness, (factor) =>
       factor >= 1 && factor <= 20 ? undefined : `slowness: expected 1 to 20, got ${factor}`,
     );
@@ -127,8 +145,8 @@ export class PracticeNode extends pulumi.ComponentResource {
     };
     const { containerName, volumeName = containerName } = args;
     const volume = dataVolume(this, name, { volumeName, containerName, labels }, opts);
-    const reconnected = containerContextOf({ component: this, name, inputs, opts }).then((context) =>
-      reconnect(context),
+    const reconnected = containerContextOf({ component: this, name, inputs, opts }).then(
+      (context) => reconnect(context),
     );
     const container = new docker.Container(
       name,
@@ -140,8 +158,9 @@ export class PracticeNode extends pulumi.ComponentResource {
       pulumi.mergeOptions(containerOptions(this, opts), {
         // Containers leave a network one after the other (docs/internals/container.md).
         dependsOn: lastInChain(args.network),
-        // What was installed and stored outside of the volume would be gone with the old container. Nodes of the first release
-        // have the network mode `default`, which is the same as `bridge`.
+        // What was installed and stored outside of the volume would be gone with the old container.
+        // Nodes of the first release have the network mode `default`, which is the same as
+        // `bridge`.
         ignoreChanges: ["image", "networkMode", ...ENGINE_DEFAULTS],
         additionalSecretOutputs: ["uploads"],
       }),

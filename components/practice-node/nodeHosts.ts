@@ -14,7 +14,8 @@ interface Node {
 }
 
 /**
- * A practice node as a host, with the user root, and with the user `lab`, who has sudo. `own` adds fields for its kind.
+ * A practice node as a host, with the user root, and with the user `lab`, who has sudo. `own` adds
+ * fields for its kind.
  */
 export function nodeHosts(
   { hostname, address, userKey, hostKey, ready }: Node,

@@ -1,7 +1,8 @@
 # shellcheck shell=sh
-# Starts a practice node unless it runs, waits until it is ready (answers.sh), and prints its engine's version and the id of the disk that
-# has etcd's data. Variables: those of answers.sh; CONTAINER; WITHIN (seconds); ID, the container's id, which runs this script again for
-# another container; TO_VOLUME, the text of toVolume.sh.
+# Starts a practice node unless it runs, waits until it is ready (answers.sh), and prints its
+# engine's version and the id of the disk that has etcd's data. Variables: those of answers.sh;
+# CONTAINER; WITHIN (seconds); ID, the container's id, which runs this script again for another
+# container; TO_VOLUME, the text of toVolume.sh.
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/engineObjects.sh
@@ -23,8 +24,9 @@ last_lines() { docker logs --tail 20 "$CONTAINER"; }
 # Sets `found` to the state of its container.
 look_up() { engine_has container "${ID:?}" '{{.State.Status}}' || refuse "its container is gone; pulumi up --refresh creates it again"; }
 
-# An engine with a cluster store waits for a quorum of etcd, whose members are repaired only once their nodes are ready. So the script of
-# the store waits for that engine (engine.sh), and this one only for sshd.
+# An engine with a cluster store waits for a quorum of etcd, whose members are repaired only once
+# their nodes are ready. So the script of the store waits for that engine (engine.sh), and this one
+# only for sshd.
 HAS_STORE='[ -e /etc/systemd/system/docker.service.d/zz-dockernet-cluster-store.conf ]'
 
 has_started() {

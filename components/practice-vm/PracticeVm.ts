@@ -57,18 +57,25 @@ export interface PracticeVmArgs {
   readonly emulatedReadyTimeoutSec?: number;
 }
 
-/** Time for a machine in software emulation that is starting again to accept connections, in seconds. */
+/**
+ * Time for a machine in software emulation that is starting again to accept connections, in
+ * seconds.
+ */
 const BOOT_SEC = 120;
 
 /**
- * A virtual machine with systemd, sshd with a pinned host key, its own engine, and a fixed address, which QEMU runs on this
- * host: by KVM where that works, else in software emulation. Needs root. It yields the same host as a
- * {@link PracticeNode}, has a kernel of its own, and is started again when it ends; after a restart of this host systemd starts it, or
- * `pulumi up` on a host without systemd. Its data is on its disk: another network,
- * address or disk size makes a new machine. It keeps its image, and more memory only restarts it.
+ * A virtual machine with systemd, sshd with a pinned host key, its own engine, and a fixed address,
+ * which QEMU runs on this host: by KVM where that works, else in software emulation. Needs root. It
+ * yields the same host as a {@link PracticeNode}, has a kernel of its own, and is started again
+ * when it ends; after a restart of this host systemd starts it, or `pulumi up` on a host without
+ * systemd. Its data is on its disk: another network, address or disk size makes a new machine. It
+ * keeps its image, and more memory only restarts it.
  */
 export class PracticeVm extends pulumi.ComponentResource {
-  /** The machine as a host, with the user root. Its address is known once sshd and its engine answer. */
+  /**
+   * The machine as a host, with the user root. Its address is known once sshd and its engine
+   * answer.
+   */
   readonly host: SshHost;
   /** The machine as a host, with the user `lab`, which is not root; scripts run through `sudo`. */
   readonly userHost: SshHost;
@@ -78,7 +85,11 @@ export class PracticeVm extends pulumi.ComponentResource {
   constructor(name: string, args: PracticeVmArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:PracticeVm", name, {}, componentOptions(opts));
     const { userKey } = args;
-    const { memoryMiB = VM_DEFAULTS.memoryMiB, cpus = VM_DEFAULTS.cpus, diskMiB = VM_DEFAULTS.diskMiB } = args;
+    const {
+      memoryMiB = VM_DEFAULTS.memoryMiB,
+      cpus = VM_DEFAULTS.cpus,
+      diskMiB = VM_DEFAULTS.diskMiB,
+    } = args;
     const { readyTimeoutSec = VM_DEFAULTS.readyTimeoutSec } = args;
     const { emulatedReadyTimeoutSec = VM_DEFAULTS.emulatedReadyTimeoutSec } = args;
 
@@ -139,7 +150,9 @@ export class PracticeVm extends pulumi.ComponentResource {
       { hostname: args.hostname, address: args.address, userKey, hostKey, ready: ready.done },
       {
         bootSec: BOOT_SEC,
-        slowness: pulumi.output(args.acceleration).apply((how) => (how === "kvm" ? 1 : EMULATED_SLOWNESS)),
+        slowness: pulumi
+          .output(args.acceleration)
+          .apply((how) => (how === "kvm" ? 1 : EMULATED_SLOWNESS)),
         resource: machine.command,
       },
     );

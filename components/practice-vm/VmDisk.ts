@@ -14,13 +14,17 @@ export type Acceleration = "kvm" | "tcg";
 const TIMEOUT_SEC = 900;
 
 /**
- * The base disk of virtual machines, created from an image on this host, with the image's kernel. It stays in the
- * user's cache when the stack is destroyed, as the image stays on the engine. Prints a warning if KVM does not work.
+ * The base disk of virtual machines, created from an image on this host, with the image's kernel.
+ * It stays in the user's cache when the stack is destroyed, as the image stays on the engine.
+ * Prints a warning if KVM does not work.
  */
 export class VmDisk extends pulumi.ComponentResource {
   /** Folder of the disk, the kernel and the initial RAM disk. Known once they exist. */
   readonly folder: pulumi.Output<string>;
-  /** How QEMU runs machines on this host: with KVM, or in software emulation. Tested once for all of them. */
+  /**
+   * How QEMU runs machines on this host: with KVM, or in software emulation. Tested once for all of
+   * them.
+   */
   readonly acceleration: pulumi.Output<Acceleration>;
 
   constructor(name: string, args: VmDiskArgs, opts?: pulumi.ComponentResourceOptions) {

@@ -1,4 +1,7 @@
-/** What PracticeVm gives a machine unless its arguments say otherwise; the lab command uses these, too. */
+/**
+ * What PracticeVm gives a machine unless its arguments say otherwise; the lab command uses these,
+ * too.
+ */
 export const VM_DEFAULTS = {
   memoryMiB: 1024,
   cpus: 1,
@@ -7,7 +10,10 @@ export const VM_DEFAULTS = {
   readyTimeoutSec: 60,
   emulatedReadyTimeoutSec: 600,
 } as const;
-/** Time that a script which waits for a machine has beyond those limits, in seconds: at least that of a login. */
+/**
+ * Time that a script which waits for a machine has beyond those limits, in seconds: at least that
+ * of a login.
+ */
 export const READY_MARGIN_SEC = 30;
 /** Factor for time limits in software emulation: a login takes seconds of processor time. */
 export const EMULATED_SLOWNESS = 6;

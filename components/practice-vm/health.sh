@@ -1,5 +1,6 @@
 # shellcheck shell=sh
-# The state of a virtual machine on this host. The including script includes machines.sh first. Variable: NAME.
+# The state of a virtual machine on this host. The including script includes machines.sh first.
+# Variable: NAME.
 
 # machine_state: prints the state, and after a space what is wrong:
 #   running        QEMU runs, and its interface is on the bridge of its LAN
@@ -22,8 +23,9 @@ machine_state() {
   fi
 }
 
-# Prints a missing file, or what is wrong with the disk. While QEMU has the disk open, only QEMU knows the data that is
-# not written yet, and it marks a disk that it finds corrupt. Leaked space, for example after a power cut, is not damage.
+# Prints a missing file, or what is wrong with the disk. While QEMU has the disk open, only QEMU
+# knows the data that is not written yet, and it marks a disk that it finds corrupt. Leaked space,
+# for example after a power cut, is not damage.
 damage() {
   for each in disk.qcow2 disk.raw vmlinuz initrd arguments settings.tar; do
     if [ ! -s "$VMS/$NAME/$each" ]; then
@@ -40,7 +42,8 @@ damage() {
   fi
   checked=0
   said=$(qemu-img check -q -f qcow2 "$disk" 2>&1) || checked=$?
-  # A damaged machine loses its disk, so a check that fails for another reason, or does not run, says nothing.
+  # A damaged machine loses its disk, so a check that fails for another reason, or does not run,
+  # says nothing.
   case "$checked $said" in
   2\ * | 1\ *"qcow2 format"* | 1\ *"qcow2 header"*) echo "its disk is corrupt: $(printf '%s\n' "$said" | grep . | head -n 1)" ;;
   esac

@@ -7,7 +7,8 @@ VMS=/var/lib/dockernet-vms # a folder for each, which only root may read
 # Folder of the base disks, in the cache of toolchain/cache.ts.
 vm_cache() { echo "${DOCKERNET_CACHE:-${XDG_CACHE_HOME:-${HOME:-/root}/.cache}/dockernet}/vm"; }
 
-# The machine's folder as a regular expression: its name may contain a `.`, which must not match any character.
+# The machine's folder as a regular expression: its name may contain a `.`, which must not match any
+# character.
 folder_pattern() { printf '%s' "$VMS/$NAME" | sed 's/[.]/[.]/g'; }
 
 supervisors() { pgrep -f "^[^ ]*sh $(folder_pattern)/supervise[.]sh" || :; }

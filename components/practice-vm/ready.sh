@@ -1,8 +1,9 @@
 # shellcheck shell=sh
-# Waits until a virtual machine is ready (answers.sh), and prints its engine's version. A machine that does not run, for
-# example after a restart of this host, is started again with its disk. Variables: those of answers.sh; NAME; OWNER;
-# ACCELERATION, `kvm` or `tcg`; WITHIN and EMULATED_WITHIN, the time limits for each in seconds; ID, the machine's id,
-# which runs this script again for another machine.
+# Waits until a virtual machine is ready (answers.sh), and prints its engine's version. A machine
+# that does not run, for example after a restart of this host, is started again with its disk.
+# Variables: those of answers.sh; NAME; OWNER; ACCELERATION, `kvm` or `tcg`; WITHIN and
+# EMULATED_WITHIN, the time limits for each in seconds; ID, the machine's id, which runs this script
+# again for another machine.
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/practice-vm/machines.sh

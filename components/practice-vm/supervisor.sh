@@ -1,8 +1,9 @@
 # shellcheck shell=sh
-# Functions that start and stop a virtual machine. Its supervisor connects its interface to the bridge of its LAN, runs
-# QEMU, and restarts QEMU whenever it ends. If systemd is the init system, the supervisor is a service of it, which
-# starts with this host; otherwise it runs in its own session. Variables: NAME, OWNER. The including script includes
-# prelude.sh, machines.sh and health.sh first.
+# Functions that start and stop a virtual machine. Its supervisor connects its interface to the
+# bridge of its LAN, runs QEMU, and restarts QEMU whenever it ends. If systemd is the init system,
+# the supervisor is a service of it, which starts with this host; otherwise it runs in its own
+# session. Variables: NAME, OWNER. The including script includes prelude.sh, machines.sh and
+# health.sh first.
 
 UNIT=dockernet-vm-${NAME-}
 UNIT_FILE=/etc/systemd/system/$UNIT.service
@@ -63,8 +64,9 @@ WantedBy=multi-user.target
 END
 }
 
-# Starts a machine with its disk unless it runs: after a restart of this host, or if its processes were killed. A
-# machine whose interface is not on the bridge of its LAN is restarted, because QEMU does not open another interface.
+# Starts a machine with its disk unless it runs: after a restart of this host, or if its processes
+# were killed. A machine whose interface is not on the bridge of its LAN is restarted, because QEMU
+# does not open another interface.
 again() {
   state=$(machine_state)
   case $state in

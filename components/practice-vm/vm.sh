@@ -1,11 +1,12 @@
 # shellcheck shell=sh
-# A virtual machine that QEMU runs on this host, on the bridge of a Docker network. Verbs: those of verbs.sh, and
-# `owned` (owned.sh), which takes no variables. A machine that ends is started again with its disk; one whose settings
-# change is restarted.
-# Variables: NAME; OWNER, a mark; DISK, a folder of disk.sh; DISK_MIB, the size of the machine's own disk; MEMORY_MIB;
-# CPUS; NETWORK of Docker; TAP, the name of the interface on its bridge; ADDRESS; NODE_NAME, its hostname; NEIGHBOURS,
-# lines of hosts(5) for other hosts, may be empty; HOST_KEY, the private key of its sshd; AUTHORIZED_KEY, the public key
-# of its users; ACCELERATION, `kvm` or `tcg`.
+# A virtual machine that QEMU runs on this host, on the bridge of a Docker network. Verbs: those of
+# verbs.sh, and `owned` (owned.sh), which takes no variables. A machine that ends is started again
+# with its disk; one whose settings change is restarted.
+# Variables: NAME; OWNER, a mark; DISK, a folder of disk.sh; DISK_MIB, the size of the machine's own
+# disk; MEMORY_MIB; CPUS; NETWORK of Docker; TAP, the name of the interface on its bridge; ADDRESS;
+# NODE_NAME, its hostname; NEIGHBOURS, lines of hosts(5) for other hosts, may be empty; HOST_KEY,
+# the private key of its sshd; AUTHORIZED_KEY, the public key of its users; ACCELERATION, `kvm` or
+# `tcg`.
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/owned.sh
@@ -20,7 +21,8 @@
 . ./supervisor.sh
 
 TRANSLATED_MIB=256 # cache of translated code; default up to 1 GiB, in addition to the memory of the machine
-# QEMU 7.2 may corrupt the flags when it emulates cmpxchg16b, and the kernel's allocator then panics. Programs keep the instruction.
+# QEMU 7.2 may corrupt the flags when it emulates cmpxchg16b, and the kernel's allocator then
+# panics. Programs keep the instruction.
 NO_CMPXCHG16B=clearcpuid=cx16
 
 SUBJECT="virtual machine ${NAME-}"
@@ -51,7 +53,8 @@ check() {
     refuse "the disk in $DISK was removed from the cache; make it again: npx pulumi up --replace '**VmDisk**'"
 }
 
-# Links or copies the base disk, so that it stays as long as the machine, whatever happens to the cache.
+# Links or copies the base disk, so that it stays as long as the machine, whatever happens to the
+# cache.
 make_disk() {
   for each in disk.raw vmlinuz initrd; do
     [ -f "$each" ] || ln "${DISK:?}/$each" "$each" 2>/dev/null || cp --sparse=always "$DISK/$each" "$each"
@@ -77,11 +80,12 @@ make_settings() {
   rm -r settings
 }
 
-# The machine's interface, which the supervisor creates. An address of this host on it would be a route into the
-# network.
+# The machine's interface, which the supervisor creates. An address of this host on it would be a
+# route into the network.
 make_lan() { printf '%s %s %s %s\n' "${TAP:?}" "$NETWORK" "$(bridge_of "$NETWORK")" "$OWNER" >lan; }
 
-# QEMU's arguments, one per line. The MAC address is the one that Docker derives from an IPv4 address.
+# QEMU's arguments, one per line. The MAC address is the one that Docker derives from an IPv4
+# address.
 arguments() {
   # shellcheck disable=SC2046,SC2183 # four words
   mac=$(printf '02:42:%02x:%02x:%02x:%02x' $(echo "$ADDRESS" | tr . ' '))

@@ -37,12 +37,15 @@ export class DockernetProvider implements Provider {
     options: pulumi.ComponentResourceOptions,
   ): Promise<ConstructResult> {
     const component = componentOf(token);
-    const made = (components as unknown as Readonly<Record<string, Class>>)[token.split(":").at(-1) ?? ""];
+    const made = (components as unknown as Readonly<Record<string, Class>>)[
+      token.split(":").at(-1) ?? ""
+    ];
     if (!component || !made) throw new Error(`the provider dockernet has no resource ${token}`);
     const { inputProperties: properties, requiredInputs: required } = component;
     const args = await readArguments(inputs, { properties, required }, this.built);
     const { ends } = args;
-    if (Array.isArray(ends) && ends.length !== 2) throw argumentProblem("ends", `expected 2 ends, got ${ends.length}`);
+    if (Array.isArray(ends) && ends.length !== 2)
+      throw argumentProblem("ends", `expected 2 ends, got ${ends.length}`);
     const resource = new made(name, args, options);
     const urn = await promised(resource.urn);
     this.built.set(urn, resource);
@@ -54,11 +57,16 @@ export class DockernetProvider implements Provider {
   }
 }
 
-/** An output as other languages see it. A host refers to its practice node, whose address and keys stay here. */
+/**
+ * An output as other languages see it. A host refers to its practice node, whose address and keys
+ * stay here.
+ */
 function outputOf(value: unknown, property: Property, node: string): unknown {
-  if (nameOf(property) !== "Host" || isComponent(property)) return property.secret ? pulumi.secret(value) : value;
+  if (nameOf(property) !== "Host" || isComponent(property))
+    return property.secret ? pulumi.secret(value) : value;
   const { kind, name, sudo } = value as components.SshHost;
   return { kind, name, node, ...(sudo && { sudo }) };
 }
 
-const promised = <T>(output: pulumi.Output<T>): Promise<T> => new Promise((resolve) => output.apply(resolve));
+const promised = <T>(output: pulumi.Output<T>): Promise<T> =>
+  new Promise((resolve) => output.apply(resolve));

@@ -12,13 +12,17 @@ interface Given {
   /** The value itself; Pulumi's `unknown` if a preview does not know it. */
   readonly value: unknown;
   readonly secret: boolean;
-  /** The output with its dependencies and secretness; undefined for a value that is not part of an output. */
+  /**
+   * The output with its dependencies and secretness; undefined for a value that is not part of an
+   * output.
+   */
   readonly output: pulumi.Output<unknown> | undefined;
 }
 
 /**
- * Converts the inputs of a program in any language to arguments of the classes. Inputs remain secret, unknown, or
- * dependent on other resources. Rejects with an error that names the argument and the problem.
+ * Converts the inputs of a program in any language to arguments of the classes. Inputs remain
+ * secret, unknown, or dependent on other resources. Rejects with an error that names the argument
+ * and the problem.
  */
 export async function readArguments(
   inputs: object,
@@ -38,7 +42,11 @@ async function readFields(
   const fields: Record<string, unknown> = {};
   for (const [field, value] of Object.entries(objectOf(given, path))) {
     const property = properties[field];
-    if (!property) throw argumentProblem(at(field), `unknown, expected one of ${Object.keys(properties).join(", ")}`);
+    if (!property)
+      throw argumentProblem(
+        at(field),
+        `unknown, expected one of ${Object.keys(properties).join(", ")}`,
+      );
     const read = await readValue(await partOf(given, value), property, at(field), built);
     if (read !== undefined) fields[field] = read;
   }
@@ -47,35 +55,57 @@ async function readFields(
   return fields;
 }
 
-async function readValue(given: Given, property: Property, path: string, built: ComponentsByUrn): Promise<unknown> {
+async function readValue(
+  given: Given,
+  property: Property,
+  path: string,
+  built: ComponentsByUrn,
+): Promise<unknown> {
   const { value, output } = given;
   if (isUnknown(value)) {
     if (!property.plain && !isComponent(property) && !typeOf(property)?.properties)
       return output ?? pulumi.output(unknown);
-    throw argumentProblem(path, "must be known in a preview, because it decides which resources exist");
+    throw argumentProblem(
+      path,
+      "must be known in a preview, because it decides which resources exist",
+    );
   }
   if (value === undefined || value === null) return undefined;
-  const variant = property.oneOf?.find((each) => (each.type === "string") === (typeof value !== "object"));
+  const variant = property.oneOf?.find(
+    (each) => (each.type === "string") === (typeof value !== "object"),
+  );
   if (variant) return readValue(given, variant, path, built);
   if (isComponent(property)) {
     const found = built.get(String(value));
     if (found?.constructor.name === nameOf(property)) return found;
-    throw argumentProblem(path, `expected a resource ${nameOf(property)} of this program, with the same provider`);
+    throw argumentProblem(
+      path,
+      `expected a resource ${nameOf(property)} of this program, with the same provider`,
+    );
   }
   const type = typeOf(property);
   if (type?.properties) {
-    const fields = await readFields(given, { properties: type.properties, required: type.required ?? [] }, path, built);
+    const fields = await readFields(
+      given,
+      { properties: type.properties, required: type.required ?? [] },
+      path,
+      built,
+    );
     return REFINED[nameOf(property) ?? ""]?.(fields, path, built) ?? fields;
   }
   const { items, additionalProperties } = property;
-  const each = async (part: unknown, of: Property, at: string) => readValue(await partOf(given, part), of, at, built);
+  const each = async (part: unknown, of: Property, at: string) =>
+    readValue(await partOf(given, part), of, at, built);
   if (items) {
     if (!Array.isArray(value)) throw argumentProblem(path, `expected a list, got ${shown(given)}`);
     return Promise.all(value.map((item, index) => each(item, items, `${path}[${index}]`)));
   }
   if (additionalProperties) {
     const entries = Object.entries(objectOf(given, path));
-    const read = entries.map(async ([key, part]) => [key, await each(part, additionalProperties, `${path}.${key}`)]);
+    const read = entries.map(async ([key, part]) => [
+      key,
+      await each(part, additionalProperties, `${path}.${key}`),
+    ]);
     return Object.fromEntries(await Promise.all(read));
   }
   return simple(given, property, path);
@@ -87,7 +117,10 @@ function simple(given: Given, property: Property, path: string): unknown {
   const allowed = typeOf(property)?.enum?.map((each) => each.value);
   const fits = allowed ? allowed.includes(String(value)) : typeof value === property.type;
   if (!fits)
-    throw argumentProblem(path, `expected ${allowed?.join(" or ") ?? `a ${property.type}`}, got ${shown(given)}`);
+    throw argumentProblem(
+      path,
+      `expected ${allowed?.join(" or ") ?? `a ${property.type}`}, got ${shown(given)}`,
+    );
   if (property.plain) {
     if (!secret) return value;
     throw argumentProblem(path, "must not be secret, because it is part of names or of commands");
@@ -100,7 +133,11 @@ function simple(given: Given, property: Property, path: string): unknown {
 async function partOf(whole: Given, part: unknown): Promise<Given> {
   if (!pulumi.Output.isInstance(part)) return { ...whole, value: part };
   // Inputs of a provider are already resolved, so this does not wait.
-  return { value: await valueWithUnknowns(part), secret: whole.secret || (await pulumi.isSecret(part)), output: part };
+  return {
+    value: await valueWithUnknowns(part),
+    secret: whole.secret || (await pulumi.isSecret(part)),
+    output: part,
+  };
 }
 
 function objectOf(given: Given, path: string): object {
@@ -109,4 +146,5 @@ function objectOf(given: Given, path: string): object {
   throw argumentProblem(path, `expected an object, got ${shown(given)}`);
 }
 
-const shown = ({ value, secret }: Given): string => (secret ? "a secret" : (JSON.stringify(value) ?? String(value)));
+const shown = ({ value, secret }: Given): string =>
+  secret ? "a secret" : (JSON.stringify(value) ?? String(value));

@@ -10,14 +10,27 @@ export type ComponentsByUrn = ReadonlyMap<string, pulumi.ComponentResource>;
 type Fields = Readonly<Record<string, unknown>>;
 
 /** Converters for objects of the schema that are not types of the classes, by name. */
-export const REFINED: Readonly<Record<string, (fields: Fields, path: string, built: ComponentsByUrn) => unknown>> = {
+export const REFINED: Readonly<
+  Record<string, (fields: Fields, path: string, built: ComponentsByUrn) => unknown>
+> = {
   Host: hostOf,
   ServiceImageSource: imageSourceOf,
   EtcdClusterSource: etcdSourceOf,
 };
 
 /** Fields that only a host of kind ssh has. */
-const SSH_FIELDS = ["bootSec", "connection", "gone", "identity", "jump", "keyFile", "name", "node", "slowness", "sudo"];
+const SSH_FIELDS = [
+  "bootSec",
+  "connection",
+  "gone",
+  "identity",
+  "jump",
+  "keyFile",
+  "name",
+  "node",
+  "slowness",
+  "sudo",
+];
 
 function hostOf(fields: Fields, path: string, built: ComponentsByUrn): Host {
   if (fields.kind === "local") {
@@ -26,7 +39,10 @@ function hostOf(fields: Fields, path: string, built: ComponentsByUrn): Host {
     return { kind: "local" };
   }
   if (fields.kind !== "ssh") {
-    throw argumentProblem(`${path}.kind`, `expected local or ssh, got ${JSON.stringify(fields.kind)}`);
+    throw argumentProblem(
+      `${path}.kind`,
+      `expected local or ssh, got ${JSON.stringify(fields.kind)}`,
+    );
   }
   if (fields.node !== undefined) {
     const node = built.get(String(fields.node));
@@ -44,22 +60,36 @@ function imageSourceOf(fields: Fields, path: string): unknown {
   const { reference, packaged, base } = fields;
   if (packaged !== undefined) {
     if (packaged !== "web" && packaged !== "box" && packaged !== "node" && packaged !== "tiny") {
-      throw argumentProblem(`${path}.packaged`, `expected web, box, node or tiny, got ${JSON.stringify(packaged)}`);
+      throw argumentProblem(
+        `${path}.packaged`,
+        `expected web, box, node or tiny, got ${JSON.stringify(packaged)}`,
+      );
     }
     return packagedImage(packaged, base as string | undefined);
   }
   if (reference === undefined) {
-    requireFields(fields, path, ["repository", "context"], "an image without reference or packaged");
+    requireFields(
+      fields,
+      path,
+      ["repository", "context"],
+      "an image without reference or packaged",
+    );
   }
   return fields;
 }
 
 function etcdSourceOf(fields: Fields, path: string): unknown {
-  if (fields.kind === "archive") requireFields(fields, path, ["version"], "a source of kind archive");
+  if (fields.kind === "archive")
+    requireFields(fields, path, ["version"], "a source of kind archive");
   return fields;
 }
 
-function requireFields(fields: Fields, path: string, required: readonly string[], of: string): void {
+function requireFields(
+  fields: Fields,
+  path: string,
+  required: readonly string[],
+  of: string,
+): void {
   const missing = required.find((field) => fields[field] === undefined);
   if (missing) throw argumentProblem(`${path}.${missing}`, `missing; ${of} requires it`);
 }

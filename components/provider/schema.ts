@@ -50,4 +50,5 @@ export function typeOf(property: Property): NamedType | undefined {
 export const nameOf = (property: Property): string | undefined => property.$ref?.split(":").at(-1);
 
 /** Whether a property refers to a component. */
-export const isComponent = (property: Property): boolean => property.$ref?.startsWith("#/resources/") ?? false;
+export const isComponent = (property: Property): boolean =>
+  property.$ref?.startsWith("#/resources/") ?? false;

@@ -8,28 +8,40 @@ import { ServiceImage } from "../ServiceImage.ts";
 import { declareProbe, type Inputs, judge, planProbe } from "./probeStep.ts";
 
 export interface ReachabilityArgs {
-  /** The sender: the id of a running container, such as {@link Container.containerId}. Its image needs no shell. */
+  /**
+   * The sender: the id of a running container, such as {@link Container.containerId}. Its image
+   * needs no shell.
+   */
   readonly from: pulumi.Input<string>;
-  /** The target: the id of a running container on the same engine. It must listen on `port` by the time its id is known. */
+  /**
+   * The target: the id of a running container on the same engine. It must listen on `port` by the
+   * time its id is known.
+   */
   readonly to: pulumi.Input<string>;
   /** The TCP port inside the target. */
   readonly port: pulumi.Input<number>;
-  /** Whether a connection must succeed (`open`), or must fail at each of the target's addresses and published ports (`blocked`). */
+  /**
+   * Whether a connection must succeed (`open`), or must fail at each of the target's addresses and
+   * published ports (`blocked`).
+   */
   readonly expect: pulumi.Input<"open" | "blocked">;
   /**
-   * The id of the image for the probe's temporary containers, on the same engine. It needs BusyBox, or bash and `timeout`.
+   * The id of the image for the probe's temporary containers, on the same engine. It needs BusyBox,
+   * or bash and `timeout`.
    * @default - the engine builds `packagedImage("tiny")`, which needs Debian's image and packages
    */
   readonly image?: pulumi.Input<string>;
 }
 
 /**
- * An expectation that one container reaches a TCP port of another container, or does not. If the expectation does not hold, `up` fails
- * with the cause and a fix. **This detects a leak, and does not block a leak**: the containers keep running as they are.
+ * An expectation that one container reaches a TCP port of another container, or does not. If the
+ * expectation does not hold, `up` fails with the cause and a fix. **This detects a leak, and does
+ * not block a leak**: the containers keep running as they are.
  *
- * The probe is a step that runs temporary containers in the network namespaces of both ends, so it needs no root. It runs again when an
- * end is replaced, when the networks or the published ports of an end change, and after a failure. A preview sends nothing, and does not
- * see a changed firewall rule. `blocked` holds only if the target listens on the port.
+ * The probe is a step that runs temporary containers in the network namespaces of both ends, so it
+ * needs no root. It runs again when an end is replaced, when the networks or the published ports of
+ * an end change, and after a failure. A preview sends nothing, and does not see a changed firewall
+ * rule. `blocked` holds only if the target listens on the port.
  *
  * @example
  * ```ts
@@ -43,7 +55,10 @@ export interface ReachabilityArgs {
  * ```
  */
 export class Reachability extends pulumi.ComponentResource {
-  /** True, once the probe has shown that the expectation holds. A resource that uses this output waits for the probe. */
+  /**
+   * True, once the probe has shown that the expectation holds. A resource that uses this output
+   * waits for the probe.
+   */
   readonly holds: pulumi.Output<boolean>;
 
   constructor(name: string, args: ReachabilityArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -52,7 +67,11 @@ export class Reachability extends pulumi.ComponentResource {
     const { from, to, port, expect } = args;
     const valid = checked(this, { from, to, port, expect }, argumentProblem);
     const ownImage = () =>
-      new ServiceImage(name, { source: packagedImage("tiny") }, childOptions(opts, { parent: this })).imageId;
+      new ServiceImage(
+        name,
+        { source: packagedImage("tiny") },
+        childOptions(opts, { parent: this }),
+      ).imageId;
     const inputs = pulumi
       .all([valid, args.image ?? ownImage()])
       .apply(([known, image]): Inputs => ({ ...known, image }));
@@ -63,13 +82,15 @@ export class Reachability extends pulumi.ComponentResource {
       return { holds: step.stdout.apply((printed) => judge(this, plan, printed)) };
     });
     this.holds = pulumi.output(verdict.then(({ holds }) => holds));
-    // The registration keeps an inline program running until the verdict. The output `holds` reports a refusal.
+    // The registration keeps an inline program running until the verdict. The output `holds`
+    // reports a refusal.
     this.registerOutputs(verdict.catch(() => ({})));
   }
 }
 
 function argumentProblem({ port, expect }: Omit<Inputs, "image">): string | undefined {
-  if (!Number.isInteger(port) || port < 1 || port > 65_535) return `port: expected 1 to 65535, got ${port}`;
+  if (!Number.isInteger(port) || port < 1 || port > 65_535)
+    return `port: expected 1 to 65535, got ${port}`;
   return ["open", "blocked"].includes(expect)
     ? undefined
     : `expect: expected open or blocked, got ${JSON.stringify(expect)}`;

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
-# Opens TCP connections, from inside a container or on a host. Arguments: a label, the patience in seconds, then an address or a name
-# and a port for each connection. Prints a line for each connection. It uses the nc of BusyBox, or else bash. Changes nothing.
+# Opens TCP connections, from inside a container or on a host. Arguments: a label, the patience in
+# seconds, then an address or a name and a port for each connection. Prints a line for each
+# connection. It uses the nc of BusyBox, or else bash. Changes nothing.
 set -u
 label=$1 patience=$2
 shift 2
@@ -8,7 +9,8 @@ shift 2
 # try ADDRESS PORT
 try() {
   if nc --help 2>&1 | grep -q BusyBox; then
-    # One of BusyBox's two versions of nc needs this option to say why it has failed, and the other version lacks the option.
+    # One of BusyBox's two versions of nc needs this option to say why it has failed, and the other
+    # version lacks the option.
     verbose=$(nc --help 2>&1 | grep -q '^[[:space:]]*-v' && echo -v)
     timeout "$patience" nc ${verbose:+"$verbose"} "$1" "$2" -e true
   else

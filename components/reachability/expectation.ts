@@ -1,7 +1,8 @@
 import { word } from "../lib/util/quote.ts";
 import { type Endpoint, type Outcome, outcomeIn } from "./connect.ts";
 
-// Which connections decide whether one container reaches a port of another, and what their outcomes mean. It needs no Pulumi.
+// Which connections decide whether one container reaches a port of another, and what their outcomes
+// mean. It needs no Pulumi.
 
 export type ExpectedReachability = "open" | "blocked";
 
@@ -18,11 +19,17 @@ export interface ReachabilityQuestion {
   readonly from: ContainerEndpoint;
   readonly to: ContainerEndpoint;
   readonly port: number;
-  /** The target's networks whose addresses mean the target on the sender's host. Every host has its own bridges, with the same subnets. */
+  /**
+   * The target's networks whose addresses mean the target on the sender's host. Every host has its
+   * own bridges, with the same subnets.
+   */
   readonly visibleNetworks: readonly string[];
   /** The addresses at which the sender would reach the target's host. */
   readonly hostAddresses: readonly string[];
-  /** True if the sender has the network namespace of the target's host, and so reaches that host's loopback. */
+  /**
+   * True if the sender has the network namespace of the target's host, and so reaches that host's
+   * loopback.
+   */
   readonly isOnHost: boolean;
 }
 
@@ -36,19 +43,34 @@ export const PROBES = { sender: "sender", target: "target" } as const;
 
 const LOOPBACK = "127.0.0.1";
 
-/** The connections that the target makes to itself. They show whether it listens, without which a failed connection proves nothing. */
+/**
+ * The connections that the target makes to itself. They show whether it listens, without which a
+ * failed connection proves nothing.
+ */
 export const ownEndpoints = ({ to, port }: Pick<ReachabilityQuestion, "to" | "port">): Endpoint[] =>
   [...Object.values(to.addresses), LOOPBACK].map((address) => ({ address, port }));
 
-/** The connections that the sender tries. They go to addresses, because a name that does not resolve proves nothing. */
-export function routesOf({ to, port, visibleNetworks, hostAddresses, isOnHost }: ReachabilityQuestion): Route[] {
+/**
+ * The connections that the sender tries. They go to addresses, because a name that does not resolve
+ * proves nothing.
+ */
+export function routesOf({
+  to,
+  port,
+  visibleNetworks,
+  hostAddresses,
+  isOnHost,
+}: ReachabilityQuestion): Route[] {
   const overNetworks = Object.entries(to.addresses)
     .filter(([network]) => visibleNetworks.includes(network))
     .map(([network, address]) => ({ network, address, port }));
   const throughHost = to.published
     .filter(({ inside, address }) => inside === port && (isOnHost || !address.startsWith("127.")))
     .flatMap(({ address, port: hostPort }) =>
-      (address === "0.0.0.0" ? hostAddresses : [address]).map((each) => ({ address: each, port: hostPort })),
+      (address === "0.0.0.0" ? hostAddresses : [address]).map((each) => ({
+        address: each,
+        port: hostPort,
+      })),
     );
   return [...overNetworks, ...throughHost];
 }
@@ -79,20 +101,30 @@ export function violationsOf(
 ): Violation[] {
   const notListening = listenerBreach(question, printed);
   if (notListening) return [notListening];
-  const tried = routesOf(question).map((route) => ({ ...route, outcome: outcomeIn(printed, PROBES.sender, route) }));
+  const tried = routesOf(question).map((route) => ({
+    ...route,
+    outcome: outcomeIn(printed, PROBES.sender, route),
+  }));
   const open = tried.filter(({ outcome }) => outcome === "open");
   if (expected === "blocked") return leaks(question, open);
   return open.length > 0 ? [] : [noWay(question, tried)];
 }
 
-function listenerBreach({ to, port }: ReachabilityQuestion, printed: string): Violation | undefined {
+function listenerBreach(
+  { to, port }: ReachabilityQuestion,
+  printed: string,
+): Violation | undefined {
   const listening = ownEndpoints({ to, port }).filter(
     (endpoint) => outcomeIn(printed, PROBES.target, endpoint) === "open",
   );
   if (listening.some(({ address }) => address !== LOOPBACK)) return undefined;
   if (listening.length > 0) {
     const what = `${to.name} listens on port ${port} only on its loopback, so no other container could reach that port`;
-    return { id: "listener-address", what, fix: `make ${to.name} listen on 0.0.0.0, or remove the expectation` };
+    return {
+      id: "listener-address",
+      what,
+      fix: `make ${to.name} listen on 0.0.0.0, or remove the expectation`,
+    };
   }
   const what = `nothing listens on port ${port} of ${to.name}, so the probe proves nothing`;
   return {
@@ -145,7 +177,8 @@ function noWay(
       fix: `find the cause as root on the engine's host: npx dockernet explain ${word(from.name)} ${word(`${to.name}:${port}`)}`,
     };
   }
-  const networksOf = ({ addresses }: ContainerEndpoint) => Object.keys(addresses).join(", ") || "no network";
+  const networksOf = ({ addresses }: ContainerEndpoint) =>
+    Object.keys(addresses).join(", ") || "no network";
   return {
     id: "no-shared-network",
     what: `${from.name} does not reach ${to.name}: ${from.name} is on ${networksOf(from)}, and ${to.name} on ${networksOf(to)}`,

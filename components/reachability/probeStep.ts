@@ -10,10 +10,17 @@ import { connection, possibleUrns, refusal, unknown } from "../lib/pulumi/sdk.ts
 import { digest } from "../lib/util/digest.ts";
 import { quote } from "../lib/util/quote.ts";
 import { connectCommand, inNetworkOf, ProbeFailure } from "./connect.ts";
-import { type ExpectedReachability, ownEndpoints, PROBES, routesOf, violationsOf } from "./expectation.ts";
+import {
+  type ExpectedReachability,
+  ownEndpoints,
+  PROBES,
+  routesOf,
+  violationsOf,
+} from "./expectation.ts";
 import { type AskedOnEngine, askEngine, EndProblem } from "./question.ts";
 
-// The step of a `Reachability`: whether it runs in this update, its inputs, and the verdict on its output.
+// The step of a `Reachability`: whether it runs in this update, its inputs, and the verdict on its
+// output.
 
 const PROBE_LIMIT_SEC = 60;
 
@@ -43,40 +50,65 @@ type Plan =
   | { readonly action: "probe later" };
 
 /** Compares both ends with the last probe. It only reads. */
-export async function planProbe(component: pulumi.Resource, inputs: Inputs | undefined): Promise<Plan> {
+export async function planProbe(
+  component: pulumi.Resource,
+  inputs: Inputs | undefined,
+): Promise<Plan> {
   // Mocks have no engine.
   if (!connection()) return { action: "keep" };
   const [engine, last] = await Promise.all([
     engineOf(component),
     possibleUrns(component).then(
-      (urns): Promise<LastProbe | undefined> => recordedChild(urns, "command:local:Command", "-probe"),
+      (urns): Promise<LastProbe | undefined> =>
+        recordedChild(urns, "command:local:Command", "-probe"),
     ),
   ]);
   const isPreview = pulumi.runtime.isDryRun();
   if (!inputs || (!engine && isPreview)) return { action: "probe later" };
-  if (!engine) throw refusal("the engine's host is gone, so nothing can be probed. Remove this expectation", component);
+  if (!engine)
+    throw refusal(
+      "the engine's host is gone, so nothing can be probed. Remove this expectation",
+      component,
+    );
 
-  const asked = await askEngine(engine, inputs.from, inputs.to, inputs.port).catch((error: Error) => error);
+  const asked = await askEngine(engine, inputs.from, inputs.to, inputs.port).catch(
+    (error: Error) => error,
+  );
   if (asked instanceof Error) {
     const reason =
-      asked instanceof EndProblem ? asked.message : `cannot read both ends from the engine: ${asked.message}`;
+      asked instanceof EndProblem
+        ? asked.message
+        : `cannot read both ends from the engine: ${asked.message}`;
     if (!isPreview) throw refusal(reason, component);
     await (asked instanceof EndProblem ? reportDrift : reportUnknown)(reason, component);
     return { action: asked instanceof EndProblem || !last ? "probe later" : "keep" };
   }
 
   const script = scriptOf(asked, inputs);
-  const hasPassed = last?.stdin === script && failureOf(asked, inputs.expect, last.stdout ?? "") === undefined;
+  const hasPassed =
+    last?.stdin === script && failureOf(asked, inputs.expect, last.stdout ?? "") === undefined;
   if (hasPassed) return { action: "keep" };
-  if (last?.stdin === script) await reportDrift("the last probe has failed, so the probe runs again", component);
+  if (last?.stdin === script)
+    await reportDrift("the last probe has failed, so the probe runs again", component);
   return { action: "probe", engine, last, asked, expect: inputs.expect, script };
 }
 
-/** The digest makes any change of an end a change of the step, also a change that the connections do not show. */
+/**
+ * The digest makes any change of an end a change of the step, also a change that the connections do
+ * not show.
+ */
 function scriptOf(asked: AskedOnEngine, { image, expect }: Inputs): string {
   const probes = [
-    inNetworkOf(`container:${asked.targetId}`, image, connectCommand(PROBES.target, ownEndpoints(asked))),
-    inNetworkOf(`container:${asked.senderId}`, image, connectCommand(PROBES.sender, routesOf(asked))),
+    inNetworkOf(
+      `container:${asked.targetId}`,
+      image,
+      connectCommand(PROBES.target, ownEndpoints(asked)),
+    ),
+    inNetworkOf(
+      `container:${asked.senderId}`,
+      image,
+      connectCommand(PROBES.sender, routesOf(asked)),
+    ),
   ];
   const lines = probes.map(
     (command) => `timeout ${PROBE_LIMIT_SEC} ${command.map(quote).join(" ")} </dev/null 2>&1 || :`,
@@ -96,7 +128,8 @@ export function declareProbe(
 ): local.Command {
   const options = { ...commandOptions(component), parent: component, dependsOn: opts?.dependsOn };
   // How this machine reaches the engine may differ from a colleague's, and is no reason to probe.
-  if (plan.action === "keep") return new local.Command(`${name}-probe`, {}, { ...options, ignoreChanges: STEP_INPUTS });
+  if (plan.action === "keep")
+    return new local.Command(`${name}-probe`, {}, { ...options, ignoreChanges: STEP_INPUTS });
   if (plan.action === "probe later") {
     const later = pulumi.output(unknown as string);
     return new local.Command(
@@ -122,16 +155,24 @@ export function declareProbe(
 
 export function judge(component: pulumi.Resource, plan: Plan, printed: string): boolean {
   const failure =
-    plan.action === "probe" && !pulumi.runtime.isDryRun() ? failureOf(plan.asked, plan.expect, printed) : undefined;
+    plan.action === "probe" && !pulumi.runtime.isDryRun()
+      ? failureOf(plan.asked, plan.expect, printed)
+      : undefined;
   if (failure !== undefined) throw refusal(failure, component);
   return true;
 }
 
 /** Undefined if the expectation holds. */
-function failureOf(asked: AskedOnEngine, expect: ExpectedReachability, printed: string): string | undefined {
+function failureOf(
+  asked: AskedOnEngine,
+  expect: ExpectedReachability,
+  printed: string,
+): string | undefined {
   try {
     const breaches = violationsOf(asked, expect, printed);
-    return breaches.length === 0 ? undefined : breaches.map(({ what, fix }) => `${what}\nFix: ${fix}`).join("\n");
+    return breaches.length === 0
+      ? undefined
+      : breaches.map(({ what, fix }) => `${what}\nFix: ${fix}`).join("\n");
   } catch (error) {
     if (error instanceof ProbeFailure)
       return `${error.message}\nFix: give the argument image the id of an image with BusyBox`;

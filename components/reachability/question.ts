@@ -5,21 +5,34 @@ import type { ContainerEndpoint, ReachabilityQuestion } from "./expectation.ts";
 /** An end cannot be probed. */
 export class EndProblem extends Error {}
 
-/** A question about two containers of one engine, with the ids of the containers in whose networks the probes run. */
+/**
+ * A question about two containers of one engine, with the ids of the containers in whose networks
+ * the probes run.
+ */
 export interface AskedOnEngine extends ReachabilityQuestion {
   readonly senderId: string;
   readonly targetId: string;
 }
 
-/** Reads both ends from their engine. Throws an EndProblem if an end is missing or stopped, and another error if the engine cannot tell. */
-export async function askEngine(engine: Engine, from: string, to: string, port: number): Promise<AskedOnEngine> {
+/**
+ * Reads both ends from their engine. Throws an EndProblem if an end is missing or stopped, and
+ * another error if the engine cannot tell.
+ */
+export async function askEngine(
+  engine: Engine,
+  from: string,
+  to: string,
+  port: number,
+): Promise<AskedOnEngine> {
   const [sender, target] = await Promise.all([
     withNetworkOwner(engine, "from", from),
     withNetworkOwner(engine, "to", to),
   ]);
   const targetEnd = endOf(target);
   if (Object.keys(targetEnd.addresses).length === 0) {
-    throw new EndProblem(`to: ${targetEnd.name} has no address of its own. Put the container on a network`);
+    throw new EndProblem(
+      `to: ${targetEnd.name} has no address of its own. Put the container on a network`,
+    );
   }
   const senderEnd = endOf(sender);
   const isOnHost = sender.owner.HostConfig.NetworkMode === "host";
@@ -30,7 +43,9 @@ export async function askEngine(engine: Engine, from: string, to: string, port: 
     to: targetEnd,
     port,
     visibleNetworks: Object.keys(targetEnd.addresses),
-    hostAddresses: isOnHost ? ["127.0.0.1"] : await engine.bridgeGateways(Object.keys(senderEnd.addresses)),
+    hostAddresses: isOnHost
+      ? ["127.0.0.1"]
+      : await engine.bridgeGateways(Object.keys(senderEnd.addresses)),
     isOnHost,
   };
 }
@@ -44,10 +59,17 @@ interface Joined {
 async function withNetworkOwner(engine: Engine, argument: string, name: string): Promise<Joined> {
   const container = await running(engine, argument, name);
   const joined = /^container:(.+)$/.exec(container.HostConfig.NetworkMode)?.[1];
-  return { container, owner: joined === undefined ? container : await running(engine, argument, joined) };
+  return {
+    container,
+    owner: joined === undefined ? container : await running(engine, argument, joined),
+  };
 }
 
-async function running(engine: Engine, argument: string, name: string): Promise<InspectedContainer> {
+async function running(
+  engine: Engine,
+  argument: string,
+  name: string,
+): Promise<InspectedContainer> {
   const found = await engine.inspect(name);
   if (!found) {
     throw new EndProblem(

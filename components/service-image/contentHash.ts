@@ -4,14 +4,18 @@ import { join, resolve } from "node:path";
 import dockerignore from "@balena/dockerignore";
 
 /**
- * A short hash of what a build gets from a folder: its files and links, without those that `.dockerignore` excludes. Of a file's mode
- * only the owner's execute bit counts, as in Git, because the others depend on the umask.
+ * A short hash of what a build gets from a folder: its files and links, without those that
+ * `.dockerignore` excludes. Of a file's mode only the owner's execute bit counts, as in Git,
+ * because the others depend on the umask.
  */
 export function contentHash(folder: string, salt = "", dockerfile = "Dockerfile"): string {
   const hash = createHash("sha256").update(salt);
   const recipe = resolve(folder, dockerfile);
   // A build gets its Dockerfile even if that is ignored, or outside of the folder.
-  const files = new Set([...includedFiles(folder, recipe), ...(existsSync(recipe) ? [dockerfile] : [])]);
+  const files = new Set([
+    ...includedFiles(folder, recipe),
+    ...(existsSync(recipe) ? [dockerfile] : []),
+  ]);
   for (const file of [...files].sort()) {
     const path = resolve(folder, file);
     const found = lstatSync(path);
@@ -27,11 +31,17 @@ function includedFiles(folder: string, recipe: string): string[] {
   const list = [`${recipe}.dockerignore`, join(folder, ".dockerignore")].find(existsSync);
   const patterns = list === undefined ? [] : readFileSync(list, "utf8").split(/\r?\n/);
   // The package is CommonJS, and its types say otherwise.
-  const rules = (dockerignore as unknown as typeof dockerignore.default)({ ignorecase: false }).add(patterns);
-  const exceptions = patterns.flatMap((line) => /^\s*!\s*(?:\.?\/)?([^*?[\\]*)/.exec(line)?.[1]?.trim() ?? []);
-  // An ignored folder may be huge or unreadable, so it is entered only if an exception can match in it.
+  const rules = (dockerignore as unknown as typeof dockerignore.default)({ ignorecase: false }).add(
+    patterns,
+  );
+  const exceptions = patterns.flatMap(
+    (line) => /^\s*!\s*(?:\.?\/)?([^*?[\\]*)/.exec(line)?.[1]?.trim() ?? [],
+  );
+  // An ignored folder may be huge or unreadable, so it is entered only if an exception can match in
+  // it.
   const mayInclude = (path: string) =>
-    !rules.ignores(path) || exceptions.some((start) => start.startsWith(path) || path.startsWith(start));
+    !rules.ignores(path) ||
+    exceptions.some((start) => start.startsWith(path) || path.startsWith(start));
   const below = (prefix: string): string[] =>
     readdirSync(join(folder, prefix), { withFileTypes: true }).flatMap((entry) => {
       const path = `${prefix}${entry.name}`;

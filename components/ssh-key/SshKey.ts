@@ -5,9 +5,9 @@ import { gated } from "../lib/pulumi/gated.ts";
 
 export interface SshKeyArgs {
   /**
-   * Path of a file to write the private key to, absolute or relative to the folder of Pulumi.yaml, for programs that
-   * only read keys from files. A file that exists already is refused and not changed. The file gets mode 0600, and a
-   * new folder mode 0700; both are removed with the key.
+   * Path of a file to write the private key to, absolute or relative to the folder of Pulumi.yaml,
+   * for programs that only read keys from files. A file that exists already is refused and not
+   * changed. The file gets mode 0600, and a new folder mode 0700; both are removed with the key.
    * @default - none: the key is in the state only
    */
   readonly file?: pulumi.Input<string>;
@@ -16,7 +16,8 @@ export interface SshKeyArgs {
 const HERE = { kind: "local" } as const;
 
 /**
- * An ed25519 key pair without a passphrase (ssh-keygen(1)), generated once and stored encrypted in the state.
+ * An ed25519 key pair without a passphrase (ssh-keygen(1)), generated once and stored encrypted in
+ * the state.
  *
  * @example
  * ```ts
@@ -42,7 +43,8 @@ export class SshKey extends pulumi.ComponentResource {
         host: HERE,
         script: new URL("generate.sh", import.meta.url),
         variables: {},
-        expected: "-----(BEGIN|END) OPENSSH [A-Z]+ KEY-----|[A-Za-z0-9+/=]+|ssh-ed25519 [A-Za-z0-9+/=]+ ?",
+        expected:
+          "-----(BEGIN|END) OPENSSH [A-Z]+ KEY-----|[A-Za-z0-9+/=]+|ssh-ed25519 [A-Za-z0-9+/=]+ ?",
         secretOutput: true,
         once: true,
         previousOutput: true,
@@ -50,7 +52,9 @@ export class SshKey extends pulumi.ComponentResource {
       childOptions(opts, { parent: this }),
     ).stdout;
     this.privateKey = pair.apply((text) => text.replace(/^ssh-ed25519 .*/m, ""));
-    this.publicKey = pulumi.unsecret(pair.apply((text) => /^ssh-ed25519 \S+/m.exec(text)?.[0] ?? ""));
+    this.publicKey = pulumi.unsecret(
+      pair.apply((text) => /^ssh-ed25519 \S+/m.exec(text)?.[0] ?? ""),
+    );
     this.file = args.file === undefined ? pulumi.output("") : this.write(name, args.file, opts);
 
     this.registerOutputs({ publicKey: this.publicKey, file: this.file });

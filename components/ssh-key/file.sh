@@ -1,6 +1,7 @@
 # shellcheck shell=sh
-# A private key in a file that only its owner may read. Variables: FILE; KEY, without which down removes the file whatever is in it;
-# PULUMI_COMMAND_STDOUT, the previous output of up: the checksum of the key, then the folders that were made for it.
+# A private key in a file that only its owner may read. Variables: FILE; KEY, without which down
+# removes the file whatever is in it; PULUMI_COMMAND_STDOUT, the previous output of up: the checksum
+# of the key, then the folders that were made for it.
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 

@@ -7,7 +7,14 @@ import { checked } from "../lib/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
 import { gated, gatedExceptInPreview } from "../lib/pulumi/gated.ts";
 import { PORTS } from "../lib/util/ports.ts";
-import { dataPortProblem, managersWarning, nodeLine, poolsProblem, type SwarmPlace, swarmProblem } from "./settings.ts";
+import {
+  dataPortProblem,
+  managersWarning,
+  nodeLine,
+  poolsProblem,
+  type SwarmPlace,
+  swarmProblem,
+} from "./settings.ts";
 
 /** A node of a swarm and its host. */
 export interface SwarmNode extends SwarmPlace {
@@ -17,10 +24,11 @@ export interface SwarmNode extends SwarmPlace {
 
 export interface SwarmClusterArgs {
   /**
-   * The nodes. The first manager creates the swarm and lets the others in; 1 to 7 nodes are managers, and any number are
-   * workers. A change adds, promotes, demotes, drains or removes nodes of the running swarm; a removed one is drained first.
-   * A node on a host that was lost joins again, as long as the first manager has a quorum. If that is the lost one, put
-   * another manager first. A node whose host is `gone` is removed from the swarm.
+   * The nodes. The first manager creates the swarm and lets the others in; 1 to 7 nodes are
+   * managers, and any number are workers. A change adds, promotes, demotes, drains or removes nodes
+   * of the running swarm; a removed one is drained first. A node on a host that was lost joins
+   * again, as long as the first manager has a quorum. If that is the lost one, put another manager
+   * first. A node whose host is `gone` is removed from the swarm.
    */
   readonly nodes: readonly SwarmNode[];
   /**
@@ -56,10 +64,11 @@ const SWARM_ID = "[a-z0-9]{25}";
 const REATTACH = readScript(new URL("reattach.sh", import.meta.url));
 
 /**
- * Docker engines in Swarm mode: managers, which keep services and networks in a store of their own (Raft), and workers. The
- * join token is secret, and is only ever sent in a request body. An even number of managers causes a warning.
- * Refused without a change: an engine with a cluster store or with live-restore, or in a swarm that was not made here, and
- * an address that the host does not have. Deleting it makes every engine leave.
+ * Docker engines in Swarm mode: managers, which keep services and networks in a store of their own
+ * (Raft), and workers. The join token is secret, and is only ever sent in a request body. An even
+ * number of managers causes a warning. Refused without a change: an engine with a cluster store or
+ * with live-restore, or in a swarm that was not made here, and an address that the host does not
+ * have. Deleting it makes every engine leave.
  *
  * @example
  * ```ts
@@ -104,7 +113,11 @@ export class SwarmCluster extends pulumi.ComponentResource {
       POOLS: pools.apply((known) => known.pools.join(" ")),
       POOL_PREFIX: pools.apply((known) => String(known.poolPrefix)),
     };
-    const node = (member: SwarmNode, variables: Record<string, pulumi.Input<string>>, expected: string) =>
+    const node = (
+      member: SwarmNode,
+      variables: Record<string, pulumi.Input<string>>,
+      expected: string,
+    ) =>
       new HostScript(
         `${name}-${member.nodeName}`,
         {
@@ -115,7 +128,9 @@ export class SwarmCluster extends pulumi.ComponentResource {
             DATA_ADDRESS: member.dataAddress ?? member.address,
             OWNER: args.owner ?? "",
             REATTACH,
-            ...peerVariables(nodes.flatMap(({ address, dataAddress }) => [address, dataAddress ?? []].flat())),
+            ...peerVariables(
+              nodes.flatMap(({ address, dataAddress }) => [address, dataAddress ?? []].flat()),
+            ),
             ...shape,
             ...variables,
           },
@@ -156,7 +171,9 @@ export class SwarmCluster extends pulumi.ComponentResource {
           NODES: pulumi
             .all(ids)
             .apply((all) =>
-              nodes.flatMap((each, index) => (isAlive(each) ? nodeLine(all[index] ?? "", each) : [])).join("\n"),
+              nodes
+                .flatMap((each, index) => (isAlive(each) ? nodeLine(all[index] ?? "", each) : []))
+                .join("\n"),
             ),
           WITHIN: String(readyTimeoutSec),
         },
@@ -173,7 +190,11 @@ export class SwarmCluster extends pulumi.ComponentResource {
             {
               host,
               script: new URL("demoted.sh", import.meta.url),
-              variables: { ROLE: role, REPAIRS: roles.repairs.then(String), WITHIN: String(readyTimeoutSec) },
+              variables: {
+                ROLE: role,
+                REPAIRS: roles.repairs.then(String),
+                WITHIN: String(readyTimeoutSec),
+              },
             },
             childOptions(opts, { parent: this, dependsOn: [roles.command] }),
           ).stdout,
@@ -184,7 +205,9 @@ export class SwarmCluster extends pulumi.ComponentResource {
     this.nodeIds = gatedExceptInPreview(
       pulumi
         .all(ids)
-        .apply((all) => Object.fromEntries(nodes.map(({ nodeName }, index) => [nodeName, all[index] ?? ""]))),
+        .apply((all) =>
+          Object.fromEntries(nodes.map(({ nodeName }, index) => [nodeName, all[index] ?? ""])),
+        ),
       this.size,
     );
     this.registerOutputs({ clusterId: this.clusterId, nodeIds: this.nodeIds, size: this.size });
@@ -195,7 +218,10 @@ const isAlive = ({ host }: SwarmNode): boolean => !isGone(host);
 
 const placeOf = ({ host: _, ...place }: SwarmNode): SwarmPlace => place;
 
-/** What the line that begins with a word says; empty without such a line, as in a preview with Pulumi's mocks. */
+/**
+ * What the line that begins with a word says; empty without such a line, as in a preview with
+ * Pulumi's mocks.
+ */
 const wordAfter = (text: string, word: string): string =>
   text
     .split("\n")

@@ -1,7 +1,8 @@
 # shellcheck shell=sh
-# Waits until a worker has no certificate of a manager, which it keeps for some seconds after the managers list it as demoted. If they
-# are away in that time, it joins them again, stops, and still counts for their majority: one manager alone never has it again.
-# Variables: ROLE; REPAIRS of the roles, which make it run again; WITHIN, the time limit in seconds.
+# Waits until a worker has no certificate of a manager, which it keeps for some seconds after the
+# managers list it as demoted. If they are away in that time, it joins them again, stops, and still
+# counts for their majority: one manager alone never has it again. Variables: ROLE; REPAIRS of the
+# roles, which make it run again; WITHIN, the time limit in seconds.
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/swarm-cluster/await.sh
@@ -12,7 +13,8 @@ SUBJECT="Swarm mode of this host's Docker engine"
 check() { as_root; }
 down() { :; }
 
-# The role is in the subject of the first certificate. No API tells it, and a host need not have openssl.
+# The role is in the subject of the first certificate. No API tells it, and a host need not have
+# openssl.
 is_worker() { sed -n '/-END/q; /-BEGIN/!p' "$data/swarm/certificates/swarm-node.crt" | base64 -d | grep -aq swarm-worker; }
 
 up() {

@@ -2,16 +2,19 @@
 # This host's Docker engine as a node of a swarm. Verbs: those of verbs.sh, and
 #   look NAME...   runs read-only checks (look.sh): engine, address; takes ADDRESS and DATA_ADDRESS
 #   owned          prints the owner of the swarm that is set here (owned.sh); takes no variables
-#   go_alone       makes this manager the only one of its swarm, which has no quorum, and keeps services and networks; prints a line
+#   go_alone       makes this manager the only one of its swarm, which has no quorum, and keeps
+#                  services and networks; prints a line
 #                  `copy FOLDER`, where the managers' old data is; takes ADDRESS and DATA_ADDRESS
-#   rejoin         lets this host, which creates the swarm but is in none, join that of JOIN with TOKEN, that of a manager; takes
+#   rejoin         lets this host, which creates the swarm but is in none, join that of JOIN with
+#                  TOKEN, that of a manager; takes
 #                  ADDRESS, DATA_ADDRESS and OWNER
 #   leave          makes the engine leave its swarm; takes no variables
-# Variables: ADDRESS, which the node advertises to the others; DATA_ADDRESS, to which the others send VXLAN packets; OWNER
-# (project/stack), may be empty. Of the first manager, which creates the swarm: DATA_PORT, UDP port of VXLAN; POOLS, subnets for
-# networks without a subnet, may be empty, and POOL_PREFIX; OTHERS, the addresses of the other managers. Of all others: JOIN, the
-# address of the first; CLUSTER, the id of its swarm; TOKEN, which lets a node in. Of all: REATTACH (reattachUnit.sh);
-# PEERS (subnets.sh).
+# Variables: ADDRESS, which the node advertises to the others; DATA_ADDRESS, to which the others
+# send VXLAN packets; OWNER (project/stack), may be empty. Of the first manager, which creates the
+# swarm: DATA_PORT, UDP port of VXLAN; POOLS, subnets for networks without a subnet, may be empty,
+# and POOL_PREFIX; OTHERS, the addresses of the other managers. Of all others: JOIN, the address of
+# the first; CLUSTER, the id of its swarm; TOKEN, which lets a node in. Of all: REATTACH
+# (reattachUnit.sh); PEERS (subnets.sh).
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/look.sh
@@ -102,8 +105,9 @@ is_member() {
 # The id of its swarm, which only managers know by themselves.
 cluster() { info '{{with .Swarm.Cluster}}{{.ID}}{{end}}' | grep . || cat "$STATE/cluster" 2>/dev/null; }
 
-# has_swarm ADDRESS: whether a manager answers there, whatever it says (curl(1), EXIT CODES: 7 no connection, 28 time limit). A host
-# that is silent may have the swarm, except while the environment is created: then it may not be there yet.
+# has_swarm ADDRESS: whether a manager answers there, whatever it says (curl(1), EXIT CODES: 7 no
+# connection, 28 time limit). A host that is silent may have the swarm, except while the environment
+# is created: then it may not be there yet.
 has_swarm() {
   failure=0
   said=$(curl -sv -k -m 3 --noproxy '*' -o /dev/null "https://$1:$MANAGER_PORT/" 2>&1) || failure=$?
@@ -125,7 +129,8 @@ create() {
   said=$(engine swarm init "$@" 2>&1) || refuse "no swarm could be created: $(echo "$said" | tail -n 1)"
 }
 
-# The token is in the request's body: the command `docker swarm join` takes it as an argument, which every user sees.
+# The token is in the request's body: the command `docker swarm join` takes it as an argument, which
+# every user sees.
 join() {
   said=$(printf '{"ListenAddr":"0.0.0.0:%s","AdvertiseAddr":"%s","DataPathAddr":"%s","RemoteAddrs":["%s:%s"],"JoinToken":"%s"}' \
     "$MANAGER_PORT" "$ADDRESS" "$DATA_ADDRESS" "$JOIN" "$MANAGER_PORT" "${TOKEN:?}" |
@@ -134,7 +139,8 @@ join() {
     refuse "it could not join the swarm of $JOIN: $(echo "$said" | head -n 1 | cut -c 1-300)"
 }
 
-# copy_data TO: copies the managers' data while the engine runs. A manager without a quorum writes no more than its votes.
+# copy_data TO: copies the managers' data while the engine runs. A manager without a quorum writes
+# no more than its votes.
 copy_data() {
   for _ in 1 2 3 4 5; do
     rm -rf "$1"
@@ -163,7 +169,8 @@ force_new_cluster() {
   await 30 has_quorum || :
 }
 
-# Nodes that join from now on know of tasks, and of other containers on the swarm's networks only if they start after that.
+# Nodes that join from now on know of tasks, and of other containers on the swarm's networks only if
+# they start after that.
 restart_attached() {
   for network in $(engine network ls --quiet --filter scope=swarm); do engine ps --quiet --filter "network=$network"; done |
     sort -u | while read -r id; do
@@ -195,8 +202,9 @@ rejoin() {
 
 is_out() { state=$(node_state || :) && [ "$state" = inactive ]; }
 
-# finish_leaving NODE: an engine waits 15 s for tasks that are starting or stopping. Then it stops its node, but keeps the swarm's data
-# and stays active. A second request has no node to wait for, nor the id by which it would remove the tasks' containers.
+# finish_leaving NODE: an engine waits 15 s for tasks that are starting or stopping. Then it stops
+# its node, but keeps the swarm's data and stays active. A second request has no node to wait for,
+# nor the id by which it would remove the tasks' containers.
 finish_leaving() {
   said=$(engine swarm leave --force 2>&1) || return 0
   [ -n "$1" ] || return 0
@@ -221,7 +229,8 @@ no_majority() {
   refuse "it finds no majority of the managers of its swarm; start them, or if they lost their data, let one go on alone (docker swarm init --force-new-cluster)"
 }
 
-# An engine that starts with its swarm's data is in it once it finds the managers. To leave would lose that data.
+# An engine that starts with its swarm's data is in it once it finds the managers. To leave would
+# lose that data.
 await_swarm() {
   for _ in $(seq 60); do
     state=$(node_state || :)
@@ -278,7 +287,8 @@ up() {
 
 recorded() { echo "$PULUMI_COMMAND_STDOUT" | sed -n "s/^$1 //p"; }
 
-# A drift never creates a swarm: the one that the first manager has left may still have all services.
+# A drift never creates a swarm: the one that the first manager has left may still have all
+# services.
 holds() {
   as_root
   told=$(info '{{.Swarm.LocalNodeState}} {{.Swarm.NodeID}} {{with .Swarm.Cluster}}{{.ID}}{{end}}' | grep '^[a-z]') || refuse "it does not answer"

@@ -1,5 +1,6 @@
 # shellcheck shell=sh
-# The systemd unit that runs REATTACH, the text of reattach.sh, after each start of the engine. Adding it restarts nothing.
+# The systemd unit that runs REATTACH, the text of reattach.sh, after each start of the engine.
+# Adding it restarts nothing.
 
 REATTACH_UNIT=dockernet-swarm-reattach.service
 REATTACH_SCRIPT=/var/lib/dockernet-swarm-reattach.sh

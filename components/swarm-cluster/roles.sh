@@ -1,8 +1,9 @@
 # shellcheck shell=sh
-# Roles, availability and labels of the nodes of a swarm, set on this host, a manager: nodes that are not listed are drained,
-# demoted and removed. One node after the other, so that the managers never lose their majority by it. Variables: NODES, a line
-# each: id, name, role, availability, and labels as KEY=VALUE; CLUSTER, the id of the swarm; WITHIN, the time limit in
-# seconds for a node to be ready, and for the tasks of a removed one to move.
+# Roles, availability and labels of the nodes of a swarm, set on this host, a manager: nodes that
+# are not listed are drained, demoted and removed. One node after the other, so that the managers
+# never lose their majority by it. Variables: NODES, a line each: id, name, role, availability, and
+# labels as KEY=VALUE; CLUSTER, the id of the swarm; WITHIN, the time limit in seconds for a node to
+# be ready, and for the tasks of a removed one to move.
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/host-script/engineObjects.sh
@@ -71,7 +72,8 @@ find_others() {
   others=$(for id in $found; do echo "$NODES" | grep -q "^$id " || echo "$id"; done)
 }
 
-# The managers among them that do not answer count for the majority as long as they are there, so they go before others join.
+# The managers among them that do not answer count for the majority as long as they are there, so
+# they go before others join.
 remove_lost() {
   find_others
   for id in $others; do
@@ -92,7 +94,8 @@ remove_others() {
   done
 }
 
-# A manager that others went on without (docker swarm init --force-new-cluster) has no vote, and is refused as one to demote.
+# A manager that others went on without (docker swarm init --force-new-cluster) has no vote, and is
+# refused as one to demote.
 remove() {
   if [ -n "$(reachability "$1")" ]; then
     update "$1" --role worker "$1"

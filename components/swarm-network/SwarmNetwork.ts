@@ -13,7 +13,10 @@ import { mtuProblem, mtuVariables } from "../overlay-network/mtu.ts";
 export interface SwarmNetworkUser {
   /** The node's host. */
   readonly host: Host;
-  /** Id of an image on its engine that has the command `true`: a container of it joins the network and ends. */
+  /**
+   * Id of an image on its engine that has the command `true`: a container of it joins the network
+   * and ends.
+   */
   readonly image: pulumi.Input<string>;
 }
 
@@ -35,38 +38,42 @@ export interface SwarmNetworkArgs {
    */
   readonly attachable?: pulumi.Input<boolean>;
   /**
-   * Whether containers reach only each other, not the outside. They cannot publish ports through such a network.
+   * Whether containers reach only each other, not the outside. They cannot publish ports through
+   * such a network.
    * @default false
    */
   readonly internal?: pulumi.Input<boolean>;
   /**
-   * Whether packets between hosts are encrypted (IPsec ESP). Every host's kernel needs ESP (`esp4`): without it an engine makes
-   * the network all the same, and no packet arrives. So a manager or user whose kernel has none is refused.
+   * Whether packets between hosts are encrypted (IPsec ESP). Every host's kernel needs ESP
+   * (`esp4`): without it an engine makes the network all the same, and no packet arrives. So a
+   * manager or user whose kernel has none is refused.
    * @default false
    */
   readonly encrypted?: pulumi.Input<boolean>;
   /**
-   * MTU of the path between the hosts, 576 to 65485 bytes. Containers get 50 bytes less, which VXLAN needs.
+   * MTU of the path between the hosts, 576 to 65485 bytes. Containers get 50 bytes less, which
+   * VXLAN needs.
    * @default - the smallest MTU of the hosts' interfaces when the network is created, at most 1500
    */
   readonly mtu?: pulumi.Input<number>;
   /**
-   * Nodes on which the network must be usable before its outputs are known: an engine that is not a manager shows it only
-   * while a container is on it.
+   * Nodes on which the network must be usable before its outputs are known: an engine that is not a
+   * manager shows it only while a container is on it.
    * @default - none
    */
   readonly users?: readonly SwarmNetworkUser[];
   /**
-   * Labels of the network, without spaces. An existing network of the same name with other labels is refused and not
-   * changed.
+   * Labels of the network, without spaces. An existing network of the same name with other labels
+   * is refused and not changed.
    * @default - `dockernet.project` and `dockernet.stack` of the program
    */
   readonly labels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
 }
 
 /**
- * An overlay network of a swarm, like `docker network create -d overlay --attachable` on a manager. The managers keep it; its
- * containers reach each other across hosts through VXLAN (RFC 7348). Any change replaces it.
+ * An overlay network of a swarm, like `docker network create -d overlay --attachable` on a manager.
+ * The managers keep it; its containers reach each other across hosts through VXLAN (RFC 7348). Any
+ * change replaces it.
  *
  * All outputs are known once a container on each node in `users` has joined it.
  *
@@ -108,7 +115,16 @@ export class SwarmNetwork extends pulumi.ComponentResource {
           // Empty for false, which is also the value of networks whose state lacks the variable.
           INTERNAL: pulumi.output(args.internal).apply((internal) => (internal ? "true" : "")),
         },
-        identity: ["NAME", "SUBNET", "ATTACHABLE", "ENCRYPTED", "MTU", "LABELS", "CLUSTER", "INTERNAL"],
+        identity: [
+          "NAME",
+          "SUBNET",
+          "ATTACHABLE",
+          "ENCRYPTED",
+          "MTU",
+          "LABELS",
+          "CLUSTER",
+          "INTERNAL",
+        ],
         determinedBy: [],
         expected: "[a-z0-9]{25}",
       },

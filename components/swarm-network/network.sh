@@ -1,6 +1,7 @@
 # shellcheck shell=sh
-# An overlay network of a swarm, made on this host, a manager. Variables: NAME; SUBNET, may be empty; ATTACHABLE and ENCRYPTED,
-# true or false; MTU and OTHER_MTUS (mtu.sh); LABELS, a line each; CLUSTER, the id of the swarm; INTERNAL, true or empty.
+# An overlay network of a swarm, made on this host, a manager. Variables: NAME; SUBNET, may be
+# empty; ATTACHABLE and ENCRYPTED, true or false; MTU and OTHER_MTUS (mtu.sh); LABELS, a line each;
+# CLUSTER, the id of the swarm; INTERNAL, true or empty.
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/overlay-network/named.sh

@@ -11,13 +11,15 @@ import { type ServiceShape, serviceParts, serviceProblem, updateDelaySec } from 
 export type { ServiceFile, SwarmServiceArgs };
 
 /**
- * A service of a swarm, like `docker service create`: the swarm's managers decide where its tasks run, and replace those that
- * end, fail their health check or lose their node. Changing the name or swarm replaces it; every other change updates it in
- * place, one task after the other. A service of the same name of another owner is refused and not changed. Secrets and configs
- * belong to their service: they are created before it is, and removed after it.
+ * A service of a swarm, like `docker service create`: the swarm's managers decide where its tasks
+ * run, and replace those that end, fail their health check or lose their node. Changing the name or
+ * swarm replaces it; every other change updates it in place, one task after the other. A service of
+ * the same name of another owner is refused and not changed. Secrets and configs belong to their
+ * service: they are created before it is, and removed after it.
  *
- * All outputs are known once every task is ready: its health check passes, or without one it has stayed up for 3 seconds. A service
- * that never becomes ready fails the `up` with the last output of a task, and an update is rolled back.
+ * All outputs are known once every task is ready: its health check passes, or without one it has
+ * stayed up for 3 seconds. A service that never becomes ready fails the `up` with the last output
+ * of a task, and an update is rolled back.
  *
  * @example
  * ```ts
@@ -44,13 +46,21 @@ export class SwarmService extends pulumi.ComponentResource {
     const own = ownIdentity();
     const known = checked(this, given, (shape) => serviceProblem(shape as ServiceShape));
     const parts = pulumi
-      .all([given.secrets?.length || given.configs?.length ? pulumi.secret(known) : known, clusterId])
+      .all([
+        given.secrets?.length || given.configs?.length ? pulumi.secret(known) : known,
+        clusterId,
+      ])
       .apply(([shape, id]) =>
-        serviceParts({ ...(shape as ServiceShape), labels: { ...shape.labels, ...stackLabels(own) } }, id),
+        serviceParts(
+          { ...(shape as ServiceShape), labels: { ...shape.labels, ...stackLabels(own) } },
+          id,
+        ),
       );
     // An upper limit, if the number of tasks is not known yet.
     const replicas = typeof args.replicas === "number" ? args.replicas : undefined;
-    const delaySec = args.job ? 0 : updateDelaySec({ update: args.update, publish: args.publish, replicas });
+    const delaySec = args.job
+      ? 0
+      : updateDelaySec({ update: args.update, publish: args.publish, replicas });
     const service = new HostScript(
       name,
       {
@@ -82,7 +92,10 @@ export class SwarmService extends pulumi.ComponentResource {
   }
 }
 
-/** Time for which tasks must stay up to count as ready, in seconds; empty for those of a job, which end. */
+/**
+ * Time for which tasks must stay up to count as ready, in seconds; empty for those of a job, which
+ * end.
+ */
 const staySec = ({ job, healthcheck }: SwarmServiceArgs): string => {
   if (job) return "";
   return healthcheck === undefined ? "3" : "1";

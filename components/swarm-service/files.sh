@@ -1,7 +1,8 @@
 # shellcheck shell=sh
-# Secrets and configs of a service. Variables: NAME, the service; OWNER, as project/stack; SPEC, the service, with `@KIND:NAME@` in
-# place of the id of each; FILES, a line each, may be empty: kind, name, and the body of the request that creates it, or `-` for one
-# that exists and is not of this service.
+# Secrets and configs of a service. Variables: NAME, the service; OWNER, as project/stack; SPEC, the
+# service, with `@KIND:NAME@` in place of the id of each; FILES, a line each, may be empty: kind,
+# name, and the body of the request that creates it, or `-` for one that exists and is not of this
+# service.
 # shellcheck source=components/host-script/engineObjects.sh
 . ../host-script/engineObjects.sh
 # shellcheck source=components/swarm-cluster/manager.sh

@@ -1,9 +1,10 @@
 # shellcheck shell=sh
-# A service of a swarm, made on this host, a manager, through the engine's API, which takes the whole of a service as one value.
-# Variables: NAME; SPEC, the service as in the API's ServiceSpec; FILES, its secrets and configs (files.sh); OWNER, its labels
-# dockernet.project and dockernet.stack, as project/stack; CLUSTER, the id of the swarm; WITHIN, the time limit in seconds for all of
-# its tasks to be ready; STAY, the seconds for which they must stay up, empty for a job, whose tasks end; DELAY, the time after each
-# task of an update, in addition to WITHIN.
+# A service of a swarm, made on this host, a manager, through the engine's API, which takes the
+# whole of a service as one value. Variables: NAME; SPEC, the service as in the API's ServiceSpec;
+# FILES, its secrets and configs (files.sh); OWNER, its labels dockernet.project and
+# dockernet.stack, as project/stack; CLUSTER, the id of the swarm; WITHIN, the time limit in seconds
+# for all of its tasks to be ready; STAY, the seconds for which they must stay up, empty for a job,
+# whose tasks end; DELAY, the time after each task of an update, in addition to WITHIN.
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 # shellcheck source=components/swarm-service/files.sh
@@ -29,7 +30,8 @@ check() {
   each_file check_file
 }
 
-# What the engine says of the last tasks that do not run as they should, and the last lines that one of them wrote.
+# What the engine says of the last tasks that do not run as they should, and the last lines that one
+# of them wrote.
 task_problems() {
   listed=$(engine service ps --no-trunc --format '{{.ID}} {{.Name}} on {{.Node}}: {{.CurrentState}} {{.Error}}' "$NAME" 2>/dev/null |
     grep -v ': Running \|: Shutdown ') || :
@@ -45,7 +47,8 @@ tasks_have() {
   get "tasks?filters={\"service\":[\"$id\"]${2-}}" | grep -o "\"$1\":\"[a-z0-9]*\"" | cut -d '"' -f 4 | sort -u | paste -sd ' ' -
 }
 
-# Whether every task runs, which with a health check means that it is healthy. One request covers the update and the tasks.
+# Whether every task runs, which with a health check means that it is healthy. One request covers
+# the update and the tasks.
 runs() {
   now=$(get "services?status=true&filters={\"id\":[\"$id\"]}") || return 1
   case $(printf '%s\n' "$now" | sed -n 's/.*"UpdateStatus":{"State":"\([a-z_]*\)".*/\1/p') in
@@ -58,8 +61,8 @@ runs() {
   [ -n "$tasks" ] && [ "${tasks%/*}" = "${tasks#*/}" ] && [ "${tasks#*/}" -gt 0 ]
 }
 
-# Whether the same tasks run as STAY seconds ago, since the engine replaces one that ends. An update that was
-# just accepted has not stopped anything yet.
+# Whether the same tasks run as STAY seconds ago, since the engine replaces one that ends. An update
+# that was just accepted has not stopped anything yet.
 stays() {
   if runs && ids=$(tasks_have ID ',"desired-state":["running"]') && [ -n "$ids" ] && [ "$ids" = "${same:-$ids}" ]; then
     looks=$((looks + 1)) same=$ids
@@ -90,8 +93,8 @@ await_tasks() {
   refuse "its tasks are not ready after $1 s (${tasks:-none}): $problem"
 }
 
-# As the engine does by itself if a new task ends: what runs is then what Pulumi's state has, since the update failed. It may take
-# a minute, for which the engine waits for a task that has no node.
+# As the engine does by itself if a new task ends: what runs is then what Pulumi's state has, since
+# the update failed. It may take a minute, for which the engine waits for a task that has no node.
 change_back() {
   if [ "$(inspect '{{with .Spec.UpdateConfig}}{{.FailureAction}}{{end}}')" = rollback ]; then
     engine service rollback --detach "$NAME" >/dev/null || :
@@ -124,7 +127,8 @@ up() {
   spec_sum
 }
 
-# The engine adds defaults to SPEC, so a change by hand shows only against what it had after the last update.
+# The engine adds defaults to SPEC, so a change by hand shows only against what it had after the
+# last update.
 spec_sum() {
   engine_says service inspect --format '{{json .Spec}}' "$NAME"
   echo "spec $(echo "$found" | cksum | cut -d ' ' -f 1)"

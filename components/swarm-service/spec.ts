@@ -1,18 +1,36 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { healthcheckProblem, healthProbe, secondsOf } from "../container/healthProbes.ts";
-import { capabilitySet, type Mount, mountProblem, publishProblem, stopGraceProblem } from "../container/parts.ts";
+import {
+  capabilitySet,
+  type Mount,
+  mountProblem,
+  publishProblem,
+  stopGraceProblem,
+} from "../container/parts.ts";
 import { listed } from "../lib/util/lists.ts";
 import type { ServicePolicy, SwarmServiceArgs } from "./args.ts";
-import { fileLine, fileReference, filesProblem, type KnownFile, nameInSwarm, type ServiceFileKind } from "./files.ts";
+import {
+  fileLine,
+  fileReference,
+  filesProblem,
+  type KnownFile,
+  nameInSwarm,
+  type ServiceFileKind,
+} from "./files.ts";
 
 /** What a service is made of: its arguments, once they are known. */
-export type ServiceShape = pulumi.Unwrap<Omit<SwarmServiceArgs, "manager" | "clusterId" | "healthTimeoutSec">>;
+export type ServiceShape = pulumi.Unwrap<
+  Omit<SwarmServiceArgs, "manager" | "clusterId" | "healthTimeoutSec">
+>;
 
 const NANOSECONDS = 1_000_000_000;
 const MEBIBYTE = 2 ** 20;
 /** Time for which nginx avoids a host that failed, in seconds: its `fail_timeout`. */
 const AVOIDED_SEC = 10;
-/** Time limit of a health check that is given as a command. Another value would restart the tasks of existing services. */
+/**
+ * Time limit of a health check that is given as a command. Another value would restart the tasks of
+ * existing services.
+ */
 const PROBE_LIMIT_SEC = 5;
 
 /** Time after each task of an update, in seconds. */
@@ -21,7 +39,8 @@ export const updateDelaySec = ({
   publish = [],
   replicas,
 }: Pick<ServiceShape, "update" | "publish" | "replicas">): number =>
-  update.delaySec ?? (replicas !== 1 && publish.some(({ mode = "host" }) => mode === "host") ? AVOIDED_SEC : 0);
+  update.delaySec ??
+  (replicas !== 1 && publish.some(({ mode = "host" }) => mode === "host") ? AVOIDED_SEC : 0);
 
 /** An error message if a service cannot be made; undefined otherwise. */
 export function serviceProblem(shape: ServiceShape): string | undefined {
@@ -59,9 +78,13 @@ function settingsProblem({
   if (rollback.failureAction === "rollback") {
     return "expected pause or continue after a failed rollback, got rollback";
   }
-  if (job && (restart ?? healthcheck) !== undefined) return "a job runs to completion: omit restart and healthcheck";
+  if (job && (restart ?? healthcheck) !== undefined)
+    return "a job runs to completion: omit restart and healthcheck";
   const constraint = constraints.find((each) => !/^[\w.-]+\s*(==|!=)\s*\S+$/.test(each));
-  return constraint && `expected a constraint such as node.labels.disk==ssd, got ${JSON.stringify(constraint)}`;
+  return (
+    constraint &&
+    `expected a constraint such as node.labels.disk==ssd, got ${JSON.stringify(constraint)}`
+  );
 }
 
 const mountsOf = ({ volume, mounts = [] }: ServiceShape): readonly pulumi.Unwrap<Mount>[] => [
@@ -69,7 +92,10 @@ const mountsOf = ({ volume, mounts = [] }: ServiceShape): readonly pulumi.Unwrap
   ...mounts,
 ];
 
-/** A service as the engine's API takes it (ServiceSpec), in JSON, and a line for each of its secrets and configs. */
+/**
+ * A service as the engine's API takes it (ServiceSpec), in JSON, and a line for each of its secrets
+ * and configs.
+ */
 export function serviceParts(
   shape: ServiceShape,
   clusterId: string,
@@ -78,17 +104,25 @@ export function serviceParts(
   const filesOf = (kind: ServiceFileKind, files: readonly KnownFile[] = []) =>
     files.map((file) => {
       const name = nameInSwarm(kind, file, holder);
-      return { reference: fileReference(kind, file, name), line: fileLine(kind, file, name, holder) };
+      return {
+        reference: fileReference(kind, file, name),
+        line: fileLine(kind, file, name, holder),
+      };
     });
   const [secrets, configs] = [filesOf("secret", shape.secrets), filesOf("config", shape.configs)];
   const references = (files: typeof secrets) => listed(files.map(({ reference }) => reference));
   return {
-    spec: JSON.stringify(serviceSpec(shape, { Secrets: references(secrets), Configs: references(configs) })),
+    spec: JSON.stringify(
+      serviceSpec(shape, { Secrets: references(secrets), Configs: references(configs) }),
+    ),
     files: [...secrets, ...configs].map(({ line }) => line).join("\n"),
   };
 }
 
-/** Keys without a value are left out of the JSON. Key order matters: an unchanged service must serialize identically. */
+/**
+ * Keys without a value are left out of the JSON. Key order matters: an unchanged service must
+ * serialize identically.
+ */
 const serviceSpec = (shape: ServiceShape, files: object) => ({
   Name: shape.serviceName,
   Labels: shape.labels ?? {},
@@ -105,10 +139,13 @@ const serviceSpec = (shape: ServiceShape, files: object) => ({
       Healthcheck: shape.healthcheck === undefined ? undefined : healthOf(shape.healthcheck),
       Init: shape.init ?? true,
       StopSignal: shape.stopSignal,
-      StopGracePeriod: shape.stopGraceSec === undefined ? undefined : shape.stopGraceSec * NANOSECONDS,
+      StopGracePeriod:
+        shape.stopGraceSec === undefined ? undefined : shape.stopGraceSec * NANOSECONDS,
       ...capabilitiesOf(shape),
       ReadOnly: shape.readOnly,
-      Hosts: shape.extraHosts && Object.entries(shape.extraHosts).map(([host, address]) => `${address} ${host}`),
+      Hosts:
+        shape.extraHosts &&
+        Object.entries(shape.extraHosts).map(([host, address]) => `${address} ${host}`),
       DNSConfig: shape.dns && { Nameservers: shape.dns },
       Mounts: listed(
         mountsOf(shape).map(({ type = "volume", source, target, readOnly }) => ({
@@ -117,7 +154,9 @@ const serviceSpec = (shape: ServiceShape, files: object) => ({
           Target: target,
           ReadOnly: readOnly,
           VolumeOptions:
-            target === shape.volume?.path && shape.volume.labels ? { Labels: shape.volume.labels } : undefined,
+            target === shape.volume?.path && shape.volume.labels
+              ? { Labels: shape.volume.labels }
+              : undefined,
         })),
       ),
       ...files,
@@ -127,21 +166,30 @@ const serviceSpec = (shape: ServiceShape, files: object) => ({
     LogDriver: shape.logging && { Name: shape.logging.driver, Options: shape.logging.options },
     Networks: (shape.networks ?? []).map((Target) => ({ Target, Aliases: shape.aliases })),
     Placement: { Constraints: shape.constraints ?? [], MaxReplicas: shape.maxPerNode || undefined },
-    // Not the mode replicated-job: when its service is removed, engines keep its containers (moby#44312).
-    RestartPolicy: { Condition: CONDITIONS[shape.job ? "no" : (shape.restart ?? "always")], Delay: NANOSECONDS },
+    // Not the mode replicated-job: when its service is removed, engines keep its containers
+    // (moby#44312).
+    RestartPolicy: {
+      Condition: CONDITIONS[shape.job ? "no" : (shape.restart ?? "always")],
+      Delay: NANOSECONDS,
+    },
   },
   Mode: modeOf(shape),
-  UpdateConfig: policyOf({ failureAction: "rollback", ...shape.update, delaySec: updateDelaySec(shape) }),
+  UpdateConfig: policyOf({
+    failureAction: "rollback",
+    ...shape.update,
+    delaySec: updateDelaySec(shape),
+  }),
   RollbackConfig: policyOf(shape.rollback ?? {}),
   EndpointSpec: {
     Mode: shape.endpointMode ?? "dnsrr",
-    Ports: (shape.publish ?? []).flatMap(({ port, containerPort, lastPort = port, protocol = "tcp", mode = "host" }) =>
-      Array.from({ length: lastPort - port + 1 }, (_, index) => ({
-        Protocol: protocol,
-        TargetPort: containerPort + index,
-        PublishedPort: port + index,
-        PublishMode: mode,
-      })),
+    Ports: (shape.publish ?? []).flatMap(
+      ({ port, containerPort, lastPort = port, protocol = "tcp", mode = "host" }) =>
+        Array.from({ length: lastPort - port + 1 }, (_, index) => ({
+          Protocol: protocol,
+          TargetPort: containerPort + index,
+          PublishedPort: port + index,
+          PublishMode: mode,
+        })),
     ),
   },
 });
@@ -168,7 +216,8 @@ function capabilitiesOf({ capabilities, dropCapabilities, init }: ServiceShape) 
 function healthOf(check: NonNullable<ServiceShape["healthcheck"]>) {
   const { tests, interval, timeout, retries, startPeriod }: Exclude<typeof check, string> =
     typeof check === "string" ? healthProbe(check, PROBE_LIMIT_SEC) : check;
-  const time = (duration: string | undefined) => duration && Math.round(secondsOf(duration) * NANOSECONDS);
+  const time = (duration: string | undefined) =>
+    duration && Math.round(secondsOf(duration) * NANOSECONDS);
   return {
     Test: tests,
     Interval: time(interval),
@@ -178,7 +227,12 @@ function healthOf(check: NonNullable<ServiceShape["healthcheck"]>) {
   };
 }
 
-const policyOf = ({ parallelism = 1, delaySec = 0, failureAction = "pause", order = "stop-first" }: ServicePolicy) => ({
+const policyOf = ({
+  parallelism = 1,
+  delaySec = 0,
+  failureAction = "pause",
+  order = "stop-first",
+}: ServicePolicy) => ({
   Parallelism: parallelism,
   Delay: delaySec * NANOSECONDS,
   FailureAction: failureAction,

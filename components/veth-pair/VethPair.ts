@@ -14,7 +14,10 @@ export interface VethEnd {
   readonly namespace: pulumi.Input<string>;
   /** Name of the interface, at most 15 bytes (IFNAMSIZ in netdevice(7)). */
   readonly interface: pulumi.Input<string>;
-  /** IPv4 address with prefix length, for example `192.168.1.1/24`. Both ends must be in the same subnet. */
+  /**
+   * IPv4 address with prefix length, for example `192.168.1.1/24`. Both ends must be in the same
+   * subnet.
+   */
   readonly address: pulumi.Input<string>;
 }
 
@@ -36,8 +39,9 @@ export interface VethPairArgs {
 const MTU = { least: 68, most: 65_535, usual: 1_500 };
 
 /**
- * A veth pair between two network namespaces, with an address on each end and both ends up: packets sent into one end
- * come out of the other (veth(4)). Changing an address or the MTU keeps the pair; changing an interface's name replaces it.
+ * A veth pair between two network namespaces, with an address on each end and both ends up: packets
+ * sent into one end come out of the other (veth(4)). Changing an address or the MTU keeps the pair;
+ * changing an interface's name replaces it.
  *
  * @example
  * ```ts
@@ -68,7 +72,9 @@ export class VethPair extends pulumi.ComponentResource {
     const addresses = checked(
       this,
       [a.address, b.address] as const,
-      (both) => cableProblem(both) ?? both.map((each) => reservedProblem(withoutPrefix(each))).find(Boolean),
+      (both) =>
+        cableProblem(both) ??
+        both.map((each) => reservedProblem(withoutPrefix(each))).find(Boolean),
     );
     const mtu = checked(this, args.mtu ?? MTU.usual, mtuProblem);
 
@@ -93,7 +99,9 @@ export class VethPair extends pulumi.ComponentResource {
       childOptions(opts, { parent: this }),
     );
 
-    this.interfaces = pulumi.all([interfaces, script.done]).apply(([[one, other]]): [string, string] => [one, other]);
+    this.interfaces = pulumi
+      .all([interfaces, script.done])
+      .apply(([[one, other]]): [string, string] => [one, other]);
     this.addresses = pulumi
       .all([addresses, script.done])
       .apply(([[one, other]]): [string, string] => [withoutPrefix(one), withoutPrefix(other)]);

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
-# A veth pair between two network namespaces (veth(4)). Variables: A_NAMESPACE, A_NAME and A_ADDRESS (with prefix
-# length), and the same with B_ for the other end; NETWORK, the subnet of both addresses; MTU of both ends, in bytes; OWNER
-# (project/stack), the alias of both ends.
+# A veth pair between two network namespaces (veth(4)). Variables: A_NAMESPACE, A_NAME and A_ADDRESS
+# (with prefix length), and the same with B_ for the other end; NETWORK, the subnet of both
+# addresses; MTU of both ends, in bytes; OWNER (project/stack), the alias of both ends.
 # shellcheck source=components/host-script/prelude.sh
 . ../host-script/prelude.sh
 
@@ -18,8 +18,8 @@ connected() {
     [ "$(number "$B_NAMESPACE" "$B_NAME" iflink)" = "$(number "$A_NAMESPACE" "$A_NAME" ifindex)" ]
 }
 
-# Prints the first route of the host, of any table and type, that overlaps the subnet. Ignores default routes and their
-# two halves.
+# Prints the first route of the host, of any table and type, that overlaps the subnet. Ignores
+# default routes and their two halves.
 routes() {
   {
     ip -4 route show table all root "${NETWORK:?}"
@@ -27,7 +27,8 @@ routes() {
   } | grep -Ev '^((local|unreachable|blackhole|prohibit) )?(default|0\.0\.0\.0/1|128\.0\.0\.0/1) |^(broadcast|throw) ' | sort | sed -n '1s/ *$//p'
 }
 
-# address NAMESPACE INTERFACE ADDRESS: makes this the interface's only IPv4 address, sets its MTU, and brings it up.
+# address NAMESPACE INTERFACE ADDRESS: makes this the interface's only IPv4 address, sets its MTU,
+# and brings it up.
 address() {
   has=$(ip -n "$1" -o -4 address show dev "$2" | awk '{ print $4 }')
   if [ "$has" != "$3" ]; then
@@ -48,8 +49,8 @@ check() {
   free "$B_NAMESPACE" "$B_NAME"
 }
 
-# free NAMESPACE INTERFACE: refuses an interface that exists, unless it is an end of this pair. The other end of an earlier pair may have
-# been moved or renamed.
+# free NAMESPACE INTERFACE: refuses an interface that exists, unless it is an end of this pair. The
+# other end of an earlier pair may have been moved or renamed.
 free() {
   exists "$1" "$2" || return 0
   mark=$(if [ "${VERB-}" = update ] || connected; then alias_of -n "$1" link show dev "$2"; fi)
@@ -84,7 +85,8 @@ holds() {
   end_holds "${B_NAMESPACE:?}" "$B_NAME" "${B_ADDRESS:?}"
 }
 
-# remove NAMESPACE INTERFACE: deletes both ends by deleting one. Accepts that a pair disappears with its namespace.
+# remove NAMESPACE INTERFACE: deletes both ends by deleting one. Accepts that a pair disappears with
+# its namespace.
 remove() {
   if is_veth "$1" "$2" && { [ "${made:-}" = yes ] || [ "$(alias_of -n "$1" link show dev "$2")" = "${OWNER:?}" ]; }; then ip -n "$1" link delete dev "$2" || ! is_veth "$1" "$2"; fi
 }

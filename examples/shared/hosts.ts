@@ -9,8 +9,13 @@ interface ExampleHost {
   readonly host: SshHost;
 }
 
-/** Two practice nodes on one LAN. The image `node` has Docker 20.10, and `node13` has Docker 26.1. */
-export function twoHosts(subnet: string, system: "node" | "node13" = "node"): readonly [ExampleHost, ExampleHost] {
+/**
+ * Two practice nodes on one LAN. The image `node` has Docker 20.10, and `node13` has Docker 26.1.
+ */
+export function twoHosts(
+  subnet: string,
+  system: "node" | "node13" = "node",
+): readonly [ExampleHost, ExampleHost] {
   const prefix = `example-${getStack()}`;
   const { networkName: network } = new BridgeNetwork("lan", { networkName: prefix, subnet });
   const userKey = new SshKey("key", { file: `.keys/${getStack()}` });
@@ -18,7 +23,13 @@ export function twoHosts(subnet: string, system: "node" | "node13" = "node"): re
   const node = (number: number): ExampleHost => {
     const name = `node${number}`;
     const address = hostAddress(subnet, 10 + number);
-    const { host } = new PracticeNode(name, { containerName: `${prefix}${number}`, image, network, address, userKey });
+    const { host } = new PracticeNode(name, {
+      containerName: `${prefix}${number}`,
+      image,
+      network,
+      address,
+      userKey,
+    });
     return { name, address, host };
   };
   return [node(1), node(2)];

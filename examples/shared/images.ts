@@ -11,4 +11,5 @@ export function labImage(name: ServiceName): Output<string> {
   return new ServiceImage(name, { source }).imageId;
 }
 
-const fromCheckout = (path: string): string => fileURLToPath(new URL(`../../${path}`, import.meta.url));
+const fromCheckout = (path: string): string =>
+  fileURLToPath(new URL(`../../${path}`, import.meta.url));

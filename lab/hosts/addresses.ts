@@ -2,7 +2,8 @@ import { isInside } from "../../components/lib/cidr.ts";
 import { PRIVATE } from "../../components/lib/util/ranges.ts";
 
 /** Returns the private range of an address; undefined if the address is not private. */
-export const privateRange = (address: string): string | undefined => PRIVATE.find((range) => isInside(range, address));
+export const privateRange = (address: string): string | undefined =>
+  PRIVATE.find((range) => isInside(range, address));
 
 /** Ranges with a special meaning (RFC 6890). */
 const SPECIAL = [

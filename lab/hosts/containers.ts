@@ -27,7 +27,9 @@ export interface Container {
 /** What only an explanation needs to know of a container. */
 export interface ContainerDetails {
   readonly exitCode: number;
-  /** Whether it waits to be started again by its restart policy, and how often that has happened. */
+  /**
+   * Whether it waits to be started again by its restart policy, and how often that has happened.
+   */
   readonly isRestarting: boolean;
   readonly restarts: number;
   /** Milliseconds since the epoch. */
@@ -50,7 +52,10 @@ export interface ContainerDetails {
   readonly extraHosts: readonly string[];
   /** The name servers that it was made with (--dns). */
   readonly dns: readonly string[];
-  /** Where its /etc/hosts and /etc/resolv.conf came from. The container may control these paths: use `etcFile`. */
+  /**
+   * Where its /etc/hosts and /etc/resolv.conf came from. The container may control these paths: use
+   * `etcFile`.
+   */
   readonly hostsFile: string;
   readonly resolverFile: string;
   /** The paths in it at which the user has mounted something. */
@@ -84,7 +89,9 @@ const Inspected = z.object({
     Pid: z.int(),
     ExitCode: z.int(),
     Error: z.string().optional(),
-    Health: z.object({ Status: z.string(), Log: z.array(z.object({ Output: z.string() })).nullish() }).optional(),
+    Health: z
+      .object({ Status: z.string(), Log: z.array(z.object({ Output: z.string() })).nullish() })
+      .optional(),
   }),
   Config: z.object({
     Hostname: z.string(),
@@ -93,7 +100,9 @@ const Inspected = z.object({
   }),
   HostConfig: z.object({
     NetworkMode: z.string(),
-    PortBindings: z.record(z.string(), z.array(z.object({ HostPort: z.string() })).nullable()).nullish(),
+    PortBindings: z
+      .record(z.string(), z.array(z.object({ HostPort: z.string() })).nullable())
+      .nullish(),
     Links: z.array(z.string()).nullish(),
     Dns: z.array(z.string()).nullish(),
     ExtraHosts: z.array(z.string()).nullish(),
@@ -101,7 +110,12 @@ const Inspected = z.object({
   NetworkSettings: z.object({
     SandboxKey: z.string(),
     Networks,
-    Ports: z.record(z.string(), z.array(z.object({ HostIp: z.string(), HostPort: z.string() })).nullable()).nullish(),
+    Ports: z
+      .record(
+        z.string(),
+        z.array(z.object({ HostIp: z.string(), HostPort: z.string() })).nullable(),
+      )
+      .nullish(),
   }),
 });
 type Inspected = z.infer<typeof Inspected>;
@@ -142,8 +156,12 @@ function detailsOf(inspected: Inspected): ContainerDetails {
     error: State.Error ?? "",
     health: State.Health?.Log?.at(-1)?.Output.trim() ?? "",
     hostname: Config.Hostname,
-    ipv6: Object.values(inspected.NetworkSettings.Networks).flatMap((each) => each.GlobalIPv6Address || []),
-    macs: Object.values(inspected.NetworkSettings.Networks).flatMap((each) => each.MacAddress || []),
+    ipv6: Object.values(inspected.NetworkSettings.Networks).flatMap(
+      (each) => each.GlobalIPv6Address || [],
+    ),
+    macs: Object.values(inspected.NetworkSettings.Networks).flatMap(
+      (each) => each.MacAddress || [],
+    ),
     networkMode: HostConfig.NetworkMode,
     links: new Map(links.map(([, target = "", alias = ""]) => [alias, target])),
     extraHosts: HostConfig.ExtraHosts ?? [],
@@ -160,7 +178,12 @@ const byNetwork = <T>(
   { NetworkSettings }: Inspected,
   read: (endpoint: z.infer<typeof Networks>[string]) => T,
 ): Record<string, T> =>
-  Object.fromEntries(Object.entries(NetworkSettings.Networks).map(([network, endpoint]) => [network, read(endpoint)]));
+  Object.fromEntries(
+    Object.entries(NetworkSettings.Networks).map(([network, endpoint]) => [
+      network,
+      read(endpoint),
+    ]),
+  );
 
 /** A container's ports on IPv4 addresses of its host. */
 export const publishedPorts = (
@@ -175,14 +198,23 @@ export const publishedPorts = (
 /** The name that clients should use: that of its Compose service, which outlives the container. */
 export function serviceName(container: Container): string {
   const aliases = Object.values(container.details.aliases).flat();
-  return aliases.find((each) => each === container.labels[COMPOSE_SERVICE]) ?? nameInTopology(container);
+  return (
+    aliases.find((each) => each === container.labels[COMPOSE_SERVICE]) ?? nameInTopology(container)
+  );
 }
 
 /** Whether it was started with `--network container:OWNER`. */
-export const hasJoined = ({ details }: Container): boolean => details.networkMode.startsWith("container:");
+export const hasJoined = ({ details }: Container): boolean =>
+  details.networkMode.startsWith("container:");
 
-/** The container whose network it has: itself, or the one that it has joined; undefined if that was removed. */
-export function networkOwner(container: Container, all: readonly Container[]): Container | undefined {
+/**
+ * The container whose network it has: itself, or the one that it has joined; undefined if that was
+ * removed.
+ */
+export function networkOwner(
+  container: Container,
+  all: readonly Container[],
+): Container | undefined {
   if (!hasJoined(container)) return container;
   const named = container.details.networkMode.slice("container:".length);
   return all.find(({ name }) => name === named) ?? all.find(({ id }) => id.startsWith(named));
@@ -205,10 +237,17 @@ export function containersByName(containers: readonly Container[]): ReadonlyMap<
 }
 
 /** The name of a container in the topology. */
-export const nameInTopology = ({ name, labels }: Container): string => labels[SERVICE_LABEL] ?? name;
+export const nameInTopology = ({ name, labels }: Container): string =>
+  labels[SERVICE_LABEL] ?? name;
 
-/** The containers with these labels, under the names that they go by; without tasks that have ended and were replaced. */
-export const ownContainers = (all: ReadonlyMap<string, Container>, labels: Container["labels"]): Container[] => {
+/**
+ * The containers with these labels, under the names that they go by; without tasks that have ended
+ * and were replaced.
+ */
+export const ownContainers = (
+  all: ReadonlyMap<string, Container>,
+  labels: Container["labels"],
+): Container[] => {
   const current = [...all].filter(([name, each]) => each.running || nameInTopology(each) === name);
   return labelled(new Map(current.map(([name, each]) => [name, { ...each, name }])), labels);
 };

@@ -18,7 +18,8 @@ const Info = z.object({
 /** What `docker info` tells of an engine. */
 export type EngineInfo = z.infer<typeof Info>;
 
-const read = (facts: Facts): EngineInfo | undefined => Info.safeParse(parsed(facts.get("engine"))).data;
+const read = (facts: Facts): EngineInfo | undefined =>
+  Info.safeParse(parsed(facts.get("engine"))).data;
 
 /** Reads the output of facts.sh; undefined if the engine is down. */
 export function engineInfo(facts: Facts): EngineInfo | undefined {
@@ -36,7 +37,9 @@ export function otherEngine(facts: Facts): string | undefined {
 }
 
 /** The APIs that an engine speaks, as `1.41`; undefined if it does not report them. */
-export function engineApi(facts: Facts): { readonly newest: string; readonly oldest: string } | undefined {
+export function engineApi(
+  facts: Facts,
+): { readonly newest: string; readonly oldest: string } | undefined {
   const [newest, oldest] = facts.get("engine.speaks")?.split(" ") ?? [];
   return newest === undefined || oldest === undefined ? undefined : { newest, oldest };
 }
@@ -60,7 +63,10 @@ export function lacksClusterStores(version = ""): boolean {
   return major !== undefined && major >= FIRST_WITHOUT_STORES;
 }
 
-/** The cluster store of an engine, and the address by which other engines find it; empty without one. */
+/**
+ * The cluster store of an engine, and the address by which other engines find it; empty without
+ * one.
+ */
 export interface ClusterStore {
   readonly url: string;
   readonly advertise: string;
@@ -81,6 +87,9 @@ export async function clusterStore(session: HostSession): Promise<ClusterStore |
 
 const NO_ENGINE = "command -v docker || command -v dockerd || echo none";
 
-/** Whether another host says that Docker is not installed, so that it has no containers. False if it does not answer. */
+/**
+ * Whether another host says that Docker is not installed, so that it has no containers. False if it
+ * does not answer.
+ */
 export const lacksEngine = async (session: HostSession): Promise<boolean> =>
   !session.local && (await session.readOrUndefined(["sh", "-c", NO_ENGINE])) === "none";

@@ -1,7 +1,8 @@
 # shellcheck shell=sh
-# Verb: settings. Prints how the Docker engine of a host was started, a line `KEY VALUE` for each fact: its command
-# line, its unit, its settings file in one line, its bridge networks, how many of its threads are in a network
-# namespace that no longer exists, and the engines that it has met, if it has a cluster store. Changes nothing. No variables.
+# Verb: settings. Prints how the Docker engine of a host was started, a line `KEY VALUE` for each
+# fact: its command line, its unit, its settings file in one line, its bridge networks, how many of
+# its threads are in a network namespace that no longer exists, and the engines that it has met, if
+# it has a cluster store. Changes nothing. No variables.
 
 # shellcheck source=components/cluster-store-engine/strays.sh
 . ../../components/cluster-store-engine/strays.sh

@@ -7,7 +7,10 @@ import type { HostSession } from "./session.ts";
 import { chainedWithAnd, sh } from "./shell.ts";
 
 /** Script that inspects how an engine was started; {@link readEngineSettings} reads its output. */
-export const SETTINGS_FACTS: FactScript = { script: new URL("engineSettings.sh", import.meta.url), call: "settings" };
+export const SETTINGS_FACTS: FactScript = {
+  script: new URL("engineSettings.sh", import.meta.url),
+  call: "settings",
+};
 
 /** How an engine was started. */
 export interface EngineSettings {
@@ -17,9 +20,15 @@ export interface EngineSettings {
   /** Its command line; undefined if it cannot be read. */
   readonly command: readonly string[] | undefined;
   readonly pid: number | undefined;
-  /** Threads in a deleted network namespace; what runs on them reaches neither the store nor other engines. */
+  /**
+   * Threads in a deleted network namespace; what runs on them reaches neither the store nor other
+   * engines.
+   */
   readonly strayThreads: number;
-  /** Addresses of the engines that it has met over the gossip of a cluster store, its own included; empty if unknown. */
+  /**
+   * Addresses of the engines that it has met over the gossip of a cluster store, its own included;
+   * empty if unknown.
+   */
   readonly met: readonly string[];
   /** Whether systemd runs it, as unit `docker`. */
   readonly isUnit: boolean;
@@ -44,7 +53,8 @@ export function readEngineSettings(facts: Facts): EngineSettings {
   };
 }
 
-const readDaemon = (text: string | undefined): z.infer<typeof Daemon> => Daemon.catch({}).parse(parsed(text));
+const readDaemon = (text: string | undefined): z.infer<typeof Daemon> =>
+  Daemon.catch({}).parse(parsed(text));
 
 /** Returns how the engine of a host was started; undefined if the host cannot be inspected. */
 export async function engineSettingsOf(session: HostSession): Promise<EngineSettings | undefined> {
@@ -52,18 +62,29 @@ export async function engineSettingsOf(session: HostSession): Promise<EngineSett
   return facts && readEngineSettings(facts);
 }
 
-/** How the engines of hosts were started, by the names of the hosts; without those that cannot be inspected. */
+/**
+ * How the engines of hosts were started, by the names of the hosts; without those that cannot be
+ * inspected.
+ */
 export async function enginesOf(
   hosts: readonly { readonly name: string; readonly session: HostSession }[],
 ): Promise<ReadonlyMap<string, EngineSettings>> {
   const found = await Promise.all(
     hosts.map(async ({ name, session }) => [name, await engineSettingsOf(session)] as const),
   );
-  return new Map(found.filter((each): each is readonly [string, EngineSettings] => each[1] !== undefined));
+  return new Map(
+    found.filter((each): each is readonly [string, EngineSettings] => each[1] !== undefined),
+  );
 }
 
-/** Returns a setting from the command line or the file: an engine that has it in both does not start. */
-export function settingOf({ daemon, command = [] }: EngineSettings, name: string): string | undefined {
+/**
+ * Returns a setting from the command line or the file: an engine that has it in both does not
+ * start.
+ */
+export function settingOf(
+  { daemon, command = [] }: EngineSettings,
+  name: string,
+): string | undefined {
   const index = command.findIndex((word) => word === `--${name}` || word.startsWith(`--${name}=`));
   const word = command[index];
   if (word?.includes("=")) return word.slice(word.indexOf("=") + 1);
@@ -74,7 +95,8 @@ export function settingOf({ daemon, command = [] }: EngineSettings, name: string
 }
 
 /** Whether containers keep running while their engine restarts. */
-export const isLive = (settings: EngineSettings): boolean => settingOf(settings, "live-restore") === "true";
+export const isLive = (settings: EngineSettings): boolean =>
+  settingOf(settings, "live-restore") === "true";
 
 const straysInWords = (host: string): string =>
   `the engine of ${host} needs a restart, or it may fail to reach etcd and the other engines; ` +
@@ -85,8 +107,9 @@ const advertisedBy = (settings: EngineSettings): string | undefined =>
   settingOf(settings, "cluster-advertise")?.split(":")[0];
 
 /**
- * The hosts whose engines are in another group than the first one with a cluster store. Such groups tell each other nothing, so
- * containers of an overlay network in one do not reach those in the other.
+ * The hosts whose engines are in another group than the first one with a cluster store. Such groups
+ * tell each other nothing, so containers of an overlay network in one do not reach those in the
+ * other.
  */
 export function apartFrom(engines: ReadonlyMap<string, EngineSettings>): string[] {
   const [first, ...others] = [...engines].filter(([, { met }]) => met.length > 0);
@@ -106,7 +129,9 @@ const apartInWords = (host: string): string =>
  * Why running engines may not reach each other, by host: stray threads, which can also be
  * harmless, and gossip groups that have not discovered each other.
  */
-export function gossipProblems(engines: ReadonlyMap<string, EngineSettings>): ReadonlyMap<string, readonly string[]> {
+export function gossipProblems(
+  engines: ReadonlyMap<string, EngineSettings>,
+): ReadonlyMap<string, readonly string[]> {
   const apart = apartFrom(engines);
   return new Map(
     [...engines].map(([host, settings]) => [
@@ -119,15 +144,24 @@ export function gossipProblems(engines: ReadonlyMap<string, EngineSettings>): Re
   );
 }
 
-/** How to restart an engine, and what happens to its containers. `needed` are containers that must run again afterwards. */
-export function restartOf(settings: EngineSettings | undefined, needed: readonly string[] = []): Advice {
+/**
+ * How to restart an engine, and what happens to its containers. `needed` are containers that must
+ * run again afterwards.
+ */
+export function restartOf(
+  settings: EngineSettings | undefined,
+  needed: readonly string[] = [],
+): Advice {
   const { isUnit = false, pid, command } = settings ?? {};
   const keepsContainers = settings !== undefined && isLive(settings);
   const caution = keepsContainers
     ? "containers keep running, because live-restore is on"
     : "the restart stops all containers, including other people's, and removes those with --rm; those with a restart policy start again";
   if (!isUnit && pid !== undefined && command !== undefined) {
-    return { fix: sh`restart dockerd, which is the process ${pid} and was started as: ${command}`, caution };
+    return {
+      fix: sh`restart dockerd, which is the process ${pid} and was started as: ${command}`,
+      caution,
+    };
   }
   const start = keepsContainers || needed.length === 0 ? [] : [sh`docker start ${needed}`];
   return { fix: chainedWithAnd([sh`systemctl restart docker`, ...start]), caution };

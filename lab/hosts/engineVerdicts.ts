@@ -1,7 +1,13 @@
 import type { EngineSetting } from "../../components/lib/util/dockerNames.ts";
 import { privateRange } from "./addresses.ts";
 import { type EngineInfo, engineInfo, otherEngine } from "./engineInfo.ts";
-import { type EngineSettings, readEngineSettings, restartOf, SETTINGS_FACTS, settingOf } from "./engineSettings.ts";
+import {
+  type EngineSettings,
+  readEngineSettings,
+  restartOf,
+  SETTINGS_FACTS,
+  settingOf,
+} from "./engineSettings.ts";
 import { ENGINE_FACTS, type Facts, factsOn } from "./facts.ts";
 import { type Finding, problem } from "./finding.ts";
 import type { HostSession } from "./session.ts";
@@ -11,7 +17,10 @@ const DEFAULT = "bridge";
 const BRIDGE_OPTION = "com.docker.network.bridge";
 
 /** Returns a finding for each setting of an engine that breaks labs. */
-function unfitOf(info: EngineInfo | undefined, settings: EngineSettings): Map<EngineSetting, Finding> {
+function unfitOf(
+  info: EngineInfo | undefined,
+  settings: EngineSettings,
+): Map<EngineSetting, Finding> {
   const network = settings.networks?.find(({ name }) => name === DEFAULT);
   const option = (name: string) => network?.options[`${BRIDGE_OPTION}.${name}`];
   const subnet = network?.subnets.find((each) => each.includes("."));
@@ -20,7 +29,8 @@ function unfitOf(info: EngineInfo | undefined, settings: EngineSettings): Map<En
   const mapsUsers = info?.SecurityOptions?.some((each) => each.includes("name=userns")) ?? false;
   const cases: readonly (readonly [boolean, EngineSetting, string, string])[] = [
     [
-      settings.networks !== undefined && (network === undefined || settingOf(settings, "bridge") === "none"),
+      settings.networks !== undefined &&
+        (network === undefined || settingOf(settings, "bridge") === "none"),
       "bridge",
       "none",
       "there is no docker0, and containers on the network bridge have no interface",
@@ -60,7 +70,11 @@ function unfitOf(info: EngineInfo | undefined, settings: EngineSettings): Map<En
   const unfit = new Map<EngineSetting, Finding>();
   for (const [applies, name, value, why] of cases) {
     const what = `the engine runs with ${name}: ${value}`;
-    const details = { why, fix: fixOf(settings, name, value), caution: restartOf(settings).caution };
+    const details = {
+      why,
+      fix: fixOf(settings, name, value),
+      caution: restartOf(settings).caution,
+    };
     if (applies) unfit.set(name, problem("engine-setting", what, details));
   }
   return unfit;
@@ -71,7 +85,10 @@ function fixOf(settings: EngineSettings, name: string, value: string): string {
   const file = sh`${settings.file}`;
   // docker0 outlives its engine, and the next engine keeps the bridge's address.
   if (name === "bip") {
-    const set = settingOf(settings, name) === undefined ? "" : `take "bip" out of ${file} or off the command line, `;
+    const set =
+      settingOf(settings, name) === undefined
+        ? ""
+        : `take "bip" out of ${file} or off the command line, `;
     return `${set}stop the engine, remove its bridge (ip link delete docker0), and start it: ${restartOf(settings).fix}`;
   }
   const onCommandLine = command.some((word) => word.split("=")[0] === `--${name}`);
@@ -81,13 +98,23 @@ function fixOf(settings: EngineSettings, name: string, value: string): string {
   return `take ${where}, then restart the engine: ${restartOf(settings).fix}`;
 }
 
-/** The settings that break labs, from the facts of a host. Other engines than Docker's do not have its settings. */
+/**
+ * The settings that break labs, from the facts of a host. Other engines than Docker's do not have
+ * its settings.
+ */
 export const unfitIn = (facts: Facts): Map<EngineSetting, Finding> =>
-  otherEngine(facts) === undefined ? unfitOf(engineInfo(facts), readEngineSettings(facts)) : new Map();
+  otherEngine(facts) === undefined
+    ? unfitOf(engineInfo(facts), readEngineSettings(facts))
+    : new Map();
 
 /** Returns those of these settings that a host's engine has, each with its effect. */
-export async function unfitOn(session: HostSession, settings: readonly EngineSetting[]): Promise<Finding[]> {
+export async function unfitOn(
+  session: HostSession,
+  settings: readonly EngineSetting[],
+): Promise<Finding[]> {
   const facts = await factsOn(session, ENGINE_FACTS, SETTINGS_FACTS);
-  const unfit = [...(facts ? unfitIn(facts) : [])].filter(([setting]) => settings.includes(setting));
+  const unfit = [...(facts ? unfitIn(facts) : [])].filter(([setting]) =>
+    settings.includes(setting),
+  );
   return unfit.map(([, each]) => ({ ...each, what: `${each.what}: ${each.why}` }));
 }

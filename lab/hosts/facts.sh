@@ -1,7 +1,8 @@
 # shellcheck shell=sh
-# Verbs that print facts of a host, a line `KEY VALUE` for each: system, engine, facts (both), images. They change nothing: no kernel
-# module is loaded and no file is written. Variable of facts: MODULES, the kernel modules to look for, separated by spaces. SLOWNESS, the
-# factor of time limits, is 1 by default.
+# Verbs that print facts of a host, a line `KEY VALUE` for each: system, engine, facts (both),
+# images. They change nothing: no kernel module is loaded and no file is written. Variable of facts:
+# MODULES, the kernel modules to look for, separated by spaces. SLOWNESS, the factor of time limits,
+# is 1 by default.
 
 # shellcheck source=components/host-script/prelude.sh
 . ../../components/host-script/prelude.sh
@@ -52,7 +53,8 @@ apparmor() {
 
 images() { timeout "$((8 * ${SLOWNESS:-1}))" docker image ls --format 'image {{.Repository}}:{{.Tag}}' 2>/dev/null; }
 
-# Proxies in the environment of the shell and of the engine, each once: `own` or `engine`, VARIABLE URL STATE.
+# Proxies in the environment of the shell and of the engine, each once: `own` or `engine`, VARIABLE
+# URL STATE.
 proxies() {
   {
     env | sed 's/^/own /'

@@ -29,16 +29,23 @@ export interface FactScript {
   readonly call: string;
 }
 
-/** Joins scripts into one for `sh -s`. They share no function or variable, and none stops another one. */
+/**
+ * Joins scripts into one for `sh -s`. They share no function or variable, and none stops another
+ * one.
+ */
 export const shellScript = (scripts: readonly FactScript[]): string =>
   ["LC_ALL=C", "export LC_ALL", ...scripts.map(inSubshell), ""].join("\n");
 
-// A shell reads all of a subshell before it runs it, so no command in it can swallow the rest of the input.
+// A shell reads all of a subshell before it runs it, so no command in it can swallow the rest of
+// the input.
 const inSubshell = ({ script, variables = {}, call }: FactScript): string =>
   ["(", "set -u", assignments(variables), readScript(script), call, ") </dev/null"].join("\n");
 
 /** What scripts find on a host, read once in a session; undefined if it does not answer. */
-export async function factsOn(session: HostSession, ...scripts: readonly FactScript[]): Promise<Facts | undefined> {
+export async function factsOn(
+  session: HostSession,
+  ...scripts: readonly FactScript[]
+): Promise<Facts | undefined> {
   const printed = await session.readOrUndefined(["sh", "-c", shellScript(scripts)]);
   return printed === undefined ? undefined : readFacts(printed);
 }

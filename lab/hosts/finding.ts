@@ -10,7 +10,10 @@ export type Level = "problem" | "warning" | "skipped" | "ok";
 
 /** What was found on a host or an object. */
 export interface Finding {
-  /** What it is about, for programs and tests: `engine-version`, `port`. It stays when the words change. */
+  /**
+   * What it is about, for programs and tests: `engine-version`, `port`. It stays when the words
+   * change.
+   */
   readonly id: string;
   readonly level: Level;
   /**
@@ -26,7 +29,8 @@ export interface Finding {
    */
   readonly why?: string;
   /**
-   * How to fix it; a command if there is one. People paste it as root, so values get into it through the tag in shell.ts.
+   * How to fix it; a command if there is one. People paste it as root, so values get into it
+   * through the tag in shell.ts.
    * @default - nothing to fix, or no short way
    */
   readonly fix?: string;
@@ -36,8 +40,8 @@ export interface Finding {
    */
   readonly isPlaced?: boolean;
   /**
-   * What to know before the fix: what it exposes or interrupts, and whether the cause looks deliberate or is a guess.
-   * A remark in the fix itself would be pasted with it.
+   * What to know before the fix: what it exposes or interrupts, and whether the cause looks
+   * deliberate or is a guess. A remark in the fix itself would be pasted with it.
    * @default - the fix has no side effects
    */
   readonly caution?: string | undefined;
@@ -59,13 +63,16 @@ export interface Advice {
   readonly caution: string;
 }
 
-type Details = Pick<Finding, "why" | "caution" | "connectTo"> & { readonly fix?: string | Shell | undefined };
+type Details = Pick<Finding, "why" | "caution" | "connectTo"> & {
+  readonly fix?: string | Shell | undefined;
+};
 
 /** The third argument is the fix, alone or with more. */
 const finding =
   (level: Level) =>
   (id: string, what: string, more?: string | Shell | Details): Finding => {
-    const { fix, ...details }: Details = typeof more === "string" || isShell(more) ? { fix: more } : (more ?? {});
+    const { fix, ...details }: Details =
+      typeof more === "string" || isShell(more) ? { fix: more } : (more ?? {});
     return {
       id,
       level,

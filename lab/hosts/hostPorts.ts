@@ -6,7 +6,10 @@ const SHARED = {
   [`udp/${PORTS.vxlan}`]: "VXLAN",
 };
 
-const ETCD = { [`tcp/${PORTS.etcdClient}`]: "etcd's clients", [`tcp/${PORTS.etcdPeer}`]: "etcd's members" };
+const ETCD = {
+  [`tcp/${PORTS.etcdClient}`]: "etcd's clients",
+  [`tcp/${PORTS.etcdPeer}`]: "etcd's members",
+};
 
 /** Ports that must be open between the hosts of a lab, and their use. */
 export const HOST_PORTS = {

@@ -10,7 +10,10 @@ export const carries = (object: Labelled, labels: Readonly<Record<string, string
 export const labelled = <T extends Labelled>(
   objects: ReadonlyMap<string, T>,
   labels: Readonly<Record<string, string>>,
-): T[] => [...objects.values()].filter((object) => carries(object, labels)).sort((a, b) => (a.name < b.name ? -1 : 1));
+): T[] =>
+  [...objects.values()]
+    .filter((object) => carries(object, labels))
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
 
 /** The options with which a docker command lists only what has these labels. */
 export const labelFilters = (labels: Labelled["labels"]): string[] =>

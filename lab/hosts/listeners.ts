@@ -28,12 +28,15 @@ export async function socketsIn(
     "--no-header",
     "--processes",
   ]);
-  if (printed === undefined) throw new ProbeError("the listening sockets could not be listed: ss failed");
-  return [...printed.matchAll(/^\S+ +\d+ +\d+ +(\S+?)(?:%\S+)?:(\d+) .*$/gm)].map(([line, address = "", port]) => {
-    const [, program, pid] = /\(\("([^"]+)",pid=(\d+)/.exec(line) ?? [];
-    const owner = program ? `${program} (process ${pid})` : "a process that only root can see";
-    return { address: address.replace(/^\[::ffff:(.*)\]$/, "$1"), port: Number(port), owner };
-  });
+  if (printed === undefined)
+    throw new ProbeError("the listening sockets could not be listed: ss failed");
+  return [...printed.matchAll(/^\S+ +\d+ +\d+ +(\S+?)(?:%\S+)?:(\d+) .*$/gm)].map(
+    ([line, address = "", port]) => {
+      const [, program, pid] = /\(\("([^"]+)",pid=(\d+)/.exec(line) ?? [];
+      const owner = program ? `${program} (process ${pid})` : "a process that only root can see";
+      return { address: address.replace(/^\[::ffff:(.*)\]$/, "$1"), port: Number(port), owner };
+    },
+  );
 }
 
 /** The state of a socket that waits for clients, in /proc/net. */
@@ -42,8 +45,9 @@ const WAITING: Readonly<Record<string, string>> = { tcp: "0A", udp: "07" };
 const WAITING_SOCKETS = readScript(new URL("sockets.sh", import.meta.url));
 
 /**
- * The sockets of running containers, from /proc, which needs no root. Leaves out those that cannot be seen, as on another machine's
- * engine. /proc does not show whether `[::]` excludes IPv4, so it counts as `*`.
+ * The sockets of running containers, from /proc, which needs no root. Leaves out those that cannot
+ * be seen, as on another machine's engine. /proc does not show whether `[::]` excludes IPv4, so it
+ * counts as `*`.
  */
 export async function socketsOfContainers(
   session: HostSession,
@@ -61,9 +65,12 @@ export async function socketsOfContainers(
     WAITING[protocol] ?? "",
     ...pids,
   ]);
-  if (text === undefined) throw new ProbeError("the sockets of containers could not be read from /proc");
+  if (text === undefined)
+    throw new ProbeError("the sockets of containers could not be read from /proc");
   const groups = new Set(
-    [...text.matchAll(/^\/proc\/(\d+)\/cgroup:.*([\da-f]{64})/gm)].map(([, pid, id]) => `${pid} ${id}`),
+    [...text.matchAll(/^\/proc\/(\d+)\/cgroup:.*([\da-f]{64})/gm)].map(
+      ([, pid, id]) => `${pid} ${id}`,
+    ),
   );
   const all = [...text.matchAll(/^\/proc\/(\d+)\/net\/\w+: *\d+: (\w+):(\w+) /gm)];
   const socketsOf = ({ pid }: Container): Socket[] =>
@@ -72,7 +79,11 @@ export async function socketsOfContainers(
         ? { address: addressInProc(address), port: Number.parseInt(port, 16), owner: "a process" }
         : [],
     );
-  return new Map(containers.filter(({ pid, id }) => groups.has(`${pid} ${id}`)).map((each) => [each, socketsOf(each)]));
+  return new Map(
+    containers
+      .filter(({ pid, id }) => groups.has(`${pid} ${id}`))
+      .map((each) => [each, socketsOf(each)]),
+  );
 }
 
 /** /proc prints each four bytes as a little-endian number. */
@@ -83,13 +94,20 @@ function addressInProc(hex: string): string {
 }
 
 /** An IPv6 address in its shortest form, in brackets. */
-export const bracketed = (address: string): string => `[${new SocketAddress({ address, family: "ipv6" }).address}]`;
+export const bracketed = (address: string): string =>
+  `[${new SocketAddress({ address, family: "ipv6" }).address}]`;
 
 export const accepts = (socket: Socket, address: string): boolean =>
-  (isIPv6(address) ? ["*", "[::]", bracketed(address)] : ["*", "0.0.0.0", address]).includes(socket.address);
+  (isIPv6(address) ? ["*", "[::]", bracketed(address)] : ["*", "0.0.0.0", address]).includes(
+    socket.address,
+  );
 
 /** Returns the owners of the sockets on a port. */
-export async function listeners(session: HostSession, port: number, enter: readonly string[] = []): Promise<string[]> {
+export async function listeners(
+  session: HostSession,
+  port: number,
+  enter: readonly string[] = [],
+): Promise<string[]> {
   const sockets = await socketsIn(session, enter);
   return [...new Set(sockets.flatMap((each) => (each.port === port ? each.owner : [])))];
 }

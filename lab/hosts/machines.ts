@@ -16,7 +16,10 @@ export interface Machine {
 }
 
 /** Script that inspects the virtual machines of this host. */
-export const MACHINE_FACTS: FactScript = { script: new URL("machines.sh", import.meta.url), call: "machines" };
+export const MACHINE_FACTS: FactScript = {
+  script: new URL("machines.sh", import.meta.url),
+  call: "machines",
+};
 
 const SCRIPT = shellScript([MACHINE_FACTS]);
 /** Timeout of the script, which checks the disk of a machine that does not run. */
@@ -41,14 +44,21 @@ export const readMachines = async (session: HostSession): Promise<Machine[] | un
 
 /** Returns the names of an environment's virtual machines, by name of the host. */
 export const machineNames = ({ nodes }: Pick<Topology, "nodes">): ReadonlyMap<string, string> =>
-  new Map(nodes.flatMap(({ kind, name, facts: { machine } }) => (kind === "host" && machine ? [[name, machine]] : [])));
+  new Map(
+    nodes.flatMap(({ kind, name, facts: { machine } }) =>
+      kind === "host" && machine ? [[name, machine]] : [],
+    ),
+  );
 
 /** A host of an environment, and its virtual machine. */
 export interface HostMachine extends Machine {
   readonly host: string;
 }
 
-/** Returns the machines that an environment should have, with host and state; undefined if they cannot be inspected. */
+/**
+ * Returns the machines that an environment should have, with host and state; undefined if they
+ * cannot be inspected.
+ */
 export const expectedMachines = (
   names: ReadonlyMap<string, string>,
   owner: string,

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
-# Verb: namespaces [PID...]. Prints `netns INODE FILE INTERFACES` for each network namespace of a host, its own first, and
-# `process PID INODE` for each PID. Needs root; changes nothing. Variable: BRIEF, not empty to leave out the INTERFACES of the PIDs.
+# Verb: namespaces [PID...]. Prints `netns INODE FILE INTERFACES` for each network namespace of a
+# host, its own first, and `process PID INODE` for each PID. Needs root; changes nothing. Variable:
+# BRIEF, not empty to leave out the INTERFACES of the PIDs.
 
 namespaces() {
   processes=$(for pid; do echo "/proc/$pid/ns/net"; done | xargs -r stat -L -c '%n %i' 2>/dev/null | sed 's|^/proc/\([0-9]*\)/ns/net|process \1|')

@@ -36,9 +36,15 @@ export interface HostNamespaces {
 }
 
 /** `isBrief` leaves out the interfaces of containers, which cost two processes each. */
-export async function readHostNamespaces(host: ObservedHost, isBrief: boolean): Promise<HostNamespaces> {
+export async function readHostNamespaces(
+  host: ObservedHost,
+  isBrief: boolean,
+): Promise<HostNamespaces> {
   const { session, name } = host;
-  const [listed, known] = await Promise.all([ifSeen(session.containers()), ifSeen(session.networks())]);
+  const [listed, known] = await Promise.all([
+    ifSeen(session.containers()),
+    ifSeen(session.networks()),
+  ]);
   const networks = [...(known?.values() ?? [])];
   // The processes of an engine on another machine are not this host's.
   const running = [...(listed?.values() ?? [])].filter((each) => each.running);
@@ -65,7 +71,8 @@ export async function readHostNamespaces(host: ObservedHost, isBrief: boolean): 
     return { host, ...owner, inode, containers, interfaces: parseInterfaces(json) };
   });
   const [root] = all;
-  if (root?.kind !== "host") throw new ProbeError(`the network namespaces of ${name} could not be listed`);
+  if (root?.kind !== "host")
+    throw new ProbeError(`the network namespaces of ${name} could not be listed`);
   return { root, all, networks };
 }
 
@@ -75,11 +82,19 @@ function ownerOf(
   networks: readonly Network[],
 ): Pick<Netns, "kind" | "name" | "enter"> {
   if (container)
-    return { kind: "container", name: nameInTopology(container), enter: netnsExecOfProcess(container.pid) };
+    return {
+      kind: "container",
+      name: nameInTopology(container),
+      enter: netnsExecOfProcess(container.pid),
+    };
   if (file.startsWith("/var/run/netns/"))
     return { kind: "namespace", name: basename(file), enter: netnsExec(basename(file)) };
   const network = networks.find(({ id }) => file.endsWith(`-${id.slice(0, 10)}`));
-  return { kind: network ? "network" : "namespace", name: network?.name ?? file, enter: ["nsenter", `--net=${file}`] };
+  return {
+    kind: network ? "network" : "namespace",
+    name: network?.name ?? file,
+    enter: ["nsenter", `--net=${file}`],
+  };
 }
 
 /** A container's namespace through the container's own programs, for a user who cannot enter it. */
@@ -98,15 +113,23 @@ export async function netnsByExec(host: ObservedHost, container: Container): Pro
 }
 
 /** The output of a command that only reads; undefined if it failed. */
-export const readIn = ({ host, enter }: Netns, ...command: readonly string[]): Promise<string | undefined> =>
-  host.session.readOrUndefined([...enter, ...command]);
+export const readIn = (
+  { host, enter }: Netns,
+  ...command: readonly string[]
+): Promise<string | undefined> => host.session.readOrUndefined([...enter, ...command]);
 
 /** A setting below net.ipv4, as its path: `conf/eth0/forwarding`. */
 export const sysctlIn = (netns: Netns, path: string): Promise<string | undefined> =>
   readIn(netns, "cat", `/proc/sys/net/ipv4/${path}`);
 
-/** Shell code for root to paste, which runs a command in the namespace. `docker exec` would lack the capabilities. */
-export function commandIn({ host, kind, enter, containers: [owner] }: Netns, command: Shell): Shell {
+/**
+ * Shell code for root to paste, which runs a command in the namespace. `docker exec` would lack the
+ * capabilities.
+ */
+export function commandIn(
+  { host, kind, enter, containers: [owner] }: Netns,
+  command: Shell,
+): Shell {
   const prefix = kind === "container" && owner ? netnsExecOfProcess(owner.pid) : enter;
   const isList = outsideQuotes(command).includes(" && ");
   const script = prefix.length > 0 && isList ? sh`sh -c ${String(command)}` : command;

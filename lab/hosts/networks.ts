@@ -9,7 +9,10 @@ export interface Network {
   readonly scope: string;
   /** IPv4 only. */
   readonly subnets: readonly string[];
-  /** Address of its bridge; undefined for a network without one, and if the engine does not report it. */
+  /**
+   * Address of its bridge; undefined for a network without one, and if the engine does not report
+   * it.
+   */
   readonly gateway: string | undefined;
   /** Name of the host's interface that is its bridge, where the driver is `bridge`. */
   readonly bridge: string;
@@ -26,7 +29,9 @@ const Inspected = z.array(
     Name: z.string(),
     Driver: z.string(),
     Scope: z.string().default("local"),
-    IPAM: z.object({ Config: z.array(z.object({ Subnet: z.string(), Gateway: z.string().optional() })).nullable() }),
+    IPAM: z.object({
+      Config: z.array(z.object({ Subnet: z.string(), Gateway: z.string().optional() })).nullable(),
+    }),
     Options: z.record(z.string(), z.string()).nullable(),
     Internal: z.boolean().default(false),
     Labels: z.record(z.string(), z.string()).nullable(),

@@ -19,23 +19,35 @@ export interface VethLink {
 }
 
 /**
- * What is on a host. Each part is read when it is first asked for, and once in a session. What cannot be seen throws a ProbeError, so
- * that an empty answer means that nothing is there. `judged` (findings/unseen.ts) turns the error into a finding.
+ * What is on a host. Each part is read when it is first asked for, and once in a session. What
+ * cannot be seen throws a ProbeError, so that an empty answer means that nothing is there. `judged`
+ * (findings/unseen.ts) turns the error into a finding.
  */
 export function observe(session: HostSession) {
   const { containers, networks } = session;
   const interfaces = () => interfacesOf(session);
 
-  /** The interfaces in a container, or in the network namespace of that name; none in a namespace that is gone. */
+  /**
+   * The interfaces in a container, or in the network namespace of that name; none in a namespace
+   * that is gone.
+   */
   async function inside(place: Container | string): Promise<Interface[]> {
     if (typeof place === "string") {
-      return interfacesOf(session, netnsExec(place), `the network namespace ${place}`).catch(async (error) => {
-        if ((await session.runOrUndefined(["test", "!", "-e", `/var/run/netns/${place}`])) === undefined) throw error;
-        return [];
-      });
+      return interfacesOf(session, netnsExec(place), `the network namespace ${place}`).catch(
+        async (error) => {
+          if (
+            (await session.runOrUndefined(["test", "!", "-e", `/var/run/netns/${place}`])) ===
+            undefined
+          )
+            throw error;
+          return [];
+        },
+      );
     }
     const seen = await ifSeen(interfacesOf(session, netnsExecOfProcess(place.pid)));
-    return seen ?? interfacesOf(session, ["docker", "exec", place.name], `the container ${place.name}`);
+    return (
+      seen ?? interfacesOf(session, ["docker", "exec", place.name], `the container ${place.name}`)
+    );
   }
 
   /** Undefined for a user who may not list the rules. */
@@ -72,4 +84,6 @@ export function observe(session: HostSession) {
 
 /** Whether an interface has an address, which is given without prefix length. */
 export const hasAddress = ({ addresses }: Interface, address: string | undefined): boolean =>
-  address !== undefined && address !== "" && addresses.some((each) => each.startsWith(`${address}/`));
+  address !== undefined &&
+  address !== "" &&
+  addresses.some((each) => each.startsWith(`${address}/`));

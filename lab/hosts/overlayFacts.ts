@@ -5,7 +5,9 @@ import { readJson } from "./readJson.ts";
 import type { HostSession } from "./session.ts";
 import { FdbEntry, Neighbour } from "./tables.ts";
 
-/** A host's view of an overlay network: how its packets travel, and which host each address is on. */
+/**
+ * A host's view of an overlay network: how its packets travel, and which host each address is on.
+ */
 export interface OverlayFacts {
   /** VXLAN network identifier of the network (RFC 7348). */
   readonly vni: number;
@@ -17,17 +19,28 @@ export interface OverlayFacts {
 }
 
 /**
- * The command that runs a sh script in which `inside` enters the namespace that the engine keeps for an overlay network, whose
- * name begins with a number. `words` are the script's arguments `$1` and so on. It fails if no container of the network runs.
+ * The command that runs a sh script in which `inside` enters the namespace that the engine keeps
+ * for an overlay network, whose name begins with a number. `words` are the script's arguments `$1`
+ * and so on. It fails if no container of the network runs.
  */
-export const inOverlay = (networkId: string, script: string, ...words: readonly string[]): string[] => {
+export const inOverlay = (
+  networkId: string,
+  script: string,
+  ...words: readonly string[]
+): string[] => {
   const enter = `at=$(ls -d /var/run/docker/netns/*-"$0") || exit 1
     inside() { nsenter --net="$at" "$@"; echo; }`;
   return ["sh", "-c", `${enter}\n${script}`, networkId.slice(0, 10), ...words];
 };
 
-/** Inspects the namespace that the engine keeps for the network; undefined if no container of it runs. */
-export async function overlayFacts(session: HostSession, networkId: string): Promise<OverlayFacts | undefined> {
+/**
+ * Inspects the namespace that the engine keeps for the network; undefined if no container of it
+ * runs.
+ */
+export async function overlayFacts(
+  session: HostSession,
+  networkId: string,
+): Promise<OverlayFacts | undefined> {
   const script =
     "inside ip -d -j link show type vxlan; inside bridge -j fdb show dev vxlan0; inside ip -j neigh show dev vxlan0";
   const printed = await session.readOrUndefined(inOverlay(networkId, script));
@@ -50,8 +63,8 @@ export async function overlayFacts(session: HostSession, networkId: string): Pro
     fdb: readJson(z.array(FdbEntry), fdb, "bridge fdb").flatMap(({ mac, dst }) =>
       dst === undefined ? [] : [{ mac, host: dst }],
     ),
-    neighbours: readJson(z.array(Neighbour), neighbours ?? "[]", "ip neigh").flatMap(({ dst, lladdr }) =>
-      lladdr === undefined ? [] : [{ address: dst, mac: lladdr }],
+    neighbours: readJson(z.array(Neighbour), neighbours ?? "[]", "ip neigh").flatMap(
+      ({ dst, lladdr }) => (lladdr === undefined ? [] : [{ address: dst, mac: lladdr }]),
     ),
   };
 }

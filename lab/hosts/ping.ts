@@ -6,7 +6,10 @@ export const ECHO_BYTES = 28;
 /** Output of a ping that tried; without it, nothing came back because nothing was sent. */
 const TRIED = /^PING |^ping: (connect|send\w*): /m;
 
-/** Returns the command that sends one echo request (icmp(7)) and waits for the reply; `size` is its data, in bytes. */
+/**
+ * Returns the command that sends one echo request (icmp(7)) and waits for the reply; `size` is its
+ * data, in bytes.
+ */
 export const pingCommand = (address: string, patienceSec: number, size?: number): string[] => [
   "ping",
   "-c",

@@ -20,12 +20,15 @@ export interface Process {
 
 /** Clock ticks per second in /proc, a constant of the kernel (USER_HZ). */
 const TICKS = 100;
-/** How long a process may take to exit before it is killed: a script undoes what it was creating. */
+/**
+ * How long a process may take to exit before it is killed: a script undoes what it was creating.
+ */
 const GRACE_MS = 10_000;
 const POLL_MS = 100;
 
 /** The processes of this host; undefined on a system without Linux's /proc. */
-export const visibleProcesses = (): Process[] | undefined => (existsSync("/proc/stat") ? processes() : undefined);
+export const visibleProcesses = (): Process[] | undefined =>
+  existsSync("/proc/stat") ? processes() : undefined;
 
 export function processes(): Process[] {
   const boot = Number(/^btime (\d+)$/m.exec(readFileSync("/proc/stat", "utf8"))?.[1]) * 1000;
@@ -54,7 +57,9 @@ function readProcess(pid: string, boot: number): Process | undefined {
       ),
       command: strings("cmdline"),
       cwd: or("", () => readlinkSync(file("cwd"))),
-      environment: Object.fromEntries(strings("environ").map((line) => line.split(/=(.*)/s, 2) as [string, string])),
+      environment: Object.fromEntries(
+        strings("environ").map((line) => line.split(/=(.*)/s, 2) as [string, string]),
+      ),
     };
   } catch {
     return undefined;
@@ -81,20 +86,24 @@ export interface RunOwner {
 }
 
 /**
- * Returns the processes that killed runs have left running: helpers of this checkout and backend without their parent,
- * and their descendants. The new parent of an orphan is init or a session manager, which is in another session; the CLI
- * that started a helper is in the same session.
+ * Returns the processes that killed runs have left running: helpers of this checkout and backend
+ * without their parent, and their descendants. The new parent of an orphan is init or a session
+ * manager, which is in another session; the CLI that started a helper is in the same session.
  */
 export function orphans(all: readonly Process[], { checkout, backendUrl }: RunOwner): Process[] {
   const byPid = new Map(all.map((process) => [process.pid, process]));
   const isOurs = ({ cwd, environment }: Process) =>
-    (cwd === checkout || cwd.startsWith(`${checkout}/`)) && (environment.PULUMI_BACKEND_URL ?? "") === backendUrl;
-  const lost = ({ parent, session }: Process) => parent === 1 || byPid.get(parent)?.session !== session;
+    (cwd === checkout || cwd.startsWith(`${checkout}/`)) &&
+    (environment.PULUMI_BACKEND_URL ?? "") === backendUrl;
+  const lost = ({ parent, session }: Process) =>
+    parent === 1 || byPid.get(parent)?.session !== session;
   const withChildren = (process: Process): Process[] => [
     process,
     ...all.filter(({ parent }) => parent === process.pid).flatMap(withChildren),
   ];
-  return all.filter((process) => isHelper(process) && isOurs(process) && lost(process)).flatMap(withChildren);
+  return all
+    .filter((process) => isHelper(process) && isOurs(process) && lost(process))
+    .flatMap(withChildren);
 }
 
 /** Terminates exactly these processes; returns those that still run. */
@@ -115,10 +124,14 @@ async function gone(doomed: readonly Process[]): Promise<Process[]> {
   return left;
 }
 
-/** Returns the processes that still run; excludes zombies and PIDs that another process has reused. */
+/**
+ * Returns the processes that still run; excludes zombies and PIDs that another process has reused.
+ */
 function running(some: readonly Process[]): Process[] {
   const now = new Map(processes().map((process) => [process.pid, process]));
-  return some.filter(({ pid, started }) => now.get(pid)?.started === started && now.get(pid)?.command.length);
+  return some.filter(
+    ({ pid, started }) => now.get(pid)?.started === started && now.get(pid)?.command.length,
+  );
 }
 
 function signal(some: readonly Process[], name: NodeJS.Signals): void {

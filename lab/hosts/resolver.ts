@@ -20,7 +20,9 @@ export interface Resolver {
   readonly timeoutSec: number;
 }
 
-/** The words of each line that has any. One at a time, since a list of blocked names has a million. */
+/**
+ * The words of each line that has any. One at a time, since a list of blocked names has a million.
+ */
 function* linesOf(text: string): Generator<string[]> {
   for (const [, content] of text.matchAll(/#[^\n]*|([^\s#][^\n#]*)/g)) {
     if (content !== undefined) yield content.trimEnd().split(/\s+/);
@@ -47,7 +49,10 @@ export function readResolvConf(text: string): Omit<Resolver, "hosts" | "settings
     const [key, value = ""] = words;
     if (key === "nameserver" && servers.length < MAX_SERVERS && isIP(value)) servers.push(value);
     if (key === "options")
-      [ndots, timeoutSec] = [optionIn(words, "ndots") ?? ndots, optionIn(words, "timeout") ?? timeoutSec];
+      [ndots, timeoutSec] = [
+        optionIn(words, "ndots") ?? ndots,
+        optionIn(words, "timeout") ?? timeoutSec,
+      ];
     // The last of these lines replaces the others.
     if (key === "search" || key === "domain") search = words.slice(1);
   }
@@ -55,7 +60,9 @@ export function readResolvConf(text: string): Omit<Resolver, "hosts" | "settings
 }
 
 function optionIn(words: readonly string[], name: string): number | undefined {
-  const value = Number(words.findLast((word) => word.startsWith(`${name}:`))?.slice(name.length + 1));
+  const value = Number(
+    words.findLast((word) => word.startsWith(`${name}:`))?.slice(name.length + 1),
+  );
   return Number.isInteger(value) ? value : undefined;
 }
 

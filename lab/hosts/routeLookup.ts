@@ -24,7 +24,8 @@ interface Batch {
 
 const waiting = new WeakMap<Netns, Batch>();
 /** Errors come last, so that none lands in the middle of a route. */
-const SCRIPT = 'exec 3>&1; errors=$(printf "route get %s\\n" "$@" | ip -j -force -batch - 2>&1 >&3); echo "$errors"';
+const SCRIPT =
+  'exec 3>&1; errors=$(printf "route get %s\\n" "$@" | ip -j -force -batch - 2>&1 >&3); echo "$errors"';
 
 /** `ip route get QUERY`. Concurrent lookups share one process, because a picture needs hundreds. */
 export async function lookUpRoute(netns: Netns, query: string): Promise<RouteLookup> {
@@ -34,7 +35,14 @@ export async function lookUpRoute(netns: Netns, query: string): Promise<RouteLoo
     const answers = setImmediate().then(async () => {
       waiting.delete(netns);
       return readLookups(
-        (await netns.host.session.runOrUndefined([...netns.enter, "sh", "-c", SCRIPT, "sh", ...queries])) ?? "",
+        (await netns.host.session.runOrUndefined([
+          ...netns.enter,
+          "sh",
+          "-c",
+          SCRIPT,
+          "sh",
+          ...queries,
+        ])) ?? "",
       );
     });
     batch = { queries, answers };
@@ -51,8 +59,12 @@ export async function lookUpRoute(netns: Netns, query: string): Promise<RouteLoo
 /** ip prints routes in the order of the queries, and errors with their query's number. */
 export function readLookups(printed: string): RouteLookup[] {
   const routes = printed.split("\n").filter((line) => line.startsWith("[{"));
-  const answers: RouteLookup[] = routes.flatMap((line) => readJson(z.array(Route), line, "ip route get"));
-  for (const [, error = "", number] of printed.matchAll(/^RTNETLINK answers: (.*)\nCommand failed -:(\d+)$/gm)) {
+  const answers: RouteLookup[] = routes.flatMap((line) =>
+    readJson(z.array(Route), line, "ip route get"),
+  );
+  for (const [, error = "", number] of printed.matchAll(
+    /^RTNETLINK answers: (.*)\nCommand failed -:(\d+)$/gm,
+  )) {
     answers.splice(Number(number) - 1, 0, { error });
   }
   return answers;

@@ -9,7 +9,10 @@ import type { HostSession, HostSessions } from "./session.ts";
 
 /** How long a command on a host may take, unless the caller bounds it. */
 const TIMEOUT_MS = 10_000;
-/** How long the engine may take to describe all its objects. For networks it asks its store, which may have no quorum. */
+/**
+ * How long the engine may take to describe all its objects. For networks it asks its store, which
+ * may have no quorum.
+ */
 const inspectTimeoutMs = (kind: string): number => (kind === "network" ? TIMEOUT_MS : 30_000);
 
 /** Runs a command on a host and gives what it printed; throws when it fails. */
@@ -49,7 +52,10 @@ export function openSession(
     if (!containers) return listed(["docker", "ps", "--all", "--quiet"]);
     if (local) return containers;
     // On a node, a name may be that of a service, whose tasks have generated names.
-    return [...containers, ...(await listed(["docker", "ps", "--quiet", "--filter", `label=${SERVICE_LABEL}`]))];
+    return [
+      ...containers,
+      ...(await listed(["docker", "ps", "--quiet", "--filter", `label=${SERVICE_LABEL}`])),
+    ];
   };
   const bound = (command: readonly string[], signal?: AbortSignal) =>
     runner(command, signal ? undefined : TIMEOUT_MS, signal);
@@ -65,7 +71,10 @@ export function openSession(
     outcome: (command, signal) =>
       bound(command, signal).then(
         (text) => ({ ok: true, text }),
-        (error) => ({ ok: false, text: `${error.stdout ?? ""}${error.stderr ?? ""}`.trim() || error.message }),
+        (error) => ({
+          ok: false,
+          text: `${error.stdout ?? ""}${error.stderr ?? ""}`.trim() || error.message,
+        }),
       ),
     run: (command, timeoutMs = TIMEOUT_MS, input) => runner(command, timeoutMs, undefined, input),
     local,
@@ -81,15 +90,20 @@ export function openSession(
 }
 
 /**
- * The network with the address of its bridge. After its very first start an engine reports the subnet of docker0 but not
- * its address, which the interface has all the same.
+ * The network with the address of its bridge. After its very first start an engine reports the
+ * subnet of docker0 but not its address, which the interface has all the same.
  */
 async function withGateway(network: Network, runner: Runner): Promise<Network> {
   const { driver, gateway, subnets, bridge } = network;
   if (driver !== "bridge" || gateway !== undefined) return network;
-  const printed = await runner(["ip", "-j", "address", "show", "dev", bridge], TIMEOUT_MS).catch(() => "[]");
+  const printed = await runner(["ip", "-j", "address", "show", "dev", bridge], TIMEOUT_MS).catch(
+    () => "[]",
+  );
   const addresses = parseInterfaces(printed).flatMap((each) => each.addresses.map(withoutPrefix));
-  return { ...network, gateway: addresses.find((address) => subnets.some((subnet) => isInside(subnet, address))) };
+  return {
+    ...network,
+    gateway: addresses.find((address) => subnets.some((subnet) => isInside(subnet, address))),
+  };
 }
 
 /** The host that runs this command, or the one whose engine its `docker` talks to. */
@@ -98,11 +112,21 @@ export const here = (containers?: readonly string[]): HostSession =>
 
 const runHere: Runner = (command, timeoutMs, signal, input) => {
   const [program = "", ...args] = command;
-  return run(program, args, { timeoutMs, signal, env: { LC_ALL: "C" }, ...(input !== undefined && { input }) });
+  return run(program, args, {
+    timeoutMs,
+    signal,
+    env: { LC_ALL: "C" },
+    ...(input !== undefined && { input }),
+  });
 };
 
 export async function engineAnswers(): Promise<boolean> {
-  const version = await here().runOrUndefined(["docker", "version", "--format", "{{.Server.Version}}"]);
+  const version = await here().runOrUndefined([
+    "docker",
+    "version",
+    "--format",
+    "{{.Server.Version}}",
+  ]);
   return version !== undefined;
 }
 
@@ -113,13 +137,18 @@ export function inspected(
   kind: ObjectKind,
   which: readonly string[],
 ): Promise<string> {
-  return inspectObjects((command) => run(command, inspectTimeoutMs(kind)), kind, which).catch((error) => {
-    throw new ProbeError(`the engine of ${name} did not describe its ${kind}s: ${errorTail(error, 1)}`);
-  });
+  return inspectObjects((command) => run(command, inspectTimeoutMs(kind)), kind, which).catch(
+    (error) => {
+      throw new ProbeError(
+        `the engine of ${name} did not describe its ${kind}s: ${errorTail(error, 1)}`,
+      );
+    },
+  );
 }
 
-const byName = <T extends { readonly name: string }>(objects: readonly T[]): ReadonlyMap<string, T> =>
-  new Map(objects.map((object) => [object.name, object]));
+const byName = <T extends { readonly name: string }>(
+  objects: readonly T[],
+): ReadonlyMap<string, T> => new Map(objects.map((object) => [object.name, object]));
 
 function once<T>(make: () => Promise<T>): () => Promise<T> {
   let made: Promise<T> | undefined;

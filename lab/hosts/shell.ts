@@ -1,6 +1,9 @@
 import { word } from "../../components/lib/util/quote.ts";
 
-/** Text that is safe to paste into a shell. Only this file makes one, so a string cannot pass for it. */
+/**
+ * Text that is safe to paste into a shell. Only this file makes one, so a string cannot pass for
+ * it.
+ */
 class Shell {
   readonly #code: string;
   /** Whether it is settled where to run it. */
@@ -31,8 +34,9 @@ function codeOf(words: ShellWords): string {
 }
 
 /**
- * A command, or advice that somebody might paste as one: sh`ip link set dev ${name} up`. Every value is quoted, so put none inside
- * quotes, and join foreign parts of one word before you pass them.
+ * A command, or advice that somebody might paste as one: sh`ip link set dev ${name} up`. Every
+ * value is quoted, so put none inside quotes, and join foreign parts of one word before you pass
+ * them.
  */
 export const sh = (code: TemplateStringsArray, ...values: readonly ShellWords[]): Shell =>
   new Shell(String.raw({ raw: code }, ...values.map(codeOf)).trim(), values.some(isPlaced));
@@ -41,7 +45,10 @@ export const sh = (code: TemplateStringsArray, ...values: readonly ShellWords[])
 export const chainedWithAnd = (commands: readonly Shell[]): Shell =>
   new Shell(commands.join(" && "), commands.some(isPlaced));
 
-/** The last arguments of a program that would take a leading dash for an option. A Docker network may have any name. */
+/**
+ * The last arguments of a program that would take a leading dash for an option. A Docker network
+ * may have any name.
+ */
 export const operands = (...names: readonly string[]): readonly string[] =>
   names.some((name) => name.startsWith("-")) ? ["--", ...names] : names;
 
@@ -53,4 +60,5 @@ export const runOn = (on: string | undefined, command: Shell): Shell =>
 export const placed = (command: Shell): Shell => new Shell(String(command), true);
 
 /** For a search that quoted values must not mislead. */
-export const outsideQuotes = (code: Shell | string): string => String(code).replace(/\\'|'[^']*'/g, "");
+export const outsideQuotes = (code: Shell | string): string =>
+  String(code).replace(/\\'|'[^']*'/g, "");

@@ -5,8 +5,15 @@ export type SshBanner =
   | { readonly kind: "banner"; readonly line: string }
   | { readonly kind: "refused" | "silent" | "mute" | "closed" | "unreachable" };
 
-/** Connects to a port and waits for the first line of its server. Each of the two may take `patienceSec` seconds. */
-export const readSshBanner = (host: string, port: number, patienceSec: number): Promise<SshBanner> =>
+/**
+ * Connects to a port and waits for the first line of its server. Each of the two may take
+ * `patienceSec` seconds.
+ */
+export const readSshBanner = (
+  host: string,
+  port: number,
+  patienceSec: number,
+): Promise<SshBanner> =>
   new Promise((resolve) => {
     const socket = connect({ host, port });
     let connected = false;
@@ -16,7 +23,8 @@ export const readSshBanner = (host: string, port: number, patienceSec: number): 
       socket.destroy();
       resolve(banner);
     };
-    const wait = () => setTimeout(() => answer({ kind: connected ? "mute" : "silent" }), patienceSec * 1_000);
+    const wait = () =>
+      setTimeout(() => answer({ kind: connected ? "mute" : "silent" }), patienceSec * 1_000);
     let timer = wait();
     socket.once("connect", () => {
       connected = true;
@@ -30,6 +38,14 @@ export const readSshBanner = (host: string, port: number, patienceSec: number): 
     socket.once("close", () => answer({ kind: "closed" }));
     socket.once("error", ({ code }: NodeJS.ErrnoException) => {
       const refused = code === "ECONNREFUSED";
-      answer({ kind: refused ? "refused" : connected ? "closed" : code === "ETIMEDOUT" ? "silent" : "unreachable" });
+      answer({
+        kind: refused
+          ? "refused"
+          : connected
+            ? "closed"
+            : code === "ETIMEDOUT"
+              ? "silent"
+              : "unreachable",
+      });
     });
   });

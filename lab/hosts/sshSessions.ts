@@ -12,7 +12,10 @@ export function hostSessions(
 ): HostSessions {
   const own = here(options.containers);
   const known = Object.fromEntries(
-    Object.entries(hosts).map(([name, access]) => [name, openSession(name, overSsh(access), options)]),
+    Object.entries(hosts).map(([name, access]) => [
+      name,
+      openSession(name, overSsh(access), options),
+    ]),
   );
   return (name) => (name === undefined ? own : hostNamed(known, name));
 }

@@ -14,7 +14,10 @@ export type Membership =
   | { readonly kind: "left" | "silent" }
   | { readonly kind: "member" | "error" | "unlisted"; readonly self: SwarmSelf };
 
-/** Asks the engine itself, because the managers notice a change late. `listed` are the managers' nodes, if they are known. */
+/**
+ * Asks the engine itself, because the managers notice a change late. `listed` are the managers'
+ * nodes, if they are known.
+ */
 export async function swarmMembership(
   session: HostSession,
   listed?: readonly Pick<SwarmNode, "id">[],
@@ -23,6 +26,7 @@ export async function swarmMembership(
   if (!self) return { kind: "silent" };
   if (self.state === "inactive") return { kind: "left" };
   if (self.state === "error") return { kind: "error", self };
-  const isUnlisted = self.nodeId !== "" && listed !== undefined && !listed.some(({ id }) => id === self.nodeId);
+  const isUnlisted =
+    self.nodeId !== "" && listed !== undefined && !listed.some(({ id }) => id === self.nodeId);
   return { kind: isUnlisted ? "unlisted" : "member", self };
 }

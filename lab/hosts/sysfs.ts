@@ -2,15 +2,19 @@ import type { Interface } from "./interfaces.ts";
 import type { HostSession } from "./session.ts";
 
 /**
- * States of an interface that passes packets. The kernel may report only `unknown` for loopback and macvlan interfaces.
+ * States of an interface that passes packets. The kernel may report only `unknown` for loopback and
+ * macvlan interfaces.
  */
 const IN_USE: readonly string[] = ["up", "unknown"];
 
 /**
- * Lists the interfaces in a container with only a shell, since it may not have `ip` (sysfs-class-net); none if it has
- * no shell either. Addresses, kinds and bridges are unknown.
+ * Lists the interfaces in a container with only a shell, since it may not have `ip`
+ * (sysfs-class-net); none if it has no shell either. Addresses, kinds and bridges are unknown.
  */
-export async function interfacesBySysfs(session: HostSession, container: string): Promise<Interface[]> {
+export async function interfacesBySysfs(
+  session: HostSession,
+  container: string,
+): Promise<Interface[]> {
   const script = `cd /sys/class/net && for each in *; do
     cd "/sys/class/net/$each"
     read -r i <ifindex; read -r p <iflink; read -r m <address; read -r s <operstate
@@ -32,7 +36,14 @@ export async function interfacesBySysfs(session: HostSession, container: string)
         master: undefined,
         kind: undefined,
         addresses: [],
-        link: { mac, mtu: undefined, vni: undefined, mode: undefined, rx: Number(rx), tx: Number(tx) },
+        link: {
+          mac,
+          mtu: undefined,
+          vni: undefined,
+          mode: undefined,
+          rx: Number(rx),
+          tx: Number(tx),
+        },
       },
     ];
   });

@@ -20,9 +20,17 @@ export const FdbEntry = z.object({
   dst: z.string().optional(),
   state: z.string().optional(),
 });
-const BridgePort = z.object({ ifname: z.string(), state: z.string().optional(), isolated: z.boolean().default(false) });
+const BridgePort = z.object({
+  ifname: z.string(),
+  state: z.string().optional(),
+  isolated: z.boolean().default(false),
+});
 
-async function listed<T extends z.ZodType>(netns: Netns, entry: T, command: string): Promise<z.infer<T>[]> {
+async function listed<T extends z.ZodType>(
+  netns: Netns,
+  entry: T,
+  command: string,
+): Promise<z.infer<T>[]> {
   const printed = await readIn(netns, ...command.split(" "));
   if (printed === undefined) throw new ProbeError(`${command} failed in ${netns.name}`);
   return readJson(z.array(entry), printed || "[]", command);

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
-# Verb: vms. Prints whether this host can run virtual machines, as lines `vm.KEY VALUE`: missing programs; `vm.kvm`,
-# which is `works`, `broken`, `missing`, or `untried` without a kernel to test it with; and `vm.disk`, the free space in
-# KiB for their disks. Changes nothing. No variables.
+# Verb: vms. Prints whether this host can run virtual machines, as lines `vm.KEY VALUE`: missing
+# programs; `vm.kvm`, which is `works`, `broken`, `missing`, or `untried` without a kernel to test
+# it with; and `vm.disk`, the free space in KiB for their disks. Changes nothing. No variables.
 # shellcheck source=components/practice-vm/machines.sh
 . ../../components/practice-vm/machines.sh
 # shellcheck source=components/practice-vm/kvm.sh

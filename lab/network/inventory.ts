@@ -3,7 +3,8 @@ import type { Finding } from "../hosts/finding.ts";
 import type { ObservedHost } from "../hosts/session.ts";
 import { here } from "../hosts/sessions.ts";
 
-// All that lab/network knows about its caller. The folder traces, probes and captures packets, and knows no lab, setting or state.
+// All that lab/network knows about its caller. The folder traces, probes and captures packets, and
+// knows no lab, setting or state.
 
 /** The hosts that packets may pass. */
 export interface Inventory {
@@ -15,7 +16,10 @@ export interface Inventory {
   readonly slowness: number;
   /** How a long-running command, such as tcpdump, reaches a host; undefined for `here`. */
   readonly sshTo: (on: string | undefined) => SshRoute | undefined;
-  /** Undefined if the caller knows only what kernels and engines tell, as for a stranger's containers. */
+  /**
+   * Undefined if the caller knows only what kernels and engines tell, as for a stranger's
+   * containers.
+   */
   readonly declarations: Declarations | undefined;
 }
 
@@ -24,7 +28,10 @@ export interface SshRoute {
   readonly port: number;
 }
 
-/** What the owner of the objects knows about them. `on` is the name of a host, and undefined for `here`. */
+/**
+ * What the owner of the objects knows about them. `on` is the name of a host, and undefined for
+ * `here`.
+ */
 export interface Declarations {
   /** The address at which other hosts reach a host. */
   addressOf(on: string | undefined): string | undefined;
@@ -48,7 +55,13 @@ export interface NamespaceBehind {
 /** This host alone, for questions about any of its containers. */
 export function localInventory(): Inventory {
   const host = { name: "this host", on: undefined, session: here() };
-  return { here: host, hosts: [host], slowness: 1, sshTo: () => undefined, declarations: undefined };
+  return {
+    here: host,
+    hosts: [host],
+    slowness: 1,
+    sshTo: () => undefined,
+    declarations: undefined,
+  };
 }
 
 /** The host of that name; `here` if there is none. */

@@ -19,8 +19,12 @@ describe("the source-built CLI", function () {
       });
     const names = (scheme: string) => (error: unknown) =>
       new RegExp(`^.*${scheme}://.*npm run setup$`).test(errorTail(error));
-    for (const scheme of ["s3", "gs", "azblob"]) await assert.rejects(stack(`${scheme}://none`, "ls"), names(scheme));
-    await assert.rejects(stack(`file://${cwd}`, "init", "one", "--secrets-provider", "awskms://none"), names("awskms"));
+    for (const scheme of ["s3", "gs", "azblob"])
+      await assert.rejects(stack(`${scheme}://none`, "ls"), names(scheme));
+    await assert.rejects(
+      stack(`file://${cwd}`, "init", "one", "--secrets-provider", "awskms://none"),
+      names("awskms"),
+    );
     assert.equal(await stack(`file://${cwd}`, "ls", "--json"), "[]");
   });
 });

@@ -41,12 +41,16 @@ describe("the command provider", function () {
 
   /** The stored state, in which secrets are not readable. */
   const stored = (stack: Stack) => {
-    const text = readFileSync(join(work, ".pulumi", "stacks", "command-provider", `${stack.name}.json`), "utf8");
+    const text = readFileSync(
+      join(work, ".pulumi", "stacks", "command-provider", `${stack.name}.json`),
+      "utf8",
+    );
     const resources: StoredResource[] = JSON.parse(text).checkpoint.latest.resources ?? [];
     return {
       text,
       commands: resources.filter(({ type }) => type.startsWith("command:")),
-      outputs: (name: string) => resources.find(({ urn }) => urn.endsWith(`::${name}`))?.outputs ?? {},
+      outputs: (name: string) =>
+        resources.find(({ urn }) => urn.endsWith(`::${name}`))?.outputs ?? {},
     };
   };
 
@@ -64,12 +68,19 @@ describe("the command provider", function () {
     const resources = [
       { token: "command:local:Command", file: "local/command.d.ts", name: "Command" },
       { token: "command:remote:Command", file: "remote/command.d.ts", name: "Command" },
-      { token: "command:remote:CopyToRemote", file: "remote/copyToRemote.d.ts", name: "CopyToRemote" },
+      {
+        token: "command:remote:CopyToRemote",
+        file: "remote/copyToRemote.d.ts",
+        name: "CopyToRemote",
+      },
     ];
     for (const { token, file, name } of resources) {
       it(`${token}: names, types and optionality of inputs and outputs`, () => {
         const spec = schema.resources[token];
-        assert.deepEqual(specified(spec?.inputProperties, spec?.requiredInputs), declared(file, `${name}Args`));
+        assert.deepEqual(
+          specified(spec?.inputProperties, spec?.requiredInputs),
+          declared(file, `${name}Args`),
+        );
         assert.deepEqual(specified(spec?.properties, spec?.required), declared(file, name));
       });
     }
@@ -81,23 +92,42 @@ describe("the command provider", function () {
         assert.deepEqual(shape, declared("types/input.d.ts", `${name}Args`));
         assert.deepEqual(shape, declared("types/output.d.ts", name));
 
-        const { connectionArgsProvideDefaults, proxyConnectionArgsProvideDefaults } = types.input.remote;
+        const { connectionArgsProvideDefaults, proxyConnectionArgsProvideDefaults } =
+          types.input.remote;
         const given = {
           Connection: connectionArgsProvideDefaults,
           ProxyConnection: proxyConnectionArgsProvideDefaults,
         };
-        const { host: _, proxy: __, ...defaults } = { proxy: undefined, ...given[name]({ host: "h" }) };
-        const ours = Object.entries(spec?.properties ?? {}).filter(([, property]) => "default" in property);
-        assert.deepEqual(Object.fromEntries(ours.map(([key, property]) => [key, property.default])), defaults);
+        const {
+          host: _,
+          proxy: __,
+          ...defaults
+        } = { proxy: undefined, ...given[name]({ host: "h" }) };
+        const ours = Object.entries(spec?.properties ?? {}).filter(
+          ([, property]) => "default" in property,
+        );
+        assert.deepEqual(
+          Object.fromEntries(ours.map(([key, property]) => [key, property.default])),
+          defaults,
+        );
       });
     }
 
     it("command:local:run: names, types and optionality", () => {
       const spec = schema.functions["command:local:run"];
       const { inputs, outputs } = spec ?? {};
-      assert.deepEqual(specified(inputs?.properties, inputs?.required), declared("local/run.d.ts", "RunArgs"));
-      assert.deepEqual(specified(inputs?.properties, inputs?.required), declared("local/run.d.ts", "RunOutputArgs"));
-      assert.deepEqual(specified(outputs?.properties, outputs?.required), declared("local/run.d.ts", "RunResult"));
+      assert.deepEqual(
+        specified(inputs?.properties, inputs?.required),
+        declared("local/run.d.ts", "RunArgs"),
+      );
+      assert.deepEqual(
+        specified(inputs?.properties, inputs?.required),
+        declared("local/run.d.ts", "RunOutputArgs"),
+      );
+      assert.deepEqual(
+        specified(outputs?.properties, outputs?.required),
+        declared("local/run.d.ts", "RunResult"),
+      );
     });
 
     it("values of logging", () => {
@@ -111,7 +141,8 @@ describe("the command provider", function () {
       for (const { token } of resources) {
         const spec = schema.resources[token] ?? assert.fail(token);
         assert.equal(spec.inputProperties.triggers?.replaceOnChanges, true);
-        if (spec.inputProperties.connection) assert.equal(spec.inputProperties.connection.secret, true);
+        if (spec.inputProperties.connection)
+          assert.equal(spec.inputProperties.connection.secret, true);
       }
     });
   });
@@ -193,7 +224,11 @@ describe("the command provider", function () {
     it("create, then the old delete, for triggers; in reverse with deleteBeforeReplace", async () => {
       const { summary } = await stack.up({ program: commands(3, "b") });
       assert.equal(summary.resourceChanges?.replace, 6);
-      await expectJournals(["create 3", "delete 2"], ["create 3", "delete 2"], ["delete 2", "create 3"]);
+      await expectJournals(
+        ["create 3", "delete 2"],
+        ["create 3", "delete 2"],
+        ["delete 2", "create 3"],
+      );
     });
 
     it("update or create for a changed connection", async () => {
@@ -233,9 +268,19 @@ describe("the command provider", function () {
           assetPaths: ["**.txt"],
           archivePaths: ["sub/**"],
         });
-        new local.Command("quiet", { create: "echo local-quiet-out; echo local-quiet-err >&2", logging: "none" });
-        new local.Command("errors", { create: "echo local-errors-out; echo local-errors-err >&2", logging: "stderr" });
-        new remote.Command("quiet-there", { connection, create: "echo remote-quiet-out", logging: "none" });
+        new local.Command("quiet", {
+          create: "echo local-quiet-out; echo local-quiet-err >&2",
+          logging: "none",
+        });
+        new local.Command("errors", {
+          create: "echo local-errors-out; echo local-errors-err >&2",
+          logging: "stderr",
+        });
+        new remote.Command("quiet-there", {
+          connection,
+          create: "echo remote-quiet-out",
+          logging: "none",
+        });
         const big = new remote.Command("big", {
           connection,
           create: "head -c 1000000 /dev/zero | tr '\\0' x",
@@ -253,7 +298,10 @@ describe("the command provider", function () {
           create: "echo $LAB_COLOUR",
           environment: { LAB_COLOUR },
         });
-        const byPassword = new remote.Command("password", { connection: { ...keyless, password }, create: "whoami" });
+        const byPassword = new remote.Command("password", {
+          connection: { ...keyless, password },
+          create: "whoami",
+        });
         const byAgent = new remote.Command("agent", {
           connection: { ...keyless, agentSocketPath: server.agentSocket },
           create: "whoami",
@@ -282,7 +330,8 @@ describe("the command provider", function () {
         };
       };
       const onEvent = ({ diagnosticEvent }: EngineEvent) => {
-        const { severity, message }: { severity?: string; message?: string } = diagnosticEvent ?? {};
+        const { severity, message }: { severity?: string; message?: string } =
+          diagnosticEvent ?? {};
         if (message && severity !== "debug") said.push(message); // debug messages are included, and have no type
       };
       results = (await stack.up({ program, onEvent })).outputs;
@@ -302,7 +351,8 @@ describe("the command provider", function () {
 
     it("a variable that the server accepts", () => assert.equal(value("greeted"), "blue"));
 
-    it("a megabyte of output on one line, if it is not logged", () => assert.equal(value("big"), 1_000_000));
+    it("a megabyte of output on one line, if it is not logged", () =>
+      assert.equal(value("big"), 1_000_000));
 
     it("logs according to logging", () => {
       const log = said.join("\n");
@@ -314,7 +364,12 @@ describe("the command provider", function () {
     it("keeps connection, stdin and additionalSecretOutputs secret, in the state and in the log", () => {
       assert.deepEqual(results.secretive, { value: "STDIN-THAT-IS-SECRET", secret: true });
       for (const text of [state.text, said.join("\n")]) {
-        for (const secret of [/stdin-that-is-secret/i, /PRIVATE KEY/, /ssh-ed25519/, RegExp(password)]) {
+        for (const secret of [
+          /stdin-that-is-secret/i,
+          /PRIVATE KEY/,
+          /ssh-ed25519/,
+          RegExp(password),
+        ]) {
           assert.ok(!secret.test(text), secret.source); // not assert.doesNotMatch, which would print a megabyte
         }
       }
@@ -369,7 +424,8 @@ describe("the command provider", function () {
       ]);
       const connection = { ...server.connection, dialErrorLimit: 1 };
       const program: PulumiFn = async () => {
-        // The program ends at the first failure. All commands wait for this one, so that all have started by then.
+        // The program ends at the first failure. All commands wait for this one, so that all have
+        // started by then.
         const opts = { dependsOn: new local.Command("gate", { create: "sleep 0.5" }) };
         const create = "touch /wrong";
         const bad = (name: string, args: Partial<types.input.remote.ConnectionArgs>) =>
@@ -381,8 +437,16 @@ describe("the command provider", function () {
         bad("nobody-there", { port: 1, dialErrorLimit: 3 });
         bad("bastion-with-other-key", { proxy: { ...connection, hostKey: server.otherKey } });
         bad("nobody-behind-bastion", { host: NOBODY, port: 22, proxy: connection });
-        new remote.Command("variable", { connection, create, environment: { HOME_COLOUR: "blue" } }, opts);
-        new remote.Command("exit-code", { connection, create: "echo half; echo done >&2; exit 3" }, opts);
+        new remote.Command(
+          "variable",
+          { connection, create, environment: { HOME_COLOUR: "blue" } },
+          opts,
+        );
+        new remote.Command(
+          "exit-code",
+          { connection, create: "echo half; echo done >&2; exit 3" },
+          opts,
+        );
         new local.Command("exit-code-here", { create: "echo half; echo done >&2; exit 3" }, opts);
         new local.Command("no-folder", { create: "true", dir: join(work, "no-such-folder") }, opts);
       };
@@ -392,22 +456,28 @@ describe("the command provider", function () {
       );
       // The messages of a resource are indented below its name.
       const parts = failure.message.split(/^ {2}command:\w+:\w+ \((.+)\):$/m);
-      for (const [i, part] of parts.entries()) if (i % 2 === 1) messages.set(part, parts[i + 1] ?? "");
+      for (const [i, part] of parts.entries())
+        if (i % 2 === 1) messages.set(part, parts[i + 1] ?? "");
       state = stored(stack);
       serverLog = (await server.log()).slice(before.length);
     });
 
     const expected: Record<string, RegExp> = {
       "other-host-key": /after 1 failed attempts: ssh: handshake failed: ssh: host key mismatch/,
-      "rsa-host-key": /no common algorithm for host key; we offered: \["?ssh-rsa"?\], peer offered: \["?rsa-sha2-512/,
+      "rsa-host-key":
+        /no common algorithm for host key; we offered: \["?ssh-rsa"?\], peer offered: \["?rsa-sha2-512/,
       "no-host-key": /failed to parse host key: ssh: no key found/,
       "other-user-key": /unable to authenticate, attempted methods \[none publickey\]/,
       "nobody-there": /after 3 failed attempts: dial tcp .*connection refused/,
-      "bastion-with-other-key": /proxy: after 1 failed attempts: ssh: handshake failed: ssh: host key mismatch/,
+      "bastion-with-other-key":
+        /proxy: after 1 failed attempts: ssh: handshake failed: ssh: host key mismatch/,
       "nobody-behind-bastion": /proxy: after 1 failed attempts: ssh: rejected: connect failed/,
-      variable: /Unable to set 'HOME_COLOUR'.*AcceptEnv.*could not set environment variable "HOME_COLOUR"/s,
-      "exit-code": /Process exited with status 3: running "echo half; echo done >&2; exit 3":(?=.*half)(?=.*done)/s,
-      "exit-code-here": /exit status 3: running "echo half; echo done >&2; exit 3":(?=.*half)(?=.*done)/s,
+      variable:
+        /Unable to set 'HOME_COLOUR'.*AcceptEnv.*could not set environment variable "HOME_COLOUR"/s,
+      "exit-code":
+        /Process exited with status 3: running "echo half; echo done >&2; exit 3":(?=.*half)(?=.*done)/s,
+      "exit-code-here":
+        /exit status 3: running "echo half; echo done >&2; exit 3":(?=.*half)(?=.*done)/s,
       "no-folder": /no-such-folder: no such file or directory: running "true"/,
     };
     for (const [name, message] of Object.entries(expected)) {
@@ -425,12 +495,15 @@ describe("the command provider", function () {
       const program: PulumiFn = async () => {
         new local.Command("imported", { create: "true" }, { import: "some-id" });
       };
-      await assert.rejects(stack.up({ program }), /Missing required field 'stdout' on 'local.CommandOutputs'/);
+      await assert.rejects(
+        stack.up({ program }),
+        /Missing required field 'stdout' on 'local.CommandOutputs'/,
+      );
     });
 
     it("sends nothing to a host with another key, not even the user's name", async () => {
-      // Cases that get past the key exchange: exit-code runs; variable ends before its command; nobody-behind-bastion
-      // runs nothing on the bastion.
+      // Cases that get past the key exchange: exit-code runs; variable ends before its command;
+      // nobody-behind-bastion runs nothing on the bastion.
       assert.equal(serverLog.match(/Accepted publickey for root/g)?.length, 3);
       assert.equal(serverLog.match(/Starting session: command for root/g)?.length, 1);
       await assert.rejects(server.exec("test", "-e", "/wrong"));
@@ -454,7 +527,11 @@ describe("the command provider", function () {
       async () => {
         const { connection } = server;
         const copy = (name: string, source: pulumi.asset.Asset | pulumi.asset.Archive) =>
-          new remote.CopyToRemote(name, { connection, source, remotePath: `/copied/${name}/not/yet` });
+          new remote.CopyToRemote(name, {
+            connection,
+            source,
+            remotePath: `/copied/${name}/not/yet`,
+          });
         copy("file", new pulumi.asset.FileAsset(file));
         copy("text", new pulumi.asset.StringAsset(text));
         copy("folder", new pulumi.asset.FileArchive(folder));
@@ -501,7 +578,10 @@ describe("the command provider", function () {
       const started = new Set<string>();
       const program: PulumiFn = async () => {
         new local.Command("here", { create: "echo started; exec sleep 30" });
-        new remote.Command("there", { connection: server.connection, create: "echo started; sleep 2; echo finished" });
+        new remote.Command("there", {
+          connection: server.connection,
+          create: "echo started; sleep 2; echo finished",
+        });
       };
       const onEvent = ({ diagnosticEvent }: EngineEvent) => {
         if (diagnosticEvent?.message.includes("started")) started.add(diagnosticEvent.urn ?? "");
@@ -509,7 +589,10 @@ describe("the command provider", function () {
       };
       await assert.rejects(stack.up({ program, onEvent, signal: cancel.signal }), /signal: killed/);
       const { outputs } = stored(stack);
-      assert.deepEqual([outputs("here").stdout, outputs("there").stdout], [undefined, "started\nfinished"]);
+      assert.deepEqual(
+        [outputs("here").stdout, outputs("there").stdout],
+        [undefined, "started\nfinished"],
+      );
       await stack.destroy();
     });
 
@@ -535,5 +618,8 @@ interface StoredResource {
   readonly outputs?: Readonly<Record<string, unknown>>;
 }
 
-/** The part of a stored resource that is always the same: secrets are encrypted differently each time. */
+/**
+ * The part of a stored resource that is always the same: secrets are encrypted differently each
+ * time.
+ */
 const readable = ({ urn, outputs }: StoredResource) => ({ urn, ...outputs, connection: "secret" });

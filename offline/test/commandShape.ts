@@ -26,12 +26,23 @@ export interface Schema {
   readonly version: string;
   readonly types: Readonly<Record<string, ObjectSpec>>;
   readonly resources: Readonly<
-    Record<string, ObjectSpec & { readonly inputProperties: Properties; readonly requiredInputs?: readonly string[] }>
+    Record<
+      string,
+      ObjectSpec & {
+        readonly inputProperties: Properties;
+        readonly requiredInputs?: readonly string[];
+      }
+    >
   >;
-  readonly functions: Readonly<Record<string, { readonly inputs: ObjectSpec; readonly outputs: ObjectSpec }>>;
+  readonly functions: Readonly<
+    Record<string, { readonly inputs: ObjectSpec; readonly outputs: ObjectSpec }>
+  >;
 }
 
-/** Properties as `name` or `name?` and the type, sorted by name: the form in which schema and SDK are compared. */
+/**
+ * Properties as `name` or `name?` and the type, sorted by name: the form in which schema and SDK
+ * are compared.
+ */
 type Shape = readonly (readonly [name: string, type: string])[];
 
 const sorted = (shape: [string, string][]): Shape => shape.sort(([a], [b]) => (a < b ? -1 : 1));
@@ -40,7 +51,10 @@ const sorted = (shape: [string, string][]): Shape => shape.sort(([a], [b]) => (a
 export function specified(properties: Properties = {}, required: readonly string[] = []): Shape {
   const entries = Object.entries(properties);
   return sorted(
-    entries.map(([name, property]) => [required.includes(name) ? name : `${name}?`, specifiedType(property)]),
+    entries.map(([name, property]) => [
+      required.includes(name) ? name : `${name}?`,
+      specifiedType(property),
+    ]),
   );
 }
 
@@ -65,16 +79,25 @@ function specifiedType({ type, $ref, items, additionalProperties }: Property): s
 
 /** An interface or class of the SDK. */
 export function declared(file: string, name: string): Shape {
-  const source = ts.createSourceFile(file, readFileSync(join(SDK, file), "utf8"), ts.ScriptTarget.Latest, true);
+  const source = ts.createSourceFile(
+    file,
+    readFileSync(join(SDK, file), "utf8"),
+    ts.ScriptTarget.Latest,
+    true,
+  );
   const shape: [string, string][] = [];
   const visit = (node: ts.Node): void => {
-    const here = (ts.isInterfaceDeclaration(node) || ts.isClassDeclaration(node)) && node.name?.text === name;
+    const here =
+      (ts.isInterfaceDeclaration(node) || ts.isClassDeclaration(node)) && node.name?.text === name;
     for (const member of here ? node.members : []) {
       const isProperty = ts.isPropertySignature(member) || ts.isPropertyDeclaration(member);
       if (!isProperty || !member.type) continue;
       const type = declaredType(member.type);
       const optional = member.questionToken !== undefined || type.endsWith(" | undefined");
-      shape.push([`${member.name.getText()}${optional ? "?" : ""}`, type.replace(" | undefined", "")]);
+      shape.push([
+        `${member.name.getText()}${optional ? "?" : ""}`,
+        type.replace(" | undefined", ""),
+      ]);
     }
     node.forEachChild(visit);
   };
@@ -93,7 +116,9 @@ function declaredType(node: ts.TypeNode): string {
   if (ts.isTypeReferenceNode(node)) {
     const name = node.typeName.getText().split(".").at(-1) ?? "";
     const [wrapped] = node.typeArguments ?? [];
-    return wrapped && ["Input", "Output"].includes(name) ? declaredType(wrapped) : name.replace(/Args$/, "");
+    return wrapped && ["Input", "Output"].includes(name)
+      ? declaredType(wrapped)
+      : name.replace(/Args$/, "");
   }
   return node.getText();
 }

@@ -31,7 +31,9 @@ describe("the docker provider", function () {
   });
 
   after(async () => {
-    const mine = (await run("docker", ["ps", "--all", "--quiet", "--filter", `name=${prefix}`])).split("\n");
+    const mine = (
+      await run("docker", ["ps", "--all", "--quiet", "--filter", `name=${prefix}`])
+    ).split("\n");
     await runOrUndefined("docker", ["rm", "--force", "--volumes", ...mine]);
     for (const kind of ["network", "volume"]) {
       const left = await run("docker", [kind, "ls", "--quiet", "--filter", `name=${prefix}`]);
@@ -69,7 +71,8 @@ describe("the docker provider", function () {
           declared(`${module}.d.ts`, `${name}Args`, "types/input.d.ts"),
         );
         conforms(
-          // Inputs and outputs share the types of nested values, so required outputs are not distinguished.
+          // Inputs and outputs share the types of nested values, so required outputs are not
+          // distinguished.
           specified(schema, spec?.properties, spec?.required),
           declared(`${module}.d.ts`, name, "types/output.d.ts"),
           (key) => !key.includes("."),
@@ -117,7 +120,13 @@ describe("the docker provider", function () {
         const labels = [{ label: "of", value: prefix }];
         const network = new docker.Network("network", {
           name: name("network"),
-          ipamConfigs: [{ subnet: `${subnet("0")}/24`, gateway: subnet("1"), auxAddress: { router: subnet("2") } }],
+          ipamConfigs: [
+            {
+              subnet: `${subnet("0")}/24`,
+              gateway: subnet("1"),
+              auxAddress: { router: subnet("2") },
+            },
+          ],
           labels,
         });
         const second = new docker.Network(name("second"), { internal: true });
@@ -127,7 +136,10 @@ describe("the docker provider", function () {
           name: name("web"),
           image: imageId,
           command: ["httpd", "-f", "-p", "8080", "-h", "/srv"],
-          networksAdvanced: [{ name: network.name, aliases: ["web"], ipv4Address: subnet("10") }, { name: second.id }],
+          networksAdvanced: [
+            { name: network.name, aliases: ["web"], ipv4Address: subnet("10") },
+            { name: second.id },
+          ],
           ports: [{ internal: 8080, ip: "127.0.0.1" }],
           uploads: [{ file: "/srv/page", content: "hello" }],
           volumes: [{ containerPath: "/data", volumeName: volume.name }],
@@ -142,7 +154,11 @@ describe("the docker provider", function () {
           labels,
           ...changes,
         });
-        const plain = new docker.Container("plain", { name: name("plain"), image: imageId, destroyGraceSeconds: 1 });
+        const plain = new docker.Container("plain", {
+          name: name("plain"),
+          image: imageId,
+          destroyGraceSeconds: 1,
+        });
         return {
           id: web.id,
           port: web.ports.apply((ports) => ports?.[0]?.external),
@@ -160,7 +176,9 @@ describe("the docker provider", function () {
       return (await fetch(`http://127.0.0.1:${port?.value}/page`)).text();
     };
     const state = async (container: string) =>
-      JSON.parse(await inspect(name(container), '{"id": "{{.Id}}", "running": {{.State.Running}}}'));
+      JSON.parse(
+        await inspect(name(container), '{"id": "{{.Id}}", "running": {{.State.Running}}}'),
+      );
 
     it("is up when it is healthy, and shows no change", async () => {
       const { summary, outputs } = await stack.up({ program: lab() });
@@ -178,7 +196,10 @@ describe("the docker provider", function () {
     });
 
     it("keeps a secret out of the state, and passes it to the container", async () => {
-      const text = readFileSync(join(work, ".pulumi", "stacks", "docker-provider", "life.json"), "utf8");
+      const text = readFileSync(
+        join(work, ".pulumi", "stacks", "docker-provider", "life.json"),
+        "utf8",
+      );
       assert.ok(text.includes(name("web")));
       assert.equal(text.includes(password), false);
       assert.ok((await inspect(name("web"), "{{.Config.Env}}")).includes(`PASSWORD=${password}`));
@@ -186,7 +207,9 @@ describe("the docker provider", function () {
 
     it("is changed in place if the engine can do that", async () => {
       const before = await state("web");
-      const { summary } = await stack.up({ program: lab({ memory: 64, memorySwap: 128, restart: "unless-stopped" }) });
+      const { summary } = await stack.up({
+        program: lab({ memory: 64, memorySwap: 128, restart: "unless-stopped" }),
+      });
       assert.deepEqual(summary.resourceChanges, { same: 6, update: 1 });
       assert.equal((await state("web")).id, before.id);
       assert.equal(
@@ -211,7 +234,10 @@ describe("the docker provider", function () {
     it("reads a capability back with its prefix, and takes that for a change", async () => {
       const program = lab({ capabilities: { adds: ["NET_RAW"] } });
       await stack.up({ program });
-      assert.deepEqual((await stack.preview({ program, refresh: true })).changeSummary, { same: 6, replace: 1 });
+      assert.deepEqual((await stack.preview({ program, refresh: true })).changeSummary, {
+        same: 6,
+        replace: 1,
+      });
       await stack.up({ program: lab({ cpus: "1.0" }) });
     });
 
@@ -248,9 +274,18 @@ describe("the docker provider", function () {
       await run("docker", ["rm", "--force", name("web")]);
       const { summary } = await stack.destroy();
       assert.deepEqual(summary.resourceChanges, { delete: 7 });
-      assert.equal(await run("docker", ["ps", "--all", "--quiet", "--filter", `name=${prefix}`]), "");
-      assert.equal(await run("docker", ["network", "ls", "--quiet", "--filter", `name=${prefix}`]), "");
-      assert.equal(await run("docker", ["volume", "ls", "--quiet", "--filter", `name=${prefix}`]), "");
+      assert.equal(
+        await run("docker", ["ps", "--all", "--quiet", "--filter", `name=${prefix}`]),
+        "",
+      );
+      assert.equal(
+        await run("docker", ["network", "ls", "--quiet", "--filter", `name=${prefix}`]),
+        "",
+      );
+      assert.equal(
+        await run("docker", ["volume", "ls", "--quiet", "--filter", `name=${prefix}`]),
+        "",
+      );
       assert.notEqual(await run("docker", ["image", "ls", "--quiet", image]), "");
     });
   });
@@ -261,12 +296,21 @@ describe("the docker provider", function () {
       [{ command: ["/no/such/program"] }, /Unable to start container: .*\/no\/such\/program/],
       [{ wait: true }, /wait.* healthcheck/],
       [
-        { command: ["sh", "-c", "exit 7"], wait: true, waitTimeout: 2, healthcheck: { tests: ["CMD", "false"] } },
+        {
+          command: ["sh", "-c", "exit 7"],
+          wait: true,
+          waitTimeout: 2,
+          healthcheck: { tests: ["CMD", "false"] },
+        },
         /failed to be in healthy state/,
       ],
     ];
     const lab = (args: Partial<docker.ContainerArgs>) => async () => {
-      new docker.Container("c", { name: `${prefix}-failing`, image, ...args }, { replaceOnChanges: ["#initerror"] });
+      new docker.Container(
+        "c",
+        { name: `${prefix}-failing`, image, ...args },
+        { replaceOnChanges: ["#initerror"] },
+      );
     };
     for (const [args, words] of attempts) {
       assert.match(await failure(stack.up({ program: lab(args) })), words);
@@ -281,19 +325,35 @@ describe("the docker provider", function () {
     const name = `${prefix}-built:1`;
     const context = join(work, "context");
     mkdirSync(context);
-    const dockerfile = "ARG BASE\nFROM $BASE\nARG SUFFIX\nCOPY word /srv/\nRUN echo $SUFFIX >>/srv/word\n";
+    const dockerfile =
+      "ARG BASE\nFROM $BASE\nARG SUFFIX\nCOPY word /srv/\nRUN echo $SUFFIX >>/srv/word\n";
     writeFileSync(join(context, "Dockerfile"), dockerfile);
     const word = (text: string) => async () => {
       writeFileSync(join(context, "word"), text);
-      const build = { context, buildArgs: { BASE: image, SUFFIX: "suffix" }, label: { of: prefix } };
+      const build = {
+        context,
+        buildArgs: { BASE: image, SUFFIX: "suffix" },
+        label: { of: prefix },
+      };
       // Without keepLocally, deleting the old image would remove the tag from the new one.
-      const built = new docker.RemoteImage("image", { name, build, triggers: { text }, keepLocally: true });
+      const built = new docker.RemoteImage("image", {
+        name,
+        build,
+        triggers: { text },
+        keepLocally: true,
+      });
       return { id: built.imageId };
     };
     for (const text of ["first", "second"]) {
       const { outputs } = await stack.up({ program: word(text) });
-      assert.equal(await inspect(name, "{{.Id}} {{.Config.Labels.of}}"), `${outputs.id?.value} ${prefix}`);
-      assert.equal(await run("docker", ["run", "--rm", name, "busybox", "cat", "/srv/word"]), `${text}suffix`);
+      assert.equal(
+        await inspect(name, "{{.Id}} {{.Config.Labels.of}}"),
+        `${outputs.id?.value} ${prefix}`,
+      );
+      assert.equal(
+        await run("docker", ["run", "--rm", name, "busybox", "cat", "/srv/word"]),
+        `${text}suffix`,
+      );
       await stack.preview({ program: word(text), expectNoChanges: true, refresh: true });
     }
     await stack.destroy();
@@ -303,14 +363,23 @@ describe("the docker provider", function () {
     const stack = await makeStack("importing");
     const name = `${prefix}-taken-over`;
     const network = await run("docker", ["network", "create", "--label", "a=b", name]);
-    const container = await run("docker", ["run", "--detach", "--name", name, "--network", "bridge", image]);
+    const container = await run("docker", [
+      "run",
+      "--detach",
+      "--name",
+      name,
+      "--network",
+      "bridge",
+      image,
+    ]);
     const withNetwork = (opts: pulumi.CustomResourceOptions) => async () => {
       new docker.Network("network", { name, labels: [{ label: "a", value: "b" }] }, opts);
     };
     const { summary } = await stack.up({ program: withNetwork({ import: network }) });
     assert.deepEqual(summary.resourceChanges, { create: 1, import: 1 });
     await stack.preview({ program: withNetwork({}), expectNoChanges: true });
-    const program = async () => void new docker.Container("container", { name, image }, { import: container });
+    const program = async () =>
+      void new docker.Container("container", { name, image }, { import: container });
     await stack.destroy();
     assert.match(await failure(stack.up({ program })), /may not be replaced.* envs/);
     assert.equal(await run("docker", ["rm", "--force", container]), container);
@@ -340,7 +409,9 @@ describe("the docker provider", function () {
       const there = new docker.Provider("engine", { host: "ssh://127.0.0.1:1" });
       new docker.Network("network", {}, { provider: there });
     };
-    assert.deepEqual((await (await makeStack("unreachable")).preview({ program })).changeSummary, { create: 3 });
+    assert.deepEqual((await (await makeStack("unreachable")).preview({ program })).changeSummary, {
+      create: 3,
+    });
   });
 
   it("keeps a container that stops while it is refreshed", async () => {
@@ -384,7 +455,10 @@ describe("the docker provider built from source", function () {
     };
     const words = await failure(stack.preview({ program }));
     assert.ok(words.includes(refusal("docker:index/container:Container", "cgroupnsMode")), words);
-    assert.ok(words.includes(refusal("docker:index/container:Container", "networksAdvanced[1].macAddress")), words);
+    assert.ok(
+      words.includes(refusal("docker:index/container:Container", "networksAdvanced[1].macAddress")),
+      words,
+    );
 
     const context = async () => {
       const other = new docker.Provider("p", {
@@ -428,9 +502,17 @@ async function makeImage(work: string, image: string): Promise<void> {
   await run("sh", ["-euc", script, "sh", image], { cwd: work });
 }
 
-/** A proxy for the engine on a separate socket, which can fail requests about networks, and act before an answer arrives. */
+/**
+ * A proxy for the engine on a separate socket, which can fail requests about networks, and act
+ * before an answer arrives.
+ */
 async function startEngineProxy(socket: string) {
-  const engine = { socket, failing: false, afterInspection: async () => "", close: () => server.close() };
+  const engine = {
+    socket,
+    failing: false,
+    afterInspection: async () => "",
+    close: () => server.close(),
+  };
   const socketPath = (await engineHost()).replace("unix://", "");
   const server = createServer((incoming, outgoing) => {
     if (engine.failing && incoming.url?.includes("/networks/")) {

@@ -25,27 +25,49 @@ export interface Schema {
   readonly provider: { readonly inputProperties: Properties };
   readonly types: Readonly<Record<string, ObjectSpec>>;
   readonly resources: Readonly<
-    Record<string, ObjectSpec & { readonly inputProperties: Properties; readonly requiredInputs?: readonly string[] }>
+    Record<
+      string,
+      ObjectSpec & {
+        readonly inputProperties: Properties;
+        readonly requiredInputs?: readonly string[];
+      }
+    >
   >;
-  readonly functions: Readonly<Record<string, { readonly inputs: ObjectSpec; readonly outputs: ObjectSpec }>>;
+  readonly functions: Readonly<
+    Record<string, { readonly inputs: ObjectSpec; readonly outputs: ObjectSpec }>
+  >;
 }
 
 /** Type of each property by its path, including nested values: `ports[].internal` is `number`. */
 type Shape = ReadonlyMap<string, { readonly type: string; readonly optional: boolean }>;
 
-/** Fails unless the SDK has each property with the same type, and, if compared, the same optionality. */
-export function conforms(ours: Shape, theirs: Shape, comparesOptional: (key: string) => boolean = () => true): void {
+/**
+ * Fails unless the SDK has each property with the same type, and, if compared, the same
+ * optionality.
+ */
+export function conforms(
+  ours: Shape,
+  theirs: Shape,
+  comparesOptional: (key: string) => boolean = () => true,
+): void {
   const compared = (shape: Shape) =>
     [...shape]
       .filter(([key]) => ours.has(key))
-      .map(([key, { type, optional }]) => `${key}${optional && comparesOptional(key) ? "?" : ""}: ${type}`)
+      .map(
+        ([key, { type, optional }]) =>
+          `${key}${optional && comparesOptional(key) ? "?" : ""}: ${type}`,
+      )
       .sort();
   assert.notEqual(ours.size, 0);
   assert.deepEqual(compared(ours), compared(theirs));
 }
 
 /** The provider's schema. */
-export function specified(schema: Schema, properties: Properties = {}, required: readonly string[] = []): Shape {
+export function specified(
+  schema: Schema,
+  properties: Properties = {},
+  required: readonly string[] = [],
+): Shape {
   const shape = new Map<string, { type: string; optional: boolean }>();
   for (const [name, property] of Object.entries(properties)) {
     const { type, nested } = specifiedType(property);
@@ -58,7 +80,10 @@ export function specified(schema: Schema, properties: Properties = {}, required:
   return shape;
 }
 
-function specifiedType({ type = "", $ref, items, additionalProperties }: Property): { type: string; nested?: string } {
+function specifiedType({ type = "", $ref, items, additionalProperties }: Property): {
+  type: string;
+  nested?: string;
+} {
   if ($ref) return { type: "object", nested: $ref.replace("#/types/", "") };
   if (items) {
     const element = specifiedType(items);
@@ -70,12 +95,19 @@ function specifiedType({ type = "", $ref, items, additionalProperties }: Propert
 
 /** An interface or class of the SDK; the types of nested values are in another file. */
 export function declared(file: string, name: string, nestedFile: string): Shape {
-  const source = ts.createSourceFile(file, readFileSync(join(SDK, file), "utf8"), ts.ScriptTarget.Latest, true);
+  const source = ts.createSourceFile(
+    file,
+    readFileSync(join(SDK, file), "utf8"),
+    ts.ScriptTarget.Latest,
+    true,
+  );
   const shape = new Map<string, { type: string; optional: boolean }>();
   const visit = (node: ts.Node): void => {
-    const here = (ts.isInterfaceDeclaration(node) || ts.isClassDeclaration(node)) && node.name?.text === name;
+    const here =
+      (ts.isInterfaceDeclaration(node) || ts.isClassDeclaration(node)) && node.name?.text === name;
     for (const member of here ? node.members : []) {
-      if (!(ts.isPropertySignature(member) || ts.isPropertyDeclaration(member)) || !member.type) continue;
+      if (!(ts.isPropertySignature(member) || ts.isPropertyDeclaration(member)) || !member.type)
+        continue;
       const property = member.name.getText();
       const { type, nested, optional } = declaredType(member.type);
       shape.set(property, { type, optional: optional || member.questionToken !== undefined });
@@ -101,7 +133,8 @@ function declaredType(node: ts.TypeNode): { type: string; nested?: string; optio
   }
   if (ts.isTypeLiteralNode(node)) {
     const [index] = node.members;
-    if (index && ts.isIndexSignatureDeclaration(index)) return { type: `{${declaredType(index.type).type}}` };
+    if (index && ts.isIndexSignatureDeclaration(index))
+      return { type: `{${declaredType(index.type).type}}` };
   }
   if (ts.isTypeReferenceNode(node)) {
     const [wrapped] = node.typeArguments ?? []; // Input, Output

@@ -24,8 +24,8 @@ export interface TestedProvider {
 }
 
 /**
- * Installs a provider in a separate home: the one that this machine uses, official or not, so that the same tests hold for both. With
- * `fromSource`, the stand-in in any case.
+ * Installs a provider in a separate home: the one that this machine uses, official or not, so that
+ * the same tests hold for both. With `fromSource`, the stand-in in any case.
  */
 export async function bringProvider(
   name: "docker" | "command",
@@ -42,7 +42,12 @@ export async function bringProvider(
     PULUMI_SKIP_UPDATE_CHECK: "true",
     PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: "true",
   };
-  const installed = join(pulumiHome()?.home ?? "", "plugins", `resource-${name}-${version}`, `pulumi-resource-${name}`);
+  const installed = join(
+    pulumiHome()?.home ?? "",
+    "plugins",
+    `resource-${name}-${version}`,
+    `pulumi-resource-${name}`,
+  );
   const path = fromSource ? await build(goProgramNamed(name), console) : installed;
   const cli = (await presentCli())?.pulumi ?? assert.fail("there is no CLI; run npm run setup");
   const before = process.env.PATH;
@@ -51,7 +56,8 @@ export async function bringProvider(
   return {
     path,
     work,
-    makeStack: (stackName) => plainStack(`${name}-provider`, stackName, mkdtempSync(join(work, "program-")), env),
+    makeStack: (stackName) =>
+      plainStack(`${name}-provider`, stackName, mkdtempSync(join(work, "program-")), env),
     // In a folder that is a program and a package, as this project, the CLI refuses to choose one.
     schema: () => run("pulumi", ["package", "get-schema", path], { env, cwd: work }),
     close: () => {

@@ -4,11 +4,19 @@ import * as z from "zod";
 export const on = z.string().optional();
 export const InContainer = z.strictObject({ container: z.string(), on });
 
-/** A container in whose network namespace a probe runs. `owner` is the container that it has joined, on the same host. */
-export const Probed = InContainer.extend({ owner: z.strictObject({ container: z.string() }).optional() });
+/**
+ * A container in whose network namespace a probe runs. `owner` is the container that it has joined,
+ * on the same host.
+ */
+export const Probed = InContainer.extend({
+  owner: z.strictObject({ container: z.string() }).optional(),
+});
 export type Probed = z.infer<typeof Probed>;
 
-/** The id of the image for the temporary containers of probes, by the name of the host; `local` is the host that runs `lab`. */
+/**
+ * The id of the image for the temporary containers of probes, by the name of the host; `local` is
+ * the host that runs `lab`.
+ */
 export const ProbeImages = z.record(z.string(), z.string());
 
 /** Where a probe starts: a host, inside a container, or inside a network namespace. */
@@ -21,7 +29,8 @@ export const Source = z.union([
 export type Source = z.infer<typeof Source>;
 
 /** Whether a probe starts on a host itself, outside its containers and namespaces. */
-export const isHost = (source: Source): source is "host" | { host: string } => source === "host" || "host" in source;
+export const isHost = (source: Source): source is "host" | { host: string } =>
+  source === "host" || "host" in source;
 
 /** The name of the host on which a probe starts; undefined for the one that runs `lab`. */
 export function hostOfSource(source: Source): string | undefined {
@@ -30,16 +39,20 @@ export function hostOfSource(source: Source): string | undefined {
 }
 
 /** A host itself, as the start of a probe. */
-export const fromHost = (on: string | undefined): Source => (on === undefined ? "host" : { host: on });
+export const fromHost = (on: string | undefined): Source =>
+  on === undefined ? "host" : { host: on };
 
 /**
- * What a probe is aimed at: a container or the bridge of a network, by the address it has at that moment, or a fixed
- * address or name.
+ * What a probe is aimed at: a container or the bridge of a network, by the address it has at that
+ * moment, or a fixed address or name.
  */
 export const Target = z.union([
   InContainer,
   z.strictObject({ gateway: z.string(), on }),
-  /** `of` names the container that holds the address. If it is stopped, the probe would reach an unrelated host. */
+  /**
+   * `of` names the container that holds the address. If it is stopped, the probe would reach an
+   * unrelated host.
+   */
   z.strictObject({ address: z.string(), of: z.string().optional(), on }),
 ]);
 export type Target = z.infer<typeof Target>;

@@ -1,7 +1,8 @@
 import type { LabCheck } from "./schema.ts";
 
 /** The hit counter's response, which includes its container's short id. */
-export const GREETING = "^Hello Container World! I have been seen \\d+ times and my hostname is [0-9a-f]{12}\\.$";
+export const GREETING =
+  "^Hello Container World! I have been seen \\d+ times and my hostname is [0-9a-f]{12}\\.$";
 /** How many visits the counting check makes at once. */
 const VISITS = 200;
 

@@ -17,7 +17,10 @@ const kind = <K extends string, F extends z.ZodRawShape>(name: K, fields: F) =>
 
 const Placed = z.strictObject({ container: z.string(), on: z.string() });
 
-/** A fact about a running environment that `lab verify` can prove from outside, or find broken. Each kind has a probe in lab/verify/checks/kinds. */
+/**
+ * A fact about a running environment that `lab verify` can prove from outside, or find broken. Each
+ * kind has a probe in lab/verify/checks/kinds.
+ */
 export const Check = z.discriminatedUnion("kind", [
   kind("answers", {
     container: z.string(),
@@ -50,7 +53,10 @@ export const Check = z.discriminatedUnion("kind", [
     from: Source.optional(),
     to: Target,
     port: z.int(),
-    /** How many GETs are made at once; the numbers answered must be that many, without a gap unless others visit, too. */
+    /**
+     * How many GETs are made at once; the numbers answered must be that many, without a gap unless
+     * others visit, too.
+     */
     requests: z.int(),
   }),
   kind("dns", {
@@ -67,7 +73,10 @@ export const Check = z.discriminatedUnion("kind", [
   kind("duplicate", {
     on: z.string(),
     network: z.string(),
-    /** A container of another host: one of the same name must be refused here, and leave nothing behind. */
+    /**
+     * A container of another host: one of the same name must be refused here, and leave nothing
+     * behind.
+     */
     container: z.string(),
     /** That host. */
     holder: z.string(),
@@ -83,7 +92,10 @@ export const Check = z.discriminatedUnion("kind", [
   kind("interface", {
     at: Source,
     interface: z.string(),
-    /** `absent`: there is no such interface. `up`: so is its other end; the address, with prefix length, is its only IPv4 one. */
+    /**
+     * `absent`: there is no such interface. `up`: so is its other end; the address, with prefix
+     * length, is its only IPv4 one.
+     */
     expect: z.union([
       z.strictObject({ state: z.literal("absent") }),
       z.strictObject({ state: z.literal("up"), address: z.string() }),
@@ -105,11 +117,16 @@ export const Check = z.discriminatedUnion("kind", [
   kind("namesake", {
     on: z.string(),
     network: z.string(),
-    /** A container of another host: one of the same name must be let in here, and is removed again. */
+    /**
+     * A container of another host: one of the same name must be let in here, and is removed again.
+     */
     container: z.string(),
     /** That host. */
     holder: z.string(),
-    /** A container on `on` and on the network. It supplies the duplicate's image and looks up the name. */
+    /**
+     * A container on `on` and on the network. It supplies the duplicate's image and looks up the
+     * name.
+     */
     like: z.string(),
   }),
   kind("ping", {
@@ -121,14 +138,18 @@ export const Check = z.discriminatedUnion("kind", [
      */
     size: z.int().optional(),
     /**
-     * For containers of an overlay network, the address of each one's host. The packet then fills the network's MTU, whatever `size` says.
+     * For containers of an overlay network, the address of each one's host. The packet then fills
+     * the network's MTU, whatever `size` says.
      * @default - none
      */
     between: z.record(z.string(), z.string()).optional(),
     expect: z.enum(["reply", "silence"]),
   }),
   kind("private", {
-    /** The container whose address must be in a private range (RFC 1918), and which leaves through NAT. */
+    /**
+     * The container whose address must be in a private range (RFC 1918), and which leaves through
+     * NAT.
+     */
     container: z.string(),
     on,
   }),
@@ -146,7 +167,10 @@ export const Check = z.discriminatedUnion("kind", [
   }),
   kind("quorum", {
     on: z.string(),
-    /** Client URL of every member, by name. As the host sees it, all of them are members and a quorum answers. */
+    /**
+     * Client URL of every member, by name. As the host sees it, all of them are members and a
+     * quorum answers.
+     */
     members: z.record(z.string(), z.string()),
   }),
   kind("reach", {
@@ -197,7 +221,10 @@ export const Check = z.discriminatedUnion("kind", [
   kind("swarmNodes", {
     /** The manager to query. */
     on: z.string(),
-    /** The role of every node, by its host's name. All are ready and active, and the managers reach each other. */
+    /**
+     * The role of every node, by its host's name. All are ready and active, and the managers reach
+     * each other.
+     */
     expect: z.record(z.string(), z.enum(["manager", "worker"])),
     /** The labels that nodes have, by their hosts' names. */
     labels: z.record(z.string(), z.record(z.string(), z.string())).optional(),

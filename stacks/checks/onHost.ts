@@ -3,8 +3,8 @@ import type { Source, Target } from "./fields.ts";
 import type { LabCheck } from "./schema.ts";
 
 /**
- * Moves the check of a single-host lab to that lab's host. Labs write their checks as if they ran locally; what already names a host
- * keeps it.
+ * Moves the check of a single-host lab to that lab's host. Labs write their checks as if they ran
+ * locally; what already names a host keeps it.
  */
 export function checkOn(on: HostName, check: LabCheck): LabCheck {
   if (on === undefined) return check;

@@ -4,12 +4,15 @@ import type { LabCheck } from "./schema.ts";
 
 export { type ContainerOnHost, DEMO, OUTSIDER, overlayContainer } from "./overlayNames.ts";
 
-/** Ping payload that fills a packet at a host MTU of 1500: VXLAN takes 50 bytes, the IP and ICMP headers 28. */
+/**
+ * Ping payload that fills a packet at a host MTU of 1500: VXLAN takes 50 bytes, the IP and ICMP
+ * headers 28.
+ */
 const FULL_SIZE = 1422;
 
 /**
- * Checks common to etcd and Swarm overlays: rows 1.1, 9.5 and 9.8 of the tutorial. Expects one container on each host,
- * and an outsider on the first.
+ * Checks common to etcd and Swarm overlays: rows 1.1, 9.5 and 9.8 of the tutorial. Expects one
+ * container on each host, and an outsider on the first.
  */
 export function overlayNetworkChecks(
   hosts: readonly { readonly name: string; readonly address: string }[],
@@ -39,7 +42,12 @@ export function overlayNetworkChecks(
     ...(first && second ? pairChecks(first, second, outsider, between) : []),
     ...hosts.flatMap(({ name: on, address }) =>
       on === first?.on
-        ? ping("9.8-outsider-host", `${outsider} reaches its host, ${on}`, { container: outsider, on }, { address })
+        ? ping(
+            "9.8-outsider-host",
+            `${outsider} reaches its host, ${on}`,
+            { container: outsider, on },
+            { address },
+          )
         : [],
     ),
     ...(first ? further.map((each) => reaches(each, first)) : []),

@@ -4,7 +4,11 @@ import type { Overlay } from "../environment/lab.ts";
 import type { Check } from "./kinds.ts";
 
 /** A check as a lab declares it; `checksOf` fills in `row` and `lab`. */
-export type LabCheck = Check extends infer C ? (C extends Check ? Omit<C, "row" | "lab"> : never) : never;
+export type LabCheck = Check extends infer C
+  ? C extends Check
+    ? Omit<C, "row" | "lab">
+    : never
+  : never;
 
 /** A lab's outputs. Its resources are recorded in the topology automatically. */
 export interface LabOutputs extends Directions {
@@ -15,7 +19,8 @@ export interface LabOutputs extends Directions {
   readonly overlay?: Overlay;
   readonly checks: readonly LabCheck[];
   /**
-   * Members, quorum and tolerated failures of its etcd cluster, in words: a preview shows what a change does to them.
+   * Members, quorum and tolerated failures of its etcd cluster, in words: a preview shows what a
+   * change does to them.
    * @default - it has no cluster
    */
   readonly quorum?: pulumi.Input<string>;

@@ -13,7 +13,9 @@ export const withAliasesOutsideLab = (opts: pulumi.ResourceOptions): pulumi.Reso
 const outside = (alias: pulumi.Input<pulumi.URN | pulumi.Alias>) =>
   pulumi
     .output(alias)
-    .apply((known) => (typeof known === "string" ? known : { parent: pulumi.rootStackResource, ...known }));
+    .apply((known) =>
+      typeof known === "string" ? known : { parent: pulumi.rootStackResource, ...known },
+    );
 
 const Checks = z.array(z.object({ lab: z.string() })).default([]);
 

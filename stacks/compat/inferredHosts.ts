@@ -4,7 +4,8 @@ import { OUTSIDER, overlayContainer } from "../checks/overlayNames.ts";
 import { MOST_HOSTS } from "../settings/fields.ts";
 import type { HostRecord, RecordedHost } from "../settings/hostRecord.ts";
 
-// Needed by: states of 1.0.0 and of all 0.1.0 releases. They have no record of their hosts, so it is inferred from their outputs.
+// Needed by: states of 1.0.0 and of all 0.1.0 releases. They have no record of their hosts, so it
+// is inferred from their outputs.
 
 const Node = z.object({
   id: z.string(),
@@ -14,7 +15,11 @@ const Node = z.object({
 });
 type Node = z.infer<typeof Node>;
 
-const Login = z.object({ address: z.string(), hostKey: z.string(), identity: z.string().optional() });
+const Login = z.object({
+  address: z.string(),
+  hostKey: z.string(),
+  identity: z.string().optional(),
+});
 
 const OlderOutputs = z.object({
   hosts: z.record(z.string(), Login),
@@ -22,18 +27,30 @@ const OlderOutputs = z.object({
 });
 
 /** Reads the outputs of an older state as a record of its hosts. */
-export const InferredHostRecord = OlderOutputs.transform(({ hosts: logins, topology: { nodes } }): HostRecord => {
-  const hosts = nodes.flatMap((node): RecordedHost[] => {
-    const name = hostNameOf(node);
-    if (name === undefined) return [];
-    return [{ name, number: numberOf(name, nodes), login: logins[name], practiceNode: practiceNodeOf(node, nodes) }];
-  });
-  const hasOutsider = (host: string) =>
-    nodes.some(({ id, lab }) => lab === "swarm" && id === nodeId("container", OUTSIDER, host));
-  return { hosts, swarmFirstHost: hosts.find(({ name }) => hasOutsider(name))?.name };
-});
+export const InferredHostRecord = OlderOutputs.transform(
+  ({ hosts: logins, topology: { nodes } }): HostRecord => {
+    const hosts = nodes.flatMap((node): RecordedHost[] => {
+      const name = hostNameOf(node);
+      if (name === undefined) return [];
+      return [
+        {
+          name,
+          number: numberOf(name, nodes),
+          login: logins[name],
+          practiceNode: practiceNodeOf(node, nodes),
+        },
+      ];
+    });
+    const hasOutsider = (host: string) =>
+      nodes.some(({ id, lab }) => lab === "swarm" && id === nodeId("container", OUTSIDER, host));
+    return { hosts, swarmFirstHost: hosts.find(({ name }) => hasOutsider(name))?.name };
+  },
+);
 
-/** Undefined for other nodes, and for the host that runs Pulumi. The first release calls a host a machine. */
+/**
+ * Undefined for other nodes, and for the host that runs Pulumi. The first release calls a host a
+ * machine.
+ */
 function hostNameOf({ id }: Node): string | undefined {
   const { kind, name } = parseNodeId(id);
   if (kind === "machine") return name || undefined;
@@ -43,7 +60,9 @@ function hostNameOf({ id }: Node): string | undefined {
 /** The number is part of the name of the host's container on the overlay. */
 function numberOf(host: string, nodes: readonly Node[]): number | undefined {
   const numbers = Array.from({ length: MOST_HOSTS }, (_, number) => number);
-  return numbers.find((number) => nodes.some(({ id }) => id === nodeId("container", overlayContainer(number), host)));
+  return numbers.find((number) =>
+    nodes.some(({ id }) => id === nodeId("container", overlayContainer(number), host)),
+  );
 }
 
 function practiceNodeOf(host: Node, nodes: readonly Node[]): RecordedHost["practiceNode"] {

@@ -25,7 +25,11 @@ import { Lab } from "./lab.ts";
 import { accessToAll, isAlive } from "./labHosts.ts";
 import { type SharedResources, share } from "./shared.ts";
 
-type Build<L extends LabName> = (lab: Lab, settings: LabSettings[L], shared: SharedResources) => LabOutputs;
+type Build<L extends LabName> = (
+  lab: Lab,
+  settings: LabSettings[L],
+  shared: SharedResources,
+) => LabOutputs;
 
 const BUILDS: { readonly [L in LabName]: Build<L> } = {
   ports: buildPorts,
@@ -50,10 +54,17 @@ function build<L extends LabName>(name: L, config: Config, shared: SharedResourc
   const on = homeOf(config, name);
   const lab = new Lab(name, name, shared, shared.siteOf(on));
   const outputs = BUILDS[name](lab, config.settings[name], shared);
-  return { ...outputs, name, parts: lab.parts, checks: outputs.checks.map((check) => checkOn(on, check)) };
+  return {
+    ...outputs,
+    name,
+    parts: lab.parts,
+    checks: outputs.checks.map((check) => checkOn(on, check)),
+  };
 }
 
-/** Labs across hosts come first: they restart the engines, and have the network that others join. */
+/**
+ * Labs across hosts come first: they restart the engines, and have the network that others join.
+ */
 function buildAll(config: Config, shared: SharedResources): Built[] {
   const { labs } = config;
   const isAcross = (name: LabName) => hostsOf(config, name) === "all";
@@ -65,7 +76,10 @@ function buildAll(config: Config, shared: SharedResources): Built[] {
   return [...across, ...single].sort((a, b) => labs.indexOf(a.name) - labs.indexOf(b.name));
 }
 
-/** The images of a host that is gone stay in the program when their lab leaves it, or Pulumi would delete them there. */
+/**
+ * The images of a host that is gone stay in the program when their lab leaves it, or Pulumi would
+ * delete them there.
+ */
 function keepLostImages(config: Config, shared: SharedResources): void {
   const placed = config.labs.filter((name) => homeOf(config, name) !== undefined);
   const images = placed.flatMap((name) => describedLab(name).needs.images);
@@ -89,7 +103,9 @@ export function buildLabs(config: Config): Outputs {
   const shared = share(config);
   const built = buildAll(config, shared);
   keepLostImages(config, shared);
-  const hosts = usesHosts(config) ? shared.hosts().filter(({ name }) => labsOn(config, name).length > 0) : [];
+  const hosts = usesHosts(config)
+    ? shared.hosts().filter(({ name }) => labsOn(config, name).length > 0)
+    : [];
   const notes = built.flatMap((each) => each.notes ?? []);
   const quorum = built.map((each) => each.quorum).find((each) => each !== undefined);
   return {

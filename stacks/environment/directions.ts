@@ -45,17 +45,24 @@ export function directionsTo(
   if (isLoopback(publishAddress)) {
     // A Compose file may name the address itself.
     const setting =
-      publishAddress === config.publishAddress ? "Set dockernet:publishAddress" : "Set the port's address";
+      publishAddress === config.publishAddress
+        ? "Set dockernet:publishAddress"
+        : "Set the port's address";
     return {
       urls: {},
-      notes: [`${service}: port ${port} is on the loopback of ${on}. ${setting} to ${EVERY_ADDRESS}, or ${tunnel}`],
+      notes: [
+        `${service}: port ${port} is on the loopback of ${on}. ${setting} to ${EVERY_ADDRESS}, or ${tunnel}`,
+      ],
     };
   }
-  // A login at the loopback is a forwarded port of a local virtual machine, which forwards no other.
+  // A login at the loopback is a forwarded port of a local virtual machine, which forwards no
+  // other.
   const isDirect = !host.jump && !isLoopback(host.ssh.address);
   const own = isDirect ? host.ssh.address : host.address;
   const urls = at(publishAddress === EVERY_ADDRESS ? own : publishAddress);
-  return isDirect ? { urls } : { urls, notes: [`${service}: if you have no route to ${on}, ${tunnel}`] };
+  return isDirect
+    ? { urls }
+    : { urls, notes: [`${service}: if you have no route to ${on}, ${tunnel}`] };
 }
 
 const isLoopback = (address: string): boolean =>

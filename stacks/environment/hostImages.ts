@@ -21,7 +21,11 @@ export function hostImages(
     // Practice nodes all have the same image store, and so the same ids.
     const repository = config.hosts.length > 0 ? `${service}-copy` : undefined;
     const inLab = pulumi.createUrn(name, `${LAB_TYPE}$dockernet:index:ImageCopy`);
-    return new ImageCopy(name, { image: image(service), host, repository }, { ...options, aliases: [inLab] });
+    return new ImageCopy(
+      name,
+      { image: image(service), host, repository },
+      { ...options, aliases: [inLab] },
+    );
   };
   const pullOrBuild = (name: string, service: ServiceName, { ssh: host }: LabHost): HostImage => {
     const source = sourceOnHost(service, config.hostImages);
@@ -31,13 +35,16 @@ export function hostImages(
   const brought = new Map<string, ImageCopy | HostImage>();
   const bring = (service: ServiceName, host: LabHost): ImageCopy | HostImage => {
     const name = `${service}-${host.name}`;
-    const made = brought.get(name) ?? (config.copiesImages ? copy : pullOrBuild)(name, service, host);
+    const made =
+      brought.get(name) ?? (config.copiesImages ? copy : pullOrBuild)(name, service, host);
     brought.set(name, made);
     return made;
   };
   return {
     imageOn: (service, host) => bring(service, host).imageId,
     imageOnAll: (service, hosts) =>
-      pulumi.all(hosts.map((host) => bring(service, host).reference)).apply(([first = ""]) => first),
+      pulumi
+        .all(hosts.map((host) => bring(service, host).reference))
+        .apply(([first = ""]) => first),
   };
 }

@@ -9,7 +9,13 @@ import type { RemoteEngine } from "../../components/RemoteEngine.ts";
 import type { SwarmNetworkArgs } from "../../components/swarm-network/SwarmNetwork.ts";
 import { withAliasesOutsideLab } from "../compat/firstRelease.ts";
 import { LAB_TYPE, type LabName } from "../labs/index.ts";
-import { type ContainerPart, containerPart, networkPart, publishPart, type TopologyPart } from "../topology/parts.ts";
+import {
+  type ContainerPart,
+  containerPart,
+  networkPart,
+  publishPart,
+  type TopologyPart,
+} from "../topology/parts.ts";
 import type { ServiceName } from "./images.ts";
 import type { LabDependencies, Site } from "./labDependencies.ts";
 
@@ -34,11 +40,15 @@ export interface Network {
 /** The network across all hosts, which the lab `overlay` or `swarm` supplies. */
 export interface Overlay extends Network {
   /**
-   * Fixed addresses for other labs, counted from 0. Neither the engines nor the supplying lab use them.
+   * Fixed addresses for other labs, counted from 0. Neither the engines nor the supplying lab use
+   * them.
    * @default - containers need no fixed address on this network
    */
   readonly spareAddress?: (index: number) => string;
-  /** The container on a host that a newcomer must depend on, so that a destroy does not remove both at once. */
+  /**
+   * The container on a host that a newcomer must depend on, so that a destroy does not remove both
+   * at once.
+   */
   readonly lastJoinedOn: (host: string) => Container | undefined;
   /**
    * Declares another network across the same hosts, and returns its name.
@@ -52,7 +62,8 @@ export interface Overlay extends Network {
 }
 
 /** The names of all networks that a container on this one is attached to. */
-export const attachedNames = ({ name, beside }: Network): string[] => (beside === undefined ? [name] : [name, beside]);
+export const attachedNames = ({ name, beside }: Network): string[] =>
+  beside === undefined ? [name] : [name, beside];
 
 /** The engine's networks that containers join by name. */
 export const ENGINE = {
@@ -93,7 +104,10 @@ export interface ContainerSettings extends Omit<ContainerArgs, Own> {
 }
 
 /** A container that only sleeps, and can ping. */
-export const TINY = { image: "tiny", capabilities: ["NET_RAW"] } satisfies Partial<ContainerSettings>;
+export const TINY = {
+  image: "tiny",
+  capabilities: ["NET_RAW"],
+} satisfies Partial<ContainerSettings>;
 
 /** A container of a lab. */
 export interface CreatedContainer {
@@ -105,8 +119,8 @@ export interface CreatedContainer {
 }
 
 /**
- * The parent of a lab's resources, or of the shared practice nodes. It records everything it creates in the topology,
- * so nothing is declared twice.
+ * The parent of a lab's resources, or of the shared practice nodes. It records everything it
+ * creates in the topology, so nothing is declared twice.
  */
 export class Lab extends pulumi.ComponentResource {
   /** Topology parts, in creation order. */
@@ -120,9 +134,20 @@ export class Lab extends pulumi.ComponentResource {
   private readonly lastJoined = new Map<string, Container>();
 
   /** `lab` goes into the labels of its objects; `type` is the Pulumi type token. */
-  constructor(name: string, lab: LabName, dependencies: LabDependencies, site: Site, type = LAB_TYPE) {
+  constructor(
+    name: string,
+    lab: LabName,
+    dependencies: LabDependencies,
+    site: Site,
+    type = LAB_TYPE,
+  ) {
     // Children wait until the engine is verified and the addresses are reserved.
-    super(type, name, {}, { dependsOn: dependencies.reservation, transformations: [formerlyOutside] });
+    super(
+      type,
+      name,
+      {},
+      { dependsOn: dependencies.reservation, transformations: [formerlyOutside] },
+    );
     this.dependencies = dependencies;
     this.site = site;
     this.labels = { ...ownerLabels(dependencies.identity, lab), ...site.labels };
@@ -168,17 +193,25 @@ export class Lab extends pulumi.ComponentResource {
     return withKnownName({ ...network, spareAddress, lastJoinedOn });
   }
 
-  /** Creates the container that the tutorial calls `base`. A lab across hosts says where, and the name is then used unchanged. */
+  /**
+   * Creates the container that the tutorial calls `base`. A lab across hosts says where, and the
+   * name is then used unchanged.
+   */
   container(base: string, settings: ContainerSettings, remote?: ContainerHost): CreatedContainer {
     const { image, network, address, publish, listens = publish?.port, ...args } = settings;
     const name = remote ? base : this.named(base);
     const { on } = remote ?? this.site;
     const options = remote ? { parent: this, ...remote.options } : this.onEngine();
-    // Engines up to 28.0 can miscount a network's endpoints if two containers leave at once, and then refuse to remove the network.
-    // Each container therefore depends on the previous container of its network, and a destroy removes them one by one.
+    // Engines up to 28.0 can miscount a network's endpoints if two containers leave at once, and
+    // then refuse to remove the network. Each container therefore depends on the previous container
+    // of its network, and a destroy removes them one by one.
     const further = (args.networks ?? []).map(furtherNetwork);
-    const userDefined = [withKnownName(network), ...further].filter((each) => !isEngineNetwork(each.name));
-    const previous = userDefined.flatMap((each) => this.lastJoined.get(networkOnHost(each, on)) ?? []);
+    const userDefined = [withKnownName(network), ...further].filter(
+      (each) => !isEngineNetwork(each.name),
+    );
+    const previous = userDefined.flatMap(
+      (each) => this.lastJoined.get(networkOnHost(each, on)) ?? [],
+    );
     const container = new Container(
       base,
       {
@@ -198,19 +231,24 @@ export class Lab extends pulumi.ComponentResource {
     for (const each of userDefined) this.lastJoined.set(networkOnHost(each, on), container);
     const connected = {
       // A further network is a bridge, so the engine does not add its gateway bridge.
-      networks: further.length === 0 ? attachedNames(network) : userDefined.map((each) => each.name),
+      networks:
+        further.length === 0 ? attachedNames(network) : userDefined.map((each) => each.name),
       // The provider connects several networks in any order.
       hasKnownInterfaces: further.length === 0,
       by: network.by,
       ...(address !== undefined && { address }),
     };
     this.record(containerPart({ name, image, ...connected, listens, on }));
-    if (publish) this.record(publishPart(publish.address, publish.port, name, listens ?? publish.port, on));
+    if (publish)
+      this.record(publishPart(publish.address, publish.port, name, listens ?? publish.port, on));
     return { base, name, container };
   }
 }
 
-/** The networks of the labs, by their `networkName`. The topology needs a network's name before that output resolves. */
+/**
+ * The networks of the labs, by their `networkName`. The topology needs a network's name before that
+ * output resolves.
+ */
 const NETWORKS = new WeakMap<object, Network>();
 
 function withKnownName<N extends Network>(network: N): N {

@@ -15,7 +15,10 @@ export interface LabHost {
   readonly ssh: SshHost;
 }
 
-/** Images on the engines of hosts. Each gets to a host once, however many labs use it, so it belongs to no lab. */
+/**
+ * Images on the engines of hosts. Each gets to a host once, however many labs use it, so it belongs
+ * to no lab.
+ */
 export interface HostImages {
   /** The id of a service's image on a host. */
   readonly imageOn: (service: ServiceName, host: LabHost) => pulumi.Output<string>;
@@ -43,5 +46,7 @@ export interface Site {
   /** The id of a service's image there. */
   readonly image: (service: ServiceName) => pulumi.Output<string>;
   /** Options for what is on its engine. Only a call needs an engine there. */
-  readonly engine: () => Partial<RemoteEngine["options"]> & { readonly dependsOn: pulumi.Resource[] };
+  readonly engine: () => Partial<RemoteEngine["options"]> & {
+    readonly dependsOn: pulumi.Resource[];
+  };
 }

@@ -30,7 +30,10 @@ export interface LabHosts {
 export const labHosts = (config: Config, dependencies: LabDependencies, here: Site): LabHosts =>
   config.hosts.length > 0 ? ownLabHosts(config.hosts) : practiceNodes(config, dependencies, here);
 
-/** A host that is gone keeps its scripts, which then do nothing and can be deleted without it. It has no containers or checks. */
+/**
+ * A host that is gone keeps its scripts, which then do nothing and can be deleted without it. It
+ * has no containers or checks.
+ */
 export const isAlive = ({ ssh }: LabHost): boolean => !ssh.gone;
 
 /** How the lab command logs in to the hosts. */
@@ -60,7 +63,10 @@ const accessTo = ({ ssh: host }: LabHost): pulumi.Output<HostAccess> =>
       ...(slowness !== 1 && { slowness }),
     }));
 
-/** The engine of a host. Connections wait for `ready`, because the engine is installed or restarts before that. */
+/**
+ * The engine of a host. Connections wait for `ready`, because the engine is installed or restarts
+ * before that.
+ */
 export function remoteEngine(
   { name, ssh }: LabHost,
   ready: pulumi.Input<unknown>,
@@ -186,7 +192,10 @@ const containers: Maker =
         userKey,
         slowness,
         // A node keeps its image until it is replaced; changing this label forces that.
-        labels: { ...nodes.labels, ...(lab === "swarm" && image === "node" && { "dockernet.debian": "12" }) },
+        labels: {
+          ...nodes.labels,
+          ...(lab === "swarm" && image === "node" && { "dockernet.debian": "12" }),
+        },
       },
       // Switching labs also replaces the node's volume.
       { parent: nodes, dependsOn: dependencies.reservation, replacementTrigger: lab },
@@ -196,7 +205,11 @@ const containers: Maker =
   };
 
 const machines: Maker = ({ identity, dependencies, nodes, lan, userKey, addresses }) => {
-  const { folder, acceleration } = new VmDisk("vm-disk", { image: dependencies.image("vm") }, { parent: nodes });
+  const { folder, acceleration } = new VmDisk(
+    "vm-disk",
+    { image: dependencies.image("vm") },
+    { parent: nodes },
+  );
   return ({ name, address, index }) => {
     const { [name]: _, ...neighbours } = addresses;
     const vm = vmName(identity, name);

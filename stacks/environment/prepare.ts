@@ -16,30 +16,52 @@ import { hostInterfaces } from "./unlabelled.ts";
 export interface Prerequisites {
   /** The engines on the user's hosts, by the names of the hosts. */
   readonly engines: ReadonlyMap<string, DockerEngine>;
-  /** A lab depends on each of these directly, so that it is deleted before those that leave in the same update. */
+  /**
+   * A lab depends on each of these directly, so that it is deleted before those that leave in the
+   * same update.
+   */
   readonly resources: pulumi.Resource[];
 }
 
-/** Installs missing engines on the user's hosts, and refuses names, subnets and ports that are taken there or on this host. */
+/**
+ * Installs missing engines on the user's hosts, and refuses names, subnets and ports that are taken
+ * there or on this host.
+ */
 export function prepare(config: Config, after: pulumi.Resource[]): Prerequisites {
   const engines = new Map<string, DockerEngine>();
   const onHosts = config.hosts.map(ownLabHost).flatMap(({ name, ssh: host }) => {
-    // A host that is gone may have had labs that are now elsewhere. Its scripts must stay, or Pulumi would delete them there.
+    // A host that is gone may have had labs that are now elsewhere. Its scripts must stay, or
+    // Pulumi would delete them there.
     const source = hostEngine(config, name) ?? (host.gone ? {} : undefined);
     const archive = source?.archive && archiveInput(config, source.archive);
-    const args = { host, ...source, archive, peers: peersOf(config, name), owner: ownerOf(config.identity) };
+    const args = {
+      host,
+      ...source,
+      archive,
+      peers: peersOf(config, name),
+      owner: ownerOf(config.identity),
+    };
     const engine = source && new DockerEngine(`engine-${name}`, args, { dependsOn: after });
     if (engine) engines.set(name, engine);
     const installed = engine ? [engine] : [];
     const reserves = host.gone || reservationsOn(config, name).names.length > 0;
-    return reserves ? [...installed, reserve(config, name, host, [...after, ...installed])] : installed;
+    return reserves
+      ? [...installed, reserve(config, name, host, [...after, ...installed])]
+      : installed;
   });
   const before = [...after, ...onHosts];
-  const here = usesThisHost(config) ? [reserve(config, undefined, { kind: "local" }, before)] : after;
+  const here = usesThisHost(config)
+    ? [reserve(config, undefined, { kind: "local" }, before)]
+    : after;
   return { engines, resources: [...here, ...onHosts] };
 }
 
-function reserve(config: Config, on: HostName, host: Host, dependsOn: pulumi.Resource[]): AddressReservation {
+function reserve(
+  config: Config,
+  on: HostName,
+  host: Host,
+  dependsOn: pulumi.Resource[],
+): AddressReservation {
   const { identity } = config;
   const { subnets, ports, names } = reservationsOn(config, on);
   return new AddressReservation(

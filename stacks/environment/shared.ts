@@ -19,8 +19,16 @@ export interface SharedResources
   /** The hosts in the settings, or practice nodes; created once. */
   readonly hosts: () => readonly LabHost[];
   readonly siteOf: (on: HostName) => Site;
-  /** How the user opens the page of a service that a host publishes on a port, by default at `publishAddress`. */
-  readonly directionsTo: (service: string, on: HostName, port: number, address?: string) => Directions;
+  /**
+   * How the user opens the page of a service that a host publishes on a port, by default at
+   * `publishAddress`.
+   */
+  readonly directionsTo: (
+    service: string,
+    on: HostName,
+    port: number,
+    address?: string,
+  ) => Directions;
   /** The network across the hosts, if a lab supplies one. */
   readonly overlay?: Overlay;
   /** Topology parts of the hosts created so far. */
@@ -40,12 +48,21 @@ export function share(config: Config): SharedResources {
     if (known) return known;
     const source = imageSource(service, images);
     // The VM image is built on the container image.
-    const made = new ServiceImage(service, { source }, { dependsOn: service === "vm" ? bring("node") : engine });
+    const made = new ServiceImage(
+      service,
+      { source },
+      { dependsOn: service === "vm" ? bring("node") : engine },
+    );
     brought.set(service, made);
     return made;
   };
   const image = (service: ServiceName) => bring(service).imageId;
-  const dependencies = { identity, reservation, image, ...hostImages(config, { image, reservation }) };
+  const dependencies = {
+    identity,
+    reservation,
+    image,
+    ...hostImages(config, { image, reservation }),
+  };
   const here = localSite(config, dependencies);
   let made: LabHosts | undefined;
   const hosts = () => {
@@ -55,7 +72,9 @@ export function share(config: Config): SharedResources {
   let sites: readonly Site[] | undefined;
   const siteOf = (on: HostName): Site => {
     if (on === undefined) return here;
-    sites ??= hosts().map((host) => remoteSite(config, dependencies, host, engines.get(host.name)?.version));
+    sites ??= hosts().map((host) =>
+      remoteSite(config, dependencies, host, engines.get(host.name)?.version),
+    );
     const site = sites.find((each) => each.on === on);
     if (!site) throw new Error(`there is no host ${on}`);
     return site;

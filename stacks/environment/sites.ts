@@ -6,7 +6,10 @@ import type { Config } from "../settings/resolved.ts";
 import type { LabDependencies, LabHost, Site } from "./labDependencies.ts";
 import { remoteEngine } from "./labHosts.ts";
 
-export const localSite = ({ publishAddress }: Config, { image, reservation }: LabDependencies): Site => ({
+export const localSite = (
+  { publishAddress }: Config,
+  { image, reservation }: LabDependencies,
+): Site => ({
   on: undefined,
   host: { kind: "local" },
   publishAddress,
@@ -16,8 +19,9 @@ export const localSite = ({ publishAddress }: Config, { image, reservation }: La
 });
 
 /**
- * A host as a site; `installed` is known once it has an engine. Its provider is not that of the overlay's containers, whose address depends on
- * their network: a new network must not take a volume with it.
+ * A host as a site; `installed` is known once it has an engine. Its provider is not that of the
+ * overlay's containers, whose address depends on their network: a new network must not take a
+ * volume with it.
  */
 export function remoteSite(
   config: Config,
@@ -33,7 +37,9 @@ export function remoteSite(
     labels: { [MACHINE_LABEL]: machineOf(config, host.name) },
     image: (service) => dependencies.imageOn(service, host),
     engine: () => {
-      engine ??= remoteEngine(host, installed, { dependsOn: lastInChain(engineChainKey(host.ssh)) });
+      engine ??= remoteEngine(host, installed, {
+        dependsOn: lastInChain(engineChainKey(host.ssh)),
+      });
       return { ...engine.options, dependsOn: dependencies.reservation };
     },
   };

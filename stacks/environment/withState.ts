@@ -7,8 +7,9 @@ import type { Config } from "../settings/resolved.ts";
 import { unusedSettings } from "../settings/unused.ts";
 
 /**
- * Completes the settings with what the state knows, and refuses those that would lose data. This happens in the program, before any
- * resource, so that it works with any Pulumi CLI and without a preview.
+ * Completes the settings with what the state knows, and refuses those that would lose data. This
+ * happens in the program, before any resource, so that it works with any Pulumi CLI and without a
+ * preview.
  */
 export async function withState(given: StackConfig): Promise<Config> {
   for (const warning of unusedSettings(given)) void pulumi.log.warn(warning);

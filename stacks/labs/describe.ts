@@ -51,17 +51,26 @@ export interface LabAllocation {
   readonly port: number;
 }
 
-/** Names of objects on a host and its engine, by their kind. Interfaces are those outside of all namespaces. */
+/**
+ * Names of objects on a host and its engine, by their kind. Interfaces are those outside of all
+ * namespaces.
+ */
 export type HostObjects = {
-  readonly [kind in "container" | "network" | "volume" | "service" | "interface" | "namespace"]?: readonly string[];
+  readonly [kind in
+    | "container"
+    | "network"
+    | "volume"
+    | "service"
+    | "interface"
+    | "namespace"]?: readonly string[];
 };
 
 /** The built-in environments. */
 export type PresetName = "practice" | "basics" | "swarm";
 
 /**
- * A lab's metadata. Its resources and checks are in a separate build.ts that only the Pulumi program loads, because
- * loading Pulumi's SDK takes longer than most `lab` commands.
+ * A lab's metadata. Its resources and checks are in a separate build.ts that only the Pulumi
+ * program loads, because loading Pulumi's SDK takes longer than most `lab` commands.
  */
 export interface LabDescription<S extends z.ZodObject = z.ZodObject, R = unknown> {
   /** Its first tutorial row. Labs beyond the tutorial continue the numbering. */
@@ -84,12 +93,14 @@ export interface LabDescription<S extends z.ZodObject = z.ZodObject, R = unknown
    */
   uses?(settings: NoInfer<R>): Readonly<Record<string, readonly string[]>>;
   /**
-   * Validates the settings as a whole, given the number of hosts. Each problem has the form `SETTING: message`.
+   * Validates the settings as a whole, given the number of hosts. Each problem has the form
+   * `SETTING: message`.
    * @default - nothing
    */
   problems?(settings: NoInfer<R>, hosts: number): string[];
   /**
-   * The hosts that it is on: all of them, or some by name. The first of those has its subnets and ports.
+   * The hosts that it is on: all of them, or some by name. The first of those has its subnets and
+   * ports.
    * @default - only the host that runs Pulumi
    */
   hosts?(settings: NoInfer<R>): "all" | readonly string[] | undefined;
@@ -100,13 +111,15 @@ export interface LabDescription<S extends z.ZodObject = z.ZodObject, R = unknown
   hostEngine?(settings: NoInfer<R>): EngineSource;
   readonly needs: HostRequirements;
   /**
-   * What it creates on this host, or on the one that its settings name, by the names in `practice`: other environments have names
-   * derived from these. Each has the owner's labels, or the owner mark as its alias.
+   * What it creates on this host, or on the one that its settings name, by the names in `practice`:
+   * other environments have names derived from these. Each has the owner's labels, or the owner
+   * mark as its alias.
    * @default - nothing
    */
   readonly objects?: HostObjects;
   /**
-   * What it creates on the engine of the host with this number; the names are the same in all environments.
+   * What it creates on the engine of the host with this number; the names are the same in all
+   * environments.
    * @default - nothing
    */
   hostObjects?(settings: NoInfer<R>, host: number, isFirst: boolean): HostObjects;
@@ -114,14 +127,18 @@ export interface LabDescription<S extends z.ZodObject = z.ZodObject, R = unknown
   readonly presets: { readonly [P in PresetName]?: z.input<S> };
 }
 
-export const describeLab = <S extends z.ZodObject, R>(description: LabDescription<S, R>) => description;
+export const describeLab = <S extends z.ZodObject, R>(description: LabDescription<S, R>) =>
+  description;
 
 const host = text("local or the name of a host")
   .default(LOCAL)
   .describe("`local`, or the name of a host or practice node");
 
 type Placed = { readonly host: string };
-type WithHost<Shape extends z.ZodRawShape> = z.ZodObject<Shape & { host: typeof host }, z.core.$strict>;
+type WithHost<Shape extends z.ZodRawShape> = z.ZodObject<
+  Shape & { host: typeof host },
+  z.core.$strict
+>;
 
 /** Describes a lab that runs on one host, and gives it the setting `host`. */
 export function describeSingleHostLab<Shape extends z.ZodRawShape, R>(

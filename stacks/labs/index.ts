@@ -11,8 +11,23 @@ import { overlay } from "./overlay/description.ts";
 import { ports } from "./ports/description.ts";
 import { swarm } from "./swarm/description.ts";
 
-/** The labs. The place of a lab in this list picks its share of an environment's subnets and ports: append only. */
-export const LABS = { ports, counter, namespaces, bridge, links, isolation, overlay, macvlan, swarm, etcd, app };
+/**
+ * The labs. The place of a lab in this list picks its share of an environment's subnets and ports:
+ * append only.
+ */
+export const LABS = {
+  ports,
+  counter,
+  namespaces,
+  bridge,
+  links,
+  isolation,
+  overlay,
+  macvlan,
+  swarm,
+  etcd,
+  app,
+};
 export type LabName = keyof typeof LABS;
 
 export const LAB_NAMES = Object.keys(LABS) as LabName[];

@@ -2,7 +2,12 @@ import { RunError } from "@pulumi/pulumi/errors.js";
 import { ComposeError, findCompose } from "../../components/compose/command.ts";
 import { readMountedFiles } from "../../components/compose/mountedFiles.ts";
 import { type Project, readProject, refuse } from "../../components/compose/readProject.ts";
-import { changeProblems, lastUpOf, PROJECT_TYPE, recordOf } from "../../components/compose/record.ts";
+import {
+  changeProblems,
+  lastUpOf,
+  PROJECT_TYPE,
+  recordOf,
+} from "../../components/compose/record.ts";
 import { runningServices } from "../../components/compose/services.ts";
 import { OWN_COMPOSE, PROJECT } from "../../toolchain/environment.ts";
 import { expectationProblems } from "../labs/app/expectations.ts";
@@ -12,7 +17,10 @@ import type { ExistingResource } from "./lastOutputs.ts";
 import { hostsOf, machineOf } from "./placement.ts";
 import type { Config } from "./resolved.ts";
 
-/** Adds the Compose project of the lab `app`. Throws a RunError for all that can be refused without asking an engine. */
+/**
+ * Adds the Compose project of the lab `app`. Throws a RunError for all that can be refused without
+ * asking an engine.
+ */
 export function withApplication(config: Config, state: readonly ExistingResource[]): Config {
   if (!config.labs.includes("app")) return config;
   try {

@@ -18,8 +18,8 @@ import { keysAt, parseSettings, type Settings } from "./schema.ts";
 const STRUCTURED = new Set<string>(["labs", "hosts", "hostImages", "probes", ...LAB_NAMES]);
 
 /**
- * Checks the settings of a stack and fills in its defaults; throws one error that lists everything wrong with them.
- * The values are as Pulumi hands them over: strings, with lists and maps in JSON.
+ * Checks the settings of a stack and fills in its defaults; throws one error that lists everything
+ * wrong with them. The values are as Pulumi hands them over: strings, with lists and maps in JSON.
  */
 export function parseConfig(
   identity: Identity,
@@ -30,7 +30,9 @@ export function parseConfig(
   const result = parseSettings(Object.fromEntries(Object.entries(raw).map(decode)));
   if (!result.success) throw refusal(identity, result.error.issues.map(describe));
   if (images !== "official" && images !== "debian") {
-    throw refusal(identity, [`environment variable DOCKERNET_IMAGES: expected official or debian, got ${images}`]);
+    throw refusal(identity, [
+      `environment variable DOCKERNET_IMAGES: expected official or debian, got ${images}`,
+    ]);
   }
 
   const { labs, publishAddress, hostImages } = result.data;
@@ -59,7 +61,9 @@ export function parseConfig(
     ...found.flatMap((each) => ("problem" in each ? [each.problem] : [])),
     ...(labs.some((lab) => hostsOf(config, lab) === "all") ? listed.flatMap(loopbackProblem) : []),
     ...LAB_NAMES.filter((lab) => labs.includes(lab)).flatMap((lab) =>
-      (describedLab(lab).problems?.(settings[lab], named.length) ?? []).map((each) => `${lab}.${each}`),
+      (describedLab(lab).problems?.(settings[lab], named.length) ?? []).map(
+        (each) => `${lab}.${each}`,
+      ),
     ),
     ...(labs.includes("overlay") && labs.includes("swarm") ? [TWO_GENERATIONS] : []),
     ...(labs.includes("overlay") && labs.includes("etcd") ? [TWO_CLUSTERS] : []),
@@ -73,13 +77,21 @@ export function parseConfig(
 const TWO_GENERATIONS =
   "labs: expected overlay or swarm, got both; an engine cannot use both a cluster store and a swarm";
 
-const TWO_CLUSTERS = "labs: expected etcd or overlay, got both; overlay already includes the etcd cluster";
+const TWO_CLUSTERS =
+  "labs: expected etcd or overlay, got both; overlay already includes the etcd cluster";
 
-/** The settings of all labs with their defaults filled in: each lab has its share of the environment's subnets and ports. */
+/**
+ * The settings of all labs with their defaults filled in: each lab has its share of the
+ * environment's subnets and ports.
+ */
 const resolved = (identity: Identity, settings: z.output<typeof Settings>): LabSettings =>
   Object.fromEntries(
     LAB_NAMES.map((name, number) => {
-      const share = { identity, subnet: defaultSubnet(identity, number), port: defaultPort(identity, number) };
+      const share = {
+        identity,
+        subnet: defaultSubnet(identity, number),
+        port: defaultPort(identity, number),
+      };
       return [name, describedLab(name).resolve(settings[name], share)];
     }),
   ) as unknown as LabSettings;
@@ -105,7 +117,10 @@ function decode([key, value]: [string, string]): [string, unknown] {
   }
 }
 
-function attemptHost(settings: HostSettings, index: number): { host: OwnHost } | { problem: string } {
+function attemptHost(
+  settings: HostSettings,
+  index: number,
+): { host: OwnHost } | { problem: string } {
   try {
     return { host: ownHost(settings, index) };
   } catch (error) {
@@ -122,10 +137,14 @@ function describe(issue: z.core.$ZodIssue): string {
   if (issue.code === "unrecognized_keys") {
     const before = issue.path.map((part) => `${String(part)}.`).join("");
     const known = keysAt(issue.path).join(", ");
-    return issue.keys.map((key) => `${before}${key}: no such setting; expected one of ${known}`).join("\n  ");
+    return issue.keys
+      .map((key) => `${before}${key}: no such setting; expected one of ${known}`)
+      .join("\n  ");
   }
   return `${issue.path.join(".")}: ${issue.message}`;
 }
 
 const refusal = ({ stack }: Identity, problems: readonly string[]) =>
-  new RunError(`settings of stack ${stack} (stacks/Pulumi.${stack}.yaml):\n  ${problems.join("\n  ")}`);
+  new RunError(
+    `settings of stack ${stack} (stacks/Pulumi.${stack}.yaml):\n  ${problems.join("\n  ")}`,
+  );

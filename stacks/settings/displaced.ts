@@ -12,15 +12,22 @@ export interface StackConfig extends Config {
 }
 
 /**
- * Whether the settings may have been lost. Pulumi passes no settings for a file that is missing, empty or a dangling link, and a
- * program cannot tell that from a wish for the defaults.
+ * Whether the settings may have been lost. Pulumi passes no settings for a file that is missing,
+ * empty or a dangling link, and a program cannot tell that from a wish for the defaults.
  */
 const reliesOnDefaults = ({ given }: StackConfig): boolean => !given.includes("labs");
 
 /** Says what the defaults would delete from a running environment; undefined if nothing. */
-export function displacementProblem(config: StackConfig, state: readonly ExistingResource[]): string | undefined {
+export function displacementProblem(
+  config: StackConfig,
+  state: readonly ExistingResource[],
+): string | undefined {
   if (!reliesOnDefaults(config)) return undefined;
-  const lost = [...displacedLabs(config, state), ...displacedHosts(config, state), ...displacedSwarm(config, state)];
+  const lost = [
+    ...displacedLabs(config, state),
+    ...displacedHosts(config, state),
+    ...displacedSwarm(config, state),
+  ];
   if (lost.length === 0) return undefined;
   return (
     `stacks/Pulumi.${config.identity.stack}.yaml is missing or does not set dockernet:labs, and the defaults would delete ` +
@@ -34,23 +41,39 @@ const namesOf = (state: readonly ExistingResource[], ...types: readonly string[]
 function displacedLabs({ labs }: StackConfig, state: readonly ExistingResource[]): string[] {
   const components = namesOf(state, LAB_TYPE);
   const running = components.length > 0 ? components : checkedLabs(state);
-  return running.filter((name) => !labs.some((lab) => lab === name)).map((name) => `the lab ${name}`);
+  return running
+    .filter((name) => !labs.some((lab) => lab === name))
+    .map((name) => `the lab ${name}`);
 }
 
-function displacedHosts({ given, nodes }: StackConfig, state: readonly ExistingResource[]): string[] {
+function displacedHosts(
+  { given, nodes }: StackConfig,
+  state: readonly ExistingResource[],
+): string[] {
   if (given.includes("hosts")) return [];
-  const practiceNodes = namesOf(state, "dockernet:index:PracticeNode", "dockernet:index:PracticeVm");
+  const practiceNodes = namesOf(
+    state,
+    "dockernet:index:PracticeNode",
+    "dockernet:index:PracticeVm",
+  );
   if (practiceNodes.length === 0) {
-    const ownHosts = namesOf(state, "command:remote:Command").flatMap((name) => name.split("@")[1] ?? []);
+    const ownHosts = namesOf(state, "command:remote:Command").flatMap(
+      (name) => name.split("@")[1] ?? [],
+    );
     return [...new Set(ownHosts)].map((name) => `what is on the host ${name}`);
   }
   if (given.includes(nodes.lab)) return [];
   const kept = nodeNames(nodes.count);
-  return practiceNodes.filter((name) => !kept.includes(name)).map((name) => `the practice node ${name}`);
+  return practiceNodes
+    .filter((name) => !kept.includes(name))
+    .map((name) => `the practice node ${name}`);
 }
 
 /** Another address pool means another swarm. */
-function displacedSwarm({ given, labs, settings }: StackConfig, state: readonly ExistingResource[]): string[] {
+function displacedSwarm(
+  { given, labs, settings }: StackConfig,
+  state: readonly ExistingResource[],
+): string[] {
   if (!labs.includes("swarm") || given.includes("swarm")) return [];
   const other = state
     .filter(({ urn }) => urn.includes(":SwarmCluster$"))

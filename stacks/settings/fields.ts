@@ -39,7 +39,8 @@ export const hostAddressProblem = (address: string): string | undefined =>
   isAddress(address) && !isInside(LOOPBACK, address) ? reservedProblem(address) : undefined;
 
 export const usable =
-  (problemOf: (address: string) => string | undefined) => (address: string, context: z.RefinementCtx) => {
+  (problemOf: (address: string) => string | undefined) =>
+  (address: string, context: z.RefinementCtx) => {
     const problem = problemOf(address);
     if (problem) context.addIssue(problem);
   };
@@ -63,7 +64,9 @@ export function withNetwork(own: Partial<NetworkSettings>, share: string): Netwo
 }
 
 export const networkProblems = ({ subnet, gateway }: NetworkSettings): string[] =>
-  isHostOf(subnet, gateway) ? [] : [`gateway: expected a host address in ${subnet}, got ${gateway}`];
+  isHostOf(subnet, gateway)
+    ? []
+    : [`gateway: expected a host address in ${subnet}, got ${gateway}`];
 
 export const port = z
   .int(expected("a whole number"))
@@ -77,7 +80,8 @@ export const cable = z
   .tuple([addressWithPrefix, addressWithPrefix], expected("two IPv4 addresses with prefix length"))
   .superRefine((addresses, context) => {
     const problem =
-      cableProblem(addresses) ?? addresses.flatMap((each) => reservedProblem(withoutPrefix(each)) ?? [])[0];
+      cableProblem(addresses) ??
+      addresses.flatMap((each) => reservedProblem(withoutPrefix(each)) ?? [])[0];
     if (problem) context.addIssue(problem);
   })
   .readonly();
@@ -95,7 +99,10 @@ export const mtu = z
 /** A non-empty string. */
 export const text = (what: string) => z.string(expected(what)).min(1, expected(what));
 
-export const checksums = z.strictObject({ amd64: text("a checksum").optional(), arm64: text("a checksum").optional() });
+export const checksums = z.strictObject({
+  amd64: text("a checksum").optional(),
+  arm64: text("a checksum").optional(),
+});
 
 /** The archive to install Docker from, on a host with no engine and no suitable package. */
 export const engineArchive = z.strictObject({
@@ -104,14 +111,21 @@ export const engineArchive = z.strictObject({
     .describe("Docker version to install on a host that has no engine and no suitable package"),
   url: text("a URL")
     .optional()
-    .describe("URL of its archive, such as a mirror's, which may be a secret; by default Docker's download site"),
-  sha256: checksums.optional().describe("Its checksums, `amd64` and `arm64`; built in for 20.10.24 and 28.5.2"),
+    .describe(
+      "URL of its archive, such as a mirror's, which may be a secret; by default Docker's download site",
+    ),
+  sha256: checksums
+    .optional()
+    .describe("Its checksums, `amd64` and `arm64`; built in for 20.10.24 and 28.5.2"),
 });
 
 const user = z
   .string(expected("a user"))
   .refine(isUser, expected("a user, without spaces, quotes or a leading hyphen"));
-const keyFile = text("the path of a private key").refine((path) => !/\p{Cc}/u.test(path), expected("a path"));
+const keyFile = text("the path of a private key").refine(
+  (path) => !/\p{Cc}/u.test(path),
+  expected("a path"),
+);
 
 const hostName = expected("a name of 1 to 63 letters, digits and hyphens");
 
@@ -119,7 +133,9 @@ const hostName = expected("a name of 1 to 63 letters, digits and hyphens");
 export const expectedHostKey = (whose: string): string =>
   `expected the ${whose}'s ed25519 host key, as ssh-keyscan -t ed25519 shows it`;
 const hostKey = (whose: string) =>
-  z.string({ error: expectedHostKey(whose) }).refine(isHostKey, expected("ssh-ed25519 and the key"));
+  z
+    .string({ error: expectedHostKey(whose) })
+    .refine(isHostKey, expected("ssh-ed25519 and the key"));
 
 /** A jump host. Omitted values come from the `ProxyJump` in `sshConfig`, if any. */
 const jump = z.strictObject({
@@ -140,22 +156,32 @@ export const nodeSlowness = slowness.describe(
   "Multiplier for timeouts of practice nodes that are containers, for a busy machine",
 );
 
-/** One of the user's hosts. Omitted values come from `sshConfig`, an optional ssh_config(5) file. */
+/**
+ * One of the user's hosts. Omitted values come from `sshConfig`, an optional ssh_config(5) file.
+ */
 export const host = z.strictObject({
   name: z
     .string(hostName)
     .regex(/^[A-Za-z0-9][A-Za-z0-9-]{0,62}$/, hostName)
     .describe("Host name, also used to look it up in `sshConfig`"),
   address: z
-    .ipv4(expected("an IPv4 address of one of its interfaces (to log in by DNS name, set HostName in sshConfig)"))
+    .ipv4(
+      expected(
+        "an IPv4 address of one of its interfaces (to log in by DNS name, set HostName in sshConfig)",
+      ),
+    )
     .superRefine(usable(hostAddressProblem))
     .describe("Address at which the other hosts reach it"),
   hostKey: hostKey("host")
     .optional()
-    .describe("Its ed25519 host key: `ssh-ed25519 AAAA…`; by default the one in your `known_hosts`"),
+    .describe(
+      "Its ed25519 host key: `ssh-ed25519 AAAA…`; by default the one in your `known_hosts`",
+    ),
   user: user
     .optional()
-    .describe("User to log in as; by default `root`, or with `sshConfig` the user that ssh would take"),
+    .describe(
+      "User to log in as; by default `root`, or with `sshConfig` the user that ssh would take",
+    ),
   port: port.describe("Port of its SSH server; by default 22"),
   keyFile: keyFile
     .optional()
@@ -164,11 +190,18 @@ export const host = z.strictObject({
     ),
   sshConfig: text("the path of a file")
     .optional()
-    .describe("A file such as `~/.ssh/config` that supplies omitted settings, including `ProxyJump`"),
+    .describe(
+      "A file such as `~/.ssh/config` that supplies omitted settings, including `ProxyJump`",
+    ),
   jump: jump.optional().describe("Jump host"),
   sudo: z.boolean().default(false).describe("Whether `user` needs `sudo -n` to be root"),
-  slowness: slowness.describe("Multiplier for timeouts, for a slow host such as an emulated machine"),
-  gone: z.boolean().default(false).describe("The host no longer exists: `up` drops its resources from the state"),
+  slowness: slowness.describe(
+    "Multiplier for timeouts, for a slow host such as an emulated machine",
+  ),
+  gone: z
+    .boolean()
+    .default(false)
+    .describe("The host no longer exists: `up` drops its resources from the state"),
 });
 
 export type HostSettings = z.infer<typeof host>;

@@ -9,13 +9,16 @@ import { redisMoveProblem } from "./redisHome.ts";
 import type { Config } from "./resolved.ts";
 
 /**
- * Completes the settings with what the state knows, and throws a RunError for a change that would lose data. The program and the
- * doctor both call this function, so the doctor refuses what `up` would refuse.
+ * Completes the settings with what the state knows, and throws a RunError for a change that would
+ * lose data. The program and the doctor both call this function, so the doctor refuses what `up`
+ * would refuse.
  */
 export function fitToState(given: Config, state: readonly ExistingResource[]): Config {
   const config = withKnownHosts(withRecordedImages(given, state), state);
   const problem =
-    downgradeProblem(config, state) ?? redisMoveProblem(config, state) ?? swarmCounterProblem(config, state);
+    downgradeProblem(config, state) ??
+    redisMoveProblem(config, state) ??
+    swarmCounterProblem(config, state);
   if (problem !== undefined) throw new RunError(problem);
   return withApplication(config, state);
 }

@@ -5,12 +5,17 @@ import { HITS } from "../labs/swarm/description.ts";
 import type { ExistingResource } from "./lastOutputs.ts";
 import { isCounterAcrossHosts, type Labs } from "./placement.ts";
 
-// The lab `swarm` has a hit counter of its own, and the lab `counter` can join the swarm's network. Only one of the two counters
-// may be on that network: the name `redis` would resolve to both databases.
+// The lab `swarm` has a hit counter of its own, and the lab `counter` can join the swarm's network.
+// Only one of the two counters may be on that network: the name `redis` would resolve to both
+// databases.
 
-const isCounterOnSwarm = (config: Labs): boolean => config.labs.includes("swarm") && isCounterAcrossHosts(config);
+const isCounterOnSwarm = (config: Labs): boolean =>
+  config.labs.includes("swarm") && isCounterAcrossHosts(config);
 
-/** The lab that takes the place of the swarm's own counter, unless `swarm.services` is set. An application may need the counter's port. */
+/**
+ * The lab that takes the place of the swarm's own counter, unless `swarm.services` is set. An
+ * application may need the counter's port.
+ */
 function successorOfSwarmCounter(config: Labs): "counter" | "app" | undefined {
   if (!config.labs.includes("swarm") || config.settings.swarm.isServicesExplicit) return undefined;
   if (isCounterOnSwarm(config)) return "counter";
@@ -33,8 +38,14 @@ export function twoCountersProblems(config: Labs): string[] {
   ];
 }
 
-/** An error message if the swarm's own counter is running, and only a default would delete its volume. */
-export function swarmCounterProblem(config: Labs, state: readonly ExistingResource[]): string | undefined {
+/**
+ * An error message if the swarm's own counter is running, and only a default would delete its
+ * volume.
+ */
+export function swarmCounterProblem(
+  config: Labs,
+  state: readonly ExistingResource[],
+): string | undefined {
   const successor = successorOfSwarmCounter(config);
   if (successor === undefined || !state.some(isOfSwarmCounter)) return undefined;
   const keep = successor === "counter" ? "remove counter.redisHost" : "set swarm.services: true";

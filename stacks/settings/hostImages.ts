@@ -4,7 +4,10 @@ import { expected } from "./words.ts";
 const AN_IMAGE = expected("an image such as registry.example/redis:7");
 const reference = z
   .string(AN_IMAGE)
-  .regex(/^([a-z0-9][a-z0-9.-]*(:\d+)?\/)?[a-z0-9][a-z0-9._/-]*(:\w[\w.-]*)?(@sha256:[0-9a-f]{64})?$/, AN_IMAGE)
+  .regex(
+    /^([a-z0-9][a-z0-9.-]*(:\d+)?\/)?[a-z0-9][a-z0-9._/-]*(:\w[\w.-]*)?(@sha256:[0-9a-f]{64})?$/,
+    AN_IMAGE,
+  )
   .optional();
 
 /** The setting `hostImages`: how the user's hosts get their images. */
@@ -13,7 +16,9 @@ export const hostImages = z
     copy: z
       .boolean(expected("true or false"))
       .optional()
-      .describe("Whether your hosts get images from the local engine; by default only if they already do"),
+      .describe(
+        "Whether your hosts get images from the local engine; by default only if they already do",
+      ),
     debian: reference.describe("Debian 12 image that your hosts build on; by default Docker Hub's"),
     nginx: reference.describe("nginx image that they pull; by default Docker Hub's"),
     redis: reference.describe("redis image that they pull; by default Docker Hub's"),

@@ -6,7 +6,9 @@ import type { Config } from "./resolved.ts";
 /** The engine that labs install on one of the user's hosts; undefined if they need none there. */
 export function hostEngine(config: Config, host: string): EngineSource | undefined {
   const labs = labsOn(config, host).filter((lab) => describedLab(lab).needs.engine);
-  const [wanted] = labs.flatMap((lab) => describedLab(lab).hostEngine?.(config.settings[lab]) ?? []);
+  const [wanted] = labs.flatMap(
+    (lab) => describedLab(lab).hostEngine?.(config.settings[lab]) ?? [],
+  );
   return wanted ?? (labs.length > 0 ? { anyVersion: true } : undefined);
 }
 
@@ -16,10 +18,15 @@ export const peersOf = (config: Config, host: string): string[] =>
     ? config.hosts.flatMap(({ name, address, gone }) => (name === host || gone ? [] : address))
     : [];
 
-/** Whether the environment uses the local engine: for a lab, for practice nodes, or for images that it copies to hosts. */
+/**
+ * Whether the environment uses the local engine: for a lab, for practice nodes, or for images that
+ * it copies to hosts.
+ */
 export const usesLocalEngine = (config: Config): boolean =>
   hasPracticeNodes(config) ||
   config.labs.some((lab) => {
     const { engine, images, hasUserImages = false } = describedLab(lab).needs;
-    return hostsOf(config, lab) === undefined ? engine : config.copiesImages && (images.length > 0 || hasUserImages);
+    return hostsOf(config, lab) === undefined
+      ? engine
+      : config.copiesImages && (images.length > 0 || hasUserImages);
   });

@@ -8,7 +8,9 @@ const RecordedHost = z.object({
   /** See `OwnHost`. Only a record that was inferred from an older state may lack the number. */
   number: z.int().nonnegative().optional(),
   /** Of one of the user's hosts, while a lab is on that host. */
-  login: z.object({ address: z.string(), hostKey: z.string(), identity: z.string().optional() }).optional(),
+  login: z
+    .object({ address: z.string(), hostKey: z.string(), identity: z.string().optional() })
+    .optional(),
   /** Of a practice node. `lab` is the lab that the node was made for, if that is known. */
   practiceNode: z
     .object({ kind: z.enum(["container", "vm"]), lab: z.string().optional(), address: z.string() })
@@ -16,7 +18,10 @@ const RecordedHost = z.object({
 });
 export type RecordedHost = z.infer<typeof RecordedHost>;
 
-/** What an `up` stores about its hosts, for the next `up`. Unknown keys are ignored, because a later release may add some. */
+/**
+ * What an `up` stores about its hosts, for the next `up`. Unknown keys are ignored, because a later
+ * release may add some.
+ */
 export const HostRecord = z.object({
   /** In their order, which the order of the setting `hosts` does not change. */
   hosts: z.array(RecordedHost),
@@ -37,7 +42,11 @@ export function hostRecordOf(config: Config): HostRecord {
 const recordOwnHosts = (config: Config): RecordedHost[] =>
   config.hosts.map(({ name, number, ssh, hostKey, identity, gone }) => {
     if (gone || labsOn(config, name).length === 0) return { name, number };
-    return { name, number, login: { address: ssh.address, hostKey, ...(identity !== undefined && { identity }) } };
+    return {
+      name,
+      number,
+      login: { address: ssh.address, hostKey, ...(identity !== undefined && { identity }) },
+    };
   });
 
 const recordPracticeNodes = ({ nodes }: Config): RecordedHost[] =>

@@ -6,17 +6,32 @@ import type { HostAccess } from "./access.ts";
 import { expectedHostKey, type HostSettings } from "./fields.ts";
 import { knownHostKey, USUAL_FILES } from "./hostKeys.ts";
 import { hostLoginAdvice, type LoginStep } from "./loginAdvice.ts";
-import { inHome, namedJump, readJumpConfig, readSshConfig, refuseUnsupported, type SshConfig } from "./sshConfig.ts";
+import {
+  inHome,
+  namedJump,
+  readJumpConfig,
+  readSshConfig,
+  refuseUnsupported,
+  type SshConfig,
+} from "./sshConfig.ts";
 import { configuredKey, keyFileOf, keyOfAgent, keyOfFile, type UserKey } from "./userKey.ts";
 
-/** One of the user's hosts, resolved: its settings, completed from its SSH configuration and from the record of the last `up`. */
+/**
+ * One of the user's hosts, resolved: its settings, completed from its SSH configuration and from
+ * the record of the last `up`.
+ */
 export interface OwnHost {
   readonly name: string;
-  /** Picks the name and the address of its container on an overlay. It stays when the list of hosts changes. */
+  /**
+   * Picks the name and the address of its container on an overlay. It stays when the list of hosts
+   * changes.
+   */
   readonly number: number;
   /** The address at which the other hosts reach it. */
   readonly address: string;
-  /** The SSH login. Its address may differ from the host's, for example with a VM's forwarded port. */
+  /**
+   * The SSH login. Its address may differ from the host's, for example with a VM's forwarded port.
+   */
   readonly ssh: {
     readonly address: string;
     readonly user: string;
@@ -39,10 +54,14 @@ export interface OwnHost {
 /** A jump host whose values are all known. */
 export type OwnJump = pulumi.Unwrap<JumpHost>;
 
-/** Fills in a host's settings from its ssh_config(5) and reads its key. Throws a message for the user. */
+/**
+ * Fills in a host's settings from its ssh_config(5) and reads its key. Throws a message for the
+ * user.
+ */
 export function ownHost(settings: HostSettings, number = 0): OwnHost {
   const { name, address, sudo, slowness, gone } = settings;
-  const config = settings.sshConfig === undefined ? undefined : readSshConfig(inHome(settings.sshConfig), name);
+  const config =
+    settings.sshConfig === undefined ? undefined : readSshConfig(inHome(settings.sshConfig), name);
   refuseUnsupported(config ?? {}, name);
   const ssh = {
     address: config?.hostname?.[0] ?? address,
@@ -50,7 +69,9 @@ export function ownHost(settings: HostSettings, number = 0): OwnHost {
     port: settings.port ?? Number(config?.port?.[0] ?? 22),
   };
   const lookUpHostKey = () => knownHostKey(config ?? USUAL_FILES, ssh.address, ssh.port, "hostKey");
-  const hostKey = settings.hostKey?.replace(/[ \t]+/, " ") ?? withAdvice(settings, "hostKeyLookup", lookUpHostKey);
+  const hostKey =
+    settings.hostKey?.replace(/[ \t]+/, " ") ??
+    withAdvice(settings, "hostKeyLookup", lookUpHostKey);
   const own = { name, number, address, hostKey, sudo, slowness, gone };
   if (gone) {
     const keyFile = keyFileOf(settings.keyFile, config);
@@ -90,9 +111,14 @@ export const accessToOwn = ({ ssh, hostKey, jump, sudo, slowness }: OwnHost): Ho
 
 /** The key of the settings, else that of sshConfig, else the ssh agent's. */
 const userKey = (file: string | undefined, config: SshConfig | undefined, who: string): UserKey =>
-  file !== undefined ? keyOfFile(file) : ((config && configuredKey(config, who)) ?? keyOfAgent(who, config));
+  file !== undefined
+    ? keyOfFile(file)
+    : ((config && configuredKey(config, who)) ?? keyOfAgent(who, config));
 
-/** The configured jump host, completed from sshConfig's ProxyJump. Uses `fallback` if it has no key of its own. */
+/**
+ * The configured jump host, completed from sshConfig's ProxyJump. Uses `fallback` if it has no key
+ * of its own.
+ */
 function jumpHost(
   { name: host, jump, sshConfig = "" }: HostSettings,
   config: SshConfig | undefined,
@@ -103,7 +129,9 @@ function jumpHost(
   const own = named && readJumpConfig(inHome(sshConfig), named, host);
   const address = jump?.address ?? own?.hostname?.[0];
   if (address === undefined) {
-    throw new Error(`jump.address: expected an address or name, or an sshConfig that has a ProxyJump for ${host}`);
+    throw new Error(
+      `jump.address: expected an address or name, or an sshConfig that has a ProxyJump for ${host}`,
+    );
   }
   const port = jump?.port ?? named?.port ?? Number(own?.port?.[0] ?? 22);
   const hostKey = jump?.hostKey ?? (own && knownHostKey(own, address, port, "jump.hostKey"));
@@ -111,12 +139,25 @@ function jumpHost(
     throw new Error(`jump.hostKey: ${expectedHostKey("jump host")}`);
   }
   const user = jump?.user ?? named?.user ?? own?.user?.[0] ?? "root";
-  return { address, user, port, hostKey, ...jumpKey(jump?.keyFile, own, `jump host ${address}`, fallback) };
+  return {
+    address,
+    user,
+    port,
+    hostKey,
+    ...jumpKey(jump?.keyFile, own, `jump host ${address}`, fallback),
+  };
 }
 
-function jumpKey(file: string | undefined, config: SshConfig | undefined, who: string, fallback: UserKey): UserKey {
+function jumpKey(
+  file: string | undefined,
+  config: SshConfig | undefined,
+  who: string,
+  fallback: UserKey,
+): UserKey {
   try {
-    return file !== undefined ? keyOfFile(file) : ((config && configuredKey(config, who)) ?? fallback);
+    return file !== undefined
+      ? keyOfFile(file)
+      : ((config && configuredKey(config, who)) ?? fallback);
   } catch (error) {
     const { message } = error as Error;
     throw message.startsWith("keyFile:") ? new Error(`jump.${message}`) : error;

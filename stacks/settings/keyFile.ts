@@ -3,7 +3,9 @@ import { word } from "../../components/lib/util/quote.ts";
 import { readUserFile } from "./userFile.ts";
 
 /** Why ssh cannot use a key file non-interactively; undefined if it can. */
-export function keyFileProblem(path: string): { readonly what: string; readonly fix: string } | undefined {
+export function keyFileProblem(
+  path: string,
+): { readonly what: string; readonly fix: string } | undefined {
   const another = "set keyFile to a private key";
   let key: string;
   try {
@@ -13,7 +15,10 @@ export function keyFileProblem(path: string): { readonly what: string; readonly 
     return { what: code === "ENOENT" ? `${path} does not exist` : message, fix: another };
   }
   if (isPublic(key))
-    return { what: `${path} is a public key`, fix: `use the private key, usually ${path.replace(/\.pub$/, "")}` };
+    return {
+      what: `${path} is a public key`,
+      fix: `use the private key, usually ${path.replace(/\.pub$/, "")}`,
+    };
   if (isLocked(key)) {
     const fix = `load it into an ssh agent (ssh-add ${word(path)}) and leave keyFile out, or use a key without one`;
     return { what: `${path} is protected by a passphrase`, fix };
@@ -27,11 +32,17 @@ export function keyFileProblem(path: string): { readonly what: string; readonly 
   return undefined;
 }
 
-export const isPublic = (key: string): boolean => /^(ssh-|ecdsa-|sk-|-----BEGIN PUBLIC KEY)/.test(key);
+export const isPublic = (key: string): boolean =>
+  /^(ssh-|ecdsa-|sk-|-----BEGIN PUBLIC KEY)/.test(key);
 
-/** Whether a private key is encrypted: OpenSSH's format names the cipher first (PROTOCOL.key), PEM has a header. */
+/**
+ * Whether a private key is encrypted: OpenSSH's format names the cipher first (PROTOCOL.key), PEM
+ * has a header.
+ */
 export function isLocked(key: string): boolean {
   const body = /-----BEGIN OPENSSH PRIVATE KEY-----([^-]+)/.exec(key)?.[1];
   if (body === undefined) return /^Proc-Type: 4,ENCRYPTED|BEGIN ENCRYPTED PRIVATE KEY/m.test(key);
-  return !Buffer.from(body, "base64").toString("latin1").startsWith("openssh-key-v1\0\0\0\0\x04none");
+  return !Buffer.from(body, "base64")
+    .toString("latin1")
+    .startsWith("openssh-key-v1\0\0\0\0\x04none");
 }

@@ -8,21 +8,32 @@ import { usesHosts } from "./placement.ts";
 import { nodeAddresses, type PracticeNodes } from "./practiceNodes.ts";
 import type { Config } from "./resolved.ts";
 
-/** Adds what the last `up` recorded about the hosts. Rejects settings that would replace practice nodes and lose their data. */
+/**
+ * Adds what the last `up` recorded about the hosts. Rejects settings that would replace practice
+ * nodes and lose their data.
+ */
 export function withKnownHosts(config: Config, state: readonly ExistingResource[]): Config {
   if (!usesHosts(config)) return config;
   const record = readHostRecord(config.identity.stack, state);
-  const problem = config.hosts.length === 0 ? nodesProblem(config.nodes, record) : firstHostProblem(config, record);
+  const problem =
+    config.hosts.length === 0
+      ? nodesProblem(config.nodes, record)
+      : firstHostProblem(config, record);
   if (problem !== undefined) throw new RunError(problem);
   return withGoneLast({ ...config, hosts: inRecordedOrder(knownHosts(config, record), record) });
 }
 
-/** Throws if the record is unreadable: without the record, hosts would be renumbered and no guard would protect their data. */
+/**
+ * Throws if the record is unreadable: without the record, hosts would be renumbered and no guard
+ * would protect their data.
+ */
 export function readHostRecord(stack: string, state: readonly ExistingResource[]): HostRecord {
   const outputs = lastOutputs(state);
   if (outputs === undefined) return { hosts: [] };
   const read =
-    "hostRecord" in outputs ? HostRecord.safeParse(outputs.hostRecord) : InferredHostRecord.safeParse(outputs);
+    "hostRecord" in outputs
+      ? HostRecord.safeParse(outputs.hostRecord)
+      : InferredHostRecord.safeParse(outputs);
   if (read.success) return read.data;
   const where = read.error.issues[0]?.path.join(".") || "the whole record";
   throw new RunError(
@@ -49,10 +60,13 @@ export function nodesProblem(now: PracticeNodes, record: HostRecord): string | u
 }
 
 /**
- * Sets `identity` on hosts whose address has changed. A host with the same host key is the same machine and keeps its
- * resources. If both the key and the address changed, it is a new machine.
+ * Sets `identity` on hosts whose address has changed. A host with the same host key is the same
+ * machine and keeps its resources. If both the key and the address changed, it is a new machine.
  */
-export const knownHosts = ({ labs, hosts }: Pick<Config, "labs" | "hosts">, record: HostRecord): OwnHost[] =>
+export const knownHosts = (
+  { labs, hosts }: Pick<Config, "labs" | "hosts">,
+  record: HostRecord,
+): OwnHost[] =>
   hosts.map((host) => {
     const known = record.hosts.find(({ name }) => name === host.name)?.login;
     if (!known || host.gone) return host;

@@ -1,7 +1,12 @@
-/** The type of the resource that has a copy of the stack's outputs (stacks/environment/outputs.ts). */
+/**
+ * The type of the resource that has a copy of the stack's outputs (stacks/environment/outputs.ts).
+ */
 export const RECORD_TYPE = "dockernet:index:OutputRecord";
 
-/** The type of the resource that has the ids of the probes' images (stacks/environment/probeImages.ts). */
+/**
+ * The type of the resource that has the ids of the probes' images
+ * (stacks/environment/probeImages.ts).
+ */
 export const PROBE_IMAGES_TYPE = "dockernet:index:ProbeImageRecord";
 
 type Outputs = Readonly<Record<string, unknown>>;
@@ -14,10 +19,15 @@ function outputsOf(state: State, type: string): Outputs | undefined {
 }
 
 /** What `pulumi stack output` prints; undefined until an `up` has succeeded. */
-export const stackOutputs = (state: State): Outputs | undefined => outputsOf(state, "pulumi:pulumi:Stack");
+export const stackOutputs = (state: State): Outputs | undefined =>
+  outputsOf(state, "pulumi:pulumi:Stack");
 
-/** The outputs that the last `up` has declared, even if that `up` failed. The states of older releases have only the stack's outputs. */
-export const lastOutputs = (state: State): Outputs | undefined => outputsOf(state, RECORD_TYPE) ?? stackOutputs(state);
+/**
+ * The outputs that the last `up` has declared, even if that `up` failed. The states of older
+ * releases have only the stack's outputs.
+ */
+export const lastOutputs = (state: State): Outputs | undefined =>
+  outputsOf(state, RECORD_TYPE) ?? stackOutputs(state);
 
 /** The ids of the probes' images, by host; undefined unless an `up` has brought the images. */
 export const probeImagesIn = (state: State): unknown => outputsOf(state, PROBE_IMAGES_TYPE)?.images;

@@ -5,8 +5,9 @@ import { inHome, pathOf, readSshConfig, sshDefaults } from "./sshConfig.ts";
 import { readUserFile } from "./userFile.ts";
 import { isInAgent } from "./userKey.ts";
 
-// dockernet reads an SSH configuration only if `sshConfig` names the file, and only under the host's `name`. So the user's own ssh may
-// log in where dockernet fails. After such a failure, this file finds the settings that are missing.
+// dockernet reads an SSH configuration only if `sshConfig` names the file, and only under the
+// host's `name`. So the user's own ssh may log in where dockernet fails. After such a failure, this
+// file finds the settings that are missing.
 
 const USER_CONFIG = "~/.ssh/config";
 
@@ -49,7 +50,10 @@ interface Entry {
   readonly values: Values;
 }
 
-/** Advice for a host whose login has failed; undefined if the SSH configuration does not explain the failure. */
+/**
+ * Advice for a host whose login has failed; undefined if the SSH configuration does not explain the
+ * failure.
+ */
 export function hostLoginAdvice(settings: HostSettings, step: LoginStep): LoginAdvice | undefined {
   const { name, address, sshConfig } = settings;
   const file = sshConfig ?? USER_CONFIG;
@@ -58,13 +62,17 @@ export function hostLoginAdvice(settings: HostSettings, step: LoginStep): LoginA
   if (!entry) return undefined;
   const underName = entries[0]?.values ?? {};
 
-  const applied = [...keywordsSetIn(settings), ...(sshConfig === undefined ? [] : keywordsOf(underName))];
+  const applied = [
+    ...keywordsSetIn(settings),
+    ...(sshConfig === undefined ? [] : keywordsOf(underName)),
+  ];
   if (settings.jump) applied.push("ProxyJump", "ProxyCommand");
   if (settings.hostKey !== undefined) applied.push("HostKeyAlias", "UserKnownHostsFile");
   if (sshConfig === undefined && entry.values.HostName === address) applied.push("HostName");
   const missing = without(entry.values, applied);
 
-  // With an sshConfig that has no HostName for the host, ssh connects to the host's name instead of its address.
+  // With an sshConfig that has no HostName for the host, ssh connects to the host's name instead of
+  // its address.
   const hostName = underName.HostName === undefined ? { HostName: address } : {};
   const dialsName = sshConfig !== undefined && hostName.HostName !== undefined;
   const isExplained = CAUSES[step].some((keyword) => keyword in missing);
@@ -72,7 +80,9 @@ export function hostLoginAdvice(settings: HostSettings, step: LoginStep): LoginA
 
   // The connection works if only the authentication fails.
   const needed = step === "authentication" ? only(missing, CAUSES.authentication) : missing;
-  const cause = isExplained ? unusedEntry(file, entry.host, needed) : `${file} has no HostName for ${name}`;
+  const cause = isExplained
+    ? unusedEntry(file, entry.host, needed)
+    : `${file} has no HostName for ${name}`;
   const where = `for ${name} in dockernet:hosts`;
   if (needed.ProxyCommand !== undefined) {
     return { cause, fix: `set jump ${where}: Pulumi can use a jump host, but no ProxyCommand` };
@@ -82,19 +92,29 @@ export function hostLoginAdvice(settings: HostSettings, step: LoginStep): LoginA
   const sudo = user !== undefined && user !== "root" && !settings.sudo ? ["sudo: true"] : [];
   const hasSettings = keywordsOf(needed).every((keyword) => keyword in HOST_SETTINGS);
   if (step === "authentication" || (hasSettings && !dialsName)) {
-    return { cause, fix: `set {${[...asSettings(needed, HOST_SETTINGS), ...sudo].join(", ")}} ${where}` };
+    return {
+      cause,
+      fix: `set {${[...asSettings(needed, HOST_SETTINGS), ...sudo].join(", ")}} ${where}`,
+    };
   }
 
   const steps: string[] = [];
   const lines = asLines({ ...hostName, ...without(needed, keywordsOf(underName)) });
-  if (lines.length > 0) steps.push(`add the entry "Host ${name}" to ${file}, with ${lines.join(", ")}`);
+  if (lines.length > 0)
+    steps.push(`add the entry "Host ${name}" to ${file}, with ${lines.join(", ")}`);
   const added = [...(sshConfig === undefined ? [`sshConfig: ${USER_CONFIG}`] : []), ...sudo];
   if (added.length > 0) steps.push(`set {${added.join(", ")}} ${where}`);
   return { cause, fix: steps.join("; then ") };
 }
 
-/** The same for the setting `jump` with an address. The entry of a `ProxyJump` in `sshConfig` is in use already. */
-export function jumpLoginAdvice({ name, jump, sshConfig }: HostSettings, step: LoginStep): LoginAdvice | undefined {
+/**
+ * The same for the setting `jump` with an address. The entry of a `ProxyJump` in `sshConfig` is in
+ * use already.
+ */
+export function jumpLoginAdvice(
+  { name, jump, sshConfig }: HostSettings,
+  step: LoginStep,
+): LoginAdvice | undefined {
   if (jump?.address === undefined) return undefined;
   const file = sshConfig ?? USER_CONFIG;
   const entry = fullest(readEntries(file, [jump.address]));
@@ -114,7 +134,10 @@ export function jumpLoginAdvice({ name, jump, sshConfig }: HostSettings, step: L
 const unusedEntry = (file: string, host: string, values: Values): string =>
   `${file} has ${asLines(values).join(", ")} for ${host}, which these settings do not use`;
 
-/** The entries of these hosts in their order, then those of aliases that have one of the hosts as their HostName. */
+/**
+ * The entries of these hosts in their order, then those of aliases that have one of the hosts as
+ * their HostName.
+ */
 function readEntries(file: string, hosts: readonly string[]): Entry[] {
   const path = inHome(file);
   try {
@@ -143,19 +166,28 @@ function readEntry(path: string, host: string): Entry {
   for (const keyword of KEYWORDS) {
     const found = config[keyword.toLowerCase()] ?? [];
     if (found.join() === (defaults[keyword.toLowerCase()] ?? []).join()) continue;
-    const value = keyword === "IdentityFile" ? unloadedKey(found.map((file) => pathOf(config, file))) : found[0];
+    const value =
+      keyword === "IdentityFile"
+        ? unloadedKey(found.map((file) => pathOf(config, file)))
+        : found[0];
     if (value !== undefined) values[keyword] = value;
   }
   return { host, values };
 }
 
-/** The first file that could be a `keyFile`. A key that the agent has is in use already, and need not be stored in the state. */
+/**
+ * The first file that could be a `keyFile`. A key that the agent has is in use already, and need
+ * not be stored in the state.
+ */
 function unloadedKey(files: readonly string[]): string | undefined {
   const file = files.find((each) => existsSync(each) && keyFileProblem(each) === undefined);
   return file === undefined || isInAgent(file) ? undefined : file;
 }
 
-/** `Host *` matches every name, so the entry with the most values is the one that was written for the host. */
+/**
+ * `Host *` matches every name, so the entry with the most values is the one that was written for
+ * the host.
+ */
 const fullest = (entries: readonly Entry[]): Entry | undefined =>
   entries.toSorted((a, b) => keywordsOf(b.values).length - keywordsOf(a.values).length)[0];
 
@@ -163,12 +195,16 @@ const keywordsOf = (values: Values): Keyword[] => KEYWORDS.filter((keyword) => k
 
 /** The keywords that settings override. */
 function keywordsSetIn(settings: Pick<HostSettings, "port" | "user" | "keyFile">): Keyword[] {
-  const overridden = Object.entries(HOST_SETTINGS).filter(([, setting]) => settings[setting] !== undefined);
+  const overridden = Object.entries(HOST_SETTINGS).filter(
+    ([, setting]) => settings[setting] !== undefined,
+  );
   return keywordsOf(Object.fromEntries(overridden));
 }
 
 const only = (values: Values, keywords: readonly Keyword[]): Values =>
-  Object.fromEntries(Object.entries(values).filter(([keyword]) => keywords.includes(keyword as Keyword)));
+  Object.fromEntries(
+    Object.entries(values).filter(([keyword]) => keywords.includes(keyword as Keyword)),
+  );
 
 function without(values: Values, keywords: readonly Keyword[]): Values {
   const others = KEYWORDS.filter((keyword) => !keywords.includes(keyword));
@@ -193,4 +229,5 @@ const asYamlString = (value: string): string =>
   /^(\d|(true|false|null)$)/i.test(value) ? JSON.stringify(value) : quoted(value);
 
 /** YAML and ssh_config(5) both accept double quotes. */
-const quoted = (value: string): string => (/^[\w/][\w./@-]*$/.test(value) ? value : JSON.stringify(value));
+const quoted = (value: string): string =>
+  /^[\w/][\w./@-]*$/.test(value) ? value : JSON.stringify(value);

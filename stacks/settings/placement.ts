@@ -3,7 +3,9 @@ import type { HostName } from "../topology/parts.ts";
 import { EVERY_ADDRESS, LOCAL } from "./fields.ts";
 import type { Config } from "./resolved.ts";
 
-/** The labs that can supply the network across the hosts. An environment has at most one of them. */
+/**
+ * The labs that can supply the network across the hosts. An environment has at most one of them.
+ */
 const OVERLAY_LABS = ["overlay", "swarm"] as const;
 export type OverlayLab = (typeof OVERLAY_LABS)[number];
 
@@ -31,7 +33,8 @@ export const overlayOf = (labs: readonly LabName[]): OverlayLab | undefined =>
   OVERLAY_LABS.find((lab) => labs.includes(lab));
 
 /** Whether any lab needs the user's hosts, or practice nodes. */
-export const usesHosts = (config: Labs): boolean => config.labs.some((lab) => hostsOf(config, lab) !== undefined);
+export const usesHosts = (config: Labs): boolean =>
+  config.labs.some((lab) => hostsOf(config, lab) !== undefined);
 
 export const hasPracticeNodes = (config: Labs & Pick<Config, "hosts">): boolean =>
   config.hosts.length === 0 && usesHosts(config);
@@ -40,13 +43,17 @@ export const hasPracticeNodes = (config: Labs & Pick<Config, "hosts">): boolean 
 export const usesThisHost = (config: Config): boolean =>
   hasPracticeNodes(config) || labsOn(config, undefined).length > 0;
 
-/** The address on which a host publishes ports. Only the host that runs Pulumi reaches practice nodes, so they use all of theirs. */
+/**
+ * The address on which a host publishes ports. Only the host that runs Pulumi reaches practice
+ * nodes, so they use all of theirs.
+ */
 export const publishAddressOn = ({ hosts, publishAddress }: Config, on: HostName): string =>
   on !== undefined && hosts.length === 0 ? EVERY_ADDRESS : publishAddress;
 
 /**
- * The label that has the {@link machineOf} a single-host lab's object; a local one has none. Pulumi would keep a resource whose provider
- * changes, although it is not on that engine, but another label replaces it.
+ * The label that has the {@link machineOf} a single-host lab's object; a local one has none. Pulumi
+ * would keep a resource whose provider changes, although it is not on that engine, but another
+ * label replaces it.
  */
 export const MACHINE_LABEL = "dockernet.host";
 
@@ -56,9 +63,12 @@ export function machineOf({ hosts }: Config, host: string): string {
   return own ? `${host}@${own.identity ?? own.ssh.address}` : host;
 }
 
-/** Whether the containers of a single-host lab have gone with their host. The lab is then left out. */
+/**
+ * Whether the containers of a single-host lab have gone with their host. The lab is then left out.
+ */
 export const isLost = (config: Config, lab: LabName): boolean =>
-  describedLab(lab).needs.engine && config.hosts.some(({ name, gone }) => gone && name === homeOf(config, lab));
+  describedLab(lab).needs.engine &&
+  config.hosts.some(({ name, gone }) => gone && name === homeOf(config, lab));
 
 interface NamedHost {
   readonly name: string;
@@ -74,10 +84,17 @@ export function placementProblems({ labs, settings }: Labs, hosts: readonly Name
       ? []
       : `${lab}.host: expected ${[LOCAL, ...names].join(", ")}, got ${home.slice(0, 63)}`;
   });
-  return [...unknown, ...redisHostProblems({ labs, settings }, hosts), ...appHostProblems({ labs, settings }, hosts)];
+  return [
+    ...unknown,
+    ...redisHostProblems({ labs, settings }, hosts),
+    ...appHostProblems({ labs, settings }, hosts),
+  ];
 }
 
-/** Whether the lab `counter` has redis on another host than flask, and so needs the network across the hosts. */
+/**
+ * Whether the lab `counter` has redis on another host than flask, and so needs the network across
+ * the hosts.
+ */
 export const isCounterAcrossHosts = ({ labs, settings: { counter } }: Labs): boolean =>
   labs.includes("counter") && counter.redisHost !== counter.host;
 
@@ -89,21 +106,31 @@ function redisHostProblems(config: Labs, hosts: readonly NamedHost[]): string[] 
     return [`counter.redisHost: expected ${names.join(", ")}, got ${redisHost.slice(0, 63)}`];
   }
   const oneHost = `set counter.host: ${redisHost} to run flask beside redis`;
-  if (host === LOCAL) return [`counter.redisHost: flask on this workstation cannot reach redis on a host; ${oneHost}`];
+  if (host === LOCAL)
+    return [
+      `counter.redisHost: flask on this workstation cannot reach redis on a host; ${oneHost}`,
+    ];
   if (overlayOf(config.labs) === undefined) {
     return [
       `counter.redisHost: flask and redis on two hosts need a network across them; add swarm to labs, or ${oneHost}`,
     ];
   }
   const goneNames = hosts.filter(({ gone }) => gone).map(({ name }) => name);
-  const onGoneHosts = Object.entries({ host, redisHost }).filter(([, name]) => goneNames.includes(name));
-  // If both hosts are gone, the lab is left out. With one host gone, that would also delete the half that still exists.
+  const onGoneHosts = Object.entries({ host, redisHost }).filter(([, name]) =>
+    goneNames.includes(name),
+  );
+  // If both hosts are gone, the lab is left out. With one host gone, that would also delete the
+  // half that still exists.
   if (onGoneHosts.length !== 1) return [];
-  return onGoneHosts.map(([setting, name]) => `counter.${setting}: ${name} is gone; choose another host`);
+  return onGoneHosts.map(
+    ([setting, name]) => `counter.${setting}: ${name} is gone; choose another host`,
+  );
 }
 
 function appHostProblems({ labs, settings: { app } }: Labs, hosts: readonly NamedHost[]): string[] {
-  const placed = Object.entries(app.placement).map(([service, host]) => [`placement.${service}`, host] as const);
+  const placed = Object.entries(app.placement).map(
+    ([service, host]) => [`placement.${service}`, host] as const,
+  );
   if (!labs.includes("app") || placed.length === 0) return [];
   const names = hosts.map(({ name }) => name);
   if (app.host === LOCAL) {
@@ -113,10 +140,17 @@ function appHostProblems({ labs, settings: { app } }: Labs, hosts: readonly Name
   }
   const unknown = placed.filter(([, host]) => !names.includes(host));
   if (unknown.length > 0)
-    return unknown.map(([setting, host]) => `app.${setting}: expected ${names.join(", ")}, got ${host.slice(0, 63)}`);
+    return unknown.map(
+      ([setting, host]) => `app.${setting}: expected ${names.join(", ")}, got ${host.slice(0, 63)}`,
+    );
   const all = [["host", app.host] as const, ...placed];
-  const onGoneHosts = all.filter(([, name]) => hosts.some((host) => host.gone && host.name === name));
-  // If all of its hosts are gone, the lab is left out. Otherwise that would also delete the services that still run.
+  const onGoneHosts = all.filter(([, name]) =>
+    hosts.some((host) => host.gone && host.name === name),
+  );
+  // If all of its hosts are gone, the lab is left out. Otherwise that would also delete the
+  // services that still run.
   if (onGoneHosts.length === all.length) return [];
-  return onGoneHosts.map(([setting, name]) => `app.${setting}: ${name} is gone; choose another host`);
+  return onGoneHosts.map(
+    ([setting, name]) => `app.${setting}: ${name} is gone; choose another host`,
+  );
 }

@@ -16,16 +16,25 @@ export interface PracticeNodes {
 }
 
 /** The names of practice nodes, which are the tutorial's. */
-export const nodeNames = (count: number): string[] => Array.from({ length: count }, (_, i) => `docker-node${i + 1}`);
+export const nodeNames = (count: number): string[] =>
+  Array.from({ length: count }, (_, i) => `docker-node${i + 1}`);
 
 /** Host number of the first practice node, as in the tutorial's 192.168.174.141. */
 const FIRST_PLACE = 141;
 
 /** The addresses of practice nodes, by their names. */
-export const nodeAddresses = ({ subnet, count }: Pick<PracticeNodes, "subnet" | "count">): Record<string, string> =>
-  Object.fromEntries(nodeNames(count).map((name, index) => [name, hostAddress(subnet, FIRST_PLACE + index)]));
+export const nodeAddresses = ({
+  subnet,
+  count,
+}: Pick<PracticeNodes, "subnet" | "count">): Record<string, string> =>
+  Object.fromEntries(
+    nodeNames(count).map((name, index) => [name, hostAddress(subnet, FIRST_PLACE + index)]),
+  );
 
-export const practiceNodes = (labs: readonly LabName[], { overlay, swarm }: LabSettings): PracticeNodes =>
+export const practiceNodes = (
+  labs: readonly LabName[],
+  { overlay, swarm }: LabSettings,
+): PracticeNodes =>
   labs.includes("swarm")
     ? {
         lab: "swarm",

@@ -5,12 +5,14 @@ import { describedLab, LABS_BY_ROW } from "../labs/index.ts";
 type Preset = Readonly<Record<string, unknown>>;
 
 /**
- * The built-in environments. `practice` has every lab of the tutorial, with its names, addresses and ports, and two
- * practice nodes instead of its VMs. `basics` has the single-host labs on the local engine, with derived names, subnets
- * and ports, so it can run beside any other environment. `swarm` has the Swarm overlay, on its own practice nodes.
+ * The built-in environments. `practice` has every lab of the tutorial, with its names, addresses
+ * and ports, and two practice nodes instead of its VMs. `basics` has the single-host labs on the
+ * local engine, with derived names, subnets and ports, so it can run beside any other environment.
+ * `swarm` has the Swarm overlay, on its own practice nodes.
  *
- * Their settings live in the labs' descriptions, not in stacks/Pulumi.ENV.yaml, because Pulumi writes a
- * checkout-specific `encryptionsalt` into that file. Settings in that file take precedence.
+ * Their settings live in the labs' descriptions, not in stacks/Pulumi.ENV.yaml, because Pulumi
+ * writes a checkout-specific `encryptionsalt` into that file. Settings in that file take
+ * precedence.
  */
 export const PRESETS: Readonly<Record<string, Preset>> = {
   practice: presetOf("practice"),
@@ -20,15 +22,20 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
 
 function presetOf(environment: PresetName): Preset {
   const labs = LABS_BY_ROW.filter((name) => describedLab(name).presets[environment] !== undefined);
-  const settings = labs.map((name) => [name, describedLab(name).presets[environment] ?? {}] as const);
+  const settings = labs.map(
+    (name) => [name, describedLab(name).presets[environment] ?? {}] as const,
+  );
   return { labs, ...Object.fromEntries(settings.filter(([, own]) => Object.keys(own).length > 0)) };
 }
 
 /**
- * Merges a stack's settings over the preset of the same name; maps are merged key by key. Values are as Pulumi passes
- * them: strings, with lists and maps in JSON.
+ * Merges a stack's settings over the preset of the same name; maps are merged key by key. Values
+ * are as Pulumi passes them: strings, with lists and maps in JSON.
  */
-export function withPreset(stack: string, raw: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+export function withPreset(
+  stack: string,
+  raw: Readonly<Record<string, string>>,
+): Readonly<Record<string, string>> {
   const preset = Object.hasOwn(PRESETS, stack) ? Object.entries(PRESETS[stack] ?? {}) : [];
   const merged = preset.map(([key, value]) => [key, merge(value, raw[key])] as const);
   return { ...raw, ...Object.fromEntries(merged) };
@@ -40,7 +47,8 @@ function merge(preset: unknown, own: string | undefined): string {
   return isMap(given) ? JSON.stringify({ ...(preset as object), ...given }) : own;
 }
 
-const isMap = (value: unknown): value is object => typeof value === "object" && value !== null && !Array.isArray(value);
+const isMap = (value: unknown): value is object =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
 
 /** Invalid JSON is left for the settings' validation to reject. */
 function parse(text: string): unknown {

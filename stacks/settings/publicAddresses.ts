@@ -29,15 +29,17 @@ export function publicAddresses(config: Config): string[] {
           `hosts.${name}.address: ${address} is public, and overlay networks and etcd without TLS neither encrypt nor authenticate; let only the other hosts through its firewall`,
       ),
     ...(reservations.some(({ ports }) => ports.length > 0) && isPublic(publishAddress)
-      ? [`publishAddress: ${publishAddress} is public, and every host that reaches it can use the published ports`]
+      ? [
+          `publishAddress: ${publishAddress} is public, and every host that reaches it can use the published ports`,
+        ]
       : []),
     ...swarmPort({ labs, settings, hosts, publishAddress }),
   ];
 }
 
 /**
- * Whether the lab `swarm` publishes its port: Swarm mode does that on all addresses of a host (moby: PortConfig has no address).
- * Practice nodes are reached only from this host.
+ * Whether the lab `swarm` publishes its port: Swarm mode does that on all addresses of a host
+ * (moby: PortConfig has no address). Practice nodes are reached only from this host.
  */
 export const isSwarmPublished = (publishAddress: string, onPracticeNodes: boolean): boolean =>
   onPracticeNodes || publishAddress === EVERY_ADDRESS;
@@ -50,7 +52,8 @@ function swarmPort({
 }: Pick<Config, "labs" | "settings" | "hosts" | "publishAddress">) {
   const { port, services } = settings.swarm;
   const names = hosts.flatMap(({ name, gone }) => (gone ? [] : [name]));
-  if (!labs.includes("swarm") || !services || isSwarmPublished(publishAddress, names.length === 0)) return [];
+  if (!labs.includes("swarm") || !services || isSwarmPublished(publishAddress, names.length === 0))
+    return [];
   return [
     `swarm.port: ${port} of ${names.join(", ")} is not published, because Swarm mode would do that on all addresses and publishAddress ` +
       `is ${publishAddress}; set publishAddress: ${EVERY_ADDRESS}, and let only trusted clients through the hosts' DOCKER-USER chain`,

@@ -8,7 +8,10 @@ import { engineSettingProblem } from "./engineSetting.ts";
 import { usesLocalEngine } from "./hostNeeds.ts";
 import { withPreset } from "./presets.ts";
 
-/** Reads the stack's settings. The only place in the program that reads Pulumi configuration or the environment. */
+/**
+ * Reads the stack's settings. The only place in the program that reads Pulumi configuration or the
+ * environment.
+ */
 export function readConfig(): StackConfig {
   const identity = ownIdentity();
   const own = `${identity.project}:`;
@@ -32,8 +35,12 @@ export function readConfig(): StackConfig {
   };
 }
 
-/** Whether the CLI leaves out the stack's outputs, of which `checks` and `topology` have over 1000 lines. */
-export const hidesOutputs = (): boolean => /^(true|1)$/i.test(process.env.PULUMI_OPTION_SUPPRESS_OUTPUTS ?? "");
+/**
+ * Whether the CLI leaves out the stack's outputs, of which `checks` and `topology` have over 1000
+ * lines.
+ */
+export const hidesOutputs = (): boolean =>
+  /^(true|1)$/i.test(process.env.PULUMI_OPTION_SUPPRESS_OUTPUTS ?? "");
 
 const NO_ORIGIN =
   "images come from Docker Hub, since DOCKERNET_IMAGES is not set; if no registry is reachable, " +

@@ -8,12 +8,17 @@ import type { Config } from "./resolved.ts";
 const Labels = z.array(z.object({ label: z.string(), value: z.string() })).nullish();
 
 /** An error message if the settings would move redis away from its volume. */
-export function redisMoveProblem(config: Config, state: readonly ExistingResource[]): string | undefined {
+export function redisMoveProblem(
+  config: Config,
+  state: readonly ExistingResource[],
+): string | undefined {
   const volume = state.find(
     ({ type, urn }) => type === "docker:index/volume:Volume" && nameIn(urn) === "hit-counter-hits",
   );
   if (!volume || !config.labs.includes("counter")) return undefined;
-  const was = Labels.parse(volume.outputs?.labels)?.find(({ label }) => label === MACHINE_LABEL)?.value ?? LOCAL;
+  const was =
+    Labels.parse(volume.outputs?.labels)?.find(({ label }) => label === MACHINE_LABEL)?.value ??
+    LOCAL;
   const { redisHost } = config.settings.counter;
   const now = redisHost === LOCAL ? LOCAL : machineOf(config, redisHost);
   if (was === now) return undefined;

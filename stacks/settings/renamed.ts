@@ -3,9 +3,14 @@ import { type Identity, ownerOf } from "../../components/lib/util/identity.ts";
 import { word } from "../../components/lib/util/quote.ts";
 import type { ExistingResource } from "./lastOutputs.ts";
 
-/** The owner mark of what a state has made, `project/stack`, which a rename of the stack does not change. */
+/**
+ * The owner mark of what a state has made, `project/stack`, which a rename of the stack does not
+ * change.
+ */
 export const recordedOwner = (state: readonly ExistingResource[]): string | undefined =>
-  state.map(({ outputs }) => assignedIn(String(outputs?.stdin)).OWNER).find((owner) => owner?.includes("/"));
+  state
+    .map(({ outputs }) => assignedIn(String(outputs?.stdin)).OWNER)
+    .find((owner) => owner?.includes("/"));
 
 /** Names and owner marks are derived from the stack's name. Undefined unless that has changed. */
 export function renameProblem(

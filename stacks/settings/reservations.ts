@@ -28,7 +28,10 @@ export function reservationsOn(config: Config, on: HostName): Reservations {
   const atHome = labs.filter((lab) => homeOf(config, lab) === on);
   const reservedBy = (lab: LabName) => describedLab(lab).reserves?.(settings[lab]);
   const hasNodes = on === undefined && hasPracticeNodes(config);
-  const objects = [...labs.map((lab) => describedLab(lab).objects), ...(hasNodes ? [practiceObjects(nodes)] : [])];
+  const objects = [
+    ...labs.map((lab) => describedLab(lab).objects),
+    ...(hasNodes ? [practiceObjects(nodes)] : []),
+  ];
   return {
     subnets: [
       ...atHome.flatMap((lab) => bySetting(lab, reservedBy(lab)?.subnets)),
@@ -44,13 +47,19 @@ export function reservationsOn(config: Config, on: HostName): Reservations {
 
 /** The reservations of each host that has a single-host lab, and of the one that runs Pulumi. */
 export const allReservations = (config: Config): Reservations[] =>
-  [...new Set([undefined, ...config.labs.map((lab) => homeOf(config, lab))])].map((on) => reservationsOn(config, on));
+  [...new Set([undefined, ...config.labs.map((lab) => homeOf(config, lab))])].map((on) =>
+    reservationsOn(config, on),
+  );
 
 /** The reservations that cannot both be met on their host, as `SETTING: message`. */
 export const reservationProblems = (config: Config): string[] =>
   allReservations(config).flatMap(({ ports, subnets }) => [
-    ...clashes(ports, (a, b) => a === b).map(([a, b]) => `${b.setting}: ${b.value} is already used by ${a.setting}`),
-    ...clashes(subnets, overlap).map(([a, b]) => `${b.setting}: ${b.value} overlaps ${a.setting}, ${a.value}`),
+    ...clashes(ports, (a, b) => a === b).map(
+      ([a, b]) => `${b.setting}: ${b.value} is already used by ${a.setting}`,
+    ),
+    ...clashes(subnets, overlap).map(
+      ([a, b]) => `${b.setting}: ${b.value} overlaps ${a.setting}, ${a.value}`,
+    ),
   ]);
 
 const bySetting = <T>(lab: LabName, values: Readonly<Record<string, T>> = {}): Reservation<T>[] =>
@@ -58,14 +67,17 @@ const bySetting = <T>(lab: LabName, values: Readonly<Record<string, T>> = {}): R
 
 const objectNames = (identity: Identity, objects: HostObjects = {}): string[] =>
   Object.entries(objects).flatMap(([kind, bases]) =>
-    bases.map((base) => `${kind}/${(kind === "interface" ? interfaceName : objectName)(identity, base)}`),
+    bases.map(
+      (base) => `${kind}/${(kind === "interface" ? interfaceName : objectName)(identity, base)}`,
+    ),
   );
 
 /** The names on one of the user's hosts that are the same in all environments. */
 function fixedNames({ hosts, settings }: Config, lab: LabName, on: HostName): string[] {
   const host = hosts.find(({ name }) => name === on);
   const isFirst = host === hosts.find(({ gone }) => !gone);
-  const objects = (host && describedLab(lab).hostObjects?.(settings[lab], host.number, isFirst)) ?? {};
+  const objects =
+    (host && describedLab(lab).hostObjects?.(settings[lab], host.number, isFirst)) ?? {};
   return Object.entries(objects).flatMap(([kind, names]) => names.map((name) => `${kind}/${name}`));
 }
 

@@ -15,15 +15,19 @@ export interface Config {
   readonly settings: LabSettings;
   readonly publishAddress: string;
   /**
-   * Whether a setting is a secret. Pulumi does not say which value of a map it is, so all that can be one are then treated as secrets:
-   * the variables of the swarm's front end, and the URLs of archives.
+   * Whether a setting is a secret. Pulumi does not say which value of a map it is, so all that can
+   * be one are then treated as secrets: the variables of the swarm's front end, and the URLs of
+   * archives.
    */
   readonly secret?: boolean;
   /** The member from which the etcd cluster continues in this update: `lab recover --from`. */
   readonly continueFrom?: string;
   readonly images: ImageOrigin;
   readonly hostImages: HostImageSettings;
-  /** Whether hosts get their images from the local engine, as practice nodes always do. See also `withRecordedImages`. */
+  /**
+   * Whether hosts get their images from the local engine, as practice nodes always do. See also
+   * `withRecordedImages`.
+   */
   readonly copiesImages: boolean;
   /** The address of this host's engine, in DOCKER_HOST format. */
   readonly engine: string;

@@ -27,7 +27,9 @@ export const Settings = z.strictObject({
     .describe("Labs to build"),
   publishAddress: z
     .ipv4(expected("an IPv4 address of this host"))
-    .superRefine(usable((address) => (address === EVERY_ADDRESS ? undefined : hostAddressProblem(address))))
+    .superRefine(
+      usable((address) => (address === EVERY_ADDRESS ? undefined : hostAddressProblem(address))),
+    )
     .default("127.0.0.1")
     .describe("Address of a lab's host on which its ports are published; `0.0.0.0` is all of them"),
   probes: z
@@ -86,6 +88,8 @@ function shapeOf(schema: unknown): Readonly<Record<string, unknown>> {
   if (schema instanceof z.ZodObject) return schema.shape;
   if (schema instanceof z.ZodArray) return shapeOf(schema.element);
   const isWrapped =
-    schema instanceof z.ZodOptional || schema instanceof z.ZodDefault || schema instanceof z.ZodPrefault;
+    schema instanceof z.ZodOptional ||
+    schema instanceof z.ZodDefault ||
+    schema instanceof z.ZodPrefault;
   return isWrapped ? shapeOf(schema.unwrap()) : {};
 }

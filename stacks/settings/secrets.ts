@@ -11,4 +11,7 @@ export const settingInput = ({ secret }: Secrecy, value: string): pulumi.Input<s
 export const archiveInput = <T extends { readonly url?: string }>(
   secrecy: Secrecy,
   { url, ...rest }: T,
-): Omit<T, "url"> & { readonly url?: pulumi.Input<string> } => ({ ...rest, url: url && settingInput(secrecy, url) });
+): Omit<T, "url"> & { readonly url?: pulumi.Input<string> } => ({
+  ...rest,
+  url: url && settingInput(secrecy, url),
+});

@@ -13,9 +13,15 @@ export interface NamedJump {
   readonly port?: number | undefined;
 }
 
-/** Time limit of ssh and its tools, in milliseconds; a configuration may include pipes and run commands. */
+/**
+ * Time limit of ssh and its tools, in milliseconds; a configuration may include pipes and run
+ * commands.
+ */
 export const SSH_MS = 5_000;
-/** Keywords that the command provider does not support, and why: it dials an address, and takes a private key or asks an ssh agent. */
+/**
+ * Keywords that the command provider does not support, and why: it dials an address, and takes a
+ * private key or asks an ssh agent.
+ */
 const UNSUPPORTED: readonly (readonly [keywords: readonly string[], is: string, why: string])[] = [
   [
     ["ProxyCommand", "BindAddress", "BindInterface"],
@@ -37,7 +43,9 @@ export function readSshConfig(file: string, name: string): SshConfig {
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const late = `ssh -G -F ${file} takes too long; remove any Include of a pipe or slow Match exec`;
-    throw new Error(`sshConfig: ${code === "ETIMEDOUT" ? late : message.split("\n").slice(0, 2).join(" ")}`);
+    throw new Error(
+      `sshConfig: ${code === "ETIMEDOUT" ? late : message.split("\n").slice(0, 2).join(" ")}`,
+    );
   }
 }
 
@@ -57,26 +65,41 @@ function evaluate(file: string, name: string): SshConfig {
   return config;
 }
 
-/** Throws for a keyword that Pulumi's command provider does not support. `who` is the host, for the message. */
+/**
+ * Throws for a keyword that Pulumi's command provider does not support. `who` is the host, for the
+ * message.
+ */
 export function refuseUnsupported(config: SshConfig, who: string): void {
   for (const [keywords, is, why] of UNSUPPORTED) {
     for (const keyword of keywords) {
       const value = settingOf(config, keyword);
-      if (value !== undefined) throw new Error(`sshConfig: ${who} ${is} ${keyword} ${value}, ${why}`);
+      if (value !== undefined)
+        throw new Error(`sshConfig: ${who} ${is} ${keyword} ${value}, ${why}`);
     }
   }
 }
 
-/** The jump host of a host, if it has one. Throws for a chain of jump hosts: the command provider supports one. */
+/**
+ * The jump host of a host, if it has one. Throws for a chain of jump hosts: the command provider
+ * supports one.
+ */
 export function namedJump(config: SshConfig, host: string): NamedJump | undefined {
   const value = settingOf(config, "ProxyJump");
   if (value === undefined) return undefined;
   if (value.includes(",")) throw chain(host, value);
-  const [, user, bracketed, plain, port] = /^(?:(.+)@)?(?:\[(.+)\]|([^[\]]+?))(?::(\d+))?$/.exec(value) ?? [];
-  return { name: bracketed ?? plain ?? value, user, port: port === undefined ? undefined : Number(port) };
+  const [, user, bracketed, plain, port] =
+    /^(?:(.+)@)?(?:\[(.+)\]|([^[\]]+?))(?::(\d+))?$/.exec(value) ?? [];
+  return {
+    name: bracketed ?? plain ?? value,
+    user,
+    port: port === undefined ? undefined : Number(port),
+  };
 }
 
-/** Reads the configuration of a jump host from the same file. Throws if it is reached through another jump host. */
+/**
+ * Reads the configuration of a jump host from the same file. Throws if it is reached through
+ * another jump host.
+ */
 export function readJumpConfig(file: string, jump: NamedJump, host: string): SshConfig {
   const config = readSshConfig(file, jump.name);
   const next = settingOf(config, "ProxyJump");
@@ -103,4 +126,5 @@ export function pathOf(config: SshConfig, path: string): string {
 }
 
 /** Resolves a path as ssh does: `~` is the home folder. */
-export const inHome = (path: string): string => resolve(path.replace(/^~(?=\/)/, homedir()).replaceAll('"', ""));
+export const inHome = (path: string): string =>
+  resolve(path.replace(/^~(?=\/)/, homedir()).replaceAll('"', ""));

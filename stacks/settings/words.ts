@@ -28,7 +28,9 @@ export const expected = (what: string) => ({
 /** What is wrong with a value if its schema has no message. */
 export function valueProblem(issue: z.core.$ZodRawIssue): string {
   const got = shown(issue.input);
-  if (issue.code === "invalid_type") return `expected ${TYPES[issue.expected] ?? issue.expected}, got ${got}`;
-  if (issue.code === "invalid_value") return `expected one of ${issue.values.map(String).join(", ")}, got ${got}`;
+  if (issue.code === "invalid_type")
+    return `expected ${TYPES[issue.expected] ?? issue.expected}, got ${got}`;
+  if (issue.code === "invalid_value")
+    return `expected one of ${issue.values.map(String).join(", ")}, got ${got}`;
   return `expected another value, got ${got}`;
 }

@@ -20,12 +20,21 @@ export interface NamespaceEnd extends CableEnd {
 }
 
 /** The topology of a veth pair and its two namespaces on a host. */
-export function vethPairPart([from, to]: readonly [NamespaceEnd, NamespaceEnd], on: HostName): TopologyPart {
-  const [a, b] = [node("namespace", from.namespace, on, {}), node("namespace", to.namespace, on, {})];
+export function vethPairPart(
+  [from, to]: readonly [NamespaceEnd, NamespaceEnd],
+  on: HostName,
+): TopologyPart {
+  const [a, b] = [
+    node("namespace", from.namespace, on, {}),
+    node("namespace", to.namespace, on, {}),
+  ];
   return { nodes: [a, b], links: [cable(a.id, from, b.id, to)] };
 }
 
-/** The outside host in a topology: its keeper container, its namespace, and the veth pair from its host. */
+/**
+ * The outside host in a topology: its keeper container, its namespace, and the veth pair from its
+ * host.
+ */
 export function outsideHostParts(
   keeper: string,
   image: string,
@@ -43,7 +52,10 @@ export function outsideHostParts(
   ];
 }
 
-/** A linked container in a topology, on its host's default bridge; `target` is the name of the linked container. */
+/**
+ * A linked container in a topology, on its host's default bridge; `target` is the name of the
+ * linked container.
+ */
 export const linkedContainerParts = (
   name: string,
   image: string,
@@ -88,10 +100,15 @@ export const etcdClusterParts = (members: readonly MemberIdentity[]): TopologyPa
 
 function memberPart(member: MemberIdentity): TopologyPart {
   const { memberName: name } = member;
-  return { nodes: [node("member", name, name, { client: clientUrl(member), peer: peerUrl(member) })] };
+  return {
+    nodes: [node("member", name, name, { client: clientUrl(member), peer: peerUrl(member) })],
+  };
 }
 
-/** The cluster stores in a topology: the engine of each host keeps its networks in the member on that host. */
+/**
+ * The cluster stores in a topology: the engine of each host keeps its networks in the member on
+ * that host.
+ */
 export const clusterStorePart = (members: readonly MemberIdentity[]): TopologyPart => ({
   links: members.map((member) => ({
     kind: "store",
@@ -109,12 +126,20 @@ export const overlayNetworkParts = (
   furtherFacts: Readonly<Record<string, string>> = {},
 ): TopologyPart[] => [
   ...hosts.map((host) =>
-    networkPart(name, { driver: "overlay", ...(subnet !== undefined && { subnet }), ...furtherFacts }, host.name),
+    networkPart(
+      name,
+      { driver: "overlay", ...(subnet !== undefined && { subnet }), ...furtherFacts },
+      host.name,
+    ),
   ),
   meshPart(
     "vxlan",
     hosts,
     () => name,
-    (from, to) => ({ fromAddress: from.address, toAddress: to.address, port: `${PORTS.vxlan}/udp` }),
+    (from, to) => ({
+      fromAddress: from.address,
+      toAddress: to.address,
+      port: `${PORTS.vxlan}/udp`,
+    }),
   ),
 ];

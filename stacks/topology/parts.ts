@@ -32,8 +32,8 @@ interface PartLink {
 }
 
 /**
- * A part of a topology. It holds only plain values, so it is known before anything is created. `shared` lists the nodes
- * that other labs may also have.
+ * A part of a topology. It holds only plain values, so it is known before anything is created.
+ * `shared` lists the nodes that other labs may also have.
  */
 export interface TopologyPart {
   readonly nodes?: readonly PartNode[];
@@ -49,12 +49,20 @@ const ENGINE_NETWORKS = {
   bridge: { driver: "bridge", interface: "docker0" },
   none: { driver: "null" },
   host: { driver: "host" },
-  /** Carries outbound traffic of overlay containers. The engine creates it for the first such container. */
+  /**
+   * Carries outbound traffic of overlay containers. The engine creates it for the first such
+   * container.
+   */
   [GWBRIDGE]: { driver: "bridge", interface: GWBRIDGE },
 };
 type EngineNetwork = keyof typeof ENGINE_NETWORKS;
 
-export const node = (kind: PartNode["kind"], name: string, on: HostName, facts: Record<string, string>): PartNode => ({
+export const node = (
+  kind: PartNode["kind"],
+  name: string,
+  on: HostName,
+  facts: Record<string, string>,
+): PartNode => ({
   id: nodeId(kind, name, on),
   kind,
   name,
@@ -80,7 +88,11 @@ export const hostPart = (name: string, address: string, made?: Made): TopologyPa
   ],
 });
 
-export const networkPart = (name: string, facts: Record<string, string>, on?: string): TopologyPart => ({
+export const networkPart = (
+  name: string,
+  facts: Record<string, string>,
+  on?: string,
+): TopologyPart => ({
   nodes: [node("network", name, on, facts)],
 });
 
@@ -88,25 +100,34 @@ export const networkPart = (name: string, facts: Record<string, string>, on?: st
 export const parentNetworkPart = (
   driver: (typeof PARENT_DRIVERS)[number],
   name: string,
-  { parent, ...facts }: { readonly parent: string; readonly subnet: string; readonly gateway: string },
+  {
+    parent,
+    ...facts
+  }: { readonly parent: string; readonly subnet: string; readonly gateway: string },
   lan: string,
   on?: HostName,
 ): TopologyPart => {
   const network = node("network", name, on, { driver, ...facts, parent });
   const to = nodeId("namespace", lan, on);
-  return { nodes: [network], links: [{ kind: driver, from: network.id, to, facts: { fromInterface: parent } }] };
+  return {
+    nodes: [network],
+    links: [{ kind: driver, from: network.id, to, facts: { fromInterface: parent } }],
+  };
 };
 
 export interface ContainerPart {
   readonly name: string;
   /** The service name of its image. */
   readonly image: string;
-  /** The networks it is on: one of the engine's own, or a user-defined one. The first is its eth0. */
+  /**
+   * The networks it is on: one of the engine's own, or a user-defined one. The first is its eth0.
+   */
   readonly networks: readonly string[];
   /** The address that the settings give it on the first network. */
   readonly address?: string;
   /**
-   * How it connects to a user-defined network: a veth pair to the bridge, or an interface on the parent.
+   * How it connects to a user-defined network: a veth pair to the bridge, or an interface on the
+   * parent.
    * @default "veth"
    */
   readonly by?: (typeof INTERFACE_LINKS)[number];
@@ -135,11 +156,20 @@ export function containerPart({
   facts: furtherFacts,
   hasKnownInterfaces = true,
 }: ContainerPart): TopologyPart {
-  const facts = { image, ...(listens !== undefined && { listens: `${listens}/tcp` }), ...furtherFacts };
+  const facts = {
+    image,
+    ...(listens !== undefined && { listens: `${listens}/tcp` }),
+    ...furtherFacts,
+  };
   const own = networks.filter((network): network is EngineNetwork => network in ENGINE_NETWORKS);
   const from = nodeId("container", name, on);
   const links = networks.flatMap((network, index): PartLink[] => {
-    const attached: PartLink = { kind: "attached", from, to: nodeId("network", network, on), facts: {} };
+    const attached: PartLink = {
+      kind: "attached",
+      from,
+      to: nodeId("network", network, on),
+      facts: {},
+    };
     if (network === "none") return [attached];
     if (network === "host") return [{ ...attached, kind: "shares", to: hostId(on) }];
     const end = {
@@ -148,7 +178,8 @@ export function containerPart({
     };
     return [{ ...attached, kind: by, facts: end }];
   });
-  if (joins !== undefined) links.push({ kind: "shares", from, to: nodeId("container", joins, on), facts: {} });
+  if (joins !== undefined)
+    links.push({ kind: "shares", from, to: nodeId("container", joins, on), facts: {} });
   return {
     nodes: [node("container", name, on, facts)],
     shared: own.map((network) => node("network", network, on, ENGINE_NETWORKS[network])),
@@ -183,7 +214,12 @@ export const cable = (from: string, a: CableEnd, to: string, b: CableEnd): PartL
   kind: "veth",
   from,
   to,
-  facts: { fromInterface: a.interface, fromAddress: a.address, toInterface: b.interface, toAddress: b.address },
+  facts: {
+    fromInterface: a.interface,
+    fromAddress: a.address,
+    toInterface: b.interface,
+    toAddress: b.address,
+  },
 });
 
 /** A full mesh: links the `end` nodes of every pair of hosts. */
@@ -194,7 +230,9 @@ export const meshPart = <T extends { readonly name: string }>(
   facts: (from: T, to: T) => Record<string, string>,
 ): TopologyPart => {
   const between = kind === "vxlan" ? "network" : "member";
-  const pairs = hosts.flatMap((from, index) => hosts.slice(index + 1).map((to) => [from, to] as const));
+  const pairs = hosts.flatMap((from, index) =>
+    hosts.slice(index + 1).map((to) => [from, to] as const),
+  );
   const links = pairs.map(([from, to]) => ({
     kind,
     from: nodeId(between, end(from), from.name),

@@ -35,7 +35,12 @@ describe("a container of one's own", function () {
   /** A program with one container. */
   const single = (image: keyof typeof images, args: Partial<ContainerArgs>) => async () => {
     const { imageId } = new ServiceImage(image, { source: images[image] });
-    const made = new Container("it", { containerName: name, image: imageId, network: "none", ...args });
+    const made = new Container("it", {
+      containerName: name,
+      image: imageId,
+      network: "none",
+      ...args,
+    });
     return { id: made.containerId, address: made.address, ports: made.hostPorts };
   };
   const dead: readonly (readonly [
@@ -44,21 +49,37 @@ describe("a container of one's own", function () {
     args: Partial<ContainerArgs>,
     said: RegExp,
   ])[] = [
-    ["a command that fails at once", "box", { command: ["sh", "-c", "echo no luck; false"] }, /no luck/],
+    [
+      "a command that fails at once",
+      "box",
+      { command: ["sh", "-c", "echo no luck; false"] },
+      /no luck/,
+    ],
     [
       "lines of the lengths that the provider's getLogs cannot read",
       "box",
-      { command: ["sh", "-c", "printf '%09d\\n%0199d\\n%0265d\\n\\033[31mno luck\\n' 1 2 3; false"] },
+      {
+        command: ["sh", "-c", "printf '%09d\\n%0199d\\n%0265d\\n\\033[31mno luck\\n' 1 2 3; false"],
+      },
       /^\s*0{8}1\n\s*0{198}2\n\s*0{264}3\n.*no luck$/m,
     ],
     ["nginx without its capabilities", "nginx", {}, /Operation not permitted.*`capabilities`/s],
     [
       "a health check that fails",
       "box",
-      { command: ["sh", "-c", "echo started; sleep 99"], healthcheck: "echo not yet; false", healthTimeoutSec: 5 },
+      {
+        command: ["sh", "-c", "echo started; sleep 99"],
+        healthcheck: "echo not yet; false",
+        healthTimeoutSec: 5,
+      },
       /started.*not yet/s,
     ],
-    ["a job that fails", "box", { job: true, command: ["sh", "-c", "echo no luck; exit 3"] }, /code 3(.|\n)*no luck/],
+    [
+      "a job that fails",
+      "box",
+      { job: true, command: ["sh", "-c", "echo no luck; exit 3"] },
+      /code 3(.|\n)*no luck/,
+    ],
   ];
   for (const [what, image, args, said] of dead) {
     it(`fails the up and the next one for ${what}, with its last output`, async () => {
@@ -68,21 +89,34 @@ describe("a container of one's own", function () {
     });
   }
 
-  const boxBase = () => ("base" in images.box && images.box.base) || assert.fail("the image is built");
+  const boxBase = () =>
+    ("base" in images.box && images.box.base) || assert.fail("the image is built");
   const inspect = (format: string) => run("docker", ["inspect", "--format", format, name]);
 
   it("is unchanged with any number of processors, and a health check on an image with a start period", async () => {
     const context = scratchFolder();
-    writeFileSync(join(context, "Dockerfile"), "ARG BASE\nFROM $BASE\nHEALTHCHECK --start-period=90s CMD false\n");
+    writeFileSync(
+      join(context, "Dockerfile"),
+      "ARG BASE\nFROM $BASE\nHEALTHCHECK --start-period=90s CMD false\n",
+    );
     const base = boxBase();
     const program = (healthcheck: string, cpus: number) => async () => {
-      const image = new ServiceImage("patient", { source: { repository: name, context, base } }).imageId;
+      const image = new ServiceImage("patient", { source: { repository: name, context, base } })
+        .imageId;
       const command = ["sleep", "1000"];
-      new Container("it", { containerName: name, image, network: "none", command, healthcheck, cpus });
+      new Container("it", {
+        containerName: name,
+        image,
+        network: "none",
+        command,
+        healthcheck,
+        cpus,
+      });
     };
     try {
       await stack.up({ program: program("true", 1) });
-      for (const refresh of [false, true]) await unchanged({ stack }, { program: program("true", 1), refresh });
+      for (const refresh of [false, true])
+        await unchanged({ stack }, { program: program("true", 1), refresh });
       await stack.up({ program: program("exit 0", 1) });
       assert.match(await inspect("{{.Config.Healthcheck.Test}}"), /exit 0/);
       await stack.up({ program: program("exit 0", 0.05) });
@@ -90,7 +124,11 @@ describe("a container of one's own", function () {
       await unchanged({ stack }, { program: program("exit 0", 0.05) });
     } finally {
       await stack.destroy();
-      await runOrUndefined("sh", ["-c", 'docker image rm $(docker image ls --format "$0:{{.Tag}}" "$0")', name]);
+      await runOrUndefined("sh", [
+        "-c",
+        'docker image rm $(docker image ls --format "$0:{{.Tag}}" "$0")',
+        name,
+      ]);
     }
   });
 
@@ -110,7 +148,8 @@ describe("a container of one's own", function () {
         ...(at && { publish: { port: at, containerPort: 80 } }),
         ...more,
       });
-    const published = () => inspect("{{range .HostConfig.PortBindings}}{{(index . 0).HostPort}} {{end}}");
+    const published = () =>
+      inspect("{{range .HostConfig.PortBindings}}{{(index . 0).HostPort}} {{end}}");
     const stopAndStart = async (program: ReturnType<typeof single>) => {
       await run("docker", ["stop", name]);
       await stack.up({ program, refresh: true });
@@ -147,7 +186,10 @@ describe("a container of one's own", function () {
       for (const start of [() => stack.up({ program }), () => stopAndStart(program)]) {
         await start();
         const { ports } = await stack.outputs();
-        assert.equal(await run("docker", ["port", name, "80"]), `127.0.0.1:${ports?.value["80/tcp"]}`);
+        assert.equal(
+          await run("docker", ["port", name, "80"]),
+          `127.0.0.1:${ports?.value["80/tcp"]}`,
+        );
       }
     });
   });
@@ -167,10 +209,19 @@ describe("a container of one's own", function () {
       };
 
     it("refuses an existing volume, with or without a mark or a provider, which a destroy then leaves", async () => {
-      for (const labels of [[], ["--label", "dockernet.project=container", "--label", "dockernet.stack=other"]]) {
+      for (const labels of [
+        [],
+        ["--label", "dockernet.project=container", "--label", "dockernet.stack=other"],
+      ]) {
         await run("docker", ["volume", "create", ...labels, name]);
-        await assert.rejects(stack.up({ program: labelled("1") }), new RegExp(`docker volume rm ${name}`));
-        await assert.rejects(stack.up({ program: labelled("1", true) }), new RegExp(`docker volume rm ${name}`));
+        await assert.rejects(
+          stack.up({ program: labelled("1") }),
+          new RegExp(`docker volume rm ${name}`),
+        );
+        await assert.rejects(
+          stack.up({ program: labelled("1", true) }),
+          new RegExp(`docker volume rm ${name}`),
+        );
         await stack.destroy();
         assert.equal(await run("docker", ["volume", "rm", name]), name);
       }
@@ -184,9 +235,13 @@ describe("a container of one's own", function () {
     });
 
     it("keeps them when redis starts a second time, on files that only its user can read", async () => {
-      assert.equal(await run("docker", ["exec", names.redis, "stat", "-c", "%U %a", "appendonlydir"]), "redis 700");
+      assert.equal(
+        await run("docker", ["exec", names.redis, "stat", "-c", "%U %a", "appendonlydir"]),
+        "redis 700",
+      );
       await run("docker", ["restart", names.redis]);
-      const hits = () => runOrUndefined("docker", ["exec", names.redis, "redis-cli", "get", "hits"]);
+      const hits = () =>
+        runOrUndefined("docker", ["exec", names.redis, "redis-cli", "get", "hits"]);
       await eventually(async () => assert.equal(await hits(), "2"), 20_000);
     });
 

@@ -31,7 +31,12 @@ describe("lab explain FROM TO[:PORT], without an environment", function () {
     );
 
   it("shows each interface through a router and through DNAT, and takes a Compose service as the sender", async () => {
-    assert.deepEqual(await hopsOf("left right"), ["left eth0", "router to-left", "router to-right", "right eth0"]);
+    assert.deepEqual(await hopsOf("left right"), [
+      "left eth0",
+      "router to-left",
+      "router to-right",
+      "right eth0",
+    ]);
     assert.deepEqual(await hopsOf("wan 192.0.2.1:15432"), [
       "wan eth0",
       "this host uplink",
@@ -55,7 +60,9 @@ describe("lab explain FROM TO[:PORT], without an environment", function () {
     writeFileSync(join(folder, "resolv.conf"), "nameserver 192.0.2.2\n");
     writeFileSync(join(folder, "hosts"), "");
     writeFileSync(join(folder, "private"), "172.30.1.11 db host.docker.internal\n");
-    await fixture.sh(`start one front - -v ${folder}/resolv.conf:/etc/resolv.conf:ro -v ${folder}/hosts:/etc/hosts`);
+    await fixture.sh(
+      `start one front - -v ${folder}/resolv.conf:/etc/resolv.conf:ro -v ${folder}/hosts:/etc/hosts`,
+    );
     rmSync(join(folder, "hosts"));
     symlinkSync(join(folder, "private"), join(folder, "hosts"));
     assert.match(await fixture.names("one db", "name-server"), ADVICE);
@@ -113,7 +120,11 @@ describe("lab explain FROM TO[:PORT], without an environment", function () {
       "app :::1",
       "192.0.2.1 db",
     ]) {
-      assert.match(await fixture.sh(`lab explain ${words} 2>&1 || echo $?`), /^error: .*\n2$/, words);
+      assert.match(
+        await fixture.sh(`lab explain ${words} 2>&1 || echo $?`),
+        /^error: .*\n2$/,
+        words,
+      );
     }
   });
 });

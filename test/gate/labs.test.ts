@@ -16,7 +16,9 @@ describe("an environment with the ports and counter labs", function () {
   let lab: Environment;
   const named = (base: string) => `dockernet-${lab.name}-${base}`;
   const visits = async () => {
-    const { urls } = (await lab.stack.outputs()) as unknown as { urls: { value: { counter: string } } };
+    const { urls } = (await lab.stack.outputs()) as unknown as {
+      urls: { value: { counter: string } };
+    };
     const page = await (await fetch(urls.value.counter)).text();
     return Number(/seen (\d+) times/.exec(page)?.[1]);
   };
@@ -34,7 +36,15 @@ describe("an environment with the ports and counter labs", function () {
   });
 
   it("carries its labels on everything", async () => {
-    const bases = ["counter-net", "flask-redis", "ports-net", "redis", "redis-hits", "web", "web-unpublished"];
+    const bases = [
+      "counter-net",
+      "flask-redis",
+      "ports-net",
+      "redis",
+      "redis-hits",
+      "web",
+      "web-unpublished",
+    ];
     assert.deepEqual(await lab.objects(), bases.map(named));
   });
 
@@ -43,20 +53,32 @@ describe("an environment with the ports and counter labs", function () {
   });
 
   it("changes nothing in a second up, which prints only the URLs if outputs are suppressed", async () => {
-    const ids = () => run("docker", ["ps", "--no-trunc", "--quiet", "--filter", `label=dockernet.stack=${lab.name}`]);
+    const ids = () =>
+      run("docker", [
+        "ps",
+        "--no-trunc",
+        "--quiet",
+        "--filter",
+        `label=dockernet.stack=${lab.name}`,
+      ]);
     const before = await ids();
     const printed = await plainPulumi(lab, ["up", "--yes", "--skip-preview"], {
       PULUMI_OPTION_SUPPRESS_OUTPUTS: "true",
     });
     assert.ok(linesOf(printed).length <= 25, printed);
-    assert.deepEqual(new Set(printed.match(/http:\S+/g)), new Set(Object.values((await lab.outputs()).urls)));
+    assert.deepEqual(
+      new Set(printed.match(/http:\S+/g)),
+      new Set(Object.values((await lab.outputs()).urls)),
+    );
     const kinds = Object.keys((await lab.stack.info())?.resourceChanges ?? {});
     assert.ok(kinds.length > 0 && kinds.every((kind) => UNCHANGED.test(kind)), kinds.join());
     assert.equal(await ids(), before);
   });
 
   it("responds like a production server: no debugger, not as root, and errors without details", async () => {
-    const { urls } = (await lab.stack.outputs()) as unknown as { urls: { value: { counter: string } } };
+    const { urls } = (await lab.stack.outputs()) as unknown as {
+      urls: { value: { counter: string } };
+    };
     assert.equal((await fetch(new URL("console", urls.value.counter))).status, 404);
     assert.notEqual(await run("docker", ["exec", named("flask-redis"), "id", "-u"]), "0");
     await run("docker", ["pause", named("redis")]);
@@ -81,9 +103,17 @@ describe("an environment with the ports and counter labs", function () {
   it("keeps the hits when all containers were stopped and their networks pruned", async () => {
     const before = await visits();
     const redis = await run("docker", ["inspect", "--format", "{{.Id}}", named("redis")]);
-    await run("docker", ["stop", "--time", "1", ...["redis", "flask-redis", "web", "web-unpublished"].map(named)]);
+    await run("docker", [
+      "stop",
+      "--time",
+      "1",
+      ...["redis", "flask-redis", "web", "web-unpublished"].map(named),
+    ]);
     await run("docker", ["network", "rm", named("counter-net"), named("ports-net")]);
-    await run("sh", [NPX_PULUMI, "up", "--yes", "--refresh", "--stack", lab.name], { cwd: PROJECT, env: lab.env });
+    await run("sh", [NPX_PULUMI, "up", "--yes", "--refresh", "--stack", lab.name], {
+      cwd: PROJECT,
+      env: lab.env,
+    });
     assert.deepEqual(failures(await lab.verify()), []);
     assert.ok((await visits()) > before);
     assert.equal(await run("docker", ["inspect", "--format", "{{.Id}}", named("redis")]), redis);
@@ -131,7 +161,10 @@ describe("an environment whose port is taken", function () {
     occupied.release();
     await lab.stack.up();
     assert.deepEqual(failures(await lab.verify()), []);
-    assert.deepEqual(JSON.parse(await plainPulumi(lab, ["stack", "output", "--json"])), await lab.outputs());
+    assert.deepEqual(
+      JSON.parse(await plainPulumi(lab, ["stack", "output", "--json"])),
+      await lab.outputs(),
+    );
     await unchanged(lab);
   });
 });

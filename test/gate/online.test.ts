@@ -17,7 +17,10 @@ import { scratchFolder } from "../support/workshop.ts";
 import { makeWorld, type World } from "../support/world.ts";
 
 const STACK = "online";
-const PROVIDERS = (["docker", "command"] as const).map((name) => ({ name, version: VERSIONS[name] }));
+const PROVIDERS = (["docker", "command"] as const).map((name) => ({
+  name,
+  version: VERSIONS[name],
+}));
 
 describe("npm start from an empty home, behind a proxy, with a download site and a registry", function () {
   this.timeout(600_000);
@@ -33,7 +36,11 @@ describe("npm start from an empty home, behind a proxy, with a download site and
     const pack = async ({ path, checksums }: Archive, folder: string, ...files: string[]) => {
       const cwd = dirname(join(served, "site", path));
       mkdirSync(cwd, { recursive: true });
-      const options = ["--dereference", "--use-compress-program=gzip -1", `--transform=s,.*/,${folder},`];
+      const options = [
+        "--dereference",
+        "--use-compress-program=gzip -1",
+        `--transform=s,.*/,${folder},`,
+      ];
       await run("tar", ["-cf", join(served, "site", path), ...options, ...files]);
       writeFileSync(join(cwd, checksums), await run("sha256sum", [basename(path)], { cwd }));
     };
@@ -45,7 +52,10 @@ describe("npm start from an empty home, behind a proxy, with a download site and
     }
   }
 
-  /** Puts this machine's images in the registry. Their digests replace the pinned ones, the only change of the clone. */
+  /**
+   * Puts this machine's images in the registry. Their digests replace the pinned ones, the only
+   * change of the clone.
+   */
   async function publishImages(): Promise<string[]> {
     const ids = await bringImages(["box", "nginx", "redis"]);
     const all = await Promise.all(ids.map((id) => publish(id, join(served, "blobs"))));
@@ -56,7 +66,10 @@ describe("npm start from an empty home, behind a proxy, with a download site and
       );
       writeFileSync(
         file,
-        readFileSync(file, "utf8").replace(new RegExp(`(?<="${name}:\\S+@)sha256:\\w+`), all[index] ?? ""),
+        readFileSync(file, "utf8").replace(
+          new RegExp(`(?<="${name}:\\S+@)sha256:\\w+`),
+          all[index] ?? "",
+        ),
       );
     }
     return all;
@@ -65,9 +78,13 @@ describe("npm start from an empty home, behind a proxy, with a download site and
   /** This machine's PATH without any Pulumi, and without Go: nothing can be built. */
   function pathWithoutPulumi(): string {
     const links = scratchFolder();
-    for (const name of ["docker", "node", "npm"]) symlinkSync(which(name) ?? assert.fail(name), join(links, name));
+    for (const name of ["docker", "node", "npm"])
+      symlinkSync(which(name) ?? assert.fail(name), join(links, name));
     const has = (folder: string) => ["pulumi", "go"].some((name) => existsSync(join(folder, name)));
-    return [links, ...(process.env.PATH ?? "").split(delimiter).filter((folder) => !has(folder))].join(delimiter);
+    return [
+      links,
+      ...(process.env.PATH ?? "").split(delimiter).filter((folder) => !has(folder)),
+    ].join(delimiter);
   }
 
   const shell = (commands: string) => {
@@ -78,11 +95,16 @@ describe("npm start from an empty home, behind a proxy, with a download site and
       ALL_PROXY: `http://127.0.0.1:${PORTS.proxy}`,
       DOCKERNET_PULUMI_MIRROR: `http://${SITE}`,
     };
-    const env = ["env", "--ignore-environment", ...Object.entries(variables).map((each) => each.join("="))];
+    const env = [
+      "env",
+      "--ignore-environment",
+      ...Object.entries(variables).map((each) => each.join("=")),
+    ];
     const [command = "", ...args] = [...world.inside, ...env, "sh", "-euc", commands];
     return run(command, args, { cwd: clone.folder });
   };
-  const startsGreen = async () => assert.match(await shell(`npm start -- ${STACK}`), /^14 passed, 0 failed$/m);
+  const startsGreen = async () =>
+    assert.match(await shell(`npm start -- ${STACK}`), /^14 passed, 0 failed$/m);
   const requests = () => readFileSync(join(served, "requests"), "utf8").split("\n");
 
   before(async () => {
@@ -90,10 +112,18 @@ describe("npm start from an empty home, behind a proxy, with a download site and
     const settings = { config: { "dockernet:labs": ["ports", "counter"] } };
     writeFileSync(join(clone.folder, "stacks", `Pulumi.${STACK}.yaml`), JSON.stringify(settings));
     const daemon = join(served, "daemon.json");
-    writeFileSync(daemon, JSON.stringify({ "registry-mirrors": [`http://127.0.0.1:${PORTS.registry}`] }));
+    writeFileSync(
+      daemon,
+      JSON.stringify({ "registry-mirrors": [`http://127.0.0.1:${PORTS.registry}`] }),
+    );
     [digests] = await Promise.all([publishImages(), packToolchain()]);
     world = await makeWorld({ ENGINE: "dockerd", ENGINE_SETTINGS: daemon });
-    const [command = "", ...args] = [...world.inside, process.execPath, "test/support/online/sites.ts", served];
+    const [command = "", ...args] = [
+      ...world.inside,
+      process.execPath,
+      "test/support/online/sites.ts",
+      served,
+    ];
     const child = spawn(command, args, { stdio: ["pipe", "pipe", "inherit"] });
     sites = child;
     await once(child.stdout, "data");
@@ -124,8 +154,12 @@ describe("npm start from an empty home, behind a proxy, with a download site and
 
   it("lets the checkout's pulumi install a provider, which the CLI alone refuses in this folder", async () => {
     const install = `plugin install resource command v${VERSIONS.command} --server http://${SITE}/releases/plugins --reinstall`;
-    await shell(`rm -r "$PULUMI_HOME"/plugins/resource-command-*; sh toolchain/commands/pulumi.sh ${install}`);
-    assert.ok(existsSync(join(home, ".pulumi", "plugins", `resource-command-v${VERSIONS.command}`)));
+    await shell(
+      `rm -r "$PULUMI_HOME"/plugins/resource-command-*; sh toolchain/commands/pulumi.sh ${install}`,
+    );
+    assert.ok(
+      existsSync(join(home, ".pulumi", "plugins", `resource-command-v${VERSIONS.command}`)),
+    );
   });
 
   it("passes again with the same containers when the site, the proxy and the registry are off", async () => {

@@ -56,12 +56,21 @@ describe("a program of one's own that uses the npm package", function () {
 
   /** What is left on the engine, and of namespaces. */
   const left = async () => {
-    const namespaces = (await run("ip", ["netns", "list"])).split("\n").filter((each) => each.includes(name));
+    const namespaces = (await run("ip", ["netns", "list"]))
+      .split("\n")
+      .filter((each) => each.includes(name));
     return [...(await leftOf(name)), ...namespaces];
   };
-  const stackIn = async (workDir: string, stackName: string, more: Record<string, string> = {}): Promise<TestStack> =>
-    testStack(await LocalWorkspace.createStack({ stackName, workDir }, { envVars: { ...env, ...more } }));
-  const fetched = (at: number) => run("curl", ["-fsS", "--noproxy", "*", `http://127.0.0.1:${at}/`]);
+  const stackIn = async (
+    workDir: string,
+    stackName: string,
+    more: Record<string, string> = {},
+  ): Promise<TestStack> =>
+    testStack(
+      await LocalWorkspace.createStack({ stackName, workDir }, { envVars: { ...env, ...more } }),
+    );
+  const fetched = (at: number) =>
+    run("curl", ["-fsS", "--noproxy", "*", `http://127.0.0.1:${at}/`]);
 
   it("gets the same package from git and from the tarball", async () => {
     const packages = [module, project].map((folder) => join(folder, "node_modules", "dockernet"));
@@ -69,10 +78,14 @@ describe("a program of one's own that uses the npm package", function () {
   });
 
   it("has the provider for other languages as a program, whose Python module has the same name from any address", async () => {
-    const printed = await run("pulumi", ["package", "get-schema", "./node_modules/.bin/pulumi-resource-dockernet"], {
-      cwd: module,
-      env,
-    });
+    const printed = await run(
+      "pulumi",
+      ["package", "get-schema", "./node_modules/.bin/pulumi-resource-dockernet"],
+      {
+        cwd: module,
+        env,
+      },
+    );
     assert.equal(JSON.parse(printed).language.python.packageName, "pulumi_dockernet");
   });
 
@@ -104,10 +117,16 @@ describe("a program of one's own that uses the npm package", function () {
       const program = join(project, "index.ts");
       const text = readFileSync(program, "utf8")
         .replace('{ reference: "redis:7.2-alpine" }', JSON.stringify(redis))
-        .replace('packagedImage("web")', `packagedImage("web", "${"base" in web ? web.base : assert.fail()}")`);
+        .replace(
+          'packagedImage("web")',
+          `packagedImage("web", "${"base" in web ? web.base : assert.fail()}")`,
+        );
       writeFileSync(program, text);
       stack = await stackIn(project, "dev", { PATH: pathWithoutGnu() });
-      await stack.setAllConfig({ port: { value: String(port) }, subnet: { value: defaultSubnet(identity, 0) } });
+      await stack.setAllConfig({
+        port: { value: String(port) },
+        subnet: { value: defaultSubnet(identity, 0) },
+      });
     });
     after(async () => {
       await stack.destroy();

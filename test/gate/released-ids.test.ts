@@ -8,15 +8,21 @@ const ID = /(?:\b(?:problem|warning|skipped|ok|wrong|fault)\(\s*|\bid: )"([a-z][
 /** Checks passed these to recover, and no command printed them. */
 const NEVER_PRINTED = ["no-image", "no-network", "no-service", "other-tasks", "task-on-its-way"];
 /** Ids that the source puts together, by their ends. */
-const COMPOSED: Record<string, string> = { "container-foreign": "}-foreign`", "overlay-subnet": "}-subnet`" };
+const COMPOSED: Record<string, string> = {
+  "container-foreign": "}-foreign`",
+  "overlay-subnet": "}-subnet`",
+};
 
-const sourceAt = (...commit: string[]) => run("git", ["grep", "-h", "", ...commit, "--", "lab/*.ts"], { cwd: PROJECT });
+const sourceAt = (...commit: string[]) =>
+  run("git", ["grep", "-h", "", ...commit, "--", "lab/*.ts"], { cwd: PROJECT });
 
 describe("the ids of findings", () => {
   for (const { commit } of RELEASES) {
     it(`include those of ${commit}`, async () => {
       const [released, current] = await Promise.all([sourceAt(commit), sourceAt()]);
-      const ids = [...released.matchAll(ID)].map(([, id = ""]) => id).filter((id) => !NEVER_PRINTED.includes(id));
+      const ids = [...released.matchAll(ID)]
+        .map(([, id = ""]) => id)
+        .filter((id) => !NEVER_PRINTED.includes(id));
       assert.ok(ids.length > 10);
       assert.deepEqual(
         ids.filter((id) => !current.includes(COMPOSED[id] ?? `"${id}"`)),

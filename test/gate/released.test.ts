@@ -8,7 +8,9 @@ import { isForNewImage } from "../support/released/replacement.ts";
 import { readStored } from "../support/released/stored.ts";
 import { scratchFolder } from "../support/workshop.ts";
 
-/** The resources that hold data, by their URNs, and how many of them the stored environments have. */
+/**
+ * The resources that hold data, by their URNs, and how many of them the stored environments have.
+ */
 const HOLDERS = {
   volumes: [/\$docker:index\/volume:Volume::/, 3],
   nodes: [/:PracticeNode\$docker:index\/container:Container::/, 2],
@@ -34,7 +36,11 @@ for (const { commit, keeps } of RELEASES) {
       const backend = scratchFolder();
       const env = { PULUMI_BACKEND_URL: `file://${backend}`, PULUMI_CONFIG_PASSPHRASE: passphrase };
       const pulumi = (args: string[], input = "") =>
-        run("pulumi", [...args, "--stack", environment, "--non-interactive"], { cwd: PROJECT, env, input });
+        run("pulumi", [...args, "--stack", environment, "--non-interactive"], {
+          cwd: PROJECT,
+          env,
+          input,
+        });
       // In the checkout, `stack init` would write a settings file.
       writeFileSync(join(backend, "Pulumi.yaml"), "name: dockernet\nruntime: nodejs\n");
       await pulumi(["stack", "init", "--cwd", backend]);
@@ -54,8 +60,12 @@ for (const { commit, keeps } of RELEASES) {
     });
 
     it(`replaces the containers ${keeps} for no other reason than a new image`, () => {
-      const containers = steps.filter(({ urn }) => urn.includes("docker:index/container:Container::"));
-      const kept = containers.filter(({ oldState }) => new RegExp(keeps).test(oldState?.inputs?.name ?? ""));
+      const containers = steps.filter(({ urn }) =>
+        urn.includes("docker:index/container:Container::"),
+      );
+      const kept = containers.filter(({ oldState }) =>
+        new RegExp(keeps).test(oldState?.inputs?.name ?? ""),
+      );
       assert.ok(kept.length >= 2);
       const removed = kept.filter(({ op }) => op === "replace" || op === "delete");
       const unexplained = removed.filter(({ replaceReasons }) => !isForNewImage(replaceReasons));

@@ -9,7 +9,10 @@ import { FILES_OF, TIERS } from "./tiers.ts";
 const USAGE = `usage: npm test -- [--gate | --all | --release | STAGE... | FILE...] [--resume | --failed | --grep PATTERN]
                    [--lanes N | --serial] [--save-durations]`;
 const STAGES = [...Object.keys(CHECKS), ...Object.keys(FILES_OF)];
-/** One more than cores, because a lane waits now and then; with more than that, an engine may not get its time for etcd. */
+/**
+ * One more than cores, because a lane waits now and then; with more than that, an engine may not
+ * get its time for etcd.
+ */
 const DEFAULT_LANES = availableParallelism() + 1;
 
 const OPTIONS = {
@@ -25,7 +28,9 @@ const OPTIONS = {
 } as const;
 
 export interface Arguments {
-  /** Stages, test files, and patterns of them. Undefined for those of the run that is to be resumed. */
+  /**
+   * Stages, test files, and patterns of them. Undefined for those of the run that is to be resumed.
+   */
   readonly stages: readonly string[] | undefined;
   readonly mode: Mode;
   /** Mocha's options that select tests by their titles. */
@@ -37,16 +42,23 @@ export interface Arguments {
 
 export function readArguments(args: readonly string[] = process.argv.slice(2)): Arguments {
   try {
-    const { values, positionals } = parseArgs({ args: [...args], options: OPTIONS, allowPositionals: true });
+    const { values, positionals } = parseArgs({
+      args: [...args],
+      options: OPTIONS,
+      allowPositionals: true,
+    });
     const oneOf = <Name extends keyof typeof OPTIONS>(...names: Name[]): Name | undefined => {
       const given = names.filter((name) => name in values);
       if (given.length > 1) throw new Error(`choose one of --${given.join(" and --")}`);
       return given[0];
     };
-    const isKnown = (each: string) => STAGES.includes(each) || (each.endsWith(".test.ts") && globSync(each).length > 0);
+    const isKnown = (each: string) =>
+      STAGES.includes(each) || (each.endsWith(".test.ts") && globSync(each).length > 0);
     const unknown = positionals.filter((each) => !isKnown(each));
     if (unknown.length > 0)
-      throw new Error(`unknown stage or test file: ${unknown.join(", ")}; stages: ${STAGES.join(", ")}`);
+      throw new Error(
+        `unknown stage or test file: ${unknown.join(", ")}; stages: ${STAGES.join(", ")}`,
+      );
     const lanes = values.serial ? 1 : Number(values.lanes ?? DEFAULT_LANES);
     if (!(Number.isInteger(lanes) && lanes > 0))
       throw new Error(`--lanes: expected a number of 1 or more, got ${values.lanes}`);
@@ -55,9 +67,16 @@ export function readArguments(args: readonly string[] = process.argv.slice(2)): 
     oneOf("grep", "save-durations");
     const tier = oneOf("gate", "all", "release");
     const named = [...(tier ? TIERS[tier] : []), ...positionals];
-    const unnamed = { whole: TIERS.usual, grep: TIERS.all, failed: TIERS.release, resume: undefined }[mode];
+    const unnamed = {
+      whole: TIERS.usual,
+      grep: TIERS.all,
+      failed: TIERS.release,
+      resume: undefined,
+    }[mode];
     // A pattern selects single tests, which checks do not have.
-    const stages = (named.length > 0 ? named : unnamed)?.filter((stage) => mode !== "grep" || !(stage in CHECKS));
+    const stages = (named.length > 0 ? named : unnamed)?.filter(
+      (stage) => mode !== "grep" || !(stage in CHECKS),
+    );
     const filter = values.grep === undefined ? [] : ["--grep", values.grep];
     return { stages, mode, filter, lanes, savesDurations: values["save-durations"] ?? false };
   } catch (error) {

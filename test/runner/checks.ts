@@ -34,11 +34,17 @@ export async function runChecks(names: readonly string[], run: Run): Promise<voi
 /** Every shell script of the project. */
 function scripts(): string[] {
   const foreign = new Set([".git", ".dockernet", "dist", "node_modules"]);
-  const folders = readdirSync(PROJECT, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+  const folders = readdirSync(PROJECT, { withFileTypes: true }).filter((entry) =>
+    entry.isDirectory(),
+  );
   return folders
     .filter(({ name }) => !foreign.has(name))
-    .flatMap(({ name }) => readdirSync(join(PROJECT, name), { recursive: true, withFileTypes: true }))
-    .filter((entry) => entry.isFile() && (entry.name.endsWith(".sh") || entry.parentPath.endsWith(".ci")))
+    .flatMap(({ name }) =>
+      readdirSync(join(PROJECT, name), { recursive: true, withFileTypes: true }),
+    )
+    .filter(
+      (entry) => entry.isFile() && (entry.name.endsWith(".sh") || entry.parentPath.endsWith(".ci")),
+    )
     .map((entry) => join(entry.parentPath, entry.name));
 }
 
@@ -53,11 +59,20 @@ async function testProviders(run: Run): Promise<Count> {
     // Vet reads all dependencies, and go test would do so again with its own choice of analyzers.
     return go(program, "test", "-vet=all", `${program.package}/...`).then(
       () => ({ passed: 1, failures: [] }),
-      (error) => ({ passed: 0, failures: [{ title: `go test of ${name}`, reason: errorTail(error) }] }),
+      (error) => ({
+        passed: 0,
+        failures: [{ title: `go test of ${name}`, reason: errorTail(error) }],
+      }),
     );
   };
   return sum([
-    await commands(["offline", "test/support/etcd/linearizable"].map((folder) => ["sh", "offline/gofmt.sh", folder])),
+    await commands(
+      ["offline", "test/support/etcd/linearizable"].map((folder) => [
+        "sh",
+        "offline/gofmt.sh",
+        folder,
+      ]),
+    ),
     ...(await pMap(["docker", "command", "linearizable"], tested, { concurrency: 1 })),
     await runSuite(
       { name: "offline/test", files: globSync("offline/test/*.test.ts").sort() },

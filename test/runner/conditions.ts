@@ -5,12 +5,16 @@ import { run } from "../../components/lib/util/run.ts";
 
 /** What a result holds for. */
 export interface Conditions {
-  /** The commit, and a hash of uncommitted changes. Undefined outside of git, where no change could be noticed. */
+  /**
+   * The commit, and a hash of uncommitted changes. Undefined outside of git, where no change could
+   * be noticed.
+   */
   readonly source: string | undefined;
   readonly toolchain: string;
 }
 
-const hashOf = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 12);
+const hashOf = (text: string): string =>
+  createHash("sha256").update(text).digest("hex").slice(0, 12);
 
 /** Settings files are left out: tests write their own. */
 const CHANGES = `git diff --binary --no-ext-diff HEAD
@@ -20,13 +24,20 @@ const CHANGES = `git diff --binary --no-ext-diff HEAD
 export async function sourceOf(checkout: string): Promise<string | undefined> {
   if (!existsSync(join(checkout, ".git"))) return undefined;
   // Tests often run with sudo in a user's checkout, whose code they trust anyway.
-  const env = { GIT_CONFIG_COUNT: "1", GIT_CONFIG_KEY_0: "safe.directory", GIT_CONFIG_VALUE_0: checkout };
+  const env = {
+    GIT_CONFIG_COUNT: "1",
+    GIT_CONFIG_KEY_0: "safe.directory",
+    GIT_CONFIG_VALUE_0: checkout,
+  };
   const commit = await run("git", ["rev-parse", "--short=12", "HEAD"], { cwd: checkout, env });
   const changes = await run("sh", ["-euc", CHANGES], { cwd: checkout, env });
   return changes === "" ? commit : `${commit}+${hashOf(changes)}`;
 }
 
-/** The variables that choose the CLI, the providers, the images, the engine, npm, and the release to upgrade from. */
+/**
+ * The variables that choose the CLI, the providers, the images, the engine, npm, and the release to
+ * upgrade from.
+ */
 const CHOICES = [
   "DOCKERNET_PULUMI",
   "PULUMI_HOME",
@@ -42,5 +53,7 @@ export async function toolchainHere(): Promise<string> {
     run("pulumi", ["version"]),
     run("docker", ["version", "--format", "{{.Server.Version}}"]),
   ]);
-  return hashOf(JSON.stringify([process.version, versions, CHOICES.map((name) => process.env[name])]));
+  return hashOf(
+    JSON.stringify([process.version, versions, CHOICES.map((name) => process.env[name])]),
+  );
 }

@@ -17,7 +17,8 @@ export const sum = (counts: readonly Count[]): Count => ({
   failures: counts.flatMap(({ failures }) => failures),
 });
 
-export const show = ({ passed, failures }: Count): string => `${passed} passed, ${failures.length} failed`;
+export const show = ({ passed, failures }: Count): string =>
+  `${passed} passed, ${failures.length} failed`;
 
 /** Measures the time of a check or a suite that has just begun. */
 export async function timed(name: string, work: Promise<Count>): Promise<Result> {

@@ -5,7 +5,10 @@ import type { Result } from "./count.ts";
 import type { Results } from "./results.ts";
 import { readStored, store } from "./stored.ts";
 
-/** Seconds per test file, for clones that have measured none themselves. `--save-durations` writes it. */
+/**
+ * Seconds per test file, for clones that have measured none themselves. `--save-durations` writes
+ * it.
+ */
 const FILE = join(import.meta.dirname, "durations.json");
 const saved = () => readStored(FILE, z.record(z.string(), z.number())) ?? {};
 
@@ -19,7 +22,10 @@ export function durationsBy({ seconds }: Results): Durations {
 
 export function saveDurations(results: readonly Result[]): void {
   const passed = results.filter(({ failures }) => failures.length === 0);
-  const all = { ...saved(), ...Object.fromEntries(passed.map(({ name, seconds }) => [name, Math.ceil(seconds)])) };
+  const all = {
+    ...saved(),
+    ...Object.fromEntries(passed.map(({ name, seconds }) => [name, Math.ceil(seconds)])),
+  };
   const files = Object.keys(all).filter((name) => name.startsWith("test/") && existsSync(name));
   store(FILE, Object.fromEntries(files.sort().map((file) => [file, all[file]])));
 }

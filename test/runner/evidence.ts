@@ -13,12 +13,15 @@ const ENGINE_LOG = `if [ -z "\${ENGINE_LOG:-}" ] && [ -d /run/systemd/system ]; 
   else tail -n ${LINES} "\${ENGINE_LOG:-/var/log/dockerd.log}"; fi`;
 
 /**
- * Saves the logs of the engine, of the tests' containers, and of the engines and etcd members on practice nodes. Returns the folder.
- * It blocks, because the hooks that remove a failed test's environment come next.
+ * Saves the logs of the engine, of the tests' containers, and of the engines and etcd members on
+ * practice nodes. Returns the folder. It blocks, because the hooks that remove a failed test's
+ * environment come next.
  */
 export function keepLogs(): string {
   mkdirSync(join(OWN, "failures"), { recursive: true });
-  const folder = mkdtempSync(join(OWN, "failures", `${new Date().toISOString().replace(/[-:]|\..*/g, "")}-`));
+  const folder = mkdtempSync(
+    join(OWN, "failures", `${new Date().toISOString().replace(/[-:]|\..*/g, "")}-`),
+  );
   const keep = (name: string, command: string, ...args: string[]) => {
     const file = openSync(join(folder, name), "w");
     spawnSync(command, args, { stdio: ["ignore", file, file], timeout: TIMEOUT_MS });
@@ -32,7 +35,8 @@ export function keepLogs(): string {
   });
   for (const name of (listed.stdout ?? "").split("\n").filter((each) => OF_TESTS.test(each))) {
     keep(`${name}.log`, "docker", "logs", "--timestamps", "--tail", LINES, name);
-    if (/node\d+$/.test(name)) keep(`${name}.journal`, "docker", "exec", name, "journalctl", "--no-pager", "-n", LINES);
+    if (/node\d+$/.test(name))
+      keep(`${name}.journal`, "docker", "exec", name, "journalctl", "--no-pager", "-n", LINES);
   }
   return folder;
 }

@@ -13,7 +13,10 @@ export interface Run {
   readonly filter: readonly string[];
   /** Ends the current test of each suite. Its hooks still remove what it has made. */
   readonly signal: AbortSignal;
-  /** Gets the result of each file when it is done. A file that is interrupted has one only if it had already failed. */
+  /**
+   * Gets the result of each file when it is done. A file that is interrupted has one only if it had
+   * already failed.
+   */
   readonly onResult?: (result: Result) => void;
   /**
    * How long a suite may take to exit after its last hook.
@@ -39,15 +42,22 @@ export interface SuiteSetting {
 const POLL_MS = 1_000;
 
 /** Runs a suite in a process of its own, whose reporter appends the results to a file. */
-export async function runSuite({ files }: Suite, run: Run, place: SuiteSetting = {}): Promise<Count> {
+export async function runSuite(
+  { files }: Suite,
+  run: Run,
+  place: SuiteSetting = {},
+): Promise<Count> {
   const { filter, signal, onResult, exitMs = 30_000 } = run;
   const folder = scratchFolder();
   const [journal, log] = [join(folder, "reports"), join(folder, "log")];
   writeFileSync(journal, "");
   const output = place.print ? openSync(log, "w") : "inherit";
   const mocha = ["mocha", "--reporter", "test/runner/reporter.ts", ...filter, ...files];
-  // Signals of the terminal would end nsenter at once, and those of the reporter must reach only what mocha has started.
-  const [program = "", ...args] = place.inside ? [...place.inside, "setsid", "--wait", ...mocha] : mocha;
+  // Signals of the terminal would end nsenter at once, and those of the reporter must reach only
+  // what mocha has started.
+  const [program = "", ...args] = place.inside
+    ? [...place.inside, "setsid", "--wait", ...mocha]
+    : mocha;
   const env = { ...process.env, REPORT_FILE: journal, EXIT_MS: String(exitMs) };
   const child = spawn(program, args, { stdio: ["pipe", output, output], env, detached: true });
 
@@ -57,7 +67,8 @@ export async function runSuite({ files }: Suite, run: Run, place: SuiteSetting =
     onResult?.(result);
   };
   const collect = () => {
-    for (const report of reportsIn(journal).slice(results.length)) if (report !== "complete") add(report);
+    for (const report of reportsIn(journal).slice(results.length))
+      if (report !== "complete") add(report);
   };
   const polling = setInterval(collect, POLL_MS);
   // The end of its input interrupts it, also if this process is killed.
@@ -75,9 +86,12 @@ export async function runSuite({ files }: Suite, run: Run, place: SuiteSetting =
 
   const isComplete = reportsIn(journal).includes("complete");
   if (!signal.aborted && !(isComplete && filter.length > 0)) {
-    const reason = isComplete ? "no test of it ran" : `mocha ended early (${killedBy ?? code}); its output tells why`;
+    const reason = isComplete
+      ? "no test of it ran"
+      : `mocha ended early (${killedBy ?? code}); its output tells why`;
     const silent = files.filter((file) => !results.some(({ name }) => name === file));
-    for (const name of silent) add({ name, seconds: 0, passed: 0, failures: [{ title: name, reason }] });
+    for (const name of silent)
+      add({ name, seconds: 0, passed: 0, failures: [{ title: name, reason }] });
   }
   return sum(results);
 }

@@ -2,7 +2,10 @@
 export interface Phase {
   /** Matches their names. */
   readonly has: RegExp;
-  /** `checks` run one by one, `unit` in a process per lane, `lanes` with an engine per lane, `alone` one by one. */
+  /**
+   * `checks` run one by one, `unit` in a process per lane, `lanes` with an engine per lane, `alone`
+   * one by one.
+   */
   readonly runs: "checks" | "unit" | "lanes" | "alone";
   /** It needs neither an engine nor Pulumi, and so does not wait for the set-up. */
   readonly isStatic?: true;
@@ -23,7 +26,9 @@ const PHASES: readonly Phase[] = [
 ];
 
 /** The phases that have any of these checks and files, each with its own. */
-export const phasesOf = (names: readonly string[]): (Phase & { readonly names: readonly string[] })[] =>
+export const phasesOf = (
+  names: readonly string[],
+): (Phase & { readonly names: readonly string[] })[] =>
   PHASES.map((phase) => ({
     ...phase,
     names: names.filter((name) => PHASES.findLast(({ has }) => has.test(name)) === phase),

@@ -11,17 +11,24 @@ const PRINTED_LINES = 40;
 export type Report = Result | "complete";
 
 /**
- * Mocha's spec output with each error immediately. Reports each file when the next one begins. The last one waits for the end of
- * the process, and so also answers for the removal of a shared environment, and for handles that were left open.
+ * Mocha's spec output with each error immediately. Reports each file when the next one begins. The
+ * last one waits for the end of the process, and so also answers for the removal of a shared
+ * environment, and for handles that were left open.
  */
 export default class CountingReporter extends Mocha.reporters.Spec {
   constructor(runner: Mocha.Runner, options: Mocha.MochaOptions) {
     super(runner, options);
-    const begin = (file = "") => ({ name: relative("", file), seconds: 0, passed: 0, failures: [] });
+    const begin = (file = "") => ({
+      name: relative("", file),
+      seconds: 0,
+      passed: 0,
+      failures: [],
+    });
     let current: Result = begin();
     let began = 0;
     const report = () => {
-      const isKnown = current.name !== "" && (!suiteState.isInterrupted || current.failures.length > 0);
+      const isKnown =
+        current.name !== "" && (!suiteState.isInterrupted || current.failures.length > 0);
       if (isKnown) write({ ...current, seconds: (performance.now() - began) / 1000 });
       began = performance.now();
     };
@@ -34,7 +41,8 @@ export default class CountingReporter extends Mocha.reporters.Spec {
       // Mocha would print the reason only at the end of the suite.
       console.log(reason.replace(/^/gm, "       "));
       suiteState.failures += 1;
-      if (!suiteState.isInterrupted) current.failures.push({ title: `${current.name}: ${title}`, reason });
+      if (!suiteState.isInterrupted)
+        current.failures.push({ title: `${current.name}: ${title}`, reason });
     };
 
     yieldToEngines();
@@ -46,12 +54,18 @@ export default class CountingReporter extends Mocha.reporters.Spec {
     runner.on("fail", (test, error: Error) => {
       if (current.name === "") enter(test);
       const hasEngine = !test.file?.includes("/test/unit/") && !suiteState.isInterrupted;
-      fail(test.fullTitle(), [reasonOf(error), ...(hasEngine ? [`Logs: ${keepLogs()}`] : [])].join("\n"));
+      fail(
+        test.fullTitle(),
+        [reasonOf(error), ...(hasEngine ? [`Logs: ${keepLogs()}`] : [])].join("\n"),
+      );
     });
     runner.once("end", () => {
-      onLeak((handles) => fail("its process did not exit", `this file, or one before it, left open: ${handles}`));
+      onLeak((handles) =>
+        fail("its process did not exit", `this file, or one before it, left open: ${handles}`),
+      );
       process.on("exit", (code) => {
-        if (code !== 0 && suiteState.failures === 0) fail("after its tests", `exit code ${code}; its output tells why`);
+        if (code !== 0 && suiteState.failures === 0)
+          fail("after its tests", `exit code ${code}; its output tells why`);
         report();
         write("complete");
       });
@@ -63,7 +77,8 @@ function write(report: Report): void {
   try {
     appendFileSync(process.env.REPORT_FILE ?? "/dev/null", `${JSON.stringify(report)}\n`);
   } catch (error) {
-    // A runner that was interrupted twice is gone with its file, and the hooks still have to clean up.
+    // A runner that was interrupted twice is gone with its file, and the hooks still have to clean
+    // up.
     if (!suiteState.isInterrupted) throw error;
   }
 }
@@ -78,8 +93,9 @@ function onLeak(tell: (handles: string) => void): void {
 }
 
 /**
- * When the runner closes this process's input, calls `stop` and interrupts the commands of the current test. Mocha then runs the hooks
- * that remove its environment; a signal would end it without them.
+ * When the runner closes this process's input, calls `stop` and interrupts the commands of the
+ * current test. Mocha then runs the hooks that remove its environment; a signal would end it
+ * without them.
  */
 function onInterruption(stop: () => void): void {
   process.on("SIGINT", () => {});
@@ -92,8 +108,8 @@ function onInterruption(stop: () => void): void {
 }
 
 /**
- * Linux gives each session as much processor time as all containers together (sched(7), autogroup), and each suite is a session.
- * Engines on practice nodes would then miss their own deadlines.
+ * Linux gives each session as much processor time as all containers together (sched(7), autogroup),
+ * and each suite is a session. Engines on practice nodes would then miss their own deadlines.
  */
 function yieldToEngines(): void {
   try {
@@ -103,7 +119,10 @@ function yieldToEngines(): void {
   }
 }
 
-/** An error and its causes, and what a failed command had printed: Pulumi and `npm start` report on standard output. */
+/**
+ * An error and its causes, and what a failed command had printed: Pulumi and `npm start` report on
+ * standard output.
+ */
 function reasonOf(error: Error & { readonly stdout?: string }): string {
   const printed = error.stdout?.trim().split("\n").slice(-PRINTED_LINES) ?? [];
   const cause = error.cause instanceof Error ? [reasonOf(error.cause)] : [];

@@ -4,7 +4,10 @@ import type { Conditions } from "./conditions.ts";
 import { Result } from "./count.ts";
 import { readStored, store } from "./stored.ts";
 
-/** What a run takes of its checks and files: all, those without a result, those that failed, or single tests. */
+/**
+ * What a run takes of its checks and files: all, those without a result, those that failed, or
+ * single tests.
+ */
 export type Mode = "whole" | "resume" | "failed" | "grep";
 
 const Recorded = Result.extend({
@@ -33,7 +36,9 @@ export function resultsIn(folder: string, { source, toolchain }: Conditions, mod
   const hasFailed = (name: string) => (last(name)?.failures.length ?? 0) > 0;
   const kept: Results["kept"] = (name) => {
     const result = last(name);
-    return source !== undefined && result?.source === source ? { ...result, isKept: true } : undefined;
+    return source !== undefined && result?.source === source
+      ? { ...result, isKept: true }
+      : undefined;
   };
   return {
     kept,
@@ -43,7 +48,9 @@ export function resultsIn(folder: string, { source, toolchain }: Conditions, mod
       // Some tests of a file say nothing about the others.
       if (mode === "grep") return result;
       const { name } = result;
-      const failedAt = hasFailed(name) ? (last(name)?.source ?? "an unknown commit") : kept(name)?.failedAt;
+      const failedAt = hasFailed(name)
+        ? (last(name)?.source ?? "an unknown commit")
+        : kept(name)?.failedAt;
       const recorded = { ...result, source, failedAt };
       store(fileOf(name), recorded);
       return recorded;

@@ -37,7 +37,8 @@ await main(async () => {
   const args = readArguments();
   const { mode, filter, lanes } = args;
   const source = await sourceOf(PROJECT);
-  if (mode === "resume" && source === undefined) throw new SetupError("--resume needs a git clone, to notice changes");
+  if (mode === "resume" && source === undefined)
+    throw new SetupError("--resume needs a git clone, to notice changes");
   const selected = namesOf(stagesOf(args));
   const signal = interruption();
   const shown: Shown[] = [];
@@ -45,10 +46,16 @@ await main(async () => {
 
   for (const phase of phasesOf(selected)) {
     if (!phase.isStatic)
-      toolchain ??= await setUp(["curl", "nft", "python3", "shfmt", "tcpdump"], [compose]).then(toolchainHere);
+      toolchain ??= await setUp(["curl", "nft", "python3", "shfmt", "tcpdump"], [compose]).then(
+        toolchainHere,
+      );
     const results = resultsIn(RESULTS, { source, toolchain: toolchain ?? "static" }, mode);
     const due = phase.names.filter(results.isDue);
-    shown.push(...phase.names.filter((name) => !due.includes(name)).flatMap((name) => results.kept(name) ?? []));
+    shown.push(
+      ...phase.names
+        .filter((name) => !due.includes(name))
+        .flatMap((name) => results.kept(name) ?? []),
+    );
     const run: Run = { filter, signal, onResult: (result) => shown.push(results.record(result)) };
     const refused = due.flatMap((name) => refusalOf(name) ?? []);
     // A pattern may match none of their tests.
@@ -62,7 +69,9 @@ await main(async () => {
   console.log(summary(shown, selected.length, process.uptime()));
   if (signal.aborted) {
     console.log(
-      mode === "grep" ? "interrupted" : `interrupted; to go on: npm test -- --${mode === "failed" ? mode : "resume"}`,
+      mode === "grep"
+        ? "interrupted"
+        : `interrupted; to go on: npm test -- --${mode === "failed" ? mode : "resume"}`,
     );
     return INTERRUPTED;
   }
@@ -77,7 +86,10 @@ function stagesOf({ stages, mode }: Arguments): readonly string[] {
     return stages;
   }
   const last = readStored(LAST_RUN, z.array(z.string()));
-  if (!last) throw new SetupError("there is no run to resume; name a tier, as in npm test -- --all --resume");
+  if (!last)
+    throw new SetupError(
+      "there is no run to resume; name a tier, as in npm test -- --all --resume",
+    );
   console.log(`resuming ${last.join(" ")}`);
   return last;
 }
@@ -89,7 +101,9 @@ async function runPhase(
   lanes: number,
   run: Run,
 ): Promise<void> {
-  const wanted = TOOLS.flatMap(([pattern, own]) => (names.some((name) => pattern.test(name)) ? own : []));
+  const wanted = TOOLS.flatMap(([pattern, own]) =>
+    names.some((name) => pattern.test(name)) ? own : [],
+  );
   if (wanted.length > 0) await bring([[tools(wanted)]]);
   if (runs === "checks") return runChecks(names, run);
   if (runs === "unit") {

@@ -35,15 +35,21 @@ const NEEDS: Readonly<Record<string, () => string | undefined>> = {
 
 /** The checks and test files of stages, files and patterns of files. */
 export function namesOf(selected: readonly string[]): string[] {
-  const patterns = selected.filter((each) => !(each in CHECKS)).flatMap((each) => FILES_OF[each] ?? each);
+  const patterns = selected
+    .filter((each) => !(each in CHECKS))
+    .flatMap((each) => FILES_OF[each] ?? each);
   const files = globSync(patterns).map((file) => relative("", file));
   return [...new Set([...selected.filter((each) => each in CHECKS), ...files])];
 }
 
-/** The suites of these files, the longest first, so that the lanes end at the same time. One that was never measured may be long. */
+/**
+ * The suites of these files, the longest first, so that the lanes end at the same time. One that
+ * was never measured may be long.
+ */
 export function suitesOf(selected: readonly string[], durations: Durations): Suite[] {
   const files = selected.toSorted((a, b) => basename(a).localeCompare(basename(b), "en"));
-  const seconds = (suite: Suite) => suite.files.reduce((total, file) => total + (durations(file) ?? Infinity), 0);
+  const seconds = (suite: Suite) =>
+    suite.files.reduce((total, file) => total + (durations(file) ?? Infinity), 0);
   return [...new Set(files.map(suiteOf))]
     .map((name) => ({ name, files: files.filter((file) => suiteOf(file) === name) }))
     .sort((a, b) => seconds(b) - seconds(a));
@@ -55,19 +61,31 @@ function suiteOf(file: string): string {
   return SHARING.includes(folder) ? folder : file;
 }
 
-/** Divides unit tests into suites of equal duration. Most take less time than the start of a process. */
+/**
+ * Divides unit tests into suites of equal duration. Most take less time than the start of a
+ * process.
+ */
 export function sharesOf(files: readonly string[], count: number, durations: Durations): Suite[] {
-  const shares = Array.from({ length: Math.min(count, files.length) }, () => ({ seconds: 0, files: [] as string[] }));
+  const shares = Array.from({ length: Math.min(count, files.length) }, () => ({
+    seconds: 0,
+    files: [] as string[],
+  }));
   const measured = files.map((file) => ({ file, seconds: durations(file) || 1 }));
   for (const { file, seconds } of measured.sort((a, b) => b.seconds - a.seconds)) {
     const shortest = shares.reduce((a, b) => (b.seconds < a.seconds ? b : a));
     shortest.seconds += seconds;
     shortest.files.push(file);
   }
-  return shares.map((share, index) => ({ name: `unit ${index + 1}/${shares.length}`, files: share.files.sort() }));
+  return shares.map((share, index) => ({
+    name: `unit ${index + 1}/${shares.length}`,
+    files: share.files.sort(),
+  }));
 }
 
-/** The failure of a file that cannot run here. Known only after the set-up, which chooses the engine and may install Go. */
+/**
+ * The failure of a file that cannot run here. Known only after the set-up, which chooses the engine
+ * and may install Go.
+ */
 export function refusalOf(name: string): Result | undefined {
   const reason = NEEDS[name]?.();
   if (reason === undefined) return undefined;

@@ -1,4 +1,7 @@
-/** The folders of test/gate and test/full whose files share one environment. Those of one name run in one process. */
+/**
+ * The folders of test/gate and test/full whose files share one environment. Those of one name run
+ * in one process.
+ */
 export const SHARING = ["single-host", "overlay", "swarm", "own-hosts"];
 
 /** The stages that are test files, from all tiers. Each is also a command: `npm test -- faults`. */
@@ -14,7 +17,10 @@ export const FILES_OF: Readonly<Record<string, readonly string[]>> = {
 
 const QUICK = ["lint", "types", "unit"];
 
-/** What `npm test` runs: without an option, and with `--gate`, `--all` and `--release` (CONTRIBUTING.md). */
+/**
+ * What `npm test` runs: without an option, and with `--gate`, `--all` and `--release`
+ * (CONTRIBUTING.md).
+ */
 export const TIERS = {
   usual: [...QUICK, "test/gate/labs.test.ts", "test/gate/overlay/overlay.test.ts"],
   gate: [...QUICK, "test/gate/**/*.test.ts"],

@@ -4,8 +4,8 @@ import { parse } from "yaml";
 type Settings = Record<string, unknown>;
 
 /**
- * Follows a fix that names settings as `dockernet:KEY: VALUE`. Returns the settings of each update that the fix asks for; `then`
- * begins the next update.
+ * Follows a fix that names settings as `dockernet:KEY: VALUE`. Returns the settings of each update
+ * that the fix asks for; `then` begins the next update.
  */
 export function settingsAfter(fix: string, settings: Settings): Settings[] {
   let current = settings;
@@ -15,7 +15,8 @@ export function settingsAfter(fix: string, settings: Settings): Settings[] {
     current = structuredClone(current);
     for (const [, path = "", value = ""] of changes) {
       const [key = "", field] = path.split(".");
-      current[key] = field === undefined ? parse(value) : { ...(current[key] as object), [field]: parse(value) };
+      current[key] =
+        field === undefined ? parse(value) : { ...(current[key] as object), [field]: parse(value) };
     }
     return current;
   });

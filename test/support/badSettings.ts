@@ -38,26 +38,49 @@ export const BAD_SETTINGS: readonly Bad[] = [
   ["hosts", { hosts: { name: "a" } }],
   ["hosts", { hosts: [HOST, { ...HOST, address: "10.0.0.2" }] }],
   ["hosts", { hosts: [HOST, { ...HOST, name: "b" }] }],
-  ["hosts", { hosts: [1, 2, 3, 4, 5, 6, 7, 8].map((n) => ({ ...HOST, name: `a${n}`, address: `10.0.0.${n}` })) }],
+  [
+    "hosts",
+    {
+      hosts: [1, 2, 3, 4, 5, 6, 7, 8].map((n) => ({
+        ...HOST,
+        name: `a${n}`,
+        address: `10.0.0.${n}`,
+      })),
+    },
+  ],
   ["hosts.0.address", { hosts: [{ ...HOST, address: "0.0.0.0" }] }],
   ["hosts.0.address", { hosts: [{ ...HOST, address: "169.254.1.1" }] }],
   ["hosts.0.address", { hosts: [{ ...HOST, address: "192.0.2.1" }] }],
   ["hosts.0.address", { hosts: [{ ...HOST, address: "239.0.0.1" }] }],
   ["hosts.0.address", { hosts: [{ ...HOST, address: "255.255.255.255" }] }],
-  ["hosts.0.address", { labs: ["overlay"], hosts: [{ ...HOST, address: "127.0.0.1", gone: true, keyFile: "x" }] }],
+  [
+    "hosts.0.address",
+    { labs: ["overlay"], hosts: [{ ...HOST, address: "127.0.0.1", gone: true, keyFile: "x" }] },
+  ],
   ["hosts.0.address", { hosts: [{ ...HOST, address: "node1" }] }],
   ["hosts.0.hostKey", { hosts: [{ name: "a", address: "10.0.0.1", hostKey: "ssh-rsa AAAA" }] }],
   ["hosts.0.hostKey", { hosts: [{ name: "a", address: "10.0.0.1" }] }],
   ["hosts.0.jump", { hosts: [{ ...HOST, keyFile: "/none", jump: "bastion" }] }],
-  ["hosts.0.keyFile", { hosts: [{ ...HOST, keyFile: "/none", jump: { hostKey: "ssh-ed25519 AAAA" } }] }],
-  ["hosts.0.jump.address", { hosts: [{ ...HOST, keyFile: "/none", jump: { address: "-oProxyCommand=id" } }] }],
+  [
+    "hosts.0.keyFile",
+    { hosts: [{ ...HOST, keyFile: "/none", jump: { hostKey: "ssh-ed25519 AAAA" } }] },
+  ],
+  [
+    "hosts.0.jump.address",
+    { hosts: [{ ...HOST, keyFile: "/none", jump: { address: "-oProxyCommand=id" } }] },
+  ],
   ["hosts.0.jump.address", { hosts: [{ ...HOST, keyFile: "/none", jump: { address: 7 } }] }],
   ["hosts.0.jump.host", { hosts: [{ ...HOST, keyFile: "/none", jump: { host: "10.0.0.9" } }] }],
   [
     "hosts.0.jump.hostKey",
-    { hosts: [{ ...HOST, keyFile: "/none", jump: { address: "bastion", hostKey: "ssh-rsa AAAA" } }] },
+    {
+      hosts: [{ ...HOST, keyFile: "/none", jump: { address: "bastion", hostKey: "ssh-rsa AAAA" } }],
+    },
   ],
-  ["hosts.0.jump.port", { hosts: [{ ...HOST, keyFile: "/none", jump: { address: "bastion", port: 0 } }] }],
+  [
+    "hosts.0.jump.port",
+    { hosts: [{ ...HOST, keyFile: "/none", jump: { address: "bastion", port: 0 } }] },
+  ],
   ["hosts.0.keyFile", { hosts: [HOST] }],
   ["hosts.0.keyfile", { hosts: [{ ...HOST, keyfile: "x" }] }],
   ["hosts.0.name", { hosts: [{ address: "10.0.0.1", hostKey: "ssh-ed25519 A", keyFile: "x" }] }],
@@ -94,7 +117,10 @@ export const BAD_SETTINGS: readonly Bad[] = [
   ["namespaces.addresses.1", { namespaces: { addresses: ["10.0.0.1/24", 2] } }],
   ["namespaces.host", { labs: ["namespaces"], namespaces: { host: "docker-node3" } }],
   ["namespaces.subnet", { namespaces: { subnet: "10.0.0.0/24" } }],
-  ["overlay.archive.sha256.x86", { overlay: { archive: { version: "3.5.21", sha256: { x86: "0" } } } }],
+  [
+    "overlay.archive.sha256.x86",
+    { overlay: { archive: { version: "3.5.21", sha256: { x86: "0" } } } },
+  ],
   ["overlay.archive.version", { overlay: { archive: {} } }],
   ["overlay.listen.0", { overlay: { listen: [""] } }],
   ["overlay.network", { overlay: { network: "10.10.0.1/24" } }],
@@ -151,8 +177,12 @@ export const BAD_SETTINGS: readonly Bad[] = [
 /** Settings as Pulumi hands them over: texts, with lists and maps as JSON. */
 export const asPulumi = (settings: Readonly<Record<string, unknown>>): Record<string, string> =>
   Object.fromEntries(
-    Object.entries(settings).map(([key, value]) => [key, typeof value === "string" ? value : JSON.stringify(value)]),
+    Object.entries(settings).map(([key, value]) => [
+      key,
+      typeof value === "string" ? value : JSON.stringify(value),
+    ]),
   );
 
 /** The line of a message that names a setting. */
-export const refused = (setting: string): RegExp => new RegExp(`^ +${setting.replaceAll(".", "\\.")}: `, "m");
+export const refused = (setting: string): RegExp =>
+  new RegExp(`^ +${setting.replaceAll(".", "\\.")}: `, "m");

@@ -15,7 +15,9 @@ const ARGS = [
   "--disable-sync",
 ];
 
-/** A browser with a separate profile, and one page that records the browser's errors and requests. */
+/**
+ * A browser with a separate profile, and one page that records the browser's errors and requests.
+ */
 export interface Browser {
   readonly page: Page;
   /** Console messages and uncaught errors since the last call. */

@@ -15,8 +15,10 @@ export function describeFirstCommands(stock: Stock): void {
     this.timeout(600_000);
     const clone = scratchFolder();
     let PATH: string;
-    const shell = (commands: string) => run("sh", ["-euc", commands], { cwd: clone, env: { PATH } });
-    const filesOf = async (tarball: string) => (await shell(`tar -tzf ${tarball}`)).split("\n").sort();
+    const shell = (commands: string) =>
+      run("sh", ["-euc", commands], { cwd: clone, env: { PATH } });
+    const filesOf = async (tarball: string) =>
+      (await shell(`tar -tzf ${tarball}`)).split("\n").sort();
 
     before(async () => {
       await copyCheckout(clone);

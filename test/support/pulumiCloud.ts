@@ -16,7 +16,10 @@ type Answer = readonly [status: number, body: object];
 
 const failure = (code: number): Answer => [code, { code, message: `status ${code}` }];
 
-/** Serves on 127.0.0.1. All users are members of the organization, and cannot see each other's personal stacks. */
+/**
+ * Serves on 127.0.0.1. All users are members of the organization, and cannot see each other's
+ * personal stacks.
+ */
 export async function servePulumiCloud(organization: string): Promise<PulumiCloud> {
   const stacks = new Set<string>();
   const users = new Set<string>();
@@ -25,8 +28,11 @@ export async function servePulumiCloud(organization: string): Promise<PulumiClou
     const user = request.headers.authorization?.replace("token ", "") ?? "";
     if (!users.has(user)) return failure(401);
     const { pathname } = new URL(request.url ?? "", "http://127.0.0.1");
-    const visible = [...stacks].filter((stack) => [user, organization].includes(stack.split("/")[0] ?? ""));
-    if (pathname === "/api/user") return [200, { githubLogin: user, organizations: [{ githubLogin: organization }] }];
+    const visible = [...stacks].filter((stack) =>
+      [user, organization].includes(stack.split("/")[0] ?? ""),
+    );
+    if (pathname === "/api/user")
+      return [200, { githubLogin: user, organizations: [{ githubLogin: organization }] }];
     if (pathname === "/api/user/stacks") return [200, { stacks: visible.map(summaryOf) }];
 
     const [owner, project, name, part] = pathname.replace("/api/stacks/", "").split("/");

@@ -1,10 +1,14 @@
 import { suiteState } from "./suiteState.ts";
 
 /**
- * Something that the test files of a suite share (test/runner/tiers.ts). The first test that asks makes it, each leaves it as it was,
- * and it is removed after the last. A failed test or hook may have left it broken, so the next one that asks gets a new one.
+ * Something that the test files of a suite share (test/runner/tiers.ts). The first test that asks
+ * makes it, each leaves it as it was, and it is removed after the last. A failed test or hook may
+ * have left it broken, so the next one that asks gets a new one.
  */
-export function shared<T>(make: () => Promise<T>, remove: (made: T) => Promise<void>): () => Promise<T> {
+export function shared<T>(
+  make: () => Promise<T>,
+  remove: (made: T) => Promise<void>,
+): () => Promise<T> {
   let current: { readonly made: Promise<T>; readonly failures: number } | undefined;
   const unremoved: Error[] = [];
   const discard = async (old = current) => {

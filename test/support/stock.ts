@@ -14,18 +14,32 @@ export const DEBIAN_13: Stock = { node: "20.19.2", npm: "9.2.0" };
 export const NEWEST: Stock = { node: "26.15.1", npm: "12.2.3" };
 
 /** Whether npm or the project's commands have put this folder on PATH. */
-export const isPackageFolder = (folder: string): boolean => folder.split(sep).includes("node_modules");
+export const isPackageFolder = (folder: string): boolean =>
+  folder.split(sep).includes("node_modules");
 
-/** Installs these versions in a temporary folder, and returns the folder that has `node`, `npm` and `npx`. */
+/**
+ * Installs these versions in a temporary folder, and returns the folder that has `node`, `npm` and
+ * `npx`.
+ */
 export async function installStock({ node, npm }: Stock): Promise<string> {
   const folder = scratchFolder();
   const packages = [`node-${process.platform}-${process.arch}@${node}`, `npm@${npm}`];
-  await run("npm", ["install", "--prefix", folder, "--prefer-offline", "--ignore-scripts", "--no-audit", ...packages]);
+  await run("npm", [
+    "install",
+    "--prefix",
+    folder,
+    "--prefer-offline",
+    "--ignore-scripts",
+    "--no-audit",
+    ...packages,
+  ]);
   return join(folder, "node_modules", ".bin");
 }
 
 /** A PATH with the commands of that folder, and none of this checkout's. */
 export function pathWith(commands: string): string {
-  const system = (process.env.PATH ?? "").split(delimiter).filter((folder) => !isPackageFolder(folder));
+  const system = (process.env.PATH ?? "")
+    .split(delimiter)
+    .filter((folder) => !isPackageFolder(folder));
   return [commands, ...system].join(delimiter);
 }

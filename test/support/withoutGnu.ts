@@ -21,7 +21,9 @@ const LINUX_ONLY = [
 /** This PATH without those programs. */
 export function pathWithoutGnu(): string {
   const folders = (process.env.PATH ?? "").split(delimiter).filter((folder) => existsSync(folder));
-  return [...new Set(folders.map((folder) => realpathSync(folder)))].map(withoutGnu).join(delimiter);
+  return [...new Set(folders.map((folder) => realpathSync(folder)))]
+    .map(withoutGnu)
+    .join(delimiter);
 }
 
 function withoutGnu(folder: string): string {

@@ -1,11 +1,13 @@
 #!/bin/sh
-# A second engine on this machine, with a network, mounts and processes of its own, isolated from tests on the machine itself.
-# Needs root, dockerd, ip, iptables, unshare and nsenter.
-#   world.sh up FOLDER           creates it; FOLDER, which must not exist, holds the engine's data and log
+# A second engine on this machine, with a network, mounts and processes of its own, isolated from
+# tests on the machine itself. Needs root, dockerd, ip, iptables, unshare and nsenter.
+#   world.sh up FOLDER           creates it; FOLDER, which must not exist, holds the engine's data
+#                                and log
 #   world.sh run FOLDER COMMAND  runs a command in it, in the current directory
 #   world.sh down FOLDER         stops all its processes and removes it
-# Variables, each optional: ENGINE, the program of the engine, default dockerd; ENGINE_SETTINGS, its daemon.json, default this
-# machine's; SEED, the data of an engine of the same kind, whose images and build cache are taken over.
+# Variables, each optional: ENGINE, the program of the engine, default dockerd; ENGINE_SETTINGS, its
+# daemon.json, default this machine's; SEED, the data of an engine of the same kind, whose images
+# and build cache are taken over.
 set -eu
 verb=${1:?usage: world.sh up|run|down FOLDER [COMMAND]}
 folder=${2:?usage: world.sh up|run|down FOLDER [COMMAND]}
@@ -28,8 +30,9 @@ rules() {
   iptables "$1" FORWARD -o "$name" -j ACCEPT
 }
 
-# A layer is never written to again, so both engines can share its files by hard links on one file system. An engine mounts its
-# folder on itself, and links do not cross a mount, so they are made below another mount of the root, if that shows the same folder.
+# A layer is never written to again, so both engines can share its files by hard links on one file
+# system. An engine mounts its folder on itself, and links do not cross a mount, so they are made
+# below another mount of the root, if that shows the same folder.
 seed() {
   mkdir "$folder/root"
   # shellcheck disable=SC2016 # the inner shell expands it
@@ -58,8 +61,8 @@ up() {
   sysctl -qw net.ipv4.ip_forward=1
   rules -I
 
-  # Its first process is a shell that reaps orphaned processes. It has a /proc and a /sys of its own, and an empty /run for
-  # sockets and the names of network namespaces.
+  # Its first process is a shell that reaps orphaned processes. It has a /proc and a /sys of its
+  # own, and an empty /run for sockets and the names of network namespaces.
   # shellcheck disable=SC2016 # the inner shell expands it
   setsid nsenter --net="/run/netns/$name" unshare --mount --pid --fork sh -euc '
     mount --make-rprivate /

@@ -9,8 +9,15 @@ export const ALL_LABS = { labs: JSON.stringify(TOGETHER) };
 /** The same, with the namespaces on a practice node. */
 export const EVERYTHING = { ...ALL_LABS, namespaces: '{"host":"docker-node1"}' };
 
-/** Runs the program under Pulumi's mocks; returns its outputs, its settings, and what it has registered. */
-export async function built(stack: string, raw: Readonly<Record<string, string>> = {}, images = "debian") {
+/**
+ * Runs the program under Pulumi's mocks; returns its outputs, its settings, and what it has
+ * registered.
+ */
+export async function built(
+  stack: string,
+  raw: Readonly<Record<string, string>> = {},
+  images = "debian",
+) {
   const identity = { project: "dockernet", stack };
   const config = withApplication(parseConfig(identity, raw, images), []);
   const seen = await recordResources(identity);

@@ -15,7 +15,11 @@ export function fakePrograms() {
     /** Runs a script that finds them first. */
     sh(input: string, { verb = "", env = {} as NodeJS.ProcessEnv } = {}) {
       const args = verb ? ["-s", "--", verb] : ["-s"];
-      const { status, stdout, stderr } = spawnSync("sh", args, { input, encoding: "utf8", env: { PATH, ...env } });
+      const { status, stdout, stderr } = spawnSync("sh", args, {
+        input,
+        encoding: "utf8",
+        env: { PATH, ...env },
+      });
       return { status, stdout, stderr };
     },
   };

@@ -6,7 +6,10 @@ import { FILES_OF, TIERS } from "../runner/tiers.ts";
 
 const IMPORTED = /\b(?:from|import)\s*\(?\s*"(\.[^"]+)"/g;
 
-/** Files of the project that a source file imports; `loaded` leaves out those of which it imports only types. */
+/**
+ * Files of the project that a source file imports; `loaded` leaves out those of which it imports
+ * only types.
+ */
 function importsOf(file: string, loaded = false): string[] {
   if (!/\.c?(ts|js)$/.test(file)) return [];
   const source = readFileSync(join(PROJECT, file), "utf8");
@@ -22,21 +25,40 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
   "lab/commands/restore/command.ts": "ends with a recovery",
 };
 
-const FOLDERS = ["components", "stacks", "lab", "toolchain", "offline", "test", "docgen", "bench", "examples"];
+const FOLDERS = [
+  "components",
+  "stacks",
+  "lab",
+  "toolchain",
+  "offline",
+  "test",
+  "docgen",
+  "bench",
+  "examples",
+];
 const files = [
   "index.ts",
   ...FOLDERS.flatMap((folder) =>
-    readdirSync(join(PROJECT, folder), { recursive: true, encoding: "utf8" }).map((file) => join(folder, file)),
+    readdirSync(join(PROJECT, folder), { recursive: true, encoding: "utf8" }).map((file) =>
+      join(folder, file),
+    ),
   ),
 ].filter((file) => /\.c?(ts|js)$/.test(file));
 
 type Import = readonly [file: string, imported: string];
-const imports = files.flatMap((file) => importsOf(file).map((imported): Import => [file, imported]));
+const imports = files.flatMap((file) =>
+  importsOf(file).map((imported): Import => [file, imported]),
+);
 
-/** The folder of lab/ that a file is in, for a verb's with `commands/`; undefined for other files. */
-const folderOf = (file: string): string | undefined => /^lab\/(commands\/[^/]+|[^/]+)\//.exec(file)?.[1];
-const isVerb = (folder = ""): boolean => folder.startsWith("commands/") && folder !== "commands/terminal";
-const layerOf = (file: string): number => LAYERS.findIndex((layer) => file.startsWith(`lab/${layer}/`));
+/**
+ * The folder of lab/ that a file is in, for a verb's with `commands/`; undefined for other files.
+ */
+const folderOf = (file: string): string | undefined =>
+  /^lab\/(commands\/[^/]+|[^/]+)\//.exec(file)?.[1];
+const isVerb = (folder = ""): boolean =>
+  folder.startsWith("commands/") && folder !== "commands/terminal";
+const layerOf = (file: string): number =>
+  LAYERS.findIndex((layer) => file.startsWith(`lab/${layer}/`));
 const inFolder = (folder: string) => files.filter((file) => file.startsWith(folder));
 const textOf = (file: string) => readFileSync(join(PROJECT, file), "utf8");
 
@@ -48,9 +70,11 @@ function reachedFrom(roots: readonly string[]): string[] {
 }
 
 /** Whether a file loads one of Pulumi's packages, and not only its types. */
-const loadsPulumi = (file: string): boolean => /^import (?!type )[^;]*"@pulumi\//m.test(textOf(file));
+const loadsPulumi = (file: string): boolean =>
+  /^import (?!type )[^;]*"@pulumi\//m.test(textOf(file));
 
-const told = (found: readonly Import[]) => found.map(([file, imported]) => `${file} imports ${imported}`);
+const told = (found: readonly Import[]) =>
+  found.map(([file, imported]) => `${file} imports ${imported}`);
 
 describe("the layout of the sources", () => {
   it("has imports that can be parsed", () => {
@@ -65,8 +89,12 @@ describe("the layout of the sources", () => {
   });
 
   it("lets no folder of lab/ import from a higher folder, or from an entry file", () => {
-    const inLab = imports.filter(([file, imported]) => layerOf(file) >= 0 && imported.startsWith("lab/"));
-    const upward = inLab.filter(([file, imported]) => layerOf(imported) < 0 || layerOf(imported) > layerOf(file));
+    const inLab = imports.filter(
+      ([file, imported]) => layerOf(file) >= 0 && imported.startsWith("lab/"),
+    );
+    const upward = inLab.filter(
+      ([file, imported]) => layerOf(imported) < 0 || layerOf(imported) > layerOf(file),
+    );
     assert.deepEqual(told(upward), []);
   });
 
@@ -88,7 +116,11 @@ describe("the layout of the sources", () => {
 
   it("has no Pulumi in components/lib/util, and no loose file beside it but the one that a lesson imports", () => {
     assert.deepEqual(reachedFrom(inFolder("components/lib/util/")).filter(loadsPulumi), []);
-    assert.deepEqual(readdirSync(join(PROJECT, "components/lib")).sort(), ["cidr.ts", "pulumi", "util"]);
+    assert.deepEqual(readdirSync(join(PROJECT, "components/lib")).sort(), [
+      "cidr.ts",
+      "pulumi",
+      "util",
+    ]);
   });
 
   it("names the release that needs each file of compat/", () => {
@@ -123,10 +155,15 @@ describe("the layout of the sources", () => {
   });
 
   it("has verbs that only the lab command imports, and their tests", () => {
-    const outside = imports.filter(([file, imported]) => isVerb(folderOf(imported)) && !isVerb(folderOf(file)));
+    const outside = imports.filter(
+      ([file, imported]) => isVerb(folderOf(imported)) && !isVerb(folderOf(file)),
+    );
     assert.deepEqual(
       told(
-        outside.filter(([file]) => !["lab/lab.ts", "lab/standalone.ts"].includes(file) && !file.startsWith("test/")),
+        outside.filter(
+          ([file]) =>
+            !["lab/lab.ts", "lab/standalone.ts"].includes(file) && !file.startsWith("test/"),
+        ),
       ),
       [],
     );
@@ -136,7 +173,8 @@ describe("the layout of the sources", () => {
     const done = new Set<string>();
     const circles: string[] = [];
     const walk = (file: string, trail: readonly string[]): void => {
-      if (trail.includes(file)) circles.push([...trail.slice(trail.indexOf(file)), file].join(" -> "));
+      if (trail.includes(file))
+        circles.push([...trail.slice(trail.indexOf(file)), file].join(" -> "));
       if (trail.includes(file) || done.has(file)) return;
       for (const imported of importsOf(file, !/^(components|stacks|lab)\//.test(file)))
         walk(imported, [...trail, file]);

@@ -37,11 +37,13 @@ describe("the manual", () => {
       "stacks/**/*.ts",
     );
     const named = [...sources, ...pages].flatMap((from) =>
-      [...text(from).matchAll(/(?<![\w/])(docs\/[a-z/-]+\.md)(?:#([\w-]+))?/g)].map(([, file = "", anchor]) => ({
-        from,
-        file,
-        anchor,
-      })),
+      [...text(from).matchAll(/(?<![\w/])(docs\/[a-z/-]+\.md)(?:#([\w-]+))?/g)].map(
+        ([, file = "", anchor]) => ({
+          from,
+          file,
+          anchor,
+        }),
+      ),
     );
     assert.ok(named.some(({ from }) => from.startsWith("lab/")));
     assert.deepEqual(named.filter(isBroken), []);

@@ -6,7 +6,9 @@ import { assignments, readScript, withVerbs } from "../../components/host-script
 export type Registered = pulumi.runtime.MockResourceArgs;
 
 /** Enables Pulumi's test mode and returns the (live) list of all resources registered since. */
-export async function recordResources(identity = { project: "dockernet", stack: "practice" }): Promise<Registered[]> {
+export async function recordResources(
+  identity = { project: "dockernet", stack: "practice" },
+): Promise<Registered[]> {
   const seen: Registered[] = [];
   issuedCertificates(); // now, since it takes longer than `settled` waits
   await pulumi.runtime.setMocks(
@@ -38,7 +40,10 @@ export async function recordResources(identity = { project: "dockernet", stack: 
 const CERTIFICATES = new URL("../../components/etcd-cluster/certificates.sh", import.meta.url);
 let issued: string | undefined;
 
-/** What the script prints that makes certificates, for a member NAME. Components compare them with their keys. */
+/**
+ * What the script prints that makes certificates, for a member NAME. Components compare them with
+ * their keys.
+ */
 export function issuedCertificates(): string {
   const variables = { MEMBERS: "NAME 127.0.0.1", ROTATION: "", DAYS: "1", TOKEN: "t" };
   const input = `${assignments(variables)}\n${withVerbs(readScript(CERTIFICATES))}`;
@@ -65,9 +70,14 @@ export const resolved = <T>(output: pulumi.Output<T>): Promise<T> =>
   new Promise((resolve) => output.apply((value) => resolve(value as T)));
 
 /** Inputs of the resource of this name and type; fails the test unless there is exactly one. */
-export function inputsOf(seen: readonly Registered[], type: string, name: string): Record<string, unknown> {
+export function inputsOf(
+  seen: readonly Registered[],
+  type: string,
+  name: string,
+): Record<string, unknown> {
   const found = seen.filter((resource) => resource.type === type && resource.name === name);
-  if (found.length !== 1) throw new Error(`expected one ${type} named ${name}, found ${found.length}`);
+  if (found.length !== 1)
+    throw new Error(`expected one ${type} named ${name}, found ${found.length}`);
   return found[0]?.inputs ?? {};
 }
 
@@ -75,7 +85,10 @@ export function inputsOf(seen: readonly Registered[], type: string, name: string
 export const textOf = (input: unknown): string =>
   String(typeof input === "object" && input !== null && "value" in input ? input.value : input);
 
-/** The message with which a component refuses its arguments; fails if it does not, or if scripts were registered before. */
+/**
+ * The message with which a component refuses its arguments; fails if it does not, or if scripts
+ * were registered before.
+ */
 export function refusalOf(seen: readonly Registered[], make: () => unknown): string {
   try {
     make();
@@ -86,7 +99,9 @@ export function refusalOf(seen: readonly Registered[], make: () => unknown): str
   return assert.fail("not refused");
 }
 
-/** Waits for all registrations of a program: until none was added for a few turns of the event loop. */
+/**
+ * Waits for all registrations of a program: until none was added for a few turns of the event loop.
+ */
 export async function settled(seen: readonly Registered[]): Promise<void> {
   for (let count = -1; count !== seen.length; ) {
     count = seen.length;
@@ -106,7 +121,9 @@ export interface Request {
   readonly getReplaceWithList: () => string[];
   readonly getProtect: () => boolean;
   readonly getIgnorechangesList: () => string[];
-  readonly getAliasesList: () => { readonly getSpec: () => { readonly getName: () => string } | undefined }[];
+  readonly getAliasesList: () => {
+    readonly getSpec: () => { readonly getName: () => string } | undefined;
+  }[];
 }
 
 /** The (live) list of requests that reach the mocks from now on. */

@@ -27,7 +27,10 @@ const SETTINGS: Readonly<Record<string, string>>[] = [
   { labs: '["overlay"]', overlay: '{"practiceNodes":"vm"}' },
 ];
 
-/** The resources of all labs, as the states of users have them: their types from the outermost one, and their names. */
+/**
+ * The resources of all labs, as the states of users have them: their types from the outermost one,
+ * and their names.
+ */
 async function names(): Promise<string[]> {
   const all = new Set<string>();
   for (const settings of SETTINGS) {
@@ -35,7 +38,9 @@ async function names(): Promise<string[]> {
     const typesOf = (each: Request): string => {
       // The mocks' URN of a parent has its own type, but not those of all around it.
       const [types = "", name] = each.getParent().split("::").slice(2);
-      const parent = requests.find((other) => other.getName() === name && other.getType() === types.split("$").at(-1));
+      const parent = requests.find(
+        (other) => other.getName() === name && other.getType() === types.split("$").at(-1),
+      );
       return parent ? `${typesOf(parent)}$${each.getType()}` : each.getType();
     };
     for (const each of requests) all.add(`${typesOf(each)}::${each.getName()}`);
@@ -45,7 +50,9 @@ async function names(): Promise<string[]> {
 
 describe("what users have in their state", () => {
   it("keeps its names", async () => {
-    const recorded: string[] = JSON.parse(readFileSync(new URL("stored.json", import.meta.url), "utf8"));
+    const recorded: string[] = JSON.parse(
+      readFileSync(new URL("stored.json", import.meta.url), "utf8"),
+    );
     const now = await names();
     assert.deepEqual(
       recorded.filter((name) => !now.includes(name)),

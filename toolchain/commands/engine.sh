@@ -1,7 +1,8 @@
 # shellcheck shell=sh
-# Sets DOCKER_HOST to the engine that the docker command talks to: DOCKER_HOST, else DOCKER_CONTEXT, else the current
-# context, else the default socket. Unsets DOCKER_CONTEXT, which takes precedence over a docker provider's address: containers
-# of practice nodes would be created on the local engine.
+# Sets DOCKER_HOST to the engine that the docker command talks to: DOCKER_HOST, else DOCKER_CONTEXT,
+# else the current context, else the default socket. Unsets DOCKER_CONTEXT, which takes precedence
+# over a docker provider's address: containers of practice nodes would be created on the local
+# engine.
 if [ -z "${DOCKER_HOST:-}" ] && command -v docker >/dev/null &&
   { [ -n "${DOCKER_CONTEXT:-}" ] || grep -qs '"currentContext": *"[^"]' "${DOCKER_CONFIG:-${HOME:-}/.docker}/config.json"; }; then
   fields='{{.Endpoints.docker.Host}} {{.Endpoints.docker.SkipTLSVerify}} {{.Storage.TLSPath}}'

@@ -1,10 +1,11 @@
 # shellcheck shell=sh
-# Sets the environment of Pulumi and of the lab command. The commands beside it include it and set root, the project's folder.
-# Variables that a user has set are kept where possible.
+# Sets the environment of Pulumi and of the lab command. The commands beside it include it and set
+# root, the project's folder. Variables that a user has set are kept where possible.
 : "${root:?}"
 own=$root/.dockernet
 
-# The user's own Pulumi home, where the CLI looks for it: in the account's home folder, regardless of HOME.
+# The user's own Pulumi home, where the CLI looks for it: in the account's home folder, regardless
+# of HOME.
 account=$(getent passwd "$(id -u)" 2>/dev/null | cut -d: -f6)
 [ -d "$account" ] || account=${HOME:-}
 home=${PULUMI_HOME:-$account/.pulumi}
@@ -54,13 +55,15 @@ PATH=$DOCKERNET_PATH:$own/bin:$root/node_modules/.bin:$PATH
 . "$root/toolchain/commands/node.sh"
 PULUMI_HOME=$home
 PULUMI_SKIP_UPDATE_CHECK=true
-# The CLI's start allocates much and keeps little: with fewer collections it takes a third less CPU time.
+# The CLI's start allocates much and keeps little: with fewer collections it takes a third less CPU
+# time.
 GOGC=${GOGC:-400}
 # Compiled once, the SDK loads about a second faster at every preview and up.
 NODE_COMPILE_CACHE=${NODE_COMPILE_CACHE:-$own/compile-cache}
 # For the language host that the set-up builds, which would compile TypeScript itself.
 PULUMI_LANGUAGE_NODEJS_RUN_PATH=${PULUMI_LANGUAGE_NODEJS_RUN_PATH:-$root/toolchain/runProgram.cjs}
-# Pulumi's own limit is four operations per processor, but most operations wait for a container or a service to be healthy.
+# Pulumi's own limit is four operations per processor, but most operations wait for a container or a
+# service to be healthy.
 if [ -z "${PULUMI_PARALLEL:-}" ] && [ "$(nproc 2>/dev/null || echo 1)" -lt 8 ]; then
   PULUMI_PARALLEL=32
   export PULUMI_PARALLEL
@@ -76,15 +79,17 @@ fi
 . "$root/toolchain/commands/proxy.sh"
 
 if [ -n "$DOCKERNET_HOME" ]; then
-  # Source-built providers have their own Pulumi home. They are built only if downloads are unavailable.
+  # Source-built providers have their own Pulumi home. They are built only if downloads are
+  # unavailable.
   PULUMI_CREDENTIALS_PATH=$credentials
   PULUMI_HOME=$DOCKERNET_HOME
   PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION=true
   export PULUMI_CREDENTIALS_PATH PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION
 fi
 
-# may_be_logged_in: false only if the user certainly has no login. Everything else, such as an encrypted file, is left to the CLI.
-# The CLI is not asked first: it fails in the same way without a login and with an expired token, and starting it takes time.
+# may_be_logged_in: false only if the user certainly has no login. Everything else, such as an
+# encrypted file, is left to the CLI. The CLI is not asked first: it fails in the same way without a
+# login and with an expired token, and starting it takes time.
 may_be_logged_in() {
   [ -z "${PULUMI_ACCESS_TOKEN:-}" ] || return 0
   [ -s "$credentials/credentials.json" ] || return 1
@@ -93,7 +98,8 @@ may_be_logged_in() {
   grep -q '"current": *"[^"]' "$credentials/credentials.json"
 }
 
-# Encoded: Pulumi would take parts of a folder's name for a query or a fragment. The same as CHECKOUT_URL in fileBackend.ts.
+# Encoded: Pulumi would take parts of a folder's name for a query or a fragment. The same as
+# CHECKOUT_URL in fileBackend.ts.
 checkout_url=file://$(printf '%s' "$root" | sed 's/%/%25/g; s/ /%20/g; s/#/%23/g; s/?/%3F/g; s/\\/%5C/g')/.dockernet/state
 
 # use_checkout_backend: selects the state in this checkout, with its passphrase.
@@ -107,7 +113,8 @@ use_checkout_backend() {
   fi
 }
 
-# With a login the backend depends on the environment, so PULUMI_BACKEND_URL stays unset until lab/operate/state/chooseBackend.ts decides.
+# With a login the backend depends on the environment, so PULUMI_BACKEND_URL stays unset until
+# lab/operate/state/chooseBackend.ts decides.
 if [ "${PULUMI_BACKEND_URL:-}" = "$checkout_url" ]; then
   use_checkout_backend
 elif [ -z "${PULUMI_BACKEND_URL:-}" ] && [ "${changes_login:-}" != true ] && ! may_be_logged_in; then

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
-# Excludes this machine, and the engine's machine if it is another one, from the user's proxy; downloads use it. The entries of
-# no_proxy are kept. Without this, Pulumi's SDK would reach its own CLI through the proxy (14 UNAVAILABLE).
+# Excludes this machine, and the engine's machine if it is another one, from the user's proxy;
+# downloads use it. The entries of no_proxy are kept. Without this, Pulumi's SDK would reach its own
+# CLI through the proxy (14 UNAVAILABLE).
 
 # without_proxy LIST HOST...: adds the missing hosts to the list.
 without_proxy() {

@@ -1,10 +1,12 @@
 #!/bin/sh
-# The Pulumi CLI that the set-up chose, with the plugins, the backend and the passphrase that go with it.
+# The Pulumi CLI that the set-up chose, with the plugins, the backend and the passphrase that go
+# with it.
 set -eu
 # POSIX has no readlink -f.
 here=$(dirname "$(readlink -f "$0" 2>/dev/null || node --print 'fs.realpathSync(process.argv[1])' "$0")")
 root=$(cd "$here/../.." && pwd)
-# With the checkout's backend in PULUMI_BACKEND_URL, these two would log in to the checkout, or out of it.
+# With the checkout's backend in PULUMI_BACKEND_URL, these two would log in to the checkout, or out
+# of it.
 case ${1-} in login | logout) changes_login=true ;; *) changes_login=false ;; esac
 # shellcheck source=toolchain/commands/environment.sh
 . "$here/environment.sh"
@@ -22,7 +24,8 @@ for word; do
     ;;
   esac
 done
-# The CLI downloads no provider in a folder with both Pulumi.yaml and PulumiPlugin.yaml, as this one. --file takes a path, and works here.
+# The CLI downloads no provider in a folder with both Pulumi.yaml and PulumiPlugin.yaml, as this
+# one. --file takes a path, and works here.
 case " $* " in
 *" -f"* | *" --file"* | *" -C"* | *" --cwd"*) ;;
 *" plugin install "*"resource "*) [ ! -e PulumiPlugin.yaml ] || cd / ;;

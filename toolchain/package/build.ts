@@ -7,7 +7,9 @@ import { SetupError } from "../step.ts";
 
 /** Folder of the unpacked package; the tarball is beside it. */
 export const PACKAGE = join(OWN, "package", "dockernet");
-const NOT_PACKED = [".dockernet", ".git", "dist", "node_modules"].map((name) => join(PROJECT, name));
+const NOT_PACKED = [".dockernet", ".git", "dist", "node_modules"].map((name) =>
+  join(PROJECT, name),
+);
 
 /** Output of `npm pack`: the tarball, its size in bytes, and its files. */
 export interface Tarball {
@@ -21,12 +23,16 @@ export interface Tarball {
 
 type Packed = Omit<Tarball, "path"> & { readonly filename: string };
 
-/** Packs the npm package as npm does when it installs it from git, and unpacks it in a folder, replacing its content. */
+/**
+ * Packs the npm package as npm does when it installs it from git, and unpacks it in a folder,
+ * replacing its content.
+ */
 export async function buildPackage(folder: string): Promise<Tarball> {
   const into = dirname(folder);
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
-  // Builds in a copy, so concurrent builds do not collide and the checkout's tools never see compiled files.
+  // Builds in a copy, so concurrent builds do not collide and the checkout's tools never see
+  // compiled files.
   const copy = mkdtempSync(join(tmpdir(), "dockernet-build-"));
   try {
     cpSync(PROJECT, copy, { recursive: true, filter: (path) => !NOT_PACKED.includes(path) });

@@ -11,10 +11,13 @@ const ROOT = join(import.meta.dirname, "..", "..");
  * @returns {string}
  */
 const scriptAt = (path) =>
-  readFileSync(path, "utf8").replaceAll(/^\. (\.{1,2}\/\S+)$/gm, (_, file) => scriptAt(join(dirname(path), file)));
+  readFileSync(path, "utf8").replaceAll(/^\. (\.{1,2}\/\S+)$/gm, (_, file) =>
+    scriptAt(join(dirname(path), file)),
+  );
 
 /**
- * Puts each shell script in the place of its URL, and lets the one module that reads scripts take it as it is.
+ * Puts each shell script in the place of its URL, and lets the one module that reads scripts take
+ * it as it is.
  * @type {import("esbuild").Plugin}
  */
 const inlineScripts = {
@@ -22,8 +25,9 @@ const inlineScripts = {
   setup({ onLoad, onResolve }) {
     onLoad({ filter: /\.ts$/ }, ({ path }) => ({
       loader: "ts",
-      contents: readFileSync(path, "utf8").replaceAll(/new URL\("([^"]+\.sh)", import\.meta\.url\)/g, (_, file) =>
-        JSON.stringify(scriptAt(join(dirname(path), file))),
+      contents: readFileSync(path, "utf8").replaceAll(
+        /new URL\("([^"]+\.sh)", import\.meta\.url\)/g,
+        (_, file) => JSON.stringify(scriptAt(join(dirname(path), file))),
       ),
     }));
     onResolve({ filter: /^node:fs$/ }, ({ importer }) =>
@@ -41,7 +45,9 @@ const inlineScripts = {
  * @returns {string}
  */
 function licensesOf(files) {
-  const folders = new Set(files.flatMap((file) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0] ?? []));
+  const folders = new Set(
+    files.flatMap((file) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0] ?? []),
+  );
   const texts = [...folders].map((folder) => {
     const file = readdirSync(join(ROOT, folder)).find((name) => /^licen[sc]e/i.test(name));
     if (file === undefined) throw new Error(`${folder} has no license file`);
@@ -51,7 +57,8 @@ function licensesOf(files) {
 }
 
 /**
- * Writes the command dockernet as one file. It is CommonJS, so that Node.js 20 runs it under a name without an extension.
+ * Writes the command dockernet as one file. It is CommonJS, so that Node.js 20 runs it under a name
+ * without an extension.
  * @param {string} outfile
  * @returns {Promise<void>}
  */
@@ -72,6 +79,9 @@ export async function bundle(outfile) {
     define: { "import.meta.url": "ownUrl", "import.meta.dirname": "__dirname" },
     plugins: [inlineScripts],
   });
-  appendFileSync(outfile, licensesOf(Object.values(metafile.outputs).flatMap(({ inputs }) => Object.keys(inputs))));
+  appendFileSync(
+    outfile,
+    licensesOf(Object.values(metafile.outputs).flatMap(({ inputs }) => Object.keys(inputs))),
+  );
   chmodSync(outfile, 0o755);
 }

@@ -1,7 +1,7 @@
 import { join, resolve } from "node:path";
 
-// The script `prepare`. In plain JavaScript, for every Node.js that the package supports: npm runs it on the user's machine when it installs
-// the package from git.
+// The script `prepare`. In plain JavaScript, for every Node.js that the package supports: npm runs
+// it on the user's machine when it installs the package from git.
 const root = resolve(import.meta.dirname, "..", "..");
 
 // npm also runs it for `npx dockernet` in a checkout, which uses the sources.

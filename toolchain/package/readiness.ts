@@ -14,7 +14,9 @@ export function openSteps({ version, changes, tags, changelog }: ReleaseFacts): 
   const changed = changes.split("\n").filter((line) => line !== "").length;
   return [
     ...(changed > 0 ? [`commit or discard ${changed} changed files`] : []),
-    ...(changelog.includes(`\n## [${version}]`) ? [] : [`add a section [${version}] to CHANGELOG.md`]),
+    ...(changelog.includes(`\n## [${version}]`)
+      ? []
+      : [`add a section [${version}] to CHANGELOG.md`]),
     ...(tags.includes(`v${version}`) ? [] : [`tag the commit: git tag v${version}`]),
   ];
 }

@@ -10,12 +10,15 @@ import { SetupError } from "../step.ts";
 import { buildPackage, PACKAGE } from "./build.ts";
 import { openSteps } from "./readiness.ts";
 
-/** What a release must pass, as arguments of npm. Results that this commit already has are kept, failures too. */
+/**
+ * What a release must pass, as arguments of npm. Results that this commit already has are kept,
+ * failures too.
+ */
 const TESTS = ["test", "--", "--release", "--resume"];
 
 /**
- * Builds and packs the npm package, prints what would be published, and runs all tests: `npm run release -- --dry-run`. It never
- * publishes (docs/internals/design.md).
+ * Builds and packs the npm package, prints what would be published, and runs all tests:
+ * `npm run release -- --dry-run`. It never publishes (docs/internals/design.md).
  */
 await main(async () => {
   const { values } = parseArgs({ options: { "dry-run": { type: "boolean", default: false } } });
@@ -32,7 +35,9 @@ await main(async () => {
   const kB = (bytes: number) => `${Math.ceil(bytes / 1000)} kB`;
   const place = relative(PROJECT, path);
   console.log(`Package:   ${name} ${version}`);
-  console.log(`Tarball:   ${place}, ${kB(size)}, unpacked ${kB(unpackedSize)}, ${files.length} files`);
+  console.log(
+    `Tarball:   ${place}, ${kB(size)}, unpacked ${kB(unpackedSize)}, ${files.length} files`,
+  );
   for (const group of new Set(files.map((file) => groupOf(file.path)))) {
     const members = files.filter((file) => groupOf(file.path) === group);
     const bytes = members.reduce((total, member) => total + member.size, 0);
@@ -47,10 +52,13 @@ await main(async () => {
   });
   for (const step of open) console.log(`To do:     ${step}`);
   if (open.length > 0) {
-    console.log("Dry run:   nothing was published. After these steps run it again: it then runs all tests");
+    console.log(
+      "Dry run:   nothing was published. After these steps run it again: it then runs all tests",
+    );
     return 0;
   }
-  if ((await stream("npm", TESTS)) !== 0) throw new SetupError(`npm ${TESTS.join(" ")} failed (see the output above)`);
+  if ((await stream("npm", TESTS)) !== 0)
+    throw new SetupError(`npm ${TESTS.join(" ")} failed (see the output above)`);
   console.log(`Dry run:   nothing was published. To publish: npm publish ${word(place)}`);
   return 0;
 });

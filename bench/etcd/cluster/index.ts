@@ -15,6 +15,10 @@ new EtcdCluster("etcd", {
   members: hosts.map(({ name: memberName, address, hostKey }) => ({
     memberName,
     address,
-    host: { kind: "ssh", name: memberName, connection: { host: address, user: "root", hostKey, privateKey } },
+    host: {
+      kind: "ssh",
+      name: memberName,
+      connection: { host: address, user: "root", hostKey, privateKey },
+    },
   })),
 });

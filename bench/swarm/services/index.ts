@@ -8,9 +8,13 @@ import { REPLICAS, serviceNames } from "../workload.ts";
 Error.stackTraceLimit = 0; // as in the project's own index.ts
 
 const config = new pulumi.Config();
-const { address, hostKey, keyFile, clusterId, network, image } = config.requireObject<Swarm>("swarm");
+const { address, hostKey, keyFile, clusterId, network, image } =
+  config.requireObject<Swarm>("swarm");
 const privateKey = pulumi.secret(readFileSync(keyFile, "utf8"));
-const manager = { kind: "ssh", connection: { host: address, user: "root", hostKey, privateKey } } as const;
+const manager = {
+  kind: "ssh",
+  connection: { host: address, user: "root", hostKey, privateKey },
+} as const;
 
 for (const serviceName of serviceNames(config.requireNumber("services"))) {
   new SwarmService(serviceName, {

@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 
 /**
- * Validates the arguments of a component and returns them as an output. If all are plain, a problem is thrown
- * immediately, before anything is created; if one is an output, the problem is thrown when it is known. `problemOf`
- * returns or throws the problem.
+ * Validates the arguments of a component and returns them as an output. If all are plain, a problem
+ * is thrown immediately, before anything is created; if one is an output, the problem is thrown
+ * when it is known. `problemOf` returns or throws the problem.
  */
 export function checked<T>(
   component: pulumi.Resource,

@@ -4,7 +4,10 @@ import { transformedLast } from "./sdk.ts";
 
 const declared = new WeakMap<pulumi.Resource, Provider>();
 
-/** True if the stack has disabled the default command provider, and the program gives the component no other. */
+/**
+ * True if the stack has disabled the default command provider, and the program gives the component
+ * no other.
+ */
 function lacksProvider(component: pulumi.Resource): boolean {
   if (component.getProvider("command:local:Command")) return false;
   const config = new pulumi.Config("pulumi");
@@ -16,8 +19,8 @@ function lacksProvider(component: pulumi.Resource): boolean {
 }
 
 /**
- * Declares the child `NAME-command` if the component would otherwise have no command provider. A program that only names Docker resources
- * has no reason to pass one.
+ * Declares the child `NAME-command` if the component would otherwise have no command provider. A
+ * program that only names Docker resources has no reason to pass one.
  */
 export function ensureCommandProvider(component: pulumi.Resource, name: string): void {
   if (!lacksProvider(component)) return;
@@ -28,7 +31,9 @@ export function ensureCommandProvider(component: pulumi.Resource, name: string):
 }
 
 /** Options for a component's command; undefined if the component has no command provider. */
-export function commandOptions(component: pulumi.Resource): { readonly provider?: Provider } | undefined {
+export function commandOptions(
+  component: pulumi.Resource,
+): { readonly provider?: Provider } | undefined {
   const provider = declared.get(component);
   if (provider) return { provider };
   return lacksProvider(component) ? undefined : {};

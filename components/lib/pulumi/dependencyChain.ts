@@ -2,8 +2,9 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { SshHost } from "../../host-script/HostScript.ts";
 
 /**
- * The resource of this program that last had its turn at a network or an engine. The next one depends on it: Pulumi creates and
- * removes all others at the same time. A resource depends on earlier ones only, so this order never contradicts the program's own.
+ * The resource of this program that last had its turn at a network or an engine. The next one
+ * depends on it: Pulumi creates and removes all others at the same time. A resource depends on
+ * earlier ones only, so this order never contradicts the program's own.
  */
 const turns = new WeakMap<object, pulumi.Resource>();
 

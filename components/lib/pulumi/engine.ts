@@ -3,22 +3,38 @@ import * as pulumi from "@pulumi/pulumi";
 import { runCommand } from "../../host-script/hostShell.ts";
 import { hostAddress } from "../cidr.ts";
 import { GWBRIDGE } from "../util/dockerNames.ts";
-import type { Config, InspectedContainer, InspectedNetwork, InspectedVolume } from "../util/inspected.ts";
+import type {
+  Config,
+  InspectedContainer,
+  InspectedNetwork,
+  InspectedVolume,
+} from "../util/inspected.ts";
 import { inspectObjects, type ObjectKind } from "../util/inspectObjects.ts";
 import { quote } from "../util/quote.ts";
 import { type CommandFailure, TimeoutError } from "../util/run.ts";
-import { dockerProviderOf, type EngineShell, engineShellOf, providerEnvironment } from "./engineShell.ts";
+import {
+  dockerProviderOf,
+  type EngineShell,
+  engineShellOf,
+  providerEnvironment,
+} from "./engineShell.ts";
 import { ANSWER_MS, progress } from "./probing.ts";
 import { connection, perRun } from "./sdk.ts";
 
 const TIMEOUT_MS = 60_000;
 
-/** Reads from the engine of a Docker provider what the provider does not tell. It changes nothing: that is for steps. */
+/**
+ * Reads from the engine of a Docker provider what the provider does not tell. It changes nothing:
+ * that is for steps.
+ */
 export class Engine {
   readonly shell: EngineShell;
   private readonly environment: NodeJS.ProcessEnv;
   private readonly images = new Map<string, Promise<Config | undefined>>();
-  private batch?: { readonly names: Set<string>; readonly found: Promise<readonly InspectedContainer[]> };
+  private batch?: {
+    readonly names: Set<string>;
+    readonly found: Promise<readonly InspectedContainer[]>;
+  };
   private busy: Promise<unknown> = Promise.resolve();
 
   constructor(shell: EngineShell, environment: NodeJS.ProcessEnv) {
@@ -26,7 +42,10 @@ export class Engine {
     this.environment = { ...environment, ...shell.environment };
   }
 
-  /** A container by its name or full id; undefined if the engine says that there is none. Calls that overlap share one command. */
+  /**
+   * A container by its name or full id; undefined if the engine says that there is none. Calls that
+   * overlap share one command.
+   */
   async inspect(container: string): Promise<InspectedContainer | undefined> {
     if (!this.batch) {
       const names = new Set<string>();
@@ -38,7 +57,9 @@ export class Engine {
       this.busy = found;
     }
     this.batch.names.add(container);
-    return (await this.batch.found).find(({ Id, Name }) => Id === container || Name === `/${container}`);
+    return (await this.batch.found).find(
+      ({ Id, Name }) => Id === container || Name === `/${container}`,
+    );
   }
 
   /** Those of these containers that the engine has. */
@@ -50,18 +71,31 @@ export class Engine {
   async image(name: string): Promise<Config | undefined> {
     const found =
       this.images.get(name) ??
-      this.existing<{ Config?: Config }>("image", [name]).then(([image]) => image && (image.Config ?? {}));
+      this.existing<{ Config?: Config }>("image", [name]).then(
+        ([image]) => image && (image.Config ?? {}),
+      );
     this.images.set(name, found);
     if (!(await found.catch(() => undefined))) this.images.delete(name);
     return found;
   }
 
-  async networks(): Promise<readonly { readonly Name: string; readonly ID: string; readonly Scope: string }[]> {
-    const printed = await this.read(["docker", "network", "ls", "--no-trunc", "--format", "{{json .}}"]);
+  async networks(): Promise<
+    readonly { readonly Name: string; readonly ID: string; readonly Scope: string }[]
+  > {
+    const printed = await this.read([
+      "docker",
+      "network",
+      "ls",
+      "--no-trunc",
+      "--format",
+      "{{json .}}",
+    ]);
     return printed.split("\n").map((line) => JSON.parse(line));
   }
 
-  /** The containers, running or not, that have all of these labels. A label is `KEY` or `KEY=VALUE`. */
+  /**
+   * The containers, running or not, that have all of these labels. A label is `KEY` or `KEY=VALUE`.
+   */
   async labelled(labels: readonly string[]): Promise<readonly InspectedContainer[]> {
     const filters = labels.flatMap((label) => ["--filter", `label=${label}`]);
     const ids = await this.read(["docker", "ps", "--all", "--quiet", "--no-trunc", ...filters]);
@@ -73,11 +107,16 @@ export class Engine {
     return this.existing("volume", names);
   }
 
-  /** The host's IPv4 addresses on these networks. For an overlay, that is its address on the bridge that leads outside. */
+  /**
+   * The host's IPv4 addresses on these networks. For an overlay, that is its address on the bridge
+   * that leads outside.
+   */
   async bridgeGateways(names: readonly string[]): Promise<string[]> {
     const networks = await this.existing<InspectedNetwork>("network", names);
     const leadsOutside = networks.some(({ Driver, Internal }) => Driver === "overlay" && !Internal);
-    const outward = leadsOutside ? await this.existing<InspectedNetwork>("network", [GWBRIDGE]) : [];
+    const outward = leadsOutside
+      ? await this.existing<InspectedNetwork>("network", [GWBRIDGE])
+      : [];
     return [...networks, ...outward]
       .filter(({ Driver }) => Driver === "bridge")
       .flatMap(({ IPAM }) => IPAM.Config ?? [])
@@ -90,7 +129,10 @@ export class Engine {
     return this.read(["docker", "version", "--format", "{{.Server.Os}}/{{.Server.Arch}}"]);
   }
 
-  /** The last lines of both of a container's streams. The provider's `getLogs` fails on lines of certain lengths. */
+  /**
+   * The last lines of both of a container's streams. The provider's `getLogs` fails on lines of
+   * certain lengths.
+   */
   logs(id: string, lines: number): Promise<string> {
     return this.read(["sh", "-c", `docker logs --tail ${lines} ${quote(id)} 2>&1`]);
   }
@@ -102,12 +144,15 @@ export class Engine {
   private async read(words: readonly string[]): Promise<string> {
     const silence = progress().silent.get(this.shell.sshHost ?? "");
     if (silence !== undefined) throw new Error(silence);
-    const timeoutMs = Math.ceil((pulumi.runtime.isDryRun() ? ANSWER_MS : TIMEOUT_MS) * (this.shell.slowness ?? 1));
+    const timeoutMs = Math.ceil(
+      (pulumi.runtime.isDryRun() ? ANSWER_MS : TIMEOUT_MS) * (this.shell.slowness ?? 1),
+    );
     return runCommand({ ...this.shell, environment: this.environment }, words, { timeoutMs }).catch(
       (error: CommandFailure) => {
         // Its own message begins with the whole command.
         const lastLine = error.stderr?.trim().split("\n").at(-1);
-        const said = error instanceof TimeoutError ? `no answer within ${timeoutMs / 1000} s` : lastLine;
+        const said =
+          error instanceof TimeoutError ? `no answer within ${timeoutMs / 1000} s` : lastLine;
         throw Object.assign(error, said ? { message: said.replace(/\p{Cc}/gu, "") } : {});
       },
     );
@@ -116,7 +161,10 @@ export class Engine {
 
 const engines = perRun(() => new Map<unknown, Promise<Engine | undefined>>());
 
-/** The engine of a component's provider. Undefined with mocks, if its host is gone, or if a preview does not know the host. */
+/**
+ * The engine of a component's provider. Undefined with mocks, if its host is gone, or if a preview
+ * does not know the host.
+ */
 export async function engineOf(
   component: pulumi.Resource,
   provider = dockerProviderOf(component),

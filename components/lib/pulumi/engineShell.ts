@@ -5,7 +5,14 @@ import type { SshHost } from "../../host-script/host.ts";
 import { type HostShell, LOCAL_SHELL, sshShell } from "../../host-script/hostShell.ts";
 import { DEFAULT_ENGINE } from "../util/dockerNames.ts";
 import { commandOptions } from "./commandProvider.ts";
-import { connection, isSecretSetting, isUnknown, perRun, providerSetting, valueIfKnown } from "./sdk.ts";
+import {
+  connection,
+  isSecretSetting,
+  isUnknown,
+  perRun,
+  providerSetting,
+  valueIfKnown,
+} from "./sdk.ts";
 
 /** A shell in which the docker command reaches the engine of a Docker provider. */
 export interface EngineShell extends HostShell {
@@ -18,7 +25,10 @@ export interface EngineShell extends HostShell {
   readonly sshHost?: string;
 }
 
-/** The settings of a Docker provider that select its engine, and the variables that have their defaults. */
+/**
+ * The settings of a Docker provider that select its engine, and the variables that have their
+ * defaults.
+ */
 const SETTINGS = {
   host: "DOCKER_HOST",
   context: "DOCKER_CONTEXT",
@@ -34,20 +44,25 @@ const VARIABLES = [...Object.values(SETTINGS), "DOCKER_CONFIG", "HOME", "PATH", 
 const SEPARATOR = "\u001e";
 const asked = perRun((): { variables?: Promise<NodeJS.ProcessEnv> } => ({}));
 
-/** The environment of Pulumi's providers. An inline program has another: it does not get the variables of its workspace. */
+/**
+ * The environment of Pulumi's providers. An inline program has another: it does not get the
+ * variables of its workspace.
+ */
 export function providerEnvironment(parent: pulumi.Resource): Promise<NodeJS.ProcessEnv> {
   const run = asked();
   if (run.variables) return run.variables;
   const options = commandOptions(parent);
   if (!connection() || !options) return Promise.resolve(process.env);
   const command = `printf '%s${SEPARATOR}' ${VARIABLES.map((name) => `"$${name}"`).join(" ")}`;
-  run.variables = local.run({ command, logging: "none" }, { ...options, parent }).then(({ stdout }) => {
-    const values = stdout.split(SEPARATOR);
-    return {
-      ...process.env,
-      ...Object.fromEntries(VARIABLES.map((name, index) => [name, values[index] || undefined])),
-    };
-  });
+  run.variables = local
+    .run({ command, logging: "none" }, { ...options, parent })
+    .then(({ stdout }) => {
+      const values = stdout.split(SEPARATOR);
+      return {
+        ...process.env,
+        ...Object.fromEntries(VARIABLES.map((name, index) => [name, values[index] || undefined])),
+      };
+    });
   return run.variables;
 }
 
@@ -58,7 +73,10 @@ export const providerHosts = new WeakMap<object, SshHost>();
 export const dockerProviderOf = (component: pulumi.Resource): pulumi.ProviderResource | undefined =>
   component.getProvider("docker:index/container:Container");
 
-/** The shell for a component's provider; undefined if its host is gone, or a preview does not know the provider's settings. */
+/**
+ * The shell for a component's provider; undefined if its host is gone, or a preview does not know
+ * the provider's settings.
+ */
 export async function engineShellOf(
   component: pulumi.Resource,
   provider = dockerProviderOf(component),
@@ -67,7 +85,8 @@ export async function engineShellOf(
   if (host?.gone) return undefined;
   const names = Object.keys(SETTINGS) as (keyof Settings)[];
   const config = new pulumi.Config("docker");
-  // A provider has an output for each of its inputs, also for those that its class does not declare.
+  // A provider has an output for each of its inputs, also for those that its class does not
+  // declare.
   const inputs = names.map((name) => (provider ? (provider as Settings)[name] : config.get(name)));
   const [defaults, given] = await Promise.all([
     providerEnvironment(component),
@@ -75,7 +94,10 @@ export async function engineShellOf(
   ]);
   if (given.some(isUnknown)) return undefined;
   const settings: Settings = Object.fromEntries(
-    names.map((name, index) => [name, (given[index] as string | undefined) || defaults[SETTINGS[name]]]),
+    names.map((name, index) => [
+      name,
+      (given[index] as string | undefined) || defaults[SETTINGS[name]],
+    ]),
   );
   const isSecret = provider
     ? await pulumi.isSecret(pulumi.all(inputs))
@@ -95,15 +117,26 @@ save() { [ -z "$2" ] || printf '%s\\n' "$2" >"$DOCKER_CERT_PATH/$1.pem"; }
 save ca "$CA" && save cert "$CERT" && save key "$KEY" && export DOCKER_CERT_PATH && (eval "$1")`;
 
 function shellFor(settings: Settings): Omit<EngineShell, "isSecret"> {
-  const { host, context, sshOpts = "[]", certPath, caMaterial = "", certMaterial = "", keyMaterial } = settings;
+  const {
+    host,
+    context,
+    sshOpts = "[]",
+    certPath,
+    caMaterial = "",
+    certMaterial = "",
+    keyMaterial,
+  } = settings;
   const { interpreter } = LOCAL_SHELL;
   const isRemote = host !== undefined && !host.startsWith("unix:");
-  if (context) return { interpreter, isRemote, environment: { DOCKER_CONTEXT: context, DOCKER_HOST: "" } };
+  if (context)
+    return { interpreter, isRemote, environment: { DOCKER_CONTEXT: context, DOCKER_HOST: "" } };
   if (host?.startsWith("ssh://")) {
     // The docker command takes no options for ssh, so it runs on that host.
     const { username, port, hostname } = new URL(host);
     const address = hostname.replace(/^\[|\]$/g, "");
-    const options: string[] = sshOpts.startsWith("[") ? JSON.parse(sshOpts) : sshOpts.trim().split(/\s+/);
+    const options: string[] = sshOpts.startsWith("[")
+      ? JSON.parse(sshOpts)
+      : sshOpts.trim().split(/\s+/);
     const shell = sshShell({ address, user: decodeURIComponent(username), port }, options);
     const sshHost = `${address}:${port || 22}`;
     return { ...shell, isRemote, environment: {}, sshHost };
@@ -118,11 +151,18 @@ function shellFor(settings: Settings): Omit<EngineShell, "isSecret"> {
       DOCKER_TLS: "1",
       DOCKER_TLS_VERIFY: caMaterial && "1",
     };
-    return { interpreter: [...interpreter, WITH_CERTIFICATES, "sh"], isRemote, environment: { DOCKER_HOST, ...tls } };
+    return {
+      interpreter: [...interpreter, WITH_CERTIFICATES, "sh"],
+      isRemote,
+      environment: { DOCKER_HOST, ...tls },
+    };
   }
   return {
     interpreter,
     isRemote,
-    environment: { DOCKER_HOST, ...(certPath && { DOCKER_CERT_PATH: certPath, DOCKER_TLS_VERIFY: "1" }) },
+    environment: {
+      DOCKER_HOST,
+      ...(certPath && { DOCKER_CERT_PATH: certPath, DOCKER_TLS_VERIFY: "1" }),
+    },
   };
 }

@@ -8,6 +8,9 @@ export function asImageId(id: pulumi.Output<string>): pulumi.Output<string> {
   return id;
 }
 
-/** Whether an image is certainly given by its id, so that there is nothing to pull. A preview and an update have the same answer. */
+/**
+ * Whether an image is certainly given by its id, so that there is nothing to pull. A preview and an
+ * update have the same answer.
+ */
 export const isImageId = (image: pulumi.Input<string>): boolean =>
   typeof image === "string" ? image.startsWith("sha256:") : ids.has(image);

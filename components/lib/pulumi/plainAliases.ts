@@ -3,8 +3,9 @@ import { typeIn } from "../util/urn.ts";
 import { type RecordedResource, recordedOfType } from "./recorded.ts";
 import { valueIfKnown } from "./sdk.ts";
 
-// A component takes over a plain resource of the Docker provider through an alias that has the plain resource's type. That alias is meant
-// for the component's child. On the component itself, Pulumi would take it for a replacement and delete the plain resource.
+// A component takes over a plain resource of the Docker provider through an alias that has the
+// plain resource's type. That alias is meant for the component's child. On the component itself,
+// Pulumi would take it for a replacement and delete the plain resource.
 
 type Aliases = pulumi.ResourceOptions["aliases"];
 
@@ -17,7 +18,8 @@ export function withoutPlainAliases(
   const aliases = opts.aliases.map((alias) =>
     pulumi.output(alias).apply((known): string | pulumi.Alias => {
       const type = typeof known === "string" ? typeIn(known) : known.type;
-      // An alias may be an output, so it cannot be left out of the list. An empty alias names the component itself.
+      // An alias may be an output, so it cannot be left out of the list. An empty alias names the
+      // component itself.
       return type === childType ? {} : known;
     }),
   );
@@ -44,7 +46,10 @@ export async function recordedUnderAlias<Outputs>(
   return recorded.find(({ urn }) => urns.includes(urn));
 }
 
-async function urnOf(alias: NonNullable<Aliases>[number], owner: AliasOwner): Promise<string | undefined> {
+async function urnOf(
+  alias: NonNullable<Aliases>[number],
+  owner: AliasOwner,
+): Promise<string | undefined> {
   const known = await valueIfKnown(alias);
   if (typeof known !== "object") return known;
   const { name, type, parent, project, stack } = { ...owner, ...known };

@@ -2,9 +2,10 @@ import * as pulumi from "@pulumi/pulumi";
 import { cliSupports, perRun } from "./sdk.ts";
 
 /**
- * In a preview the SDK sends a `replacementTrigger` that is an output with its dependencies, which a CLI before 3.226 takes for a change.
- * For a promise of that output it sends only the value, as in an update; it stays secret or unknown. This is a transformation because
- * the constructors of resources merge their options, which turns a promise into an output.
+ * In a preview the SDK sends a `replacementTrigger` that is an output with its dependencies, which
+ * a CLI before 3.226 takes for a change. For a promise of that output it sends only the value, as
+ * in an update; it stays secret or unknown. This is a transformation because the constructors of
+ * resources merge their options, which turns a promise into an output.
  */
 export const portableTrigger: pulumi.ResourceTransformation = ({ props, opts }) => {
   if (opts.replacementTrigger === undefined) return undefined;

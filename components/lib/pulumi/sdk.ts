@@ -7,7 +7,8 @@ import type { InvokeResponse } from "@pulumi/pulumi/proto/provider_pb.js";
 import messages from "@pulumi/pulumi/proto/resource_pb.js";
 import { childUrn, nameIn, typeIn } from "../util/urn.ts";
 
-// Every use of what Pulumi's SDK does not promise. Each fails if the SDK has changed, because a wrong answer could cost data.
+// Every use of what Pulumi's SDK does not promise. Each fails if the SDK has changed, because a
+// wrong answer could cost data.
 
 const unsupported = (what: string): Error =>
   new pulumi.RunError(
@@ -25,8 +26,8 @@ export const unknown: unknown = internal(outputs, "unknown");
 export const isUnknown: (value: unknown) => boolean = internal(outputs, "isUnknown");
 
 /**
- * The value of a provider's output: {@link unknown} if a preview does not know the setting, and undefined if the setting is not set. For
- * `apply`, a preview knows neither.
+ * The value of a provider's output: {@link unknown} if a preview does not know the setting, and
+ * undefined if the setting is not set. For `apply`, a preview knows neither.
  */
 export const providerSetting = async (setting: unknown): Promise<unknown> =>
   pulumi.Output.isInstance(setting) ? rawValue(setting) : setting;
@@ -41,13 +42,16 @@ export async function valueWithUnknowns(output: pulumi.Output<unknown>): Promise
 }
 
 /**
- * The value of an input; undefined if a preview does not know it. Unlike `apply` it also answers then, and the result carries neither
- * dependencies nor secrecy: do not pass it on to a resource.
+ * The value of an input; undefined if a preview does not know it. Unlike `apply` it also answers
+ * then, and the result carries neither dependencies nor secrecy: do not pass it on to a resource.
  */
 export async function valueIfKnown<T>(input: T): Promise<pulumi.Unwrap<T> | undefined> {
   const output = pulumi.output(input);
   const promise = internal<() => Promise<pulumi.Unwrap<T>>>(output, "promise");
-  const [value, isKnown] = await Promise.all([promise(), internal<Promise<boolean>>(output, "isKnown")]);
+  const [value, isKnown] = await Promise.all([
+    promise(),
+    internal<Promise<boolean>>(output, "isKnown"),
+  ]);
   return isKnown ? value : undefined;
 }
 
@@ -69,15 +73,27 @@ export const refusal = (message: string, resource?: pulumi.Resource): Error =>
 /** gRPC's state of an open connection. */
 const READY = 2;
 
-/** The program's connection to Pulumi. Undefined with Pulumi's mocks: a test that uses them must not reach a state or a host. */
+/**
+ * The program's connection to Pulumi. Undefined with Pulumi's mocks: a test that uses them must not
+ * reach a state or a host.
+ */
 export function connection(): { readonly run: object; isOpen(): boolean } | undefined {
   const monitor = pulumi.runtime.getMonitor();
   if (!monitor || "mocks" in monitor) return undefined;
-  const channel = internal<() => { getConnectivityState(connect: boolean): number }>(monitor, "getChannel");
-  return { run: monitor, isOpen: () => channel.call(monitor).getConnectivityState(false) === READY };
+  const channel = internal<() => { getConnectivityState(connect: boolean): number }>(
+    monitor,
+    "getChannel",
+  );
+  return {
+    run: monitor,
+    isOpen: () => channel.call(monitor).getConnectivityState(false) === READY,
+  };
 }
 
-/** A value that is created once in each run of the program: with the Automation API one process has many runs. */
+/**
+ * A value that is created once in each run of the program: with the Automation API one process has
+ * many runs.
+ */
 export function perRun<T>(create: () => T): () => T {
   const values = new WeakMap<object, T>();
   return () => {
@@ -91,25 +107,32 @@ export function perRun<T>(create: () => T): () => T {
 function callMonitor<Response>(method: string, request: object): Promise<Response> {
   const monitor = pulumi.runtime.getMonitor() ?? {};
   return promisify(
-    internal<(request: object, done: (error: unknown, response: Response) => void) => void>(monitor, method),
+    internal<(request: object, done: (error: unknown, response: Response) => void) => void>(
+      monitor,
+      method,
+    ),
   ).call(monitor, request);
 }
 
 export async function cliSupports(feature: string): Promise<boolean> {
   const request = new messages.SupportsFeatureRequest().setId(feature);
-  return (await callMonitor<messages.SupportsFeatureResponse>("supportsFeature", request)).getHassupport();
+  return (
+    await callMonitor<messages.SupportsFeatureResponse>("supportsFeature", request)
+  ).getHassupport();
 }
 
 /**
- * After an error in an output, an inline program still tells Pulumi that it has finished, and Pulumi deletes every resource that the
- * error has kept from being registered. This withholds that message, as a program that the CLI has started does.
+ * After an error in an output, an inline program still tells Pulumi that it has finished, and
+ * Pulumi deletes every resource that the error has kept from being registered. This withholds that
+ * message, as a program that the CLI has started does.
  */
 export const keepResourcesOnError = perRun((): void => {
   const monitor = connection()?.run;
   if (!monitor) return;
-  const finished = internal<(request: object, done: () => void) => void>(monitor, "signalAndWaitForShutdown").bind(
+  const finished = internal<(request: object, done: () => void) => void>(
     monitor,
-  );
+    "signalAndWaitForShutdown",
+  ).bind(monitor);
   // Node.js reports a rejection only after the pending promises have run.
   const unlessFailed: typeof finished = (request, done) =>
     setImmediate(() => (pulumi.log.hasErrors() ? done() : finished(request, done)));
@@ -124,18 +147,26 @@ export interface StoredResource {
 }
 
 /**
- * The resources in the stack's state, from a function of Pulumi's built-in provider. The SDK's `invoke` would turn each reference to a
- * resource into that resource, which fails unless this run has registered it already.
+ * The resources in the stack's state, from a function of Pulumi's built-in provider. The SDK's
+ * `invoke` would turn each reference to a resource into that resource, which fails unless this run
+ * has registered it already.
  */
 export async function readState(): Promise<StoredResource[]> {
   const [organization, stack] = [pulumi.getOrganization(), pulumi.getStack()];
   // Self-managed backends have this one organization, and older ones refuse a qualified name.
-  const stackName = organization === "organization" ? stack : `${organization}/${pulumi.getProject()}/${stack}`;
-  const request = new messages.ResourceInvokeRequest().setTok("pulumi:pulumi:readStackResourceOutputs");
-  request.setArgs(sdkRequire("google-protobuf/google/protobuf/struct_pb.js").Struct.fromJavaScript({ stackName }));
-  const answer = (await callMonitor<InvokeResponse>("invoke", request)).getReturn()?.toJavaScript() ?? {};
-  const byUrn: Record<string, StoredResource> = JSON.parse(JSON.stringify(internal(answer, "outputs")), (_, value) =>
-    pulumi.runtime.unwrapRpcSecret(value),
+  const stackName =
+    organization === "organization" ? stack : `${organization}/${pulumi.getProject()}/${stack}`;
+  const request = new messages.ResourceInvokeRequest().setTok(
+    "pulumi:pulumi:readStackResourceOutputs",
+  );
+  request.setArgs(
+    sdkRequire("google-protobuf/google/protobuf/struct_pb.js").Struct.fromJavaScript({ stackName }),
+  );
+  const answer =
+    (await callMonitor<InvokeResponse>("invoke", request)).getReturn()?.toJavaScript() ?? {};
+  const byUrn: Record<string, StoredResource> = JSON.parse(
+    JSON.stringify(internal(answer, "outputs")),
+    (_, value) => pulumi.runtime.unwrapRpcSecret(value),
   );
   return Object.entries(byUrn).map(([urn, resource]) => ({ ...resource, urn }));
 }
@@ -143,25 +174,42 @@ export async function readState(): Promise<StoredResource[]> {
 /** Messages must come from the SDK's own copy of the protobuf library. */
 const sdkRequire = createRequire(createRequire(import.meta.url).resolve("@pulumi/pulumi"));
 
-/** The URNs that a resource may have in the state: its own, its aliases, and those that follow from the aliases of its parents. */
+/**
+ * The URNs that a resource may have in the state: its own, its aliases, and those that follow from
+ * the aliases of its parents.
+ */
 export async function possibleUrns(resource: pulumi.Resource): Promise<string[]> {
-  const own = (await valueIfKnown([resource.urn, ...internal<pulumi.Output<string>[]>(resource, "__aliases")])) ?? [];
+  const own =
+    (await valueIfKnown([
+      resource.urn,
+      ...internal<pulumi.Output<string>[]>(resource, "__aliases"),
+    ])) ?? [];
   if (!own[0]?.split("::")[2]?.includes("$")) return own;
-  const [parent = "", ...formerParents] = await possibleUrns(internal(resource, "__parentResource"));
+  const [parent = "", ...formerParents] = await possibleUrns(
+    internal(resource, "__parentResource"),
+  );
   const inherited = formerParents.flatMap((former) =>
     own.map((urn) => {
       const [name, prefix] = [nameIn(urn), nameIn(parent)];
-      return childUrn(former, typeIn(urn), name.startsWith(prefix) ? nameIn(former) + name.slice(prefix.length) : name);
+      return childUrn(
+        former,
+        typeIn(urn),
+        name.startsWith(prefix) ? nameIn(former) + name.slice(prefix.length) : name,
+      );
     }),
   );
   return [...new Set([...own, ...inherited])];
 }
 
 /**
- * For a component that reads before it declares its children: `dependsOn` the component then waits for them. Overriding `initialize`
- * has the same effect, but that runs before the constructor has its arguments.
+ * For a component that reads before it declares its children: `dependsOn` the component then waits
+ * for them. Overriding `initialize` has the same effect, but that runs before the constructor has
+ * its arguments.
  */
-export function declaredLater<T>(component: pulumi.ComponentResource, declare: () => Promise<T>): Promise<T> {
+export function declaredLater<T>(
+  component: pulumi.ComponentResource,
+  declare: () => Promise<T>,
+): Promise<T> {
   const data = internal<Promise<unknown>>(component, "__data");
   const children = declaring.run(component, declare);
   // A child that depends on one of its parents must not wait for itself.
@@ -172,8 +220,15 @@ export function declaredLater<T>(component: pulumi.ComponentResource, declare: (
 
 const declaring = new AsyncLocalStorage<pulumi.ComponentResource>();
 
-/** Declares a child with a transformation that runs last. One in its options would run before those of its parents and of the stack. */
-export function transformedLast<T>(parent: pulumi.Resource, last: pulumi.ResourceTransformation, declare: () => T): T {
+/**
+ * Declares a child with a transformation that runs last. One in its options would run before those
+ * of its parents and of the stack.
+ */
+export function transformedLast<T>(
+  parent: pulumi.Resource,
+  last: pulumi.ResourceTransformation,
+  declare: () => T,
+): T {
   const inherited = internal<pulumi.ResourceTransformation[]>(parent, "__transformations");
   inherited.push(last);
   try {
@@ -183,7 +238,10 @@ export function transformedLast<T>(parent: pulumi.Resource, last: pulumi.Resourc
   }
 }
 
-/** A list for `ignoreChanges` that is filled later. The SDK reads it once all inputs are resolved, so an input must wait for `fill`. */
+/**
+ * A list for `ignoreChanges` that is filled later. The SDK reads it once all inputs are resolved,
+ * so an input must wait for `fill`.
+ */
 export function lateList(): { readonly list: string[]; fill(items: readonly string[]): void } {
   const items: string[] = [];
   let isFilled = false;

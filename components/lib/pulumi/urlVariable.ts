@@ -3,8 +3,8 @@ import { mayHaveLogin, urlProblem } from "../util/archives.ts";
 import { checked, isPlain } from "./checked.ts";
 
 /**
- * The variable URL of archives.sh, if a component was given one. A URL that may have a password is a secret, also if the program did
- * not make it one.
+ * The variable URL of archives.sh, if a component was given one. A URL that may have a password is
+ * a secret, also if the program did not make it one.
  */
 export function urlVariable(
   component: pulumi.Resource,
@@ -13,5 +13,9 @@ export function urlVariable(
 ): Record<string, pulumi.Output<string>> {
   if (url === undefined) return {};
   const valid = checked(component, url, (known) => urlProblem(program, known, !isPlain(url)));
-  return { URL: valid.apply((known) => (mayHaveLogin(known) ? pulumi.secret(known) : pulumi.output(known))) };
+  return {
+    URL: valid.apply((known) =>
+      mayHaveLogin(known) ? pulumi.secret(known) : pulumi.output(known),
+    ),
+  };
 }

@@ -3,8 +3,9 @@ import { digest } from "../util/digest.ts";
 import { refusal, valueIfKnown } from "./sdk.ts";
 
 /**
- * Options that fail a resource's step with `reason` if Pulumi decides to create or replace it, in a preview too. Any other step passes,
- * so the program need not guess which it will be. Nothing is deleted first. `key` is unique in the program.
+ * Options that fail a resource's step with `reason` if Pulumi decides to create or replace it, in a
+ * preview too. Any other step passes, so the program need not guess which it will be. Nothing is
+ * deleted first. `key` is unique in the program.
  */
 export function veto(key: string, reason: string | undefined): pulumi.CustomResourceOptions {
   if (reason === undefined) return {};
@@ -19,10 +20,14 @@ export function veto(key: string, reason: string | undefined): pulumi.CustomReso
 }
 
 /**
- * Fails a preview with `reason` if the preview replaces this existing resource. Use this instead of {@link veto} where the update
- * usually passes: a veto is a resource hook, and the source-built language host fails on any hook.
+ * Fails a preview with `reason` if the preview replaces this existing resource. Use this instead of
+ * {@link veto} where the update usually passes: a veto is a resource hook, and the source-built
+ * language host fails on any hook.
  */
-export async function refuseInPreviewIfReplaced(resource: pulumi.CustomResource, reason: string): Promise<void> {
+export async function refuseInPreviewIfReplaced(
+  resource: pulumi.CustomResource,
+  reason: string,
+): Promise<void> {
   if (!pulumi.runtime.isDryRun() || (await valueIfKnown(resource.id))) return;
   throw refusal(reason, resource);
 }

@@ -15,12 +15,16 @@ export interface Archive {
   readonly sha256: Checksums;
 }
 
-/** An error message if an archive's checksums or URL are missing or invalid; undefined otherwise. */
+/**
+ * An error message if an archive's checksums or URL are missing or invalid; undefined otherwise.
+ */
 export function archiveProblem({ program, url, sha256 }: Archive): string | undefined {
   const sums = Object.entries(sha256);
   const bad = sums.find(([, sum]) => !/^[0-9a-f]{64}$/.test(sum ?? ""));
-  if (bad) return `expected a SHA-256 of 64 hexadecimal digits for ${bad[0]}, got ${JSON.stringify(bad[1])}`;
-  if (sums.length === 0) return `expected the SHA-256 of the ${program} archive for amd64, arm64 or both, got none`;
+  if (bad)
+    return `expected a SHA-256 of 64 hexadecimal digits for ${bad[0]}, got ${JSON.stringify(bad[1])}`;
+  if (sums.length === 0)
+    return `expected the SHA-256 of the ${program} archive for amd64, arm64 or both, got none`;
   return urlProblem(program, url);
 }
 
@@ -35,7 +39,11 @@ export function urlProblem(program: string, url: string, mayBeSecret = false): s
 }
 
 /** The variables of archives.sh. */
-export const archiveVariables = ({ version, url, sha256: { amd64 = "", arm64 = "" } }: Archive) => ({
+export const archiveVariables = ({
+  version,
+  url,
+  sha256: { amd64 = "", arm64 = "" },
+}: Archive) => ({
   URL: url,
   VERSION: version,
   SHA256_AMD64: amd64,

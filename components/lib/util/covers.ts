@@ -1,6 +1,6 @@
 /**
- * Whether what the provider has recorded includes all of an input. It may have more, since the provider and the engine add defaults,
- * and lists may have another order.
+ * Whether what the provider has recorded includes all of an input. It may have more, since the
+ * provider and the engine add defaults, and lists may have another order.
  */
 export function covers(found: unknown, wanted: unknown): boolean {
   if (wanted === undefined) return true;
@@ -17,7 +17,8 @@ export function covers(found: unknown, wanted: unknown): boolean {
 }
 
 /** Whether two lists cover each other. A missing list counts as empty. */
-export const sameItems = (a: unknown, b: unknown): boolean => covers(a ?? [], b ?? []) && covers(b ?? [], a ?? []);
+export const sameItems = (a: unknown, b: unknown): boolean =>
+  covers(a ?? [], b ?? []) && covers(b ?? [], a ?? []);
 
 /** Whether the provider takes an input for not set. */
 export const isEmpty = (value: unknown): boolean =>

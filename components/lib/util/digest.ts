@@ -3,7 +3,10 @@ import { createHash } from "node:crypto";
 /** The label in which a `Container` keeps the digests of its inputs. */
 export const DIGESTS_LABEL = "dockernet.digests";
 
-/** A short hash of a JSON value. The order of keys does not matter, nor that of lists, except those whose keys are in `ordered`. */
+/**
+ * A short hash of a JSON value. The order of keys does not matter, nor that of lists, except those
+ * whose keys are in `ordered`.
+ */
 export const digest = (value: unknown, ordered: readonly string[] = []): string =>
   createHash("sha256").update(canonical(value, ordered)).digest("hex").slice(0, 10);
 

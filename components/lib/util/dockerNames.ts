@@ -4,7 +4,10 @@ export const networkNameProblem = (name: string): string | undefined =>
     ? undefined
     : `expected a network name of letters, digits and _.- that starts with a letter or digit, got ${JSON.stringify(name)}`;
 
-/** An error message if an engine cannot listen on a socket (`--host` of dockerd); undefined otherwise. */
+/**
+ * An error message if an engine cannot listen on a socket (`--host` of dockerd); undefined
+ * otherwise.
+ */
 export const socketProblem = (socket: string): string | undefined =>
   /^(tcp:\/\/[\w.-]+:\d{1,5}|unix:\/\/\/[\w./-]+)$/.test(socket)
     ? undefined
@@ -17,8 +20,9 @@ export const DEFAULT_ENGINE = "unix:///var/run/docker.sock";
 export const isEngineNetwork = (name: string): boolean => ["bridge", "none", "host"].includes(name);
 
 /**
- * The engine's bridge for outbound traffic of containers on a multi-host network. It lets no packet in: they do not reach each other
- * there (enable_icc is false), and docker shows none of their addresses on it.
+ * The engine's bridge for outbound traffic of containers on a multi-host network. It lets no packet
+ * in: they do not reach each other there (enable_icc is false), and docker shows none of their
+ * addresses on it.
  */
 export const GWBRIDGE = "docker_gwbridge";
 
@@ -26,7 +30,8 @@ export const GWBRIDGE = "docker_gwbridge";
 export const PARENT_DRIVERS = ["macvlan", "ipvlan"] as const;
 
 /** `a macvlan`, `an ipvlan`. */
-export const aDriver = (name: string | undefined): string => `${name === "ipvlan" ? "an" : "a"} ${name}`;
+export const aDriver = (name: string | undefined): string =>
+  `${name === "ipvlan" ? "an" : "a"} ${name}`;
 
 /** Settings of an engine that may keep labs from working, by their names in daemon.json. */
 export type EngineSetting = "bridge" | "icc" | "bip" | "iptables" | "ip-masq" | "userns-remap";

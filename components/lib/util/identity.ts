@@ -7,10 +7,15 @@ export interface Identity {
   readonly stack: string;
 }
 
-/** The environment that uses the tutorial's names; all others prefix them with project and stack. */
+/**
+ * The environment that uses the tutorial's names; all others prefix them with project and stack.
+ */
 const TUTORIAL_STACK = "practice";
 
-/** Range for the derived subnets: the upper half of 10.0.0.0/8 (RFC 1918), which does not overlap Docker's pools. */
+/**
+ * Range for the derived subnets: the upper half of 10.0.0.0/8 (RFC 1918), which does not overlap
+ * Docker's pools.
+ */
 const SUBNET_POOL = "10.128.0.0/9";
 const BLOCKS = 2 ** (20 - 9);
 /** Range of the derived ports: below 32768, the start of Linux's ephemeral ports (ip(7)). */
@@ -21,13 +26,16 @@ const PORT_BLOCKS = 750;
 const slotOf = ({ project, stack }: Identity, slots: number): number =>
   createHash("sha256").update(`${project}/${stack}`).digest().readUInt32BE(0) % slots;
 
-/** The name of a container, network or volume on the engine: `base` in the practice environment, else with a prefix. */
+/**
+ * The name of a container, network or volume on the engine: `base` in the practice environment,
+ * else with a prefix.
+ */
 export const objectName = (identity: Identity, base: string): string =>
   identity.stack === TUTORIAL_STACK ? base : `${identity.project}-${identity.stack}-${base}`;
 
 /**
- * The name of an interface on the host: `base` in the practice environment, else its first 8 bytes and a hash, because
- * the kernel allows 15 bytes (netdevice(7)).
+ * The name of an interface on the host: `base` in the practice environment, else its first 8 bytes
+ * and a hash, because the kernel allows 15 bytes (netdevice(7)).
  */
 export const interfaceName = (identity: Identity, base: string): string =>
   identity.stack === TUTORIAL_STACK

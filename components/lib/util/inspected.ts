@@ -13,7 +13,9 @@ export interface Config {
   readonly Healthcheck?: { readonly Test?: readonly string[] };
 }
 
-type Ports = Readonly<Record<string, readonly { readonly HostIp: string; readonly HostPort: string }[] | null>> | null;
+type Ports = Readonly<
+  Record<string, readonly { readonly HostIp: string; readonly HostPort: string }[] | null>
+> | null;
 
 export interface InspectedContainer {
   readonly Id: string;
@@ -46,7 +48,9 @@ export interface InspectedContainer {
   }[];
   readonly NetworkSettings: {
     readonly Ports: Ports;
-    readonly Networks: Readonly<Record<string, { readonly NetworkID: string; readonly IPAddress: string }>> | null;
+    readonly Networks: Readonly<
+      Record<string, { readonly NetworkID: string; readonly IPAddress: string }>
+    > | null;
   };
 }
 
@@ -59,5 +63,7 @@ export interface InspectedVolume {
 export interface InspectedNetwork {
   readonly Driver: string;
   readonly Internal: boolean;
-  readonly IPAM: { readonly Config: readonly { readonly Subnet: string; readonly Gateway?: string }[] | null };
+  readonly IPAM: {
+    readonly Config: readonly { readonly Subnet: string; readonly Gateway?: string }[] | null;
+  };
 }

@@ -1,4 +1,7 @@
-/** Maximum length of an interface name, in bytes: IFNAMSIZ without the terminating null byte (netdevice(7)). */
+/**
+ * Maximum length of an interface name, in bytes: IFNAMSIZ without the terminating null byte
+ * (netdevice(7)).
+ */
 const INTERFACE_BYTES = 15;
 /** Maximum length of a namespace name, in bytes: it is a file name in /run/netns (NAME_MAX). */
 const NAMESPACE_BYTES = 255;
@@ -17,4 +20,7 @@ export const namespaceNameProblem = (name: string): string | undefined =>
 
 /** Names must not start with a hyphen, or commands would parse them as options. */
 const fits = (name: string, bytes: number) =>
-  /^[^\s/:-][^\s/:]*$/.test(name) && name !== "." && name !== ".." && Buffer.byteLength(name) <= bytes;
+  /^[^\s/:-][^\s/:]*$/.test(name) &&
+  name !== "." &&
+  name !== ".." &&
+  Buffer.byteLength(name) <= bytes;

@@ -9,9 +9,9 @@ export interface NodeId {
 }
 
 /**
- * The id of a topology node: `KIND:NAME`, followed by `@HOST` if it is on a host. Names may contain colons, as those of
- * ports do. The kernel and old engines accept names with `@`, which is escaped as `%40` in an id; `%` is escaped as
- * `%25`.
+ * The id of a topology node: `KIND:NAME`, followed by `@HOST` if it is on a host. Names may contain
+ * colons, as those of ports do. The kernel and old engines accept names with `@`, which is escaped
+ * as `%40` in an id; `%` is escaped as `%25`.
  */
 export const nodeId = (kind: string, name: string, on: string | undefined): string =>
   `${kind}:${escaped(name)}${on === undefined ? "" : `@${escaped(on)}`}`;

@@ -22,12 +22,15 @@ const RESERVED = [
   ["240.0.0.0/4", "future use and broadcast", "RFC 6890"],
 ] as const;
 
-const asBlock = (addresses: string): string => (isAddress(addresses) ? `${addresses}/32` : addresses);
+const asBlock = (addresses: string): string =>
+  isAddress(addresses) ? `${addresses}/32` : addresses;
 
 /** An error message if a subnet or address overlaps a reserved range; undefined otherwise. */
 export function reservedProblem(addresses: string): string | undefined {
   const found = RESERVED.find(([range]) => overlap(range, asBlock(addresses)));
-  return found && `${addresses} cannot be used: ${found[0]} is reserved for ${found[1]} (${found[2]})`;
+  return (
+    found && `${addresses} cannot be used: ${found[0]} is reserved for ${found[1]} (${found[2]})`
+  );
 }
 
 /** Whether a subnet or address contains public addresses. */

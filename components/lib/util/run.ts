@@ -36,12 +36,22 @@ export interface RunOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Runs a command and returns its standard output, trimmed; throws if it fails or exceeds `timeoutMs`. */
-export const run = async (command: string, args: readonly string[], options?: RunOptions): Promise<string> =>
-  String(await runForBytes(command, args, options)).trim();
+/**
+ * Runs a command and returns its standard output, trimmed; throws if it fails or exceeds
+ * `timeoutMs`.
+ */
+export const run = async (
+  command: string,
+  args: readonly string[],
+  options?: RunOptions,
+): Promise<string> => String(await runForBytes(command, args, options)).trim();
 
 /** Like {@link run}, but returns the output as it is. */
-export async function runForBytes(command: string, args: readonly string[], options: RunOptions = {}): Promise<Buffer> {
+export async function runForBytes(
+  command: string,
+  args: readonly string[],
+  options: RunOptions = {},
+): Promise<Buffer> {
   const { cwd, env, timeoutMs, input, signal } = options;
   const running = execFileAsync(command, args, {
     cwd,
@@ -51,14 +61,16 @@ export async function runForBytes(command: string, args: readonly string[], opti
     maxBuffer: 500 * 2 ** 20, // of a string, Node.js holds 2^29 characters
   });
   if (input !== undefined) {
-    // A command that exits before reading all of its input breaks the pipe; its own error is reported instead.
+    // A command that exits before reading all of its input breaks the pipe; its own error is
+    // reported instead.
     running.child.stdin?.on("error", () => {});
     running.child.stdin?.end(input);
   }
   const end = () => running.child.kill("SIGKILL");
   if (signal?.aborted) end();
   signal?.addEventListener("abort", end, { once: true });
-  const late = (cause?: unknown) => new TimeoutError(`${command} timed out after ${timeoutMs} ms`, { cause });
+  const late = (cause?: unknown) =>
+    new TimeoutError(`${command} timed out after ${timeoutMs} ms`, { cause });
   const { stdout } = await running
     .catch((error) => {
       Object.assign(error, { stdout: String(error.stdout), stderr: String(error.stderr) });

@@ -23,11 +23,19 @@ export const backupCommand = (): Command =>
     )
     .argument("<environment>", "stack of this project")
     .argument("[file]", "file to write (default: .dockernet/backups/ENVIRONMENT/etcd-TIME.tar)")
-    .option("--keep <number>", "keep only the newest backups of the default folder", wholeNumber(1, 1e9))
+    .option(
+      "--keep <number>",
+      "keep only the newest backups of the default folder",
+      wholeNumber(1, 1e9),
+    )
     .option("--json", "print the result as JSON")
     .action(backup);
 
-async function backup(environment: string, given: string | undefined, { keep, json }: Options): Promise<void> {
+async function backup(
+  environment: string,
+  given: string | undefined,
+  { keep, json }: Options,
+): Promise<void> {
   await requireEngine(environment);
   if (given !== undefined && keep !== undefined) {
     throw new LabError("--keep is for the backups of the default folder: leave out the file");
@@ -35,9 +43,14 @@ async function backup(environment: string, given: string | undefined, { keep, js
   const file = given === undefined ? undefined : resolve(given);
   if (file) refuseExisting(file);
   const report = (line: string) => (json ? undefined : console.log(`backup: ${line}`));
-  const { taken, hadQuorum, target, bytes } = await saveBackup(environment, await readOutputs(environment), report, {
-    file,
-  });
+  const { taken, hadQuorum, target, bytes } = await saveBackup(
+    environment,
+    await readOutputs(environment),
+    report,
+    {
+      file,
+    },
+  );
   // A possibly stale backup must not displace a complete one.
   const removed = keep === undefined || !hadQuorum ? [] : prune(backupsFolder(environment), keep);
   if (json) {
@@ -45,6 +58,7 @@ async function backup(environment: string, given: string | undefined, { keep, js
     const summary = { file: target, bytes, ...about, keys: digestOf(keys), hadQuorum, removed };
     console.log(JSON.stringify(summary, undefined, 2));
   }
-  if (!hadQuorum) report(`to continue from that member: npx lab recover ${environment} --from ${taken.source}`);
+  if (!hadQuorum)
+    report(`to continue from that member: npx lab recover ${environment} --from ${taken.source}`);
   for (const each of removed) report(`removed ${each}`);
 }

@@ -15,8 +15,14 @@ import { captureStandalone } from "./standalone.ts";
 
 export const captureCommand = (): Command =>
   withOptions()
-    .argument("<environment>", "stack of this project; leave it out for any container or namespace of this host")
-    .argument("[object]", "host, container, namespace, network, port or etcd member, named as for lab explain")
+    .argument(
+      "<environment>",
+      "stack of this project; leave it out for any container or namespace of this host",
+    )
+    .argument(
+      "[object]",
+      "host, container, namespace, network, port or etcd member, named as for lab explain",
+    )
     .argument("[other]", "the other end")
     .action(captureNamed);
 
@@ -27,10 +33,15 @@ async function captureNamed(
   options: Options,
 ): Promise<void> {
   const mayBeObject = other === undefined && !environments().includes(first);
-  if (mayBeObject && (object === undefined || (await ifSeen(findNamed(localInventory().here, first)))))
+  if (
+    mayBeObject &&
+    (object === undefined || (await ifSeen(findNamed(localInventory().here, first))))
+  )
     return captureStandalone(first, object, options);
   if (object === undefined)
-    throw new LabError(`name an object of environment ${first}; npx lab inspect ${first} lists them`);
+    throw new LabError(
+      `name an object of environment ${first}; npx lab inspect ${first} lists them`,
+    );
   const context = contextOf(first, await readOutputs(first));
   await requireEngine(first);
   const start = await findTarget(context, object);
@@ -40,6 +51,8 @@ async function captureNamed(
 
 async function findTarget(context: EnvironmentContext, text: string): Promise<CaptureTarget> {
   const { id, kind, name, facts } = await findNode(context, text);
-  const published = context.outputs.topology.links.find((link) => link.kind === "publish" && link.from === id);
+  const published = context.outputs.topology.links.find(
+    (link) => link.kind === "publish" && link.from === id,
+  );
   return { id, kind, name, facts: { ...facts, containerPort: published?.facts.port } };
 }

@@ -8,7 +8,13 @@ import { PATIENCE_SEC, pingAnswer, pingCommand } from "../../hosts/ping.ts";
 import { capture } from "../../network/capture/capture.ts";
 import type { CapturePath, Journey } from "../../network/capture/journeys.ts";
 import { pcapngWriter } from "../../network/capture/pcapng.ts";
-import { type CaptureTarget, type Tap, tapsAlong, tapsAt, tapsBehind } from "../../network/capture/taps.ts";
+import {
+  type CaptureTarget,
+  type Tap,
+  tapsAlong,
+  tapsAt,
+  tapsBehind,
+} from "../../network/capture/taps.ts";
 import type { Inventory } from "../../network/inventory.ts";
 import { endAt, isAstray, type PathEndpoint, traceBetween } from "../../network/trace/ends.ts";
 import { namespaceGraphOf } from "../../network/trace/namespaceGraph.ts";
@@ -34,7 +40,10 @@ export const withOptions = (): Command =>
       "Captures with tcpdump on the hosts, until Ctrl-C or a limit. With two objects it lists each packet between them at every " +
         "hop. Objects of this host need root. Exit codes: 0 success, 1 --ping or --run caused no packet, 2 it could not capture.",
     )
-    .option("--filter <expression>", "as in pcap-filter(7); between two objects it also selects what a tunnel carries")
+    .option(
+      "--filter <expression>",
+      "as in pcap-filter(7); between two objects it also selects what a tunnel carries",
+    )
     .option("--count <packets>", "stop after this many packets", wholeNumber(1, 1e9))
     .option("--seconds <seconds>", "stop after this time", wholeNumber(1, 86_400))
     .addOption(new Option("--ping", "send one ping to the other end, then stop").conflicts("run"))
@@ -49,11 +58,13 @@ export async function run(
   options: Options,
 ): Promise<void> {
   const { filter, count = Number.POSITIVE_INFINITY, seconds, pcap, json } = options;
-  if (pcap !== undefined && existsSync(pcap)) throw new LabError(`${pcap} already exists; choose another file`);
+  if (pcap !== undefined && existsSync(pcap))
+    throw new LabError(`${pcap} already exists; choose another file`);
   const traced = end && (await traceFor(inventory, start, end));
   const way = await tapsFor(inventory, start, traced?.path);
   const blocked = traced && endingOf(traced.path);
-  if (way.places.length === 0) throw new LabError(`nothing to capture: ${blocked ?? "no interface is up there"}`);
+  if (way.places.length === 0)
+    throw new LabError(`nothing to capture: ${blocked ?? "no interface is up there"}`);
   if (blocked !== undefined) console.error(`Blocked: ${blocked}`);
   const send = options.ping && pinger(traced);
 
@@ -68,7 +79,8 @@ export async function run(
       const file = openSync(pcap, "wx", 0o600);
       save = pcapngWriter((bytes) => writeFileSync(file, bytes));
     }
-    if (seconds !== undefined) void setTimeout(seconds * 1_000, undefined, { ref: false }).then(stop);
+    if (seconds !== undefined)
+      void setTimeout(seconds * 1_000, undefined, { ref: false }).then(stop);
     if (send) return send();
     if (options.run !== undefined) return runUntil(options.run, signal);
     console.error(`Capturing at ${way.places.map(({ name }) => name).join(", ")}`);
@@ -82,12 +94,19 @@ export async function run(
     console.log(json ? JSON.stringify(reportOf(journey)) : reportText(reportOf(journey)));
     if (journey.number === count) stop();
   };
-  const dropped = await capture(inventory, way, { filter, signal, during, show, isLive: !send }).finally(stop);
+  const dropped = await capture(inventory, way, {
+    filter,
+    signal,
+    during,
+    show,
+    isLive: !send,
+  }).finally(stop);
   if (isEmpty && (send || options.run !== undefined)) {
     console.error(`No packet passed ${way.places.map(({ name }) => name).join(", ")}`);
     process.exitCode = 1;
   }
-  if (dropped > 0) console.error(`warning: ${dropped} frames came too fast to be captured; use --filter`);
+  if (dropped > 0)
+    console.error(`warning: ${dropped} frames came too fast to be captured; use --filter`);
 }
 
 interface Traced {
@@ -96,7 +115,11 @@ interface Traced {
   readonly path: Path;
 }
 
-async function traceFor(inventory: Inventory, start: CaptureTarget, end: CaptureTarget): Promise<Traced> {
+async function traceFor(
+  inventory: Inventory,
+  start: CaptureTarget,
+  end: CaptureTarget,
+): Promise<Traced> {
   const graph = namespaceGraphOf(inventory);
   const [from, to] = await Promise.all([endAt(graph, start.id), endAt(graph, end.id)]);
   if ([from, to].some(({ netns }) => netns.inode === undefined))
@@ -106,17 +129,25 @@ async function traceFor(inventory: Inventory, start: CaptureTarget, end: Capture
   return { from, to, path };
 }
 
-function tapsFor(inventory: Inventory, start: CaptureTarget, path: Path | undefined): Promise<CapturePath<Tap>> {
+function tapsFor(
+  inventory: Inventory,
+  start: CaptureTarget,
+  path: Path | undefined,
+): Promise<CapturePath<Tap>> {
   if (!path) return tapsAt(inventory, start);
   return start.kind === "port" ? tapsBehind(inventory, start, path) : tapsAlong(inventory, path);
 }
 
-/** Sends one ping. A container or namespace first forgets the neighbours that it has learned, so that ARP shows. */
+/**
+ * Sends one ping. A container or namespace first forgets the neighbours that it has learned, so
+ * that ARP shows.
+ */
 function pinger(traced: Traced | undefined): () => Promise<void> {
   const target = traced?.path.hops[0]?.flow.destination;
   if (!traced || target === undefined) throw new LabError("--ping needs two objects");
   const { from, to, path } = traced;
-  if (isAstray(path, to.netns)) throw new LabError(`a ping to ${target} would not go to ${to.name}, so none is sent`);
+  if (isAstray(path, to.netns))
+    throw new LabError(`a ping to ${target} would not go to ${to.name}, so none is sent`);
   const {
     host: { session },
     enter,
@@ -131,7 +162,9 @@ function pinger(traced: Traced | undefined): () => Promise<void> {
   };
 }
 
-/** Its output goes to standard error, apart from the packets. The signal ends it with its children. */
+/**
+ * Its output goes to standard error, apart from the packets. The signal ends it with its children.
+ */
 async function runUntil(command: string, signal: AbortSignal): Promise<void> {
   const child = spawn("sh", ["-c", command], { stdio: ["ignore", 2, 2], detached: true });
   const end = () => child.pid && process.kill(-child.pid);

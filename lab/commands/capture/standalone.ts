@@ -13,7 +13,11 @@ export const standaloneCapture = (): Command =>
     .argument("[other]", "the other end")
     .action(captureStandalone);
 
-export async function captureStandalone(object: string, other: string | undefined, options: Options): Promise<void> {
+export async function captureStandalone(
+  object: string,
+  other: string | undefined,
+  options: Options,
+): Promise<void> {
   const inventory = localInventory();
   await run(
     inventory,

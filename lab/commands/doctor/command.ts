@@ -13,15 +13,20 @@ export const doctorCommand = (): Command =>
     .argument("<environment>", "stack of this project")
     .option("-v, --verbose", "show passed findings as well")
     .option("--json", "print the findings as JSON")
-    .action(async (environment: string, { verbose, json }: { readonly verbose?: true; readonly json?: true }) => {
-      const findings = await runDoctor(environment);
-      console.log(
-        json
-          ? jsonOf(
-              findings.map(({ isPlaced: _, ...shown }) => shown),
-              "fix",
-            )
-          : report(findings, verbose),
-      );
-      process.exitCode = hasProblem(findings) ? 1 : 0;
-    });
+    .action(
+      async (
+        environment: string,
+        { verbose, json }: { readonly verbose?: true; readonly json?: true },
+      ) => {
+        const findings = await runDoctor(environment);
+        console.log(
+          json
+            ? jsonOf(
+                findings.map(({ isPlaced: _, ...shown }) => shown),
+                "fix",
+              )
+            : report(findings, verbose),
+        );
+        process.exitCode = hasProblem(findings) ? 1 : 0;
+      },
+    );

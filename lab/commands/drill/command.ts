@@ -3,7 +3,12 @@ import { Command, Option } from "commander";
 import { LAB_NAMES } from "../../../stacks/labs/index.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { requireEngine } from "../../operate/state/engineIdentity.ts";
-import { type Journal, readJournal, undoDrill, updateJournal } from "../../operate/state/journal.ts";
+import {
+  type Journal,
+  readJournal,
+  undoDrill,
+  updateJournal,
+} from "../../operate/state/journal.ts";
 import { readOutputs } from "../../operate/state/outputs.ts";
 import { DRILLS, type Drill } from "../../teach/drills/catalogue.ts";
 import { causes, drillsOf, failing, start } from "../../teach/drills/drill.ts";
@@ -40,7 +45,11 @@ export const drillCommand = (): Command =>
     .addOption(action("list", "list the drills"))
     .addOption(action("start", "start this drill, or a random one", " [name]"))
     .addOption(new Option("--random", "start a random drill").implies({ start: true }))
-    .addOption(new Option("--seed <number>", "the same number picks the same drill").argParser(wholeNumber(0, 2 ** 32)))
+    .addOption(
+      new Option("--seed <number>", "the same number picks the same drill").argParser(
+        wholeNumber(0, 2 ** 32),
+      ),
+    )
     .addOption(new Option("--lab <lab>", "list or pick only drills of this lab").choices(LAB_NAMES))
     .option("--level <level>", "only those of this level, 1 to 3", wholeNumber(1, 3))
     .option("--yes-on-my-hosts", "allow a drill on your own hosts")
@@ -52,11 +61,16 @@ export const drillCommand = (): Command =>
     .action(run);
 
 async function run(environment: string, options: Options): Promise<void> {
-  const print = (data: unknown, text: string) => console.log(options.json ? JSON.stringify(data, undefined, 2) : text);
+  const print = (data: unknown, text: string) =>
+    console.log(options.json ? JSON.stringify(data, undefined, 2) : text);
   const say = (answer: Answer) =>
     print(
       answer,
-      labelled(Object.entries(answer).flatMap(([label, values]) => [values].flat().map((value) => [label, value]))),
+      labelled(
+        Object.entries(answer).flatMap(([label, values]) =>
+          [values].flat().map((value) => [label, value]),
+        ),
+      ),
     );
   await requireEngine(environment);
   if (options.stop) return say({ undone: (await undoDrill(environment)) ?? "nothing" });
@@ -66,7 +80,8 @@ async function run(environment: string, options: Options): Promise<void> {
   );
   if (options.start !== undefined) {
     const drill = pick(offered, options);
-    if (!drill) throw new LabError(`there is no such drill; see npx lab drill ${environment} --list`);
+    if (!drill)
+      throw new LabError(`there is no such drill; see npx lab drill ${environment} --list`);
     await start(context, drill, options.yesOnMyHosts ?? false);
     return say({ drill: drill.name, symptom: drill.symptom });
   }
@@ -75,19 +90,36 @@ async function run(environment: string, options: Options): Promise<void> {
   if (options.hint || options.check || options.solve)
     throw new LabError(`no drill is running; start one: npx lab drill ${environment} --start`);
   const rows = offered.map(({ lab, level, name, symptom }) => ({ lab, level, name, symptom }));
-  print(rows, table([["LAB", "LEVEL", "DRILL", "SYMPTOM"], ...rows.map((row) => Object.values(row).map(String))]));
+  print(
+    rows,
+    table([
+      ["LAB", "LEVEL", "DRILL", "SYMPTOM"],
+      ...rows.map((row) => Object.values(row).map(String)),
+    ]),
+  );
 }
 
-function pick(offered: readonly Drill[], { start: name, seed = randomInt(2 ** 32) }: Options): Drill | undefined {
+function pick(
+  offered: readonly Drill[],
+  { start: name, seed = randomInt(2 ** 32) }: Options,
+): Drill | undefined {
   if (typeof name === "string") return offered.find((each) => each.name === name);
-  return offered[createHash("sha256").update(String(seed)).digest().readUInt32BE() % offered.length];
+  return offered[
+    createHash("sha256").update(String(seed)).digest().readUInt32BE() % offered.length
+  ];
 }
 
-async function goOn(context: EnvironmentContext, journal: Journal, { hint, check, solve }: Options): Promise<Answer> {
+async function goOn(
+  context: EnvironmentContext,
+  journal: Journal,
+  { hint, check, solve }: Options,
+): Promise<Answer> {
   const { environment } = context;
   const drill = DRILLS.find(({ name }) => name === journal.drill);
   if (!drill)
-    throw new LabError(`this release has no drill ${journal.drill}; undo it: npx lab drill ${environment} --stop`);
+    throw new LabError(
+      `this release has no drill ${journal.drill}; undo it: npx lab drill ${environment} --stop`,
+    );
   if (hint) {
     updateJournal(environment, { ...journal, hints: journal.hints + 1 });
     return { hint: drill.hints.slice(0, journal.hints + 1) };
@@ -101,7 +133,9 @@ async function goOn(context: EnvironmentContext, journal: Journal, { hint, check
     };
   }
   if (!check) return { drill: drill.name, symptom: drill.symptom };
-  const failed = (await failing(context, drill.lab)).map((each) => `${each.check.id}: ${each.actual}`);
+  const failed = (await failing(context, drill.lab)).map(
+    (each) => `${each.check.id}: ${each.actual}`,
+  );
   if (failed.length > 0) {
     process.exitCode = 1;
     return { result: "unsolved", failed };

@@ -34,9 +34,11 @@ export const explainCommand = (): Command =>
       wholeNumber(1, 65_535),
     )
     .option("--json", "print JSON, with faults and fixes as a list")
-    .action(async (first: string, object: string, other: string | undefined, { port, json }: Options) => {
-      print(await answer(first, object, other, port), json);
-    });
+    .action(
+      async (first: string, object: string, other: string | undefined, { port, json }: Options) => {
+        print(await answer(first, object, other, port), json);
+      },
+    );
 
 async function answer(
   first: string,
@@ -53,5 +55,7 @@ async function answer(
     throw error;
   });
   await requireEngine(first);
-  return other === undefined ? explain(first, outputs, object, port) : explainWay(first, outputs, object, other, port);
+  return other === undefined
+    ? explain(first, outputs, object, port)
+    : explainWay(first, outputs, object, other, port);
 }

@@ -15,13 +15,21 @@ export async function explainDiagnosis(
 ): Promise<Explanation> {
   const hops = paths.flatMap((path, index) => [
     ...(index > 0
-      ? [["docker-proxy", `accepts the connection, and opens one to ${path.flow.destination}:${path.flow.port}`]]
+      ? [
+          [
+            "docker-proxy",
+            `accepts the connection, and opens one to ${path.flow.destination}:${path.flow.port}`,
+          ],
+        ]
       : []),
     ...hopRows(path),
   ]);
   const beyond =
-    paths[0]?.flow.protocol === "icmp" ? "any port (ask with :PORT)" : "what the server answers (TLS, login, HTTP)";
-  const untested = faults.length === 0 ? [...doubts, beyond, "loss that is rare or comes later"] : undefined;
+    paths[0]?.flow.protocol === "icmp"
+      ? "any port (ask with :PORT)"
+      : "what the server answers (TLS, login, HTTP)";
+  const untested =
+    faults.length === 0 ? [...doubts, beyond, "loss that is rare or comes later"] : undefined;
   const all = [
     ...rows,
     ...faultRows(faults),
@@ -33,15 +41,27 @@ export async function explainDiagnosis(
     next: loss.next && labelOf(loss.next),
     reply: loss.isReply,
   };
-  return { ...explanation(faults, `from ${from} to ${to}`, picture(hops), labelled(all)), lost, untested };
+  return {
+    ...explanation(faults, `from ${from} to ${to}`, picture(hops), labelled(all)),
+    lost,
+    untested,
+  };
 }
 
-export const hopRows = ({ hops }: Path): string[][] => hops.map((hop) => [labelOf(hop), describeHop(hop)]);
+export const hopRows = ({ hops }: Path): string[][] =>
+  hops.map((hop) => [labelOf(hop), describeHop(hop)]);
 
-/** A row that lists what a non-root user cannot inspect of the environment on this host; none for root. */
-export async function unseenRows({ here, hosts }: Pick<Inventory, "here" | "hosts">): Promise<string[][]> {
+/**
+ * A row that lists what a non-root user cannot inspect of the environment on this host; none for
+ * root.
+ */
+export async function unseenRows({
+  here,
+  hosts,
+}: Pick<Inventory, "here" | "hosts">): Promise<string[][]> {
   const { session } = here;
   if (!hosts.includes(here) || !needsRoot(session)) return [];
-  const namespaces = (await observe(session).namespaces()).length > 0 ? " and the network namespaces" : "";
+  const namespaces =
+    (await observe(session).namespaces()).length > 0 ? " and the network namespaces" : "";
   return [["not probed", `the firewall's rules${namespaces}: needs root`]];
 }

@@ -55,12 +55,17 @@ export async function explainWay(
   // An address with a port, and `port:80`, name a published port.
   const [, name = to, named] = /^(?!port:|[\d.]+:)(.+):(\d+)$/.exec(to) ?? [];
   const wanted = named === undefined ? port : parseTarget(`port:${named}`).port;
-  return explainPath(context, (await findNode(context, from)).id, (await findNode(context, name)).id, wanted);
+  return explainPath(
+    context,
+    (await findNode(context, from)).id,
+    (await findNode(context, name)).id,
+    wanted,
+  );
 }
 
 /**
- * Finds the object of `[KIND:]NAME[@HOST]`. Kinds are tried in the order of their list, and this host before the
- * others. Throws if there is no object of that name.
+ * Finds the object of `[KIND:]NAME[@HOST]`. Kinds are tried in the order of their list, and this
+ * host before the others. Throws if there is no object of that name.
  */
 async function findObject(context: EnvironmentContext, text: string): Promise<FoundObject> {
   const [, kind = "", rest = ""] = /^(?:([a-z]+)[: ])?(.*)$/.exec(text) ?? [];
@@ -68,7 +73,9 @@ async function findObject(context: EnvironmentContext, text: string): Promise<Fo
   const { name: given, on } = parseNodeId(isKind ? `${kind}:${rest}` : `:${text}`);
   const mayBeService = !isKind || kind === "container";
   const name = (mayBeService ? containerOfService(context, given) : undefined) ?? given;
-  const hosts = context.hosts.filter((host) => on === undefined || host.on === on || host.name === on);
+  const hosts = context.hosts.filter(
+    (host) => on === undefined || host.on === on || host.name === on,
+  );
   for (const find of isKind ? [KINDS[kind]] : Object.values(KINDS)) {
     const found = await find?.(context, hosts, name);
     if (found) return found;
@@ -105,13 +112,19 @@ const SHOWN = 5;
 /** Names like this one, without the environment's prefix. */
 function hint(context: EnvironmentContext, name: string): string {
   const { topology, checks } = context.outputs;
-  const known = [...topology.nodes.map((node) => node.facts.service ?? node.name), ...checks.map(({ id }) => id)];
+  const known = [
+    ...topology.nodes.map((node) => node.facts.service ?? node.name),
+    ...checks.map(({ id }) => id),
+  ];
   const [prefix = ""] = namesOf(context, "");
   const short = [...known, ...context.hosts.map((host) => host.name)].map((each) =>
     each.startsWith(prefix) ? each.slice(prefix.length) : each,
   );
   const near = [...new Set(short)]
-    .map((each) => ({ each, far: each.includes(name) || name.includes(each) ? 0 : distance(each, name) }))
+    .map((each) => ({
+      each,
+      far: each.includes(name) || name.includes(each) ? 0 : distance(each, name),
+    }))
     .filter(({ far }) => far <= Math.ceil(name.length / 3))
     .sort((a, b) => a.far - b.far)
     .slice(0, SHOWN)

@@ -1,7 +1,11 @@
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
 import type { TopologyNode } from "../../../stacks/topology/topology.ts";
 import { ifSeen } from "../../hosts/probeError.ts";
-import { type EnvironmentContext, type EnvironmentHost, namesOf } from "../../verify/findings/context.ts";
+import {
+  type EnvironmentContext,
+  type EnvironmentHost,
+  namesOf,
+} from "../../verify/findings/context.ts";
 import { objectFaults } from "../../verify/findings/object.ts";
 import { labelled } from "../terminal/table.ts";
 import { type Explanation, explanation, faultRows } from "./format.ts";
@@ -25,7 +29,10 @@ export type Finder = (
   name: string,
 ) => Promise<FoundObject | undefined>;
 
-/** Searches each host for the object's possible names, then the state, which also covers unreachable hosts. */
+/**
+ * Searches each host for the object's possible names, then the state, which also covers unreachable
+ * hosts.
+ */
 export const onHosts =
   (
     kind: TopologyNode["kind"],
@@ -57,7 +64,9 @@ async function explainMissing(
   { id, kind, name, lab }: TopologyNode,
 ): Promise<Explanation> {
   const faults = await objectFaults(context, { kind, name, on: hostOf(id) });
-  const there = faults.some(({ level }) => level === "skipped") ? "cannot be inspected" : "is missing";
+  const there = faults.some(({ level }) => level === "skipped")
+    ? "cannot be inspected"
+    : "is missing";
   const head = `${name} is a ${kind}${lab ? ` of the lab ${lab}` : ""}, and ${there}`;
   return explanation(faults, head, labelled(faultRows(faults)));
 }

@@ -4,17 +4,27 @@ import { table } from "../terminal/table.ts";
 export interface Explanation {
   readonly text: string;
   readonly faults: readonly Finding[];
-  /** Exit code of the command: 0 no fault found, 1 a fault was found, 2 the object could not be inspected. */
+  /**
+   * Exit code of the command: 0 no fault found, 1 a fault was found, 2 the object could not be
+   * inspected.
+   */
   readonly code: 0 | 1 | 2;
   /** What an answer without a fault does not prove. */
   readonly untested?: readonly string[] | undefined;
   /** The last interface that saw a failing probe, and the first that did not. */
   readonly lost?:
-    | { readonly last: string | undefined; readonly next: string | undefined; readonly reply: boolean }
+    | {
+        readonly last: string | undefined;
+        readonly next: string | undefined;
+        readonly reply: boolean;
+      }
     | undefined;
 }
 
-export const explanation = (faults: readonly Finding[], ...parts: readonly string[]): Explanation => ({
+export const explanation = (
+  faults: readonly Finding[],
+  ...parts: readonly string[]
+): Explanation => ({
   text: sections(...parts),
   faults,
   code: faults.some(({ level }) => level === "skipped") ? 2 : faults.length > 0 ? 1 : 0,
@@ -30,7 +40,13 @@ export const together = (all: readonly Explanation[]): Explanation => ({
 export const explanationJson = ({ text, faults, code, lost, untested }: Explanation): string =>
   JSON.stringify(
     {
-      faults: faults.map(({ id, what, caution, fix, connectTo }) => ({ id, title: what, caution, fix, connectTo })),
+      faults: faults.map(({ id, what, caution, fix, connectTo }) => ({
+        id,
+        title: what,
+        caution,
+        fix,
+        connectTo,
+      })),
       lost,
       untested,
       code,
@@ -47,7 +63,10 @@ export function print(told: Explanation, isJson = false): void {
 }
 
 /** Faults as rows, each with its fix below it; `label` is the label of the fault rows. */
-export const faultRows = (faults: readonly Finding[], label: "fault" | "cause" = "fault"): string[][] =>
+export const faultRows = (
+  faults: readonly Finding[],
+  label: "fault" | "cause" = "fault",
+): string[][] =>
   faults.length === 0
     ? [[label, "none found"]]
     : faults.flatMap(({ what, caution, fix, connectTo }) => [
@@ -65,4 +84,5 @@ export const picture = (hops: readonly (readonly string[])[]): string =>
     .join("\n");
 
 /** Joins sections with an empty line between them; leaves out empty ones. */
-export const sections = (...all: readonly string[]): string => all.filter((each) => each !== "").join("\n\n");
+export const sections = (...all: readonly string[]): string =>
+  all.filter((each) => each !== "").join("\n\n");

@@ -13,7 +13,10 @@ import { explainDiagnosis } from "./diagnosis.ts";
 import type { Explanation } from "./format.ts";
 import { servedPort } from "./probe.ts";
 
-/** Follows packets between two objects of an environment, by their ids. Without a port, it probes the one that the second serves. */
+/**
+ * Follows packets between two objects of an environment, by their ids. Without a port, it probes
+ * the one that the second serves.
+ */
 export async function explainPath(
   context: EnvironmentContext,
   start: string,
@@ -32,8 +35,11 @@ export async function explainPath(
   });
   const probe = async () => {
     const [from, to] = await Promise.all([endAt(graph, start), endAt(graph, end)]);
-    const service = port === undefined ? { port: servedPort(context, end), answersPing: true } : { port };
-    const found = merged(...(await Promise.all([reachObject(graph, from, to, service), knowsObject(graph, from, to)])));
+    const service =
+      port === undefined ? { port: servedPort(context, end), answersPing: true } : { port };
+    const found = merged(
+      ...(await Promise.all([reachObject(graph, from, to, service), knowsObject(graph, from, to)])),
+    );
     return merged(found, {
       faults: (await Promise.all(found.paths.map((path) => bypassingRules(graph, path)))).flat(),
     });
@@ -51,5 +57,8 @@ export async function explainPath(
     }),
   ]);
   const [from = "", to = ""] = [start, end].map((id) => parseNodeId(id).name || context.here.name);
-  return explainDiagnosis(inventoryOf(context), from, to, { ...found, faults: withObserved(own, found.faults) });
+  return explainDiagnosis(inventoryOf(context), from, to, {
+    ...found,
+    faults: withObserved(own, found.faults),
+  });
 }

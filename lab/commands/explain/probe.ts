@@ -19,5 +19,9 @@ export function fromHere(
 }
 
 /** The port that an object serves according to the state. */
-export const servedPort = ({ outputs }: EnvironmentContext, id: string | undefined): number | undefined =>
-  Number.parseInt(outputs.topology.nodes.find((node) => node.id === id)?.facts.listens ?? "", 10) || undefined;
+export const servedPort = (
+  { outputs }: EnvironmentContext,
+  id: string | undefined,
+): number | undefined =>
+  Number.parseInt(outputs.topology.nodes.find((node) => node.id === id)?.facts.listens ?? "", 10) ||
+  undefined;

@@ -42,7 +42,9 @@ export const standaloneExplain = (): Command =>
       print(told, json);
     });
 
-/** Follows packets from any sender, without an environment. Undefined if there is no such sender. */
+/**
+ * Follows packets from any sender, without an environment. Undefined if there is no such sender.
+ */
 export async function explainStandalone(
   sender: string,
   target: string,
@@ -54,7 +56,9 @@ export async function explainStandalone(
   const wanted = parseTarget(target, port);
   const found = from
     ? await diagnose(inventory, from, wanted)
-    : await reachFromOutside(namespaceGraphOf(inventory), sender, wanted.name, wanted).catch(notProbed);
+    : await reachFromOutside(namespaceGraphOf(inventory), sender, wanted.name, wanted).catch(
+        notProbed,
+      );
 
   // With its full paths, because sudo has its own PATH.
   const sudo = needsRoot(inventory.here.session)
@@ -62,19 +66,33 @@ export async function explainStandalone(
     : undefined;
   const isOpen = found.faults.length === 0 && found.unsent !== undefined;
   const rest = isOpen
-    ? { faults: [skipped("unseen", "the settings show no cause, and the path could not be inspected", sudo)] }
+    ? {
+        faults: [
+          skipped(
+            "unseen",
+            "the settings show no cause, and the path could not be inspected",
+            sudo,
+          ),
+        ],
+      }
     : { rows: sudo ? [["to see all", String(sudo)]] : [] };
   const name = from?.container?.name ?? (sender === "host" ? inventory.here.name : sender);
   return explainDiagnosis(inventory, name, targetInWords(wanted), merged(found, rest));
 }
 
 /** By probes where they can be sent, and else by the settings. */
-async function diagnose(inventory: Inventory, from: NamedEndpoint, wanted: RequestedTarget): Promise<Diagnosis> {
+async function diagnose(
+  inventory: Inventory,
+  from: NamedEndpoint,
+  wanted: RequestedTarget,
+): Promise<Diagnosis> {
   const { container } = from;
   const stale = container ? await leftBehind(inventory.here, container) : [];
   if (stale.length > 0) return merged({ faults: stale });
   const configured = async () =>
-    container || from.id === hostId(undefined) ? configuredFaults(inventory, from, wanted.name, wanted) : [];
+    container || from.id === hostId(undefined)
+      ? configuredFaults(inventory, from, wanted.name, wanted)
+      : [];
   if (container && !container.running) {
     const [faults, stopped] = [await configured(), stoppedFault(container)];
     if (faults.length > 0) return merged({ rows: [["not probed", stopped.what]], faults });
@@ -106,6 +124,9 @@ async function probe(
   ]);
   const isNamespace = namespaces.includes(name) && !containers?.has(name);
   if (name !== "host" && !isNamespace) return reachAsClient(graph, from, name, service);
-  const to = await endAt(graph, name === "host" ? hostId(undefined) : nodeId("namespace", name, undefined));
+  const to = await endAt(
+    graph,
+    name === "host" ? hostId(undefined) : nodeId("namespace", name, undefined),
+  );
   return reachObject(graph, from, to, service);
 }

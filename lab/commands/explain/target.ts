@@ -26,7 +26,8 @@ const PORTS = new Map(
 
 /** Also with a prefix or a driver, as in `jdbc:mysql://` and `postgresql+psycopg://`. */
 const IN_URL = /^(?:jdbc:)?([a-z][a-z\d]*)(?:\+\w+)?:\/\/(?:[^/]*@)?([^/?#;]*)/i;
-const NAME_AND_PORT = /^(?:((?:\w[\w-]{0,62}\.)*\w[\w-]{0,62}\.?)|\[([\da-f:]+)\])(?::(\d{1,5})(?:\/(tcp|udp))?)?$/i;
+const NAME_AND_PORT =
+  /^(?:((?:\w[\w-]{0,62}\.)*\w[\w-]{0,62}\.?)|\[([\da-f:]+)\])(?::(\d{1,5})(?:\/(tcp|udp))?)?$/i;
 
 export interface RequestedTarget extends TargetService {
   readonly name: string;
@@ -46,8 +47,14 @@ export function parseTarget(text: string, given?: number): RequestedTarget {
       `expected a name or an address with an optional port, such as db:5432 or dns:53/udp, or a URL${got}`,
     );
   }
-  if (scheme && port === undefined) throw new LabError(`the port of ${scheme}:// is not known; add it to the URL`);
-  return { name, port, ...(scheme && { scheme }), ...(protocol?.toLowerCase() === "udp" && { protocol: "udp" }) };
+  if (scheme && port === undefined)
+    throw new LabError(`the port of ${scheme}:// is not known; add it to the URL`);
+  return {
+    name,
+    port,
+    ...(scheme && { scheme }),
+    ...(protocol?.toLowerCase() === "udp" && { protocol: "udp" }),
+  };
 }
 
 /** Without the password and the path of a URL. */

@@ -13,16 +13,22 @@ export function playedHops(file: string, { nodes }: Pick<Model, "nodes">): Playe
   const found = statSync(file, { throwIfNoEntry: false });
   if (!found?.isFile()) throw new LabError(`there is no file ${file}`);
   if (found.size > MAX_MIB * 2 ** 20)
-    throw new LabError(`${file} is larger than ${MAX_MIB} MiB; capture less, with --count or --filter`);
+    throw new LabError(
+      `${file} is larger than ${MAX_MIB} MiB; capture less, with --count or --filter`,
+    );
   const journeys = readPcapng(readFileSync(file));
   if (!journeys) throw new LabError(`${file} is damaged, or was not written by lab capture --pcap`);
-  const played = journeys
-    .map(reportOf)
-    .flatMap(({ number, summary, hops }) =>
-      hops.map((hop) => ({ packet: `${number}. ${summary}`, node: hop.node, at: hop.at, text: hopText(hop) })),
-    );
+  const played = journeys.map(reportOf).flatMap(({ number, summary, hops }) =>
+    hops.map((hop) => ({
+      packet: `${number}. ${summary}`,
+      node: hop.node,
+      at: hop.at,
+      text: hopText(hop),
+    })),
+  );
   if (played.length === 0) throw new LabError(`${file} has no packets`);
   const strange = played.find(({ node }) => !nodes.some(({ id }) => id === node));
-  if (strange) throw new LabError(`${file} was captured at ${strange.at}, which is not in this picture`);
+  if (strange)
+    throw new LabError(`${file} was captured at ${strange.at}, which is not in this picture`);
   return played;
 }

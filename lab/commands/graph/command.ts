@@ -19,7 +19,13 @@ import { playedHops } from "./capture.ts";
 
 /** Output formats, with their file extensions. */
 const FORMATS: Readonly<
-  Record<string, { readonly draw: (model: Model) => string | Promise<string>; readonly endings: readonly string[] }>
+  Record<
+    string,
+    {
+      readonly draw: (model: Model) => string | Promise<string>;
+      readonly endings: readonly string[];
+    }
+  >
 > = {
   svg: { draw: drawSvgWithLegend, endings: [".svg"] },
   html: { draw: drawPage, endings: [".html", ".htm"] },
@@ -46,15 +52,20 @@ export const graphCommand = (): Command =>
     )
     .argument("<environment>", "stack of this project")
     .addOption(
-      new Option("--format <format>", "output format (default: the extension of --output, else svg)").choices(
-        Object.keys(FORMATS),
-      ),
+      new Option(
+        "--format <format>",
+        "output format (default: the extension of --output, else svg)",
+      ).choices(Object.keys(FORMATS)),
     )
     .option(
       "--output <file>",
       "write to this file; - is standard output (default: ENVIRONMENT.svg on a terminal, else -)",
     )
-    .addOption(new Option("--live", "inspect hosts and engines, and run the checks of lab verify").conflicts("offline"))
+    .addOption(
+      new Option("--live", "inspect hosts and engines, and run the checks of lab verify").conflicts(
+        "offline",
+      ),
+    )
     .addOption(new Option("--offline", "read the state only (default)"))
     .addOption(new Option("--lab <lab...>", "draw these labs only").choices(LAB_NAMES))
     .option("--capture <file>", "play a file written by lab capture --pcap (html format only)")
@@ -63,29 +74,46 @@ export const graphCommand = (): Command =>
       const isPage = name === "html";
       const outputs = await readOutputs(environment);
       if (options.live) await requireEngine(environment);
-      const whole = options.live ? await liveModel(environment, outputs) : offlineModel(environment, outputs.topology);
+      const whole = options.live
+        ? await liveModel(environment, outputs)
+        : offlineModel(environment, outputs.topology);
       const model = options.lab ? ofLabs(whole, options.lab) : whole;
       if (model.nodes.length === 0)
         throw new LabError(`environment ${environment} has no lab ${options.lab?.join(", ")}`);
       const played = options.capture === undefined ? undefined : playedHops(options.capture, model);
       const paths =
-        isPage && options.live ? await livePaths(contextOf(environment, outputs), legible(model)) : undefined;
+        isPage && options.live
+          ? await livePaths(contextOf(environment, outputs), legible(model))
+          : undefined;
       write(file, await (isPage ? drawPage(legible(model), played, paths) : draw(model)));
       process.exitCode = isSound(model) ? 0 : 1;
     });
 
-export function destination(environment: string, { format, output, capture }: Options, terminal: boolean) {
-  const byEnding = Object.entries(FORMATS).find(([, { endings }]) => endings.includes(extname(output ?? "")));
+export function destination(
+  environment: string,
+  { format, output, capture }: Options,
+  terminal: boolean,
+) {
+  const byEnding = Object.entries(FORMATS).find(([, { endings }]) =>
+    endings.includes(extname(output ?? "")),
+  );
   const name = format ?? byEnding?.[0] ?? (capture === undefined ? "svg" : "html");
-  if (capture !== undefined && name !== "html") throw new LabError("only the html format can play a capture");
+  if (capture !== undefined && name !== "html")
+    throw new LabError("only the html format can play a capture");
   if (output !== undefined && output !== STANDARD_OUTPUT && format === undefined && !byEnding) {
     const endings = Object.values(FORMATS).flatMap((each) => each.endings);
-    throw new LabError(`${output}: expected a name that ends in ${endings.join(", ")}, or --format`);
+    throw new LabError(
+      `${output}: expected a name that ends in ${endings.join(", ")}, or --format`,
+    );
   }
   const drawing = name === "svg" || name === "html";
   const { draw: drawn } = FORMATS[name] as (typeof FORMATS)[string];
   const draw = (model: Model) => drawn(name === "json" ? model : legible(model));
-  return { name, draw, file: output ?? (terminal && drawing ? `${environment}.${name}` : STANDARD_OUTPUT) };
+  return {
+    name,
+    draw,
+    file: output ?? (terminal && drawing ? `${environment}.${name}` : STANDARD_OUTPUT),
+  };
 }
 
 /** The model with every text in one line that any format can contain. */

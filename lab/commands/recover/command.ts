@@ -62,9 +62,12 @@ function planText(environment: string, { steps, first, foreign, checks }: Repair
   if (first.length > 0) {
     const lines = first.map((finding) => listed("- ", finding));
     const head = `Environment ${environment} needs manual fixes first:`;
-    return [head, ...lines, `Then: npx lab recover ${environment}`, ...foreignText(foreign)].join("\n");
+    return [head, ...lines, `Then: npx lab recover ${environment}`, ...foreignText(foreign)].join(
+      "\n",
+    );
   }
-  if (steps.length === 0) return `Environment ${environment}: ${checks} checks pass, nothing to recover`;
+  if (steps.length === 0)
+    return `Environment ${environment}: ${checks} checks pass, nothing to recover`;
   const lines = steps.map((step, index) => listed(`${index + 1}. `, step));
   return [`Environment ${environment}, repair plan:`, ...lines, ...foreignText(foreign)].join("\n");
 }

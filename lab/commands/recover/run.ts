@@ -15,10 +15,16 @@ import { verifyInSight } from "../terminal/progress.ts";
 
 /** Time between two rounds of the checks that fail, in ms. */
 const AGAIN_MS = 10_000;
-/** How long checks may fail before their lab is recreated, in ms; across hosts, until tasks run again. */
+/**
+ * How long checks may fail before their lab is recreated, in ms; across hosts, until tasks run
+ * again.
+ */
 const PATIENCE_MS = { here: 10_000, acrossHosts: 90_000 };
 
-/** The lab etcd has nothing that could be recreated without its data, and a user's containers may have data outside of volumes. */
+/**
+ * The lab etcd has nothing that could be recreated without its data, and a user's containers may
+ * have data outside of volumes.
+ */
 const NEVER_RECREATED = ["etcd", "app"];
 
 /** What a round of checks found. */
@@ -34,7 +40,10 @@ export interface RecoveryResult {
   readonly foreign: readonly Finding[];
 }
 
-/** Runs the steps of a plan, prints each, and runs all checks at the end. With `newNodes`, practice nodes may lose their data. */
+/**
+ * Runs the steps of a plan, prints each, and runs all checks at the end. With `newNodes`, practice
+ * nodes may lose their data.
+ */
 export async function recover(
   environment: string,
   steps: readonly Finding[],
@@ -78,11 +87,14 @@ export async function recover(
     overlay: await lostQuorum(environment, last.outputs),
   };
   for (const held of Object.values(holds)) if (held) console.log(`\n${held.what}: ${held.fix}`);
-  const labs = labsOf(failedIn(last)).filter((lab) => !holds[lab] && !NEVER_RECREATED.includes(lab));
+  const labs = labsOf(failedIn(last)).filter(
+    (lab) => !holds[lab] && !NEVER_RECREATED.includes(lab),
+  );
   const what = "checks still fail";
   for (const extent of ["containers", "everything"] as const) {
     const repair = () => rebuild(environment, labs, extent);
-    if (labs.length > 0) await mend({ what, fix: `recreates ${extent} of ${labs.join(", ")}`, repair });
+    if (labs.length > 0)
+      await mend({ what, fix: `recreates ${extent} of ${labs.join(", ")}`, repair });
   }
   if (holds.swarm || !isAcrossHosts(failedIn(last)) || !(await hasNodes(environment))) return end();
   if (newNodes) {
@@ -90,19 +102,23 @@ export async function recover(
     await mend({ what, fix: "recreates the practice nodes, with everything on them", repair });
   } else {
     const fix = `npx lab recover ${environment} --new-nodes`;
-    console.log(`\nThe practice nodes are kept, with the data on them. If it is not needed: ${fix}`);
+    console.log(
+      `\nThe practice nodes are kept, with the data on them. If it is not needed: ${fix}`,
+    );
   }
   return end();
 }
 
 /**
- * Runs the checks that failed again until all pass, or some have failed for long: a host that answers late on a busy machine, or a
- * swarm that still places its tasks, is no reason to recreate it.
+ * Runs the checks that failed again until all pass, or some have failed for long: a host that
+ * answers late on a busy machine, or a swarm that still places its tasks, is no reason to recreate
+ * it.
  */
 async function settled(round: Round): Promise<Round> {
   const failed = failedIn(round);
   const patienceMs =
-    (isAcrossHosts(failed) ? PATIENCE_MS.acrossHosts : PATIENCE_MS.here) * slowest(round.outputs.hosts);
+    (isAcrossHosts(failed) ? PATIENCE_MS.acrossHosts : PATIENCE_MS.here) *
+    slowest(round.outputs.hosts);
   const ids = failed.map(({ check }) => check.id).join(", ");
   console.log(
     `\nwaiting up to ${Math.round(patienceMs / 1_000)} s for ${failed.length} checks that still fail (${ids})`,
@@ -118,7 +134,10 @@ async function settled(round: Round): Promise<Round> {
 
 /** Runs the checks that failed once more. */
 async function proveAgain({ outputs, results }: Round): Promise<Round> {
-  const again = await verifyInSight({ ...outputs, checks: failedIn({ results }).map(({ check }) => check) });
+  const again = await verifyInSight({
+    ...outputs,
+    checks: failedIn({ results }).map(({ check }) => check),
+  });
   const latest = new Map(again.map((result) => [result.check.id, result]));
   return { outputs, results: results.map((result) => latest.get(result.check.id) ?? result) };
 }
@@ -126,11 +145,14 @@ async function proveAgain({ outputs, results }: Round): Promise<Round> {
 const failedIn = ({ results }: { readonly results: readonly CheckResult[] }): CheckResult[] =>
   results.filter(({ passed }) => !passed);
 
-const hasPassed = (round: { readonly results: readonly CheckResult[] }): boolean => failedIn(round).length === 0;
+const hasPassed = (round: { readonly results: readonly CheckResult[] }): boolean =>
+  failedIn(round).length === 0;
 
 async function prove(environment: string): Promise<Round> {
   const outputs = await readOutputs(environment).catch((error: Error) => {
-    throw new LabError(`${error.message}\nfix the errors of pulumi up above, then run npx lab recover ${environment}`);
+    throw new LabError(
+      `${error.message}\nfix the errors of pulumi up above, then run npx lab recover ${environment}`,
+    );
   });
   return { outputs, results: await verifyInSight(outputs) };
 }

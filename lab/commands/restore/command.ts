@@ -3,7 +3,13 @@ import { join, resolve } from "node:path";
 import { Command, Option } from "commander";
 import { LabError } from "../../hosts/errors.ts";
 import { inKeys } from "../../hosts/etcd/keys.ts";
-import { type Backup, backups, backupsFolder, readBackup, unpackedBytes } from "../../operate/backup/backupFile.ts";
+import {
+  type Backup,
+  backups,
+  backupsFolder,
+  readBackup,
+  unpackedBytes,
+} from "../../operate/backup/backupFile.ts";
 import { lookAt, restore, targetsOf } from "../../operate/backup/restore.ts";
 import {
   cautions,
@@ -47,14 +53,21 @@ export const restoreCommand = (): Command =>
     .argument("<environment>", "stack of this project")
     .argument("[file]", "backup to restore (default: the newest in .dockernet/backups/ENVIRONMENT)")
     .option("--yes", "restore without asking")
-    .option("--overwrite", "restore although the cluster is healthy, or has keys that the backup lacks")
+    .option(
+      "--overwrite",
+      "restore although the cluster is healthy, or has keys that the backup lacks",
+    )
     .addOption(new Option("--dry-run", "show the plan only").conflicts("yes"))
     .addOption(new Option("--json", "show the plan only, as JSON").conflicts("yes"))
     .action(async (environment: string, file: string | undefined, options: Options) => {
       process.exitCode = await run(environment, file, options);
     });
 
-async function run(environment: string, given: string | undefined, options: Options): Promise<number> {
+async function run(
+  environment: string,
+  given: string | undefined,
+  options: Options,
+): Promise<number> {
   await requireEngine(environment);
   const file = given === undefined ? newest(environment) : resolve(given);
   const backup = readBackup(file);
@@ -62,13 +75,18 @@ async function run(environment: string, given: string | undefined, options: Opti
   const outputs = await readOutputs(environment);
   const targets = targetsOf(contextOf(environment, outputs));
   if (targets.length === 0)
-    throw new LabError(`environment ${environment} has no etcd cluster; the labs etcd and overlay have one`);
+    throw new LabError(
+      `environment ${environment} has no etcd cluster; the labs etcd and overlay have one`,
+    );
   const members = await Promise.all(targets.map(lookAt));
   const reasons = refusals(environment, backup, members, bytes);
-  if (reasons.length > 0) throw new LabError(`${file} cannot be restored: ${reasons.join("; ")}; nothing was changed`);
+  if (reasons.length > 0)
+    throw new LabError(`${file} cannot be restored: ${reasons.join("; ")}; nothing was changed`);
   const risks = cautions(backup, members);
   console.log(
-    options.json ? planJson(environment, file, backup, members, risks) : planText(file, backup, members, risks),
+    options.json
+      ? planJson(environment, file, backup, members, risks)
+      : planText(file, backup, members, risks),
   );
   if (risks.length > 0 && !options.overwrite) {
     if (!options.json) console.log("\nNothing changed: pass --overwrite to restore anyway");
@@ -78,12 +96,17 @@ async function run(environment: string, given: string | undefined, options: Opti
   console.log("");
   const usesStore = hasStore(outputs);
   const living = usesStore ? targets.find((_, index) => members[index]?.healthy) : undefined;
-  const isSame = !isOther(backup, members) && hasNetworks(backup, (await readExport(environment)).resources);
-  await restore(targets, backup, living ?? (isSame ? "backup" : "none"), (line) => console.log(`restore: ${line}`));
+  const isSame =
+    !isOther(backup, members) && hasNetworks(backup, (await readExport(environment)).resources);
+  await restore(targets, backup, living ?? (isSame ? "backup" : "none"), (line) =>
+    console.log(`restore: ${line}`),
+  );
   if (living || isSame) await releaseEndpoints(outputs);
   else if (usesStore) await rebuild(environment, [ETCD_LAB], "everything");
   const first = await verify(await readOutputs(environment));
-  const results = first.every(({ passed }) => passed) ? first : (await recover(environment, [])).results;
+  const results = first.every(({ passed }) => passed)
+    ? first
+    : (await recover(environment, [])).results;
   const failed = results.filter(({ passed }) => !passed);
   if (failed.length > 0) console.log(`\n${resultTable(failed)}`);
   console.log(`\nEnvironment ${environment} restored: ${tally(results)}`);
@@ -94,10 +117,17 @@ function newest(environment: string): string {
   const folder = backupsFolder(environment);
   const name = existsSync(folder) ? backups(readdirSync(folder)).at(-1) : undefined;
   if (name) return join(folder, name);
-  throw new LabError(`there is no backup in ${folder}; name a file written by npx lab backup ${environment}`);
+  throw new LabError(
+    `there is no backup in ${folder}; name a file written by npx lab backup ${environment}`,
+  );
 }
 
-function planText(file: string, backup: Backup, members: readonly MemberLook[], risks: readonly string[]): string {
+function planText(
+  file: string,
+  backup: Backup,
+  members: readonly MemberLook[],
+  risks: readonly string[],
+): string {
   const { environment, time, source, etcd, keys } = backup.manifest;
   return [
     `Environment ${environment}, restore of its etcd cluster:`,

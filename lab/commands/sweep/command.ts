@@ -19,22 +19,34 @@ export const sweepCommand = (): Command =>
         "kept as a cache. Changes nothing without --yes. Exit codes: 0 no orphan is left, 1 orphans are left, 2 a host " +
         "could not be inspected.",
     )
-    .argument("[environment]", "stack of this project, even without local state (default: all with local state)")
+    .argument(
+      "[environment]",
+      "stack of this project, even without local state (default: all with local state)",
+    )
     .option("--yes", "remove the listed resources")
     .option("--all", "include environments that have no state here; another checkout may use them")
     .option("--json", "print JSON")
     .action(sweep);
 
 async function sweep(environment: string | undefined, { all, yes, json }: Options): Promise<void> {
-  if (environment !== undefined && all) throw new LabError("name an environment or pass --all, not both");
+  if (environment !== undefined && all)
+    throw new LabError("name an environment or pass --all, not both");
   const found = await survey({ environment, all });
   if (!json) console.log(surveyTables(found));
   let removals: Removal[] = [];
   if (yes) {
     if (!json && found.leftovers.length > 0) console.log("");
-    removals = await removeLeftovers(found.leftovers, (removal) => !json && console.log(removalLine(removal)));
+    removals = await removeLeftovers(
+      found.leftovers,
+      (removal) => !json && console.log(removalLine(removal)),
+    );
   } else if (!json && found.leftovers.length > 0) {
-    const words = ["npx lab sweep", ...(all ? ["--all"] : []), ...(environment ? [environment] : []), "--yes"];
+    const words = [
+      "npx lab sweep",
+      ...(all ? ["--all"] : []),
+      ...(environment ? [environment] : []),
+      "--yes",
+    ];
     console.log(`\nNothing removed. To remove: ${words.join(" ")}`);
   }
   if (json) console.log(surveyJson(found, removals));

@@ -15,8 +15,13 @@ export function surveyTables({ leftovers, alone, warnings, unseen }: OrphanSurve
     each.stays ? `${each.unneeded}; kept: ${each.stays}` : each.unneeded,
   ]);
   return [
-    leftovers.length > 0 ? table([["KIND", "NAME", "HOST", "OWNER", "REASON"], ...rows]) : "No orphans found",
-    ...alone.map(({ environment, objects, why }) => `Skipped: ${objects} of environment ${environment}: ${why}`),
+    leftovers.length > 0
+      ? table([["KIND", "NAME", "HOST", "OWNER", "REASON"], ...rows])
+      : "No orphans found",
+    ...alone.map(
+      ({ environment, objects, why }) =>
+        `Skipped: ${objects} of environment ${environment}: ${why}`,
+    ),
     ...warnings.map((warning) => `Warning: ${warning}`),
     ...unseen.map((what) => `Not inspected: ${what}`),
   ].join("\n");
@@ -36,8 +41,21 @@ export const surveyJson = (
       leftovers: leftovers.map((leftover) => {
         const { kind, name, id, environment, ours, unneeded, stays } = leftover;
         const removal = removals.find((each) => each.leftover === leftover);
-        const became = removal && { outcome: removal.outcome, ...(removal.reason && { reason: removal.reason }) };
-        return { kind, name, id, host: hostName(leftover), environment, ours, unneeded, stays, ...became };
+        const became = removal && {
+          outcome: removal.outcome,
+          ...(removal.reason && { reason: removal.reason }),
+        };
+        return {
+          kind,
+          name,
+          id,
+          host: hostName(leftover),
+          environment,
+          ours,
+          unneeded,
+          stays,
+          ...became,
+        };
       }),
       alone,
       warnings,

@@ -12,12 +12,17 @@ export async function directions({
 }: Pick<Outputs, "urls" | "notes" | "hosts">): Promise<string> {
   // Behind a jump host, the same address may belong to a stranger.
   const direct = Object.values(hosts).flatMap(({ address, jump }) => (jump ? [] : address));
-  // The checks of a lab run on its host, so they pass although a firewall keeps this one out. It should keep it away from etcd.
+  // The checks of a lab run on its host, so they pass although a firewall keeps this one out. It
+  // should keep it away from etcd.
   const rows = Object.entries(urls).map(async ([service, url]) => {
     const { hostname, port } = new URL(url);
     const isTried = direct.includes(hostname) && !service.startsWith("etcd-");
-    const isBlocked = isTried && (await probeTcp(hostname, Number(port || 80), PATIENCE_SEC)) !== "open";
-    return [service, isBlocked ? `${url} (no connection from here; check the firewalls on the way)` : url];
+    const isBlocked =
+      isTried && (await probeTcp(hostname, Number(port || 80), PATIENCE_SEC)) !== "open";
+    return [
+      service,
+      isBlocked ? `${url} (no connection from here; check the firewalls on the way)` : url,
+    ];
   });
   return [table(await Promise.all(rows)), ...notes].filter((part) => part !== "").join("\n\n");
 }

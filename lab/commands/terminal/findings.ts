@@ -17,27 +17,41 @@ export function report(findings: readonly Finding[], all = false): string {
       ...(caution ? [`Caution: ${caution}`] : []),
       ...(fix ? [`Fix: ${fix}`] : []),
     ];
-    return [[level === "problem" ? "PROBLEM" : level, on ?? "", first], ...more.map((line) => ["", "", `  ${line}`])];
+    return [
+      [level === "problem" ? "PROBLEM" : level, on ?? "", first],
+      ...more.map((line) => ["", "", `  ${line}`]),
+    ];
   });
   const count = (level: Level) => findings.filter((each) => each.level === level).length;
   const tally = `${counted(count("problem"), "problem")}, ${counted(count("warning"), "warning")}, ${count("skipped")} skipped, ${count("ok")} ok`;
   return [...(rows.length > 0 ? [table(rows), ""] : []), tally].join("\n");
 }
 
-export const hasProblem = (findings: readonly Finding[]): boolean => findings.some(({ level }) => level === "problem");
+export const hasProblem = (findings: readonly Finding[]): boolean =>
+  findings.some(({ level }) => level === "problem");
 
 /** The warnings that the program prints itself, so that a plain `pulumi up` shows them too. */
 const PRINTED_BY_PROGRAM = ["public", "cluster-size", "unused-setting"];
 
-/** The findings to show before an `up`. With a problem there is no `up` to print the program's warnings. */
+/**
+ * The findings to show before an `up`. With a problem there is no `up` to print the program's
+ * warnings.
+ */
 export function findingsBeforeUp(findings: readonly Finding[]): readonly Finding[] {
   if (hasProblem(findings)) return findings;
-  return findings.filter(({ id, level }) => level !== "warning" || !PRINTED_BY_PROGRAM.includes(id));
+  return findings.filter(
+    ({ id, level }) => level !== "warning" || !PRINTED_BY_PROGRAM.includes(id),
+  );
 }
 
 /** Leaves out the warnings and notes that an earlier run of the doctor has found already. */
-export function withoutRepeats(findings: readonly Finding[], earlier: readonly Finding[]): Finding[] {
+export function withoutRepeats(
+  findings: readonly Finding[],
+  earlier: readonly Finding[],
+): Finding[] {
   const isKnown = ({ id, on, what }: Finding) =>
     earlier.some((each) => each.id === id && each.on === on && each.what === what);
-  return findings.filter((each) => each.level === "problem" || each.level === "ok" || !isKnown(each));
+  return findings.filter(
+    (each) => each.level === "problem" || each.level === "ok" || !isKnown(each),
+  );
 }

@@ -6,18 +6,29 @@ import { table } from "./table.ts";
 type Rows = readonly (readonly string[])[];
 
 /** The tables, each with its header and what a host adds to it. */
-const TABLES: Readonly<Record<string, readonly [header: string, rows: (found: InspectedHost) => Rows]>> = {
+const TABLES: Readonly<
+  Record<string, readonly [header: string, rows: (found: InspectedHost) => Rows]>
+> = {
   hosts: [
     "HOST, ADDRESS, ENGINE, CLUSTER STORE, ETCD MEMBER",
     ({ host, address, engine, store, member, missing }) => {
       const lost = missing.some(({ kind }) => kind === "member") ? "missing" : "-";
       const health = member?.healthy ? "healthy" : "without a quorum";
-      return [[host, address, engine, store || "-", member ? `${member.name}, ${member.role}, ${health}` : lost]];
+      return [
+        [
+          host,
+          address,
+          engine,
+          store || "-",
+          member ? `${member.name}, ${member.role}, ${health}` : lost,
+        ],
+      ];
     },
   ],
   machines: [
     "VIRTUAL MACHINE, HOST, STATE, REASON",
-    ({ machines }) => machines.map(({ name, host, state, what }) => [name, host, state, what || "-"]),
+    ({ machines }) =>
+      machines.map(({ name, host, state, what }) => [name, host, state, what || "-"]),
   ],
   networks: [
     "NETWORK, HOST, DRIVER, SUBNET, GATEWAY, BRIDGE, CONTAINERS, ID",
@@ -40,7 +51,9 @@ const TABLES: Readonly<Record<string, readonly [header: string, rows: (found: In
     (found) => [
       ...found.containers.map((container) => {
         const { name, addresses, published } = container;
-        const on = Object.entries(addresses).map(([network, address]) => `${address || "none"} (${network})`);
+        const on = Object.entries(addresses).map(
+          ([network, address]) => `${address || "none"} (${network})`,
+        );
         const state = statusOf(container) + mark(found, "container", name);
         const service = container.labels[COMPOSE_SERVICE];
         return [
@@ -84,17 +97,31 @@ const TABLES: Readonly<Record<string, readonly [header: string, rows: (found: In
     "OVERLAY, HOST, VXLAN NETWORK, ENTRY, LEADS TO",
     ({ host, networks }) =>
       networks.flatMap(({ name, overlay }) => {
-        const row = (entry: string, to: string) => [name, host, `${overlay?.vni}, MTU ${overlay?.mtu}`, entry, to];
+        const row = (entry: string, to: string) => [
+          name,
+          host,
+          `${overlay?.vni}, MTU ${overlay?.mtu}`,
+          entry,
+          to,
+        ];
         return [
-          ...(overlay?.neighbours ?? []).map(({ address, mac }) => row(`neighbour ${address}`, mac)),
-          ...(overlay?.fdb ?? []).map((entry) => row(`forwarding ${entry.mac}`, `host ${entry.host}`)),
+          ...(overlay?.neighbours ?? []).map(({ address, mac }) =>
+            row(`neighbour ${address}`, mac),
+          ),
+          ...(overlay?.fdb ?? []).map((entry) =>
+            row(`forwarding ${entry.mac}`, `host ${entry.host}`),
+          ),
         ];
       }),
   ],
   // With shortened ids, as `docker network ls` has them.
   keys: [
     "KEY IN ETCD, WHAT IT IS",
-    ({ keys }) => keys.map(({ key, meaning }) => [key.replace(/[0-9a-f]{64}/g, (id) => id.slice(0, 12)), meaning]),
+    ({ keys }) =>
+      keys.map(({ key, meaning }) => [
+        key.replace(/[0-9a-f]{64}/g, (id) => id.slice(0, 12)),
+        meaning,
+      ]),
   ],
 };
 
@@ -106,7 +133,8 @@ const missingRows = ({ host, missing }: InspectedHost, kind: string, columns: nu
 const mark = ({ unexpected }: InspectedHost, kind: string, name: string): string =>
   unexpected.some((each) => each.kind === kind && each.name === name) ? ", unexpected" : "";
 
-export const containerTable = (found: readonly InspectedHost[]): string => tables(found, ["containers"]);
+export const containerTable = (found: readonly InspectedHost[]): string =>
+  tables(found, ["containers"]);
 
 /** All tables that have rows. Every host has the same keys. */
 export function inspectTables(found: readonly InspectedHost[]): string {

@@ -12,7 +12,10 @@ export function resultJunit(environment: string, results: readonly CheckResult[]
       testcase: own.map((result) => testcase(environment, result)),
     };
   };
-  const root = { ...attributes({ name: environment, ...totals(results) }), testsuite: labs.map(suite) };
+  const root = {
+    ...attributes({ name: environment, ...totals(results) }),
+    testsuite: labs.map(suite),
+  };
   // By default the value "true" is left out, as in HTML.
   const builder = new XMLBuilder({
     ignoreAttributes: false,
@@ -28,7 +31,10 @@ function testcase(environment: string, { check, passed, actual, ms }: CheckResul
   const head = attributes({ classname: `${environment}.${check.lab}`, name, time: seconds(ms) });
   if (passed) return head;
   const hint = `npx lab explain ${environment} ${check.id}`;
-  return { ...head, failure: { ...attributes({ type: check.kind, message: actual }), "#text": printable(hint) } };
+  return {
+    ...head,
+    failure: { ...attributes({ type: check.kind, message: actual }), "#text": printable(hint) },
+  };
 }
 
 const totals = (results: readonly CheckResult[]) => ({
@@ -41,4 +47,6 @@ const seconds = (ms: number): string => (ms / 1_000).toFixed(3);
 
 const MARK = "@";
 const attributes = (values: Readonly<Record<string, string | number>>): Record<string, string> =>
-  Object.fromEntries(Object.entries(values).map(([key, value]) => [MARK + key, printable(String(value))]));
+  Object.fromEntries(
+    Object.entries(values).map(([key, value]) => [MARK + key, printable(String(value))]),
+  );

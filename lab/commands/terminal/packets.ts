@@ -23,8 +23,10 @@ export interface ReportedHop {
   readonly tunnel: Packet["tunnel"];
 }
 
-const written = ({ address, port }: PacketEndpoint): string => (port === undefined ? address : `${address}:${port}`);
-const endsOf = ({ source, destination }: Packet): string => `${written(source)} ${written(destination)}`;
+const written = ({ address, port }: PacketEndpoint): string =>
+  port === undefined ? address : `${address}:${port}`;
+const endsOf = ({ source, destination }: Packet): string =>
+  `${written(source)} ${written(destination)}`;
 
 export function reportOf({ number, sightings }: Journey): PacketReport {
   const { protocol = "other", summary = "" } = sightings[0]?.packet ?? {};
@@ -41,7 +43,8 @@ export function reportOf({ number, sightings }: Journey): PacketReport {
 }
 
 export function hopText({ source, destination, nat, tunnel }: ReportedHop): string {
-  const outer = tunnel && `in UDP ${tunnel.source} > ${tunnel.destination}:${PORTS.vxlan}, VXLAN ${tunnel.vni}`;
+  const outer =
+    tunnel && `in UDP ${tunnel.source} > ${tunnel.destination}:${PORTS.vxlan}, VXLAN ${tunnel.vni}`;
   return [`${source} > ${destination}`, nat && "NAT", outer].filter(Boolean).join("  ");
 }
 

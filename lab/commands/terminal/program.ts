@@ -4,7 +4,10 @@ import { main } from "../../../toolchain/main.ts";
 /** Exit code of a command that could not run; 1 means that it ran and found a fault. */
 const COULD_NOT_RUN = 2;
 
-/** Makers of commands, by verb. They load on demand: loading all of them takes several times as long. */
+/**
+ * Makers of commands, by verb. They load on demand: loading all of them takes several times as
+ * long.
+ */
 export type Commands = Readonly<Record<string, () => Promise<() => Command>>>;
 
 /** `beforeVerb` runs before each verb, with the verb's arguments. */
@@ -17,7 +20,9 @@ export const runProgram = (
   main(async () => {
     const program = new Command(name)
       .description(description)
-      .showHelpAfterError(`(${name} --help lists the commands, ${name} COMMAND --help lists a command's options)`)
+      .showHelpAfterError(
+        `(${name} --help lists the commands, ${name} COMMAND --help lists a command's options)`,
+      )
       .helpCommand(false)
       .hook("preAction", (_, verb) => beforeVerb(verb.args))
       .configureOutput({ writeErr: (text) => console.error(text.trimEnd()) })

@@ -2,7 +2,12 @@ import { createLogUpdate } from "log-update";
 import type { Check } from "../../../stacks/checks/kinds.ts";
 import { printable } from "../../../toolchain/printable.ts";
 import { elapsed } from "../../../toolchain/step.ts";
-import { type CheckResult, type Environment, type Observer, verify } from "../../verify/checks/verify.ts";
+import {
+  type CheckResult,
+  type Environment,
+  type Observer,
+  verify,
+} from "../../verify/checks/verify.ts";
 
 const INTERVAL_MS = 200;
 
@@ -11,7 +16,10 @@ interface Progress extends Observer {
   readonly stop: () => void;
 }
 
-export function verifyInSight(environment: Environment, timeoutSec?: number): Promise<CheckResult[]> {
+export function verifyInSight(
+  environment: Environment,
+  timeoutSec?: number,
+): Promise<CheckResult[]> {
   const progress = showProgress(environment.checks.length);
   return verify(environment, { timeoutSec, observer: progress }).finally(progress?.stop);
 }
@@ -30,7 +38,10 @@ function showProgress(total: number): Progress | undefined {
   return { ...counted, stop };
 }
 
-/** Counts checks. `line` returns how many are done, how many have failed, and which has been running longest. */
+/**
+ * Counts checks. `line` returns how many are done, how many have failed, and which has been running
+ * longest.
+ */
 export function countProgress(total: number): Observer & { readonly line: () => string } {
   let [done, failed] = [0, 0];
   // In the order in which they started.

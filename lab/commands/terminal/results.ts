@@ -5,7 +5,12 @@ import { table } from "./table.ts";
 export const resultTable = (results: readonly CheckResult[]): string =>
   table([
     ["ROW", "RESULT", "CHECK", "ACTUAL"],
-    ...results.map(({ check, passed, actual }) => [check.row, passed ? "passed" : "FAILED", check.title, actual]),
+    ...results.map(({ check, passed, actual }) => [
+      check.row,
+      passed ? "passed" : "FAILED",
+      check.title,
+      actual,
+    ]),
   ]);
 
 /** A line for each lab, and a table of the failed checks. */
@@ -42,7 +47,8 @@ export function conclusion(environment: string, results: readonly CheckResult[])
   const failed = results.filter(({ passed }) => !passed);
   if (failed.length === 0) return tally(results);
   const hints = failed.map(({ check }) => `hint: npx lab explain ${environment} ${check.id}`);
-  // `recover` closes no leak: that needs a change of the application, or the removal of somebody's link.
+  // `recover` closes no leak: that needs a change of the application, or the removal of somebody's
+  // link.
   const isLeak = ({ check }: CheckResult) => check.kind === "reach" && check.expect === "blocked";
   const repair = failed.every(isLeak) ? "" : `; to repair: npx lab recover ${environment}`;
   return [...hints, "", `${tally(results)}${repair}`].join("\n");

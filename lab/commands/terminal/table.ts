@@ -1,6 +1,9 @@
 import { printable } from "../../../toolchain/printable.ts";
 
-/** Formats rows as columns, each as wide as its widest cell. Further lines of a cell stay in its column. */
+/**
+ * Formats rows as columns, each as wide as its widest cell. Further lines of a cell stay in its
+ * column.
+ */
 export function table(rows: readonly (readonly string[])[]): string {
   const cells = rows.map((row) => row.map((cell) => printable(cell).split("\n")));
   const widths = cells.reduce<number[]>(
@@ -20,12 +23,21 @@ export function table(rows: readonly (readonly string[])[]): string {
     .join("\n");
 }
 
-const WIDE = /[\p{sc=Han}\p{sc=Hangul}\p{sc=Hiragana}\p{sc=Katakana}\p{Emoji_Presentation}\u3000-\u303e\uff01-\uff60]/u;
+const WIDE =
+  /[\p{sc=Han}\p{sc=Hangul}\p{sc=Hiragana}\p{sc=Katakana}\p{Emoji_Presentation}\u3000-\u303e\uff01-\uff60]/u;
 
 /** Number of columns that a text takes on a terminal. */
 const widthOf = (text: string): number =>
-  [...text.replace(/[\p{M}\p{Cf}]/gu, "")].reduce((sum, letter) => sum + (WIDE.test(letter) ? 2 : 1), 0);
+  [...text.replace(/[\p{M}\p{Cf}]/gu, "")].reduce(
+    (sum, letter) => sum + (WIDE.test(letter) ? 2 : 1),
+    0,
+  );
 
 /** Formats rows of a label and its value: `Fix:  docker start web`. */
 export const labelled = (rows: readonly (readonly string[])[]): string =>
-  table(rows.map(([label = "", ...values]) => [`${label.charAt(0).toUpperCase()}${label.slice(1)}:`, ...values]));
+  table(
+    rows.map(([label = "", ...values]) => [
+      `${label.charAt(0).toUpperCase()}${label.slice(1)}:`,
+      ...values,
+    ]),
+  );

@@ -13,7 +13,10 @@ import { isAsExpected, matrixTable, reachMatrix } from "./matrix.ts";
 import { watch } from "./watch.ts";
 
 const PAUSE_SEC = 5;
-/** Minimum of `--timeout`: checks that expect no answer wait for it, and would always fail with less. */
+/**
+ * Minimum of `--timeout`: checks that expect no answer wait for it, and would always fail with
+ * less.
+ */
 const LEAST_TIMEOUT_SEC = 5;
 const MOST_SEC = 3_600;
 
@@ -26,7 +29,9 @@ interface Options {
   readonly timeout: number;
 }
 
-const formats: Readonly<Record<Options["format"], (environment: string, results: readonly CheckResult[]) => string>> = {
+const formats: Readonly<
+  Record<Options["format"], (environment: string, results: readonly CheckResult[]) => string>
+> = {
   table: (environment, results) => `${resultTable(results)}\n\n${conclusion(environment, results)}`,
   tap: (_, results) => resultTap(results),
   junit: resultJunit,
@@ -41,15 +46,26 @@ export const verifyCommand = (): Command =>
         "Exit codes: 0 every check passed, 1 a check failed, 2 the checks could not be run.",
     )
     .argument("<environment>", "stack of this project")
-    .addOption(new Option("--format <format>", "format of the results").choices(Object.keys(formats)).default("table"))
+    .addOption(
+      new Option("--format <format>", "format of the results")
+        .choices(Object.keys(formats))
+        .default("table"),
+    )
     .option("--json", "short for --format json")
-    .option("--only <pattern...>", "run these checks only: ids, globs of ids, rows such as 8 or 8.3, labs", [])
+    .option(
+      "--only <pattern...>",
+      "run these checks only: ids, globs of ids, rows such as 8 or 8.3, labs",
+      [],
+    )
     .option(
       "--watch [seconds]",
       `repeat until Ctrl-C, with this pause between rounds (default: ${PAUSE_SEC})`,
       seconds(1),
     )
-    .option("--matrix", "show which object reaches which, expected and actual; --only takes labs here")
+    .option(
+      "--matrix",
+      "show which object reaches which, expected and actual; --only takes labs here",
+    )
     .option("--timeout <seconds>", "time limit of a check", seconds(LEAST_TIMEOUT_SEC), TIMEOUT_SEC)
     .action(async (environment: string, { json, ...given }: Options) => {
       const options = json ? { ...given, format: "json" as const } : given;
@@ -67,17 +83,26 @@ async function proveOnce(environment: string, { format, only, timeout }: Options
   process.exitCode = codeOf(results.every(({ passed }) => passed));
 }
 
-async function proveMatrix(environment: string, { format, only, watch: again }: Options): Promise<void> {
+async function proveMatrix(
+  environment: string,
+  { format, only, watch: again }: Options,
+): Promise<void> {
   if (again !== undefined || format === "tap" || format === "junit") {
-    throw new LabError("--matrix is shown once, as a table or as JSON: leave out --watch and --format tap or junit");
+    throw new LabError(
+      "--matrix is shown once, as a table or as JSON: leave out --watch and --format tap or junit",
+    );
   }
   const pairs = await reachMatrix(await readOutputs(environment), only);
   console.log(format === "json" ? JSON.stringify(pairs, undefined, 2) : matrixTable(pairs));
   process.exitCode = codeOf(pairs.every(isAsExpected));
 }
 
-async function keepProving(environment: string, { format, only, watch: again, timeout }: Options): Promise<void> {
-  if (format !== "table") throw new LabError("--watch prints what changes: leave out --format and --json");
+async function keepProving(
+  environment: string,
+  { format, only, watch: again, timeout }: Options,
+): Promise<void> {
+  if (format !== "table")
+    throw new LabError("--watch prints what changes: leave out --format and --json");
   const { checks, hosts } = await readOutputs(environment);
   const ended = new AbortController();
   process.once("SIGINT", () => ended.abort()).once("SIGTERM", () => ended.abort());

@@ -34,14 +34,24 @@ const PATIENCE_SEC = 2;
 const PING_ALL = `command -v ping >/dev/null || exit 127
 for address; do (ping -c 1 -W ${PATIENCE_SEC} "$address" >/dev/null 2>&1 && echo "$address") & done; wait`;
 
-/** Who reaches whom: every two network stacks of an environment, or of some of its labs, in both directions. */
-export async function reachMatrix({ topology, hosts }: Outputs, labs: readonly string[] = []): Promise<Pair[]> {
-  const containers = topology.nodes.filter(({ kind }) => kind === "container").map(({ name }) => name);
+/**
+ * Who reaches whom: every two network stacks of an environment, or of some of its labs, in both
+ * directions.
+ */
+export async function reachMatrix(
+  { topology, hosts }: Outputs,
+  labs: readonly string[] = [],
+): Promise<Pair[]> {
+  const containers = topology.nodes
+    .filter(({ kind }) => kind === "container")
+    .map(({ name }) => name);
   const all = hostSessions(hosts, { containers });
   const declared = stacksOf(topology, labs);
   const hasEnded = await Promise.all(declared.map((node) => isCompletedTask(all, node)));
   const stacks = declared.filter((_, index) => !hasEnded[index]);
-  const rows = await pMap(stacks, (from) => rowOf(topology, all, from, stacks), { concurrency: AT_ONCE });
+  const rows = await pMap(stacks, (from) => rowOf(topology, all, from, stacks), {
+    concurrency: AT_ONCE,
+  });
   return rows.flat();
 }
 
@@ -49,7 +59,8 @@ export async function reachMatrix({ topology, hosts }: Outputs, labs: readonly s
 function stacksOf(topology: Topology, labs: readonly string[]): TopologyNode[] {
   const known = [...new Set(topology.nodes.flatMap(({ lab }) => lab ?? []))];
   const unknown = labs.filter((lab) => !known.includes(lab));
-  if (unknown.length > 0) throw new LabError(`there is no lab ${unknown.join(", ")}; labs: ${known.join(", ")}`);
+  if (unknown.length > 0)
+    throw new LabError(`there is no lab ${unknown.join(", ")}; labs: ${known.join(", ")}`);
   const { stackOf } = adjacencyOf(topology);
   return topology.nodes.filter(
     ({ id, kind, lab }) =>
@@ -59,7 +70,10 @@ function stacksOf(topology: Topology, labs: readonly string[]): TopologyNode[] {
   );
 }
 
-const containerOf = async (all: HostSessions, { id, kind, name }: TopologyNode): Promise<Container | undefined> =>
+const containerOf = async (
+  all: HostSessions,
+  { id, kind, name }: TopologyNode,
+): Promise<Container | undefined> =>
   kind === "container" ? (await ifSeen(all(hostOf(id)).containers()))?.get(name) : undefined;
 
 async function isCompletedTask(all: HostSessions, node: TopologyNode): Promise<boolean> {
@@ -67,12 +81,21 @@ async function isCompletedTask(all: HostSessions, node: TopologyNode): Promise<b
   return container !== undefined && hasCompleted(container);
 }
 
-/** The target's address on a network that both containers are on now, whatever the topology says. */
-async function sharedAddress(all: HostSessions, from: TopologyNode, to: TopologyNode): Promise<string | undefined> {
+/**
+ * The target's address on a network that both containers are on now, whatever the topology says.
+ */
+async function sharedAddress(
+  all: HostSessions,
+  from: TopologyNode,
+  to: TopologyNode,
+): Promise<string | undefined> {
   const [sender, target] = await Promise.all([containerOf(all, from), containerOf(all, to)]);
   if (!sender || !target) return undefined;
-  const shared = Object.keys(target.addresses).filter((name) => sender.addresses[name] && target.addresses[name]);
-  if (hostOf(from.id) === hostOf(to.id) || shared.length === 0) return target.addresses[shared[0] ?? ""];
+  const shared = Object.keys(target.addresses).filter(
+    (name) => sender.addresses[name] && target.addresses[name],
+  );
+  if (hostOf(from.id) === hostOf(to.id) || shared.length === 0)
+    return target.addresses[shared[0] ?? ""];
   // Bridges of the same name on two hosts are two networks.
   const networks = await ifSeen(all(hostOf(to.id)).networks());
   return target.addresses[shared.find((name) => networks?.get(name)?.driver === "overlay") ?? ""];
@@ -93,7 +116,12 @@ async function rowOf(
         if (leak !== undefined) return { to, path, isTried: true, address: leak };
         // A packet that goes astray would probe an unrelated host.
         const isTried = path.blocked === undefined || !path.astray;
-        return { to, path, isTried, address: isTried ? await addressOn(topology, all, path, to) : undefined };
+        return {
+          to,
+          path,
+          isTried,
+          address: isTried ? await addressOn(topology, all, path, to) : undefined,
+        };
       }),
   );
   const addresses = ways.flatMap(({ address }) => address ?? []);
@@ -101,15 +129,20 @@ async function rowOf(
   return ways.map(({ to, path, isTried, address }): Pair => {
     const expected = path.blocked === undefined;
     const pair = { from: from.id, to: to.id, expected };
-    if (!isTried || answers === undefined) return { ...pair, actual: undefined, why: path.blocked ?? mute ?? "" };
+    if (!isTried || answers === undefined)
+      return { ...pair, actual: undefined, why: path.blocked ?? mute ?? "" };
     // A stopped container has no address and counts as unreachable.
     const found = address === undefined ? (expected ? false : undefined) : answers.has(address);
-    const why = path.blocked ?? mute ?? (address === undefined ? `${to.name} has no address` : undefined);
+    const why =
+      path.blocked ?? mute ?? (address === undefined ? `${to.name} has no address` : undefined);
     return { ...pair, actual: found, ...(why !== undefined && { why }) };
   });
 }
 
-/** The addresses that answer. Empty, with a reason, if nothing can be sent; undefined if the source has no shell. */
+/**
+ * The addresses that answer. Empty, with a reason, if nothing can be sent; undefined if the source
+ * has no shell.
+ */
 async function ask(
   all: HostSessions,
   from: TopologyNode,
@@ -118,15 +151,26 @@ async function ask(
   const source = sourceOf(from);
   if (source === undefined) return { why: `${from.name} is outside of all hosts: no shell there` };
   try {
-    const { ok, text } = await pingFrom(all, from, source, ["sh", "-c", PING_ALL, "ping", ...addresses]);
-    return ok ? { answers: new Set(text.split("\n")) } : { why: `${from.name} has no ping command` };
+    const { ok, text } = await pingFrom(all, from, source, [
+      "sh",
+      "-c",
+      PING_ALL,
+      "ping",
+      ...addresses,
+    ]);
+    return ok
+      ? { answers: new Set(text.split("\n")) }
+      : { why: `${from.name} has no ping command` };
   } catch (error) {
     if (error instanceof ProbeError) return { answers: new Set(), why: error.message };
     throw error;
   }
 }
 
-/** A user's image may have neither a shell nor ping, so on a host over SSH the host's programs send the packets. */
+/**
+ * A user's image may have neither a shell nor ping, so on a host over SSH the host's programs send
+ * the packets.
+ */
 async function pingFrom(
   all: HostSessions,
   { id, name, facts }: TopologyNode,
@@ -139,10 +183,21 @@ async function pingFrom(
   return session.outcome([...netnsExecOfProcess(pid), ...command]);
 }
 
-export const isAsExpected = ({ expected, actual }: Pair): boolean => actual === undefined || actual === expected;
+export const isAsExpected = ({ expected, actual }: Pair): boolean =>
+  actual === undefined || actual === expected;
 
 const mark = ({ expected, actual }: Pair): string =>
-  actual === undefined ? (expected ? "?" : ".") : actual ? (expected ? "+" : "!") : expected ? "X" : "-";
+  actual === undefined
+    ? expected
+      ? "?"
+      : "."
+    : actual
+      ? expected
+        ? "+"
+        : "!"
+      : expected
+        ? "X"
+        : "-";
 
 const LEGEND = [
   ["+", "reaches it, as expected"],
@@ -160,7 +215,11 @@ export function matrixTable(pairs: readonly Pair[]): string {
   const number = (id: string) => String(ids.indexOf(id) + 1);
   const grid = table([
     ["", "FROM \\ TO", ...ids.map(number)],
-    ...ids.map((from) => [number(from), nameOf(from), ...ids.map((to) => marks.get(`${from} ${to}`) ?? "")]),
+    ...ids.map((from) => [
+      number(from),
+      nameOf(from),
+      ...ids.map((to) => marks.get(`${from} ${to}`) ?? ""),
+    ]),
   ]);
   const used = LEGEND.filter(([sign]) => [...marks.values()].includes(sign));
   const wrong = pairs.filter((pair) => !isAsExpected(pair));

@@ -1,7 +1,12 @@
 import { createLogUpdate } from "log-update";
 import { UserError } from "../../../components/lib/util/userError.ts";
 import { printable } from "../../../toolchain/printable.ts";
-import { type CheckResult, type Environment, type VerifyOptions, verify } from "../../verify/checks/verify.ts";
+import {
+  type CheckResult,
+  type Environment,
+  type VerifyOptions,
+  verify,
+} from "../../verify/checks/verify.ts";
 import { tally } from "../terminal/results.ts";
 import { table } from "../terminal/table.ts";
 
@@ -20,8 +25,8 @@ export interface WatchOptions extends VerifyOptions {
 }
 
 /**
- * Runs the checks repeatedly until the signal aborts. Returns the results of the last complete round; undefined if
- * there was none.
+ * Runs the checks repeatedly until the signal aborts. Returns the results of the last complete
+ * round; undefined if there was none.
  */
 export async function watch(
   name: string,
@@ -36,7 +41,12 @@ export async function watch(
     const found = await untilAborted(verify(environment, { timeoutSec }).catch(asTrouble), signal);
     if (found === undefined) break;
     const at = new Date().toTimeString().slice(0, 8);
-    const fresh = typeof found === "string" ? (found === trouble ? [] : [found]) : changesOf(known, found, round === 1);
+    const fresh =
+      typeof found === "string"
+        ? found === trouble
+          ? []
+          : [found]
+        : changesOf(known, found, round === 1);
     trouble = typeof found === "string" ? found : "";
     if (typeof found !== "string") {
       if (last === undefined) fresh.unshift(`${found.length} checks: ${tally(found)}`);
@@ -61,16 +71,25 @@ function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T | und
   if (signal.aborted) return Promise.resolve(undefined);
   return Promise.race([
     work,
-    new Promise<undefined>((resolve) => signal.addEventListener("abort", () => resolve(undefined), { once: true })),
+    new Promise<undefined>((resolve) =>
+      signal.addEventListener("abort", () => resolve(undefined), { once: true }),
+    ),
   ]);
 }
 
 /** A line for each check whose result has changed; in the first round, for each failed check. */
-function changesOf(known: Map<string, boolean>, results: readonly CheckResult[], isFirst: boolean): string[] {
-  const changed = results.filter(({ check, passed }) => (isFirst ? !passed : known.get(check.id) !== passed));
+function changesOf(
+  known: Map<string, boolean>,
+  results: readonly CheckResult[],
+  isFirst: boolean,
+): string[] {
+  const changed = results.filter(({ check, passed }) =>
+    isFirst ? !passed : known.get(check.id) !== passed,
+  );
   for (const { check, passed } of results) known.set(check.id, passed);
   return changed.map(
-    ({ check, passed, actual }) => `${passed ? "passed" : "FAILED"}  ${check.id}: ${check.title}: ${actual}`,
+    ({ check, passed, actual }) =>
+      `${passed ? "passed" : "FAILED"}  ${check.id}: ${check.title}: ${actual}`,
   );
 }
 
@@ -82,7 +101,9 @@ function picture(
   trouble: string,
   changes: readonly Change[],
 ): string {
-  const failed = results.filter(({ passed }) => !passed).map(({ check, actual }) => [check.id, check.title, actual]);
+  const failed = results
+    .filter(({ passed }) => !passed)
+    .map(({ check, actual }) => [check.id, check.title, actual]);
   return [
     `${name}, round ${round} at ${at}: ${trouble || tally(results)}; Ctrl-C to stop`,
     ...(failed.length > 0 ? ["", table([["FAILED", "CHECK", "ACTUAL"], ...failed])] : []),

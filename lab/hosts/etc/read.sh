@@ -1,6 +1,7 @@
 # shellcheck shell=sh
-# Verbs that print at most BYTES bytes of a file: on_host, in_root and by_exec. Each prints `<`, the text, and `>` with an exit code,
-# so that blank lines at its ends count. Changes nothing. Variables: BYTES; SLOWNESS, the factor of time limits, by default 1.
+# Verbs that print at most BYTES bytes of a file: on_host, in_root and by_exec. Each prints `<`, the
+# text, and `>` with an exit code, so that blank lines at its ends count. Changes nothing.
+# Variables: BYTES; SLOWNESS, the factor of time limits, by default 1.
 
 limited() {
   printf '<'
@@ -15,8 +16,8 @@ limited() {
 # on_host PATH
 on_host() { limited cat "$1"; }
 
-# in_root ID PID NAME [COPY]: /etc/NAME of a container, which must be the engine's COPY if that is given. Fails at any link, because the
-# kernel would resolve it among the host's files.
+# in_root ID PID NAME [COPY]: /etc/NAME of a container, which must be the engine's COPY if that is
+# given. Fails at any link, because the kernel would resolve it among the host's files.
 in_root() {
   # The process of an engine on another machine is not this host's.
   grep -qF -e "$1" "/proc/$2/cgroup" || return

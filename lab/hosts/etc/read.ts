@@ -14,13 +14,16 @@ export type EtcName = "hosts" | "resolv.conf";
 export interface EtcFile {
   readonly name: EtcName;
   readonly text: string;
-  /** Its path on the host, if it is the engine's copy. Any other file is the user's, and no fix may write to it. */
+  /**
+   * Its path on the host, if it is the engine's copy. Any other file is the user's, and no fix may
+   * write to it.
+   */
   readonly copy: string | undefined;
 }
 
 /**
- * The engine reports the source of a mount in place of its copy, also to a container that has only joined the network of the one
- * with the mount.
+ * The engine reports the source of a mount in place of its copy, also to a container that has only
+ * joined the network of the one with the mount.
  */
 function enginesCopy({ details }: Container, name: EtcName): string | undefined {
   const path = name === "hosts" ? details.hostsFile : details.resolverFile;
@@ -28,16 +31,30 @@ function enginesCopy({ details }: Container, name: EtcName): string | undefined 
   return isCopy && !details.mounts.includes(`/etc/${name}`) ? path : undefined;
 }
 
-/** The file that a container sees, or else the host's. Throws a ProbeError if it cannot be read or is too large. */
-export async function etcFile(session: HostSession, name: EtcName, container?: Container): Promise<EtcFile> {
+/**
+ * The file that a container sees, or else the host's. Throws a ProbeError if it cannot be read or
+ * is too large.
+ */
+export async function etcFile(
+  session: HostSession,
+  name: EtcName,
+  container?: Container,
+): Promise<EtcFile> {
   const file = await firstReadable(session, name, container);
-  if (!file) throw new ProbeError(`/etc/${name} of ${container?.name ?? "the host"} could not be read`);
+  if (!file)
+    throw new ProbeError(`/etc/${name} of ${container?.name ?? "the host"} could not be read`);
   return file;
 }
 
-async function firstReadable(session: HostSession, name: EtcName, container?: Container): Promise<EtcFile | undefined> {
+async function firstReadable(
+  session: HostSession,
+  name: EtcName,
+  container?: Container,
+): Promise<EtcFile | undefined> {
   const read = async (call: Shell, copy?: string): Promise<EtcFile | undefined> => {
-    const script = shellScript([{ script: SCRIPT, variables: { BYTES: String(MAX_BYTES + 1) }, call: String(call) }]);
+    const script = shellScript([
+      { script: SCRIPT, variables: { BYTES: String(MAX_BYTES + 1) }, call: String(call) },
+    ]);
     const printed = (await session.readOrUndefined(["sh", "-c", script])) ?? "";
     const text = printed.slice(1, printed.lastIndexOf(">"));
     if (Buffer.byteLength(text) > MAX_BYTES)
@@ -56,7 +73,8 @@ async function firstReadable(session: HostSession, name: EtcName, container?: Co
 
   const inside = await read(sh`by_exec ${id} ${name}`);
   if (copy === undefined) return inside;
-  // The engine mounts its copy where a link leads when the container starts. The link may have been changed since.
+  // The engine mounts its copy where a link leads when the container starts. The link may have been
+  // changed since.
   const engines = await read(sh`on_host ${copy}`, copy);
   const hasEtcMounted = details.mounts.includes("/etc");
   if (!inside) return hasEtcMounted ? undefined : engines;

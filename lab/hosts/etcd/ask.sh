@@ -1,8 +1,12 @@
 # shellcheck shell=sh
-# Single questions to etcd from a member's host, with the certificates of the member there if it has any.
-#   ask_member SEC URL   prints the answer; a URL that begins with a slash is that of the host's own member
-#   standing             prints whether the member NAME has a quorum, only data, or is empty; nothing if only root could tell
-#   certificates         prints a fact for each certificate that etcd or the engine uses: whose it is, the certificate and the CAs
+# Single questions to etcd from a member's host, with the certificates of the member there if it has
+# any.
+#   ask_member SEC URL   prints the answer; a URL that begins with a slash is that of the host's own
+#                        member
+#   standing             prints whether the member NAME has a quorum, only data, or is empty;
+#                        nothing if only root could tell
+#   certificates         prints a fact for each certificate that etcd or the engine uses: whose it
+#                        is, the certificate and the CAs
 #                  that it comes with, in base64, and the host's time
 # shellcheck source=components/etcd-cluster/etcdctl.sh
 . ../../../components/etcd-cluster/etcdctl.sh

@@ -22,10 +22,18 @@ const RENEW =
 const CORRECT_CLOCKS = `${CLOCK_FIX}; then npx pulumi up replaces certificates that are not valid yet`;
 
 /** Reads the certificates of a host; their facts are `certificate`. */
-export const CERTIFICATE_FACTS: FactScript = { script: new URL("ask.sh", import.meta.url), call: "certificates" };
+export const CERTIFICATE_FACTS: FactScript = {
+  script: new URL("ask.sh", import.meta.url),
+  call: "certificates",
+};
 
-/** The certificates of etcd and the engine on a host; none without TLS, undefined if the host does not answer. */
-export async function hostCertificates(session: HostSession): Promise<HostCertificate[] | undefined> {
+/**
+ * The certificates of etcd and the engine on a host; none without TLS, undefined if the host does
+ * not answer.
+ */
+export async function hostCertificates(
+  session: HostSession,
+): Promise<HostCertificate[] | undefined> {
   const facts = await factsOn(session, CERTIFICATE_FACTS);
   return facts && certificatesOf(facts);
 }
@@ -41,7 +49,10 @@ export const certificatesOf = ({ all }: Facts): HostCertificate[] =>
 const text = (base64: string): string => Buffer.from(base64, "base64").toString("utf8");
 const day = (date: Date): string => date.toISOString().slice(0, 10);
 
-/** The problems of a host's certificates, or else when the first one expires. `address` is where the others reach the host. */
+/**
+ * The problems of a host's certificates, or else when the first one expires. `address` is where the
+ * others reach the host.
+ */
 export function judgeCertificates(
   found: readonly HostCertificate[],
   address?: string,
@@ -51,11 +62,21 @@ export function judgeCertificates(
   const id = "certificates";
   const problems = found.flatMap((each) => certificateProblem(each, address, now) ?? []);
   if (problems.length > 0) return problems;
-  const first = Math.min(...found.map(({ certificate }) => Number(certificatesIn(certificate)?.[0]?.validToDate)));
+  const first = Math.min(
+    ...found.map(({ certificate }) => Number(certificatesIn(certificate)?.[0]?.validToDate)),
+  );
   const days = Math.floor((first - Number(now)) / DAY_MS);
   const what = `its certificates for etcd are valid until ${day(new Date(first))}, ${days} days`;
   if (days >= SOON_DAYS) return [{ id, level: "ok", what }];
-  return [{ id, level: "warning", what, why: "etcd and the engines refuse each other afterwards", fix: RENEW }];
+  return [
+    {
+      id,
+      level: "warning",
+      what,
+      why: "etcd and the engines refuse each other afterwards",
+      fix: RENEW,
+    },
+  ];
 }
 
 function certificateProblem(
@@ -64,13 +85,20 @@ function certificateProblem(
   now: Date,
 ): Finding | undefined {
   const name = whose === "etcd" ? "the certificate of etcd" : "the engine's certificate for etcd";
-  const invalid = (reason: string, fix = RENEW) => problem("certificates", `${name} ${reason}`, fix);
+  const invalid = (reason: string, fix = RENEW) =>
+    problem("certificates", `${name} ${reason}`, fix);
   const [own] = certificatesIn(certificate) ?? [];
   if (!own) return invalid("is damaged");
   if (own.validToDate < now) return invalid(`expired on ${day(own.validToDate)}`);
-  const issuer = certificatesIn(ca)?.find((each) => own.checkIssued(each) && own.verify(each.publicKey));
+  const issuer = certificatesIn(ca)?.find(
+    (each) => own.checkIssued(each) && own.verify(each.publicKey),
+  );
   const early = [own, issuer].find((each) => each !== undefined && each.validFromDate > now);
-  if (early) return invalid(`is not valid before ${early.validFrom}, by the clock of its host`, CORRECT_CLOCKS);
+  if (early)
+    return invalid(
+      `is not valid before ${early.validFrom}, by the clock of its host`,
+      CORRECT_CLOCKS,
+    );
   if (!issuer) return invalid("was not issued by the cluster's CA");
   if (whose === "etcd" && address !== undefined && own.checkIP(address) === undefined) {
     return invalid(`is valid for ${addressesOf(own.subjectAltName)}, not ${address}`);

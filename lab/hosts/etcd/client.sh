@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# How scripts of the lab command use the etcd member NAME on its host: each call of etcdctl and of the HTTP API is here, with the
-# certificates of the member if it has any. Variable: NAME.
+# How scripts of the lab command use the etcd member NAME on its host: each call of etcdctl and of
+# the HTTP API is here, with the certificates of the member if it has any. Variable: NAME.
 # shellcheck source=components/etcd-cluster/common.sh
 . ../../../components/etcd-cluster/common.sh
 # shellcheck source=components/etcd-cluster/http.sh
@@ -20,12 +20,14 @@ refuse() {
   exit 1
 }
 
-# The folder of etcd's programs, as the member's script recorded it; without its record those on the path.
+# The folder of etcd's programs, as the member's script recorded it; without its record those on the
+# path.
 program_folder() { tail -n 1 "$STATE/program" 2>/dev/null | grep . || dirname "$(command -v etcd || refuse "etcd is not installed")"; }
 
 version() { version_of "$(program_folder)/etcd"; }
 
-# ctl URL ARGUMENT...: etcdctl, v3 API. It waits for PATIENCE seconds, by default 20, times SLOWNESS.
+# ctl URL ARGUMENT...: etcdctl, v3 API. It waits for PATIENCE seconds, by default 20, times
+# SLOWNESS.
 ctl() {
   endpoint=$1
   shift
@@ -36,7 +38,8 @@ ctl() {
 # api URL: a question to the API that has the v2 keys
 api() { http 20 -f "$1"; }
 
-# Puts hashes in the place of values in a JSON answer, so that a list of keys is small whatever they hold. Without python3 they stay.
+# Puts hashes in the place of values in a JSON answer, so that a list of keys is small whatever they
+# hold. Without python3 they stay.
 digested() {
   if ! command -v python3 >/dev/null; then
     cat
@@ -52,7 +55,8 @@ json.dump(json.load(sys.stdin, object_hook=digested), sys.stdout)
 ' 2>/dev/null
 }
 
-# The same from a RangeResponse of etcd's rpc.proto, which etcdctl prints four times as fast as JSON. Nothing, unless it is whole.
+# The same from a RangeResponse of etcd's rpc.proto, which etcdctl prints four times as fast as
+# JSON. Nothing, unless it is whole.
 digested_range() {
   python3 -I -c '
 import base64, hashlib, io, json, sys
@@ -78,13 +82,15 @@ if HEADER in rest and rest.get(COUNT, 0) == len(kvs):
 ' 2>/dev/null
 }
 
-# Prints all keys as JSON, a line for each API. keys PREFIX URL [local]: `local` asks the member alone, without a quorum.
+# Prints all keys as JSON, a line for each API. keys PREFIX URL [local]: `local` asks the member
+# alone, without a quorum.
 keys() { keys_v2 "$@" && keys_v3 "$@"; }
 # printf, since echo of sh resolves the backslashes of JSON.
 keys_v2() { printf '%s\n' "$1.v2 $(api "$2/v2/keys/?recursive=true$([ -n "${3-}" ] || echo '&quorum=true')" | digested)"; }
 keys_v3() {
   if command -v python3 >/dev/null; then format=protobuf reader=digested_range; else format=json reader='cat'; fi
-  # An answer that ends after its header would be an empty list, so a failure adds a byte with which no answer ends.
+  # An answer that ends after its header would be an empty list, so a failure adds a byte with which
+  # no answer ends.
   printf '%s\n' "$1.v3 $({ ctl "$2" get '' --prefix ${3:+--consistency=s} -w "$format" || printf '\377'; } | "$reader")"
 }
 
@@ -106,8 +112,8 @@ end_etcd() {
   SCRATCH_PID=
 }
 
-# What etcd says now of data that is lost, corrupt or of another cluster. It restarts, or repeats it, every second. What a member
-# that was stopped has said says nothing about its data.
+# What etcd says now of data that is lost, corrupt or of another cluster. It restarts, or repeats
+# it, every second. What a member that was stopped has said says nothing about its data.
 complaint() {
   if [ "$SUPERVISOR" = systemd ] && [ "$(systemctl is-active "$UNIT")" = inactive ]; then return; fi
   if [ "$SUPERVISOR" = systemd ]; then

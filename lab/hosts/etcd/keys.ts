@@ -3,15 +3,22 @@ import * as z from "zod";
 import { counted } from "../../../components/lib/util/lists.ts";
 import { parsed } from "../readJson.ts";
 
-/** An index, a revision or a lease of etcd: 64 bits. Those that JavaScript's numbers cannot hold are strings of digits. */
+/**
+ * An index, a revision or a lease of etcd: 64 bits. Those that JavaScript's numbers cannot hold are
+ * strings of digits.
+ */
 const Count = z.union([z.int(), z.string().regex(/^-?\d+$/)]);
 type Count = z.infer<typeof Count>;
 
-/** The value of a field with so many digits that JavaScript may round it. In a string there is a backslash before each quote. */
+/**
+ * The value of a field with so many digits that JavaScript may round it. In a string there is a
+ * backslash before each quote.
+ */
 const LONG = /(\w": ?)(-?\d{16,})/g;
 
 /** Parses JSON of etcd without rounding its numbers; undefined for any other text. */
-const parsedExactly = (text: string | undefined): unknown => parsed(text?.replaceAll(LONG, '$1"$2"'));
+const parsedExactly = (text: string | undefined): unknown =>
+  parsed(text?.replaceAll(LONG, '$1"$2"'));
 
 /** A key of an etcd cluster. Keys that expire are excluded: they change all the time. */
 export const EtcdKey = z.strictObject({
@@ -64,8 +71,10 @@ const V3 = z.object({
 const sha256 = (text: string): string => createHash("sha256").update(text).digest("hex");
 
 /** The SHA-256 of a value, which a host with python3 sends in place of the value. */
-const hashOf = (found: { readonly value?: string | undefined; readonly sha256?: string | undefined }): string =>
-  found.sha256 ?? sha256(found.value ?? "");
+const hashOf = (found: {
+  readonly value?: string | undefined;
+  readonly sha256?: string | undefined;
+}): string => found.sha256 ?? sha256(found.value ?? "");
 
 /** Reads the keys in the responses of both APIs; undefined if one is not a valid response. */
 export function readKeys(v2: string | undefined, v3: string | undefined): EtcdKey[] | undefined {
@@ -73,7 +82,14 @@ export function readKeys(v2: string | undefined, v3: string | undefined): EtcdKe
   if (!old.success || !current.success) return undefined;
   const revisions = current.data.kvs
     .filter(({ lease }) => lease === 0)
-    .map((found): EtcdKey => ({ api: "v3", key: found.key, index: found.mod_revision, value: hashOf(found) }));
+    .map(
+      (found): EtcdKey => ({
+        api: "v3",
+        key: found.key,
+        index: found.mod_revision,
+        value: hashOf(found),
+      }),
+    );
   const kept = leaves(old.data.node, ({ expiration }) => expiration === undefined).map(
     (found): EtcdKey => ({
       api: "v2",
@@ -104,7 +120,8 @@ export const digestOf = (keys: readonly EtcdKey[]): Digest => ({
   sha256: sha256(keys.map(lineOf).sort().join("\n")),
 });
 
-export const inKeys = ({ v2, v3 }: Digest): string => `${counted(v2, "key")} of the v2 API and ${v3} of the v3 API`;
+export const inKeys = ({ v2, v3 }: Digest): string =>
+  `${counted(v2, "key")} of the v2 API and ${v3} of the v3 API`;
 
 /** Formats a key for display: those of the v3 API as text. */
 export const readableKey = ({ api, key }: EtcdKey): string =>
@@ -123,8 +140,9 @@ export function changes(some: readonly EtcdKey[], all: readonly EtcdKey[]): Etcd
 }
 
 /**
- * Returns what is wrong with a copy of a cluster's keys; undefined if nothing is. The copy was made between two
- * listings of the cluster: it must have the keys that both list, and none that neither lists.
+ * Returns what is wrong with a copy of a cluster's keys; undefined if nothing is. The copy was made
+ * between two listings of the cluster: it must have the keys that both list, and none that neither
+ * lists.
  */
 export function copyProblem(
   copy: readonly EtcdKey[],

@@ -1,11 +1,14 @@
 # shellcheck shell=sh
 # Finds and fixes what keeps the etcd member NAME on this host from writing. Verbs:
-#   room      prints the folder of its data and the free bytes there, the size of its database and its quota, and the hash of the
-#             v3 keys of each member at one revision; `alarms`, with nothing behind it if there are none, and not at all if they
-#             cannot be read; of a member that does not answer, its error about its data; `gone yes` if there is no data.
-#             Changes nothing. Variable: URLS, the client URLs, separated by commas
+#   room      prints the folder of its data and the free bytes there, the size of its database and
+#             its quota, and the hash of the
+#             v3 keys of each member at one revision; `alarms`, with nothing behind it if there are
+#             none, and not at all if they cannot be read; of a member that does not answer, its
+#             error about its data; `gone yes` if there is no data. Changes nothing. Variable: URLS,
+#             the client URLs, separated by commas
 #   compact   drops old revisions of v3 keys in the whole cluster
-#   defrag    returns the space of dropped revisions to the disk, on this member, which does not answer meanwhile
+#   defrag    returns the space of dropped revisions to the disk, on this member, which does not
+#             answer meanwhile
 #   disarm    clears the cluster's NOSPACE alarm
 # Variable: NAME.
 # shellcheck source=lab/hosts/etcd/client.sh

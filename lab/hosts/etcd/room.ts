@@ -23,7 +23,10 @@ export interface EtcdRoom {
   readonly hashes: number;
 }
 
-/** Free bytes that etcd needs: its log files have 64 MB each, and it creates the next one in advance. */
+/**
+ * Free bytes that etcd needs: its log files have 64 MB each, and it creates the next one in
+ * advance.
+ */
 const LEAST_FREE = 128e6;
 /** Share of the quota. At the quota etcd stops writing, and the alarm stays on. */
 const MOST_USED = 0.9;
@@ -72,18 +75,29 @@ export function roomProblems({
   const problems: Finding[] = [];
   if (free !== undefined && free < LEAST_FREE) {
     problems.push(
-      problem("etcd-free", `${megabytes(free)} free in ${folder}, and etcd needs ${megabytes(LEAST_FREE)}`),
+      problem(
+        "etcd-free",
+        `${megabytes(free)} free in ${folder}, and etcd needs ${megabytes(LEAST_FREE)}`,
+      ),
     );
   }
   if (gone) {
-    problems.push(problem("etcd-replace", `there is no data in ${folder}: its disk is not mounted, or it was deleted`));
+    problems.push(
+      problem(
+        "etcd-replace",
+        `there is no data in ${folder}: its disk is not mounted, or it was deleted`,
+      ),
+    );
   } else if (complaint !== "") {
     const what = `etcd does not work with the data in ${folder}, which is lost, corrupt or from another cluster (${complaint})`;
     problems.push(problem("etcd-replace", what));
   }
   if (alarms.includes("CORRUPT") || hashes > 1) {
-    const why = hashes > 1 ? "its members hold different v3 keys" : "a member found its data corrupt";
-    problems.push(problem("etcd-restore", alarms.includes("CORRUPT") ? `alarm CORRUPT: ${why}` : why));
+    const why =
+      hashes > 1 ? "its members hold different v3 keys" : "a member found its data corrupt";
+    problems.push(
+      problem("etcd-restore", alarms.includes("CORRUPT") ? `alarm CORRUPT: ${why}` : why),
+    );
   }
   const used = `the database has ${megabytes(database)} of its quota of ${megabytes(quota)}`;
   if (alarms.includes("NOSPACE")) {

@@ -17,7 +17,10 @@ export interface Traffic {
 type Match = readonly [Shell, NftMatch];
 
 const ESTABLISHED: Match = [sh`-m conntrack --ctstate ESTABLISHED`, ["ct", "state", "established"]];
-const REPLIES: Match = [sh`-m conntrack --ctstate ESTABLISHED,RELATED`, ["ct", "state", "established,related"]];
+const REPLIES: Match = [
+  sh`-m conntrack --ctstate ESTABLISHED,RELATED`,
+  ["ct", "state", "established,related"],
+];
 
 const between = (source: string, destination: string): Match[] => [
   [sh`-s ${source}`, ["ip", "saddr", source]],
@@ -29,7 +32,10 @@ const service = ({ protocol, port }: Traffic): Match =>
     ? [sh`-p ${protocol}`, ["ip", "protocol", protocol]]
     : [sh`-p ${protocol} --dport ${port}`, [protocol, "dport", port]];
 
-const entering = (device: string): Match => [sh`-i ${device}`, ["meta", "iifname", device.replace(/\+$/, "*")]];
+const entering = (device: string): Match => [
+  sh`-i ${device}`,
+  ["meta", "iifname", device.replace(/\+$/, "*")],
+];
 
 function accepting(
   { backend, table, name }: Chain,
@@ -50,9 +56,14 @@ function accepting(
 const CONNTRACK = -200;
 
 const knowsConnections = ({ table, hook, prio = 0 }: Chain): boolean =>
-  !/^(raw$|netdev |bridge )/.test(table) && hook !== "ingress" && (prio > CONNTRACK || hook === "forward");
+  !/^(raw$|netdev |bridge )/.test(table) &&
+  hook !== "ingress" &&
+  (prio > CONNTRACK || hook === "forward");
 
-/** Lets this traffic, and no other, through a chain. A manager would refuse or undo a change of its rules, so the manager makes the change. */
+/**
+ * Lets this traffic, and no other, through a chain. A manager would refuse or undo a change of its
+ * rules, so the manager makes the change.
+ */
 export function admitting(owner: ChainOwner | undefined, chain: Chain, traffic: Traffic): Shell {
   const { source = "", destination, port } = traffic;
   if (owner?.manager === "firewalld") return byFirewalld(owner, chain, traffic);
@@ -63,7 +74,11 @@ export function admitting(owner: ChainOwner | undefined, chain: Chain, traffic: 
 }
 
 /** What else the reader of {@link admitting}'s fix must know. */
-export function remarkOn(owner: ChainOwner | undefined, chain: Chain, { port }: Traffic): string | undefined {
+export function remarkOn(
+  owner: ChainOwner | undefined,
+  chain: Chain,
+  { port }: Traffic,
+): string | undefined {
   if (owner?.manager === "ufw" && port === undefined) {
     return "ufw has no command for ping, so to keep the rule, add it to /etc/ufw/before.rules";
   }
@@ -73,18 +88,30 @@ export function remarkOn(owner: ChainOwner | undefined, chain: Chain, { port }: 
   return undefined;
 }
 
-function byUfw({ hook }: Chain, { protocol, source = "", destination }: Traffic, port: number): Shell {
+function byUfw(
+  { hook }: Chain,
+  { protocol, source = "", destination }: Traffic,
+  port: number,
+): Shell {
   if (hook === "input") return opening("ufw", `${protocol}/${port}`, [source]);
   const verb = hook === "forward" ? sh`route prepend allow` : sh`prepend allow out`;
   return sh`ufw ${verb} from ${source} to ${destination} port ${port} proto ${protocol}`;
 }
 
-/** The rules of a zone apply only to packets for the host itself. All others need a policy (firewalld.policies(5)). */
+/**
+ * The rules of a zone apply only to packets for the host itself. All others need a policy
+ * (firewalld.policies(5)).
+ */
 const needsNewPolicy = ({ scope }: ChainOwner, { hook }: Chain): boolean =>
   hook !== "input" && !scope?.startsWith("--policy=");
 
-function byFirewalld(owner: ChainOwner, chain: Chain, { protocol, source, destination, port }: Traffic): Shell {
-  const what = port === undefined ? `protocol value=${protocol}` : `port port=${port} protocol=${protocol}`;
+function byFirewalld(
+  owner: ChainOwner,
+  chain: Chain,
+  { protocol, source, destination, port }: Traffic,
+): Shell {
+  const what =
+    port === undefined ? `protocol value=${protocol}` : `port port=${port} protocol=${protocol}`;
   // The lowest priority comes first, also before the user's own rules that reject.
   const rule = `rule priority=-32768 family=ipv4 source address=${source} destination address=${destination} ${what} accept`;
   const addRule = sh`--add-rich-rule=${rule}`;
@@ -104,17 +131,33 @@ export function admittingReplies(chain: Chain, reply: Traffic, device?: string):
   const ends = between(reply.source ?? "", reply.destination);
   if (!knowsConnections(chain)) return accepting(chain, [...ends, service(reply)]);
   // nft cannot escape a quote, and both programs have wildcards.
-  return accepting(chain, [...(device !== undefined && /^[\w.-]+$/.test(device) ? [entering(device)] : ends), REPLIES]);
+  return accepting(chain, [
+    ...(device !== undefined && /^[\w.-]+$/.test(device) ? [entering(device)] : ends),
+    REPLIES,
+  ]);
 }
 
-/** Lets containers open connections through a chain whose policy drops them. Its rules still come first, and nobody else gets in. */
+/**
+ * Lets containers open connections through a chain whose policy drops them. Its rules still come
+ * first, and nobody else gets in.
+ */
 export const admittingContainers = (chain: Chain): Shell =>
-  chainedWithAnd([entering("docker+"), entering("br-+"), REPLIES].map((match) => accepting(chain, [match], "add")));
+  chainedWithAnd(
+    [entering("docker+"), entering("br-+"), REPLIES].map((match) =>
+      accepting(chain, [match], "add"),
+    ),
+  );
 
-/** Whether a rule picks out single machines, rather than closing a host or a network to all but some. */
+/**
+ * Whether a rule picks out single machines, rather than closing a host or a network to all but
+ * some.
+ */
 export const isAimed = ({ conditions }: Rule, { hook }: Chain): boolean =>
   !conditions.some(({ not }) => not) &&
   conditions.some(({ of, values }) => {
     if (of === "in") return values.join() === "lo";
-    return (of === "source" || (of === "destination" && hook !== "input")) && /^[\d.]+(\/32)?$/.test(values.join());
+    return (
+      (of === "source" || (of === "destination" && hook !== "input")) &&
+      /^[\d.]+(\/32)?$/.test(values.join())
+    );
   });

@@ -6,7 +6,10 @@ import { reachIn } from "./reach.ts";
 import type { Firewall, Rule } from "./rules.ts";
 import { mayHold, onBridges, type PacketProperties, type RulePath, rulePathsIn } from "./ways.ts";
 
-/** The iptables rules that Docker engines 20.10 to 29 write (libnetwork, iptables and drivers/bridge), by table. */
+/**
+ * The iptables rules that Docker engines 20.10 to 29 write (libnetwork, iptables and
+ * drivers/bridge), by table.
+ */
 const ENGINES: Readonly<Record<string, readonly RegExp[]>> = {
   filter: [
     /^-A FORWARD -j DOCKER-(USER|FORWARD|INGRESS|ISOLATION-STAGE-1)$/,
@@ -33,10 +36,18 @@ const ENGINES: Readonly<Record<string, readonly RegExp[]>> = {
 const ENGINES_TABLE = "ip docker-bridges";
 
 /** Whether a rule has a form that the engine writes. */
-export const isEngines = ({ backend, table, text }: Pick<Rule, "backend" | "table" | "text">): boolean =>
-  backend === "nftables" ? table === ENGINES_TABLE : (ENGINES[table] ?? []).some((form) => form.test(text));
+export const isEngines = ({
+  backend,
+  table,
+  text,
+}: Pick<Rule, "backend" | "table" | "text">): boolean =>
+  backend === "nftables"
+    ? table === ENGINES_TABLE
+    : (ENGINES[table] ?? []).some((form) => form.test(text));
 
-/** What a rule does to matching packets: stops them, changes their addresses, or lets them through. */
+/**
+ * What a rule does to matching packets: stops them, changes their addresses, or lets them through.
+ */
 interface Effect {
   readonly kind: "stops" | "changes" | "passes";
   readonly words: string;
@@ -45,12 +56,14 @@ interface Effect {
 function effectOf({ rule, base, hook }: RulePath): Effect | undefined {
   const { target, backend, table } = rule;
   const isNat = backend !== "nftables" && table === "nat";
-  if (target === "DROP" || target === "REJECT") return { kind: "stops", words: "it drops what it matches" };
+  if (target === "DROP" || target === "REJECT")
+    return { kind: "stops", words: "it drops what it matches" };
   if (target === "MASQUERADE" || target === "SNAT" || target === "NETMAP")
     return { kind: "changes", words: "it changes the source address" };
   if (target === "DNAT" || target === "REDIRECT")
     return { kind: "changes", words: "it changes the destination address" };
-  if (target === "NOTRACK") return { kind: "changes", words: "what it matches is not tracked, so it gets no NAT" };
+  if (target === "NOTRACK")
+    return { kind: "changes", words: "what it matches is not tracked, so it gets no NAT" };
   // In a chain that was jumped to, RETURN continues with the next rules of the calling chain.
   const leaves = target === "ACCEPT" || (target === "RETURN" && rule.chain === base.name);
   if (isNat && leaves && hook === "postrouting")
@@ -59,10 +72,16 @@ function effectOf({ rule, base, hook }: RulePath): Effect | undefined {
       words: "what it matches keeps its source address, since Docker's MASQUERADE comes after it",
     };
   if (isNat && leaves)
-    return { kind: "changes", words: "what it matches does not reach a container, since Docker's DNAT comes after it" };
+    return {
+      kind: "changes",
+      words: "what it matches does not reach a container, since Docker's DNAT comes after it",
+    };
   // A packet that one nftables chain accepts continues with the next chain at the same hook.
   return target === "ACCEPT" && backend !== "nftables" && (hook === "forward" || table === "raw")
-    ? { kind: "passes", words: "it lets through what Docker's own rules, which come after it, would drop" }
+    ? {
+        kind: "passes",
+        words: "it lets through what Docker's own rules, which come after it, would drop",
+      }
     : undefined;
 }
 
@@ -81,7 +100,10 @@ const CAUSES: Readonly<Record<NonNullable<PacketOutcome>, readonly Effect["kind"
   arrived: ["changes", "passes"],
 };
 
-/** Returns the rules and policies that are not the engine's and may be why packets are lost or arrive. */
+/**
+ * Returns the rules and policies that are not the engine's and may be why packets are lost or
+ * arrive.
+ */
 export const foreignRules = (
   firewall: Firewall,
   packets: PacketProperties,
@@ -98,8 +120,9 @@ export const foreignRules = (
 ];
 
 /**
- * Returns the rules at these hooks that packets reach, are not the engine's and have one of these effects. Excludes rules after the engine's last rule in
- * the same chain: the engine has already accepted or dropped the packets.
+ * Returns the rules at these hooks that packets reach, are not the engine's and have one of these
+ * effects. Excludes rules after the engine's last rule in the same chain: the engine has already
+ * accepted or dropped the packets.
  */
 export function rulesThat(
   firewall: Firewall,
@@ -112,17 +135,27 @@ export function rulesThat(
   const bases = firewall.chains.filter(({ hook = "" }) => hooks.includes(hook));
   const reached = new Map(bases.map((base) => [base, reachIn(firewall, base, packets).rules]));
   const decides = ({ rule }: RulePath) => isEngines(rule) && DECIDES.includes(rule.target);
-  const last = new Map(all.flatMap((way, index) => (decides(way) ? [[way.base, index] as const] : [])));
+  const last = new Map(
+    all.flatMap((way, index) => (decides(way) ? [[way.base, index] as const] : [])),
+  );
   const rules = all.flatMap((way, index) => {
     const { rule, base, conditions } = way;
     const effect = effectOf(way);
-    if (!effect || isEngines(rule) || !isWanted(rule) || !reached.get(base)?.has(rule) || !mayHold(conditions, packets))
+    if (
+      !effect ||
+      isEngines(rule) ||
+      !isWanted(rule) ||
+      !reached.get(base)?.has(rule) ||
+      !mayHold(conditions, packets)
+    )
       return [];
     if (!effects.includes(effect.kind)) return [];
     // It changes nothing for packets that the engine would accept anyway.
     if (effect.kind === "passes" && !mayHold(conditions, onBridges(packets))) return [];
     if (index > (last.get(base) ?? index) && rule.backend !== "nftables") return [];
-    return [foreignRule(rule, effect, effect.kind === "stops" ? passing(way, packets) : rule.removal)];
+    return [
+      foreignRule(rule, effect, effect.kind === "stops" ? passing(way, packets) : rule.removal),
+    ];
   });
   return distinct(rules);
 }
@@ -142,7 +175,11 @@ function passing({ rule, base }: RulePath, packets: PacketProperties): Shell {
     packets.port,
   ].map((values) => (values?.length === 1 ? values[0] : undefined));
   if (!protocol || !source || !destination || !port) return ASK_EXPLAIN;
-  return admitting(undefined, { ...base, name: rule.chain }, { protocol, source, destination, port: Number(port) });
+  return admitting(
+    undefined,
+    { ...base, name: rule.chain },
+    { protocol, source, destination, port: Number(port) },
+  );
 }
 
 function foreignRule({ program, table, text }: Rule, { words }: Effect, fix: Shell): Finding {
@@ -152,8 +189,8 @@ function foreignRule({ program, table, text }: Rule, { words }: Effect, fix: She
 }
 
 /**
- * Returns the chains without engine rules whose policy drops what none of their rules accepts: a packet has to pass all
- * chains, of every backend.
+ * Returns the chains without engine rules whose policy drops what none of their rules accepts: a
+ * packet has to pass all chains, of every backend.
  */
 export function dropping(firewall: Firewall, packets: PacketProperties): Finding[] {
   const all = rulePathsIn(firewall);
@@ -162,13 +199,18 @@ export function dropping(firewall: Firewall, packets: PacketProperties): Finding
     .filter((chain) => {
       const own = all.filter(({ base }) => base === chain);
       return !own.some(
-        ({ rule, conditions }) => isEngines(rule) || (rule.target === "ACCEPT" && mayHold(conditions, packets)),
+        ({ rule, conditions }) =>
+          isEngines(rule) || (rule.target === "ACCEPT" && mayHold(conditions, packets)),
       );
     })
     .map((chain) => {
       const { backend, table, name } = chain;
       const program = backend === "nftables" ? "nftables" : `iptables-${backend}`;
       const fix = admittingContainers(chain);
-      return problem("firewall-rule", `${program} drops forwarded packets by the policy of ${table} ${name}`, fix);
+      return problem(
+        "firewall-rule",
+        `${program} drops forwarded packets by the policy of ${table} ${name}`,
+        fix,
+      );
     });
 }

@@ -29,13 +29,17 @@ const OPTIONS: Readonly<Record<string, Condition["of"]>> = {
 /** Modules that match nothing beyond the options above. */
 const MODULES = ["tcp", "udp", "icmp", "multiport", "conntrack", "state", "addrtype", "comment"];
 
-/** iptables-save quotes only the values of long options. A quote in the name of a chain or an interface is part of that name. */
+/**
+ * iptables-save quotes only the values of long options. A quote in the name of a chain or an
+ * interface is part of that name.
+ */
 const QUOTED = /"(?<= --[\w-]+ ")((?:\\.|[^"\\])*)"/s;
 const STATEMENT = new RegExp(`(?:${QUOTED.source}|[^\\n])+`, "gs");
 const WORD = new RegExp(`${QUOTED.source}|[^ ]+`, "gs");
 
 /** A comment may have several lines, which may look like rules. */
-const statementsIn = (lines: readonly string[]): string[] => lines.join("\n").match(STATEMENT) ?? [];
+const statementsIn = (lines: readonly string[]): string[] =>
+  lines.join("\n").match(STATEMENT) ?? [];
 
 const wordsOf = (rule: string): string[] =>
   Array.from(rule.matchAll(WORD), ([word, quoted]) => quoted?.replace(/\\(.)/gs, "$1") ?? word);
@@ -56,14 +60,23 @@ export function readIptables(
     if (line.startsWith("*")) table = line.slice(1);
     const [, name, policy, decided] = /^:(\S+) (\S+)(?: \[(\d+))?/.exec(line) ?? [];
     if (name !== undefined)
-      chains.push({ backend, table, name, hook: HOOKS[name], policy: HOOKS[name] && policy, ...counter(decided) });
+      chains.push({
+        backend,
+        table,
+        name,
+        hook: HOOKS[name],
+        policy: HOOKS[name] && policy,
+        ...counter(decided),
+      });
     const [, matched, text] = /^(?:\[(\d+):\d+\] )?(-A .*)$/s.exec(line) ?? [];
-    if (text !== undefined) rules.push({ ...readRule(text, table, backend, command), ...counter(matched) });
+    if (text !== undefined)
+      rules.push({ ...readRule(text, table, backend, command), ...counter(matched) });
   }
   return { chains, rules };
 }
 
-const counter = (packets: string | undefined) => (packets === undefined ? {} : { packets: Number(packets) });
+const counter = (packets: string | undefined) =>
+  packets === undefined ? {} : { packets: Number(packets) };
 
 function withoutComments(words: readonly string[]): readonly string[] {
   const at = words.indexOf("--comment");
@@ -98,7 +111,10 @@ function readRule(text: string, table: string, backend: "nft" | "legacy", comman
   };
 }
 
-/** The option that names a program to run, in all its spellings. A name with a space is printed like two words, and could smuggle it in. */
+/**
+ * The option that names a program to run, in all its spellings. A name with a space is printed like
+ * two words, and could smuggle it in.
+ */
 const MODPROBE = /^(-[^-]*M|--modp|--(m|mo|mod)(=|$))/;
 /** Stands for bytes that are not UTF-8, so the rule would not be found. */
 const REPLACEMENT = "\ufffd";

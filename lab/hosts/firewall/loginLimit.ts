@@ -17,10 +17,14 @@ export const isRateLimit = ({ text, target, conditions }: Rule): boolean =>
   conditions.some(({ of }) => of === "port");
 
 /**
- * The limit on the rate of such logins, if there is one. An update cannot stay below it, nor wait: the command provider opens a
- * connection for each step, and retries so often that the refused attempts keep the limit exceeded.
+ * The limit on the rate of such logins, if there is one. An update cannot stay below it, nor wait:
+ * the command provider opens a connection for each step, and retries so often that the refused
+ * attempts keep the limit exceeded.
  */
-export function loginLimit(firewall: Firewall, { client, server, port }: SshConnection): Finding | undefined {
+export function loginLimit(
+  firewall: Firewall,
+  { client, server, port }: SshConnection,
+): Finding | undefined {
   const packets = { protocol: ["tcp"], port: [port], source: [client], destination: [server] };
   const reached = firewall.chains
     .filter(({ hook }) => hook === "input")

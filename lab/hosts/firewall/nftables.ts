@@ -13,7 +13,13 @@ const Listed = z.object({
   set: Named.extend({ elem: z.array(z.unknown()).optional() }).optional(),
   map: Named.extend({ elem: z.array(z.unknown()).optional() }).optional(),
   rule: z
-    .object({ family: z.string(), table: z.string(), chain: z.string(), handle: z.int(), expr: z.array(Expression) })
+    .object({
+      family: z.string(),
+      table: z.string(),
+      chain: z.string(),
+      handle: z.int(),
+      expr: z.array(Expression),
+    })
     .optional(),
 });
 const Counter = z.object({ packets: z.number() });
@@ -23,18 +29,37 @@ const Printed = z.object({ nftables: z.array(Listed).default([]) });
 const OTHERS = ["ip6", "arp"];
 const IPV6_ONLY = / (meta nfproto ipv6|ip6 \w+ (?!!=)|icmpv6 )/;
 /** Statements that end a packet's path through a chain, or change the packet. */
-const VERDICTS = ["accept", "drop", "reject", "return", "masquerade", "snat", "dnat", "redirect", "notrack"];
+const VERDICTS = [
+  "accept",
+  "drop",
+  "reject",
+  "return",
+  "masquerade",
+  "snat",
+  "dnat",
+  "redirect",
+  "notrack",
+];
 
 type Sets = ReadonlyMap<string, readonly unknown[]>;
 
-/** Reads the output of `nft -j list ruleset` (libnftables-json(5)), except for tables that are already known. */
-export function readNftables(json: string, known: readonly string[]): Pick<Firewall, "chains" | "rules"> {
-  const tableOf = ({ family, table }: { readonly family: string; readonly table: string }) => `${family} ${table}`;
+/**
+ * Reads the output of `nft -j list ruleset` (libnftables-json(5)), except for tables that are
+ * already known.
+ */
+export function readNftables(
+  json: string,
+  known: readonly string[],
+): Pick<Firewall, "chains" | "rules"> {
+  const tableOf = ({ family, table }: { readonly family: string; readonly table: string }) =>
+    `${family} ${table}`;
   const backend = "nftables" as const;
   const listed = Printed.parse(JSON.parse(json)).nftables;
   const sets: Sets = new Map(
     listed.flatMap(({ set, map }) =>
-      [set, map].flatMap((each) => (each ? [[`${tableOf(each)} @${each.name}`, each.elem ?? []] as const] : [])),
+      [set, map].flatMap((each) =>
+        each ? [[`${tableOf(each)} @${each.name}`, each.elem ?? []] as const] : [],
+      ),
     ),
   );
   const wanted = (each: { readonly family: string; readonly table: string }) =>
@@ -77,7 +102,8 @@ function branches(expr: readonly z.infer<typeof Expression>[], table: string, se
   const dispatch = z
     .object({ key: z.unknown(), data: z.unknown() })
     .safeParse(expr.find((each) => "vmap" in each)?.vmap);
-  if (!dispatch.success) return [{ conditions, target: expr.map(targetOf).find((each) => each !== "") ?? "" }];
+  if (!dispatch.success)
+    return [{ conditions, target: expr.map(targetOf).find((each) => each !== "") ?? "" }];
   const { key, data } = dispatch.data;
   return elements(data, table, sets).flatMap((pair) => {
     if (!Array.isArray(pair)) return [];
@@ -86,11 +112,16 @@ function branches(expr: readonly z.infer<typeof Expression>[], table: string, se
   });
 }
 
-/** Returns what an expression does to a packet, in iptables' terms: a verdict in capitals, or the name of a chain. */
+/**
+ * Returns what an expression does to a packet, in iptables' terms: a verdict in capitals, or the
+ * name of a chain.
+ */
 function targetOf(expression: z.infer<typeof Expression>): string {
   const to = z.object({ target: z.string() }).safeParse(expression.jump ?? expression.goto);
   if (to.success) return to.data.target;
-  const extension = z.object({ type: z.literal("target"), name: z.string() }).safeParse(expression.xt);
+  const extension = z
+    .object({ type: z.literal("target"), name: z.string() })
+    .safeParse(expression.xt);
   if (extension.success) return extension.data.name;
   return VERDICTS.find((verdict) => verdict in expression)?.toUpperCase() ?? "";
 }
@@ -123,14 +154,20 @@ function conditionOf(match: unknown, table: string, sets: Sets): Condition[] {
   const values = elements(data.right, table, sets).map(written);
   const protocol = /^(tcp|udp) dport$/.exec(key)?.[1];
   return [
-    ...(protocol === undefined ? [] : [{ of: "protocol" as const, not: false, values: [protocol] }]),
+    ...(protocol === undefined
+      ? []
+      : [{ of: "protocol" as const, not: false, values: [protocol] }]),
     { of, not, values },
   ];
 }
 
-/** Returns the values on one side of a comparison: a single value, or those of an anonymous or a named set. */
+/**
+ * Returns the values on one side of a comparison: a single value, or those of an anonymous or a
+ * named set.
+ */
 function elements(value: unknown, table: string, sets: Sets): readonly unknown[] {
-  if (typeof value === "string" && value.startsWith("@")) return sets.get(`${table} ${value}`) ?? [];
+  if (typeof value === "string" && value.startsWith("@"))
+    return sets.get(`${table} ${value}`) ?? [];
   if (Array.isArray(value)) return value;
   return typeof value === "object" && value !== null && "set" in value && Array.isArray(value.set)
     ? value.set
@@ -142,10 +179,16 @@ function written(part: unknown): string {
   if (typeof part === "string" || typeof part === "number") return String(part);
   if (Array.isArray(part)) return part.map(written).join(", ");
   const [[kind, value] = ["", undefined]] = Object.entries((part ?? {}) as Record<string, unknown>);
-  const fields = (typeof value === "object" && value !== null ? value : {}) as Record<string, unknown>;
+  const fields = (typeof value === "object" && value !== null ? value : {}) as Record<
+    string,
+    unknown
+  >;
   switch (kind) {
     case "match":
-      return [fields.left, fields.op === "!=" ? "!=" : "", fields.right].map(written).filter(Boolean).join(" ");
+      return [fields.left, fields.op === "!=" ? "!=" : "", fields.right]
+        .map(written)
+        .filter(Boolean)
+        .join(" ");
     case "meta":
     case "ct":
       return `${kind} ${written(fields.key)}`;
@@ -174,7 +217,9 @@ function written(part: unknown): string {
       return written(fields.name);
     case "dnat":
     case "snat":
-      return [kind, "to", [fields.addr, fields.port].map(written).filter(Boolean).join(":")].join(" ");
+      return [kind, "to", [fields.addr, fields.port].map(written).filter(Boolean).join(":")].join(
+        " ",
+      );
     default:
       return kind;
   }

@@ -15,10 +15,19 @@ export interface PeerTraffic {
   readonly port: string;
 }
 
-/** Returns what keeps another host from a port of this one, or this one from the same port of the other. */
-export function peerFaults(firewall: Firewall, { own, device, peer, port }: PeerTraffic): Finding[] {
+/**
+ * Returns what keeps another host from a port of this one, or this one from the same port of the
+ * other.
+ */
+export function peerFaults(
+  firewall: Firewall,
+  { own, device, peer, port }: PeerTraffic,
+): Finding[] {
   const [protocol = "", number = ""] = port.split("/");
-  const [kind, devices] = [{ protocol: [protocol], port: [number] }, device === undefined ? undefined : [device]];
+  const [kind, devices] = [
+    { protocol: [protocol], port: [number] },
+    device === undefined ? undefined : [device],
+  ];
   const incoming: PacketProperties = { ...kind, source: [peer], destination: [own], in: devices };
   const outgoing: PacketProperties = { ...kind, source: [own], destination: [peer], out: devices };
   const effects = ["stops", "changes"] as const;
@@ -34,7 +43,9 @@ export function peerFaults(firewall: Firewall, { own, device, peer, port }: Peer
   return distinct([
     ...unmanaged,
     ...rulesThat(firewall, outgoing, effects, ["output", "postrouting"]),
-    ...(isClosed(firewall, incoming) ? [problem("firewall-port", what, opening(manager, port, [peer]))] : []),
+    ...(isClosed(firewall, incoming)
+      ? [problem("firewall-port", what, opening(manager, port, [peer]))]
+      : []),
   ]);
 }
 
@@ -45,8 +56,12 @@ const isClosed = (firewall: Firewall, packets: PacketProperties): boolean =>
     .some((chain) => {
       const { rules, isOpenEnded } = reachIn(firewall, chain, packets);
       const reached = [...rules];
-      // A rule with conditions that cannot be read, such as a set of addresses, may be the one that lets them in.
-      if (reached.some(({ target, conditions }) => target === "ACCEPT" && conditions.length > 0)) return false;
-      const refuses = reached.some((rule) => ["DROP", "REJECT"].includes(rule.target) && managerOfRule(rule));
+      // A rule with conditions that cannot be read, such as a set of addresses, may be the one that
+      // lets them in.
+      if (reached.some(({ target, conditions }) => target === "ACCEPT" && conditions.length > 0))
+        return false;
+      const refuses = reached.some(
+        (rule) => ["DROP", "REJECT"].includes(rule.target) && managerOfRule(rule),
+      );
       return refuses || (isOpenEnded && chain.policy === "DROP");
     });

@@ -11,10 +11,20 @@ export interface ReachableRules {
 
 const FINAL: readonly string[] = ["ACCEPT", "DROP", "REJECT"];
 /** What the kernel has decided about the destination when a packet comes to a hook. */
-const ROUTED: Readonly<Record<string, readonly string[]>> = { input: ["local"], forward: ["unicast"] };
+const ROUTED: Readonly<Record<string, readonly string[]>> = {
+  input: ["local"],
+  forward: ["unicast"],
+};
 
-/** Follows packets through a chain and those that it jumps to. A rule after one that certainly takes all of them is not reached. */
-export function reachIn({ rules: all }: Firewall, base: Chain, known: PacketProperties): ReachableRules {
+/**
+ * Follows packets through a chain and those that it jumps to. A rule after one that certainly takes
+ * all of them is not reached.
+ */
+export function reachIn(
+  { rules: all }: Firewall,
+  base: Chain,
+  known: PacketProperties,
+): ReachableRules {
   const packets = { ...known, destinationType: ROUTED[base.hook ?? ""] ?? known.destinationType };
   const own = all.filter(({ backend, table }) => backend === base.backend && table === base.table);
   const chains = new Map(own.map(({ chain }) => [chain, [] as Rule[]]));
@@ -31,7 +41,8 @@ export function reachIn({ rules: all }: Firewall, base: Chain, known: PacketProp
       const isJump = chains.has(target) && !trail.includes(target);
       const takes = isJump ? ends([...trail, target]) : FINAL.includes(target);
       mayReturn ||= target === "RETURN";
-      if ((takes || target === "RETURN") && isExact && mustHold(conditions, packets)) return !mayReturn;
+      if ((takes || target === "RETURN") && isExact && mustHold(conditions, packets))
+        return !mayReturn;
     }
     return false;
   };

@@ -7,7 +7,10 @@ import { readNftables } from "./nftables.ts";
 import type { Firewall } from "./rules.ts";
 
 /** Script that lists the firewall rules of a host; {@link readFirewall} reads its output. */
-export const FIREWALL_FACTS: FactScript = { script: new URL("read.sh", import.meta.url), call: "firewall" };
+export const FIREWALL_FACTS: FactScript = {
+  script: new URL("read.sh", import.meta.url),
+  call: "firewall",
+};
 
 /** Reads the output of read.sh; undefined if only root can list the rules. */
 export function readFirewall(facts: Facts): Firewall | undefined {
@@ -15,7 +18,11 @@ export function readFirewall(facts: Facts): Firewall | undefined {
   if (version === undefined) return undefined;
   const used = version.includes("nf_tables") ? "nft" : "legacy";
   const both = (["nft", "legacy"] as const).map((backend) =>
-    readIptables(facts.all(`rules.${backend}`), backend, backend === used ? "iptables" : `iptables-${backend}`),
+    readIptables(
+      facts.all(`rules.${backend}`),
+      backend,
+      backend === used ? "iptables" : `iptables-${backend}`,
+    ),
   );
   // nftables also lists the rules of iptables-nft.
   const listed = tablesIn(facts.all("rules.nft")).map((table) => `ip ${table}`);
@@ -34,10 +41,21 @@ export async function firewallOf(session: HostSession): Promise<Firewall | undef
 }
 
 /** The rules of a network namespace, with their current counters; undefined without root. */
-export async function currentFirewallIn({ host, enter, name, inode }: Netns): Promise<Firewall | undefined> {
+export async function currentFirewallIn({
+  host,
+  enter,
+  name,
+  inode,
+}: Netns): Promise<Firewall | undefined> {
   if (inode === undefined) return undefined;
-  const printed = await host.session.runOrUndefined([...enter, "sh", "-c", shellScript([FIREWALL_FACTS])]);
-  if (printed === undefined) throw new ProbeError(`the firewall rules of ${name} could not be listed`);
+  const printed = await host.session.runOrUndefined([
+    ...enter,
+    "sh",
+    "-c",
+    shellScript([FIREWALL_FACTS]),
+  ]);
+  if (printed === undefined)
+    throw new ProbeError(`the firewall rules of ${name} could not be listed`);
   return readFirewall(readFacts(printed));
 }
 

@@ -32,7 +32,9 @@ export interface Rule {
   readonly conditions: readonly Condition[];
   /** Whether it has no other conditions. */
   readonly isExact: boolean;
-  /** Verdict in capitals, or the chain to go to; empty if the packet continues with the next rule. */
+  /**
+   * Verdict in capitals, or the chain to go to; empty if the packet continues with the next rule.
+   */
   readonly target: string;
   /** What people call it by: `iptables`, `iptables-legacy`, `nftables`. */
   readonly program: string;
@@ -45,7 +47,10 @@ export interface Chain {
   readonly backend: Backend;
   readonly table: string;
   readonly name: string;
-  /** Hook where packets enter it: `forward`, `postrouting`; undefined for a chain that only rules lead to. */
+  /**
+   * Hook where packets enter it: `forward`, `postrouting`; undefined for a chain that only rules
+   * lead to.
+   */
   readonly hook: string | undefined;
   /** Verdict for packets that no rule decides on: `ACCEPT` or `DROP`. */
   readonly policy: string | undefined;
@@ -58,6 +63,9 @@ export interface Chain {
 export interface Firewall {
   readonly chains: readonly Chain[];
   readonly rules: readonly Rule[];
-  /** Whether native nftables rules are included; they cannot be listed without the command nft, or if it fails. */
+  /**
+   * Whether native nftables rules are included; they cannot be listed without the command nft, or
+   * if it fails.
+   */
   readonly hasNftables: boolean;
 }

@@ -36,7 +36,9 @@ export function rulePathsIn({ chains, rules }: Firewall): RulePath[] {
         ...(isJump ? walk(base, hook, rule.target, deeper, conditions) : []),
       ];
     });
-  return chains.flatMap((base) => (base.hook === undefined ? [] : walk(base, base.hook, base.name, [], [])));
+  return chains.flatMap((base) =>
+    base.hook === undefined ? [] : walk(base, base.hook, base.name, [], []),
+  );
 }
 
 /** Known properties of packets. A condition on an unknown property may hold. */
@@ -56,8 +58,8 @@ export interface PacketProperties {
   readonly in?: readonly string[] | undefined;
   readonly out?: readonly string[] | undefined;
   /**
-   * Which of these interfaces are bridges of the engine, which drops packets from one of them to another, and never
-   * those that leave by another interface.
+   * Which of these interfaces are bridges of the engine, which drops packets from one of them to
+   * another, and never those that leave by another interface.
    * @default - all of them
    */
   readonly bridges?: readonly string[] | undefined;
@@ -71,8 +73,8 @@ export interface PacketProperties {
 }
 
 /**
- * Returns the packets of a connection between these addresses, in both directions, by these bridges and other
- * interfaces.
+ * Returns the packets of a connection between these addresses, in both directions, by these bridges
+ * and other interfaces.
  */
 export const between = (
   addresses: readonly string[],
@@ -94,7 +96,10 @@ export const onBridges = ({ bridges, ...packets }: PacketProperties): PacketProp
 export const mayHold = (conditions: readonly Condition[], packets: PacketProperties): boolean =>
   conditions.every(({ of, not, values }) => {
     const known = of === "state" ? (packets.state ?? ["new"]) : packets[of];
-    return known === undefined || known.some((each) => not !== values.some((value) => fits(of, value, each)));
+    return (
+      known === undefined ||
+      known.some((each) => not !== values.some((value) => fits(of, value, each)))
+    );
   });
 
 /** Whether conditions hold for all of the packets. */
@@ -102,7 +107,9 @@ export const mustHold = (conditions: readonly Condition[], packets: PacketProper
   conditions.every(({ of, not, values }) => {
     const known = of === "state" ? (packets.state ?? ["new"]) : packets[of];
     const holds = (each: string) =>
-      not ? !values.some((value) => fits(of, value, each)) : values.some((value) => covers(of, value, each));
+      not
+        ? !values.some((value) => fits(of, value, each))
+        : values.some((value) => covers(of, value, each));
     return known !== undefined && known.length > 0 && known.every(holds);
   });
 
@@ -116,18 +123,26 @@ function covers(of: Condition["of"], value: string, known: string): boolean {
 
 function fits(of: Condition["of"], value: string, known: string): boolean {
   if (of === "source" || of === "destination") return sharesAddress(value, known);
-  if (of === "in" || of === "out") return /[+*]$/.test(value) ? known.startsWith(value.slice(0, -1)) : value === known;
+  if (of === "in" || of === "out")
+    return /[+*]$/.test(value) ? known.startsWith(value.slice(0, -1)) : value === known;
   if (of === "state") return known.split(" ").includes(value.toLowerCase());
   if (of === "port" || of === "originalPort") {
     const [first, last = first] = value.split(/[:-]/).map(Number);
-    return first === undefined || Number.isNaN(first) || (Number(known) >= first && Number(known) <= Number(last));
+    return (
+      first === undefined ||
+      Number.isNaN(first) ||
+      (Number(known) >= first && Number(known) <= Number(last))
+    );
   }
   return value.toLowerCase() === known.toLowerCase();
 }
 
 /** Whether two subnets overlap; true if one cannot be parsed. */
 function sharesAddress(a: string, b: string): boolean {
-  const [one, other] = [a, b].map((each) => (each.includes("/") ? each : `${each}/32`)) as [string, string];
+  const [one, other] = [a, b].map((each) => (each.includes("/") ? each : `${each}/32`)) as [
+    string,
+    string,
+  ];
   try {
     return parseCidr(one) && overlap(one, other);
   } catch {

@@ -16,7 +16,10 @@ export interface CaptureOptions {
   /** Runs once every tap listens. The capture ends with it, or with the signal. */
   readonly during: () => Promise<unknown>;
   readonly show: (journey: Journey) => void;
-  /** Shows packets as they arrive. Otherwise they are shown at the end, so a host that reports late cannot split a journey. */
+  /**
+   * Shows packets as they arrive. Otherwise they are shown at the end, so a host that reports late
+   * cannot split a journey.
+   */
   readonly isLive: boolean;
 }
 
@@ -32,7 +35,11 @@ export async function capture(
   const listeners = way.places.map((place) =>
     listen(place, inventory.sshTo(place.on), filter, (frame) => {
       // Until all listen, a packet would seem lost on its way.
-      if (isOpen) journeys.add({ place, frame, packet: decode(frame.bytes, frame.linkType) }, performance.now());
+      if (isOpen)
+        journeys.add(
+          { place, frame, packet: decode(frame.bytes, frame.linkType) },
+          performance.now(),
+        );
     }),
   );
   const ended = Promise.all(listeners.map((each) => each.ended));

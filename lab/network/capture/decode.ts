@@ -17,7 +17,10 @@ export interface Packet {
   readonly tunnel?: { readonly source: string; readonly destination: string; readonly vni: number };
 }
 
-/** Link type of pcap-linktype(7). Interfaces without it, such as those of a VPN, have bare IP packets. */
+/**
+ * Link type of pcap-linktype(7). Interfaces without it, such as those of a VPN, have bare IP
+ * packets.
+ */
 export const ETHERNET = 1;
 const ICMP_TYPES: Readonly<Record<number, string>> = {
   0: "echo reply",
@@ -39,7 +42,8 @@ export function decode(frame: Buffer, linkType = ETHERNET): Packet {
 
 const addressAt = (bytes: Buffer, at: number): string =>
   [0, 1, 2, 3].map((each) => bytes.readUInt8(at + each)).join(".");
-const macAt = (bytes: Buffer, at: number): string => bytes.toString("hex", at, at + 6).replace(/..(?!$)/g, "$&:");
+const macAt = (bytes: Buffer, at: number): string =>
+  bytes.toString("hex", at, at + 6).replace(/..(?!$)/g, "$&:");
 
 const other = (frame: Buffer): Packet => ({
   protocol: "other",
@@ -54,7 +58,8 @@ function ethernet(frame: Buffer): Packet | undefined {
   if (type === 0x0800) return ipv4(body);
   if (type !== 0x0806) return undefined;
   const [from, to] = [addressAt(body, 14), addressAt(body, 24)];
-  const summary = body.readUInt16BE(6) === 1 ? `ARP who has ${to}?` : `ARP ${from} is at ${macAt(body, 8)}`;
+  const summary =
+    body.readUInt16BE(6) === 1 ? `ARP who has ${to}?` : `ARP ${from} is at ${macAt(body, 8)}`;
   return {
     protocol: "ARP",
     summary,
@@ -69,7 +74,8 @@ function ipv4(bytes: Buffer): Packet | undefined {
   const [from, to, number] = [addressAt(bytes, 12), addressAt(bytes, 16), bytes.readUInt8(9)];
   const body = bytes.subarray((bytes.readUInt8(0) & 15) * 4, bytes.readUInt16BE(2));
   const packet = (protocol: Packet["protocol"], summary: string, steady = ""): Packet => {
-    const portAt = (at: number) => (protocol === "TCP" || protocol === "UDP" ? body.readUInt16BE(at) : undefined);
+    const portAt = (at: number) =>
+      protocol === "TCP" || protocol === "UDP" ? body.readUInt16BE(at) : undefined;
     const key = `${summary} ${bytes.toString("hex", 2, 8)} ${steady}`;
     return {
       protocol,
@@ -79,7 +85,8 @@ function ipv4(bytes: Buffer): Packet | undefined {
       destination: { address: to, port: portAt(2) },
     };
   };
-  if ((bytes.readUInt16BE(6) & 0x1fff) !== 0) return packet("other", `IP fragment, ${body.length} bytes`);
+  if ((bytes.readUInt16BE(6) & 0x1fff) !== 0)
+    return packet("other", `IP fragment, ${body.length} bytes`);
   if (number === 1) {
     const type = body.readUInt8(0);
     return packet("ICMP", `ICMP ${ICMP_TYPES[type] ?? `type ${type}`}`, body.toString("hex", 6, 8));
@@ -87,10 +94,17 @@ function ipv4(bytes: Buffer): Packet | undefined {
   if (number === 6) {
     const flags = TCP_FLAGS.filter((_, bit) => body.readUInt8(13) & (1 << bit));
     const size = body.length - (body.readUInt8(12) >> 4) * 4;
-    return packet("TCP", `TCP ${flags.join(" ")}${size > 0 ? `, ${size} bytes` : ""}`, body.toString("hex", 4, 12));
+    return packet(
+      "TCP",
+      `TCP ${flags.join(" ")}${size > 0 ? `, ${size} bytes` : ""}`,
+      body.toString("hex", 4, 12),
+    );
   }
   if (number !== 17) return packet("other", `IP protocol ${number}, ${body.length} bytes`);
   if (body.readUInt16BE(2) !== PORTS.vxlan)
     return packet("UDP", `UDP, ${body.length - 8} bytes`, body.toString("hex", 8, 24));
-  return { ...decode(body.subarray(16)), tunnel: { source: from, destination: to, vni: body.readUIntBE(12, 3) } };
+  return {
+    ...decode(body.subarray(16)),
+    tunnel: { source: from, destination: to, vni: body.readUIntBE(12, 3) },
+  };
 }

@@ -25,7 +25,10 @@ export interface Journey {
 export interface CapturePath<P extends CapturePoint = CapturePoint> {
   /** From the first object to the second. */
   readonly places: readonly P[];
-  /** The addresses along it, in the same order; packets of others are left out. Undefined for a single object. */
+  /**
+   * The addresses along it, in the same order; packets of others are left out. Undefined for a
+   * single object.
+   */
   readonly addresses?: readonly string[] | undefined;
 }
 
@@ -49,10 +52,15 @@ export class Journeys {
 
   add(sighting: CapturedPacket, now: number): void {
     const { key, source, destination } = sighting.packet;
-    if ([source, destination].some(({ address }) => this.#way.addresses?.includes(address) === false)) return;
+    if (
+      [source, destination].some(({ address }) => this.#way.addresses?.includes(address) === false)
+    )
+      return;
     const alike = this.#byKey.get(key) ?? [];
     // A place that sees the same bytes again sees another packet, such as a repeated ARP request.
-    const known = alike.find(({ sightings }) => sightings.every(({ place }) => place !== sighting.place));
+    const known = alike.find(({ sightings }) =>
+      sightings.every(({ place }) => place !== sighting.place),
+    );
     const open = known ?? { key, since: now, sightings: [] };
     open.sightings.push(sighting);
     if (!known) this.#byKey.set(key, [...alike, open]);
@@ -71,7 +79,9 @@ export class Journeys {
     const { places, addresses } = this.#way;
     return (
       due
-        .map(({ sightings }) => sightings.sort((a, b) => places.indexOf(a.place) - places.indexOf(b.place)))
+        .map(({ sightings }) =>
+          sightings.sort((a, b) => places.indexOf(a.place) - places.indexOf(b.place)),
+        )
         // Filters cannot look into a tunnel, so it shows what has passed the filter elsewhere.
         .filter((sightings) => !addresses || sightings.some(({ packet }) => !packet.tunnel))
         .sort(([a], [b]) => (a?.frame.time ?? 0) - (b?.frame.time ?? 0))
@@ -79,11 +89,15 @@ export class Journeys {
     );
   }
 
-  /** Along a path, addresses give the direction: the clocks of two hosts differ by more than a hop takes. */
+  /**
+   * Along a path, addresses give the direction: the clocks of two hosts differ by more than a hop
+   * takes.
+   */
   #inOrder(sightings: readonly CapturedPacket[]): readonly CapturedPacket[] {
     const [{ addresses }, packet] = [this.#way, sightings[0]?.packet];
     if (!addresses || !packet) return sightings.toSorted((a, b) => a.frame.time - b.frame.time);
-    const returns = addresses.indexOf(packet.source.address) > addresses.indexOf(packet.destination.address);
+    const returns =
+      addresses.indexOf(packet.source.address) > addresses.indexOf(packet.destination.address);
     return returns ? sightings.toReversed() : sightings;
   }
 }

@@ -23,17 +23,24 @@ export async function* framesIn(chunks: AsyncIterable<Buffer>): AsyncGenerator<F
   for await (const chunk of chunks) {
     rest = Buffer.concat([rest, chunk]);
     if (linkType === undefined) {
-      const start = Math.min(...[LITTLE, BIG].map((magic) => rest.indexOf(magic)).filter((at) => at >= 0));
+      const start = Math.min(
+        ...[LITTLE, BIG].map((magic) => rest.indexOf(magic)).filter((at) => at >= 0),
+      );
       if (rest.length < start + FILE_HEAD) continue;
       isBig = rest[start] === BIG[0];
       linkType = numberAt(start + 20) & 0xffff;
       rest = rest.subarray(start + FILE_HEAD);
     }
     while (rest.length >= FRAME_HEAD) {
-      if (numberAt(8) > MAX_FRAME) throw new LabError(`tcpdump sent a frame of more than ${MAX_FRAME} bytes`);
+      if (numberAt(8) > MAX_FRAME)
+        throw new LabError(`tcpdump sent a frame of more than ${MAX_FRAME} bytes`);
       const end = FRAME_HEAD + numberAt(8);
       if (rest.length < end) break;
-      yield { time: numberAt(0) * 1e6 + numberAt(4), linkType, bytes: rest.subarray(FRAME_HEAD, end) };
+      yield {
+        time: numberAt(0) * 1e6 + numberAt(4),
+        linkType,
+        bytes: rest.subarray(FRAME_HEAD, end),
+      };
       rest = rest.subarray(end);
     }
   }

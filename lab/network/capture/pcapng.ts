@@ -22,8 +22,8 @@ function block(type: number, ...parts: readonly Buffer[]): Buffer {
 }
 
 /**
- * Begins a pcapng file, which is whole after each journey. An interface has the id of its node as description, a frame the number of
- * its journey as comment.
+ * Begins a pcapng file, which is whole after each journey. An interface has the id of its node as
+ * description, a frame the number of its journey as comment.
  */
 export function pcapngWriter(write: (bytes: Buffer) => void): (journey: Journey) => void {
   const places: CapturePoint[] = [];
@@ -42,7 +42,13 @@ export function pcapngWriter(write: (bytes: Buffer) => void): (journey: Journey)
           ),
         );
       }
-      const head = words(places.indexOf(place), Math.floor(time / 2 ** 32), time % 2 ** 32, bytes.length, bytes.length);
+      const head = words(
+        places.indexOf(place),
+        Math.floor(time / 2 ** 32),
+        time % 2 ** 32,
+        bytes.length,
+        bytes.length,
+      );
       write(block(BLOCK.packet, head, padded(bytes), option(OPTION.comment, `packet ${number}`)));
     }
   };
@@ -65,7 +71,9 @@ export function readPcapng(file: Buffer): Journey[] | undefined {
     if (type !== BLOCK.packet) continue;
     if (body.length < 20) return undefined;
     const [place, size] = [places[body.readUInt32LE(0)], body.readUInt32LE(12)];
-    const number = Number(/^packet (\d+)$/.exec(optionIn(body, 20 + aligned(size), OPTION.comment))?.[1]);
+    const number = Number(
+      /^packet (\d+)$/.exec(optionIn(body, 20 + aligned(size), OPTION.comment))?.[1],
+    );
     if (!place || !number) return undefined;
     const { linkType } = place;
     const frame = {
@@ -81,7 +89,8 @@ export function readPcapng(file: Buffer): Journey[] | undefined {
 
 function optionIn(body: Buffer, start: number, code: number): string {
   for (let at = start; at + 4 <= body.length; at += 4 + aligned(body.readUInt16LE(at + 2))) {
-    if (body.readUInt16LE(at) === code) return body.toString("utf8", at + 4, at + 4 + body.readUInt16LE(at + 2));
+    if (body.readUInt16LE(at) === code)
+      return body.toString("utf8", at + 4, at + 4 + body.readUInt16LE(at + 2));
   }
   return "";
 }

@@ -3,7 +3,12 @@ import { hostId, hostOf, parseNodeId } from "../../../components/lib/util/nodeId
 import { PORTS } from "../../../components/lib/util/ports.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { type Interface, interfacesOf } from "../../hosts/interfaces.ts";
-import { needsRoot, netnsExec, netnsExecOfContainer, netnsExecOfProcess } from "../../hosts/netnsExec.ts";
+import {
+  needsRoot,
+  netnsExec,
+  netnsExecOfContainer,
+  netnsExecOfProcess,
+} from "../../hosts/netnsExec.ts";
 import { hasAddress } from "../../hosts/observe.ts";
 import { netnsExecOfOverlay } from "../../hosts/overlayFacts.ts";
 import { networkOf, running } from "../../hosts/required.ts";
@@ -51,12 +56,23 @@ export async function tapsAt(inventory: Inventory, node: CaptureTarget): Promise
   if (!outside) return { places: await tapsOf(inventory, node) };
   // The outside is seen at the host's end of its veth pair.
   const { host, hostInterface } = outside;
-  const near = await tapsOf(inventory, { id: hostId(host.on), kind: "host", name: host.name, facts: {} });
+  const near = await tapsOf(inventory, {
+    id: hostId(host.on),
+    kind: "host",
+    name: host.name,
+    facts: {},
+  });
   return { places: near.filter((tap) => tap.interface.name === hostInterface) };
 }
 
-/** The interfaces of a path at which a packet looks different, or enters another object: not both ends of each veth pair. */
-export async function tapsAlong(inventory: Inventory, { hops, flow }: Path): Promise<CapturePath<Tap>> {
+/**
+ * The interfaces of a path at which a packet looks different, or enters another object: not both
+ * ends of each veth pair.
+ */
+export async function tapsAlong(
+  inventory: Inventory,
+  { hops, flow }: Path,
+): Promise<CapturePath<Tap>> {
   const outside = outsideNamespaces(inventory);
   const shown = hops.filter(({ netns, device, isTunnelled, direction }) => {
     if (netns.kind === "network") return device.kind === "vxlan";
@@ -79,23 +95,39 @@ export async function tapsAlong(inventory: Inventory, { hops, flow }: Path): Pro
       },
     ];
   });
-  const places = [...new Map((await Promise.all(taps)).flat().map((tap) => [tap.interface, tap])).values()];
-  const passed = hops.flatMap((hop) => [hop.flow.source ?? "", ...hop.device.addresses.map(withoutPrefix)]);
+  const places = [
+    ...new Map((await Promise.all(taps)).flat().map((tap) => [tap.interface, tap])).values(),
+  ];
+  const passed = hops.flatMap((hop) => [
+    hop.flow.source ?? "",
+    ...hop.device.addresses.map(withoutPrefix),
+  ]);
   return {
     places,
-    addresses: [...passed, ...hops.flatMap((hop) => [hop.nextHop, hop.flow.destination]), flow.destination],
+    addresses: [
+      ...passed,
+      ...hops.flatMap((hop) => [hop.nextHop, hop.flow.destination]),
+      flow.destination,
+    ],
   };
 }
 
 /** The interfaces from a published port to its container, for the packets of any client. */
-export async function tapsBehind(inventory: Inventory, port: CaptureTarget, path: Path): Promise<CapturePath<Tap>> {
+export async function tapsBehind(
+  inventory: Inventory,
+  port: CaptureTarget,
+  path: Path,
+): Promise<CapturePath<Tap>> {
   const inside = port.facts.containerPort ?? "";
   const filter = `host ${path.flow.destination} and tcp port ${Number.parseInt(inside, 10)}`;
   const behind = (await tapsAlong(inventory, path)).places.map((tap) => ({ ...tap, filter }));
   return { places: [...(await tapsOf(inventory, port)), ...behind] };
 }
 
-function outsideNamespaces({ hosts, declarations }: Inventory): (NamespaceBehind & { readonly host: ObservedHost })[] {
+function outsideNamespaces({
+  hosts,
+  declarations,
+}: Inventory): (NamespaceBehind & { readonly host: ObservedHost })[] {
   const all = hosts.flatMap((host) =>
     (declarations?.namespacesBehind(host.on) ?? []).map((each) => ({ ...each, host })),
   );
@@ -111,13 +143,23 @@ async function tapsOf(inventory: Inventory, node: CaptureTarget): Promise<Tap[]>
   const taps = (isOwn: (each: Interface) => boolean, filter?: string): Tap[] =>
     all
       .filter((each) => each.state !== "down" && isOwn(each))
-      .map((each) => ({ node: id, name: `${label} ${each.name}`, on, enter, interface: each, filter }));
+      .map((each) => ({
+        node: id,
+        name: `${label} ${each.name}`,
+        on,
+        enter,
+        interface: each,
+        filter,
+      }));
   const isAddressed = ({ addresses }: Interface) => addresses.length > 0;
   if (kind === "host") return taps(isAddressed);
-  if (kind === "member") return taps(isAddressed, `tcp port ${PORTS.etcdClient} or tcp port ${PORTS.etcdPeer}`);
+  if (kind === "member")
+    return taps(isAddressed, `tcp port ${PORTS.etcdClient} or tcp port ${PORTS.etcdPeer}`);
   if (kind === "port") {
     const receives = (each: Interface) =>
-      facts.address === "0.0.0.0" ? isAddressed(each) && each.kind !== "bridge" : hasAddress(each, facts.address);
+      facts.address === "0.0.0.0"
+        ? isAddressed(each) && each.kind !== "bridge"
+        : hasAddress(each, facts.address);
     return taps((each) => each.name === "lo" || receives(each), `tcp port ${facts.port}`);
   }
   if (kind !== "network") return taps(({ master }) => master === undefined);
@@ -127,14 +169,20 @@ async function tapsOf(inventory: Inventory, node: CaptureTarget): Promise<Tap[]>
 }
 
 /** The command that enters the network namespace of an object. */
-async function netnsExecOf(inventory: Inventory, { id, kind, name, facts }: CaptureTarget): Promise<readonly string[]> {
+async function netnsExecOf(
+  inventory: Inventory,
+  { id, kind, name, facts }: CaptureTarget,
+): Promise<readonly string[]> {
   const { session } = hostIn(inventory, hostOf(id));
   if (needsRoot(session)) throw new LabError("capturing on this host needs root");
   if (kind === "namespace") return netnsExec(name);
-  if (facts.driver === "overlay") return (await netnsExecOfOverlay(session, (await networkOf(session, name)).id)) ?? [];
+  if (facts.driver === "overlay")
+    return (await netnsExecOfOverlay(session, (await networkOf(session, name)).id)) ?? [];
   if (kind !== "container") return [];
   const container = await running(session, name);
-  const enter = session.local ? netnsExecOfContainer(session, container) : netnsExecOfProcess(container.pid);
+  const enter = session.local
+    ? netnsExecOfContainer(session, container)
+    : netnsExecOfProcess(container.pid);
   if (!enter) throw new LabError(`${name} runs on the engine of another machine; capture there`);
   return enter;
 }

@@ -2,8 +2,8 @@
 # shellcheck source=components/host-script/path.sh
 . ../../../components/host-script/path.sh
 
-# capture COMMAND...: runs a command as long as lines arrive on standard input, one in SILENCE_SEC at least. So it also ends
-# when the caller is killed, or a connection is lost without notice.
+# capture COMMAND...: runs a command as long as lines arrive on standard input, one in SILENCE_SEC
+# at least. So it also ends when the caller is killed, or a connection is lost without notice.
 capture() {
   command -v tcpdump >/dev/null || {
     echo "tcpdump is not installed; install it there" >&2

@@ -15,7 +15,9 @@ const LAST_WORDS_MS = 1_000;
 
 export interface Listener {
   readonly listening: Promise<void>;
-  /** The number of packets that the kernel dropped. Rejects if tcpdump ends before it is stopped. */
+  /**
+   * The number of packets that the kernel dropped. Rejects if tcpdump ends before it is stopped.
+   */
   readonly ended: Promise<number>;
   readonly stop: () => void;
 }
@@ -27,15 +29,30 @@ export function listen(
   filter: string | undefined,
   take: (frame: Frame) => void,
 ): Listener {
-  // Otherwise the capture would see its own output in a loop. Port 22 may be behind a forwarded port.
+  // Otherwise the capture would see its own output in a loop. Port 22 may be behind a forwarded
+  // port.
   const ownTraffic = ssh && !tap.isBrief && `not tcp port 22 and not tcp port ${ssh.port}`;
-  const filters = tap.filter === TUNNEL ? [TUNNEL] : [tap.filter, filter, ownTraffic].filter(Boolean);
-  const options = tap.isBrief ? ["--no-promiscuous-mode", "-s", "256", "-B", "256"] : ["-B", "16384"];
-  const tcpdump = ["tcpdump", "--immediate-mode", "-U", ...options, "-w", "-", "-i", tap.interface.name];
+  const filters =
+    tap.filter === TUNNEL ? [TUNNEL] : [tap.filter, filter, ownTraffic].filter(Boolean);
+  const options = tap.isBrief
+    ? ["--no-promiscuous-mode", "-s", "256", "-B", "256"]
+    : ["-B", "16384"];
+  const tcpdump = [
+    "tcpdump",
+    "--immediate-mode",
+    "-U",
+    ...options,
+    "-w",
+    "-",
+    "-i",
+    tap.interface.name,
+  ];
   const command = [...tap.enter, ...tcpdump, filters.map((each) => `(${each})`).join(" and ")];
   // Detached, so that Ctrl-C reaches only this process, which still reads the last packets.
   const child = openShell(ssh?.shell ?? LOCAL_SHELL, { detached: true });
-  child.stdin.write(`SILENCE_SEC=${SILENCE_SEC}\n${SCRIPT}\ncapture ${command.map(quote).join(" ")}\n`);
+  child.stdin.write(
+    `SILENCE_SEC=${SILENCE_SEC}\n${SCRIPT}\ncapture ${command.map(quote).join(" ")}\n`,
+  );
   const beat = setInterval(() => child.stdin.write(":\n"), BEAT_MS);
   let [said, isStopped] = ["", false];
   const listening = new Promise<void>((resolve) => {

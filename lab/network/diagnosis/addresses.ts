@@ -30,7 +30,8 @@ export async function reachAddresses(
 ): Promise<Diagnosis> {
   const { host } = from.netns;
   const four = addresses.filter((each) => isIPv4(each));
-  const six = service.protocol === "udp" && four.length > 0 ? [] : await routedIpv6(from.netns, addresses);
+  const six =
+    service.protocol === "udp" && four.length > 0 ? [] : await routedIpv6(from.netns, addresses);
   if (four.length + six.length === 0) return withoutIpv6(from.netns, name);
   const owners = await containersAt(host, addresses);
   const ambiguous = ambiguousName(from, name, owners);
@@ -53,16 +54,26 @@ export async function reachAddresses(
   };
   const [byFour, bySix] = await Promise.all([probeAll(four, probe), probeAll(six, probe)]);
   const found =
-    four.length > 0 && six.length > 0 ? ofBothFamilies(from, name, byFour, bySix, service) : merged(byFour, bySix);
-  const restarted = owners.find(({ details }) => from.container && details.started > from.container.details.started);
+    four.length > 0 && six.length > 0
+      ? ofBothFamilies(from, name, byFour, bySix, service)
+      : merged(byFour, bySix);
+  const restarted = owners.find(
+    ({ details }) => from.container && details.started > from.container.details.started,
+  );
   const cached =
     restarted && !addresses.includes(name)
-      ? [`an old address that ${from.name} has cached, as nginx does: ${restarted.name} started after it`]
+      ? [
+          `an old address that ${from.name} has cached, as nginx does: ${restarted.name} started after it`,
+        ]
       : [];
   return merged({ untested: cached }, found);
 }
 
-export async function reachTarget(graph: NamespaceGraph, from: Netns, target: Target): Promise<Diagnosis> {
+export async function reachTarget(
+  graph: NamespaceGraph,
+  from: Netns,
+  target: Target,
+): Promise<Diagnosis> {
   const found =
     target.protocol === "udp"
       ? judgePath(graph, from, await trace(graph, from, flowOf(target.address, target)))
@@ -78,7 +89,10 @@ async function probeAll(
 ): Promise<Diagnosis> {
   const all = await pMap(addresses.slice(0, MAX_ADDRESSES), probe, { concurrency: 4 });
   const shown = all.find(({ faults }) => faults.length > 0) ?? all[0];
-  const untested = addresses.length > MAX_ADDRESSES ? [`${addresses.length - MAX_ADDRESSES} further addresses`] : [];
+  const untested =
+    addresses.length > MAX_ADDRESSES
+      ? [`${addresses.length - MAX_ADDRESSES} further addresses`]
+      : [];
   return { ...merged(...all, { untested }), paths: shown?.paths ?? [] };
 }
 
@@ -92,27 +106,45 @@ function ofBothFamilies(
 ): Diagnosis {
   const [[ofFour], [ofSix]] = [four.faults, six.faults];
   if (ofFour && !ofSix)
-    return merged(six, { untested: [`clients that use only IPv4, which would fail: ${ofFour.what}`] });
+    return merged(six, {
+      untested: [`clients that use only IPv4, which would fail: ${ofFour.what}`],
+    });
   const both = merged({ rows: six.rows }, four);
   if (ofFour || !ofSix) return both;
   // The clients on a host are mostly browsers and curl, and Docker often publishes for IPv4 alone.
   if (netns.kind === "host")
-    return merged({ untested: [`clients that try only IPv6, which would fail: ${ofSix.what}`] }, both);
+    return merged(
+      { untested: [`clients that try only IPv6, which would fail: ${ofSix.what}`] },
+      both,
+    );
   const what = `${name} is an IPv6 address first, and not every client goes on to IPv4, which works: ${ofSix.what}`;
   return merged(both, {
-    faults: [problem("ipv6-first", what, name === "localhost" && port ? sh`connect to 127.0.0.1:${port}` : ofSix.fix)],
+    faults: [
+      problem(
+        "ipv6-first",
+        what,
+        name === "localhost" && port ? sh`connect to 127.0.0.1:${port}` : ofSix.fix,
+      ),
+    ],
   });
 }
 
-export async function containersAt({ session }: ObservedHost, wanted: readonly string[]): Promise<Container[]> {
+export async function containersAt(
+  { session }: ObservedHost,
+  wanted: readonly string[],
+): Promise<Container[]> {
   const all = [...((await ifSeen(session.containers()))?.values() ?? [])];
   return all.filter(
     ({ addresses, details, running }) =>
-      running && [...Object.values(addresses), ...details.ipv6].some((each) => wanted.includes(each)),
+      running &&
+      [...Object.values(addresses), ...details.ipv6].some((each) => wanted.includes(each)),
   );
 }
 
 /** The kernel answers probes for a paused container. */
 export const pausedIn = (netns: Netns | undefined): Partial<Diagnosis> => ({
-  faults: netns?.kind === "container" ? onHost(netns.host.on, netns.containers.flatMap(pausedFaults)) : [],
+  faults:
+    netns?.kind === "container"
+      ? onHost(netns.host.on, netns.containers.flatMap(pausedFaults))
+      : [],
 });

@@ -12,15 +12,21 @@ import { isLoopback } from "../trace/path.ts";
 import { RecordedNamespaceGraph } from "../trace/recordedNamespaceGraph.ts";
 import { proxiedFlow } from "../trace/trace.ts";
 import { containersAt } from "./addresses.ts";
-import { containerMeant, HOST_NAME, hostNameMissing, unknownContainer, unknownName } from "./causes/names.ts";
+import {
+  containerMeant,
+  HOST_NAME,
+  hostNameMissing,
+  unknownContainer,
+  unknownName,
+} from "./causes/names.ts";
 import { keptApart } from "./causes/networks.ts";
 import { socketCauses } from "./causes/sockets.ts";
 import { firstOf } from "./firstOf.ts";
 import { flowOf, type TargetService } from "./service.ts";
 
 /**
- * The causes that the engine's records and /proc show, for a container that does not run or a user without root. Finding none proves
- * nothing.
+ * The causes that the engine's records and /proc show, for a container that does not run or a user
+ * without root. Finding none proves nothing.
  */
 export async function configuredFaults(
   inventory: Inventory,
@@ -42,14 +48,18 @@ export async function configuredFaults(
   }
   if (isLoopback(target)) return arrive(netns, target);
   if (target === "host") return arrive(root);
-  if (target === "host-gateway") return arrive(root, (await root.host.session.networks()).get("bridge")?.gateway);
+  if (target === "host-gateway")
+    return arrive(root, (await root.host.session.networks()).get("bridge")?.gateway);
   if (root.interfaces.some((each) => hasAddress(each, target))) return arrive(root, target);
   if (isIP(target)) {
     const [holder] = await containersAt(root.host, [target]);
-    return holder ? arrive(await graph.ofContainer(root.host, holder), target) : keptApart(graph, netns, undefined);
+    return holder
+      ? arrive(await graph.ofContainer(root.host, holder), target)
+      : keptApart(graph, netns, undefined);
   }
   // A file of the user's may have any name.
-  if (container?.details.mounts.some((path) => /^\/etc(\/hosts|\/resolv\.conf)?$/.test(path))) return [];
+  if (container?.details.mounts.some((path) => /^\/etc(\/hosts|\/resolv\.conf)?$/.test(path)))
+    return [];
   if (container && target === HOST_NAME) return hostNameMissing(graph, from, container, undefined);
 
   const linked = owner?.details.links.get(target);
@@ -57,7 +67,10 @@ export async function configuredFaults(
   if (meant && !meant.running) return [stoppedFault(meant)];
   if (meant) {
     return firstOf(
-      () => (container && !linked && meant !== container ? unknownContainer(graph, from, target, meant) : []),
+      () =>
+        container && !linked && meant !== container
+          ? unknownContainer(graph, from, target, meant)
+          : [],
       async () => arrive(await graph.ofContainer(root.host, meant)),
     );
   }
@@ -88,7 +101,10 @@ async function arrivalFaults(
   const flow = flowOf(address, service);
   const proxied = await proxiedFlow({ ending: "delivered", at, flow });
   if (proxied)
-    return socketCauses(graph, at, { at: await graph.ofContainer(at.host, proxied.container), flow: proxied.flow });
+    return socketCauses(graph, at, {
+      at: await graph.ofContainer(at.host, proxied.container),
+      flow: proxied.flow,
+    });
   return firstOf(
     () => (at.kind === "container" ? at.containers.flatMap(pausedFaults) : []),
     () => socketCauses(graph, from, { at, flow }),

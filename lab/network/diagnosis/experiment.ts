@@ -41,7 +41,11 @@ export async function experiment(
     // A second try also gives a distant host, or a busy one, more time.
     const send = () => probe.send(from, patienceOf(graph) * (request.ending === "leaves" ? 2 : 1));
     let answer = await send();
-    if (!answer.ok && unseen === undefined && (await hasMissedArp(lossIn(request, reply, watch.sightings))))
+    if (
+      !answer.ok &&
+      unseen === undefined &&
+      (await hasMissedArp(lossIn(request, reply, watch.sightings)))
+    )
       answer = await send();
     return { unseen, first, answer, second: await counters() };
   };
@@ -52,16 +56,29 @@ export async function experiment(
       return before && after ? [[netns, { before, after }] as const] : [];
     }),
   );
-  const loss = unseen === undefined && hops.length > 0 ? lossIn(request, reply, watch.sightings) : undefined;
+  const loss =
+    unseen === undefined && hops.length > 0 ? lossIn(request, reply, watch.sightings) : undefined;
   return { probe, answer, request, reply, loss, unseen, firewalls };
 }
 
-/** After its last ARP request the kernel waits for a second, in which a probe causes no frame at all. */
+/**
+ * After its last ARP request the kernel waits for a second, in which a probe causes no frame at
+ * all.
+ */
 async function hasMissedArp({ isArp, next }: Loss): Promise<boolean> {
   if (isArp || !next?.route || next.device.state !== "up") return false;
   const { netns, nextHop } = next;
   return Boolean(
-    await netns.host.session.runOrUndefined([...netns.enter, "ip", "neigh", "show", "to", nextHop, "nud", "failed"]),
+    await netns.host.session.runOrUndefined([
+      ...netns.enter,
+      "ip",
+      "neigh",
+      "show",
+      "to",
+      nextHop,
+      "nud",
+      "failed",
+    ]),
   );
 }
 
@@ -78,15 +95,27 @@ function startWatching({ inventory }: NamespaceGraph, hops: readonly Hop[], { fl
     protocol !== "ICMP" || length > SMALL_FRAME === (size !== undefined);
   const listeners = [...new Map(watched.map((hop) => [hop.device, hop])).values()].map((hop) => {
     const { netns, device, isTunnelled } = hop;
-    const kind = isTunnelled ? "udp" : flow.protocol === "tcp" ? "tcp[tcpflags] & tcp-syn != 0" : flow.protocol;
-    const tap = { name: labelOf(hop), on: netns.host.on, enter: netns.enter, interface: device, isBrief: true };
+    const kind = isTunnelled
+      ? "udp"
+      : flow.protocol === "tcp"
+        ? "tcp[tcpflags] & tcp-syn != 0"
+        : flow.protocol;
+    const tap = {
+      name: labelOf(hop),
+      on: netns.host.on,
+      enter: netns.enter,
+      interface: device,
+      isBrief: true,
+    };
     return listen(tap, inventory.sshTo(tap.on), `arp or (${kind})`, ({ bytes, linkType }) => {
       const packet = decode(bytes, linkType);
       if (isProbe(packet, bytes.length)) sightings.get(device)?.push(packet);
     });
   });
   /** Why the hops cannot be watched; undefined once they are. */
-  const ready = Promise.all(listeners.map(({ listening, ended }) => Promise.race([listening, ended]))).then(
+  const ready = Promise.all(
+    listeners.map(({ listening, ended }) => Promise.race([listening, ended])),
+  ).then(
     () => (isAllowed ? undefined : "where packets are lost: needs root"),
     (error) => {
       if (error instanceof LabError) return `where packets are lost: ${error.message}`;

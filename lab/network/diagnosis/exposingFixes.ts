@@ -9,7 +9,8 @@ import type { FirewallTraversal } from "../trace/firewall.ts";
 import type { Nic } from "../trace/namespaceGraph.ts";
 import { type Flow, flowInWords, isLoopback } from "../trace/path.ts";
 
-// Every fix that lets through what was kept out. Each is made here together with its caution, so that no cause can omit the caution.
+// Every fix that lets through what was kept out. Each is made here together with its caution, so
+// that no cause can omit the caution.
 
 /** A port of a host, and the container's port that it leads to. */
 export interface PortMapping {
@@ -19,7 +20,10 @@ export interface PortMapping {
   readonly protocol: string;
 }
 
-export function publishing({ name }: Container, { address, port, inside, protocol }: PortMapping): Advice {
+export function publishing(
+  { name }: Container,
+  { address, port, inside, protocol }: PortMapping,
+): Advice {
   const suffix = protocol === "udp" ? "/udp" : [];
   return {
     fix: sh`create ${name} again with --publish ${address}:${port}:${inside}${suffix}`,
@@ -36,7 +40,10 @@ export function listening({ kind, name }: Netns, address: string): Advice {
   const fix = sh`make it listen on ${address}`;
   if (kind === "host") return { fix, caution: `${clientsOf(address)} could then connect` };
   const isLocal = address !== "0.0.0.0" && isLoopback(address);
-  return { fix, caution: `${isLocal ? "every program in" : "whoever reaches"} ${name} could then connect` };
+  return {
+    fix,
+    caution: `${isLocal ? "every program in" : "whoever reaches"} ${name} could then connect`,
+  };
 }
 
 export const joiningNetwork = (fix: Shell): Advice => ({
@@ -105,9 +112,15 @@ export interface TunnelBypassRoute {
   readonly table: string | undefined;
 }
 
-export function bypassing(tunnel: Nic, { destination, gateway, device, table = "main" }: TunnelBypassRoute): Advice {
+export function bypassing(
+  tunnel: Nic,
+  { destination, gateway, device, table = "main" }: TunnelBypassRoute,
+): Advice {
   return {
-    fix: commandIn(tunnel.netns, sh`ip route add ${destination} via ${gateway} dev ${device} table ${table}`),
+    fix: commandIn(
+      tunnel.netns,
+      sh`ip route add ${destination} via ${gateway} dev ${device} table ${table}`,
+    ),
     caution: `with the fix, all packets to ${destination} bypass ${tunnel.device.name}`,
   };
 }

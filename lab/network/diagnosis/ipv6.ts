@@ -11,19 +11,29 @@ import { pingProbe, tcpProbe } from "./probes.ts";
 import { type Diagnosis, merged, resultRow } from "./reach.ts";
 import type { TargetService } from "./service.ts";
 
-/** The IPv6 addresses that a sender has a route to. Programs try those before IPv4, and the others last. */
+/**
+ * The IPv6 addresses that a sender has a route to. Programs try those before IPv4, and the others
+ * last.
+ */
 export async function routedIpv6(from: Netns, addresses: readonly string[]): Promise<string[]> {
   const routed = addresses
     .filter((each) => isIPv6(each))
     .map(async (each) =>
-      / src (?!fe80)/.test((await readIn(from, "ip", "-6", "route", "get", each)) ?? "") ? [each] : [],
+      / src (?!fe80)/.test((await readIn(from, "ip", "-6", "route", "get", each)) ?? "")
+        ? [each]
+        : [],
     );
   return (await Promise.all(routed)).flat();
 }
 
 export function withoutIpv6({ name, kind }: Netns, target: string): Diagnosis {
-  const fix = kind === "container" ? sh`give ${name} a network with --ipv6, or use a target that has IPv4` : undefined;
-  return merged({ faults: [problem("ipv6-route", `${target} has only IPv6, and ${name} has no route to it`, fix)] });
+  const fix =
+    kind === "container"
+      ? sh`give ${name} a network with --ipv6, or use a target that has IPv4`
+      : undefined;
+  return merged({
+    faults: [problem("ipv6-route", `${target} has only IPv6, and ${name} has no route to it`, fix)],
+  });
 }
 
 /** Connects over IPv6, and looks at the listeners if that is refused. Its hops are not traced. */
@@ -41,9 +51,13 @@ export async function reachIpv6(
   const rows = [resultRow(probe, answer)];
   if (answer.ok) return merged({ rows, untested: ["large packets over IPv6"] });
   const faults = await firstOf(
-    () => (at && answer.result === "refused" ? socketCauses(graph, from, { at, flow: probe.flow }) : []),
+    () =>
+      at && answer.result === "refused" ? socketCauses(graph, from, { at, flow: probe.flow }) : [],
     () => [
-      problem("packet-lost", `${probe.label} to ${address} fails (${answer.result}); the hops of IPv6 are not traced`),
+      problem(
+        "packet-lost",
+        `${probe.label} to ${address} fails (${answer.result}); the hops of IPv6 are not traced`,
+      ),
     ],
   );
   return merged({ rows, faults });

@@ -29,11 +29,25 @@ export interface ResolvedName extends Diagnosis {
   readonly addresses: readonly string[];
 }
 
-/** Resolves a name as the sender's programs do, by its hosts file and then its name servers, and finds out why that fails. */
-export async function lookUp(graph: NamespaceGraph, from: PathEndpoint, name: string): Promise<ResolvedName> {
+/**
+ * Resolves a name as the sender's programs do, by its hosts file and then its name servers, and
+ * finds out why that fails.
+ */
+export async function lookUp(
+  graph: NamespaceGraph,
+  from: PathEndpoint,
+  name: string,
+): Promise<ResolvedName> {
   const resolver = await resolverOf(from.netns.host.session, from.container);
-  const known = (addresses: readonly string[], how = "", more: Partial<Diagnosis> = {}): ResolvedName => ({
-    ...merged({ rows: [["name", `${from.name} knows ${name} as ${addresses.join(", ")}${how}`]] }, more),
+  const known = (
+    addresses: readonly string[],
+    how = "",
+    more: Partial<Diagnosis> = {},
+  ): ResolvedName => ({
+    ...merged(
+      { rows: [["name", `${from.name} knows ${name} as ${addresses.join(", ")}${how}`]] },
+      more,
+    ),
     addresses: more.faults?.length ? [] : addresses,
   });
   const listed = addressesInHosts(resolver.hosts.text, name);
@@ -45,14 +59,20 @@ export async function lookUp(graph: NamespaceGraph, from: PathEndpoint, name: st
   const meant = container && (await containerMeant(from, name));
   const answer = await ask(name, patienceOf(graph));
   const { addresses = [], name: found = name } = answer;
-  const ownResolver = meant ? [`a program with its own resolver, which must ask ${EMBEDDED_DNS}`] : [];
-  if (addresses.length > 0 && found === name) return known(addresses, "", { untested: ownResolver });
+  const ownResolver = meant
+    ? [`a program with its own resolver, which must ask ${EMBEDDED_DNS}`]
+    : [];
+  if (addresses.length > 0 && found === name)
+    return known(addresses, "", { untested: ownResolver });
   if (addresses.length > 0) {
     const { addresses: alone = [] } = await ask(`${name}.`, patienceOf(graph));
     const what = `with ndots:${resolver.ndots}, ${from.name} finds ${found} in its search domains before ${name}, which is ${alone.join(", ")}`;
     const isHidden = alone.length > 0 && !alone.some((each) => addresses.includes(each));
     const faults = isHidden ? [problem("name-search", what, sh`connect to ${name}.`)] : [];
-    return known(addresses, `, as ${found}`, { faults, untested: [`whether ${found} is the machine that you mean`] });
+    return known(addresses, `, as ${found}`, {
+      faults,
+      untested: [`whether ${found} is the machine that you mean`],
+    });
   }
 
   const unknown = await unknownName(from, name);
@@ -62,7 +82,10 @@ export async function lookUp(graph: NamespaceGraph, from: PathEndpoint, name: st
   });
   const stale = async () => (meant ? [] : staleNameServer(graph, from, resolver, name));
   const faults = await firstOf(
-    () => (container && name === HOST_NAME ? hostNameMissing(graph, from, container, resolver.hosts) : []),
+    () =>
+      container && name === HOST_NAME
+        ? hostNameMissing(graph, from, container, resolver.hosts)
+        : [],
     () => (meant ? unknownContainer(graph, from, name, meant) : []),
     () => (meant ? wrongServer(from, resolver) : []),
     () => (answer.addresses ? stale() : []),
@@ -77,14 +100,19 @@ export async function lookUp(graph: NamespaceGraph, from: PathEndpoint, name: st
   ]);
   if (late.addresses?.length)
     return known(late.addresses, "", {
-      untested: ["clients with a short timeout: the lookup takes seconds, as if a name server were down"],
+      untested: [
+        "clients with a short timeout: the lookup takes seconds, as if a name server were down",
+      ],
     });
   const outdated = await stale();
   if (outdated.length > 0) return failed({ faults: outdated });
   return failed(late.addresses ? { faults: [unknown] } : failure);
 }
 
-/** Docker's server forwards the query for IPv6 of some names that it knows, so only the other decides whether a server works. */
+/**
+ * Docker's server forwards the query for IPv6 of some names that it knows, so only the other
+ * decides whether a server works.
+ */
 async function bothFamilies(
   { netns }: PathEndpoint,
   server: string,
@@ -95,7 +123,9 @@ async function bothFamilies(
     dnsProbe(server, name).send(netns, patienceSec),
     dnsProbe(server, name, "AAAA").send(netns, patienceSec),
   ]);
-  return four.addresses ? { ...four, addresses: [...new Set([...four.addresses, ...addresses])] } : four;
+  return four.addresses
+    ? { ...four, addresses: [...new Set([...four.addresses, ...addresses])] }
+    : four;
 }
 
 /** Follows a query to the server that fails: Docker's own, or the one that it forwards to. */
@@ -112,8 +142,11 @@ async function serverFailure(
     settings,
   } = resolver;
   const forwards =
-    first === EMBEDDED_DNS && container && (await dnsProbe(first, container.name).send(netns, patienceOf(graph))).ok;
-  // Only a server that the container was given is known; the engine picks others from several files.
+    first === EMBEDDED_DNS &&
+    container &&
+    (await dnsProbe(first, container.name).send(netns, patienceOf(graph))).ok;
+  // Only a server that the container was given is known; the engine picks others from several
+  // files.
   const server = forwards ? container.details.dns[0] : first;
   // --dns does not change a mounted file.
   const fix =

@@ -23,14 +23,20 @@ const SUMMARIES = {
   udp: [/^UDP/, /^UDP/],
 } as const;
 
-export function lossIn(request: Path, reply: Path | undefined, sightings: PacketsByInterface): Loss {
+export function lossIn(
+  request: Path,
+  reply: Path | undefined,
+  sightings: PacketsByInterface,
+): Loss {
   const hops = [...request.hops, ...(reply?.hops ?? [])];
   const flows = request.hops.flatMap(({ flow, isTunnelled }) => (isTunnelled ? [] : flow));
   const [asking, answering] = SUMMARIES[flows[0]?.protocol ?? "icmp"];
   // NAT may come before or after a capture, so either form of each end counts.
   const isBetween = (client: Packet["source"], server: Packet["source"]) =>
     flows.some(({ source }) => source === client.address) &&
-    [...flows, request.flow].some(({ destination, port }) => destination === server.address && port === server.port);
+    [...flows, request.flow].some(
+      ({ destination, port }) => destination === server.address && port === server.port,
+    );
   const isRequest = ({ summary, source, destination }: Packet) =>
     asking.test(summary) && isBetween(source, destination);
   const isReply = ({ summary, source, destination }: Packet) =>
@@ -38,7 +44,9 @@ export function lossIn(request: Path, reply: Path | undefined, sightings: Packet
   const saw = ({ device, direction }: Hop, test: (packet: Packet) => boolean) =>
     direction !== "across" && (sightings.get(device) ?? []).some(test);
 
-  const reached = hops.findLastIndex((hop, index) => saw(hop, index < request.hops.length ? isRequest : isReply));
+  const reached = hops.findLastIndex((hop, index) =>
+    saw(hop, index < request.hops.length ? isRequest : isReply),
+  );
   const waiting = hops[reached + 1];
   const asks = ({ summary }: Packet) => summary === `ARP who has ${waiting?.nextHop}?`;
   const tells = ({ summary }: Packet) => summary.startsWith(`ARP ${waiting?.nextHop} is at`);
@@ -57,8 +65,13 @@ export function lossIn(request: Path, reply: Path | undefined, sightings: Packet
 }
 
 export function describeLoss({ isReply, isArp, last, next }: Loss): string {
-  const packet = isArp ? `the ARP request for ${last?.nextHop}` : isReply ? "the reply" : "the request";
+  const packet = isArp
+    ? `the ARP request for ${last?.nextHop}`
+    : isReply
+      ? "the reply"
+      : "the request";
   if (!last) return `${packet} does not reach ${next ? nameOf(next) : "any interface"}`;
-  if (next && next.device !== last.device) return `${packet} reaches ${nameOf(last)}, but not ${nameOf(next)}`;
+  if (next && next.device !== last.device)
+    return `${packet} reaches ${nameOf(last)}, but not ${nameOf(next)}`;
   return `${packet} reaches ${nameOf(last)}, and ${isReply && !isArp ? "gets no further" : "no reply comes"}`;
 }

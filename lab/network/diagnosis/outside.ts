@@ -15,7 +15,10 @@ import { type Diagnosis, merged } from "./reach.ts";
 import { flowOf, type TargetService } from "./service.ts";
 import { judgePath } from "./unsent.ts";
 
-/** Does a client on another machine reach a port of this host, or the published port of a container? Sends nothing. */
+/**
+ * Does a client on another machine reach a port of this host, or the published port of a container?
+ * Sends nothing.
+ */
 export async function reachFromOutside(
   graph: NamespaceGraph,
   source: string,
@@ -26,7 +29,9 @@ export async function reachFromOutside(
   const route = await lookUpRoute(root, source);
   if ("error" in route)
     return merged({
-      faults: [problem("route-missing", `${root.name} has no route back to ${source} (${route.error})`)],
+      faults: [
+        problem("route-missing", `${root.name} has no route back to ${source} (${route.error})`),
+      ],
     });
   const back = nicNamed(root, route.dev);
   if (route.type !== "unicast" || !back || !route.prefsrc)
@@ -41,7 +46,8 @@ export async function reachFromOutside(
     return merged({ faults: [problem("subnet-overlap", what, fix)] });
   }
 
-  const isOwn = isIPv4(name) && !isLoopback(name) && root.interfaces.some((each) => hasAddress(each, name));
+  const isOwn =
+    isIPv4(name) && !isLoopback(name) && root.interfaces.some((each) => hasAddress(each, name));
   const container = isOwn ? undefined : (await findNamed(root.host, name))?.container;
   if (!isOwn && !container && name !== "host")
     throw new LabError(
@@ -49,7 +55,8 @@ export async function reachFromOutside(
     );
   if (container && !container.running) return merged({ faults: [stoppedFault(container)] });
   const published = container && !isIPv4(name) ? publishedPorts(container, service.protocol) : [];
-  const port = published.find(({ inside }) => inside === (service.port ?? inside))?.port ?? service.port;
+  const port =
+    published.find(({ inside }) => inside === (service.port ?? inside))?.port ?? service.port;
   const path = await traceArrival(graph, back, {
     ...flowOf(isIPv4(name) ? name : route.prefsrc, { ...service, port }),
     source,
@@ -58,13 +65,22 @@ export async function reachFromOutside(
   const end = found.paths.at(-1)?.at;
   if (container && !end?.containers.includes(container)) {
     const what = `${container.name} does not publish that port; the packet goes to ${end?.name}`;
-    if (found.faults.length === 0) return merged(found, { faults: [problem("port-unpublished", what)] });
+    if (found.faults.length === 0)
+      return merged(found, { faults: [problem("port-unpublished", what)] });
     // The question names the container, so no other container is a guess worth making.
-    const isGuess = found.faults.some(({ id, caution }) => id === "port-unpublished" && caution !== undefined);
+    const isGuess = found.faults.some(
+      ({ id, caution }) => id === "port-unpublished" && caution !== undefined,
+    );
     if (isGuess) {
-      const [named = problem("port-unpublished", what)] = await publishingFor(root.host, [container], path.flow);
+      const [named = problem("port-unpublished", what)] = await publishingFor(
+        root.host,
+        [container],
+        path.flow,
+      );
       return { ...found, faults: [named] };
     }
   }
-  return merged(found, { untested: ["routers and firewalls before this host, such as a cloud's security group"] });
+  return merged(found, {
+    untested: ["routers and firewalls before this host, such as a cloud's security group"],
+  });
 }

@@ -36,21 +36,26 @@ export const pingProbe = (destination: string, size?: number): Probe => ({
     const command = pingCommand(destination, patienceSec, size && size - ECHO_BYTES);
     const said = await session.outcome([...from.enter, ...command]);
     const own = async () =>
-      container && pingAnswer(await session.outcome(["docker", "exec", container.name, ...command]));
+      container &&
+      pingAnswer(await session.outcome(["docker", "exec", container.name, ...command]));
     const result = pingAnswer(said) ?? (await own());
     if (result === undefined) throw notSent("ping", from, said.text);
     return { ok: result === "reply", result };
   },
 });
 
-/** Runs a script of bash, whose redirections open sockets. Returns its output if it succeeds in time. */
+/**
+ * Runs a script of bash, whose redirections open sockets. Returns its output if it succeeds in
+ * time.
+ */
 async function bySocket(
   from: Netns,
   patienceSec: number,
   script: string,
   ...args: string[]
 ): Promise<string | ProbeAnswer> {
-  // Without --norc, bash runs ~/.bashrc if its input is a socket, as the pipes of Node.js are. That can outlast the probe.
+  // Without --norc, bash runs ~/.bashrc if its input is a socket, as the pipes of Node.js are. That
+  // can outlast the probe.
   const bash = ["bash", "--norc", "-c", script, ...args];
   const timed = ["sh", "-c", 'timeout "$@" 2>&1; echo " $?"', "sh", String(patienceSec), ...bash];
   const { text } = await from.host.session.outcome([...from.enter, ...timed]);
@@ -71,8 +76,8 @@ export const tcpProbe = (destination: string, port: number, isProxied?: boolean)
 });
 
 /**
- * Each write is a datagram. The printf of bash, and base64 and some versions of dd in uutils, write at the byte 0x0a. sed holds
- * its output back until its input ends.
+ * Each write is a datagram. The printf of bash, and base64 and some versions of dd in uutils, write
+ * at the byte 0x0a. sed holds its output back until its input ends.
  */
 const ASK_DNS = `set -eo pipefail
 exec 3<>/dev/udp/$0/53
@@ -80,7 +85,10 @@ base64 -d <<<"$1" | LC_ALL=C sed '' >&3
 dd bs=4096 count=1 status=none <&3 | base64`;
 const [NO_ERROR, NO_SUCH_NAME] = [0, 3];
 
-/** Succeeds if the server answers; `addresses` is then undefined if it has failed to look the name up. */
+/**
+ * Succeeds if the server answers; `addresses` is then undefined if it has failed to look the name
+ * up.
+ */
 export const dnsProbe = (server: string, name: string, type: "A" | "AAAA" = "A"): Probe => ({
   label: "DNS",
   flow: { protocol: "udp", destination: server, port: 53 },
@@ -103,7 +111,9 @@ export function readDnsReply(bytes: Buffer): ProbeAnswer {
     return {
       ok: true,
       result: "reply",
-      addresses: answers.flatMap((each) => (each.type === "A" || each.type === "AAAA" ? each.data : [])),
+      addresses: answers.flatMap((each) =>
+        each.type === "A" || each.type === "AAAA" ? each.data : [],
+      ),
     };
   } catch {
     return { ok: true, result: "unreadable reply" };

@@ -18,7 +18,10 @@ const EngineProxies = z.object({
   NoProxy: z.string().default(""),
 });
 
-/** The proxies that an engine uses for its own downloads, as variables. The engine does not pass them on to containers. */
+/**
+ * The proxies that an engine uses for its own downloads, as variables. The engine does not pass
+ * them on to containers.
+ */
 export async function proxyVariablesOfEngine(session: HostSession): Promise<string[]> {
   const printed = await session.readOrUndefined(["docker", "info", "--format", "{{json .}}"]);
   const { HttpProxy, HttpsProxy, NoProxy } = readJson(EngineProxies, printed ?? "", "docker info");
@@ -31,18 +34,29 @@ const variableOf = (variables: readonly string[], name: string): string | undefi
     .map((each) => variables.find((entry) => entry.startsWith(`${each}=`))?.slice(name.length + 1))
     .find(Boolean);
 
-export const proxyOf = ({ details }: Container, scheme: string, target?: string): HttpProxy | undefined =>
-  proxyIn(details.env, scheme, target);
+export const proxyOf = (
+  { details }: Container,
+  scheme: string,
+  target?: string,
+): HttpProxy | undefined => proxyIn(details.env, scheme, target);
 
 /** The proxy that these variables name for `http` or `https`, unless they exclude this target. */
-export function proxyIn(variables: readonly string[], scheme: string, target = ""): HttpProxy | undefined {
+export function proxyIn(
+  variables: readonly string[],
+  scheme: string,
+  target = "",
+): HttpProxy | undefined {
   const value = variableOf(variables, `${scheme}_proxy`) ?? variableOf(variables, "all_proxy");
   const url = value?.includes("://") ? value : `http://${value}`;
   const excluded =
     variableOf(variables, "no_proxy")
       ?.toLowerCase()
       .match(/[^\s,]+/g) ?? [];
-  if (value === undefined || !URL.canParse(url) || excluded.some((each) => excludes(each, target.toLowerCase())))
+  if (
+    value === undefined ||
+    !URL.canParse(url) ||
+    excluded.some((each) => excludes(each, target.toLowerCase()))
+  )
     return undefined;
   const { hostname, port, protocol, username } = new URL(url);
   return {
@@ -56,5 +70,9 @@ export function proxyIn(variables: readonly string[], scheme: string, target = "
 function excludes(entry: string, target: string): boolean {
   const [, address = ""] = /^(.*)\/([12]?\d|3[0-2])$/.exec(entry) ?? [];
   if (isAddress(address)) return isInside(networkOf(entry), target);
-  return entry === "*" || entry === target || `.${target}`.endsWith(`.${entry.replace(/^\*?\.|:\d+$/g, "")}`);
+  return (
+    entry === "*" ||
+    entry === target ||
+    `.${target}`.endsWith(`.${entry.replace(/^\*?\.|:\d+$/g, "")}`)
+  );
 }

@@ -32,7 +32,9 @@ export async function reachObject(
   }
   const { root } = await graph.hostNamespaces(to.netns.host);
   const target =
-    published === undefined ? { address, netns: to.netns, ...service } : { address, netns: root, port: published };
+    published === undefined
+      ? { address, netns: to.netns, ...service }
+      : { address, netns: root, port: published };
   return merged(await reachTarget(graph, from.netns, target), pausedIn(to.netns));
 }
 
@@ -43,8 +45,12 @@ export async function knowsObject(
   { netns, container }: PathEndpoint,
 ): Promise<Diagnosis> {
   if (!container) return merged();
-  const network = (await sharedNetworks(graph, from.netns, netns)).find((each) => each !== "bridge");
-  const [linked] = [...(from.container?.details.links ?? [])].find(([, target]) => target === container.name) ?? [];
+  const network = (await sharedNetworks(graph, from.netns, netns)).find(
+    (each) => each !== "bridge",
+  );
+  const [linked] =
+    [...(from.container?.details.links ?? [])].find(([, target]) => target === container.name) ??
+    [];
   const name = network === undefined ? linked : (container.labels[SERVICE_LABEL] ?? container.name);
   return name === undefined ? merged() : lookUp(graph, from, name);
 }
@@ -57,8 +63,10 @@ export async function reachName(
   service: TargetService,
 ): Promise<Diagnosis> {
   if (isIP(name)) return reachAddresses(graph, from, name, [name], service);
-  // Only containers resolve container names. For other senders, the name stands for the container's address.
-  const meant = from.container || name === "localhost" ? undefined : await ifSeen(containerMeant(from, name));
+  // Only containers resolve container names. For other senders, the name stands for the container's
+  // address.
+  const meant =
+    from.container || name === "localhost" ? undefined : await ifSeen(containerMeant(from, name));
   if (meant && !meant.running) return merged({ faults: [stoppedFault(meant)] });
   if (meant)
     return reachObject(
@@ -85,13 +93,18 @@ async function shadowedName(
   addresses: readonly string[],
 ): Promise<Finding[]> {
   const meant = from.container && (await containerMeant(from, name));
-  if (!meant?.running || meant === from.container || meant.details.networkMode === "host") return [];
+  if (!meant?.running || meant === from.container || meant.details.networkMode === "host")
+    return [];
   if ((await containersAt(from.netns.host, addresses)).length > 0) return [];
   const what = `in ${from.name}, ${name} is ${addresses.join(", ")}, which is not the container ${meant.name}`;
   return firstOf(
     () => unknownContainer(graph, from, name, meant),
     () => [
-      problem("name-shadowed", what, sh`create ${from.name} again without its --add-host or extra_hosts for ${name}`),
+      problem(
+        "name-shadowed",
+        what,
+        sh`create ${from.name} again without its --add-host or extra_hosts for ${name}`,
+      ),
     ],
   );
 }

@@ -41,7 +41,8 @@ export const merged = (...parts: readonly Partial<Diagnosis>[]): Diagnosis => ({
 
 /** For probes that add to other findings: says why they could not be sent. */
 export function notProbed(error: unknown): Diagnosis {
-  if (error instanceof ProbeError) return merged({ rows: [["not probed", error.message]], unsent: error.message });
+  if (error instanceof ProbeError)
+    return merged({ rows: [["not probed", error.message]], unsent: error.message });
   throw error;
 }
 
@@ -54,7 +55,11 @@ export interface Target extends TargetService {
 }
 
 /** Traces the path to a target, probes it, and finds out why the first probe that fails does so. */
-export async function reach(graph: NamespaceGraph, from: Netns, target: Target): Promise<Diagnosis> {
+export async function reach(
+  graph: NamespaceGraph,
+  from: Netns,
+  target: Target,
+): Promise<Diagnosis> {
   const { address, netns: to, port, answersPing = port === undefined } = target;
   const ping = pingProbe(address);
   const main = port === undefined ? ping : tcpProbe(address, port, target.isProxied);
@@ -65,8 +70,10 @@ export async function reach(graph: NamespaceGraph, from: Netns, target: Target):
     return merged({ paths: [path], rows, faults: await verdictOnAstray(graph, from, to, path) });
   }
   const [sender] = path.hops;
-  // A larger probe would teach the sender the bottleneck, and hide it from its programs for ten minutes.
-  const size = sender && sender.device.name !== "lo" ? (bottleneckOf(path) ?? fullSize(path)) : undefined;
+  // A larger probe would teach the sender the bottleneck, and hide it from its programs for ten
+  // minutes.
+  const size =
+    sender && sender.device.name !== "lo" ? (bottleneckOf(path) ?? fullSize(path)) : undefined;
   const send = (probe: Probe) => probe.send(from, patienceOf(graph));
   const pings = [ping, ...(size ? [pingProbe(address, size)] : [])];
   const [connected, pinged] = await Promise.all([
@@ -78,16 +85,26 @@ export async function reach(graph: NamespaceGraph, from: Netns, target: Target):
   const parts: Partial<Diagnosis>[] = [{ paths: [path] }];
   for (const { probe, answer } of sent) {
     const isSettled = answer.ok || merged(...parts).faults.length > 0;
-    parts.push(isSettled ? { rows: [resultRow(probe, answer)] } : await investigate(graph, from, to, probe, answer));
+    parts.push(
+      isSettled
+        ? { rows: [resultRow(probe, answer)] }
+        : await investigate(graph, from, to, probe, answer),
+    );
   }
   if (merged(...parts).faults.length > 0) return merged(...parts);
-  if (size && !isPinged && !answersPing) parts.push({ untested: ["large packets (MTU), because it answers no ping"] });
+  if (size && !isPinged && !answersPing)
+    parts.push({ untested: ["large packets (MTU), because it answers no ping"] });
   else if (path.ending === "leaves") parts.push({ untested: ["a smaller MTU beyond this host"] });
   if (from.kind === "host" && port !== undefined && path.ending === "delivered")
-    parts.push({ untested: ["clients on other machines, which meet other rules (give the address of one as FROM)"] });
+    parts.push({
+      untested: [
+        "clients on other machines, which meet other rules (give the address of one as FROM)",
+      ],
+    });
   parts.push({ faults: await bottleneckFaults(graph, path) });
   parts.push({ faults: await sharedMacs(graph, path.hops, false) });
-  // A host that has learned the path's MTU fragments a tunnel's packets for some minutes, and a probe then passes.
+  // A host that has learned the path's MTU fragments a tunnel's packets for some minutes, and a
+  // probe then passes.
   if (sender && size)
     parts.push({
       faults: await narrowLinks(
@@ -145,7 +162,9 @@ export async function investigate(
   if (tried.answer.ok) return merged({ rows });
   if (loss) rows.push(["lost", describeLoss(loss)]);
   if (unseen) rows.push(["not seen", unseen]);
-  rows.push(...dropsIn(graph, tried).flatMap(({ isEngines, rule }) => (isEngines ? [["rule", rule]] : [])));
+  rows.push(
+    ...dropsIn(graph, tried).flatMap(({ isEngines, rule }) => (isEngines ? [["rule", rule]] : [])),
+  );
   return merged({
     rows,
     loss,

@@ -17,20 +17,32 @@ import { firstOf } from "./firstOf.ts";
 import { type Diagnosis, merged } from "./reach.ts";
 
 /**
- * Judges a path by routes, rules and sockets, where a probe would prove nothing or cannot be sent: for UDP, and for a client on another
- * machine, which has no `from`.
+ * Judges a path by routes, rules and sockets, where a probe would prove nothing or cannot be sent:
+ * for UDP, and for a client on another machine, which has no `from`.
  */
-export async function judgePath(graph: NamespaceGraph, from: Netns | undefined, request: Path): Promise<Diagnosis> {
+export async function judgePath(
+  graph: NamespaceGraph,
+  from: Netns | undefined,
+  request: Path,
+): Promise<Diagnosis> {
   if (request.at.inode === undefined) throw new ProbeError("only root can list firewall rules");
   const to = request.ending === "delivered" ? request.at : undefined;
   const reply = to && (await traceReply(graph, request));
   const paths = reply ? [request, reply] : [request];
-  const obstacles = await obstaclesIn([...firewallTraversalsOf(request), ...firewallTraversalsOf(reply, true)]);
+  const obstacles = await obstaclesIn([
+    ...firewallTraversalsOf(request),
+    ...firewallTraversalsOf(reply, true),
+  ]);
   const obstacle = obstacles.find(({ isCertain }) => isCertain);
   const isOut = !from && reply?.hops.some(({ device }) => device === request.hops[0]?.device);
-  const broken = (isOut ? [request] : paths).find(({ ending }) => ending !== "delivered" && ending !== "leaves");
+  const broken = (isOut ? [request] : paths).find(
+    ({ ending }) => ending !== "delivered" && ending !== "leaves",
+  );
   const faults = await firstOf(
-    () => (from && (obstacle || broken) ? keptApart(graph, from, to, { target: request.flow.destination }) : []),
+    () =>
+      from && (obstacle || broken)
+        ? keptApart(graph, from, to, { target: request.flow.destination })
+        : [],
     () => downLinks(request.hops),
     () => forwardingOff(request),
     () => (obstacle ? missingBefore(graph, request, obstacle) : []),
@@ -42,23 +54,31 @@ export async function judgePath(graph: NamespaceGraph, from: Netns | undefined, 
   );
   const untested = [
     ...obstacles.map(
-      ({ rule, base }) => `whether ${rule?.text ?? `the policy of ${base.table} ${base.name}`} drops it`,
+      ({ rule, base }) =>
+        `whether ${rule?.text ?? `the policy of ${base.table} ${base.name}`} drops it`,
     ),
     ...(to ? [] : [`the rest of the way: ${endingOf(request)}`]),
     "real packets, since none was sent",
   ];
   const proxied = faults.length === 0 ? await proxiedFlow(request) : undefined;
-  const rest = proxied ? await judgePath(graph, request.at, await trace(graph, request.at, proxied.flow)) : {};
+  const rest = proxied
+    ? await judgePath(graph, request.at, await trace(graph, request.at, proxied.flow))
+    : {};
   return merged({ paths: [request], faults, untested }, rest);
 }
 
-/** A VPN's default route takes the replies, and the client does not know their new source address. */
+/**
+ * A VPN's default route takes the replies, and the client does not know their new source address.
+ */
 function strayReply(request: Path, { hops }: Path): Finding {
-  const exit = hops.find(({ route, device }) => route && !request.hops.some((each) => each.device === device));
+  const exit = hops.find(
+    ({ route, device }) => route && !request.hops.some((each) => each.device === device),
+  );
   const what = `replies to ${request.flow.source} do not go back the way that the request came${exit ? `: they leave by ${nameOf(exit)}` : ""}`;
   const entry = request.hops.findLast(({ route }) => route)?.device.addresses[0];
   const arrival = request.hops.at(-1);
-  if (!exit || exit.netns !== arrival?.netns || entry === undefined) return problem("route-asymmetric", what);
+  if (!exit || exit.netns !== arrival?.netns || entry === undefined)
+    return problem("route-asymmetric", what);
   const route = {
     destination: exit.flow.destination,
     gateway: withoutPrefix(entry),

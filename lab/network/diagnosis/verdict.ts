@@ -8,7 +8,13 @@ import { cableFaults } from "../faults/cable.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import { endingOf, type Path } from "../trace/path.ts";
 import { missingBefore, missingNat } from "./causes/engineRules.ts";
-import { blockingSettings, downLinks, ignoredPings, narrowLinks, wrongEntries } from "./causes/links.ts";
+import {
+  blockingSettings,
+  downLinks,
+  ignoredPings,
+  narrowLinks,
+  wrongEntries,
+} from "./causes/links.ts";
 import { sharedMacs } from "./causes/macs.ts";
 import { keptApart } from "./causes/networks.ts";
 import { deadEnd, forwardingOff, otherNatSource, wrongRoutes } from "./causes/routes.ts";
@@ -29,7 +35,8 @@ export function verdictOn(
   const hops = [...request.hops, ...(reply?.hops ?? [])];
   const [sender] = hops;
   const drops = dropsIn(graph, tried);
-  const dropped = (id: string) => drops.flatMap(({ finding }) => (finding.id === id ? finding : []));
+  const dropped = (id: string) =>
+    drops.flatMap(({ finding }) => (finding.id === id ? finding : []));
   const paths = reply ? [request, reply] : [request];
   const broken =
     paths.find(({ ending }) => ending !== "delivered" && ending !== "leaves") ??
@@ -43,8 +50,13 @@ export function verdictOn(
     () => (probe.size && sender ? narrowLinks(graph, hops, sender, probe.size) : []),
     () => keptApart(graph, from, to, asked),
     async () => {
-      const faults = await wiringFaults(graph, [from, ...(to ? [to] : []), ...hops.map(({ netns }) => netns)]);
-      // The host routes the packets of a veth end that has left its bridge, and none of the bridge's rules accepts them.
+      const faults = await wiringFaults(graph, [
+        from,
+        ...(to ? [to] : []),
+        ...hops.map(({ netns }) => netns),
+      ]);
+      // The host routes the packets of a veth end that has left its bridge, and none of the
+      // bridge's rules accepts them.
       return faults.filter(({ id }) => drops.length === 0 || id === "cable-unplugged");
     },
     () => downLinks(hops),
@@ -54,7 +66,10 @@ export function verdictOn(
     ...paths.map((path) => () => wrongRoutes(graph, path)),
     () => drops.map(({ finding }) => finding),
     () => (broken ? rewritingRules(request) : []),
-    () => (broken ? deadEnd(graph, broken, broken === reply && reply.hops.length === 0 ? router : undefined) : []),
+    () =>
+      broken
+        ? deadEnd(graph, broken, broken === reply && reply.hops.length === 0 ? router : undefined)
+        : [],
     () => lanBehindTunnel(graph, tried),
     () => sharedMacs(graph, hops, true),
     () => wrongEntries(hops),
@@ -66,7 +81,12 @@ export function verdictOn(
 }
 
 /** Why packets for an object would go to somebody else. */
-export const verdictOnAstray = (graph: NamespaceGraph, from: Netns, to: Netns, path: Path): Promise<Finding[]> =>
+export const verdictOnAstray = (
+  graph: NamespaceGraph,
+  from: Netns,
+  to: Netns,
+  path: Path,
+): Promise<Finding[]> =>
   firstOf(
     () => keptApart(graph, from, to, { target: path.flow.destination, port: path.flow.port }),
     () => wiringFaults(graph, [from, to]),
@@ -83,17 +103,25 @@ function whereLost({ loss, request, answer, probe }: TracedProbe): string {
     : `${probe.label} to ${probe.flow.destination} fails (${answer.result}); the cause is unknown`;
 }
 
-/** Where the kernel differs from the engine's records or from the declarations. Such a difference gives the most exact fix. */
+/**
+ * Where the kernel differs from the engine's records or from the declarations. Such a difference
+ * gives the most exact fix.
+ */
 async function wiringFaults(graph: NamespaceGraph, places: readonly Netns[]): Promise<Finding[]> {
   const { declarations } = graph.inventory;
-  const found = [...new Set(places)].map(async ({ kind, host, name, containers: [owner], enter }) => {
-    if (kind === "container" && owner)
-      return onHost(host.on, (await ifSeen(cableFaults(host, owner, undefined))) ?? []);
-    if (kind === "network") return declarations?.faultsOf(kind, host, name) ?? driverFaults(host, name);
-    const isNamed = kind === "namespace" && enter.includes(name);
-    return isNamed && declarations ? declarations.faultsOf(kind, host, name) : [];
-  });
-  return (await Promise.all(found)).flat().filter(({ level, id }) => level === "problem" && id !== "interface-extra");
+  const found = [...new Set(places)].map(
+    async ({ kind, host, name, containers: [owner], enter }) => {
+      if (kind === "container" && owner)
+        return onHost(host.on, (await ifSeen(cableFaults(host, owner, undefined))) ?? []);
+      if (kind === "network")
+        return declarations?.faultsOf(kind, host, name) ?? driverFaults(host, name);
+      const isNamed = kind === "namespace" && enter.includes(name);
+      return isNamed && declarations ? declarations.faultsOf(kind, host, name) : [];
+    },
+  );
+  return (await Promise.all(found))
+    .flat()
+    .filter(({ level, id }) => level === "problem" && id !== "interface-extra");
 }
 
 async function driverFaults(host: ObservedHost, name: string): Promise<Finding[]> {

@@ -3,7 +3,12 @@ import { SERVICE_LABEL } from "../../hosts/containers.ts";
 import { engineSettingsOf, restartOf } from "../../hosts/engineSettings.ts";
 import { unfitOn } from "../../hosts/engineVerdicts.ts";
 import { type Advice, type Finding, problem } from "../../hosts/finding.ts";
-import { type EngineRulePurpose, isolationOf, lostBy, masquerade } from "../../hosts/firewall/needed.ts";
+import {
+  type EngineRulePurpose,
+  isolationOf,
+  lostBy,
+  masquerade,
+} from "../../hosts/firewall/needed.ts";
 import { type Interface, stateInWords } from "../../hosts/interfaces.ts";
 import type { Network } from "../../hosts/networks.ts";
 import { hasAddress, observe, type VethLink } from "../../hosts/observe.ts";
@@ -44,15 +49,23 @@ export const bridge = {
       }),
       ...(firewall ? [] : [["rules", ONLY_ROOT]]),
       ...(nat ? [["NAT", nat.text]] : []),
-      ...(firewall ? isolationOf(firewall, network.bridge) : []).map(({ text }) => ["isolation", text]),
+      ...(firewall ? isolationOf(firewall, network.bridge) : []).map(({ text }) => [
+        "isolation",
+        text,
+      ]),
     ];
   },
 } satisfies Driver;
 
 /** Maps each host interface's index to its veth peer: `eth0 of NAME, ADDRESS`. */
-async function ownersOf(session: ObservedHost["session"], { name }: Network): Promise<ReadonlyMap<number, string>> {
+async function ownersOf(
+  session: ObservedHost["session"],
+  { name }: Network,
+): Promise<ReadonlyMap<number, string>> {
   const { containers, cables } = observe(session);
-  const members = [...(await containers()).values()].filter(({ running, addresses }) => running && name in addresses);
+  const members = [...(await containers()).values()].filter(
+    ({ running, addresses }) => running && name in addresses,
+  );
   const found = members.map(async (container) =>
     (await cables(container)).flatMap(({ own, peer }): [number, string][] =>
       peer ? [[peer.index, `${own.name} of ${container.name}, ${own.addresses.join(", ")}`]] : [],
@@ -74,21 +87,30 @@ function plugFaults(
   const fix = sh`ip link set dev ${peer.name} master ${network.bridge}`;
   if (peer.master === undefined) {
     return [
-      problem("cable-unplugged", `${end} is not a port of any bridge, so nothing leaves the container through it`, fix),
+      problem(
+        "cable-unplugged",
+        `${end} is not a port of any bridge, so nothing leaves the container through it`,
+        fix,
+      ),
     ];
   }
   const what = `${end} is a port of ${peer.master}, and the bridge of the network ${network.name} is ${network.bridge}`;
   return [problem("cable-elsewhere", what, fix)];
 }
 
-export function bridgeFaults({ name, bridge, gateway, subnets }: Network, outside: readonly Interface[]): Finding[] {
+export function bridgeFaults(
+  { name, bridge, gateway, subnets }: Network,
+  outside: readonly Interface[],
+): Finding[] {
   const found = outside.find((each) => each.name === bridge);
   const whose = `${bridge}, the bridge of the network ${name},`;
   if (!found) return [problem("bridge-missing", `${whose} is missing`)];
   const down = interfaceDown({ role: "bridge", name: bridge, network: name });
   const [subnet] = subnets;
-  // An engine may report no gateway for docker0: then it is the subnet's first address, unless its settings set another.
-  const expected = gateway ?? (name === "bridge" && subnet !== undefined ? hostAddress(subnet, 1) : undefined);
+  // An engine may report no gateway for docker0: then it is the subnet's first address, unless its
+  // settings set another.
+  const expected =
+    gateway ?? (name === "bridge" && subnet !== undefined ? hostAddress(subnet, 1) : undefined);
   const withPrefix = `${expected}/${subnet?.split("/")[1]}`;
   const lost = problem(
     "address-missing",
@@ -110,8 +132,8 @@ const WITHOUT: Readonly<Record<EngineRulePurpose, string>> = {
 };
 
 /**
- * The engine writes its rules when it starts or creates the network, and does not notice that they are gone. `wanted` limits the
- * findings to these services.
+ * The engine writes its rules when it starts or creates the network, and does not notice that they
+ * are gone. `wanted` limits the findings to these services.
  */
 export async function ruleFaults(
   host: ObservedHost,
@@ -135,13 +157,19 @@ export async function ruleFaults(
     isOnlyNat && subnet
       ? sh`iptables -t nat -A POSTROUTING -s ${subnet} ! -o ${network.bridge} -j MASQUERADE`
       : await engineRestart(host, network);
-  return reported.map((service) => problem("engine-rules", WITHOUT[service].replace("NAME", network.name), fix));
+  return reported.map((service) =>
+    problem("engine-rules", WITHOUT[service].replace("NAME", network.name), fix),
+  );
 }
 
-/** A restart of the engine, after which the containers of a network run again. A swarm starts its own tasks. */
+/**
+ * A restart of the engine, after which the containers of a network run again. A swarm starts its
+ * own tasks.
+ */
 export async function engineRestart({ session }: ObservedHost, network: Network): Promise<Advice> {
   const members = [...(await session.containers()).values()].filter(
-    ({ running, addresses, labels }) => running && network.name in addresses && !(SERVICE_LABEL in labels),
+    ({ running, addresses, labels }) =>
+      running && network.name in addresses && !(SERVICE_LABEL in labels),
   );
   const names = members.map(({ name }) => name);
   return restartOf(await engineSettingsOf(session), names.sort());

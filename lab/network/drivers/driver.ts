@@ -15,7 +15,10 @@ export interface AttachedContainer {
   readonly outside: readonly Interface[];
 }
 
-/** Everything that `lab` knows of the networks of one driver. Each is defined in the file of its name in this folder. */
+/**
+ * Everything that `lab` knows of the networks of one driver. Each is defined in the file of its
+ * name in this folder.
+ */
 export interface Driver {
   /** What such a network is: `a bridge network`. */
   readonly what: string;
@@ -42,11 +45,19 @@ const NAME_SERVER = "127.0.0.11 in each container, which resolves all their name
 export const addressRows = ({ subnets, gateway, name }: Network): string[][] => [
   ["subnet", subnets.join(", ") || "none"],
   ["gateway", gateway ?? "none"],
-  ["names", name === "bridge" ? "none: docker0 has no name server, only legacy links give names" : NAME_SERVER],
+  [
+    "names",
+    name === "bridge"
+      ? "none: docker0 has no name server, only legacy links give names"
+      : NAME_SERVER,
+  ],
 ];
 
 /** A row for each container on a network. */
-export const containerRows = (containers: ReadonlyMap<string, Container>, { name }: Network): string[][] =>
+export const containerRows = (
+  containers: ReadonlyMap<string, Container>,
+  { name }: Network,
+): string[][] =>
   [...containers.values()]
     .filter(({ addresses }) => name in addresses)
     .map((each) => ["container", `${each.name}, ${each.addresses[name]}`]);

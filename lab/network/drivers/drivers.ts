@@ -8,10 +8,18 @@ import { macvlan } from "./macvlan.ts";
 import { none } from "./none.ts";
 import { overlay } from "./overlay.ts";
 
-const DRIVERS: Readonly<Record<string, Driver>> = { bridge, host, ipvlan, macvlan, null: none, overlay };
+const DRIVERS: Readonly<Record<string, Driver>> = {
+  bridge,
+  host,
+  ipvlan,
+  macvlan,
+  null: none,
+  overlay,
+};
 
 /** What `lab` knows of a network's driver. */
-export const driverOf = ({ driver }: Pick<Network, "driver">): Driver => DRIVERS[driver] ?? unknown(driver);
+export const driverOf = ({ driver }: Pick<Network, "driver">): Driver =>
+  DRIVERS[driver] ?? unknown(driver);
 
 /** For a plug-in, only the engine's records are known, so no faults are reported. */
 const unknown = (driver: string): Driver => ({

@@ -1,3 +1,6 @@
 import { onParent } from "./onParent.ts";
 
-export const macvlan = onParent("macvlan", { mode: "bridge", mac: "the container's own MAC address" });
+export const macvlan = onParent("macvlan", {
+  mode: "bridge",
+  mac: "the container's own MAC address",
+});

@@ -20,8 +20,12 @@ interface Own {
 /** A driver whose containers are on the LAN of a parent, an interface of the host. */
 export const onParent = (driver: (typeof PARENT_DRIVERS)[number], { mode, mac }: Own): Driver => ({
   what: `${aDriver(driver)} network, whose containers are on the LAN of its parent,`,
-  findings: async (host, network) => parentFaults(host, network, await observe(host.session).interfaces()),
-  wiring: (host, wired) => [...interfaceFaults(wired), ...parentFaults(host, wired.network, wired.outside)],
+  findings: async (host, network) =>
+    parentFaults(host, network, await observe(host.session).interfaces()),
+  wiring: (host, wired) => [
+    ...interfaceFaults(wired),
+    ...parentFaults(host, wired.network, wired.outside),
+  ],
   async look({ session }, network) {
     const { containers, interfaces } = observe(session);
     const { parent = "" } = network.options;
@@ -30,11 +34,16 @@ export const onParent = (driver: (typeof PARENT_DRIVERS)[number], { mode, mac }:
       ...addressRows(network),
       [
         "parent",
-        found ? `${inWords(found)}; it cannot reach its own ${driver} interfaces` : `${parent} is not visible`,
+        found
+          ? `${inWords(found)}; it cannot reach its own ${driver} interfaces`
+          : `${parent} is not visible`,
       ],
       ["mode", modeOf(network) ?? mode],
       ...containerRows(await containers(), network),
-      ["rules", `none: frames leave by the parent with ${mac}, without NAT and without the host's firewall`],
+      [
+        "rules",
+        `none: frames leave by the parent with ${mac}, without NAT and without the host's firewall`,
+      ],
     ];
   },
 });
@@ -45,12 +54,15 @@ function interfaceFaults({ container, network, inside }: AttachedContainer): Fin
   const [{ name, pid }, { driver, subnets, name: on }] = [container, network];
   const address = container.addresses[on];
   const withPrefix = `${address}/${subnets[0]?.split("/")[1]}`;
-  const own = inside.find(({ kind, addresses }) => kind === driver && addresses.includes(withPrefix));
+  const own = inside.find(
+    ({ kind, addresses }) => kind === driver && addresses.includes(withPrefix),
+  );
   if (!own) {
     const what = `the container ${name} has no ${driver} interface with its address ${address} on the network ${on}`;
     return [problem("interface-missing", what, sh`docker restart ${name}`)];
   }
-  if (own.state === "down") return [interfaceDown({ role: "container end", name: own.name, container })];
+  if (own.state === "down")
+    return [interfaceDown({ role: "container end", name: own.name, container })];
   const [is, mode] = [own.link.mode, modeOf(network)];
   if (is === undefined || mode === undefined || is === mode) return [];
   const what = `${own.name} in the container ${name} is in ${driver} mode ${is}, but the network ${on} has mode ${mode}`;
@@ -70,7 +82,9 @@ function parentFaults(
   if (!found) return [problem("parent-missing", `${whose} is not on ${host}`)];
   const { state } = found;
   return [
-    ...(state === "up" ? [] : [interfaceDown({ role: "parent", name: parent, network: name, driver, state })]),
+    ...(state === "up"
+      ? []
+      : [interfaceDown({ role: "parent", name: parent, network: name, driver, state })]),
     ...outside
       .filter((each) => each.parent === found.index)
       .map((each) => {

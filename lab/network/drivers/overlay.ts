@@ -10,15 +10,24 @@ import { sh } from "../../hosts/shell.ts";
 import { addressRows, containerRows, type Driver } from "./driver.ts";
 import { missingCable } from "./veth.ts";
 
-/** By overlay scope: where the network is stored, which ports must be open, and what happens if the store is lost. */
+/**
+ * By overlay scope: where the network is stored, which ports must be open, and what happens if the
+ * store is lost.
+ */
 const GENERATIONS: Readonly<Record<string, string[][]>> = {
   global: [
     ["kept by", "etcd, the cluster store of every engine, so every engine shows it"],
     ["ports", portsInWords("overlay")],
-    ["without etcd", "containers still reach each other; no network or container can be created on it"],
+    [
+      "without etcd",
+      "containers still reach each other; no network or container can be created on it",
+    ],
   ],
   swarm: [
-    ["kept by", "the managers of the swarm, in their own store; another node shows it while a container is on it"],
+    [
+      "kept by",
+      "the managers of the swarm, in their own store; another node shows it while a container is on it",
+    ],
     ["ports", portsInWords("swarm")],
     [
       "without managers",
@@ -33,10 +42,16 @@ export const overlay: Driver = {
   async findings({ name: on, session }, { id, name }) {
     const enter = await netnsExecOfOverlay(session, id);
     if (!enter) return [];
-    const loose = (await interfacesOf(session, enter)).filter(({ kind, master }) => kind === "vxlan" && !master);
+    const loose = (await interfacesOf(session, enter)).filter(
+      ({ kind, master }) => kind === "vxlan" && !master,
+    );
     return loose.map((tunnel) => {
       const what = `${tunnel.name}, the tunnel of ${name} on ${on}, is not a port of the network's bridge`;
-      return problem("tunnel-unplugged", what, sh`${enter} ip link set dev ${tunnel.name} master br0`);
+      return problem(
+        "tunnel-unplugged",
+        what,
+        sh`${enter} ip link set dev ${tunnel.name} master br0`,
+      );
     });
   },
 
@@ -47,7 +62,8 @@ export const overlay: Driver = {
     const seen = observe(session);
     const facts = await seen.overlay(network);
     const keys = network.scope === "global" ? await ifSeen(storeKeys(session)) : [];
-    const vxlan = facts && `network ${facts.vni}, MTU ${facts.mtu}, in UDP packets to port ${PORTS.vxlan}`;
+    const vxlan =
+      facts && `network ${facts.vni}, MTU ${facts.mtu}, in UDP packets to port ${PORTS.vxlan}`;
     return [
       ...addressRows(network),
       ...(GENERATIONS[network.scope] ?? []),
@@ -58,7 +74,10 @@ export const overlay: Driver = {
       ...(keys ? [] : [["etcd", "its keys could not be read"]]),
       ...(keys ?? [])
         .filter(({ key }) => key.includes(network.id))
-        .map(({ key, meaning }) => ["etcd", `${key.replaceAll(network.id, network.id.slice(0, 12))}: ${meaning}`]),
+        .map(({ key, meaning }) => [
+          "etcd",
+          `${key.replaceAll(network.id, network.id.slice(0, 12))}: ${meaning}`,
+        ]),
     ];
   },
 };

@@ -35,15 +35,22 @@ export async function cableFaults(
   ]);
   const enter = netnsExecOfProcess(pid);
   // An interface on a network that the state does not list is reported with that network instead.
-  const owned = (each: Interface) => Object.values(addresses).some((address) => hasAddress(each, address));
+  const owned = (each: Interface) =>
+    Object.values(addresses).some((address) => hasAddress(each, address));
   const { interfaces, isPracticeNode = false } = expected ?? {};
   const wanted = isPracticeNode ? undefined : interfaces;
   const strange = inside.filter((each) => wanted && !wanted.includes(each.name) && !owned(each));
   const wiring = Object.entries(addresses).flatMap(([on, address]) => {
     const network = address === "" ? undefined : networks.get(on);
-    return (network && driverOf(network).wiring?.(host, { container, network, cables, inside, outside })) ?? [];
+    return (
+      (network &&
+        driverOf(network).wiring?.(host, { container, network, cables, inside, outside })) ??
+      []
+    );
   });
-  const unaddressed = isPracticeNode ? [] : cables.filter(({ own, network }) => !network && !strange.includes(own));
+  const unaddressed = isPracticeNode
+    ? []
+    : cables.filter(({ own, network }) => !network && !strange.includes(own));
   const misaddressed = addressFaults(container, cables, [...networks.values()]);
   return [
     ...strange.map((each) => {
@@ -57,32 +64,41 @@ export async function cableFaults(
     ...unaddressed.flatMap((cable) => endFaults(host, container, cable)),
     ...misaddressed,
     // The kernel has removed the route with the address.
-    ...(misaddressed.length > 0 ? [] : await routeFaults(host, name, netnsExecOfProcess(pid), cables)),
+    ...(misaddressed.length > 0
+      ? []
+      : await routeFaults(host, name, netnsExecOfProcess(pid), cables)),
     ...(await neighbourFaults(host, name, netnsExecOfProcess(pid))),
   ];
 }
 
-/** Interfaces that lack the address that the engine has given them, or have it with another prefix length. */
+/**
+ * Interfaces that lack the address that the engine has given them, or have it with another prefix
+ * length.
+ */
 function addressFaults(
   { name, pid, addresses }: Container,
   cables: readonly VethLink[],
   networks: readonly Network[],
 ): Finding[] {
   const ip = sh`${netnsExecOfProcess(pid)} ip`;
-  return cables.flatMap(({ own, peer, network = networks.find(({ bridge }) => bridge === peer?.master) }) => {
-    const address = addresses[network?.name ?? ""] ?? "";
-    const subnet = network?.subnets.find((each) => isInside(each, address));
-    const wanted = `${address}/${subnet?.split("/")[1]}`;
-    if (!network || subnet === undefined || own.addresses.includes(wanted)) return [];
-    const dev = sh`dev ${own.name}`;
-    const wrong = own.addresses.find((each) => each.startsWith(`${address}/`));
-    const isOnlyExit = cables.length === 1 && network.driver === "bridge" && !network.internal;
-    const fix = [
-      ...(wrong ? [sh`${ip} address del ${wrong} ${dev}`] : []),
-      sh`${ip} address add ${wanted} ${dev}`,
-      ...(isOnlyExit && network.gateway ? [sh`${ip} route replace default via ${network.gateway}`] : []),
-    ];
-    const what = `${own.name} in ${name} has ${wrong ?? (own.addresses.join(", ") || "no address")}, and the network ${network.name} gives it ${wanted}`;
-    return problem(wrong ? "address-prefix" : "address-missing", what, chainedWithAnd(fix));
-  });
+  return cables.flatMap(
+    ({ own, peer, network = networks.find(({ bridge }) => bridge === peer?.master) }) => {
+      const address = addresses[network?.name ?? ""] ?? "";
+      const subnet = network?.subnets.find((each) => isInside(each, address));
+      const wanted = `${address}/${subnet?.split("/")[1]}`;
+      if (!network || subnet === undefined || own.addresses.includes(wanted)) return [];
+      const dev = sh`dev ${own.name}`;
+      const wrong = own.addresses.find((each) => each.startsWith(`${address}/`));
+      const isOnlyExit = cables.length === 1 && network.driver === "bridge" && !network.internal;
+      const fix = [
+        ...(wrong ? [sh`${ip} address del ${wrong} ${dev}`] : []),
+        sh`${ip} address add ${wanted} ${dev}`,
+        ...(isOnlyExit && network.gateway
+          ? [sh`${ip} route replace default via ${network.gateway}`]
+          : []),
+      ];
+      const what = `${own.name} in ${name} has ${wrong ?? (own.addresses.join(", ") || "no address")}, and the network ${network.name} gives it ${wanted}`;
+      return problem(wrong ? "address-prefix" : "address-missing", what, chainedWithAnd(fix));
+    },
+  );
 }

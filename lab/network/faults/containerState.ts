@@ -7,9 +7,18 @@ export function stoppedFault({ name, details }: Container): Finding {
     const what = `the container ${name} restarts in a loop: it ends with exit code ${details.exitCode}`;
     return problem("container-stopped", what, sh`docker logs --tail 20 ${name}`);
   }
-  const why = details.error === "" ? `ended with exit code ${details.exitCode}` : `could not start: ${details.error}`;
-  return problem("container-stopped", `the container ${name} is not running: it ${why}`, sh`docker start ${name}`);
+  const why =
+    details.error === ""
+      ? `ended with exit code ${details.exitCode}`
+      : `could not start: ${details.error}`;
+  return problem(
+    "container-stopped",
+    `the container ${name} is not running: it ${why}`,
+    sh`docker start ${name}`,
+  );
 }
 
 export const pausedFaults = ({ name, paused }: Container): Finding[] =>
-  paused ? [problem("container-paused", `the container ${name} is paused`, sh`docker unpause ${name}`)] : [];
+  paused
+    ? [problem("container-paused", `the container ${name} is paused`, sh`docker unpause ${name}`)]
+    : [];

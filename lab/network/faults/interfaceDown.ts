@@ -12,11 +12,20 @@ export type DownInterface = { readonly name: string } & (
   | { readonly role: "hop"; readonly netns: Netns; readonly label: string }
   | { readonly role: "way out"; readonly netns: Netns }
   | { readonly role: "bridge"; readonly network: string }
-  | { readonly role: "parent"; readonly network: string; readonly driver: string; readonly state: Interface["state"] }
+  | {
+      readonly role: "parent";
+      readonly network: string;
+      readonly driver: string;
+      readonly state: Interface["state"];
+    }
   | { readonly role: "host end"; readonly container: InContainer; readonly otherEnd: string }
   | { readonly role: "container end"; readonly container: InContainer }
   | { readonly role: "container loopback"; readonly container: InContainer }
-  | { readonly role: "in a namespace"; readonly namespace: string; readonly otherEnd: string | undefined }
+  | {
+      readonly role: "in a namespace";
+      readonly namespace: string;
+      readonly otherEnd: string | undefined;
+    }
 );
 
 /** The only source of the finding `interface-down`. */
@@ -42,7 +51,10 @@ function inWords(fault: DownInterface): string {
       return `the loopback of ${fault.container.name} is down`;
     case "in a namespace": {
       const { namespace, otherEnd } = fault;
-      const effect = otherEnd === undefined ? "it passes no traffic" : `its other end, ${otherEnd}, has no carrier`;
+      const effect =
+        otherEnd === undefined
+          ? "it passes no traffic"
+          : `its other end, ${otherEnd}, has no carrier`;
       return `${name} in the namespace ${namespace} is down, so ${effect}`;
     }
   }
@@ -51,7 +63,8 @@ function inWords(fault: DownInterface): string {
 function fixFor(fault: DownInterface): Shell {
   const setUp = sh`ip link set dev ${fault.name} up`;
   if ("netns" in fault) return commandIn(fault.netns, setUp);
-  if (fault.role === "in a namespace") return sh`ip -n ${fault.namespace} link set ${fault.name} up`;
+  if (fault.role === "in a namespace")
+    return sh`ip -n ${fault.namespace} link set ${fault.name} up`;
   if (fault.role === "container end" || fault.role === "container loopback") {
     return sh`${netnsExecOfProcess(fault.container.pid)} ${setUp}`;
   }

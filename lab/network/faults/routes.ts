@@ -9,7 +9,15 @@ export async function neighbourFaults(
   name: string,
   enter: readonly string[],
 ): Promise<Finding[]> {
-  const printed = await session.readOrUndefined([...enter, "ip", "-4", "neigh", "show", "nud", "permanent"]);
+  const printed = await session.readOrUndefined([
+    ...enter,
+    "ip",
+    "-4",
+    "neigh",
+    "show",
+    "nud",
+    "permanent",
+  ]);
   return [...(printed ?? "").matchAll(/^([\d.]+) dev (\S+) lladdr (\S+)/gm)].map(
     ([, address = "", device = "", mac]) => {
       const what = `${name} has a permanent ARP entry: it sends to ${mac}, whoever has ${address}`;
@@ -25,8 +33,12 @@ export async function routeFaults(
   enter: readonly string[],
   cables: readonly VethLink[],
 ): Promise<Finding[]> {
-  const gateway = cables.find(({ network }) => network?.driver === "bridge" && !network.internal)?.network?.gateway;
-  if (gateway === undefined || (await session.readOrUndefined([...enter, "ip", "route", "show", "default"])) !== "")
+  const gateway = cables.find(({ network }) => network?.driver === "bridge" && !network.internal)
+    ?.network?.gateway;
+  if (
+    gateway === undefined ||
+    (await session.readOrUndefined([...enter, "ip", "route", "show", "default"])) !== ""
+  )
     return [];
   const what = `the container ${name} has no default route, so it reaches only its own subnet`;
   return [problem("route-missing", what, sh`${enter} ip route add default via ${gateway}`)];

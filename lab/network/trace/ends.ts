@@ -49,27 +49,49 @@ export async function endAt(graph: NamespaceGraph, id: string): Promise<PathEndp
 const addressesOf = ({ interfaces }: Netns): string[] =>
   interfaces.flatMap(({ name, addresses }) => (name === "lo" ? [] : addresses));
 
-/** The Docker networks that two containers have in common, with those that let them talk first. Local ones of two hosts only share a name. */
-export async function sharedNetworks(graph: NamespaceGraph, from: Netns, to: Netns): Promise<string[]> {
+/**
+ * The Docker networks that two containers have in common, with those that let them talk first.
+ * Local ones of two hosts only share a name.
+ */
+export async function sharedNetworks(
+  graph: NamespaceGraph,
+  from: Netns,
+  to: Netns,
+): Promise<string[]> {
   const [one, other] = [from, to].map(({ kind, containers }) =>
     kind === "container" ? containers[0]?.addresses : undefined,
   );
   const { networks } = await graph.hostNamespaces(from.host);
-  const openFirst = networks.toSorted((a, b) => Number(keepsContainersApart(a)) - Number(keepsContainersApart(b)));
+  const openFirst = networks.toSorted(
+    (a, b) => Number(keepsContainersApart(a)) - Number(keepsContainersApart(b)),
+  );
   return openFirst.flatMap(({ name, scope, driver }) =>
-    driver !== "null" && one && other && name in one && name in other && (from.host === to.host || scope !== "local")
+    driver !== "null" &&
+    one &&
+    other &&
+    name in one &&
+    name in other &&
+    (from.host === to.host || scope !== "local")
       ? name
       : [],
   );
 }
 
 /** Where one object sends packets that are meant for another. */
-export async function aimAt(graph: NamespaceGraph, from: PathEndpoint, to: PathEndpoint): Promise<Destination> {
+export async function aimAt(
+  graph: NamespaceGraph,
+  from: PathEndpoint,
+  to: PathEndpoint,
+): Promise<Destination> {
   const { kind, name } = parseNodeId(to.id);
   if (kind === "network") {
-    const network = (await graph.hostNamespaces(to.netns.host)).networks.find((each) => each.name === name);
+    const network = (await graph.hostNamespaces(to.netns.host)).networks.find(
+      (each) => each.name === name,
+    );
     if (network?.driver === "bridge") return { address: network.gateway };
-    throw new ProbeError(`the host has no address on the network ${name}; name one of its containers`);
+    throw new ProbeError(
+      `the host has no address on the network ${name}; name one of its containers`,
+    );
   }
   if (kind === "port") {
     const [address = "", port] = name.split(":");
@@ -78,9 +100,12 @@ export async function aimAt(graph: NamespaceGraph, from: PathEndpoint, to: PathE
   const address = await nearestAddress(graph, from.netns, to.netns);
   const [published] = to.container ? publishedPorts(to.container) : [];
   const { root } = await graph.hostNamespaces(to.netns.host);
-  if (!published || address === undefined || from.netns === root || from.netns.kind === "container") return { address };
+  if (!published || address === undefined || from.netns === root || from.netns.kind === "container")
+    return { address };
   const direct = await trace(graph, from.netns, { protocol: "icmp", destination: address });
-  return direct.at === to.netns ? { address } : aimAtPort(graph, from.netns, root, published.address, published.port);
+  return direct.at === to.netns
+    ? { address }
+    : aimAtPort(graph, from.netns, root, published.address, published.port);
 }
 
 async function aimAtPort(
@@ -94,14 +119,23 @@ async function aimAtPort(
   return { address: isUsable ? address : await nearestAddress(graph, from, host), port };
 }
 
-/** The address of a namespace that another one would use. For a container the engine's record counts, as in its DNS. */
-export async function nearestAddress(graph: NamespaceGraph, from: Netns, to: Netns): Promise<string | undefined> {
+/**
+ * The address of a namespace that another one would use. For a container the engine's record
+ * counts, as in its DNS.
+ */
+export async function nearestAddress(
+  graph: NamespaceGraph,
+  from: Netns,
+  to: Netns,
+): Promise<string | undefined> {
   if (from === to) return "127.0.0.1";
   const recorded = to.kind === "container" ? (to.containers[0]?.addresses ?? {}) : {};
   const [shared] = await sharedNetworks(graph, from, to);
   if (shared !== undefined) return recorded[shared];
-  if (to.kind === "container" && from.host !== to.host) return Object.values(recorded).find(Boolean);
-  const known = to.kind === "host" ? graph.inventory.declarations?.addressOf(to.host.on) : undefined;
+  if (to.kind === "container" && from.host !== to.host)
+    return Object.values(recorded).find(Boolean);
+  const known =
+    to.kind === "host" ? graph.inventory.declarations?.addressOf(to.host.on) : undefined;
   if (known !== undefined) return known;
   const { root, networks } = await graph.hostNamespaces(from.host);
   if (to === root && from.interfaces.length === 0)
@@ -110,7 +144,11 @@ export async function nearestAddress(graph: NamespaceGraph, from: Netns, to: Net
   const near = from.host === to.host ? addressesOf(from) : addressesOf(root);
   const all = [...Object.values(recorded).filter(Boolean), ...addressesOf(to).map(withoutPrefix)];
   const distinct = all.filter((each) => !near.map(withoutPrefix).includes(each));
-  return distinct.find((each) => near.some((own) => isInside(networkOf(own), each))) ?? distinct[0] ?? all[0];
+  return (
+    distinct.find((each) => near.some((own) => isInside(networkOf(own), each))) ??
+    distinct[0] ??
+    all[0]
+  );
 }
 
 export const flowTo = (destination: string, port?: number): Flow => ({
@@ -124,10 +162,16 @@ export function isAstray({ ending, at, hops, translations }: Path, to: Netns): b
   if (ending === "delivered") return at !== to && !translations.some(({ netns }) => netns === to);
   // Between hosts, or without root, parts of a correct path are not visible.
   const last = hops.findLast(({ route }) => route);
-  return ending === "leaves" && !last?.isTunnelled && !(to.kind === "host" && last?.route?.gateway === undefined);
+  return (
+    ending === "leaves" &&
+    !last?.isTunnelled &&
+    !(to.kind === "host" && last?.route?.gateway === undefined)
+  );
 }
 
-/** The path between two objects, also through docker-proxy; undefined if the second has no address. */
+/**
+ * The path between two objects, also through docker-proxy; undefined if the second has no address.
+ */
 export async function traceBetween(
   graph: NamespaceGraph,
   from: PathEndpoint,
@@ -139,6 +183,9 @@ export async function traceBetween(
   const proxied = await proxiedFlow(path);
   if (!proxied) return path;
   const rest = await trace(graph, path.at, proxied.flow);
-  const translations = [...path.translations, { netns: path.at, before: path.flow, after: rest.flow }];
+  const translations = [
+    ...path.translations,
+    { netns: path.at, before: path.flow, after: rest.flow },
+  ];
   return { ...rest, hops: [...path.hops, ...rest.hops], translations };
 }

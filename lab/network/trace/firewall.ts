@@ -18,7 +18,10 @@ export interface FirewallTraversal {
   readonly flow: Flow;
 }
 
-export function firewallTraversalsOf(path: Path | undefined, isWayBack = false): FirewallTraversal[] {
+export function firewallTraversalsOf(
+  path: Path | undefined,
+  isWayBack = false,
+): FirewallTraversal[] {
   return visitsOf(path?.hops ?? []).flatMap((hops) => {
     const [first, last] = [hops[0], hops.at(-1)];
     if (!first || !last) return [];
@@ -30,7 +33,9 @@ export function firewallTraversalsOf(path: Path | undefined, isWayBack = false):
       ...(enters && leaves && !isLoopback ? ["forward"] : own),
       ...(leaves ? ["postrouting", "egress"] : []),
     ];
-    const both = (field: keyof Flow) => [...new Set([first, last].map(({ flow }) => String(flow[field] ?? 0)))];
+    const both = (field: keyof Flow) => [
+      ...new Set([first, last].map(({ flow }) => String(flow[field] ?? 0))),
+    ];
     const isReply = isWayBack && !first.isTunnelled;
     const isTranslated = both(isReply ? "source" : "destination").length > 1;
     const packets = {
@@ -44,12 +49,22 @@ export function firewallTraversalsOf(path: Path | undefined, isWayBack = false):
       direction: [isReply ? "reply" : "original"],
       originalPort: isReply || !enters ? undefined : [String(first.flow.port ?? 0)],
     };
-    return { netns: first.netns, hops, hooks, packets, isReply, flow: { ...last.flow, source: first.flow.source } };
+    return {
+      netns: first.netns,
+      hops,
+      hooks,
+      packets,
+      isReply,
+      flow: { ...last.flow, source: first.flow.source },
+    };
   });
 }
 
 /** Tables below IP see the ports of a bridge. */
-export const packetsAt = ({ table }: Chain, { packets, hops }: FirewallTraversal): PacketProperties =>
+export const packetsAt = (
+  { table }: Chain,
+  { packets, hops }: FirewallTraversal,
+): PacketProperties =>
   /^(bridge|netdev) /.test(table)
     ? { ...packets, in: [hops[0]?.device.name ?? ""], out: [hops.at(-1)?.device.name ?? ""] }
     : packets;
@@ -60,7 +75,10 @@ export const stops = ({ target }: Rule): boolean => target === "DROP" || target 
 const DNAT = -100;
 
 /** The packet as one chain sees it. */
-export const flowAt = ({ hook, prio = DNAT }: Chain, { hops: [first], flow }: FirewallTraversal): Flow =>
+export const flowAt = (
+  { hook, prio = DNAT }: Chain,
+  { hops: [first], flow }: FirewallTraversal,
+): Flow =>
   first && (hook === "ingress" || (hook === "prerouting" && prio <= DNAT)) ? first.flow : flow;
 
 /** A rule that stops a packet, or else the policy of a chain. */
@@ -71,16 +89,28 @@ export interface BlockingRule {
   readonly rule?: Rule | undefined;
 }
 
-/** The bridge from which firewalld forwards nothing, because the bridge is in another zone than Docker's. */
-export function bridgeOutsideDockerZone({ passage, firewall, base, rule }: BlockingRule): Hop | undefined {
+/**
+ * The bridge from which firewalld forwards nothing, because the bridge is in another zone than
+ * Docker's.
+ */
+export function bridgeOutsideDockerZone({
+  passage,
+  firewall,
+  base,
+  rule,
+}: BlockingRule): Hop | undefined {
   const { manager, scope = "" } = ownerOfDrop(firewall, base, rule) ?? {};
-  const isByZone = manager === "firewalld" && scope !== DOCKER_ZONE && !scope.startsWith("--policy=");
+  const isByZone =
+    manager === "firewalld" && scope !== DOCKER_ZONE && !scope.startsWith("--policy=");
   if (!isByZone || base.hook !== "forward" || passage.isReply) return undefined;
   const { hops, packets } = passage;
   return hops.find(({ device }) => device.kind === "bridge" && packets.in?.includes(device.name));
 }
 
-/** What may stop a packet, by the rules alone. It is not certain if a rule has conditions that cannot be evaluated. */
+/**
+ * What may stop a packet, by the rules alone. It is not certain if a rule has conditions that
+ * cannot be evaluated.
+ */
 export async function obstaclesIn(
   passages: readonly FirewallTraversal[],
 ): Promise<(BlockingRule & { readonly isCertain: boolean })[]> {
@@ -96,7 +126,8 @@ export async function obstaclesIn(
           ...packetsOf({ ...flow, port: flow.port ?? 0 }),
         });
         const mayPass = [...rules].some(({ target }) => target === "ACCEPT");
-        if (isOpenEnded && base.policy === "DROP") return { passage, firewall, base, isCertain: !mayPass };
+        if (isOpenEnded && base.policy === "DROP")
+          return { passage, firewall, base, isCertain: !mayPass };
         const rule = [...rules].findLast(stops);
         return rule ? { passage, firewall, base, rule, isCertain: !mayPass && !isOpenEnded } : [];
       });
@@ -108,6 +139,8 @@ export async function obstaclesIn(
 export async function certainDrop(
   path: Path,
 ): Promise<{ readonly rule: Rule; readonly after: Hop | undefined } | undefined> {
-  const found = (await obstaclesIn(firewallTraversalsOf(path))).find(({ rule, isCertain }) => rule && isCertain);
+  const found = (await obstaclesIn(firewallTraversalsOf(path))).find(
+    ({ rule, isCertain }) => rule && isCertain,
+  );
   return found?.rule && { rule: found.rule, after: found.passage.hops[0] };
 }

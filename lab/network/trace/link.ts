@@ -18,11 +18,14 @@ export interface Segment {
 const NOBODY: Segment = { hops: [], ending: "no-neighbour" };
 const ANY_MAC = "00:00:00:00:00:00";
 
-const after = (hops: readonly Hop[], rest: Segment): Segment => ({ ...rest, hops: [...hops, ...rest.hops] });
+const after = (hops: readonly Hop[], rest: Segment): Segment => ({
+  ...rest,
+  hops: [...hops, ...rest.hops],
+});
 
 /**
- * Follows a frame over veth pairs, bridges, parents and tunnels to the owner of an address, as an ARP request spreads. `trace` finds
- * the path of a tunnel's outer packet.
+ * Follows a frame over veth pairs, bridges, parents and tunnels to the owner of an address, as an
+ * ARP request spreads. `trace` finds the path of a tunnel's outer packet.
  */
 export async function followLink(
   graph: NamespaceGraph,
@@ -37,12 +40,20 @@ export async function followLink(
   // A container may have an address that the engine has not given it.
   const mayBeInContainer =
     segment.ending !== "delivered" && segment.hops.some(({ device }) => device.kind !== undefined);
-  return mayBeInContainer && (await graph.readContainers(host)) ? spread(graph, start, flow, nextHop, trace) : segment;
+  return mayBeInContainer && (await graph.readContainers(host))
+    ? spread(graph, start, flow, nextHop, trace)
+    : segment;
 }
 
 type Tracer = (from: Netns, flow: Flow) => Promise<Path>;
 
-function spread(graph: NamespaceGraph, start: Nic, flow: Flow, nextHop: string, trace: Tracer): Promise<Segment> {
+function spread(
+  graph: NamespaceGraph,
+  start: Nic,
+  flow: Flow,
+  nextHop: string,
+  trace: Tracer,
+): Promise<Segment> {
   const visited = new Set<Interface>();
   const hop = (nic: Nic, direction: Hop["direction"], ...entries: string[]): Hop => ({
     ...nic,
@@ -74,7 +85,10 @@ function spread(graph: NamespaceGraph, start: Nic, flow: Flow, nextHop: string, 
     if (bridge) {
       const switched = await flood(bridge);
       const isForHost = switched.ending !== "delivered" && answers(bridge);
-      return after(arrival, isForHost ? await deliver(bridge) : after([hop(bridge, "across")], switched));
+      return after(
+        arrival,
+        isForHost ? await deliver(bridge) : after([hop(bridge, "across")], switched),
+      );
     }
     const child = await childOf(nic);
     if (child) return after(arrival, await deliver(child));
@@ -95,7 +109,9 @@ function spread(graph: NamespaceGraph, start: Nic, flow: Flow, nextHop: string, 
     const delivered = found.filter(({ ending }) => ending === "delivered");
     const leaving = found.filter(({ ending }) => ending === "leaves");
     return (
-      delivered.find(({ hops }) => hops.slice(-1).some((last) => hasAddress(last.device, nextHop))) ??
+      delivered.find(({ hops }) =>
+        hops.slice(-1).some((last) => hasAddress(last.device, nextHop)),
+      ) ??
       delivered[0] ??
       found.find(({ hops, outer }) => outer || hops.some(({ isTunnelled }) => isTunnelled)) ??
       (leaving.length > 1 ? { hops: [], ending: "leaves" } : leaving[0]) ??
@@ -106,7 +122,9 @@ function spread(graph: NamespaceGraph, start: Nic, flow: Flow, nextHop: string, 
   /** The macvlan or ipvlan interface on a parent that has the address. */
   async function childOf({ netns, device }: Nic): Promise<Nic | undefined> {
     if (netns.kind !== "host") return undefined;
-    return (await graph.nicsOn(netns.host)).find((each) => each.device.parent === device.index && answers(each));
+    return (await graph.nicsOn(netns.host)).find(
+      (each) => each.device.parent === device.index && answers(each),
+    );
   }
 
   /** The parent's own addresses are out of reach this way. */
@@ -119,9 +137,14 @@ function spread(graph: NamespaceGraph, start: Nic, flow: Flow, nextHop: string, 
     return sibling ? after([hop(parent, "across")], await deliver(sibling)) : send(parent);
   }
 
-  /** What lies between two hosts of an environment is unknown, but the path goes on at the second. */
+  /**
+   * What lies between two hosts of an environment is unknown, but the path goes on at the second.
+   */
   async function outOfSight({ netns }: Nic): Promise<Segment> {
-    const far = netns.kind === "host" && netns.inode !== undefined ? await graph.hostAt(flow.destination) : undefined;
+    const far =
+      netns.kind === "host" && netns.inode !== undefined
+        ? await graph.hostAt(flow.destination)
+        : undefined;
     const nic = far && nicsOf(far).find(({ device }) => hasAddress(device, flow.destination));
     return nic ? deliver(nic) : { hops: [], ending: "leaves" };
   }
@@ -134,9 +157,15 @@ function spread(graph: NamespaceGraph, start: Nic, flow: Flow, nextHop: string, 
       fdb.find((each) => each.ifname === device.name && each.mac === wanted && each.dst)?.dst;
     const destination = behind(mac) ?? behind(ANY_MAC);
     if (destination === undefined) return after([hop(nic, "out")], NOBODY);
-    const entry = hop(nic, "out", `VXLAN ${device.link.vni}`, `FDB: ${mac ?? nextHop} is behind ${destination}`);
+    const entry = hop(
+      nic,
+      "out",
+      `VXLAN ${device.link.vni}`,
+      `FDB: ${mac ?? nextHop} is behind ${destination}`,
+    );
     // The engine creates its tunnels in the host's namespace, where their sockets stay.
-    const underlay = netns.kind === "network" ? (await graph.hostNamespaces(netns.host)).root : netns;
+    const underlay =
+      netns.kind === "network" ? (await graph.hostNamespaces(netns.host)).root : netns;
     const outer = await trace(underlay, { protocol: "udp", destination, port: PORTS.vxlan });
     const hops = [entry, ...outer.hops.map((each) => ({ ...each, isTunnelled: true }))];
     if (outer.ending !== "delivered") return { hops, ending: "leaves", outer };

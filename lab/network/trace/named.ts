@@ -11,8 +11,14 @@ export interface NamedEndpoint {
   readonly container?: Container;
 }
 
-/** Finds `host`, `[container:]NAME` or `[namespace:]NAME` without an environment; undefined if it does not exist. */
-export async function findNamed({ session }: ObservedHost, text: string): Promise<NamedEndpoint | undefined> {
+/**
+ * Finds `host`, `[container:]NAME` or `[namespace:]NAME` without an environment; undefined if it
+ * does not exist.
+ */
+export async function findNamed(
+  { session }: ObservedHost,
+  text: string,
+): Promise<NamedEndpoint | undefined> {
   if (text === "host") return { id: hostId(undefined) };
   const seen = observe(session);
   const [containers, namespaces] = await Promise.all([
@@ -23,14 +29,18 @@ export async function findNamed({ session }: ObservedHost, text: string): Promis
   const [, kind, name = ""] = /^(?:(container|namespace):)?(.*)$/s.exec(text) ?? [];
   const found = kind !== "namespace" && containers && findContainer(containers, name);
   if (found) return { id: nodeId("container", found[0], undefined), container: found[1] };
-  if (kind !== "container" && namespaces.includes(name)) return { id: nodeId("namespace", name, undefined) };
+  if (kind !== "container" && namespaces.includes(name))
+    return { id: nodeId("namespace", name, undefined) };
   // An engine that does not answer may have it.
   await seen.containers();
   return undefined;
 }
 
 /** By its name, id, address or Compose service. The first replica stands for its service. */
-function findContainer(all: ReadonlyMap<string, Container>, text: string): [string, Container] | undefined {
+function findContainer(
+  all: ReadonlyMap<string, Container>,
+  text: string,
+): [string, Container] | undefined {
   const exact = [...all].find(([key, { name }]) => key === text || name === text);
   const others = [...all].filter(
     ([, { id, labels, addresses }]) =>
@@ -40,5 +50,7 @@ function findContainer(all: ReadonlyMap<string, Container>, text: string): [stri
   );
   const projects = new Set(others.map(([, { id, labels }]) => labels[COMPOSE_PROJECT] ?? id));
   if (exact || projects.size < 2) return exact ?? others[0];
-  throw new ProbeError(`${text} has several containers; name one of ${others.map(([, { name }]) => name).join(", ")}`);
+  throw new ProbeError(
+    `${text} has several containers; name one of ${others.map(([, { name }]) => name).join(", ")}`,
+  );
 }

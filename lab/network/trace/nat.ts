@@ -17,9 +17,16 @@ export interface NatTranslation {
   readonly port: number | undefined;
 }
 
-const TARGETS = { prerouting: ["DNAT", "REDIRECT"], output: ["DNAT", "REDIRECT"], postrouting: ["MASQUERADE", "SNAT"] };
+const TARGETS = {
+  prerouting: ["DNAT", "REDIRECT"],
+  output: ["DNAT", "REDIRECT"],
+  postrouting: ["MASQUERADE", "SNAT"],
+};
 
-/** The NAT rule that a packet meets first at a hook. One with conditions that cannot be evaluated is passed over. */
+/**
+ * The NAT rule that a packet meets first at a hook. One with conditions that cannot be evaluated is
+ * passed over.
+ */
 export function translationAt(
   firewall: Firewall | undefined,
   hook: keyof typeof TARGETS,

@@ -42,7 +42,10 @@ export interface Hop extends Nic {
  */
 export type PathOutcome = "delivered" | "leaves" | "no-route" | "no-neighbour" | "loop";
 
-/** Where the kernels' tables send a packet. Only a probe shows whether links and firewalls let it pass. */
+/**
+ * Where the kernels' tables send a packet. Only a probe shows whether links and firewalls let it
+ * pass.
+ */
 export interface Path {
   readonly hops: readonly Hop[];
   readonly ending: PathOutcome;
@@ -52,7 +55,11 @@ export interface Path {
   /** The kernel's error message for a failed lookup. */
   readonly error?: string;
   /** What NAT has changed, which connection tracking undoes for replies. */
-  readonly translations: readonly { readonly netns: Netns; readonly before: Flow; readonly after: Flow }[];
+  readonly translations: readonly {
+    readonly netns: Netns;
+    readonly before: Flow;
+    readonly after: Flow;
+  }[];
 }
 
 const ownerOf = ({ kind, name, host }: Netns): string =>
@@ -68,8 +75,10 @@ export const nameOf = ({ netns, device }: Nic): string => `${device.name} of ${o
 export function endingOf({ ending, hops, at, flow, error }: Path): string | undefined {
   const last = hops.at(-1);
   if (ending === "delivered") return undefined;
-  if (ending === "no-route" || !last) return `${at.name} has no route to ${flow.destination} (${error})`;
-  if (ending === "no-neighbour") return `nothing behind ${nameOf(last)} has the address ${last.nextHop}`;
+  if (ending === "no-route" || !last)
+    return `${at.name} has no route to ${flow.destination} (${error})`;
+  if (ending === "no-neighbour")
+    return `nothing behind ${nameOf(last)} has the address ${last.nextHop}`;
   return ending === "loop"
     ? `the routes to ${flow.destination} form a loop through ${at.name}`
     : `the path to ${flow.destination} leaves by ${nameOf(last)}`;

@@ -3,12 +3,16 @@ import type { Netns } from "../../hosts/netns.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { NamespaceGraph } from "./namespaceGraph.ts";
 
-/** Knows containers by the engine's records alone, so they need neither run nor be entered. No path can be traced in it. */
+/**
+ * Knows containers by the engine's records alone, so they need neither run nor be entered. No path
+ * can be traced in it.
+ */
 export class RecordedNamespaceGraph extends NamespaceGraph {
   readonly #known = new Map<Container, Netns>();
 
   override async ofContainer(host: ObservedHost, container: Container): Promise<Netns> {
-    const owner = networkOwner(container, [...(await host.session.containers()).values()]) ?? container;
+    const owner =
+      networkOwner(container, [...(await host.session.containers()).values()]) ?? container;
     if (owner.details.networkMode === "host") return (await this.hostNamespaces(host)).root;
     const netns = this.#known.get(owner) ?? {
       host,

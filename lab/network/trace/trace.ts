@@ -25,7 +25,13 @@ export const traceArrival = (graph: NamespaceGraph, nic: Nic, flow: Flow): Promi
 /** The path of the reply to a delivered packet. */
 export function traceReply(graph: NamespaceGraph, request: Path): Promise<Path> {
   const { protocol, source = "", destination } = request.flow;
-  return follow(graph, request.at, { protocol, source: destination, destination: source }, request, 0);
+  return follow(
+    graph,
+    request.at,
+    { protocol, source: destination, destination: source },
+    request,
+    0,
+  );
 }
 
 async function follow(
@@ -36,7 +42,8 @@ async function follow(
   depth: number,
   passed: readonly Hop[] = [],
 ): Promise<Path> {
-  if (depth > MAX_NESTED_TUNNELS) throw new ProbeError(`a tunnel of ${from.name} is routed into itself`);
+  if (depth > MAX_NESTED_TUNNELS)
+    throw new ProbeError(`a tunnel of ${from.name} is routed into itself`);
   const hops = [...passed];
   const translations: Path["translations"][number][] = [];
   let [at, flow] = [from, first];
@@ -63,18 +70,23 @@ async function follow(
       return end("delivered");
     }
     const [link, arp] = await Promise.all([
-      followLink(graph, out, flow, nextHop, (netns, outer) => follow(graph, netns, outer, undefined, depth + 1)),
+      followLink(graph, out, flow, nextHop, (netns, outer) =>
+        follow(graph, netns, outer, undefined, depth + 1),
+      ),
       neighbourEntries(out, nextHop),
     ]);
     const decided = [...entries, routeEntry(route), ...arp];
     hops.push(
-      ...link.hops.map((hop, index) => (index > 0 ? hop : { ...hop, route, entries: [...decided, ...hop.entries] })),
+      ...link.hops.map((hop, index) =>
+        index > 0 ? hop : { ...hop, route, entries: [...decided, ...hop.entries] },
+      ),
     );
     if (link.outer) return { ...link.outer, hops, translations };
     const next = link.hops.at(-1);
     if (link.ending !== "delivered" || !next) return end(link.ending);
     at = next.netns;
-    if (hops.some((hop) => hop !== next && hop.direction === "in" && hop.device === next.device)) return end("loop");
+    if (hops.some((hop) => hop !== next && hop.direction === "in" && hop.device === next.device))
+      return end("loop");
   }
 }
 
@@ -86,7 +98,10 @@ interface Decision {
   readonly entries: readonly string[];
 }
 
-/** What one namespace does with a packet, in the kernel's order: destination NAT, route lookup, source NAT. */
+/**
+ * What one namespace does with a packet, in the kernel's order: destination NAT, route lookup,
+ * source NAT.
+ */
 async function decide(
   netns: Netns,
   arrival: Nic | undefined,
@@ -100,15 +115,28 @@ async function decide(
     )?.before;
     const routed = { ...flow, destination: made?.source ?? flow.destination };
     const after = { ...routed, source: made?.destination ?? flow.source };
-    return { route: await routeOf(netns, routed, iif), before: flow, after, entries: made ? ["NAT is undone"] : [] };
+    return {
+      route: await routeOf(netns, routed, iif),
+      before: flow,
+      after,
+      entries: made ? ["NAT is undone"] : [],
+    };
   }
   const [firewall, direct] = await Promise.all([firewallIn(netns), routeOf(netns, flow, iif)]);
-  const before = { ...flow, source: flow.source ?? ("error" in direct ? undefined : direct.prefsrc) };
+  const before = {
+    ...flow,
+    source: flow.source ?? ("error" in direct ? undefined : direct.prefsrc),
+  };
   const isLocal = "type" in direct && direct.type === "local";
   const known = { in: [iif ?? ""], destinationType: [isLocal ? "local" : "unicast"] };
-  const dnat = translationAt(firewall, arrival ? "prerouting" : "output", { ...packetsOf(before), ...known });
+  const dnat = translationAt(firewall, arrival ? "prerouting" : "output", {
+    ...packetsOf(before),
+    ...known,
+  });
   const redirected =
-    dnat?.rule.target === "REDIRECT" ? withoutPrefix(arrival?.device.addresses[0] ?? "127.0.0.1") : undefined;
+    dnat?.rule.target === "REDIRECT"
+      ? withoutPrefix(arrival?.device.addresses[0] ?? "127.0.0.1")
+      : undefined;
   const routed = {
     ...before,
     destination: dnat?.address ?? redirected ?? flow.destination,
@@ -118,11 +146,18 @@ async function decide(
   const isLeaving = "type" in route && route.type !== "local";
   const sourceType = [arrival ? "unicast" : "local"];
   const snat = isLeaving
-    ? translationAt(firewall, "postrouting", { ...packetsOf(routed), in: known.in, out: [route.dev], sourceType })
+    ? translationAt(firewall, "postrouting", {
+        ...packetsOf(routed),
+        in: known.in,
+        out: [route.dev],
+        sourceType,
+      })
     : undefined;
   const source =
     snat && isLeaving
-      ? (snat.address ?? masqueradeAddress(netns, route) ?? (await ownAddressFor(netns, routed.destination)))
+      ? (snat.address ??
+        masqueradeAddress(netns, route) ??
+        (await ownAddressFor(netns, routed.destination)))
       : routed.source;
   const entries = [dnat, snat].flatMap((each) => (each ? `NAT: ${each.rule.text}` : []));
   return { route, before, after: { ...routed, source }, entries };
@@ -146,7 +181,10 @@ function routeOf(
 /** By number, because a small image has no /etc/protocols. */
 const PROTOCOLS = { icmp: 1, tcp: 6, udp: 17 };
 
-/** MASQUERADE ignores the `src` of a route, and takes the interface's first address, preferably in the next hop's subnet. */
+/**
+ * MASQUERADE ignores the `src` of a route, and takes the interface's first address, preferably in
+ * the next hop's subnet.
+ */
 function masqueradeAddress(netns: Netns, { dev, dst, gateway = dst }: Route): string | undefined {
   const own = nicNamed(netns, dev)?.device.addresses ?? [];
   const address = own.find((each) => isInside(networkOf(each), gateway)) ?? own[0];
@@ -154,7 +192,10 @@ function masqueradeAddress(netns: Netns, { dev, dst, gateway = dst }: Route): st
 }
 
 /** The source address of a namespace's own packets to a destination. */
-export async function ownAddressFor(netns: Netns, destination: string): Promise<string | undefined> {
+export async function ownAddressFor(
+  netns: Netns,
+  destination: string,
+): Promise<string | undefined> {
   const route = await lookUpRoute(netns, destination);
   return "error" in route ? undefined : route.prefsrc;
 }
@@ -163,16 +204,23 @@ const routeEntry = ({ dst, gateway, table }: Route): string =>
   `route: ${dst} ${gateway ? `via ${gateway}` : "is on this link"}${table ? `, table ${table}` : ""}`;
 
 async function neighbourEntries({ netns, device }: Nic, address: string): Promise<string[]> {
-  const mac = (await neighboursIn(netns)).find(({ dst, dev }) => dst === address && dev === device.name)?.lladdr;
+  const mac = (await neighboursIn(netns)).find(
+    ({ dst, dev }) => dst === address && dev === device.name,
+  )?.lladdr;
   return mac ? [`ARP: ${address} is ${mac}`] : [];
 }
 
-/** A published port that no NAT rule has translated ends at docker-proxy, which opens a second connection: this one. */
+/**
+ * A published port that no NAT rule has translated ends at docker-proxy, which opens a second
+ * connection: this one.
+ */
 export async function proxiedFlow({
   ending,
   at,
   flow,
-}: Pick<Path, "ending" | "at" | "flow">): Promise<{ readonly container: Container; readonly flow: Flow } | undefined> {
+}: Pick<Path, "ending" | "at" | "flow">): Promise<
+  { readonly container: Container; readonly flow: Flow } | undefined
+> {
   if (ending !== "delivered" || at.kind !== "host") return undefined;
   for (const container of (await ifSeen(at.host.session.containers()))?.values() ?? []) {
     const found = publishedPorts(container, flow.protocol).find(
@@ -180,9 +228,14 @@ export async function proxiedFlow({
     );
     const networks = found && (await ifSeen(at.host.session.networks()));
     const [, destination] =
-      Object.entries(container.addresses).find(([name]) => networks?.get(name)?.driver === "bridge") ?? [];
+      Object.entries(container.addresses).find(
+        ([name]) => networks?.get(name)?.driver === "bridge",
+      ) ?? [];
     if (found && destination)
-      return { container, flow: { protocol: flow.protocol, destination, port: found.inside, isProxied: true } };
+      return {
+        container,
+        flow: { protocol: flow.protocol, destination, port: found.inside, isProxied: true },
+      };
   }
   return undefined;
 }

@@ -7,7 +7,9 @@ export interface ArchiveFile {
 
 const BLOCK = 512;
 
-/** Packs files into a tar archive (POSIX ustar) that `tar` reads. Names have at most 100 characters. */
+/**
+ * Packs files into a tar archive (POSIX ustar) that `tar` reads. Names have at most 100 characters.
+ */
 export function packArchive(files: readonly ArchiveFile[], time: Date): Buffer {
   const parts = files.flatMap(({ name, content }) => [
     header(name, content.length, time),
@@ -17,7 +19,10 @@ export function packArchive(files: readonly ArchiveFile[], time: Date): Buffer {
   return Buffer.concat([...parts, Buffer.alloc(2 * BLOCK)]);
 }
 
-/** Returns the files in an archive of {@link packArchive}; undefined if it is not one, or is truncated. */
+/**
+ * Returns the files in an archive of {@link packArchive}; undefined if it is not one, or is
+ * truncated.
+ */
 export function unpackArchive(archive: Buffer): ArchiveFile[] | undefined {
   const files: ArchiveFile[] = [];
   let at = 0;
@@ -26,7 +31,8 @@ export function unpackArchive(archive: Buffer): ArchiveFile[] | undefined {
     if (head.length < BLOCK) return undefined;
     if (head.every((byte) => byte === 0)) return files;
     const size = Number.parseInt(field(head, 124, 12), 8);
-    if (field(head, 257, 6) !== "ustar" || field(head, 148, 8) !== checksum(head) || !(size >= 0)) return undefined;
+    if (field(head, 257, 6) !== "ustar" || field(head, 148, 8) !== checksum(head) || !(size >= 0))
+      return undefined;
     const start = at + BLOCK;
     if (start + size > archive.length) return undefined;
     files.push({ name: field(head, 0, 100), content: archive.subarray(start, start + size) });
@@ -35,14 +41,20 @@ export function unpackArchive(archive: Buffer): ArchiveFile[] | undefined {
 }
 
 /**
- * Returns the length of a compressed archive once it is unpacked, without keeping it; undefined if it is longer than `most`. The
- * header of a file has its size, so a decompression bomb is recognised at once.
+ * Returns the length of a compressed archive once it is unpacked, without keeping it; undefined if
+ * it is longer than `most`. The header of a file has its size, so a decompression bomb is
+ * recognised at once.
  */
-export async function unpackedLength(compressed: Buffer, most: number): Promise<number | undefined> {
+export async function unpackedLength(
+  compressed: Buffer,
+  most: number,
+): Promise<number | undefined> {
   let length = 0;
   let next = 0;
   // Chunks consist of whole blocks, so no header spans two of them.
-  for await (const chunk of createGunzip({ chunkSize: 2048 * BLOCK }).end(compressed) as AsyncIterable<Buffer>) {
+  for await (const chunk of createGunzip({ chunkSize: 2048 * BLOCK }).end(
+    compressed,
+  ) as AsyncIterable<Buffer>) {
     for (; next < length + chunk.length; next += BLOCK) {
       const size = Number.parseInt(field(chunk.subarray(next - length), 124, 12), 8) || 0;
       next += size + padding(size);

@@ -1,13 +1,14 @@
 # shellcheck shell=sh
-# Copies what the etcd member NAME on this host holds, restores the copy into a scratch member, and prints facts: version,
-# token, the keys of the cluster before and after the copy and of the scratch member, and the sizes of two files (data, snapshot),
-# whose bytes follow a NUL.
-# `etcdctl snapshot save` has the v3 keys alone. The v2 keys are in the snapshots and the log of raft. `etcdctl backup` copies
-# both, and generates a new cluster id for the copy, but it leaves out what the log says of members. Each such entry
-# counts in the index of the v2 keys, so that later writes that are conditional on an index, like all of Docker's, would fail in the
-# copy. So a first scratch member reads the whole log and writes a snapshot of raft, and `etcdctl backup` copies that.
-# Removes everything that it creates. Variables: NAME; MAX_BYTES of the copy; QUORUM, yes or no: without one the member's files are
-# copied, and the keys are those of the first scratch member.
+# Copies what the etcd member NAME on this host holds, restores the copy into a scratch member, and
+# prints facts: version, token, the keys of the cluster before and after the copy and of the scratch
+# member, and the sizes of two files (data, snapshot), whose bytes follow a NUL.
+# `etcdctl snapshot save` has the v3 keys alone. The v2 keys are in the snapshots and the log of
+# raft. `etcdctl backup` copies both, and generates a new cluster id for the copy, but it leaves out
+# what the log says of members. Each such entry counts in the index of the v2 keys, so that later
+# writes that are conditional on an index, like all of Docker's, would fail in the copy. So a first
+# scratch member reads the whole log and writes a snapshot of raft, and `etcdctl backup` copies
+# that. Removes everything that it creates. Variables: NAME; MAX_BYTES of the copy; QUORUM, yes or
+# no: without one the member's files are copied, and the keys are those of the first scratch member.
 # shellcheck source=lab/operate/backup/scratch.sh
 . ./scratch.sh
 
@@ -19,7 +20,8 @@ end() {
 # The files of raft that only grow unless etcd made a snapshot or began another log in the meantime.
 raft_files() { (cd "$STATE/data/member" && ls snap wal); }
 
-# settle URL: etcd writes how far the log is committed with the next entry, and a v2 read by quorum is an entry.
+# settle URL: etcd writes how far the log is committed with the next entry, and a v2 read by quorum
+# is an entry.
 settle() { api "$1/v2/keys/?quorum=true" >/dev/null; }
 
 # save URL: the v3 keys
@@ -41,7 +43,8 @@ copy_log() {
   find "$STATE/data/member/snap" -name '*.snap' -exec cp {} "$WORK/raw/member/snap/" \;
 }
 
-# As gzip -1, which needs seconds for 100 MB that do not shrink, such as encrypted values. With python3 those are only stored.
+# As gzip -1, which needs seconds for 100 MB that do not shrink, such as encrypted values. With
+# python3 those are only stored.
 compress() {
   command -v python3 >/dev/null || {
     gzip -1
@@ -75,7 +78,8 @@ take() {
   if [ "$(revision)" = "$first" ]; then sed -n 's/^before\.v3/after.v3/p' "$WORK/before"; else keys_v3 after "$OWN_MEMBER"; fi
 }
 
-# The same without a quorum. The member may not answer, but it applies no writes, so its database can be copied as a file.
+# The same without a quorum. The member may not answer, but it applies no writes, so its database
+# can be copied as a file.
 take_alone() {
   [ -d "$STATE/data/member" ] || refuse "it has no data"
   copy_log
@@ -130,7 +134,8 @@ backup() {
   cat "$WORK/data.tgz" "$WORK/snapshot.gz"
 }
 
-# Prints the index of the last entry that the member knows to be committed; 0 if it does not answer, and nothing without data.
+# Prints the index of the last entry that the member knows to be committed; 0 if it does not answer,
+# and nothing without data.
 progress() {
   [ -d "$STATE/data/member" ] || return 0
   index=$(PATIENCE=2 ctl "$OWN_MEMBER" endpoint status -w fields 2>/dev/null | sed -n 's/^"RaftIndex" : //p')

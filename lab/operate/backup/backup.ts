@@ -9,7 +9,14 @@ import { hostNamed } from "../../hosts/sshSessions.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { contextOf, type EnvironmentHost, environmentHost } from "../../verify/findings/context.ts";
 import { membersOf } from "../../verify/findings/host.ts";
-import { backupName, backupsFolder, type ClusterData, packBackup, unpackedBytes, writeBackup } from "./backupFile.ts";
+import {
+  backupName,
+  backupsFolder,
+  type ClusterData,
+  packBackup,
+  unpackedBytes,
+  writeBackup,
+} from "./backupFile.ts";
 
 const SCRIPT = new URL("backup.sh", import.meta.url);
 
@@ -25,7 +32,10 @@ interface Copied {
   readonly hadQuorum: boolean;
 }
 
-/** Copies the etcd cluster of an environment and verifies the copy. Throws a LabError if there is no good copy. */
+/**
+ * Copies the etcd cluster of an environment and verifies the copy. Throws a LabError if there is no
+ * good copy.
+ */
 export async function takeBackup(
   environment: string,
   outputs: Outputs,
@@ -35,12 +45,20 @@ export async function takeBackup(
   const context = contextOf(environment, outputs);
   const members = membersOf(context);
   if (members.length === 0)
-    throw new LabError(`environment ${environment} has no etcd cluster; the labs etcd and overlay have one`);
-  const hosts = members.filter(({ name }) => name === (from ?? name)).map(({ on }) => environmentHost(context, on));
+    throw new LabError(
+      `environment ${environment} has no etcd cluster; the labs etcd and overlay have one`,
+    );
+  const hosts = members
+    .filter(({ name }) => name === (from ?? name))
+    .map(({ on }) => environmentHost(context, on));
   const { source, hadQuorum } = await sourceOf(environment, hosts);
   report(`copying the data of ${source.name}, and starting a scratch member from the copy`);
   const access = hostNamed(outputs.hosts, source.name);
-  const variables = { NAME: source.name, MAX_BYTES: String(MAX_BYTES), QUORUM: hadQuorum ? "yes" : "no" };
+  const variables = {
+    NAME: source.name,
+    MAX_BYTES: String(MAX_BYTES),
+    QUORUM: hadQuorum ? "yes" : "no",
+  };
   const { facts, bytes } = await etcdDownload(source.name, access, SCRIPT, "backup", variables);
   const file = (key: string, from: number) => {
     const size = Number(facts.get(key));
@@ -51,7 +69,9 @@ export async function takeBackup(
   const copy = keys("scratch");
   const problem = copyProblem(copy, keys("before"), keys("after"));
   if (problem)
-    throw new LabError(`the copy of ${source.name} failed verification: ${problem}; nothing was written, try again`);
+    throw new LabError(
+      `the copy of ${source.name} failed verification: ${problem}; nothing was written, try again`,
+    );
   const data = file("data", 0);
   await unpackedBytes({ data });
   const taken = {
@@ -74,7 +94,10 @@ interface Where {
   readonly from?: string;
 }
 
-/** Takes a backup into a file, by default into one of the environment's own folder; returns it with the file's path and size. */
+/**
+ * Takes a backup into a file, by default into one of the environment's own folder; returns it with
+ * the file's path and size.
+ */
 export async function saveBackup(
   environment: string,
   outputs: Outputs,
@@ -86,22 +109,33 @@ export async function saveBackup(
   const target = file ?? resolve(backupsFolder(environment), backupName(new Date(taken.time)));
   const content = packBackup(taken);
   writeBackup(target, content);
-  report(`the scratch member holds ${inKeys(digestOf(taken.keys))}${hadQuorum ? ", as the cluster does" : ""}`);
+  report(
+    `the scratch member holds ${inKeys(digestOf(taken.keys))}${hadQuorum ? ", as the cluster does" : ""}`,
+  );
   if (!hadQuorum)
-    report(`etcd has no quorum, so this copy may be behind: it lacks writes that ${taken.source} has not confirmed`);
+    report(
+      `etcd has no quorum, so this copy may be behind: it lacks writes that ${taken.source} has not confirmed`,
+    );
   report(`${target}, ${content.length} bytes, in ${elapsed(began)}`);
   return { taken, hadQuorum, target, bytes: content.length };
 }
 
-/** The leader, whose log has every committed entry; else a member with a quorum; else the one that has got furthest. */
+/**
+ * The leader, whose log has every committed entry; else a member with a quorum; else the one that
+ * has got furthest.
+ */
 async function sourceOf(environment: string, hosts: readonly EnvironmentHost[]) {
-  const found = await Promise.all(hosts.map(async (host) => ({ host, member: await etcdMember(host.session) })));
+  const found = await Promise.all(
+    hosts.map(async (host) => ({ host, member: await etcdMember(host.session) })),
+  );
   const healthy = found.filter(({ member }) => member?.healthy);
   const best = healthy.find(({ member }) => member?.role === "leader") ?? healthy[0];
   if (best) return { source: best.host, hadQuorum: true };
   const indexes = await Promise.all(
     hosts.map(async (host) => {
-      const facts = await etcdScript(host, SCRIPT, "progress", { NAME: host.name }).catch(() => undefined);
+      const facts = await etcdScript(host, SCRIPT, "progress", { NAME: host.name }).catch(
+        () => undefined,
+      );
       return Number(facts?.get("index") ?? -1);
     }),
   );

@@ -17,7 +17,10 @@ const MANIFEST = "manifest.json";
 const FORMAT = 1;
 /** Maximum size of a backup, which is held in memory. */
 const MAX_GIB = 0.5;
-/** Maximum size of the unpacked data. A database has up to 2 GiB with the default quota, plus its logs. */
+/**
+ * Maximum size of the unpacked data. A database has up to 2 GiB with the default quota, plus its
+ * logs.
+ */
 const MAX_UNPACKED_GIB = 3;
 
 const Sum = z.strictObject({ bytes: z.int(), sha256: z.string().regex(/^[0-9a-f]{64}$/) });
@@ -80,13 +83,15 @@ export function packBackup({ keys, data, snapshot, ...about }: ClusterData): Buf
 
 /** Reads a backup from a file's content; throws a LabError with the reason if it is not usable. */
 export function unpackBackup(content: Buffer, file: string): Backup {
-  const refuse = (why: string) => new LabError(`${file} is not a usable backup: ${why}; use another file`);
+  const refuse = (why: string) =>
+    new LabError(`${file} is not a usable backup: ${why}; use another file`);
   if (content.length === 0) throw refuse("it is empty");
   const files = unpackArchive(content);
   if (!files) throw refuse("it is not a tar archive, or it is truncated");
   const named = new Map(files.map((each) => [each.name, each.content]));
   const manifest = Manifest.safeParse(jsonOf(named.get(MANIFEST)));
-  if (!manifest.success) throw refuse(`its ${MANIFEST} is missing, damaged or from another version of dockernet`);
+  if (!manifest.success)
+    throw refuse(`its ${MANIFEST} is missing, damaged or from another version of dockernet`);
   for (const [name, sum] of Object.entries(manifest.data.files)) {
     const found = named.get(name);
     if (!found) throw refuse(`it lacks ${name}`);
@@ -95,11 +100,15 @@ export function unpackBackup(content: Buffer, file: string): Backup {
       throw refuse(`${name} is damaged: its SHA-256 does not match the manifest`);
   }
   const keys = z.array(EtcdKey).safeParse(jsonOf(named.get(KEYS)));
-  if (!keys.success || digestOf(keys.data).sha256 !== manifest.data.keys.sha256) throw refuse(`${KEYS} is damaged`);
+  if (!keys.success || digestOf(keys.data).sha256 !== manifest.data.keys.sha256)
+    throw refuse(`${KEYS} is damaged`);
   return { manifest: manifest.data, keys: keys.data, data: named.get(DATA) ?? Buffer.alloc(0) };
 }
 
-/** Returns the size of the data of a backup on the disk of a member; throws a LabError if it is damaged or too large. */
+/**
+ * Returns the size of the data of a backup on the disk of a member; throws a LabError if it is
+ * damaged or too large.
+ */
 export async function unpackedBytes({ data }: Pick<Backup, "data">): Promise<number> {
   const length = await unpackedLength(data, MAX_UNPACKED_GIB * 2 ** 30).catch(() => 0);
   if (length) return length;
@@ -124,7 +133,8 @@ export function readBackup(file: string): Backup {
   try {
     const found = statSync(file);
     if (!found.isFile()) throw new Error("it is not a file");
-    if (found.size > MAX_GIB * 2 ** 30) throw new Error(`it is larger than ${MAX_GIB} GiB, so it is not a backup`);
+    if (found.size > MAX_GIB * 2 ** 30)
+      throw new Error(`it is larger than ${MAX_GIB} GiB, so it is not a backup`);
     content = readFileSync(file);
   } catch (error) {
     throw new LabError(`${file} could not be read: ${(error as Error).message}`);
@@ -133,7 +143,8 @@ export function readBackup(file: string): Backup {
 }
 
 /** Returns the folder with the backups of an environment. */
-export const backupsFolder = (environment: string): string => join(PROJECT, ".dockernet", "backups", environment);
+export const backupsFolder = (environment: string): string =>
+  join(PROJECT, ".dockernet", "backups", environment);
 
 /** Returns the name of a backup in its folder: `etcd-2026-11-24T16-21-27Z.tar`. */
 export const backupName = (time: Date): string =>
@@ -155,7 +166,8 @@ export function refuseExisting(file: string): void {
 }
 
 /** Returns the backups among the files of a folder, oldest first. */
-export const backups = (names: readonly string[]): string[] => names.filter((name) => BACKUP_NAME.test(name)).sort();
+export const backups = (names: readonly string[]): string[] =>
+  names.filter((name) => BACKUP_NAME.test(name)).sort();
 
 /** Removes all but the newest `keep` backups of a folder; returns the removed files. */
 export function prune(folder: string, keep: number): string[] {

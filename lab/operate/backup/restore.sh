@@ -1,18 +1,24 @@
 # shellcheck shell=sh
-# Puts a backup in the place of the data of the etcd member NAME on this host. Verbs, in the order of a restore:
-#   look               prints facts of the member: version, token, supervisor, running, healthy, written (when its data was
+# Puts a backup in the place of the data of the etcd member NAME on this host. Verbs, in the order
+# of a restore:
+#   look               prints facts of the member: version, token, supervisor, running, healthy,
+#                      written (when its data was
 #                      last written, in seconds), free (bytes), keys; changes nothing
 #   part               appends PART, in base64, to the copy beside the data
 #   halt               stops the member and sets its data aside; prints where it is
-#   first              starts a cluster of one from the copy and prints its keys; then the member's unit runs. STORE, if the copy is
-#                      of an earlier cluster: the engines' keys in the present one, lines of name and value, encoded as in a URL
-#   add                on the first host: lets JOINER at PEER join; prints the members as in --initial-cluster
+#   first              starts a cluster of one from the copy and prints its keys; then the member's
+#                      unit runs. STORE, if the copy is
+#                      of an earlier cluster: the engines' keys in the present one, lines of name
+#                      and value, encoded as in a URL
+#   add                on the first host: lets JOINER at PEER join; prints the members as in
+#                      --initial-cluster
 #   join               joins the cluster with the members INITIAL; then the member's unit runs
 #   finish             waits for the quorum
 #   put_back           puts the data that was set aside back and starts the member
 #   drop               removes the copy
-# A member of the restored cluster cannot mix with one of the old cluster: etcdctl backup gave it a new cluster id. Variables:
-# NAME; STAMP of the restore, in the name of what is set aside; those of the verbs.
+# A member of the restored cluster cannot mix with one of the old cluster: etcdctl backup gave it a
+# new cluster id. Variables: NAME; STAMP of the restore, in the name of what is set aside; those of
+# the verbs.
 # shellcheck source=lab/hosts/etcd/client.sh
 . ../../hosts/etcd/client.sh
 
@@ -95,7 +101,8 @@ restore_certificates() {
   sh -c "$(copy_certificates)"
 }
 
-# temporary FLAG VALUE...: starts the member's command with flags in the place of its own, and waits for it
+# temporary FLAG VALUE...: starts the member's command with flags in the place of its own, and waits
+# for it
 temporary() {
   words=$(last_command)
   while [ $# -gt 0 ]; do
@@ -130,7 +137,8 @@ first() {
   await_own
 }
 
-# The engines know the networks of the cluster that they started with, and the component knows the cluster by its token.
+# The engines know the networks of the cluster that they started with, and the component knows the
+# cluster by its token.
 keep_networks() {
   ctl "$OWN_MEMBER" put dockernet/token "$(flag initial-cluster-token)" >/dev/null || refuse "it does not accept writes"
   case $(http 20 -X DELETE "$OWN_MEMBER/v2/keys/docker?recursive=true") in

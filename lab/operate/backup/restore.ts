@@ -21,13 +21,20 @@ export interface RestoreTarget {
 
 /** The members of an environment's cluster, each on its host. */
 export const targetsOf = (context: EnvironmentContext): RestoreTarget[] =>
-  membersOf(context).map(({ name, on, peer }) => ({ name, peer, session: environmentHost(context, on).session }));
+  membersOf(context).map(({ name, on, peer }) => ({
+    name,
+    peer,
+    session: environmentHost(context, on).session,
+  }));
 
 /** Length of a part of the copy in a script, in base64; the host's shells hold it in memory. */
 const PART_LENGTH = 2 ** 23;
 
-const on = (target: RestoreTarget, verb: string, variables: Readonly<Record<string, string>> = {}): Promise<Facts> =>
-  etcdScript(target, SCRIPT, verb, { NAME: target.name, ...variables });
+const on = (
+  target: RestoreTarget,
+  verb: string,
+  variables: Readonly<Record<string, string>> = {},
+): Promise<Facts> => etcdScript(target, SCRIPT, verb, { NAME: target.name, ...variables });
 
 /** Inspects a member; changes nothing. */
 export async function lookAt(target: RestoreTarget): Promise<MemberLook> {
@@ -47,10 +54,15 @@ export async function lookAt(target: RestoreTarget): Promise<MemberLook> {
   };
 }
 
-/** Networks of the engines in a restored cluster: those of a living member, or of the backup, or none. */
+/**
+ * Networks of the engines in a restored cluster: those of a living member, or of the backup, or
+ * none.
+ */
 export type NetworkSource = RestoreTarget | "backup" | "none";
 
-/** Restores a backup on all members. On failure, puts the previous data back and throws a LabError. */
+/**
+ * Restores a backup on all members. On failure, puts the previous data back and throws a LabError.
+ */
 export async function restore(
   targets: readonly RestoreTarget[],
   { keys, data }: Pick<Backup, "keys" | "data">,
@@ -62,7 +74,12 @@ export async function restore(
   const STAMP = new Date().toISOString().replace(/\.\d+/, "").replaceAll(":", "-");
   report(`sending the backup to ${first.name}`);
   await send(first, data, STAMP);
-  const STORE = networks === "none" ? "" : networks === "backup" ? undefined : await engineKeys(networks.session);
+  const STORE =
+    networks === "none"
+      ? ""
+      : networks === "backup"
+        ? undefined
+        : await engineKeys(networks.session);
   if (typeof networks === "object" && STORE === undefined)
     throw new LabError(`etcd on ${networks.name} did not list the engines' networks; try again`);
   const halted: RestoreTarget[] = [];
@@ -70,7 +87,9 @@ export async function restore(
     for (const target of targets) {
       halted.push(target); // also if its answer is lost
       const aside = (await on(target, "halt", { STAMP })).get("aside");
-      report(`stopped ${target.name}${aside ? `; its data is in ${aside}` : ", which has no data"}`);
+      report(
+        `stopped ${target.name}${aside ? `; its data is in ${aside}` : ", which has no data"}`,
+      );
     }
     const found = keysIn(
       await on(first, "first", { STAMP, ...(STORE !== undefined && { STORE }) }),
@@ -79,10 +98,13 @@ export async function restore(
     );
     const [missing] = [...differences(keys, found), ...differences(found, keys)];
     if (missing)
-      throw new LabError(`${first.name} started, but the key ${readableKey(missing)} differs from the backup`);
+      throw new LabError(
+        `${first.name} started, but the key ${readableKey(missing)} differs from the backup`,
+      );
     report(`${first.name} runs from the backup, with its ${counted(keys.length, "key")}`);
     for (const target of others) {
-      const INITIAL = (await on(first, "add", { JOINER: target.name, PEER: target.peer })).get("initial") ?? "";
+      const INITIAL =
+        (await on(first, "add", { JOINER: target.name, PEER: target.peer })).get("initial") ?? "";
       await on(target, "join", { STAMP, INITIAL });
       report(`${target.name} has joined`);
     }

@@ -25,14 +25,17 @@ export interface MemberLook {
 }
 
 /**
- * Number of unpacked logs that must fit on the disk: the restored one, and the next one, which etcd creates at once.
+ * Number of unpacked logs that must fit on the disk: the restored one, and the next one, which etcd
+ * creates at once.
  */
 const ROOM = 2;
 
 /** Whether the cluster or its members differ from the backup's. */
 export const isOther = ({ manifest }: Backup, members: readonly MemberLook[]): boolean =>
   members.length !== Object.keys(manifest.members).length ||
-  members.some(({ name, peer, token }) => token !== manifest.token || manifest.members[name] !== peer);
+  members.some(
+    ({ name, peer, token }) => token !== manifest.token || manifest.members[name] !== peer,
+  );
 
 /** Whether a backup has the overlay networks of a state, by their ids. */
 export const hasNetworks = ({ keys }: Backup, resources: readonly Resource[]): boolean =>
@@ -43,7 +46,9 @@ export const hasNetworks = ({ keys }: Backup, resources: readonly Resource[]): b
 
 /** Whether a key belongs to the engines or the component, which keep their current keys. */
 const isOurs = ({ api, key }: EtcdKey): boolean =>
-  api === "v2" ? key.startsWith("/docker/") : Buffer.from(key, "base64").toString("latin1").startsWith("dockernet/");
+  api === "v2"
+    ? key.startsWith("/docker/")
+    : Buffer.from(key, "base64").toString("latin1").startsWith("dockernet/");
 
 /** Why a backup cannot be restored on these members; empty if it can. */
 export function refusals(
@@ -53,7 +58,8 @@ export function refusals(
   unpackedBytes: number,
 ): string[] {
   const { manifest } = backup;
-  if (manifest.environment !== environment) return [`it is a backup of the environment ${manifest.environment}`];
+  if (manifest.environment !== environment)
+    return [`it is a backup of the environment ${manifest.environment}`];
   return members.flatMap(({ name, version, free }) => [
     ...(minor(version) === minor(manifest.etcd)
       ? []
@@ -75,9 +81,14 @@ export function cautions(backup: Backup, members: readonly MemberLook[]): string
   const isLost = (key: EtcdKey) => !(members.some(({ healthy }) => healthy) && isOurs(key));
   const whole =
     !isOther(backup, members) &&
-    members.some((each) => each.healthy && changes(keys.filter(isLost), each.keys ?? []).length === 0);
+    members.some(
+      (each) => each.healthy && changes(keys.filter(isLost), each.keys ?? []).length === 0,
+    );
   const newer = members.flatMap((member) => {
-    if (member.keys === undefined && (member.healthy || (member.running && member.complaint === ""))) {
+    if (
+      member.keys === undefined &&
+      (member.healthy || (member.running && member.complaint === ""))
+    ) {
       return [`${member.name} is running, but its keys cannot be read`];
     }
     const changed = changes(member.keys ?? [], keys).filter(isLost);
@@ -87,8 +98,13 @@ export function cautions(backup: Backup, members: readonly MemberLook[]): string
         `${member.name} holds ${counted(changed.length, "key")} that the backup lacks or has with another value, such as ${readableKey(one)}`,
       ];
     }
-    return !member.running && member.complaint === "" && member.written && member.written > new Date(manifest.time)
-      ? [`${member.name} does not run, and its data was written after the backup, at ${member.written.toISOString()}`]
+    return !member.running &&
+      member.complaint === "" &&
+      member.written &&
+      member.written > new Date(manifest.time)
+      ? [
+          `${member.name} does not run, and its data was written after the backup, at ${member.written.toISOString()}`,
+        ]
       : [];
   });
   return [...(whole ? [`the cluster is healthy and holds every key of the backup`] : []), ...newer];

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
-# A scratch member: an etcd on a copy of the data of the member NAME. It has that member's id, and calls the others while it reads its
-# log, in spite of --force-new-cluster. They would take it for that member, so it gets a network namespace of its own.
+# A scratch member: an etcd on a copy of the data of the member NAME. It has that member's id, and
+# calls the others while it reads its log, in spite of --force-new-cluster. They would take it for
+# that member, so it gets a network namespace of its own.
 # shellcheck source=lab/hosts/etcd/client.sh
 . ../../hosts/etcd/client.sh
 
@@ -34,7 +35,8 @@ scratch_listens() {
     [ -n "$(enter ss -H -ltn "sport = :${SCRATCH_URL##*:}" 2>/dev/null)" ]
 }
 
-# beside FUNCTION ARGUMENT...: a function of client.sh, whose clients (curl, and etcdctl under timeout) run in that namespace
+# beside FUNCTION ARGUMENT...: a function of client.sh, whose clients (curl, and etcdctl under
+# timeout) run in that namespace
 # shellcheck disable=SC2317 # called by that function
 beside() (
   curl() { enter curl "$@"; }

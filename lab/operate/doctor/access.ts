@@ -26,7 +26,9 @@ const ownOptions = (access: HostAccess): string[] => [
 ];
 const bannerSec = ({ slowness = 1 }: Pick<HostAccess, "slowness">): number => BANNER_SEC * slowness;
 
-/** What a script printed on a host, and its login shell before that, or why the SSH login failed. */
+/**
+ * What a script printed on a host, and its login shell before that, or why the SSH login failed.
+ */
 export type SshResult = { readonly printed: string; readonly noise: string } | SshRefusal;
 
 export interface SshRefusal {
@@ -60,7 +62,10 @@ export async function enter(access: HostAccess, script: string): Promise<SshResu
   } catch (error) {
     if (error instanceof LoginShellError) {
       // Cloud images answer a login as root with a forced command that names the right user.
-      return { refused: ended(error), failure: { isJump: false, user: access.user, step: "authentication" } };
+      return {
+        refused: ended(error),
+        failure: { isJump: false, user: access.user, step: "authentication" },
+      };
     }
     if (error instanceof TimeoutError) return { refused: late(access, timeoutMs) };
     const said = errorTail((error as Error).cause ?? error, 3);
@@ -87,20 +92,28 @@ const REJECTED = /Permission denied|Too many authentication failures/i;
 const TOO_MANY_KEYS = /Too many authentication failures/i;
 
 /**
- * Why a host or its jump host sends no SSH banner; undefined if ssh's own error explains the failure.
- * Does not reconnect after a rejected key, since OpenSSH 9.8 and newer shut out an address that has failed a few times.
+ * Why a host or its jump host sends no SSH banner; undefined if ssh's own error explains the
+ * failure. Does not reconnect after a rejected key, since OpenSSH 9.8 and newer shut out an address
+ * that has failed a few times.
  */
 async function unreached(access: HostAccess, said: string): Promise<SshRefusal | undefined> {
   const { jump } = access;
   if (!NO_LOGIN.test(said)) return undefined;
-  if (REJECTED.test(said)) return jump && (await refusal({ ...jump, sudo: false }, said, JUMP_LABEL));
+  if (REJECTED.test(said))
+    return jump && (await refusal({ ...jump, sudo: false }, said, JUMP_LABEL));
   const first = jump ?? access;
-  const banner = await readSshBanner(first.address, first.port, jump ? BANNER_SEC : bannerSec(access));
+  const banner = await readSshBanner(
+    first.address,
+    first.port,
+    jump ? BANNER_SEC : bannerSec(access),
+  );
   if (!isServer(banner)) return jump ? jumpRefusal(jump, banner) : hostRefusal(access, "", banner);
   if (!jump) return undefined;
   const there = await readBannerThrough(jump, access);
   if ("refused" in there) return there;
-  return isServer(there) ? undefined : hostRefusal(access, `through jump host ${jump.address}, `, there);
+  return isServer(there)
+    ? undefined
+    : hostRefusal(access, `through jump host ${jump.address}, `, there);
 }
 
 const hostRefusal = (access: HostAccess, label: string, banner: SshBanner): SshRefusal => ({
@@ -114,19 +127,26 @@ const jumpRefusal = (jump: JumpAccess, banner: SshBanner): SshRefusal => ({
   failure: { isJump: true, user: jump.user, step: "connection" },
 });
 
-const isServer = (banner: SshBanner): boolean => banner.kind === "banner" && banner.line.startsWith("SSH-");
+const isServer = (banner: SshBanner): boolean =>
+  banner.kind === "banner" && banner.line.startsWith("SSH-");
 
 /** Reads a host's banner through its jump host; returns a refusal if the jump host refuses. */
-async function readBannerThrough(jump: JumpAccess, access: HostAccess): Promise<SshBanner | SshRefusal> {
+async function readBannerThrough(
+  jump: JumpAccess,
+  access: HostAccess,
+): Promise<SshBanner | SshRefusal> {
   const { address, port } = access;
   const [ssh = "", ...args] = jumpCommand(inCheckout(jump), `${address}:${port}`);
   try {
     // A server sends its banner at once, so it is printed although nothing is sent.
     const line = await run(ssh, args, { timeoutMs: 2 * bannerSec(access) * 1_000, input: "" });
-    return line === "" ? { kind: "closed" } : { kind: "banner", line: line.split("\n")[0]?.trim() ?? "" };
+    return line === ""
+      ? { kind: "closed" }
+      : { kind: "banner", line: line.split("\n")[0]?.trim() ?? "" };
   } catch (error) {
     const said = errorTail(error, 3);
-    if (error instanceof TimeoutError || /connect failed: .*timed out/i.test(said)) return { kind: "silent" };
+    if (error instanceof TimeoutError || /connect failed: .*timed out/i.test(said))
+      return { kind: "silent" };
     if (/connect failed: Connection refused/i.test(said)) return { kind: "refused" };
     if (/connect failed: /i.test(said)) return { kind: "unreachable" };
     if (/administratively prohibited/.test(said)) {
@@ -167,30 +187,50 @@ async function keyProblem(file: string): Promise<Finding | undefined> {
   );
 }
 
-/** What sshd sends in place of a banner to an address that it does not serve now; the second one before 9.8. */
+/**
+ * What sshd sends in place of a banner to an address that it does not serve now; the second one
+ * before 9.8.
+ */
 const SHUT_OUT = /^(Not allowed at this time|Exceeded MaxStartups)/;
 
 /** `label` distinguishes the host from its jump host. */
-function noServer(host: Pick<HostAccess, "address" | "port" | "slowness">, label: string, banner: SshBanner): Finding {
+function noServer(
+  host: Pick<HostAccess, "address" | "port" | "slowness">,
+  label: string,
+  banner: SshBanner,
+): Finding {
   const at = `${label}${host.address}:${host.port}`;
   const sec = bannerSec(host);
   const line = "line" in banner ? banner.line : "";
   if (SHUT_OUT.test(line)) {
-    return problem("ssh", `${at} refuses connections from this host for now: ${JSON.stringify(line)}`, {
-      why: "its SSH server shuts out an address after failed logins (PerSourcePenalties), or has too many connections",
-      fix: "check user and key, wait a minute, then try again; journalctl -u ssh there has the reason",
-    });
+    return problem(
+      "ssh",
+      `${at} refuses connections from this host for now: ${JSON.stringify(line)}`,
+      {
+        why: "its SSH server shuts out an address after failed logins (PerSourcePenalties), or has too many connections",
+        fix: "check user and key, wait a minute, then try again; journalctl -u ssh there has the reason",
+      },
+    );
   }
   const [what, fix] = {
     unreachable: [`${at}: no route to host`, `ip route get ${word(host.address)}`],
-    silent: [`${at}: connection timed out after ${sec} s`, "start the host, or open the port in its firewall"],
+    silent: [
+      `${at}: connection timed out after ${sec} s`,
+      "start the host, or open the port in its firewall",
+    ],
     refused: [
       `${at}: connection refused`,
       "if its firewall limits the rate of logins (ufw limit), wait 30 s and run npx lab doctor; " +
         "otherwise start its SSH server: systemctl start ssh; or set the port it listens on",
     ],
-    mute: [`${at}: connected, but no SSH banner within ${sec} s`, "restart its SSH server: systemctl restart ssh"],
-    closed: [`${at}: connection closed without an SSH banner`, "see why in its log: journalctl -u ssh"],
+    mute: [
+      `${at}: connected, but no SSH banner within ${sec} s`,
+      "restart its SSH server: systemctl restart ssh",
+    ],
+    closed: [
+      `${at}: connection closed without an SSH banner`,
+      "see why in its log: journalctl -u ssh",
+    ],
     banner: [
       `${at} is not an SSH server: it sent ${JSON.stringify(line.slice(0, 40))}`,
       "set the port of its SSH server",
@@ -206,13 +246,19 @@ const ASKS_FOR_PASSWORD = /sudo(-rs)?: .*(password|askpass|terminal|interactive 
 async function refusal(access: HostAccess, said: string, label = ""): Promise<SshRefusal> {
   const login = { isJump: label === JUMP_LABEL, user: access.user };
   if (/Host key verification failed|no matching host key type/i.test(said)) {
-    return { refused: await wrongHostKey(access, label), failure: { ...login, step: "connection" } };
+    return {
+      refused: await wrongHostKey(access, label),
+      failure: { ...login, step: "connection" },
+    };
   }
   if (TOO_MANY_KEYS.test(said) && access.keyFile === undefined) {
     return { refused: tooManyKeys(access, label), failure: { ...login, step: "authentication" } };
   }
   if (REJECTED.test(said)) {
-    return { refused: rejectedKey(access, label), failure: { ...login, step: "authentication", rejectsAllKeys: true } };
+    return {
+      refused: rejectedKey(access, label),
+      failure: { ...login, step: "authentication", rejectsAllKeys: true },
+    };
   }
   return { refused: otherRefusal(access, said, label) };
 }
@@ -228,10 +274,16 @@ function rejectedKey(access: HostAccess, label: string): Finding {
   const key = keyFile === undefined ? "every key of the ssh agent" : `the key ${keyFile}`;
   const option = keyFile === undefined ? "" : `-i ${word(keyFile)} `;
   const fix = `ssh-copy-id ${option}${loginArguments(access)}`;
-  return problem("ssh-key", `${label}${user}@${address} rejects ${key}`, { why: "required for SSH login", fix });
+  return problem("ssh-key", `${label}${user}@${address} rejects ${key}`, {
+    why: "required for SSH login",
+    fix,
+  });
 }
 
-/** Pulumi's command provider has no IdentitiesOnly, so only another agent or a key file limits the keys that it offers. */
+/**
+ * Pulumi's command provider has no IdentitiesOnly, so only another agent or a key file limits the
+ * keys that it offers.
+ */
 function tooManyKeys({ address, user }: HostAccess, label: string): Finding {
   const loaded = counted(agentKeys().length, "key");
   const setting = label === JUMP_LABEL ? "jump.keyFile" : "keyFile";
@@ -247,7 +299,8 @@ function tooManyKeys({ address, user }: HostAccess, label: string): Finding {
 
 function otherRefusal(access: HostAccess, said: string, label: string): Finding {
   const { address, user } = access;
-  const wrong = (id: string, what: string, why: string, fix: string) => problem(id, `${label}${what}`, { why, fix });
+  const wrong = (id: string, what: string, why: string, fix: string) =>
+    problem(id, `${label}${what}`, { why, fix });
   if (ASKS_FOR_PASSWORD.test(said)) {
     // sudo skips a file whose name has a dot.
     const file = `/etc/sudoers.d/${user.replaceAll(".", "_")}`;

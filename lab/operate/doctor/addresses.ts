@@ -13,10 +13,20 @@ import { operands, type Shell, sh } from "../../hosts/shell.ts";
 const TIMEOUT_MS = 10_000;
 /** Timeout of one engine query in read-only scripts (look.sh). */
 export const LOOK_SEC = "6";
-const RESERVATION = new URL("../../../components/address-reservation/reservation.sh", import.meta.url);
+const RESERVATION = new URL(
+  "../../../components/address-reservation/reservation.sh",
+  import.meta.url,
+);
 
-/** The verb of reservation.sh that prints what occupies the reservations on a host, or `moreSubnets`; {@link obstaclesOf} reads it. */
-export function reservationFacts(config: Config, on: HostName, moreSubnets: readonly string[] = []): FactScript {
+/**
+ * The verb of reservation.sh that prints what occupies the reservations on a host, or
+ * `moreSubnets`; {@link obstaclesOf} reads it.
+ */
+export function reservationFacts(
+  config: Config,
+  on: HostName,
+  moreSubnets: readonly string[] = [],
+): FactScript {
   const { subnets, ports, names } = reservationsOn(config, on);
   return {
     script: RESERVATION,
@@ -32,13 +42,22 @@ export function reservationFacts(config: Config, on: HostName, moreSubnets: read
   };
 }
 
-/** Descriptions of conflicts, keyed by what is taken: `container/NAME`, `subnet/CIDR`, `port/ADDRESS:PORT`. */
+/**
+ * Descriptions of conflicts, keyed by what is taken: `container/NAME`, `subnet/CIDR`,
+ * `port/ADDRESS:PORT`.
+ */
 export const obstaclesOf = (facts: Facts): Facts => readFacts(facts.all("obstacle").join("\n"));
 
-/** Whether the names, subnets and ports of an environment are free on this host, using the same check as `up`. */
+/**
+ * Whether the names, subnets and ports of an environment are free on this host, using the same
+ * check as `up`.
+ */
 export async function lookAtAddresses(config: Config): Promise<Finding[]> {
   const obstacles = reservationFacts(config, undefined);
-  const printed = await runOrUndefined("sh", ["-s"], { timeoutMs: TIMEOUT_MS, input: shellScript([obstacles]) });
+  const printed = await runOrUndefined("sh", ["-s"], {
+    timeoutMs: TIMEOUT_MS,
+    input: shellScript([obstacles]),
+  });
   return judgeAddresses(config, obstaclesOf(readFacts(printed ?? "")));
 }
 
@@ -48,7 +67,11 @@ export function judgeAddresses(config: Config, obstacles: Facts, on?: HostName):
   const [reservations, publishAddress] = [reservationsOn(config, on), publishAddressOn(config, on)];
   const { lab } = config.nodes;
   const { network } = config.settings[lab];
-  const judge = ({ setting, value }: Reservation<string | number>, id: "subnet" | "port", wanted: string): Finding => {
+  const judge = (
+    { setting, value }: Reservation<string | number>,
+    id: "subnet" | "port",
+    wanted: string,
+  ): Finding => {
     const inTheWay = obstacles.get(`${id}/${wanted}`);
     if (inTheWay === undefined) return ok(id, `${id === "port" ? "port " : ""}${wanted} is free`);
     const [lab, key] = setting.split(".");
@@ -62,7 +85,9 @@ export function judgeAddresses(config: Config, obstacles: Facts, on?: HostName):
       return what === undefined ? [] : [takenName(name, what, on)];
     }),
     ...reservations.subnets.map((reservation) => judge(reservation, "subnet", reservation.value)),
-    ...reservations.ports.map((reservation) => judge(reservation, "port", `${publishAddress}:${reservation.value}`)),
+    ...reservations.ports.map((reservation) =>
+      judge(reservation, "port", `${publishAddress}:${reservation.value}`),
+    ),
     ...obstacles.all(`address/${publishAddress}`).map((what) => notHere(what, identity)),
     ...(lan && overlap(lan.value, network) ? [lanInOverlay(lab, lan.value, network)] : []),
   ];
@@ -76,7 +101,8 @@ export function judgeAddresses(config: Config, obstacles: Facts, on?: HostName):
 const FREED: Readonly<Record<string, (name: string) => Shell>> = {
   container: (name) => sh`docker rename ${name} ${name}-old, or docker rm --force ${name}`,
   network: (name) => sh`docker network rm ${operands(name)}`,
-  volume: (name) => sh`docker volume rm ${name} deletes it with its data; the environment basics has other names`,
+  volume: (name) =>
+    sh`docker volume rm ${name} deletes it with its data; the environment basics has other names`,
   interface: (name) => sh`ip link delete ${name}`,
   namespace: (name) => sh`ip netns delete ${name}`,
 };
@@ -97,7 +123,11 @@ const notHere = (what: string, { stack }: Identity): Finding =>
   });
 
 const lanInOverlay = (lab: string, lan: string, network: string): Finding =>
-  problem(`${lab}-subnet`, `the overlay's subnet ${network} overlaps the practice nodes' LAN ${lan}`, {
-    why: "a node could not tell other nodes from containers",
-    fix: `set another network or subnet in dockernet:${lab}`,
-  });
+  problem(
+    `${lab}-subnet`,
+    `the overlay's subnet ${network} overlaps the practice nodes' LAN ${lan}`,
+    {
+      why: "a node could not tell other nodes from containers",
+      fix: `set another network or subnet in dockernet:${lab}`,
+    },
+  );

@@ -1,4 +1,9 @@
-import { CLOCK_FIX, clockOffset, offsetText, rejectsNewCertificates } from "../../../components/etcd-cluster/clocks.ts";
+import {
+  CLOCK_FIX,
+  clockOffset,
+  offsetText,
+  rejectsNewCertificates,
+} from "../../../components/etcd-cluster/clocks.ts";
 import { evenSizeWarning } from "../../../components/etcd-cluster/settings.ts";
 import { overlayOf } from "../../../stacks/settings/placement.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
@@ -27,22 +32,36 @@ const PEERS = new URL("peers.sh", import.meta.url);
 export interface PathNeeds {
   /** Open ports, and their use. */
   readonly ports: Readonly<Record<string, string>>;
-  /** The lab with an overlay network, and the size of the packets that this sends; undefined without one. */
+  /**
+   * The lab with an overlay network, and the size of the packets that this sends; undefined without
+   * one.
+   */
   readonly overlay?: { readonly lab: string; readonly mtu: number } | undefined;
-  /** True if etcd uses TLS, with which it accepts a peer only from the address in the peer's certificate. */
+  /**
+   * True if etcd uses TLS, with which it accepts a peer only from the address in the peer's
+   * certificate.
+   */
   readonly checksSource?: boolean;
 }
 
 /** Compares the hosts of a cluster: names, clocks, source addresses, ports and MTU. */
-export async function lookBetween(looked: readonly HostInspection[], config: Config): Promise<Finding[]> {
+export async function lookBetween(
+  looked: readonly HostInspection[],
+  config: Config,
+): Promise<Finding[]> {
   const { labs, settings } = config;
   const etcd = clusterSettings(config);
   // TLS is on by default on the user's own hosts.
   const hasTls = etcd !== undefined && (etcd.tls ?? config.hosts.length > 0);
   const certificateDays = hasTls ? etcd.certificates.days : undefined;
-  const known = looked.filter((each): each is Known => each.facts !== undefined && each.host.labs.some(isClusterLab));
+  const known = looked.filter(
+    (each): each is Known => each.facts !== undefined && each.host.labs.some(isClusterLab),
+  );
   const lab = overlayOf(labs);
-  const followed = Math.min(ETHERNET, ...known.map(({ facts, host }) => ownMtu(facts, host.address)));
+  const followed = Math.min(
+    ETHERNET,
+    ...known.map(({ facts, host }) => ownMtu(facts, host.address)),
+  );
   const needs = {
     ports: Object.assign({}, ...labs.filter(isClusterLab).map((each) => HOST_PORTS[each])),
     overlay: lab && { lab, mtu: settings[lab].mtu ?? followed },
@@ -76,32 +95,48 @@ export function alike(known: readonly Known[]): Finding[] {
       const value = facts.get(id);
       const before = known.slice(0, index).find((each) => each.facts.get(id) === value);
       if (!before || !value) return [];
-      return found(host.name, [finding(id, `its ${id} is ${value}, the same as on ${before.host.name}`, { why, fix })]);
+      return found(host.name, [
+        finding(id, `its ${id} is ${value}, the same as on ${before.host.name}`, { why, fix }),
+      ]);
     }),
   );
 }
 
-/** Compares each host's clock with this one's. `certificateDays` is undefined unless this host issues certificates for etcd. */
+/**
+ * Compares each host's clock with this one's. `certificateDays` is undefined unless this host
+ * issues certificates for etcd.
+ */
 export function clocks(known: readonly Known[], certificateDays?: number): Finding[] {
   return known.flatMap(({ host, facts, between }) =>
     found(host.name, [judgeClock(Number(facts.get("time")), between, certificateDays)]),
   );
 }
 
-function judgeClock(hostSec: number, between: HostInspection["between"], certificateDays: number | undefined): Finding {
+function judgeClock(
+  hostSec: number,
+  between: HostInspection["between"],
+  certificateDays: number | undefined,
+): Finding {
   const id = "clock";
   if (Number.isNaN(hostSec)) return skipped(id, "its clock could not be read");
   const offsetSec = clockOffset(hostSec, between);
   if (Math.abs(offsetSec) <= CLOCK_SEC) return ok(id, "its clock agrees with this host's");
   const what = `its clock is ${offsetText(offsetSec)} this host's`;
   if (certificateDays !== undefined && rejectsNewCertificates(offsetSec, certificateDays)) {
-    return problem(id, what, { why: "etcd would reject the certificates that this host issues", fix: CLOCK_FIX });
+    return problem(id, what, {
+      why: "etcd would reject the certificates that this host issues",
+      fix: CLOCK_FIX,
+    });
   }
   const why = "etcd warns about clock drift, and the hosts' logs cannot be compared";
   return warning(id, what, { why, fix: CLOCK_FIX });
 }
 
-async function lookAtPeers(from: Known, all: readonly Known[], needs: PathNeeds): Promise<Finding[]> {
+async function lookAtPeers(
+  from: Known,
+  all: readonly Known[],
+  needs: PathNeeds,
+): Promise<Finding[]> {
   const { host, facts } = from;
   const others = all.filter((each) => each.host !== host);
   if (others.length === 0) return [];
@@ -110,7 +145,10 @@ async function lookAtPeers(from: Known, all: readonly Known[], needs: PathNeeds)
     SIZE: String(ownMtu(facts, host.address)),
     PORTS: Object.keys(needs.ports).join(" "),
   };
-  const entered = await enter(host.access, shellScript([{ script: PEERS, variables, call: "peers" }]));
+  const entered = await enter(
+    host.access,
+    shellScript([{ script: PEERS, variables, call: "peers" }]),
+  );
   if ("refused" in entered) return found(host.name, [entered.refused]);
   const answers = readFacts(entered.printed);
   const peers = others.map((other) => other.host);
@@ -130,11 +168,25 @@ const ownMtu = (facts: Facts, address: string): number =>
   );
 
 /** How a host reaches another one. */
-export function judgePeer(answers: Facts, from: Known, to: Known, { ports, overlay }: PathNeeds): Finding[] {
-  const said = new Map(answers.all(to.host.address).map((line) => line.split(" ") as [string, string]));
-  // A firewall sees the source address, which may be another one than the host's address in the settings.
-  const sources = new Set([from.host.address, sourceAddressTo(answers, to.host) ?? from.host.address]);
-  return [judgeWhole(from, to.host.name, said.get("whole"), overlay), ...judgePorts([...sources], to, said, ports)];
+export function judgePeer(
+  answers: Facts,
+  from: Known,
+  to: Known,
+  { ports, overlay }: PathNeeds,
+): Finding[] {
+  const said = new Map(
+    answers.all(to.host.address).map((line) => line.split(" ") as [string, string]),
+  );
+  // A firewall sees the source address, which may be another one than the host's address in the
+  // settings.
+  const sources = new Set([
+    from.host.address,
+    sourceAddressTo(answers, to.host) ?? from.host.address,
+  ]);
+  return [
+    judgeWhole(from, to.host.name, said.get("whole"), overlay),
+    ...judgePorts([...sources], to, said, ports),
+  ];
 }
 
 function judgeWhole(
@@ -145,18 +197,24 @@ function judgeWhole(
 ): Finding {
   const id = "mtu";
   if (said === "no-ping") {
-    // A bare host gets ping together with its engine. A host that has an engine gets a warning from judgePing.
-    if (needEngine(host.labs)) return ok(id, `the path MTU to ${name} can be measured once ping is installed`);
+    // A bare host gets ping together with its engine. A host that has an engine gets a warning from
+    // judgePing.
+    if (needEngine(host.labs))
+      return ok(id, `the path MTU to ${name} can be measured once ping is installed`);
     const what = `ping is not installed on ${host.name}, so the path MTU to ${name} is unknown`;
     return skipped(id, what, "apt-get install iputils-ping");
   }
   const [whole, own] = [Number(said ?? 0), ownMtu(facts, host.address)];
   if (whole === 0) return skipped(id, `${name} does not answer ping, so the path MTU is unknown`);
   if (overlay && whole < overlay.mtu) {
-    return warning(id, `the path MTU to ${name} is ${whole}, and the overlay sends packets of ${overlay.mtu} bytes`, {
-      why: "large packets are lost",
-      fix: `set dockernet:${overlay.lab} mtu: ${whole}`,
-    });
+    return warning(
+      id,
+      `the path MTU to ${name} is ${whole}, and the overlay sends packets of ${overlay.mtu} bytes`,
+      {
+        why: "large packets are lost",
+        fix: `set dockernet:${overlay.lab} mtu: ${whole}`,
+      },
+    );
   }
   if (whole < own) {
     return warning(id, `this side's MTU is ${own}, but the path MTU to ${name} is ${whole}`, {
@@ -177,7 +235,9 @@ function judgePorts(
   // An open UDP port is as silent as a filtered one.
   const info = engineInfo(facts);
   const isBare = facts.get("engine.absent") !== undefined;
-  const inUse = !isBare && (!info || Boolean(facts.get("engine.store")) || info.Swarm?.LocalNodeState === "active");
+  const inUse =
+    !isBare &&
+    (!info || Boolean(facts.get("engine.store")) || info.Swarm?.LocalNodeState === "active");
   const firewall = readFirewall(facts);
   const manager = firewall && managerOf(firewall);
   return Object.entries(ports).map(([port, use]): Finding => {
@@ -187,9 +247,13 @@ function judgePorts(
     if (answer !== "silent") return ok(id, `${is} is reachable`);
     const isTcp = port.startsWith("tcp");
     if (!isTcp && inUse) return ok(id, `${is} is in use; lab verify proves that packets get there`);
-    return (isTcp ? problem : warning)(id, `${is} is silent: ${manager ?? "a firewall"} drops or rejects its traffic`, {
-      why: `the hosts must reach each other on this port${manager ? "" : "; an iptables rule lasts until the next boot, and cloud providers have their own firewalls"}`,
-      fix: `on ${name}: ${opening(manager, port, sources)}`,
-    });
+    return (isTcp ? problem : warning)(
+      id,
+      `${is} is silent: ${manager ?? "a firewall"} drops or rejects its traffic`,
+      {
+        why: `the hosts must reach each other on this port${manager ? "" : "; an iptables rule lasts until the next boot, and cloud providers have their own firewalls"}`,
+        fix: `on ${name}: ${opening(manager, port, sources)}`,
+      },
+    );
   });
 }

@@ -18,13 +18,21 @@ const FILTERS_FROM = 28;
 /** Whether the engine keeps neighbours away from ports that are published on only one address. */
 export function judgeDirectRouting(facts: Facts, config: Config, on?: HostName): Finding[] {
   const version = engineInfo(facts)?.ServerVersion;
-  if (version === undefined || otherEngine(facts) !== undefined || !publishesOnOneAddress(config, on)) return [];
+  if (
+    version === undefined ||
+    otherEngine(facts) !== undefined ||
+    !publishesOnOneAddress(config, on)
+  )
+    return [];
   const reaching = `neighbours from reaching ports published on ${config.publishAddress}`;
   const major = majorOf(version);
-  if (major === undefined) return [skipped(id, `cannot determine whether engine ${version} stops ${reaching}`)];
+  if (major === undefined)
+    return [skipped(id, `cannot determine whether engine ${version} stops ${reaching}`)];
   const gap = gapIn(facts, major);
   return [
-    gap ? warning(id, `engine ${version} does not stop ${reaching}`, gap) : ok(id, `the engine stops ${reaching}`),
+    gap
+      ? warning(id, `engine ${version} does not stop ${reaching}`, gap)
+      : ok(id, `the engine stops ${reaching}`),
   ];
 }
 
@@ -47,7 +55,10 @@ function gapIn(facts: Facts, major: number): Pick<Finding, "why" | "fix"> | unde
   }
   const settings = readEngineSettings(facts);
   if (settingOf(settings, "allow-direct-routing") === "true") {
-    return { why, fix: "on an untrusted network, turn off the engine's setting allow-direct-routing" };
+    return {
+      why,
+      fix: "on an untrusted network, turn off the engine's setting allow-direct-routing",
+    };
   }
   if (settingOf(settings, "iptables") === "false" || (firewall && lacksFilter(firewall))) {
     return {
@@ -61,9 +72,14 @@ function gapIn(facts: Facts, major: number): Pick<Finding, "why" | "fix"> | unde
 const forwardsByDefault = ({ chains }: Firewall): boolean =>
   !chains.some(({ hook, policy }) => hook === "forward" && policy === "DROP");
 
-/** Whether a port is published without any of the engine's rules in the table raw, as after a reload of firewalld. */
+/**
+ * Whether a port is published without any of the engine's rules in the table raw, as after a reload
+ * of firewalld.
+ */
 function lacksFilter({ rules }: Firewall): boolean {
   const own = rules.filter(isEngines);
-  const publishes = own.some(({ table, chain, target }) => table === "nat" && chain === "DOCKER" && target === "DNAT");
+  const publishes = own.some(
+    ({ table, chain, target }) => table === "nat" && chain === "DOCKER" && target === "DNAT",
+  );
   return publishes && !own.some(({ table }) => table === "raw");
 }

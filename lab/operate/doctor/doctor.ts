@@ -45,9 +45,11 @@ import { runsClusterStore } from "./wayToSwarm.ts";
 const TIMEOUT_MS = 20_000;
 
 /**
- * Checks whether an environment can come up on its hosts, and changes nothing. The variables in `env` are passed to Pulumi,
- * which reads the settings and the existing resources. A `quick` run skips practice nodes that share this host's kernel and disk
- * and have no certificates that could expire. It only warns about hosts that are in use already: `up` repairs them, or says why it cannot.
+ * Checks whether an environment can come up on its hosts, and changes nothing. The variables in
+ * `env` are passed to Pulumi, which reads the settings and the existing resources. A `quick` run
+ * skips practice nodes that share this host's kernel and disk and have no certificates that could
+ * expire. It only warns about hosts that are in use already: `up` repairs them, or says why it
+ * cannot.
  */
 export async function runDoctor(
   environment: string,
@@ -66,13 +68,16 @@ export async function runDoctor(
   if (state.findings.some(isMisplaced)) return pulumi;
   const given = { ...checked.config, given: Object.keys(values) };
   const displacement = displacementProblem(given, state.resources);
-  if (displacement !== undefined) return [...found("settings", [problem("settings-lost", displacement)]), ...pulumi];
+  if (displacement !== undefined)
+    return [...found("settings", [problem("settings-lost", displacement)]), ...pulumi];
   const fitted = checkAgainstState(checked.config, state.resources);
   if ("wrong" in fitted) return [...found("settings", [fitted.wrong]), ...pulumi];
   const { config } = fitted;
   const own = config.hosts.length > 0;
   const skipsNodes = quick && !onVms(config) && !clusterSettings(config)?.tls;
-  const hosts = own ? ownHosts(config, parseHosts(values.hosts)) : practiceNodes(config, skipsNodes ? {} : state.hosts);
+  const hosts = own
+    ? ownHosts(config, parseHosts(values.hosts))
+    : practiceNodes(config, skipsNodes ? {} : state.hosts);
   const vms = onVms(config) ? hosts.map(({ name }) => name) : [];
   const [here, addresses, there] = await Promise.all([
     usesThisHost(config) || usesLocalEngine(config) ? lookHere(config, vms) : [],
@@ -106,7 +111,10 @@ const answers = (here: readonly Finding[]): boolean =>
   !here.some(({ id, level }) => id === "engine" && level === "problem");
 
 /** Only the engine knows which networks and ports are the environment's own. */
-const unknownAddresses = skipped("addresses", "addresses and ports could not be checked: the engine does not answer");
+const unknownAddresses = skipped(
+  "addresses",
+  "addresses and ports could not be checked: the engine does not answer",
+);
 
 /** `vms` are the existing hosts that are virtual machines. */
 async function lookHere(config: Config, vms: readonly string[]): Promise<Finding[]> {
@@ -162,7 +170,10 @@ const machinesNow = ({ identity }: Config, hosts: readonly string[], facts: Fact
         parseMachines(facts),
       );
 
-/** Whether images are available where DOCKERNET_IMAGES is not set: Pulumi pulls them from a registry then. */
+/**
+ * Whether images are available where DOCKERNET_IMAGES is not set: Pulumi pulls them from a registry
+ * then.
+ */
 async function judgeRegistry(): Promise<Finding[]> {
   const id = "images";
   if (process.env.DOCKERNET_IMAGES) return [];
@@ -172,19 +183,27 @@ async function judgeRegistry(): Promise<Finding[]> {
   return [problem(id, "no image registry answers, and DOCKERNET_IMAGES is not set", { why, fix })];
 }
 
-async function lookThere(config: Config, hosts: readonly PlannedHost[], state: StackInspection): Promise<Finding[]> {
+async function lookThere(
+  config: Config,
+  hosts: readonly PlannedHost[],
+  state: StackInspection,
+): Promise<Finding[]> {
   const up = Object.keys(state.hosts).length > 0;
   const isOverlayRunning = runsClusterStore(state.resources);
   const asked = up && clusterSettings(config) && hasHadQuorum(state.resources) ? hosts : [];
   const memberStates = await memberStatesOf(asked.map(({ name, access }) => [name, access]));
   const refused = asked.flatMap(({ name, settings }) => {
     const memberState = memberStates.get(name);
-    return typeof memberState === "object" ? found(name, [explainRefusal(memberState, settings)]) : [];
+    return typeof memberState === "object"
+      ? found(name, [explainRefusal(memberState, settings)])
+      : [];
   });
   const lost = judgeQuorum(config.identity.stack, memberStates);
   const answering = hosts.filter(({ name }) => !refused.some(({ on }) => on === name));
   const hangs = lost !== undefined && config.labs.includes("overlay");
-  const looked = await Promise.all(answering.map((host) => lookAtHost(config, host, { up, hangs, isOverlayRunning })));
+  const looked = await Promise.all(
+    answering.map((host) => lookAtHost(config, host, { up, hangs, isOverlayRunning })),
+  );
   return [
     ...found(answering[0]?.name ?? HERE, lost ? [lost] : []),
     ...refused,
@@ -199,12 +218,21 @@ const ownHosts = (config: Config, listed: readonly HostSettings[]): PlannedHost[
     .map((host) => {
       const { name, address, gone } = host;
       const settings = listed.find((each) => each.name === name);
-      return { name, address, settings, access: accessToOwn(host), labs: gone ? [] : labsOn(config, name) };
+      return {
+        name,
+        address,
+        settings,
+        access: accessToOwn(host),
+        labs: gone ? [] : labsOn(config, name),
+      };
     })
     .filter(({ labs }) => labs.length > 0);
 
 /** The practice nodes that already exist. */
-const practiceNodes = (config: Config, hosts: Readonly<Record<string, HostAccess>>): PlannedHost[] =>
+const practiceNodes = (
+  config: Config,
+  hosts: Readonly<Record<string, HostAccess>>,
+): PlannedHost[] =>
   nodeNames(config.nodes.count).flatMap((name) => {
     const access = hosts[name];
     return access ? [{ name, address: access.address, access, labs: labsOn(config, name) }] : [];

@@ -1,16 +1,28 @@
 import type { LabName } from "../../../stacks/labs/index.ts";
 import { engineRefusal } from "../../../toolchain/engineRefusal.ts";
 import { pulumiHome } from "../../../toolchain/plugins.ts";
-import { type EngineInfo, engineApi, engineErrors, engineInfo, majorOf, otherEngine } from "../../hosts/engineInfo.ts";
+import {
+  type EngineInfo,
+  engineApi,
+  engineErrors,
+  engineInfo,
+  majorOf,
+  otherEngine,
+} from "../../hosts/engineInfo.ts";
 import type { Facts } from "../../hosts/facts.ts";
 import { type Finding, ok, problem, skipped, warning } from "../../hosts/finding.ts";
 import { chainedWithAnd, type Shell, sh } from "../../hosts/shell.ts";
 import { needEngine, needsOf } from "./needs.ts";
 
 /**
- * Whether an engine answers and supports the labs; `built` is whether the docker provider is the one built from source.
+ * Whether an engine answers and supports the labs; `built` is whether the docker provider is the
+ * one built from source.
  */
-export function judgeEngine(facts: Facts, labs: readonly LabName[], built = hasBuiltProvider()): Finding[] {
+export function judgeEngine(
+  facts: Facts,
+  labs: readonly LabName[],
+  built = hasBuiltProvider(),
+): Finding[] {
   if (!needEngine(labs)) return [];
   if (facts.get("engine.missing") !== undefined) return [commandMissing(facts)];
   const [info, other] = [engineInfo(facts), otherEngine(facts)];
@@ -44,15 +56,23 @@ function commandMissing(facts: Facts): Finding {
 
 /** For a host that has the command or the unit of an engine, but not its daemon. */
 export function engineGone(facts: Facts): Finding {
-  const wasDockers = facts.all("engine.package").some((line) => /^docker-ce(-cli)? (?!not-installed)/.test(line));
+  const wasDockers = facts
+    .all("engine.package")
+    .some((line) => /^docker-ce(-cli)? (?!not-installed)/.test(line));
   return problem("engine", "the engine is gone: the program dockerd is not installed", {
     why: "its command or its unit is left, and up installs no engine over those",
-    fix: String(chainedWithAnd([aptInstall(wasDockers ? "docker-ce" : "docker.io"), sh`systemctl restart docker`])),
+    fix: String(
+      chainedWithAnd([
+        aptInstall(wasDockers ? "docker-ce" : "docker.io"),
+        sh`systemctl restart docker`,
+      ]),
+    ),
   });
 }
 
 /** A machine's image may have no package lists, or outdated ones. */
-const aptInstall = (...words: readonly string[]): Shell => sh`apt-get update && apt-get install ${words}`;
+const aptInstall = (...words: readonly string[]): Shell =>
+  sh`apt-get update && apt-get install ${words}`;
 
 const notDockers = (name: string): Finding =>
   problem("engine-kind", `the engine is ${name}, and the labs need Docker's`, {
@@ -61,8 +81,8 @@ const notDockers = (name: string): Finding =>
   });
 
 /**
- * Whether this host has the docker provider built from source. The client of the official one negotiates the API
- * version.
+ * Whether this host has the docker provider built from source. The client of the official one
+ * negotiates the API version.
  */
 const hasBuiltProvider = (): boolean => pulumiHome()?.built ?? false;
 
@@ -83,16 +103,24 @@ function judgeApi(facts: Facts): Finding[] {
 
 /** Why an engine does not answer, from the output of `docker info`. */
 function noAnswer(facts: Facts): Finding {
-  const lines = [...engineErrors(facts), ...facts.all("engine.said")].filter((line) => line.trim() !== "");
+  const lines = [...engineErrors(facts), ...facts.all("engine.said")].filter(
+    (line) => line.trim() !== "",
+  );
   const said = lines.find((line) => /denied|connect|daemon/i.test(line)) ?? lines.at(-1);
   const refused = engineRefusal(lines.join("\n"), facts.get("engine.api"));
   if (refused) return { id: "engine", level: "problem", ...refused };
   if (/permission denied/i.test(said ?? "")) {
     const what = `user ${facts.get("user")?.split(" ")[1]} may not use the engine: permission denied on its socket`;
-    return problem("engine", what, "sudo usermod -aG docker $USER, then log in again; or run this as root");
+    return problem(
+      "engine",
+      what,
+      "sudo usermod -aG docker $USER, then log in again; or run this as root",
+    );
   }
   // Another address may lead to an engine in a virtual machine or on another host.
-  const isDefaultSocket = /unix:\/\/(\/var)?\/run\/docker\.sock|%2Frun%2Fdocker\.sock/.test(said ?? "");
+  const isDefaultSocket = /unix:\/\/(\/var)?\/run\/docker\.sock|%2Frun%2Fdocker\.sock/.test(
+    said ?? "",
+  );
   if (isDefaultSocket && facts.get("engine.daemonMissing") !== undefined) return engineGone(facts);
   const fix = "systemctl start docker; on this host npm run setup installs and starts one";
   return problem("engine", `no engine answers: ${said ?? "timeout"}`, fix);
@@ -105,28 +133,48 @@ function versions(version: string, labs: readonly LabName[]): Finding[] {
     if (!before) return [];
     const id = "engine-version";
     if (major === undefined) {
-      return [skipped(id, `cannot determine whether lab ${lab} is supported on engine ${version}: ${before.because}`)];
+      return [
+        skipped(
+          id,
+          `cannot determine whether lab ${lab} is supported on engine ${version}: ${before.because}`,
+        ),
+      ];
     }
     if (major < before.major) return [ok(id, `lab ${lab} is supported on engine ${version}`)];
     const fix = `take ${lab} out of dockernet:labs, or use an engine before ${before.major}`;
-    return [problem(id, `lab ${lab} is not supported on engine ${version}: ${before.because}`, fix)];
+    return [
+      problem(id, `lab ${lab} is not supported on engine ${version}: ${before.because}`, fix),
+    ];
   });
 }
 
 /** Problems of engines whose containers are not on the host's own network, and of slow storage. */
-function limits({ OSType, OperatingSystem, SecurityOptions, Driver, DockerRootDir }: EngineInfo): Finding[] {
+function limits({
+  OSType,
+  OperatingSystem,
+  SecurityOptions,
+  Driver,
+  DockerRootDir,
+}: EngineInfo): Finding[] {
   const id = "engine-kind";
   if (OSType === "windows") {
     const why = "the labs need Linux networking";
-    return [problem(id, "the engine runs Windows containers", { why, fix: "switch to Linux containers" })];
+    return [
+      problem(id, "the engine runs Windows containers", { why, fix: "switch to Linux containers" }),
+    ];
   }
   if (DockerRootDir.startsWith("/var/snap/")) {
-    const why = "its AppArmor confinement blocks containers with no-new-privileges, which the labs use";
+    const why =
+      "its AppArmor confinement blocks containers with no-new-privileges, which the labs use";
     const fix = "save what you need from it, then: snap remove docker; apt-get install docker.io";
     return [problem(id, "the engine is Ubuntu's snap", { why, fix })];
   }
   const rootless = (SecurityOptions ?? []).some((option) => option.includes("name=rootless"));
-  const kind = rootless ? "rootless" : /Docker Desktop/.test(OperatingSystem) ? "Docker Desktop's" : undefined;
+  const kind = rootless
+    ? "rootless"
+    : /Docker Desktop/.test(OperatingSystem)
+      ? "Docker Desktop's"
+      : undefined;
   const apart = {
     why: "its bridges are not on this host, so container addresses are unreachable and checks fail",
     fix: "use an engine that runs as root on Linux",
@@ -140,8 +188,10 @@ function limits({ OSType, OperatingSystem, SecurityOptions, Driver, DockerRootDi
 /** Whether SELinux confines the containers of an engine that is to run practice nodes. */
 export function judgeSelinux(facts: Facts): Finding[] {
   if (!engineInfo(facts)?.SecurityOptions?.includes("name=selinux")) return [];
-  const why = "a practice node mounts file systems and runs an engine, which the policy for containers may deny";
-  const fix = "if a node does not start, see ausearch -m avc; semanage permissive -a container_t allows it";
+  const why =
+    "a practice node mounts file systems and runs an engine, which the policy for containers may deny";
+  const fix =
+    "if a node does not start, see ausearch -m avc; semanage permissive -a container_t allows it";
   return [warning("selinux", "the engine confines its containers with SELinux", { why, fix })];
 }
 

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
-# Verb: access. Asks the Docker engine of a host as the user of the SSH login, and prints a line `KEY VALUE` for each fact. Changes
-# nothing. SLOWNESS, the factor of the time limit, is 1 by default.
+# Verb: access. Asks the Docker engine of a host as the user of the SSH login, and prints a line
+# `KEY VALUE` for each fact. Changes nothing. SLOWNESS, the factor of the time limit, is 1 by
+# default.
 
 # shellcheck source=components/host-script/path.sh
 . ../../../components/host-script/path.sh

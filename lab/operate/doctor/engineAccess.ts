@@ -12,27 +12,43 @@ import { checkSettings } from "../state/checkSettings.ts";
 import { readSettingsFile } from "../state/settingsFile.ts";
 import { installationFacts, isRepairPending } from "./installation.ts";
 
-// Scripts run through sudo, but Pulumi's Docker provider runs the docker command as the user of the SSH login.
+// Scripts run through sudo, but Pulumi's Docker provider runs the docker command as the user of the
+// SSH login.
 
 const id = "engine-access";
-const ACCESS_FACTS: FactScript = { script: new URL("engineAccess.sh", import.meta.url), call: "access" };
+const ACCESS_FACTS: FactScript = {
+  script: new URL("engineAccess.sh", import.meta.url),
+  call: "access",
+};
 const TIMEOUT_MS = 15_000;
 /** The exit code of timeout(1) for a command that took too long. */
 const TIMED_OUT = "124";
 const GROUP_READ_WRITE = 0o060;
 
 /** Whether the Docker provider can use an engine that answers root. */
-export async function lookAtEngineAccess(config: Config, name: string, access: HostAccess): Promise<Finding[]> {
+export async function lookAtEngineAccess(
+  config: Config,
+  name: string,
+  access: HostAccess,
+): Promise<Finding[]> {
   if (!access.sudo) return [];
   try {
     const facts = await askAsUser(config, access);
     return onHost(name, [judgeEngineAccess(facts, access.user)]);
   } catch (error) {
-    return [skipped(id, `cannot tell whether ${access.user} may use the engine without sudo: ${errorTail(error, 1)}`)];
+    return [
+      skipped(
+        id,
+        `cannot tell whether ${access.user} may use the engine without sudo: ${errorTail(error, 1)}`,
+      ),
+    ];
   }
 }
 
-/** For `pulumi up`, which runs without the doctor. The provider's own error names neither the host nor the cause. */
+/**
+ * For `pulumi up`, which runs without the doctor. The provider's own error names neither the host
+ * nor the cause.
+ */
 export async function refuseDeniedEngines(environment: string): Promise<void> {
   const values = readSettingsFile(environment)?.values;
   if (values?.hosts === undefined) return;
@@ -40,21 +56,26 @@ export async function refuseDeniedEngines(environment: string): Promise<void> {
   // The program reports invalid settings.
   if ("wrong" in checked) return;
   const { config } = checked;
-  const hosts = config.hosts.filter(({ name, sudo, gone }) => sudo && !gone && hostEngine(config, name));
+  const hosts = config.hosts.filter(
+    ({ name, sudo, gone }) => sudo && !gone && hostEngine(config, name),
+  );
   const looks = hosts.map(async (host) => {
     // Pulumi reports a host that does not answer.
     const facts = await askAsUser(config, accessToOwn(host)).catch(() => undefined);
     if (!facts || !isDenied(facts) || isRepairPending(facts)) return [];
     const findings = onHost(host.name, [judgeEngineAccess(facts, host.ssh.user)]);
-    return findings.map(({ what, why, fix }) => `${host.name}: ${what}\n  Reason: ${why}\n  Fix: ${fix}`);
+    return findings.map(
+      ({ what, why, fix }) => `${host.name}: ${what}\n  Reason: ${why}\n  Fix: ${fix}`,
+    );
   });
   const messages = (await Promise.all(looks)).flat();
   if (messages.length > 0) throw new LabError(messages.join("\n"));
 }
 
 /**
- * Asks over the shared SSH connection, which the provider uses too. A connection keeps the groups that its user had at the login, so a
- * connection without access is retired: a new group, whether from the user or from `up`, then applies at once.
+ * Asks over the shared SSH connection, which the provider uses too. A connection keeps the groups
+ * that its user had at the login, so a connection without access is retired: a new group, whether
+ * from the user or from `up`, then applies at once.
  */
 async function askAsUser(config: Config, access: HostAccess): Promise<Facts> {
   const script = shellScript([ACCESS_FACTS, installationFacts(config)]);
@@ -70,13 +91,17 @@ async function askAsUser(config: Config, access: HostAccess): Promise<Facts> {
 }
 
 const isGranted = (facts: Facts): boolean => facts.get("access.code") === "0";
-const isDenied = (facts: Facts): boolean => facts.all("access.said").some((line) => /permission denied/i.test(line));
+const isDenied = (facts: Facts): boolean =>
+  facts.all("access.said").some((line) => /permission denied/i.test(line));
 
 /** Judges the output of engineAccess.sh. */
 export function judgeEngineAccess(facts: Facts, user: string): Finding {
   if (isGranted(facts)) return ok(id, `${user} may use the engine without sudo`);
   if (facts.get("access.code") === TIMED_OUT) {
-    return skipped(id, `cannot tell whether ${user} may use the engine without sudo: it did not answer in time`);
+    return skipped(
+      id,
+      `cannot tell whether ${user} may use the engine without sudo: it did not answer in time`,
+    );
   }
   const why = "Pulumi's Docker provider uses the engine without sudo";
   const socket = socketIn(facts);
@@ -100,19 +125,26 @@ interface Socket {
 }
 
 function socketIn(facts: Facts): Socket | undefined {
-  const [, mode, gid, group, path] = /^([0-7]+) (\d+) (.+?) (\/.*)$/.exec(facts.get("access.socket") ?? "") ?? [];
-  if (mode === undefined || gid === undefined || group === undefined || path === undefined) return undefined;
+  const [, mode, gid, group, path] =
+    /^([0-7]+) (\d+) (.+?) (\/.*)$/.exec(facts.get("access.socket") ?? "") ?? [];
+  if (mode === undefined || gid === undefined || group === undefined || path === undefined)
+    return undefined;
   return { path, mode: Number.parseInt(mode, 8), gid, group };
 }
 
-/** What keeps a user from the socket, and the commands that change it; undefined if its group and mode allow the access. */
+/**
+ * What keeps a user from the socket, and the commands that change it; undefined if its group and
+ * mode allow the access.
+ */
 function socketRemedy(facts: Facts, { path, mode, gid, group }: Socket, user: string) {
   const causes: string[] = [];
   const commands: Shell[] = [];
-  // The group root would give the user more than the engine. stat prints UNKNOWN for a group that was deleted.
+  // The group root would give the user more than the engine. stat prints UNKNOWN for a group that
+  // was deleted.
   if (gid === "0" || group === "UNKNOWN") {
     causes.push(`${path} does not belong to the group docker`);
-    if (facts.get("access.dockerGroup") === undefined) commands.push(sh`sudo groupadd --system docker`);
+    if (facts.get("access.dockerGroup") === undefined)
+      commands.push(sh`sudo groupadd --system docker`);
     commands.push(sh`sudo chgrp docker ${path}`, sh`sudo usermod -aG docker ${user}`);
   } else if (!facts.all("access.gid").includes(gid)) {
     causes.push(`${user} is not in the group ${group}`);

@@ -18,7 +18,9 @@ export function judgeSettings(facts: Facts, labs: readonly LabName[]): Finding[]
   });
 }
 
-/** Settings that cut containers on docker0, where the steps of a build run, off from the outside. */
+/**
+ * Settings that cut containers on docker0, where the steps of a build run, off from the outside.
+ */
 const STOPS_BUILDS: readonly EngineSetting[] = ["bridge", "iptables", "ip-masq"];
 
 /** Whether an engine's settings let it build the lab images that it lacks. */
@@ -43,4 +45,5 @@ export function judgeBuilds(facts: Facts, labs: readonly LabName[], config: Conf
 const fixOf = ({ fix }: Finding, labs: readonly LabName[]): string =>
   `${fix}; or take ${labs.join(", ")} out of dockernet:labs`;
 
-const listed = (labs: readonly LabName[]): string => `the lab${labs.length === 1 ? "" : "s"} ${labs.join(", ")}`;
+const listed = (labs: readonly LabName[]): string =>
+  `the lab${labs.length === 1 ? "" : "s"} ${labs.join(", ")}`;

@@ -3,7 +3,8 @@ import { type Finding, ok } from "../../hosts/finding.ts";
 export const HERE = "this host";
 
 /** Sets the location of findings. */
-export const found = (on: string, findings: readonly Finding[]): Finding[] => findings.map((each) => ({ ...each, on }));
+export const found = (on: string, findings: readonly Finding[]): Finding[] =>
+  findings.map((each) => ({ ...each, on }));
 
 /** Problems that `up` cannot repair, and that make it fail with a misleading error. */
 const BLOCKING = ["login-shell", "engine-access"];

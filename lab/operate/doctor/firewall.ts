@@ -11,7 +11,9 @@ import type { Network } from "../../hosts/networks.ts";
 
 const id = "firewall";
 
-/** Whether the engine's rules exist and no other rule blocks its packets. Only root can list rules. */
+/**
+ * Whether the engine's rules exist and no other rule blocks its packets. Only root can list rules.
+ */
 export function judgeFirewall(facts: Facts): Finding[] {
   if (otherEngine(facts) !== undefined) return [];
   const firewall = readFirewall(facts);
@@ -21,7 +23,9 @@ export function judgeFirewall(facts: Facts): Finding[] {
   if (native && !firewall.hasNftables) return [unreadable(facts.get("nft.failed"))];
   const settings = readEngineSettings(facts);
   const networks = settings.networks ?? [];
-  const engines = rulePathsIn(firewall).find(({ hook, rule }) => hook === "forward" && isEngines(rule))?.rule.backend;
+  const engines = rulePathsIn(firewall).find(
+    ({ hook, rule }) => hook === "forward" && isEngines(rule),
+  )?.rule.backend;
   const findings = [
     ...judgeLost(firewall, settings),
     ...(engines === undefined && networks.length === 0 && info && !native ? [noRules] : []),
@@ -45,7 +49,8 @@ function judgePrograms(firewall: Firewall, engines: Backend, version: string): F
   const used = version.includes("nf_tables") ? "nft" : "legacy";
   const policies = dropping(firewall, {}).map((policy): Finding => {
     const what = `${policy.what}, and the engine's rules are in ${engines === "nftables" ? engines : `iptables-${engines}`}`;
-    const why = "a packet has to pass both, so containers cannot reach anything outside their bridge";
+    const why =
+      "a packet has to pass both, so containers cannot reach anything outside their bridge";
     return { ...policy, id, what, why };
   });
   if (engines === "nftables" || used === engines) return policies;
@@ -58,7 +63,10 @@ function judgePrograms(firewall: Firewall, engines: Backend, version: string): F
 /** Foreign rules that refuse packets from or to the engine's bridges. */
 function judgeForeignRules(firewall: Firewall, networks: readonly Network[]): Finding[] {
   const bridges = networks.filter(({ driver }) => driver === "bridge");
-  const [blocks, names] = [bridges.flatMap(({ subnets }) => subnets), bridges.map(({ bridge }) => bridge)];
+  const [blocks, names] = [
+    bridges.flatMap(({ subnets }) => subnets),
+    bridges.map(({ bridge }) => bridge),
+  ];
   const ways: PacketProperties[] =
     bridges.length === 0
       ? [{}]

@@ -11,7 +11,11 @@ import { type OverlayLab, overlayOf } from "../../../stacks/settings/placement.t
 import type { Config } from "../../../stacks/settings/resolved.ts";
 import { engineInfo, lacksClusterStores } from "../../hosts/engineInfo.ts";
 import { SETTINGS_FACTS } from "../../hosts/engineSettings.ts";
-import { CERTIFICATE_FACTS, certificatesOf, judgeCertificates } from "../../hosts/etcd/certificates.ts";
+import {
+  CERTIFICATE_FACTS,
+  certificatesOf,
+  judgeCertificates,
+} from "../../hosts/etcd/certificates.ts";
 import { type FactScript, type Facts, readFacts, shellScript } from "../../hosts/facts.ts";
 import { type Finding, ok, problem, skipped, warning } from "../../hosts/finding.ts";
 import { FIREWALL_FACTS } from "../../hosts/firewall/read.ts";
@@ -92,13 +96,17 @@ export async function lookAtHost(
   const findings = [
     ok("ssh", letsIn(host.access)),
     ...(await judgeSshLimit(host.name, host.access, facts)),
-    ...(hangs ? [skipped("engine", "engine not checked: it waits for a quorum of etcd")] : judgeHost(facts, host.labs)),
+    ...(hangs
+      ? [skipped("engine", "engine not checked: it waits for a quorum of etcd")]
+      : judgeHost(facts, host.labs)),
     ...(hasEngine ? await lookAtEngineAccess(config, host.name, host.access) : []),
     ...checkedLabs(host.labs).flatMap((lab) => judgeChecks(facts, lab, storeEngineFix)),
     ...(overlay ? judgeOverlaySubnet(obstaclesOf(facts), config, overlay) : []),
     ...judgeDirectRouting(facts, config, host.name),
     // On a bare host, `up` checks them once the engine is installed.
-    ...(usesEngine && !hangs && !isBare(facts) ? judgeAddresses(config, obstaclesOf(facts), host.name) : []),
+    ...(usesEngine && !hangs && !isBare(facts)
+      ? judgeAddresses(config, obstaclesOf(facts), host.name)
+      : []),
     ...(usesEngine ? judgeNoise(host.access, entered.noise) : []),
     // The address is not checked: `up` issues a new certificate if it changes.
     ...judgeCertificates(certificatesOf(facts)),
@@ -111,10 +119,19 @@ const isBare = (facts: Facts): boolean => facts.get("engine.absent") !== undefin
 const letsIn = ({ user, address, jump }: HostAccess): string =>
   `${user}@${address} accepts the SSH login${jump ? `, through jump host ${jump.address}` : ""}`;
 
-const limitOf = ({ slowness = 1 }: HostAccess) => ({ LOOK_SEC: String(Number(LOOK_SEC) * Math.ceil(slowness)) });
+const limitOf = ({ slowness = 1 }: HostAccess) => ({
+  LOOK_SEC: String(Number(LOOK_SEC) * Math.ceil(slowness)),
+});
 
-/** The checks that a component makes before a change (look.sh). Their facts are `check.PART.NAME`. */
-const checksOf = (part: Part, path: string, names: string, variables: FactScript["variables"]): FactScript => ({
+/**
+ * The checks that a component makes before a change (look.sh). Their facts are `check.PART.NAME`.
+ */
+const checksOf = (
+  part: Part,
+  path: string,
+  names: string,
+  variables: FactScript["variables"],
+): FactScript => ({
   script: component(path),
   variables,
   call: `look ${names} | sed 's/^[a-z]*\\./&${part}./'`,
@@ -122,7 +139,11 @@ const checksOf = (part: Part, path: string, names: string, variables: FactScript
 
 /** The doctor's own scripts, and the checks of the components that use the engine. */
 function engineScripts(config: Config, { name, address, labs, access }: PlannedHost): FactScript[] {
-  const [overlay, source, OWNER] = [overlayOf(labs), hostEngine(config, name), ownerOf(config.identity)];
+  const [overlay, source, OWNER] = [
+    overlayOf(labs),
+    hostEngine(config, name),
+    ownerOf(config.identity),
+  ];
   if (!source) return [HOST_FACTS, SETTINGS_FACTS];
   const limit = limitOf(access);
   const swarm = { ADDRESS: address, DATA_ADDRESS: address, OWNER, ...limit };
@@ -136,13 +157,21 @@ function engineScripts(config: Config, { name, address, labs, access }: PlannedH
       ...peerVariables(peersOf(config, name)),
       ...limit,
     }),
-    ...(overlay === "swarm" ? [checksOf("swarm", "swarm-cluster/node.sh", "engine address", swarm)] : []),
-    ...(overlay === "overlay" ? [checksOf("store", "cluster-store-engine/engine.sh", "engine settings", limit)] : []),
+    ...(overlay === "swarm"
+      ? [checksOf("swarm", "swarm-cluster/node.sh", "engine address", swarm)]
+      : []),
+    ...(overlay === "overlay"
+      ? [checksOf("store", "cluster-store-engine/engine.sh", "engine settings", limit)]
+      : []),
     reservationFacts(config, name, overlay ? [config.settings[overlay].network] : []),
   ];
 }
 
-function memberScripts(config: Config, { name, address, access }: PlannedHost, up: boolean): FactScript[] {
+function memberScripts(
+  config: Config,
+  { name, address, access }: PlannedHost,
+  up: boolean,
+): FactScript[] {
   const cluster = clusterSettings(config);
   if (!cluster) return [];
   const { supervisor, archive } = cluster;
@@ -171,7 +200,11 @@ export function judgeHost(facts: Facts, labs: readonly LabName[]): Finding[] {
   const isRoot = uid === "0";
   const root = isRoot
     ? ok("root", "scripts run as root")
-    : problem("root", `scripts run as ${user}, but they need root`, "set sudo: true, or user: root");
+    : problem(
+        "root",
+        `scripts run as ${user}, but they need root`,
+        "set sudo: true, or user: root",
+      );
   const unwritable = facts.all("unwritable").map((folder) =>
     problem("read-only", `${folder} is on a file system that is mounted read-only`, {
       why: "etcd, its data and the engine's settings are written there",
@@ -190,9 +223,16 @@ export function judgeHost(facts: Facts, labs: readonly LabName[]): Finding[] {
 function judgeHostEngine(facts: Facts, labs: readonly LabName[]): Finding[] {
   if (isRepairPending(facts)) {
     const what = "the engine that this environment installed is gone or incomplete";
-    return [warning("engine", what, "run npm start for this environment, which installs the engine again")];
+    return [
+      warning(
+        "engine",
+        what,
+        "run npm start for this environment, which installs the engine again",
+      ),
+    ];
   }
-  if (!isBare(facts)) return [...judgeEngine(facts, labs), ...judgeSettings(facts, labs), ...judgeFirewall(facts)];
+  if (!isBare(facts))
+    return [...judgeEngine(facts, labs), ...judgeSettings(facts, labs), ...judgeFirewall(facts)];
   if (!needEngine(labs)) return [ok("engine", "it has no engine, and needs none")];
   // `up` installs no engine over the unit that a removed one has left.
   if (facts.get("installation") === "none") return [engineGone(facts)];
@@ -208,16 +248,23 @@ const PARTS: Readonly<Record<ClusterLab, readonly Part[]>> = {
   swarm: ["install", "swarm"],
 };
 
-/** The labs whose components check a host. A single-host lab only installs the engine, unless another lab does. */
+/**
+ * The labs whose components check a host. A single-host lab only installs the engine, unless
+ * another lab does.
+ */
 function checkedLabs(labs: readonly LabName[]): LabName[] {
   const installing = overlayOf(labs) ? [] : labs.filter((lab) => needEngine([lab])).slice(0, 1);
   return [...labs.filter(isClusterLab), ...installing];
 }
 
 const ON_THE_HOST = "do that on the host, then try again";
-const ADDRESS_FIX = "set its address to one that ip address shows there; behind NAT, sshConfig has the other one";
+const ADDRESS_FIX =
+  "set its address to one that ip address shows there; behind NAT, sshConfig has the other one";
 /** How to fix what a check of a component refuses, by the check's name. */
-const fixesIn = (lab: LabName, storeEngineFix: string): Readonly<Record<Part, Readonly<Record<string, string>>>> => ({
+const fixesIn = (
+  lab: LabName,
+  storeEngineFix: string,
+): Readonly<Record<Part, Readonly<Record<string, string>>>> => ({
   install: {
     install: "do that on the host, or install Docker there yourself",
     peers: "do that on the host, then restart its engine",
@@ -234,13 +281,18 @@ const fixesIn = (lab: LabName, storeEngineFix: string): Readonly<Record<Part, Re
   },
   store: {
     engine: storeEngineFix,
-    settings: "apt-get install python3; or correct /etc/docker/daemon.json, then systemctl restart docker",
+    settings:
+      "apt-get install python3; or correct /etc/docker/daemon.json, then systemctl restart docker",
   },
   swarm: { engine: ON_THE_HOST, address: ADDRESS_FIX },
 });
 
-/** True for the checks that have no answer only until `up` has fetched apt's lists and installed iproute2. It runs them then. */
-const awaitsPackage = (part: Part, name: string): boolean => part === "member" && ["package", "ports"].includes(name);
+/**
+ * True for the checks that have no answer only until `up` has fetched apt's lists and installed
+ * iproute2. It runs them then.
+ */
+const awaitsPackage = (part: Part, name: string): boolean =>
+  part === "member" && ["package", "ports"].includes(name);
 
 export const judgeChecks = (facts: Facts, lab: LabName, storeEngineFix = ON_THE_HOST): Finding[] =>
   (isClusterLab(lab) ? PARTS[lab] : (["install"] as const)).flatMap((part) =>
@@ -250,7 +302,8 @@ export const judgeChecks = (facts: Facts, lab: LabName, storeEngineFix = ON_THE_
       if (["ports", "data"].includes(name) && facts.get("check.member.owner")) return [];
       const id = `${lab}-${name}`;
       const unseen = facts.get(`unseen.${part}.${name}`);
-      if (unseen !== undefined && awaitsPackage(part, name)) return [ok(id, `lab ${lab}, check ${name}: left to up`)];
+      if (unseen !== undefined && awaitsPackage(part, name))
+        return [ok(id, `lab ${lab}, check ${name}: left to up`)];
       if (unseen !== undefined) return [skipped(id, unseen)];
       const said = facts.get(`check.${part}.${name}`);
       if (said === undefined) return [];
@@ -262,7 +315,8 @@ export const judgeChecks = (facts: Facts, lab: LabName, storeEngineFix = ON_THE_
 function judgeNoise({ user, address }: HostAccess, noise: string): Finding[] {
   if (noise === "") return [];
   const said = JSON.stringify(noise.slice(0, 60));
-  const why = "Docker reaches the engine through an SSH command, and mistakes this output for the engine's answer";
+  const why =
+    "Docker reaches the engine through an SSH command, and mistakes this output for the engine's answer";
   const fix =
     "print in interactive shells only; add this at the top of ~/.bashrc: case $- in *i*) ;; *) return ;; esac";
   const what = `the login shell of ${user}@${address} prints ${said} before the output of a command`;

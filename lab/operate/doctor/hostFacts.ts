@@ -2,12 +2,24 @@ import type { HostRequirements } from "../../../stacks/labs/describe.ts";
 import { describedLab, LAB_NAMES } from "../../../stacks/labs/index.ts";
 import { FACTS_SCRIPT, type FactScript } from "../../hosts/facts.ts";
 
-const modulesAskedOf = ({ modules, without = {} }: HostRequirements) => [...modules, ...Object.keys(without)];
+const modulesAskedOf = ({ modules, without = {} }: HostRequirements) => [
+  ...modules,
+  ...Object.keys(without),
+];
 
-const MODULES = [...new Set(LAB_NAMES.flatMap((lab) => modulesAskedOf(describedLab(lab).needs)))].join(" ");
+const MODULES = [
+  ...new Set(LAB_NAMES.flatMap((lab) => modulesAskedOf(describedLab(lab).needs))),
+].join(" ");
 
-/** Probes a host, its engine and the kernel modules of all labs; {@link readFacts} reads what it prints. */
-export const HOST_FACTS: FactScript = { script: FACTS_SCRIPT, variables: { MODULES }, call: "facts" };
+/**
+ * Probes a host, its engine and the kernel modules of all labs; {@link readFacts} reads what it
+ * prints.
+ */
+export const HOST_FACTS: FactScript = {
+  script: FACTS_SCRIPT,
+  variables: { MODULES },
+  call: "facts",
+};
 
 /** The same without its engine. */
 export const SYSTEM_FACTS: FactScript = { ...HOST_FACTS, call: "system" };

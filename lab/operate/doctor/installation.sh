@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Verb: installation. Prints what the next `up` does about the Docker engine of a host: repair, none or new. Changes nothing,
-# and needs no root. Variable: OWNER (project/stack).
+# Verb: installation. Prints what the next `up` does about the Docker engine of a host: repair, none
+# or new. Changes nothing, and needs no root. Variable: OWNER (project/stack).
 
 # shellcheck source=components/docker-engine/engine.sh
 . ../../../components/docker-engine/engine.sh

@@ -9,5 +9,8 @@ export const installationFacts = ({ identity }: Config): FactScript => ({
   call: "installation",
 });
 
-/** True if this environment installed the host's engine, and a part is missing that the next `up` installs again. */
+/**
+ * True if this environment installed the host's engine, and a part is missing that the next `up`
+ * installs again.
+ */
 export const isRepairPending = (facts: Facts): boolean => facts.get("installation") === "repair";

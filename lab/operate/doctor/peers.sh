@@ -1,8 +1,10 @@
 # shellcheck shell=sh
-# Verb: peers, which prints how a host reaches the others, a line `ADDRESS KEY VALUE` for each probe. Variables: PEERS, their
-# addresses; PORTS, such as tcp/2379 and udp/4789; SIZE, the MTU of the host's own interface; SLOWNESS, the factor of time limits, by default 1.
+# Verb: peers, which prints how a host reaches the others, a line `ADDRESS KEY VALUE` for each
+# probe. Variables: PEERS, their addresses; PORTS, such as tcp/2379 and udp/4789; SIZE, the MTU of
+# the host's own interface; SLOWNESS, the factor of time limits, by default 1.
 
-# answer COMMAND RESULT: prints RESULT if the command succeeds, else `refused`, or `silent` as behind a firewall.
+# answer COMMAND RESULT: prints RESULT if the command succeeds, else `refused`, or `silent` as
+# behind a firewall.
 answer() {
   if said=$(timeout "$((2 * ${SLOWNESS:-1}))" bash --norc -c "$1" 2>&1); then
     echo "$2"
@@ -32,8 +34,9 @@ whole() {
   echo "$1 whole 0"
 }
 
-# The address from which this host connects to a peer. A bare host may lack the program ip, so this asks the kernel by connecting a UDP
-# socket, which sends nothing. /proc/net/udp has the address in hex, on amd64 and arm64 with its last byte first.
+# The address from which this host connects to a peer. A bare host may lack the program ip, so this
+# asks the kernel by connecting a UDP socket, which sends nothing. /proc/net/udp has the address in
+# hex, on amd64 and arm64 with its last byte first.
 source_address() {
   # shellcheck disable=SC2016 # variables of the shell that is started
   bash --norc -c '

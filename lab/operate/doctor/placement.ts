@@ -13,7 +13,8 @@ export const judgePlacement = (config: Config): Finding[] =>
     if (hosts === "all") return [];
     const alive = config.hosts.find(({ gone }) => !gone);
     const fix = alive && `to run it on a host, set dockernet:${lab}: {host: ${alive.name}}`;
-    if (isLost(config, lab)) return warning(id, `lab ${lab} is left out, because its host is gone`, { fix });
+    if (isLost(config, lab))
+      return warning(id, `lab ${lab} is left out, because its host is gone`, { fix });
     const what = `lab ${lab} runs on ${listed(hosts ?? [HERE])}`;
     return hosts === undefined && alive ? warning(id, what, { fix }) : ok(id, what);
   });

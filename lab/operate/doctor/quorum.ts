@@ -6,21 +6,34 @@ import { enter, type SshRefusal } from "./access.ts";
 
 const ASK = new URL("../../hosts/etcd/ask.sh", import.meta.url);
 
-/** A host's part in the etcd cluster: its member has a quorum, has data and no quorum, or has no data; or the login fails. */
+/**
+ * A host's part in the etcd cluster: its member has a quorum, has data and no quorum, or has no
+ * data; or the login fails.
+ */
 export type MemberState = "quorum" | "data" | "empty" | "unknown" | SshRefusal;
 
 /** By the name of the member. */
 export type MemberStates = ReadonlyMap<string, MemberState>;
 
-/** False after a first `up` that failed before the quorum. The next `up` completes such a cluster, so there is nothing to recover. */
+/**
+ * False after a first `up` that failed before the quorum. The next `up` completes such a cluster,
+ * so there is nothing to recover.
+ */
 export const hasHadQuorum = (state: readonly Pick<Resource, "urn">[]): boolean =>
   state.some(({ urn }) => /:EtcdCluster\$.*:Command::etcd-quorum(@|$)/.test(urn));
 
-/** Asks the hosts of members, and not their engines, which hang while their cluster store has no quorum. */
+/**
+ * Asks the hosts of members, and not their engines, which hang while their cluster store has no
+ * quorum.
+ */
 export const memberStatesOf = async (
   hosts: readonly (readonly [name: string, access: HostAccess])[],
 ): Promise<MemberStates> =>
-  new Map(await Promise.all(hosts.map(async ([name, access]) => [name, await memberStateOf(name, access)] as const)));
+  new Map(
+    await Promise.all(
+      hosts.map(async ([name, access]) => [name, await memberStateOf(name, access)] as const),
+    ),
+  );
 
 export const having = (memberStates: MemberStates, wanted: MemberState): string[] =>
   [...memberStates].flatMap(([name, memberState]) => (memberState === wanted ? name : []));
@@ -33,12 +46,16 @@ async function memberStateOf(name: string, access: HostAccess): Promise<MemberSt
   return said === "quorum" || said === "data" || said === "empty" ? said : "unknown";
 }
 
-/** The problem of a cluster without a quorum, from the standings of its hosts; undefined if it has one, or no host can tell. */
+/**
+ * The problem of a cluster without a quorum, from the standings of its hosts; undefined if it has
+ * one, or no host can tell.
+ */
 export function judgeQuorum(environment: string, memberStates: MemberStates): Finding | undefined {
   const [survivor] = having(memberStates, "data");
   if (having(memberStates, "quorum").length > 0 || survivor === undefined) return undefined;
   const reasons = [...memberStates].flatMap(([name, memberState]) => {
-    if (typeof memberState === "string") return memberState === "empty" ? `${name} has no data` : [];
+    if (typeof memberState === "string")
+      return memberState === "empty" ? `${name} has no data` : [];
     return `${name} ${memberState.isOff ? "is off" : "cannot be reached over SSH"}`;
   });
   const continuing = `npx lab recover ${environment} --from ${survivor}`;

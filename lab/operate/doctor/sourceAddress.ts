@@ -5,14 +5,20 @@ import type { PlannedHost } from "./host.ts";
 
 type Peer = Pick<PlannedHost, "name" | "address">;
 
-/** The address from which a host connects to a peer, in the output of peers.sh; undefined if the probe did not tell. */
+/**
+ * The address from which a host connects to a peer, in the output of peers.sh; undefined if the
+ * probe did not tell.
+ */
 export const sourceAddressTo = (answers: Facts, peer: Peer): string | undefined =>
   answers
     .all(peer.address)
     .find((line) => line.startsWith("source "))
     ?.split(" ")[1];
 
-/** Checks that a host connects to its peers from its own `address`. The kernel prefers the first address of an interface. */
+/**
+ * Checks that a host connects to its peers from its own `address`. The kernel prefers the first
+ * address of an interface.
+ */
 export function judgeSourceAddress(
   answers: Facts,
   { host, facts }: { readonly host: Peer; readonly facts: Facts },
@@ -25,7 +31,10 @@ export function judgeSourceAddress(
   const wrong = routes.filter(({ source }) => source !== undefined && source !== host.address);
   if (wrong.length === 0) {
     const isKnown = routes.every(({ source }) => source !== undefined);
-    if (!isKnown) return [skipped(id, "cannot determine the address from which it connects to the other hosts")];
+    if (!isKnown)
+      return [
+        skipped(id, "cannot determine the address from which it connects to the other hosts"),
+      ];
     return [ok(id, `it connects to the other hosts from ${host.address}`)];
   }
 
@@ -36,12 +45,23 @@ export function judgeSourceAddress(
   // A member that exists can change its address only while its peers answer.
   const hasMember = facts.get("certificate") !== undefined;
   if (!hasMember && sources.length === 1 && wrong.length === peers.length) {
-    return [problem(id, what, { why, fix: `set the address of ${host.name} in dockernet:hosts to ${sources[0]}` })];
+    return [
+      problem(id, what, {
+        why,
+        fix: `set the address of ${host.name} in dockernet:hosts to ${sources[0]}`,
+      }),
+    ];
   }
   const commands = wrong.map(
-    ({ peer }) => sh`ip route replace $(ip -o route get ${peer.address} | sed 's/ src .*//') src ${host.address}`,
+    ({ peer }) =>
+      sh`ip route replace $(ip -o route get ${peer.address} | sed 's/ src .*//') src ${host.address}`,
   );
   const lasting =
     "the routes of the fix last until the next boot, so also add them to the host's network configuration";
-  return [problem(id, what, { why: `${why}; ${lasting}`, fix: String(runOn(host.name, chainedWithAnd(commands))) })];
+  return [
+    problem(id, what, {
+      why: `${why}; ${lasting}`,
+      fix: String(runOn(host.name, chainedWithAnd(commands))),
+    }),
+  ];
 }

@@ -15,11 +15,17 @@ const ask = (access: HostAccess, script: string): Promise<string> =>
   runOverSsh(access, script, { timeoutMs: TIMEOUT_MS * (access.slowness ?? 1) });
 
 /** Whether the firewall in a host's facts limits the rate of logins from here. */
-export async function judgeSshLimit(name: string, access: HostAccess, facts: Facts): Promise<Finding[]> {
+export async function judgeSshLimit(
+  name: string,
+  access: HostAccess,
+  facts: Facts,
+): Promise<Finding[]> {
   const firewall = readFirewall(facts);
   if (!firewall?.rules.some(isRateLimit)) return [];
   // sudo drops this variable.
-  const said = await ask({ ...access, sudo: false }, "printenv SSH_CONNECTION").catch((error) => errorTail(error, 1));
+  const said = await ask({ ...access, sudo: false }, "printenv SSH_CONNECTION").catch((error) =>
+    errorTail(error, 1),
+  );
   const [client = "", , server = "", port = ""] = said.split(" ");
   if (!isIPv4(client) || !isIPv4(server) || !/^\d+$/.test(port)) {
     const what = `cannot tell whether a rate limit, such as ufw limit, applies to this login: ${JSON.stringify(said)}`;
@@ -29,14 +35,19 @@ export async function judgeSshLimit(name: string, access: HostAccess, facts: Fac
   return limit ? onHost(name, [limit]) : [];
 }
 
-/** For a `pulumi` command, which runs without the doctor. A small update may stay below a limit, so nothing is refused. */
+/**
+ * For a `pulumi` command, which runs without the doctor. A small update may stay below a limit, so
+ * nothing is refused.
+ */
 export async function warnOfSshLimits(environment: string): Promise<void> {
   const looks = hostsOfSettings(environment).map(async (host) => {
     const access = accessToOwn(host);
     // Pulumi reports a host that does not answer.
     const printed = await ask(access, shellScript([FIREWALL_FACTS])).catch(() => "");
     for (const { what, why, fix } of await judgeSshLimit(host.name, access, readFacts(printed))) {
-      console.error(`warning: ${host.name}: ${what}${fix ? `\n  Reason: ${why}\n  Fix: ${fix}` : ""}`);
+      console.error(
+        `warning: ${host.name}: ${what}${fix ? `\n  Reason: ${why}\n  Fix: ${fix}` : ""}`,
+      );
     }
   });
   await Promise.all(looks);

@@ -31,9 +31,16 @@ export interface StackInspection {
 }
 
 /** Reads it through Pulumi, so from any backend. Decrypts nothing. */
-export async function readDeployment(environment: string, env: NodeJS.ProcessEnv): Promise<StackInspection> {
+export async function readDeployment(
+  environment: string,
+  env: NodeJS.ProcessEnv,
+): Promise<StackInspection> {
   const pulumi = (...args: string[]) =>
-    run("pulumi", [...args, "--non-interactive"], { cwd: PROJECT, env, timeoutMs: TIMEOUT_MS }).then(
+    run("pulumi", [...args, "--non-interactive"], {
+      cwd: PROJECT,
+      env,
+      timeoutMs: TIMEOUT_MS,
+    }).then(
       (text) => ({ text }),
       (error) => ({ failed: errorTail(error, 2) }),
     );
@@ -57,7 +64,12 @@ export async function readDeployment(environment: string, env: NodeJS.ProcessEnv
   const resources = deployment?.resources ?? [];
   const compared = isKnown && (await engineProblem(environment, resources, "check", env));
   const findings = [
-    readable(environment, "failed" in exported ? exported.failed : undefined, backend, deployment !== undefined),
+    readable(
+      environment,
+      "failed" in exported ? exported.failed : undefined,
+      backend,
+      deployment !== undefined,
+    ),
     ...passphrase(backend, deployment?.secretsProvider, { ...process.env, ...env }),
     ...(salt ? await judgePassphrase(salt, { ...process.env, ...env }, file) : []),
     ...judgeWritable(written),
@@ -72,7 +84,12 @@ export async function readDeployment(environment: string, env: NodeJS.ProcessEnv
   const engine = { ...process.env, ...env }.DOCKER_HOST || DEFAULT_ENGINE;
   const unset = engineSettingProblem(valuesIn(printed), engine);
   const wrong = unset === undefined ? [] : [problem("engine-setting", unset)];
-  return { findings: [...findings, ...wrong], settings: parseStackConfig(printed), hosts, resources };
+  return {
+    findings: [...findings, ...wrong],
+    settings: parseStackConfig(printed),
+    hosts,
+    resources,
+  };
 }
 
 function readable(
@@ -82,19 +99,28 @@ function readable(
   made: boolean,
 ): Finding {
   const id = "state";
-  if (failed === undefined) return ok(id, made ? `the state is readable, at ${backend}` : "the stack is empty");
+  if (failed === undefined)
+    return ok(id, made ? `the state is readable, at ${backend}` : "the stack is empty");
   if (NO_STACK.test(failed)) return ok(id, `stack ${environment} does not exist yet at ${backend}`);
   const fix = "npx pulumi whoami --verbose shows the backend; npx pulumi login changes it";
-  return problem(id, `the state of ${environment} cannot be read: ${failed.replace(/^error: /, "")}`, fix);
+  return problem(
+    id,
+    `the state of ${environment} cannot be read: ${failed.replace(/^error: /, "")}`,
+    fix,
+  );
 }
 
-/** Self-managed backends encrypt secrets with a passphrase, unless the stack has another secrets provider. */
+/**
+ * Self-managed backends encrypt secrets with a passphrase, unless the stack has another secrets
+ * provider.
+ */
 export function passphrase(
   backend: string | undefined,
   provider: string | undefined,
   env: NodeJS.ProcessEnv,
 ): Finding[] {
-  if (backend === undefined || isCloud(backend) || (provider ?? "passphrase") !== "passphrase") return [];
+  if (backend === undefined || isCloud(backend) || (provider ?? "passphrase") !== "passphrase")
+    return [];
   const id = "passphrase";
   const { PULUMI_CONFIG_PASSPHRASE: given, PULUMI_CONFIG_PASSPHRASE_FILE: file } = env;
   if (given !== undefined || (file && existsSync(file))) return [ok(id, "a passphrase is given")];
@@ -114,7 +140,8 @@ export function judgeLocks(
   return locks.map((lock): Finding => {
     const { owner, since, file } = lock;
     const time = since.toISOString().replace(/\..*/, "Z");
-    if (!owner) return problem("lock", `the stack has an unreadable lock from ${time}: ${file}`, fix);
+    if (!owner)
+      return problem("lock", `the stack has an unreadable lock from ${time}: ${file}`, fix);
     const { pid, user, host } = owner;
     const what = `the stack is locked by process ${pid} of ${user} on ${host}, since ${time}`;
     return host !== hostname() || !all || holder(lock, all)
@@ -122,7 +149,10 @@ export function judgeLocks(
           why: "only one pulumi command can work on a stack at a time",
           fix: "wait for it to end",
         })
-      : problem("lock", what, { why: "that process exited, and its changes may be incomplete", fix });
+      : problem("lock", what, {
+          why: "that process exited, and its changes may be incomplete",
+          fix,
+        });
   });
 }
 

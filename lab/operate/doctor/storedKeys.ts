@@ -2,9 +2,14 @@ import { word } from "../../../components/lib/util/quote.ts";
 import type { OwnHost } from "../../../stacks/settings/hosts.ts";
 import { type Finding, warning } from "../../hosts/finding.ts";
 
-/** Names each private key that an `up` writes to the state: the command provider takes a key's content, not its file. */
+/**
+ * Names each private key that an `up` writes to the state: the command provider takes a key's
+ * content, not its file.
+ */
 export function judgeStoredKeys(hosts: readonly OwnHost[]): Finding[] {
-  const files = hosts.filter(({ gone }) => !gone).flatMap(({ ssh, jump }) => [ssh.keyFile, jump?.keyFile]);
+  const files = hosts
+    .filter(({ gone }) => !gone)
+    .flatMap(({ ssh, jump }) => [ssh.keyFile, jump?.keyFile]);
   return [...new Set(files)]
     .filter((file) => file !== undefined)
     .map((file) =>
@@ -16,4 +21,5 @@ export function judgeStoredKeys(hosts: readonly OwnHost[]): Finding[] {
 }
 
 /** A shell does not expand a quoted tilde. */
-const inShell = (file: string): string => (file.startsWith("~/") ? `~/${word(file.slice(2))}` : word(file));
+const inShell = (file: string): string =>
+  file.startsWith("~/") ? `~/${word(file.slice(2))}` : word(file);

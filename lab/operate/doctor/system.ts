@@ -8,20 +8,32 @@ import { modulesOf, needEngine, needsOf } from "./needs.ts";
 const LEAST_DISK_MIB = 1024;
 const LEAST_MEMORY_MIB = 512;
 
-/** What the labs need of a host beside its engine: kernel, rights, disk, memory. On a bare host, installing the engine sets up the rest. */
+/**
+ * What the labs need of a host beside its engine: kernel, rights, disk, memory. On a bare host,
+ * installing the engine sets up the rest.
+ */
 export const judgeSystem = (facts: Facts, labs: readonly LabName[], isBare = false): Finding[] => [
   ...modulesOf(labs).map((name) => judgeModule(facts, name, withoutModule(name))),
   ...labs.flatMap((lab) =>
     Object.entries(needsOf(lab).without ?? {}).map(([name, consequence]) =>
-      judgeModule(facts, name, ok("kernel-feature", `lab ${lab}: the kernel has no ${name}: ${consequence}`)),
+      judgeModule(
+        facts,
+        name,
+        ok("kernel-feature", `lab ${lab}: the kernel has no ${name}: ${consequence}`),
+      ),
     ),
   ),
-  ...(needEngine(labs) && !isBare ? [judgeForwarding(facts), ...judgeAppArmor(facts.get("apparmor"))] : []),
+  ...(needEngine(labs) && !isBare
+    ? [judgeForwarding(facts), ...judgeAppArmor(facts.get("apparmor"))]
+    : []),
   ...(needEngine(labs) && !isBare ? judgePing(facts) : []),
   ...judgeRoom(facts),
 ];
 
-/** `up` installs ping only together with an engine, so a host that already has Docker may lack the program. */
+/**
+ * `up` installs ping only together with an engine, so a host that already has Docker may lack the
+ * program.
+ */
 function judgePing(facts: Facts): Finding[] {
   if (facts.get("ping") !== "missing") return [];
   const why = "the checks that ping from this host will fail, and so will lab capture --ping";
@@ -63,14 +75,22 @@ function judgeForwarding(facts: Facts): Finding {
   });
 }
 
-/** Debian's engine only recommends the package, so that a host may lack it; a kernel without AppArmor needs none. */
+/**
+ * Debian's engine only recommends the package, so that a host may lack it; a kernel without
+ * AppArmor needs none.
+ */
 function judgeAppArmor(state: string | undefined): Finding[] {
   const id = "apparmor";
   if (state === "there") return [ok(id, "the engine can load AppArmor profiles")];
   if (state !== "missing") return [];
   const why = "the engine needs it to load its profile, and cannot start containers without it";
   const fix = "apt-get install apparmor, then systemctl restart docker";
-  return [problem(id, "the kernel has AppArmor, and the program apparmor_parser is missing", { why, fix })];
+  return [
+    problem(id, "the kernel has AppArmor, and the program apparmor_parser is missing", {
+      why,
+      fix,
+    }),
+  ];
 }
 
 function judgeRoom(facts: Facts): Finding[] {
@@ -95,6 +115,11 @@ export const judgeProxies = (facts: Facts): Finding[] =>
     if (state !== "shut") return skipped(id, `${proxy}; cannot determine whether it answers`);
     const why = "package and image downloads go through it, and will fail";
     const where =
-      whose === "engine" ? "systemctl cat docker shows where it is set" : "often /etc/environment or a profile";
-    return warning(id, `${proxy}, which does not accept connections`, { why, fix: `correct or remove it: ${where}` });
+      whose === "engine"
+        ? "systemctl cat docker shows where it is set"
+        : "often /etc/environment or a profile";
+    return warning(id, `${proxy}, which does not accept connections`, {
+      why,
+      fix: `correct or remove it: ${where}`,
+    });
   });

@@ -6,7 +6,10 @@ import { machineTitle } from "../../verify/findings/machine.ts";
 import { room } from "./finding.ts";
 
 /** Probes whether this host can run virtual machines. */
-export const VM_FACTS: FactScript = { script: new URL("../../hosts/vms.sh", import.meta.url), call: "vms" };
+export const VM_FACTS: FactScript = {
+  script: new URL("../../hosts/vms.sh", import.meta.url),
+  call: "vms",
+};
 
 /** Sizes of the shared base disk, and of each machine's own disk. */
 const BASE_MIB = 2048;
@@ -32,8 +35,11 @@ export function judgeVms(facts: Facts, count: number): Finding[] {
           `apt-get install --no-install-recommends ${missing.join(" ")}`,
         ),
     judgeKvm(facts.get("vm.kvm")),
-    ...room(`free memory for ${count} virtual machines`, facts.get("memory"), count * VM_DEFAULTS.memoryMiB, (what) =>
-      warning("memory", what, fewer),
+    ...room(
+      `free memory for ${count} virtual machines`,
+      facts.get("memory"),
+      count * VM_DEFAULTS.memoryMiB,
+      (what) => warning("memory", what, fewer),
     ),
     ...room(
       `free in /var/lib for ${count} virtual machines`,
@@ -45,7 +51,10 @@ export function judgeVms(facts: Facts, count: number): Finding[] {
 }
 
 /** Checks an environment's virtual machines. `machines` is undefined without root. */
-export function judgeMachines(machines: readonly HostMachine[] | undefined, environment: string): Finding[] {
+export function judgeMachines(
+  machines: readonly HostMachine[] | undefined,
+  environment: string,
+): Finding[] {
   const id = "vm-state";
   if (machines === undefined) return [skipped(id, "virtual machines not checked: needs root")];
   return machines.map((machine): Finding => {
@@ -63,7 +72,11 @@ function judgeKvm(state: string | undefined): Finding {
   if (state !== "broken" && state !== "missing") {
     return skipped(id, "KVM not tried: there is no kernel yet to try it with");
   }
-  const what = state === "missing" ? "no KVM: /dev/kvm is missing" : "KVM does not work: no kernel starts with it";
-  const why = "virtual machines run in software emulation, about ten times slower: a minute or two to boot";
+  const what =
+    state === "missing"
+      ? "no KVM: /dev/kvm is missing"
+      : "KVM does not work: no kernel starts with it";
+  const why =
+    "virtual machines run in software emulation, about ten times slower: a minute or two to boot";
   return warning(id, what, { why, fix: `accept the slowdown, or ${NO_VMS}` });
 }

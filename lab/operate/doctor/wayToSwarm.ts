@@ -8,16 +8,19 @@ export const runsClusterStore = (state: readonly Resource[]): boolean =>
   state.some(({ urn }) => urn.includes(":ClusterStoreEngine$command:"));
 
 /**
- * The fix for an engine that is too new for the lab `overlay`: the same environment with `etcd` and `swarm`. A running overlay must
- * leave in an update of its own, because an engine cannot join a swarm while it has a cluster store.
+ * The fix for an engine that is too new for the lab `overlay`: the same environment with `etcd` and
+ * `swarm`. A running overlay must leave in an update of its own, because an engine cannot join a
+ * swarm while it has a cluster store.
  */
 export function wayToSwarm(config: Config, isOverlayRunning: boolean): string {
   const withoutOverlay = [labsWith(config, ["etcd"])];
   const withSwarm = [labsWith(config, ["etcd", "swarm"])];
-  const otherSettings = "Settings in dockernet:overlay belong in dockernet:etcd or dockernet:swarm, except engine";
+  const otherSettings =
+    "Settings in dockernet:overlay belong in dockernet:etcd or dockernet:swarm, except engine";
   if (!isOverlayRunning) return `set ${withSwarm.join(" and ")}. ${otherSettings}`;
 
-  // Without a network across the hosts, flask must run beside redis. Taking the lab out instead would delete the count.
+  // Without a network across the hosts, flask must run beside redis. Taking the lab out instead
+  // would delete the count.
   if (isCounterAcrossHosts(config)) {
     const { host, redisHost } = config.settings.counter;
     withoutOverlay.push(`dockernet:counter.host: ${redisHost}`);

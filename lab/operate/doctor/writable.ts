@@ -7,14 +7,18 @@ import { type Finding, ok, problem } from "../../hosts/finding.ts";
 const NEEDED_BYTES = 16 * 2 ** 20;
 
 /**
- * Whether Pulumi can write to the folders of states and settings. A missing folder is created in its nearest parent.
+ * Whether Pulumi can write to the folders of states and settings. A missing folder is created in
+ * its nearest parent.
  */
-export const judgeWritable = (folders: readonly string[]): Finding[] => [...new Set(folders.map(nearest))].map(judge);
+export const judgeWritable = (folders: readonly string[]): Finding[] =>
+  [...new Set(folders.map(nearest))].map(judge);
 
-const nearest = (folder: string): string => (existsSync(folder) ? folder : nearest(dirname(folder)));
+const nearest = (folder: string): string =>
+  existsSync(folder) ? folder : nearest(dirname(folder));
 
 function judge(folder: string): Finding {
-  const refused = (what: string, fix: string) => problem("writable", what, { why: "Pulumi writes there", fix });
+  const refused = (what: string, fix: string) =>
+    problem("writable", what, { why: "Pulumi writes there", fix });
   try {
     accessSync(folder, constants.W_OK | constants.X_OK);
     const { bavail, bsize } = statfsSync(folder);

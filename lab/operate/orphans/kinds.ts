@@ -18,7 +18,10 @@ interface MarkedKind {
   readonly script: URL;
   /** Whether an environment can have one of that name. */
   readonly isNamed: (name: string, identity: Identity) => boolean;
-  /** The component that makes it, and the names that identify its script within the component; no names if there is one per host. */
+  /**
+   * The component that makes it, and the names that identify its script within the component; no
+   * names if there is one per host.
+   */
   readonly madeBy: (name: string) => readonly [component: string, ...names: string[]];
   /** Where its mark is, in words. */
   readonly mark: string;
@@ -32,8 +35,8 @@ const isEngine = (name: string) => name === "docker.service";
 const kinds = <K extends string>(all: Readonly<Record<K, MarkedKind | undefined>>) => all;
 
 /**
- * What can be left behind, in the order of its removal: what uses something goes before it. Undefined for Docker objects,
- * which have labels.
+ * What can be left behind, in the order of its removal: what uses something goes before it.
+ * Undefined for Docker objects, which have labels.
  */
 export const KINDS = kinds({
   container: undefined,
@@ -54,9 +57,11 @@ export const KINDS = kinds({
   interface: {
     script: new URL("interface.sh", import.meta.url),
     isNamed: (name, identity) =>
-      [...CABLE_ENDS, ...hostInterfaces(identity), ...NODES.map((_, index) => vmInterface(identity, index))].includes(
-        name,
-      ),
+      [
+        ...CABLE_ENDS,
+        ...hostInterfaces(identity),
+        ...NODES.map((_, index) => vmInterface(identity, index)),
+      ].includes(name),
     madeBy: (name) => {
       if (CABLE_ENDS.includes(name)) return ["VethPair"];
       return name.startsWith("vm-node") ? ["PracticeVm", name] : ["OutsideHost"];

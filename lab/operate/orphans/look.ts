@@ -15,8 +15,13 @@ import { identityOf, markOf } from "../../verify/declared/ours.ts";
 import { KINDS, SWEPT_KINDS } from "./kinds.ts";
 import type { SweptObject } from "./ours.ts";
 
-const SCRIPTS = SWEPT_KINDS.flatMap((kind) => (kind === "key file" ? [] : (KINDS[kind]?.script ?? [])));
-/** Prints lines of owned.sh. The last line keeps spaces at the end of a mark, which make it another mark, from being trimmed. */
+const SCRIPTS = SWEPT_KINDS.flatMap((kind) =>
+  kind === "key file" ? [] : (KINDS[kind]?.script ?? []),
+);
+/**
+ * Prints lines of owned.sh. The last line keeps spaces at the end of a mark, which make it another
+ * mark, from being trimmed.
+ */
 const FIND = `${shellScript(SCRIPTS.map((script) => ({ script, call: "owned" })))}echo end\n`;
 const KEYS = join(PROJECT, ".dockernet", "keys");
 /** Longer than a probe's timeout, because a host may be busy or have many containers. */
@@ -31,10 +36,14 @@ export interface HostSearch {
 }
 
 /**
- * Lists everything on a host that may be this project's; changes nothing. Throws when its engine does not answer. On a
- * host, which may have lost its engine and still have units and data, the engine is only reported.
+ * Lists everything on a host that may be this project's; changes nothing. Throws when its engine
+ * does not answer. On a host, which may have lost its engine and still have units and data, the
+ * engine is only reported.
  */
-export async function searchHost(session: HostSession, host: string | undefined): Promise<HostSearch> {
+export async function searchHost(
+  session: HostSession,
+  host: string | undefined,
+): Promise<HostSearch> {
   const docker = dockerObjects(session, host).then(
     (found): HostSearch => ({ found, unseen: [] }),
     (error): HostSearch => {
@@ -43,14 +52,22 @@ export async function searchHost(session: HostSession, host: string | undefined)
     },
   );
   const looks = await Promise.all([docker, marked(session, host)]);
-  return { found: looks.flatMap(({ found }) => found), unseen: looks.flatMap(({ unseen }) => unseen) };
+  return {
+    found: looks.flatMap(({ found }) => found),
+    unseen: looks.flatMap(({ unseen }) => unseen),
+  };
 }
 
 const lines = (text: string): string[] => text.split("\n").filter((line) => line !== "");
 
-const Volumes = z.array(z.object({ Name: z.string(), Labels: z.record(z.string(), z.string()).nullable() }));
+const Volumes = z.array(
+  z.object({ Name: z.string(), Labels: z.record(z.string(), z.string()).nullable() }),
+);
 
-async function dockerObjects(session: HostSession, host: string | undefined): Promise<SweptObject[]> {
+async function dockerObjects(
+  session: HostSession,
+  host: string | undefined,
+): Promise<SweptObject[]> {
   if (await lacksEngine(session)) return [];
   const inspect = async (kind: "network" | "volume") => {
     const ids = lines(await session.run(["docker", kind, "ls", "--quiet", ...OURS], TIMEOUT_MS));
@@ -82,13 +99,20 @@ async function dockerObjects(session: HostSession, host: string | undefined): Pr
 
 async function marked(session: HostSession, host: string | undefined): Promise<HostSearch> {
   // An argument may have only 128 KiB.
-  const rows = lines(await session.run(["sh", "-s"], TIMEOUT_MS, FIND)).map((line) => line.split("\t"));
+  const rows = lines(await session.run(["sh", "-s"], TIMEOUT_MS, FIND)).map((line) =>
+    line.split("\t"),
+  );
   const hidden = rows.filter(([kind]) => kind === "hidden");
   const found = rows.flatMap(([text, name = "", mark]): SweptObject[] => {
     const kind = SWEPT_KINDS.find((each) => each === text);
     return kind && mark !== undefined ? [{ kind, name, id: name, mark, host }] : [];
   });
-  return { found, unseen: hidden.map(([, what, who]) => `${what}, which only root can inspect (running as ${who})`) };
+  return {
+    found,
+    unseen: hidden.map(
+      ([, what, who]) => `${what}, which only root can inspect (running as ${who})`,
+    ),
+  };
 }
 
 /** The keys in files of this checkout, by environment. */

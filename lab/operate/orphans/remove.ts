@@ -5,21 +5,28 @@ import { markOf } from "../../verify/declared/ours.ts";
 import { KINDS, type SweptKind } from "./kinds.ts";
 import type { Leftover } from "./survey.ts";
 
-/** What became of a leftover. `gone`: it was removed in the meantime. `stays` and `failed` have a reason. */
+/**
+ * What became of a leftover. `gone`: it was removed in the meantime. `stays` and `failed` have a
+ * reason.
+ */
 export interface Removal {
   readonly leftover: Leftover;
   readonly outcome: "removed" | "gone" | "stays" | "failed";
   readonly reason: string;
 }
 
-/** How long Docker may take for one object, and a script, which may have to stop a member or restart an engine. */
+/**
+ * How long Docker may take for one object, and a script, which may have to stop a member or restart
+ * an engine.
+ */
 const DOCKER_MS = 60_000;
 const SCRIPT_SEC = 300;
 const KILL_SEC = 30;
 
 /**
- * Removes leftovers one after the other, in the order that {@link survey} gave them: an engine that removes two
- * containers of a network at once may lose count of its endpoints (docs/internals/design.md). Goes on after a failure.
+ * Removes leftovers one after the other, in the order that {@link survey} gave them: an engine that
+ * removes two containers of a network at once may lose count of its endpoints
+ * (docs/internals/design.md). Goes on after a failure.
  */
 export async function removeLeftovers(
   leftovers: readonly Leftover[],

@@ -8,15 +8,21 @@ import { BACKEND_TIMEOUT_MS } from "../state/backend.ts";
 import { readLocks } from "../state/locks.ts";
 import { type OwnHosts, ownHosts } from "../state/ownHosts.ts";
 import { configOf, parseStackConfig } from "../state/stackConfig.ts";
-import { engineHostOf, exportOf, hostsIn, parseExport, type Resource } from "../state/stackExport.ts";
+import {
+  engineHostOf,
+  exportOf,
+  hostsIn,
+  parseExport,
+  type Resource,
+} from "../state/stackExport.ts";
 
 /** The objects in a state. */
 export interface StateObjects {
   /** Ids of containers and networks, names of volumes. */
   readonly ids: ReadonlySet<string>;
   /**
-   * The resources that are something on a host: the components around each, its host, and the triggers of a script, which identify what
-   * it has made; undefined if secret.
+   * The resources that are something on a host: the components around each, its host, and the
+   * triggers of a script, which identify what it has made; undefined if secret.
    */
   readonly made: readonly {
     readonly within: readonly string[];
@@ -25,7 +31,10 @@ export interface StateObjects {
   }[];
   /** The hosts of the last `up`, by name. */
   readonly hosts: Readonly<Record<string, HostAccess>>;
-  /** Owner mark of the objects, which differs from the stack's name after a rename; undefined if there are none. */
+  /**
+   * Owner mark of the objects, which differs from the stack's name after a rename; undefined if
+   * there are none.
+   */
   readonly owner?: string | undefined;
 }
 
@@ -33,7 +42,11 @@ export interface StateObjects {
 export const NOTHING: StateObjects = { ids: new Set(), made: [], hosts: {} };
 
 /** Returns the JSON output of a `pulumi` command. Throws its error with this advice. */
-async function pulumi(args: readonly string[], env: NodeJS.ProcessEnv, advice: string): Promise<unknown> {
+async function pulumi(
+  args: readonly string[],
+  env: NodeJS.ProcessEnv,
+  advice: string,
+): Promise<unknown> {
   const options = { cwd: PROJECT, env, timeoutMs: BACKEND_TIMEOUT_MS };
   const text = await run("pulumi", [...args, "--non-interactive"], options).catch((error) => {
     throw new LabError(`pulumi ${args.join(" ")} failed (${advice}):\n${errorTail(error, 3)}`);
@@ -43,27 +56,46 @@ async function pulumi(args: readonly string[], env: NodeJS.ProcessEnv, advice: s
 
 const Stacks = z.array(z.object({ name: z.string(), updateInProgress: z.boolean().optional() }));
 
-/** The backend's environments, and whether an update of each is in progress. `backend` is its folder, if it has one. */
+/**
+ * The backend's environments, and whether an update of each is in progress. `backend` is its
+ * folder, if it has one.
+ */
 export async function listStacks(
   backend: string | undefined,
   env: NodeJS.ProcessEnv,
 ): Promise<ReadonlyMap<string, boolean>> {
-  const listed = await pulumi(["stack", "ls", "--json"], env, "is a state damaged? npx lab recover ENVIRONMENT");
+  const listed = await pulumi(
+    ["stack", "ls", "--json"],
+    env,
+    "is a state damaged? npx lab recover ENVIRONMENT",
+  );
   return new Map(
     Stacks.parse(listed).map(({ name, updateInProgress = false }) => {
       const stack = name.slice(name.lastIndexOf("/") + 1);
       // Pulumi does not report this for file backends.
-      return [stack, updateInProgress || (backend !== undefined && readLocks(backend, stack).length > 0)];
+      return [
+        stack,
+        updateInProgress || (backend !== undefined && readLocks(backend, stack).length > 0),
+      ];
     }),
   );
 }
 
 /** Reads the objects in the state of an environment; secrets stay encrypted. */
-export const readInventory = async (environment: string, env: NodeJS.ProcessEnv): Promise<StateObjects> =>
-  parseInventory(environment, await pulumi(exportOf(environment), env, `npx lab recover ${environment}`));
+export const readInventory = async (
+  environment: string,
+  env: NodeJS.ProcessEnv,
+): Promise<StateObjects> =>
+  parseInventory(
+    environment,
+    await pulumi(exportOf(environment), env, `npx lab recover ${environment}`),
+  );
 
 /** The user's hosts in the settings of an environment: its state has no hosts after a destroy. */
-export async function hostsInSettings(environment: string, env: NodeJS.ProcessEnv): Promise<OwnHosts> {
+export async function hostsInSettings(
+  environment: string,
+  env: NodeJS.ProcessEnv,
+): Promise<OwnHosts> {
   const file = `stacks/Pulumi.${environment}.yaml`;
   const printed = await pulumi(configOf(environment), env, `see ${file}`);
   try {
@@ -101,7 +133,10 @@ function resourcesOf(environment: string, printed: unknown): readonly Resource[]
 /** An id of the engine, or of a swarm's managers. */
 const PRINTED_ID = /\b(?:[0-9a-f]{64}|[0-9a-z]{25})\b/g;
 
-/** The id of a Docker object, or the ids that a script printed, as `docker run` and `docker network create` do. */
+/**
+ * The id of a Docker object, or the ids that a script printed, as `docker run` and
+ * `docker network create` do.
+ */
 export const idsOf = ({ type, id, outputs }: Resource): string[] =>
   type.startsWith("docker:") ? [id ?? ""] : (String(outputs?.stdout ?? "").match(PRINTED_ID) ?? []);
 

@@ -32,14 +32,21 @@ export interface Leftover extends SweptObject {
 export interface OrphanSurvey {
   readonly leftovers: readonly Leftover[];
   /** Environments that are skipped because their objects may be in use. */
-  readonly alone: readonly { readonly environment: string; readonly objects: number; readonly why: string }[];
+  readonly alone: readonly {
+    readonly environment: string;
+    readonly objects: number;
+    readonly why: string;
+  }[];
   /** Warnings, one sentence each, before removing objects of environments without a state here. */
   readonly warnings: readonly string[];
   /** What could not be inspected, and why. */
   readonly unseen: readonly string[];
 }
 
-/** The environments to inspect: one; all that the backend has; or, with `all`, also those that it does not have. */
+/**
+ * The environments to inspect: one; all that the backend has; or, with `all`, also those that it
+ * does not have.
+ */
 export interface Scope {
   readonly environment?: string | undefined;
   readonly all?: boolean | undefined;
@@ -57,8 +64,9 @@ async function isOnlyOnHosts({ environment }: Scope, env: NodeJS.ProcessEnv): Pr
 }
 
 /**
- * Finds the orphans of environments on all of their hosts; changes nothing. Throws a LabError if the named environment
- * is being updated, if a state cannot be read, or if it needs an engine here and none answers.
+ * Finds the orphans of environments on all of their hosts; changes nothing. Throws a LabError if
+ * the named environment is being updated, if a state cannot be read, or if it needs an engine here
+ * and none answers.
  */
 export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise<OrphanSurvey> {
   const hasEngine = await engineAnswers();
@@ -114,11 +122,15 @@ export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise
       }
     }
     if (!named && !scope.all && isStateless) {
-      leave(`${known ? "its state here is empty" : "it has no state here"}, and another checkout or user may have one`);
+      leave(
+        `${known ? "its state here is empty" : "it has no state here"}, and another checkout or user may have one`,
+      );
       continue;
     }
     if (known === undefined && objects > 0) warnings.push(statelessWarning(environment));
-    const unneeded = known ? `not in the state of ${environment}` : `${environment} has no state here`;
+    const unneeded = known
+      ? `not in the state of ${environment}`
+      : `${environment} has no state here`;
     const take = (some: readonly SweptObject[], on: HostSession) => {
       for (const each of strays(some, environment, known ?? NOTHING)) {
         leftovers.push({ ...each, environment, on, ours: whyOurs(each), unneeded });
@@ -134,7 +146,9 @@ export async function survey(scope: Scope, env: NodeJS.ProcessEnv = {}): Promise
           each.name === vmName(identityOf(environment), host) &&
           !leftovers.some(({ id }) => id === each.id),
       );
-    for (const { host, on } of known && own ? await placesOf(known, own, here.on, isMachine, leftovers) : []) {
+    for (const { host, on } of known && own
+      ? await placesOf(known, own, here.on, isMachine, leftovers)
+      : []) {
       try {
         const there = await searchHost(on, host);
         take(there.found, on);
@@ -157,19 +171,24 @@ async function renamedTo(
   env: NodeJS.ProcessEnv,
 ): Promise<string | undefined> {
   for (const stack of stacks) {
-    if (stack !== environment && (await readInventory(stack, env)).owner === markOf(environment)) return stack;
+    if (stack !== environment && (await readInventory(stack, env)).owner === markOf(environment))
+      return stack;
   }
   return undefined;
 }
 
 const lookHere = (here: HostSession): Promise<HostSearch> =>
   searchHost(here, undefined).catch((error) => {
-    throw new LabError(`this host could not be inspected, so nothing can be swept: ${errorTail(error, 1)}`);
+    throw new LabError(
+      `this host could not be inspected, so nothing can be swept: ${errorTail(error, 1)}`,
+    );
   });
 
 /** Orphans of one environment: see {@link survey}. */
-export const findLeftovers = async (environment: string, env: NodeJS.ProcessEnv = {}): Promise<readonly Leftover[]> =>
-  (await survey({ environment }, env)).leftovers;
+export const findLeftovers = async (
+  environment: string,
+  env: NodeJS.ProcessEnv = {},
+): Promise<readonly Leftover[]> => (await survey({ environment }, env)).leftovers;
 
 const statelessWarning = (environment: string): string =>
   `environment ${environment} has no state here: another checkout or user may have one, npx lab recover ${environment} restores one ` +
@@ -178,8 +197,8 @@ const statelessWarning = (environment: string): string =>
 const isEmpty = ({ ids, made }: StateObjects): boolean => ids.size === 0 && made.length === 0;
 
 /**
- * The other hosts of an environment to inspect. A practice node that is missing or an orphan is left out: its objects
- * are removed with it.
+ * The other hosts of an environment to inspect. A practice node that is missing or an orphan is
+ * left out: its objects are removed with it.
  */
 async function placesOf(
   known: StateObjects,
@@ -193,7 +212,9 @@ async function placesOf(
   const isContainer = ({ address }: HostAccess) =>
     containers.some(
       ({ id, running, addresses }) =>
-        running && Object.values(addresses).includes(address) && !leftovers.some((each) => each.id === id),
+        running &&
+        Object.values(addresses).includes(address) &&
+        !leftovers.some((each) => each.id === id),
     );
   const nodes = others.filter(([name, access]) => isContainer(access) || isMachine(name));
   const hosts = { ...Object.fromEntries(nodes), ...own.hosts };

@@ -8,7 +8,11 @@ import { swarmMembership } from "../../hosts/swarmMembership.ts";
 import type { CheckResult } from "../../verify/checks/verify.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { lostNetworks } from "../../verify/findings/container.ts";
-import { contextOf, type EnvironmentContext, environmentHost } from "../../verify/findings/context.ts";
+import {
+  contextOf,
+  type EnvironmentContext,
+  environmentHost,
+} from "../../verify/findings/context.ts";
 import { memberSessions } from "./members.ts";
 import { byUpdate } from "./step.ts";
 
@@ -33,7 +37,11 @@ export async function driftSteps(
     ...byUpdate("node-left", "nodes that have left the swarm", left),
     ...byUpdate("swarm-nodes", "nodes of the swarm", said("swarmNodes")),
     ...byUpdate("image-missing", "services whose image is missing on a node", imageless),
-    ...byUpdate("swarm-parts", "networks and services of the swarm", said("swarmNetwork", "swarmService")),
+    ...byUpdate(
+      "swarm-parts",
+      "networks and services of the swarm",
+      said("swarmNetwork", "swarmService"),
+    ),
   ];
 }
 
@@ -57,7 +65,9 @@ async function detachedContainers(context: EnvironmentContext): Promise<string[]
 
 async function nodesThatLeft(context: EnvironmentContext): Promise<string[]> {
   const names = new Set(
-    context.outputs.checks.flatMap((check) => (check.kind === "swarmNodes" ? Object.keys(check.expect) : [])),
+    context.outputs.checks.flatMap((check) =>
+      check.kind === "swarmNodes" ? Object.keys(check.expect) : [],
+    ),
   );
   const looks = [...names].map(async (name) =>
     (await swarmMembership(environmentHost(context, name).session)).kind === "left" ? name : [],
@@ -65,10 +75,15 @@ async function nodesThatLeft(context: EnvironmentContext): Promise<string[]> {
   return (await Promise.all(looks)).flat();
 }
 
-async function servicesWithoutImage(context: EnvironmentContext, failed: readonly CheckResult[]): Promise<string[]> {
+async function servicesWithoutImage(
+  context: EnvironmentContext,
+  failed: readonly CheckResult[],
+): Promise<string[]> {
   const looks = failed.map(async ({ check }) => {
     if (check.kind !== "swarmService") return [];
-    const tasks = await ifSeen(swarmTasks(environmentHost(context, check.on).session, check.service));
+    const tasks = await ifSeen(
+      swarmTasks(environmentHost(context, check.on).session, check.service),
+    );
     return tasks?.some(({ problem }) => NO_IMAGE.test(problem)) ? check.service : [];
   });
   return (await Promise.all(looks)).flat();

@@ -1,8 +1,10 @@
 # shellcheck shell=sh
-# Endpoints on networks of the cluster store that a crash of this host has left there, or a stop without a quorum of etcd: `endpoint
-# with name … already exists in network …` keeps a container of that name from starting. Verbs:
+# Endpoints on networks of the cluster store that a crash of this host has left there, or a stop
+# without a quorum of etcd: `endpoint with name … already exists in network …` keeps a container of
+# that name from starting. Verbs:
 #   stale     prints a line `endpoint NAME` for each; changes nothing
-#   release   removes them, and prints what was left to remove; waits first for an engine that is starting again, and starts it
+#   release   removes them, and prints what was left to remove; waits first for an engine that is
+#             starting again, and starts it
 #             once more if it attaches no container otherwise
 # Variable: SLOWNESS, the factor of time limits, 1 by default.
 # shellcheck source=components/cluster-store-engine/endpoints.sh

@@ -12,7 +12,9 @@ const SCRIPT = new URL("endpoints.sh", import.meta.url);
 const LOOK_MS = 60_000;
 const RELEASE_MS = 180_000;
 
-/** Releases what a crash of a host has left in the cluster store, so that containers cannot start. */
+/**
+ * Releases what a crash of a host has left in the cluster store, so that containers cannot start.
+ */
 export async function endpointSteps(outputs: Outputs): Promise<Finding[]> {
   // Unreachable hosts are skipped: the checks report them.
   const found = await Promise.all(
@@ -39,16 +41,24 @@ export const releaseEndpoints = (outputs: Outputs): Promise<void> => release(wit
 async function release(hosts: readonly StoreHost[]): Promise<void> {
   const left = await Promise.all(hosts.map((host) => endpointsOn(host, "release", RELEASE_MS)));
   if (left.flat().length === 0) return;
-  throw new LabError(`these endpoints could not be removed: ${left.flat().join(", ")}; check that etcd has a quorum`);
+  throw new LabError(
+    `these endpoints could not be removed: ${left.flat().join(", ")}; check that etcd has a quorum`,
+  );
 }
 
 /** Runs a verb of endpoints.sh; returns the endpoints that it prints. */
-async function endpointsOn([name, access]: StoreHost, call: FactScript["call"], limitMs: number): Promise<string[]> {
+async function endpointsOn(
+  [name, access]: StoreHost,
+  call: FactScript["call"],
+  limitMs: number,
+): Promise<string[]> {
   const { slowness = 1 } = access;
   const script = shellScript([{ script: SCRIPT, call }]);
-  const printed = await runOverSsh(access, script, { timeoutMs: limitMs * slowness }).catch((error) => {
-    throw new LabError(`the endpoints of ${name} could not be removed: ${errorTail(error, 3)}`);
-  });
+  const printed = await runOverSsh(access, script, { timeoutMs: limitMs * slowness }).catch(
+    (error) => {
+      throw new LabError(`the endpoints of ${name} could not be removed: ${errorTail(error, 3)}`);
+    },
+  );
   return readFacts(printed)
     .all("endpoint")
     .map((line) => `${line.split(" ")[0]} on ${name}`);

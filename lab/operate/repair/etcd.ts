@@ -10,8 +10,12 @@ export async function crowdedSteps(environment: string, outputs: Outputs): Promi
   const members = memberSessions(environment, outputs);
   const clients = members.map(({ client }) => client);
   const fullness = async () => {
-    const rooms = await Promise.all(members.map(({ name, session }) => etcdRoom(session, name, clients)));
-    return rooms.flatMap((room) => (room ? roomProblems(room) : [])).find(({ id }) => id === "etcd-compact");
+    const rooms = await Promise.all(
+      members.map(({ name, session }) => etcdRoom(session, name, clients)),
+    );
+    return rooms
+      .flatMap((room) => (room ? roomProblems(room) : []))
+      .find(({ id }) => id === "etcd-compact");
   };
   const problem = await fullness();
   const [first] = members;

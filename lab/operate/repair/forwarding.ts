@@ -8,12 +8,19 @@ import { step } from "./step.ts";
 /** The engine turns forwarding on when it starts, and does not notice that it is off again. */
 export async function forwardingSteps({ hosts, topology }: Outputs): Promise<Finding[]> {
   const sessions = hostSessions(hosts);
-  const routers = new Set(topology.nodes.filter(({ facts }) => facts.driver === "bridge").map(({ id }) => hostOf(id)));
+  const routers = new Set(
+    topology.nodes.filter(({ facts }) => facts.driver === "bridge").map(({ id }) => hostOf(id)),
+  );
   const found = [...routers].map(async (on) => {
     const session = sessions(on);
-    if ((await session.readOrUndefined(["cat", "/proc/sys/net/ipv4/ip_forward"])) !== "0") return [];
+    if ((await session.readOrUndefined(["cat", "/proc/sys/net/ipv4/ip_forward"])) !== "0")
+      return [];
     const command = ["sysctl", "-w", "net.ipv4.ip_forward=1"];
-    const found = { id: "ip-forward", what: `IPv4 forwarding is off on ${on ?? "this host"}`, fix: command.join(" ") };
+    const found = {
+      id: "ip-forward",
+      what: `IPv4 forwarding is off on ${on ?? "this host"}`,
+      fix: command.join(" "),
+    };
     return [step(needsRoot(session) ? found : { ...found, repair: () => session.run(command) })];
   });
   return (await Promise.all(found)).flat();

@@ -21,7 +21,9 @@ export const deadRunSteps = (orphans: readonly Process[], locks: readonly Lock[]
     repair: async () => {
       const left = await end(orphans);
       if (left.length === 0) return;
-      throw new LabError(`these processes could not be ended: ${left.map(({ pid }) => pid).join(", ")}`);
+      throw new LabError(
+        `these processes could not be ended: ${left.map(({ pid }) => pid).join(", ")}`,
+      );
     },
   }),
   ...locks.map(({ file, owner, since }) =>
@@ -39,18 +41,22 @@ export const deadRunSteps = (orphans: readonly Process[], locks: readonly Lock[]
 ];
 
 /**
- * Whether a run has ended before the last step of a container, which may work all the same. Containers of earlier releases have no such
- * step, and no digests.
+ * Whether a run has ended before the last step of a container, which may work all the same.
+ * Containers of earlier releases have no such step, and no digests.
  */
 export const hasUnfinishedContainer = (resources: readonly Resource[]): boolean =>
   resources
     .filter(({ type }) => type === "dockernet:index:Container")
     .some((component) => {
       const child = (suffix: string) =>
-        resources.find((each) => each.parent === component.urn && nameOf(each) === nameOf(component) + suffix);
+        resources.find(
+          (each) => each.parent === component.urn && nameOf(each) === nameOf(component) + suffix,
+        );
       const container = child("");
       return (
-        !container || (!child("-ready") && JSON.stringify(container.outputs?.labels ?? []).includes(DIGESTS_LABEL))
+        !container ||
+        (!child("-ready") &&
+          JSON.stringify(container.outputs?.labels ?? []).includes(DIGESTS_LABEL))
       );
     });
 
@@ -72,7 +78,8 @@ export const moveStep = (environment: string, why: string, record: string): Find
       "keeps its objects, volumes and their data included",
     repair: async () => {
       await refuseUnknown(environment);
-      // The engine of a practice node that is not here does not answer; the `up` below recreates the node.
+      // The engine of a practice node that is not here does not answer; the `up` below recreates
+      // the node.
       await pulumiAnywhere(environment, ["refresh", "--clear-pending-creates"]);
       await pulumiAnywhere(environment, ["up", "--replace", record]);
     },

@@ -15,15 +15,20 @@ import { hostsOfSettings } from "../state/logins.ts";
 import { hostsIn, type Resource } from "../state/stackExport.ts";
 import { stepFor } from "./step.ts";
 
-/** Whether an orphan conflicts with a new object of the same name. A volume does not: it is reused, with its data. */
+/**
+ * Whether an orphan conflicts with a new object of the same name. A volume does not: it is reused,
+ * with its data.
+ */
 const isInTheWay = ({ kind }: Leftover): boolean => kind === "container" || kind === "network";
 
 /**
- * Refuses an engine that has containers or networks of the environment that its state does not know, such as those that a move
- * to another engine left there.
+ * Refuses an engine that has containers or networks of the environment that its state does not
+ * know, such as those that a move to another engine left there.
  */
 export async function refuseUnknown(environment: string): Promise<void> {
-  const found = (await findLeftovers(environment)).filter((each) => each.host === undefined && isInTheWay(each));
+  const found = (await findLeftovers(environment)).filter(
+    (each) => each.host === undefined && isInTheWay(each),
+  );
   if (found.length === 0) return;
   throw new LabError(
     `${found.length} containers and networks of ${environment} on this engine are not in its state: ` +
@@ -31,11 +36,18 @@ export async function refuseUnknown(environment: string): Promise<void> {
   );
 }
 
-/** Removes an environment's orphans, by default containers and networks. Throws a LabError if some cannot be removed. */
+/**
+ * Removes an environment's orphans, by default containers and networks. Throws a LabError if some
+ * cannot be removed.
+ */
 export async function removeUnknown(environment: string, picks = isInTheWay): Promise<void> {
   const leftovers = await findLeftovers(environment);
-  const removals = await removeLeftovers(leftovers.filter(picks), ({ leftover: { kind, name, host }, outcome }) =>
-    console.log(`${outcome}: ${kind} ${name}${host ? ` on ${host}` : ""}, which the state does not know`),
+  const removals = await removeLeftovers(
+    leftovers.filter(picks),
+    ({ leftover: { kind, name, host }, outcome }) =>
+      console.log(
+        `${outcome}: ${kind} ${name}${host ? ` on ${host}` : ""}, which the state does not know`,
+      ),
   );
   const failed = removals
     .filter(({ outcome }) => outcome === "stays" || outcome === "failed")
@@ -44,8 +56,8 @@ export async function removeUnknown(environment: string, picks = isInTheWay): Pr
 }
 
 /**
- * Removes the containers and networks that a provider made before it died. Its operation then counts as failed, not as
- * pending, and every later `up` fails on their names.
+ * Removes the containers and networks that a provider made before it died. Its operation then
+ * counts as failed, not as pending, and every later `up` fails on their names.
  */
 export async function unrecordedSteps(
   environment: string,
@@ -55,14 +67,19 @@ export async function unrecordedSteps(
   const recorded = new Set(resources.flatMap(idsOf));
   // A first `up` that fails may leave no topology.
   const isWanted = (name: string) => topology?.nodes.some((node) => node.name === name) ?? true;
-  const own = Object.fromEntries(hostsOfSettings(environment).map((host) => [host.name, accessToOwn(host)]));
+  const own = Object.fromEntries(
+    hostsOfSettings(environment).map((host) => [host.name, accessToOwn(host)]),
+  );
   const hosts = { ...hostsIn(resources), ...own };
   const sessions = hostSessions(hosts);
   const unrecordedOn = async (host: string | undefined) => {
     const { containers, networks } = sessions(host);
     return (
       [...(await containers()).values(), ...(await networks()).values()]
-        .filter((each) => environmentOf(each) === environment && !recorded.has(each.id) && isWanted(each.name))
+        .filter(
+          (each) =>
+            environmentOf(each) === environment && !recorded.has(each.id) && isWanted(each.name),
+        )
         // Clusters have repairs of their own.
         .filter(({ labels }) => host === undefined || !isClusterLab(labels[LAB_LABEL] ?? ""))
         .map(({ name }) => ({ name, host }))
@@ -83,7 +100,9 @@ export async function unrecordedSteps(
     repair: () =>
       removeUnknown(
         environment,
-        (each) => isInTheWay(each) && found.some(({ name, host }) => name === each.name && host === each.host),
+        (each) =>
+          isInTheWay(each) &&
+          found.some(({ name, host }) => name === each.name && host === each.host),
       ),
   });
 }

@@ -3,7 +3,9 @@ import { LabError } from "../../hosts/errors.ts";
 import { isRun, type Process } from "../../hosts/processes.ts";
 import { holder, type Lock } from "../state/locks.ts";
 
-/** Throws if a run may still be using the stack: a live one on this host, or any on another host. */
+/**
+ * Throws if a run may still be using the stack: a live one on this host, or any on another host.
+ */
 export function refuseLive(
   stack: string,
   locks: readonly Lock[],
@@ -23,7 +25,9 @@ export function refuseLive(
         `environment ${stack} was locked ${age(since)} ago; check with ps whether pulumi still runs, and if it does not, remove ${file}`,
       );
     }
-    const run = owner ? holder(lock, all) : all.find((each) => isRun(each) && usesBackend(each, backendUrl));
+    const run = owner
+      ? holder(lock, all)
+      : all.find((each) => isRun(each) && usesBackend(each, backendUrl));
     if (run) {
       throw new LabError(
         `environment ${stack} is being worked on by process ${run.pid} (${run.command.join(" ").slice(0, 120)}), ` +

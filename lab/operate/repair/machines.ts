@@ -12,7 +12,8 @@ const isLost = ({ state }: HostMachine): boolean => state === "damaged" || state
 
 /** The resource that is the machine of a host: everything on it depends on that. */
 export const machineOf = (host: string, resources: readonly Resource[]): string | undefined =>
-  resources.find(({ urn }) => urn.includes("PracticeVm$command:") && urn.endsWith(`::${host}`))?.urn;
+  resources.find(({ urn }) => urn.includes("PracticeVm$command:") && urn.endsWith(`::${host}`))
+    ?.urn;
 
 /** The steps for virtual machines that do not run. */
 export function machineSteps(environment: string, machines: readonly HostMachine[]): Finding[] {
@@ -27,14 +28,25 @@ export function machineSteps(environment: string, machines: readonly HostMachine
   return [...byUpdate("machine-stopped", "virtual machines", stopped), ...renewal];
 }
 
-/** Removes virtual machines, and takes what was on them out of the state: Pulumi would ask an engine that is off to delete it. */
-export async function forgetMachines(environment: string, hosts: ReadonlySet<string>): Promise<void> {
+/**
+ * Removes virtual machines, and takes what was on them out of the state: Pulumi would ask an engine
+ * that is off to delete it.
+ */
+export async function forgetMachines(
+  environment: string,
+  hosts: ReadonlySet<string>,
+): Promise<void> {
   const { topology } = await readOutputs(environment);
-  const names = new Set([...machineNames(topology)].flatMap(([host, name]) => (hosts.has(host) ? [name] : [])));
+  const names = new Set(
+    [...machineNames(topology)].flatMap(([host, name]) => (hosts.has(host) ? [name] : [])),
+  );
   const { resources } = await readExport(environment);
   await forget(
     environment,
     [...hosts].flatMap((host) => machineOf(host, resources) ?? []),
   );
-  await removeUnknown(environment, ({ kind, name }) => kind === "virtual machine" && names.has(name));
+  await removeUnknown(
+    environment,
+    ({ kind, name }) => kind === "virtual machine" && names.has(name),
+  );
 }

@@ -20,7 +20,10 @@ const NODE_MS = 240_000;
 /** Time for a node to become a manager. */
 const ROLE_MS = 60_000;
 
-/** The steps after which Pulumi can give each node of a swarm its place again, and {@link isHeld} if it must not be recreated. */
+/**
+ * The steps after which Pulumi can give each node of a swarm its place again, and {@link isHeld} if
+ * it must not be recreated.
+ */
 export function lossSteps(environment: string, swarm: FoundSwarm | undefined): Finding[] {
   if (!swarm) return [];
   const { managers, states, hasQuorum, off, demoted, gone } = swarm;
@@ -31,12 +34,15 @@ export function lossSteps(environment: string, swarm: FoundSwarm | undefined): F
     names.filter((name) => wanted.includes(states.get(name) ?? "silent"));
   const lost = are(managers, "left", "removed");
   const [survivor = "", ...others] = are(managers, "there");
-  const goesAlone = !hasQuorum && lost.length > failureTolerance(managers.length) && survivor !== "";
+  const goesAlone =
+    !hasQuorum && lost.length > failureTolerance(managers.length) && survivor !== "";
   // Data without a majority may be the last copy.
   const excluded = hasQuorum ? are(all, "excluded") : [];
   const rejoins = survivor !== "" && [...lost, ...excluded].includes(first);
   const holders =
-    hasQuorum || goesAlone ? are(managers, "apart") : are(managers, "there", "apart", "excluded", "silent");
+    hasQuorum || goesAlone
+      ? are(managers, "apart")
+      : are(managers, "there", "apart", "excluded", "silent");
   return [
     ...stepOn(goesAlone ? [survivor] : [], {
       id: "majority-lost",
@@ -74,15 +80,27 @@ export function lossSteps(environment: string, swarm: FoundSwarm | undefined): F
       id: "swarm-lost",
       what: "all managers have left the swarm, and its data is gone",
       fix: "npx pulumi up --replace creates a new swarm, with the lab's networks and services; volumes are kept",
-      repair: async () => replace(environment, urnsOf(nodeScriptsOf(first, (await readExport(environment)).resources))),
+      repair: async () =>
+        replace(
+          environment,
+          urnsOf(nodeScriptsOf(first, (await readExport(environment)).resources)),
+        ),
     }),
     ...heldBy(environment, holders),
   ];
 }
 
-/** The hosts of all managers are gone. A node that was promoted by hand may still have the swarm's data. */
-function withoutManagers(environment: string, { managers, states, workers }: FoundSwarm): Finding[] {
-  const members = [...states].flatMap(([name, state]) => (state === "left" || state === "removed" ? [] : name));
+/**
+ * The hosts of all managers are gone. A node that was promoted by hand may still have the swarm's
+ * data.
+ */
+function withoutManagers(
+  environment: string,
+  { managers, states, workers }: FoundSwarm,
+): Finding[] {
+  const members = [...states].flatMap(([name, state]) =>
+    state === "left" || state === "removed" ? [] : name,
+  );
   const holders = members.filter((name) => !workers.includes(name));
   if (holders.length > 0) return heldBy(environment, holders);
   return stepOn(members, {
@@ -105,7 +123,11 @@ const heldBy = (environment: string, holders: readonly string[]): Finding[] =>
 /** The finding that keeps a swarm from being recreated, but allows other repairs. */
 export const isHeld = ({ id }: Finding): boolean => id === "swarm-held";
 
-async function goOnAlone(environment: string, survivor: string, others: readonly string[]): Promise<void> {
+async function goOnAlone(
+  environment: string,
+  survivor: string,
+  others: readonly string[],
+): Promise<void> {
   const outputs = await readOutputs(environment);
   const copy = (await onNode(outputs, survivor, "go_alone")).get("copy");
   console.log(`${survivor} is the only manager of the swarm; the old data is in ${copy} there`);
@@ -119,19 +141,31 @@ async function leave(environment: string, names: readonly string[]): Promise<voi
 }
 
 async function recreate(environment: string, name: string): Promise<void> {
-  if ((await pulumi(environment, ["up", "--refresh", "--target", "**PracticeNodes$**"])) === 0) return;
-  throw new LabError(`${name} could not be recreated; fix the errors above, then npx lab recover ${environment}`);
+  if ((await pulumi(environment, ["up", "--refresh", "--target", "**PracticeNodes$**"])) === 0)
+    return;
+  throw new LabError(
+    `${name} could not be recreated; fix the errors above, then npx lab recover ${environment}`,
+  );
 }
 
 /** Runs a command on the first of the other managers on which it succeeds. */
-async function onOtherManager(environment: string, outputs: Outputs, first: string, command: readonly string[]) {
+async function onOtherManager(
+  environment: string,
+  outputs: Outputs,
+  first: string,
+  command: readonly string[],
+) {
   const sessions = hostSessions(outputs.hosts);
-  const managers = outputs.checks.flatMap((check) => (check.kind === "swarmNodes" ? managersOf(check) : []));
+  const managers = outputs.checks.flatMap((check) =>
+    check.kind === "swarmNodes" ? managersOf(check) : [],
+  );
   for (const manager of managers.filter((name) => name !== first)) {
     const printed = await sessions(manager).runOrUndefined(command);
     if (printed !== undefined) return { manager, printed };
   }
-  throw new LabError(`no other manager answers for ${first}; start them, then npx lab recover ${environment}`);
+  throw new LabError(
+    `no other manager answers for ${first}; start them, then npx lab recover ${environment}`,
+  );
 }
 
 /** The token, with which it joins as a manager, is never in an argument. */
@@ -139,7 +173,11 @@ async function rejoin(environment: string, first: string): Promise<void> {
   const outputs = await readOutputs(environment);
   const token = ["docker", "swarm", "join-token", "--quiet", "manager"];
   const { manager, printed: TOKEN } = await onOtherManager(environment, outputs, first, token);
-  await onNode(outputs, first, "rejoin", { TOKEN, JOIN: lanAddress(outputs, manager), OWNER: markOf(environment) });
+  await onNode(outputs, first, "rejoin", {
+    TOKEN,
+    JOIN: lanAddress(outputs, manager),
+    OWNER: markOf(environment),
+  });
 }
 
 async function promote(environment: string, first: string): Promise<void> {
@@ -152,7 +190,9 @@ async function promote(environment: string, first: string): Promise<void> {
 
 /** The script that makes a host a node of the swarm, in a state. */
 const nodeScriptsOf = (name: string, resources: readonly Resource[]): Resource[] =>
-  resources.filter((each) => each.urn.includes("SwarmCluster$command:") && scriptNameOf(each) === `swarm-${name}`);
+  resources.filter(
+    (each) => each.urn.includes("SwarmCluster$command:") && scriptNameOf(each) === `swarm-${name}`,
+  );
 
 /** Runs a verb of the script of a swarm's node. */
 async function onNode(
@@ -166,8 +206,10 @@ async function onNode(
   const all = { ADDRESS: address, DATA_ADDRESS: address, ...variables };
   const { slowness = 1 } = access;
   const script = shellScript([{ script: NODE, variables: all, call: `set -e\n${verb}` }]);
-  const printed = await runOverSsh(access, script, { timeoutMs: NODE_MS * slowness }).catch((error) => {
-    throw new LabError(`${name}: ${errorTail(error, 3)}`);
-  });
+  const printed = await runOverSsh(access, script, { timeoutMs: NODE_MS * slowness }).catch(
+    (error) => {
+      throw new LabError(`${name}: ${errorTail(error, 3)}`);
+    },
+  );
   return readFacts(printed);
 }

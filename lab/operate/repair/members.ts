@@ -11,12 +11,16 @@ import { stepOn } from "./step.ts";
 /** The members of an environment's etcd cluster, each with a new session on its host. */
 export function memberSessions(environment: string, outputs: Outputs) {
   const context = contextOf(environment, outputs);
-  return membersOf(context).map((each) => ({ ...each, session: environmentHost(context, each.on).session }));
+  return membersOf(context).map((each) => ({
+    ...each,
+    session: environmentHost(context, each.on).session,
+  }));
 }
 
 /**
- * Replaces members whose data is damaged, while the others have a quorum. Each joins its cluster again with an empty folder. That deletes
- * its data, so etcd's own complaint about it must be there: a member that only does not answer is left alone.
+ * Replaces members whose data is damaged, while the others have a quorum. Each joins its cluster
+ * again with an empty folder. That deletes its data, so etcd's own complaint about it must be
+ * there: a member that only does not answer is left alone.
  */
 export async function damagedMemberSteps(
   environment: string,
@@ -39,9 +43,17 @@ export async function damagedMemberSteps(
   });
 }
 
-/** Without a quorum an engine removes a container of an overlay network, but creates none: a person must bring the quorum back first. */
-export async function lostQuorum(environment: string, outputs: Outputs): Promise<Finding | undefined> {
-  const healthy = await Promise.all(memberSessions(environment, outputs).map(({ session }) => etcdHealthy(session)));
+/**
+ * Without a quorum an engine removes a container of an overlay network, but creates none: a person
+ * must bring the quorum back first.
+ */
+export async function lostQuorum(
+  environment: string,
+  outputs: Outputs,
+): Promise<Finding | undefined> {
+  const healthy = await Promise.all(
+    memberSessions(environment, outputs).map(({ session }) => etcdHealthy(session)),
+  );
   if (healthy.length === 0 || healthy.includes(true)) return undefined;
   const fix = `npx lab explain ${environment} 9.3 says why; after a loss of data, npx lab recover ${environment} --from MEMBER, or npx lab restore ${environment}`;
   return problem("etcd-quorum", "etcd has no quorum, so nothing that uses it is recreated", fix);
@@ -54,4 +66,6 @@ async function scriptsOf(environment: string, names: readonly string[]): Promise
 
 /** The script of a member of the lab's cluster in a state. */
 export const memberScript = (name: string, resources: readonly Resource[]): string | undefined =>
-  resources.find((each) => each.urn.includes("EtcdMember$command:") && scriptNameOf(each) === `etcd-${name}`)?.urn;
+  resources.find(
+    (each) => each.urn.includes("EtcdMember$command:") && scriptNameOf(each) === `etcd-${name}`,
+  )?.urn;

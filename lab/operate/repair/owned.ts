@@ -2,8 +2,8 @@ import { LAB_TYPE } from "../../../stacks/labs/index.ts";
 import { nameOf, type Resource } from "../state/stackExport.ts";
 
 /**
- * The resources of labs: everything below their components, and shared resources, such as practice nodes, that no other
- * lab needs.
+ * The resources of labs: everything below their components, and shared resources, such as practice
+ * nodes, that no other lab needs.
  */
 export function ownedBy(labs: readonly string[], resources: readonly Resource[]): Resource[] {
   const known = new Map(resources.map((each) => [each.urn, each]));
@@ -20,7 +20,8 @@ export function ownedBy(labs: readonly string[], resources: readonly Resource[])
   const theirs = neededBy((lab) => labs.includes(lab));
   const others = neededBy((lab) => !labs.includes(lab));
   // A lab on a host depends on the overlay there, which still is a lab of its own.
-  const isOwned = (top: Resource) => (isLab(top) ? labs.includes(nameOf(top)) : theirs.has(top) && !others.has(top));
+  const isOwned = (top: Resource) =>
+    isLab(top) ? labs.includes(nameOf(top)) : theirs.has(top) && !others.has(top);
   return resources.filter((each) => isOwned(topOf(each)));
 }
 
@@ -29,7 +30,10 @@ function closure(roots: readonly Resource[], known: ReadonlyMap<string, Resource
   const found = new Set(roots);
   // A set also iterates over elements that are added during the loop.
   for (const { dependencies = [], provider } of found) {
-    for (const urn of [...dependencies, ...(provider === undefined ? [] : [provider.replace(/::[^:]*$/, "")])]) {
+    for (const urn of [
+      ...dependencies,
+      ...(provider === undefined ? [] : [provider.replace(/::[^:]*$/, "")]),
+    ]) {
       const each = known.get(urn);
       if (each) found.add(each);
     }

@@ -4,7 +4,12 @@ import { backendFolder } from "../../../toolchain/fileBackend.ts";
 import { LabError } from "../../hosts/errors.ts";
 import type { Finding } from "../../hosts/finding.ts";
 import { isClusterLab } from "../../hosts/hostPorts.ts";
-import { expectedMachines, type HostMachine, machineNames, readMachines } from "../../hosts/machines.ts";
+import {
+  expectedMachines,
+  type HostMachine,
+  machineNames,
+  readMachines,
+} from "../../hosts/machines.ts";
 import { orphans, visibleProcesses } from "../../hosts/processes.ts";
 import { here } from "../../hosts/sessions.ts";
 import { type CheckResult, verify } from "../../verify/checks/verify.ts";
@@ -12,7 +17,13 @@ import { markOf } from "../../verify/declared/ours.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { foreigners } from "../../verify/findings/foreign.ts";
 import { backendUrl } from "../state/backend.ts";
-import { engineProblem, engineRecord, isMisplaced, refused, secondState } from "../state/engineIdentity.ts";
+import {
+  engineProblem,
+  engineRecord,
+  isMisplaced,
+  refused,
+  secondState,
+} from "../state/engineIdentity.ts";
 import { endDrill, readJournal } from "../state/journal.ts";
 import { readLocks } from "../state/locks.ts";
 import { lostState, notUp } from "../state/lost.ts";
@@ -23,7 +34,13 @@ import { driftSteps } from "./drifted.ts";
 import { endpointSteps } from "./endpoints.ts";
 import { crowdedSteps } from "./etcd.ts";
 import { forwardingSteps } from "./forwarding.ts";
-import { deadRunSteps, hasUnfinishedContainer, lostStep, moveStep, refreshStep } from "./interrupted.ts";
+import {
+  deadRunSteps,
+  hasUnfinishedContainer,
+  lostStep,
+  moveStep,
+  refreshStep,
+} from "./interrupted.ts";
 import { unrecordedSteps } from "./leftovers.ts";
 import { refuseLive } from "./locks.ts";
 import { machineSteps } from "./machines.ts";
@@ -54,10 +71,13 @@ export interface PlanOptions {
 }
 
 /**
- * Inspects an environment; changes nothing. Throws a LabError if it cannot be recovered, is not up, or is on another
- * engine and does not move (`moves`).
+ * Inspects an environment; changes nothing. Throws a LabError if it cannot be recovered, is not up,
+ * or is on another engine and does not move (`moves`).
  */
-export async function planFor(environment: string, { moves, from, afterDrill }: PlanOptions = {}): Promise<RepairPlan> {
+export async function planFor(
+  environment: string,
+  { moves, from, afterDrill }: PlanOptions = {},
+): Promise<RepairPlan> {
   const url = await backendUrl();
   const deadRun = stepsAfterDeadRun(environment, url);
 
@@ -81,7 +101,8 @@ export async function planFor(environment: string, { moves, from, afterDrill }: 
 
   const outputs = outputsIn(environment, state.resources);
   // Without the topology, nothing says which unrecorded objects are in the way. So none is removed.
-  if (outputs === "unknown-format") return planWithoutChecks(environment, [...deadRun, ...halfDone]);
+  if (outputs === "unknown-format")
+    return planWithoutChecks(environment, [...deadRun, ...halfDone]);
   if (outputs === "none") {
     const unrecorded = await stepsForUnrecorded(environment, state, undefined);
     return planWithoutChecks(environment, [...deadRun, ...unrecorded, ...halfDone]);
@@ -117,14 +138,19 @@ async function stepsForLostState(environment: string, url: string): Promise<Find
   const backend = backendFolder(url);
   const lost = backend && (await lostState(backend, environment));
   if (!lost) return undefined;
-  return [lostStep(environment, backend, lost), refreshStep(environment, "changes since that copy are not in it")];
+  return [
+    lostStep(environment, backend, lost),
+    refreshStep(environment, "changes since that copy are not in it"),
+  ];
 }
 
 /** Throws if the state is missing, empty or unreadable. */
 async function readState(environment: string): Promise<State> {
   const state = await readExport(environment).catch(async (error) => {
     if (NO_STACK.test(errorTail(error, 3))) throw await noState(environment);
-    throw new LabError(`the state of environment ${environment} could not be read:\n${errorTail(error, 3)}`);
+    throw new LabError(
+      `the state of environment ${environment} could not be read:\n${errorTail(error, 3)}`,
+    );
   });
   if (state.resources.length === 0 && state.pending.length === 0) throw await noState(environment);
   return state;
@@ -135,7 +161,10 @@ function stepsForPendingOperations(environment: string, { pending }: State): Fin
   return [refreshStep(environment, `a run was interrupted while ${pending.join(", ")}`)];
 }
 
-/** Undefined if the environment is on this engine. Throws if the environment is elsewhere and may not move. */
+/**
+ * Undefined if the environment is on this engine. Throws if the environment is elsewhere and may
+ * not move.
+ */
 async function stepToThisEngine(
   environment: string,
   { resources }: State,
@@ -160,8 +189,15 @@ function stepToEndDrill(environment: string): Finding | undefined {
   });
 }
 
-/** Removes objects that a run has made and not recorded. With pending operations, the refresh decides about them. */
-async function stepsForUnrecorded(environment: string, state: State, outputs: Outputs | undefined): Promise<Finding[]> {
+/**
+ * Removes objects that a run has made and not recorded. With pending operations, the refresh
+ * decides about them.
+ */
+async function stepsForUnrecorded(
+  environment: string,
+  state: State,
+  outputs: Outputs | undefined,
+): Promise<Finding[]> {
   if (state.pending.length > 0) return [];
   return unrecordedSteps(environment, state.resources, outputs?.topology);
 }
@@ -171,7 +207,10 @@ async function planFromChecks(
   environment: string,
   state: State,
   outputs: Outputs,
-  { deadRun, halfDone }: { readonly deadRun: readonly Finding[]; readonly halfDone: readonly Finding[] },
+  {
+    deadRun,
+    halfDone,
+  }: { readonly deadRun: readonly Finding[]; readonly halfDone: readonly Finding[] },
 ): Promise<RepairPlan> {
   const machines = await faultyMachines(environment, outputs);
   // Checks on a host that is off would only wait for it.
@@ -185,20 +224,33 @@ async function planFromChecks(
   const damage = findings.filter((each) => !isHeld(each));
   const unrecorded = needsUpdate ? await stepsForUnrecorded(environment, state, outputs) : [];
   const drift = hasFailed ? await driftSteps(environment, outputs, failed) : [];
-  const repairs = [...deadRun, ...unrecorded, ...machineSteps(environment, machines), ...damage, ...halfDone, ...drift];
+  const repairs = [
+    ...deadRun,
+    ...unrecorded,
+    ...machineSteps(environment, machines),
+    ...damage,
+    ...halfDone,
+    ...drift,
+  ];
 
   const first = damage.filter(({ repair }) => !repair);
   const isWell = repairs.length === 0 && results.length > 0 && !needsUpdate;
   const found = results.length === 0 ? UNKNOWN : failedIn(results, failed);
   return {
-    steps: isWell || first.length > 0 ? [] : [...repairs, ...updateSteps(environment, found, findings.find(isHeld))],
+    steps:
+      isWell || first.length > 0
+        ? []
+        : [...repairs, ...updateSteps(environment, found, findings.find(isHeld))],
     first,
     foreign: await foreigners(environment, outputs, results),
     checks: results.length,
   };
 }
 
-/** `npm start` refuses an environment that another state has created, so it is suggested only if there is no such state. */
+/**
+ * `npm start` refuses an environment that another state has created, so it is suggested only if
+ * there is no such state.
+ */
 async function noState(environment: string): Promise<LabError> {
   const other = await secondState(environment);
   return other ? refused(other) : notUp(environment);
@@ -218,12 +270,17 @@ async function faultyMachines(environment: string, { topology }: Outputs): Promi
   const names = machineNames(topology);
   if (names.size === 0) return [];
   const seen = await readMachines(here());
-  return (expectedMachines(names, markOf(environment), seen) ?? []).filter(({ state }) => state !== "running");
+  return (expectedMachines(names, markOf(environment), seen) ?? []).filter(
+    ({ state }) => state !== "running",
+  );
 }
 
 const UNKNOWN = "checks cannot run yet";
 
-/** The last steps of every plan. The last one only says what recover.ts does, since the one before shows which labs still fail. */
+/**
+ * The last steps of every plan. The last one only says what recover.ts does, since the one before
+ * shows which labs still fail.
+ */
 const updateSteps = (environment: string, what: string, held?: Finding): Finding[] => [
   step({
     id: "checks",
@@ -258,4 +315,5 @@ export const labsOf = (results: readonly CheckResult[]): string[] => [
 ];
 
 /** Whether a lab across hosts has failed checks. */
-export const isAcrossHosts = (failed: readonly CheckResult[]): boolean => labsOf(failed).some(isClusterLab);
+export const isAcrossHosts = (failed: readonly CheckResult[]): boolean =>
+  labsOf(failed).some(isClusterLab);

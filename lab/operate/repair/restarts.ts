@@ -1,6 +1,12 @@
 import { hostId } from "../../../components/lib/util/nodeId.ts";
 import type { TopologyNode } from "../../../stacks/topology/topology.ts";
-import { engineSettingsOf, enginesOf, gossipProblems, isLive, restartOf } from "../../hosts/engineSettings.ts";
+import {
+  engineSettingsOf,
+  enginesOf,
+  gossipProblems,
+  isLive,
+  restartOf,
+} from "../../hosts/engineSettings.ts";
 import type { Finding } from "../../hosts/finding.ts";
 import { lostByEngine, lostInWords } from "../../hosts/firewall/needed.ts";
 import { firewallOf } from "../../hosts/firewall/read.ts";
@@ -13,10 +19,13 @@ import { step } from "./step.ts";
 const RESTART_MS = 180_000;
 
 /**
- * Restarts engines that have lost the firewall rules of their networks, or have stray threads. A restart that stops containers of
- * other owners is left to a person.
+ * Restarts engines that have lost the firewall rules of their networks, or have stray threads. A
+ * restart that stops containers of other owners is left to a person.
  */
-export async function restartSteps(environment: string, { hosts, topology }: Outputs): Promise<Finding[]> {
+export async function restartSteps(
+  environment: string,
+  { hosts, topology }: Outputs,
+): Promise<Finding[]> {
   const all = hostSessions(hosts);
   const names = Object.keys(hosts);
   const engines = await enginesOf(names.map((name) => ({ name, session: all(name) })));
@@ -42,7 +51,8 @@ export async function restartSteps(environment: string, { hosts, topology }: Out
         ? `the engine of ${on ?? "this host"} has lost firewall rules, which it writes when it starts: ${lostInWords(lost)}`
         : (gossipProblem ?? "");
     if (settings.isUnit && (isOurs || isLive(settings))) {
-      const repair = async () => void (await session.run(["systemctl", "restart", "docker"], RESTART_MS));
+      const repair = async () =>
+        void (await session.run(["systemctl", "restart", "docker"], RESTART_MS));
       return [step({ id, what, fix: `restarts it: ${fix}`, caution, repair })];
     }
     // A stray thread may have done no harm, which is no reason to stop containers of other owners.

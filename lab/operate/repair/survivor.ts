@@ -12,27 +12,51 @@ import { pulumi } from "../state/pulumi.ts";
 import { step } from "./step.ts";
 
 const askMembers = (environment: string, outputs: Outputs) =>
-  memberStatesOf(membersOf(contextOf(environment, outputs)).map(({ name }) => [name, hostNamed(outputs.hosts, name)]));
+  memberStatesOf(
+    membersOf(contextOf(environment, outputs)).map(({ name }) => [
+      name,
+      hostNamed(outputs.hosts, name),
+    ]),
+  );
 
-/** A loss of the quorum that no update repairs: too many members have no data, or are on hosts of the user's that do not answer. */
-export async function quorumForUser(environment: string, outputs: Outputs): Promise<Finding | undefined> {
+/**
+ * A loss of the quorum that no update repairs: too many members have no data, or are on hosts of
+ * the user's that do not answer.
+ */
+export async function quorumForUser(
+  environment: string,
+  outputs: Outputs,
+): Promise<Finding | undefined> {
   const memberStates = await askMembers(environment, outputs);
   const own = [...hostsOfSettings(environment).map(({ name }) => name), ...goneHosts(environment)];
   const silent = own.filter((name) => typeof memberStates.get(name) === "object");
   const lost = having(memberStates, "empty").length + silent.length;
-  return lost > failureTolerance(memberStates.size) ? judgeQuorum(environment, memberStates) : undefined;
+  return lost > failureTolerance(memberStates.size)
+    ? judgeQuorum(environment, memberStates)
+    : undefined;
 }
 
-/** Continues the etcd cluster from one member, after a backup. Throws a LabError if that is not needed, or the member has no data. */
-export async function survivorSteps(environment: string, outputs: Outputs, survivor: string): Promise<Finding[]> {
+/**
+ * Continues the etcd cluster from one member, after a backup. Throws a LabError if that is not
+ * needed, or the member has no data.
+ */
+export async function survivorSteps(
+  environment: string,
+  outputs: Outputs,
+  survivor: string,
+): Promise<Finding[]> {
   const memberStates = await askMembers(environment, outputs);
   if (memberStates.size === 0) throw new LabError(`environment ${environment} has no etcd cluster`);
   if (having(memberStates, "quorum").length > 0)
-    throw new LabError(`etcd has a quorum, so its other members can join it: npm start -- ${environment}`);
+    throw new LabError(
+      `etcd has a quorum, so its other members can join it: npm start -- ${environment}`,
+    );
   const kept = having(memberStates, "data");
   if (!kept.includes(survivor)) {
     const choice = kept.length > 0 ? `one of ${kept.join(", ")}` : "and none answers";
-    throw new LabError(`--from: expected a member that has its data, ${choice}; got ${JSON.stringify(survivor)}`);
+    throw new LabError(
+      `--from: expected a member that has its data, ${choice}; got ${JSON.stringify(survivor)}`,
+    );
   }
   const report = (line: string) => console.log(`backup: ${line}`);
   return [
@@ -47,8 +71,11 @@ export async function survivorSteps(environment: string, outputs: Outputs, survi
       what: `writes that never reached ${survivor} will be lost`,
       fix: `${survivor} starts a cluster of its own with its data, and the other hosts join it`,
       repair: async () => {
-        if ((await pulumi(environment, ["up"], { DOCKERNET_CONTINUE_FROM: survivor })) === 0) return;
-        throw new LabError(`pulumi up failed; fix its errors above, then run npm start -- ${environment}`);
+        if ((await pulumi(environment, ["up"], { DOCKERNET_CONTINUE_FROM: survivor })) === 0)
+          return;
+        throw new LabError(
+          `pulumi up failed; fix its errors above, then run npm start -- ${environment}`,
+        );
       },
     }),
   ];

@@ -8,8 +8,9 @@ import { sh } from "../../hosts/shell.ts";
 export const BACKEND_TIMEOUT_MS = 60_000;
 
 /**
- * Returns the URL of the backend where Pulumi keeps states; `env` overrides this process's environment. For a login to
- * Pulumi Cloud the CLI gives the URL of the web console, or an empty string if it cannot derive that URL.
+ * Returns the URL of the backend where Pulumi keeps states; `env` overrides this process's
+ * environment. For a login to Pulumi Cloud the CLI gives the URL of the web console, or an empty
+ * string if it cannot derive that URL.
  */
 export async function backendUrl(env: NodeJS.ProcessEnv = {}): Promise<string> {
   const { PULUMI_BACKEND_URL: given } = { ...process.env, ...env };
@@ -28,16 +29,23 @@ export const isCloud = (url: string): boolean => url === "" || /^https?:/.test(u
 const Stacks = z.array(z.object({ name: z.string() }));
 
 /**
- * Returns the organizations on Pulumi Cloud that have a stack for this environment, except the user's default
- * organization, which is where a stack name without an organization points.
+ * Returns the organizations on Pulumi Cloud that have a stack for this environment, except the
+ * user's default organization, which is where a stack name without an organization points.
  */
-export async function otherOrganizations(environment: string, env: NodeJS.ProcessEnv = {}): Promise<string[]> {
+export async function otherOrganizations(
+  environment: string,
+  env: NodeJS.ProcessEnv = {},
+): Promise<string[]> {
   const options = { cwd: PROJECT, env, timeoutMs: BACKEND_TIMEOUT_MS };
-  const listed = await run("pulumi", ["stack", "ls", "--json", "--non-interactive"], options).catch((error) => {
-    throw new LabError(`the stacks on Pulumi Cloud could not be listed:\n${errorTail(error, 3)}`);
-  });
+  const listed = await run("pulumi", ["stack", "ls", "--json", "--non-interactive"], options).catch(
+    (error) => {
+      throw new LabError(`the stacks on Pulumi Cloud could not be listed:\n${errorTail(error, 3)}`);
+    },
+  );
   const names = Stacks.parse(JSON.parse(listed)).map(({ name }) => name);
-  return names.filter((name) => name.endsWith(`/${environment}`)).map((name) => name.slice(0, name.indexOf("/")));
+  return names
+    .filter((name) => name.endsWith(`/${environment}`))
+    .map((name) => name.slice(0, name.indexOf("/")));
 }
 
 /** Says how to use the stack of one of {@link otherOrganizations}. */

@@ -16,7 +16,9 @@ export function checkSettings(environment: string, raw: Readonly<Record<string, 
   // A program's stack name leaves out the organization and project that a backend puts before it.
   const stack = environment.split("/").at(-1) ?? environment;
   const settings = withPreset(stack, withoutSecretUrls(raw));
-  return refusalAsFinding(() => parseConfig(identityOf(stack), settings, process.env.DOCKERNET_IMAGES));
+  return refusalAsFinding(() =>
+    parseConfig(identityOf(stack), settings, process.env.DOCKERNET_IMAGES),
+  );
 }
 
 /** Checks that the running environment can be changed to these settings. */
@@ -32,7 +34,10 @@ function refusalAsFinding(validate: () => Config): Checked {
   }
 }
 
-/** Puts a valid URL in the place of each secret one. Only the program can decrypt and validate those, and only it downloads. */
+/**
+ * Puts a valid URL in the place of each secret one. Only the program can decrypt and validate
+ * those, and only it downloads.
+ */
 const withoutSecretUrls = (raw: Readonly<Record<string, string>>): Record<string, string> =>
   Object.fromEntries(
     Object.entries(raw).map(([name, json]) => [

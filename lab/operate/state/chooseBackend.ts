@@ -1,5 +1,6 @@
-// A user with a login has two backends: the login's and the checkout's. A stack is in the login's backend, unless only
-// the checkout has a stack of that name. PULUMI_BACKEND_URL overrides this, and is always set if there is no login.
+// A user with a login has two backends: the login's and the checkout's. A stack is in the login's
+// backend, unless only the checkout has a stack of that name. PULUMI_BACKEND_URL overrides this,
+// and is always set if there is no login.
 import { errorTail, run, TimeoutError } from "../../../components/lib/util/run.ts";
 import { enter, PROJECT } from "../../../toolchain/environment.ts";
 import {
@@ -34,13 +35,19 @@ export function checkoutStacks(cwd: string): string[] {
   return files.flatMap((file) => /^(.+)\.json(\.gz|\.zst)?$/.exec(file)?.[1] ?? []);
 }
 
-/** True if a logged-in user's stack is in the checkout's backend. Throws if that depends on a login that fails. */
+/**
+ * True if a logged-in user's stack is in the checkout's backend. Throws if that depends on a login
+ * that fails.
+ */
 export async function isInCheckout(stack: string, cwd: string): Promise<boolean> {
-  // A file backend's only organization is "organization". A name with another one is on Pulumi Cloud.
+  // A file backend's only organization is "organization". A name with another one is on Pulumi
+  // Cloud.
   const name = stack.replace(/^organization\/([^/]+\/)?/, "");
   if (!checkoutStacks(cwd).includes(name)) return false;
   if (!(await loginHasStack(name, cwd))) {
-    console.error(`note: the state of ${name} is in ${CHECKOUT_BACKEND}, not in the backend of your Pulumi login`);
+    console.error(
+      `note: the state of ${name} is in ${CHECKOUT_BACKEND}, not in the backend of your Pulumi login`,
+    );
     return true;
   }
   if (isOtherProject(cwd) || lookAtState(CHECKOUT_BACKEND, name).kind === "missing") return false;
@@ -53,7 +60,10 @@ export async function isInCheckout(stack: string, cwd: string): Promise<boolean>
   return false;
 }
 
-/** True if a command without a stack's name is for the checkout. Pulumi keeps one selected stack for each backend. */
+/**
+ * True if a command without a stack's name is for the checkout. Pulumi keeps one selected stack for
+ * each backend.
+ */
 export async function isSelectedInCheckout(cwd: string): Promise<boolean> {
   const selected = await findStack(undefined, cwd, { PULUMI_BACKEND_URL: CHECKOUT_URL });
   if (selected === undefined) return false;
@@ -63,7 +73,10 @@ export async function isSelectedInCheckout(cwd: string): Promise<boolean> {
   return selectedInLogin === undefined && isInCheckout(selected, cwd);
 }
 
-/** The login's selected stack has priority, so it would hide a stack that the user now selects in the checkout. */
+/**
+ * The login's selected stack has priority, so it would hide a stack that the user now selects in
+ * the checkout.
+ */
 export async function unselectInLogin(cwd: string): Promise<void> {
   await run("pulumi", ["stack", "unselect", "--non-interactive"], { cwd });
 }
@@ -73,13 +86,19 @@ async function loginHasStack(name: string, cwd: string): Promise<boolean> {
     return (await findStack(name, cwd)) !== undefined;
   } catch (error) {
     // The CLI also fails on a damaged state, which lab recover must be able to reach.
-    const folder = error instanceof TimeoutError ? undefined : await backendUrl().then(backendFolder, () => undefined);
+    const folder =
+      error instanceof TimeoutError
+        ? undefined
+        : await backendUrl().then(backendFolder, () => undefined);
     if (folder !== undefined && lookAtState(folder, name).kind === "damaged") return true;
     throw loginFailed(name, error);
   }
 }
 
-/** Returns the name of this stack, or of the selected stack; undefined if the backend has no such stack. */
+/**
+ * Returns the name of this stack, or of the selected stack; undefined if the backend has no such
+ * stack.
+ */
 async function findStack(
   name: string | undefined,
   cwd: string,

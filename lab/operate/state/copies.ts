@@ -17,17 +17,25 @@ export type StateFileCondition =
   | { readonly kind: "missing" }
   | { readonly kind: "damaged"; readonly reason: string };
 
-/** A state that has made nothing counts as missing: it may have been begun after a loss. Throws if the system does not let it be read. */
+/**
+ * A state that has made nothing counts as missing: it may have been begun after a loss. Throws if
+ * the system does not let it be read.
+ */
 export function lookAtState(backend: string, stack: string): StateFileCondition {
   const file = stateFile(backend, stack);
   if (!isThere(file)) {
     // With PULUMI_DIY_BACKEND_COMPRESSION the state is in a file that only Pulumi reads.
-    return [".gz", ".zst"].some((end) => isThere(file + end)) ? { kind: "good" } : { kind: "missing" };
+    return [".gz", ".zst"].some((end) => isThere(file + end))
+      ? { kind: "good" }
+      : { kind: "missing" };
   }
   try {
     const attributes = attributesOf(file);
     if (isThere(attributes) && readFileSync(attributes, "utf8").trim() === "") {
-      return { kind: "damaged", reason: `a run was killed while it wrote ${attributes}, which is empty` };
+      return {
+        kind: "damaged",
+        reason: `a run was killed while it wrote ${attributes}, which is empty`,
+      };
     }
     return { kind: idsIn(readCheckpoint(file)).size > 0 ? "good" : "missing" };
   } catch (error) {
@@ -35,14 +43,18 @@ export function lookAtState(backend: string, stack: string): StateFileCondition 
   }
 }
 
-/** Pulumi cannot read a state with an empty attributes file, but tolerates a missing one (gocloud.dev, fileblob). */
+/**
+ * Pulumi cannot read a state with an empty attributes file, but tolerates a missing one
+ * (gocloud.dev, fileblob).
+ */
 const attributesOf = (file: string): string => `${file}.attrs`;
 
 const isThere = (file: string): boolean => statSync(file, { throwIfNoEntry: false }) !== undefined;
 
 /**
- * Returns the good copies of a stack's state, newest first: this project's, and those that Pulumi leaves in a file
- * backend, which are the state after each run, before the last change and before a removal.
+ * Returns the good copies of a stack's state, newest first: this project's, and those that Pulumi
+ * leaves in a file backend, which are the state after each run, before the last change and before a
+ * removal.
  */
 export function goodCopies(backend: string, stack: string): Checkpoint[] {
   const own = copiesFolder(backend);
@@ -76,13 +88,18 @@ function readGood(file: string): Checkpoint[] {
   }
 }
 
-/** Returns the ids of the resources in a checkpoint, without those of Pulumi's own, such as providers. */
+/**
+ * Returns the ids of the resources in a checkpoint, without those of Pulumi's own, such as
+ * providers.
+ */
 export function idsIn({ file }: Checkpoint): Set<string> {
   const { checkpoint } = JSON.parse(readFileSync(file, "utf8")) as {
     checkpoint: { latest?: { resources?: { id?: string; type?: string }[] } | null };
   };
   return new Set(
-    (checkpoint.latest?.resources ?? []).flatMap(({ id, type }) => (type?.startsWith("pulumi:") ? [] : (id ?? []))),
+    (checkpoint.latest?.resources ?? []).flatMap(({ id, type }) =>
+      type?.startsWith("pulumi:") ? [] : (id ?? []),
+    ),
   );
 }
 

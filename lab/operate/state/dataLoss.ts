@@ -5,12 +5,18 @@ import { nameOf, recordedResources } from "./stackExport.ts";
 
 /** The resources that hold data: a pattern for the URN, and what users call it. */
 const HOLDERS: readonly (readonly [urn: RegExp, label: (name: string) => string])[] = [
-  [/:PracticeNode\$docker:index\/volume:Volume::/, (name) => `everything on the practice node ${name}`],
+  [
+    /:PracticeNode\$docker:index\/volume:Volume::/,
+    (name) => `everything on the practice node ${name}`,
+  ],
   [/:PracticeVm\$.*:Command::docker-node\d+$/, (name) => `everything on the practice node ${name}`],
   // The volumes of a Compose project are never deleted.
   [/(?<!:ComposeProject\$)docker:index\/volume:Volume::/, (name) => `the volume ${name}`],
   [/:EtcdMember\$.*:Command::etcd-([^@]+)@\1$/, (name) => `etcd's data on ${name.split("@")[1]}`],
-  [/:SwarmCluster\$.*:Command::swarm-([^@]+)@\1$/, (name) => `the swarm's data on ${name.split("@")[1]}`],
+  [
+    /:SwarmCluster\$.*:Command::swarm-([^@]+)@\1$/,
+    (name) => `the swarm's data on ${name.split("@")[1]}`,
+  ],
 ];
 
 /** The data that a resource holds, in words; undefined if it holds none. */
@@ -29,13 +35,22 @@ export function deletedBy(steps: readonly z.infer<typeof Step>[]): string[] {
   return [...new Set(deleting.flatMap(({ urn }) => dataIn(urn) ?? []))].sort();
 }
 
-/** Previews an update, and says what data it would delete, or why that is unknown. Undefined if it deletes none. */
+/**
+ * Previews an update, and says what data it would delete, or why that is unknown. Undefined if it
+ * deletes none.
+ */
 export async function dataLossWarning(environment: string): Promise<string | undefined> {
   const resources = await recordedResources({ stack: environment });
   if (!resources.some(({ urn }) => dataIn(urn) !== undefined)) return undefined;
   console.log("Checking that the update deletes no data...");
   try {
-    const printed = await run("pulumi", ["preview", "--json", "--stack", environment, "--non-interactive"]);
+    const printed = await run("pulumi", [
+      "preview",
+      "--json",
+      "--stack",
+      environment,
+      "--non-interactive",
+    ]);
     const deleted = deletedBy(Preview.parse(JSON.parse(printed)).steps);
     return deleted.length === 0 ? undefined : ["This update deletes:", ...deleted].join("\n  ");
   } catch (error) {
@@ -45,6 +60,9 @@ export async function dataLossWarning(environment: string): Promise<string | und
 
 /** With `--json`, the errors of the program and of providers are in the JSON. */
 function reasonOf(error: unknown): string {
-  const { diagnostics = [] } = Preview.safeParse(parsed((error as { stdout?: string }).stdout)).data ?? {};
-  return diagnostics.find(({ severity }) => severity === "error")?.message.trim() ?? errorTail(error, 3);
+  const { diagnostics = [] } =
+    Preview.safeParse(parsed((error as { stdout?: string }).stdout)).data ?? {};
+  return (
+    diagnostics.find(({ severity }) => severity === "error")?.message.trim() ?? errorTail(error, 3)
+  );
 }

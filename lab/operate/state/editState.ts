@@ -4,17 +4,22 @@ import { keepCopies } from "../../../toolchain/copies.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { NO_STACK } from "./stackExport.ts";
 
-/** Rewrites the resources in a stack's state; `edit` sees their secrets. `failure` begins the message of an error. */
+/**
+ * Rewrites the resources in a stack's state; `edit` sees their secrets. `failure` begins the
+ * message of an error.
+ */
 export async function editState<R>(
   stack: string,
   failure: string,
   edit: (resources: readonly R[]) => readonly R[],
 ): Promise<void> {
   const pulumi = (args: readonly string[], input?: string): Promise<string> =>
-    run("pulumi", ["stack", ...args, "--stack", stack, "--non-interactive"], { input }).catch((error) => {
-      if (NO_STACK.test(errorTail(error, 3))) return "{}";
-      throw new LabError(`${failure}:\n${errorTail(error, 3)}`);
-    });
+    run("pulumi", ["stack", ...args, "--stack", stack, "--non-interactive"], { input }).catch(
+      (error) => {
+        if (NO_STACK.test(errorTail(error, 3))) return "{}";
+        throw new LabError(`${failure}:\n${errorTail(error, 3)}`);
+      },
+    );
   const exported = JSON.parse(await pulumi(["export", "--show-secrets"]));
   const before: readonly R[] = exported.deployment?.resources ?? [];
   const resources = edit(before);
@@ -22,5 +27,8 @@ export async function editState<R>(
   // An import would forget them.
   if (exported.deployment.pending_operations?.length) return;
   keepCopies();
-  await pulumi(["import"], JSON.stringify({ ...exported, deployment: { ...exported.deployment, resources } }));
+  await pulumi(
+    ["import"],
+    JSON.stringify({ ...exported, deployment: { ...exported.deployment, resources } }),
+  );
 }

@@ -21,7 +21,9 @@ const SCRIPT = new URL("../../../components/engine-identity/identity.sh", import
 /** What the script refuses, by its exit code. */
 const REFUSALS = { 1: "other-engine", 3: "no-engine", 4: "failing-engine" } as const;
 
-/** Whether a finding says that what is on this engine is not the environment's, or not by its name. */
+/**
+ * Whether a finding says that what is on this engine is not the environment's, or not by its name.
+ */
 export const isMisplaced = ({ id }: Finding): boolean =>
   id !== "no-engine" && [...Object.values(REFUSALS), "renamed", "other-state"].includes(id);
 
@@ -29,7 +31,8 @@ export const isMisplaced = ({ id }: Finding): boolean =>
 export type IdentityCheck = "check" | "same_engine";
 
 /**
- * Returns the resource that records the engine of an environment (see EngineIdentity); none if nothing is on an engine.
+ * Returns the resource that records the engine of an environment (see EngineIdentity); none if
+ * nothing is on an engine.
  */
 export const engineRecord = (resources: readonly Resource[]): Resource | undefined =>
   resources.find(({ urn }) => urn.includes("EngineIdentity$command:"));
@@ -57,20 +60,27 @@ export async function engineProblem(
     (error) => {
       const id = REFUSALS[error.code as keyof typeof REFUSALS];
       if (id === undefined)
-        throw new LabError(`the engine could not be compared with the state: ${errorTail(error, 3)}`);
+        throw new LabError(
+          `the engine could not be compared with the state: ${errorTail(error, 3)}`,
+        );
       const said = errorTail(error).split("\n");
       // Before them are warnings of the docker command.
-      const [what = "", fix] = said.slice(said.findLastIndex((line) => line.startsWith("environment ")));
+      const [what = "", fix] = said.slice(
+        said.findLastIndex((line) => line.startsWith("environment ")),
+      );
       return problem(id, what, fix);
     },
   );
 }
 
 /**
- * Refuses to begin a state while another one has made objects of the environment: everything would exist twice. Undefined if there
- * are none.
+ * Refuses to begin a state while another one has made objects of the environment: everything would
+ * exist twice. Undefined if there are none.
  */
-export async function secondState(environment: string, env: NodeJS.ProcessEnv = {}): Promise<Finding | undefined> {
+export async function secondState(
+  environment: string,
+  env: NodeJS.ProcessEnv = {},
+): Promise<Finding | undefined> {
   // Nothing can be created on a host that does not answer.
   const { ids } = await labelledObjects(environment);
   if (ids.length === 0) return undefined;
@@ -78,7 +88,10 @@ export async function secondState(environment: string, env: NodeJS.ProcessEnv = 
   return problem("other-state", what, await otherStateFix(environment, ids, env));
 }
 
-/** Like {@link secondState}, but undefined if the environment needs this host's engine and the engine does not answer. */
+/**
+ * Like {@link secondState}, but undefined if the environment needs this host's engine and the
+ * engine does not answer.
+ */
 export async function secondStateIfVisible(
   environment: string,
   env: NodeJS.ProcessEnv = {},
@@ -87,15 +100,21 @@ export async function secondStateIfVisible(
   return isVisible ? secondState(environment, env) : undefined;
 }
 
-async function otherStateFix(environment: string, ids: readonly string[], env: NodeJS.ProcessEnv): Promise<string> {
+async function otherStateFix(
+  environment: string,
+  ids: readonly string[],
+  env: NodeJS.ProcessEnv,
+): Promise<string> {
   const url = await backendUrl(env);
   const folder = backendFolder(url);
   const inCheckout = checkoutFix(folder, environment, ids);
   if (inCheckout !== undefined) return inCheckout;
   const otherBackend = "use the backend that has its state (npx pulumi login, or logout)";
   // Only a file backend has copies that lab recover can restore.
-  if (folder !== undefined) return `${otherBackend}, or restore a lost state: ${sh`npx lab recover ${environment}`}`;
-  if (!isCloud(url)) return `${otherBackend}. If the state is lost, run ${sh`npx lab sweep ${environment}`}`;
+  if (folder !== undefined)
+    return `${otherBackend}, or restore a lost state: ${sh`npx lab recover ${environment}`}`;
+  if (!isCloud(url))
+    return `${otherBackend}. If the state is lost, run ${sh`npx lab sweep ${environment}`}`;
   const organizations = await otherOrganizations(environment, env);
   if (organizations.length > 0) return organizationFix(organizations);
   return (
@@ -104,7 +123,8 @@ async function otherStateFix(environment: string, ids: readonly string[], env: N
   );
 }
 
-export const refused = ({ what, fix }: Finding): LabError => new LabError(fix === undefined ? what : `${what}: ${fix}`);
+export const refused = ({ what, fix }: Finding): LabError =>
+  new LabError(fix === undefined ? what : `${what}: ${fix}`);
 
 /** Refuses to look at an environment that is on another engine, or on one that fails requests. */
 export async function requireEngine(environment: string): Promise<void> {
@@ -117,8 +137,8 @@ const UPDATES = ["up", "update", "watch"];
 const DESTROYS = ["destroy", "down", "dn"];
 
 /**
- * Refuses a `pulumi` command that would change objects of another engine or another state, or replace those of a renamed
- * stack. A destroy after a rename removes what the state knows.
+ * Refuses a `pulumi` command that would change objects of another engine or another state, or
+ * replace those of a renamed stack. A destroy after a rename removes what the state knows.
  */
 export async function prepareFor(command: string, options: StackOptions): Promise<void> {
   const resources = await recordedResources(options);

@@ -2,8 +2,9 @@ import { editState } from "./editState.ts";
 import { nameOf, type Resource } from "./stackExport.ts";
 
 /**
- * Lets Pulumi drop the scripts of hosts that are gone without logging in there. The program can do that only for scripts that it still
- * declares: not in a destroy, nor for those that another host takes over, such as the services of a swarm.
+ * Lets Pulumi drop the scripts of hosts that are gone without logging in there. The program can do
+ * that only for scripts that it still declares: not in a destroy, nor for those that another host
+ * takes over, such as the services of a swarm.
  */
 export async function retainGoneScripts(
   stack: string,
@@ -15,7 +16,10 @@ export async function retainGoneScripts(
     !resource.retainOnDelete &&
     gone.some((host) => nameOf(resource).endsWith(`@${host}`));
   if (!recorded.some(wouldLogIn)) return;
-  await editState<Resource>(stack, `${gone.join(" and ")} could not be marked as gone in the state`, (resources) =>
-    resources.map((each) => (wouldLogIn(each) ? { ...each, retainOnDelete: true } : each)),
+  await editState<Resource>(
+    stack,
+    `${gone.join(" and ")} could not be marked as gone in the state`,
+    (resources) =>
+      resources.map((each) => (wouldLogIn(each) ? { ...each, retainOnDelete: true } : each)),
   );
 }

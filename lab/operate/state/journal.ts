@@ -25,18 +25,23 @@ export type Journal = z.infer<typeof Journal>;
 
 const SCRIPT_MS = 90_000;
 
-const fileOf = (environment: string): string => join(OWN, "drills", `${encodeURIComponent(environment)}.json`);
+const fileOf = (environment: string): string =>
+  join(OWN, "drills", `${encodeURIComponent(environment)}.json`);
 
 export function readJournal(environment: string): Journal | undefined {
   const file = fileOf(environment);
   if (!statSync(file, { throwIfNoEntry: false })) return undefined;
   const { data } = Journal.safeParse(parsed(readFileSync(file, "utf8")));
-  if (!data) throw new LabError(`${file} is damaged; remove it, then run npx lab recover ${environment}`);
+  if (!data)
+    throw new LabError(`${file} is damaged; remove it, then run npx lab recover ${environment}`);
   return data;
 }
 
-export const updateJournal = (environment: string, journal: Journal, file = fileOf(environment)): void =>
-  writeDurably(file, Buffer.from(JSON.stringify(journal)));
+export const updateJournal = (
+  environment: string,
+  journal: Journal,
+  file = fileOf(environment),
+): void => writeDurably(file, Buffer.from(JSON.stringify(journal)));
 
 /** Of two drills that start at once, one is refused. */
 export function beginJournal(environment: string, journal: Journal): void {
@@ -56,7 +61,10 @@ export function beginJournal(environment: string, journal: Journal): void {
 
 export function refuseRunning(environment: string): void {
   const running = readJournal(environment);
-  if (running) throw new LabError(`the drill ${running.drill} is running; end it: npx lab drill ${environment} --stop`);
+  if (running)
+    throw new LabError(
+      `the drill ${running.drill} is running; end it: npx lab drill ${environment} --stop`,
+    );
 }
 
 /** Runs a script of a drill. The lock makes an undo wait for a change whose command was killed. */
@@ -81,7 +89,10 @@ export async function undoDrill(environment: string): Promise<string | undefined
   return drill;
 }
 
-/** Undoes a drill before an update or a destroy. A failure does not stop these: they may be what brings its host back. */
+/**
+ * Undoes a drill before an update or a destroy. A failure does not stop these: they may be what
+ * brings its host back.
+ */
 export const endDrill = (environment: string): Promise<void> =>
   undoDrill(environment).then(
     (drill) => void (drill && console.error(`The drill ${drill} is undone.`)),

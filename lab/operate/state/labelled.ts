@@ -24,8 +24,9 @@ interface Labelled {
 }
 
 /**
- * Returns the ids of the containers and networks with an environment's labels, on this host's engine and on the user's hosts.
- * Excludes volumes, which never conflict: a new one of the same name is the old one with its data.
+ * Returns the ids of the containers and networks with an environment's labels, on this host's
+ * engine and on the user's hosts. Excludes volumes, which never conflict: a new one of the same
+ * name is the old one with its data.
  */
 export async function labelledObjects(environment: string): Promise<Labelled> {
   const filters = labelFilters(stackLabels(identityOf(environment)));
@@ -33,14 +34,16 @@ export async function labelledObjects(environment: string): Promise<Labelled> {
   const silent = new Map<string, string>();
   const sessions = hostSessions(hosts);
   const names = Object.keys(hosts);
-  const places = needsNoEngineHere(environment) && !(await engineAnswers()) ? names : [undefined, ...names];
+  const places =
+    needsNoEngineHere(environment) && !(await engineAnswers()) ? names : [undefined, ...names];
   const looks = places.flatMap((host) =>
     LISTS.map((list) =>
       sessions(host)
         .run([...list, "--quiet", "--no-trunc", ...filters], TIMEOUT_MS)
         .catch(async (error) => {
           if (host !== undefined) {
-            if (!(await lacksEngine(sessions(host)))) silent.set(host, `${host}: ${errorTail(error, 1)}`);
+            if (!(await lacksEngine(sessions(host))))
+              silent.set(host, `${host}: ${errorTail(error, 1)}`);
             return "";
           }
           throw new LabError(
@@ -49,7 +52,9 @@ export async function labelledObjects(environment: string): Promise<Labelled> {
         }),
     ),
   );
-  const ids = (await Promise.all(looks)).flatMap((listed) => listed.split("\n").filter((id) => id !== ""));
+  const ids = (await Promise.all(looks)).flatMap((listed) =>
+    listed.split("\n").filter((id) => id !== ""),
+  );
   return { ids, unseen: [...unseen, ...silent.values()] };
 }
 

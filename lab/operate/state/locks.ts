@@ -5,7 +5,12 @@ import { contentProblem, filesIn, locksFolder } from "../../../toolchain/fileBac
 import { isRun, type Process } from "../../hosts/processes.ts";
 
 /** Content of a Pulumi lock (pkg/backend/diy/lock.go). */
-const Content = z.object({ pid: z.int(), username: z.string(), hostname: z.string(), timestamp: z.coerce.date() });
+const Content = z.object({
+  pid: z.int(),
+  username: z.string(),
+  hostname: z.string(),
+  timestamp: z.coerce.date(),
+});
 
 export interface Lock {
   readonly file: string;
@@ -19,7 +24,8 @@ export interface Lock {
 const SLACK_MS = 2000;
 
 /**
- * Reads the locks of a stack in a file backend, which no command lists; the locks of a service expire by themselves.
+ * Reads the locks of a stack in a file backend, which no command lists; the locks of a service
+ * expire by themselves.
  */
 export function readLocks(backend: string, stack: string): Lock[] {
   const folder = locksFolder(backend, stack);
@@ -30,7 +36,12 @@ export function readLocks(backend: string, stack: string): Lock[] {
 
 function readLock(file: string): Lock | undefined {
   try {
-    const { pid, username: user, hostname: host, timestamp } = Content.parse(JSON.parse(readFileSync(file, "utf8")));
+    const {
+      pid,
+      username: user,
+      hostname: host,
+      timestamp,
+    } = Content.parse(JSON.parse(readFileSync(file, "utf8")));
     return { file, since: timestamp, owner: { pid, user, host } };
   } catch (error) {
     const broken = statSync(file, { throwIfNoEntry: false });
@@ -42,4 +53,6 @@ function readLock(file: string): Lock | undefined {
 
 /** Returns the run that holds a lock of this host: it started before the lock and still runs. */
 export const holder = ({ owner, since }: Lock, all: readonly Process[]): Process | undefined =>
-  all.find((each) => each.pid === owner?.pid && isRun(each) && each.started <= since.getTime() + SLACK_MS);
+  all.find(
+    (each) => each.pid === owner?.pid && isRun(each) && each.started <= since.getTime() + SLACK_MS,
+  );

@@ -15,34 +15,52 @@ function ifValid<T>(read: () => T[]): T[] {
   }
 }
 
-const listedHosts = (environment: string) => ifValid(() => parseHosts(readSettingsFile(environment)?.values.hosts));
+const listedHosts = (environment: string) =>
+  ifValid(() => parseHosts(readSettingsFile(environment)?.values.hosts));
 
 /** The user's hosts in the settings, without those that are gone. */
 export const hostsOfSettings = (environment: string): OwnHost[] =>
-  listedHosts(environment).flatMap((settings) => (settings.gone ? [] : ifValid(() => [ownHost(settings)])));
+  listedHosts(environment).flatMap((settings) =>
+    settings.gone ? [] : ifValid(() => [ownHost(settings)]),
+  );
 
 export const goneHosts = (environment: string): string[] =>
   listedHosts(environment).flatMap(({ name, gone }) => (gone ? name : []));
 
-/** The hosts of the last `up`, with the logins that the settings have now. A changed address may be a different machine. */
+/**
+ * The hosts of the last `up`, with the logins that the settings have now. A changed address may be
+ * a different machine.
+ */
 export function withLogins(environment: string, recorded: Hosts): Hosts {
   if (Object.keys(recorded).length === 0) return recorded;
   const current = hostsOfSettings(environment).flatMap((host) => {
     const last = recorded[host.name];
     if (last?.address !== host.ssh.address) return [];
-    return [[host.name, { ...accessToOwn(host), ...(last.identity !== undefined && { identity: last.identity }) }]];
+    return [
+      [
+        host.name,
+        { ...accessToOwn(host), ...(last.identity !== undefined && { identity: last.identity }) },
+      ],
+    ];
   });
   return { ...recorded, ...Object.fromEntries(current) };
 }
 
-/** Refuses what Pulumi does at the addresses in its state, such as a refresh, while hosts with the same key have others. */
+/**
+ * Refuses what Pulumi does at the addresses in its state, such as a refresh, while hosts with the
+ * same key have others.
+ */
 export function refuseMoved(environment: string, recorded: Hosts): void {
   const moved = hostsOfSettings(environment).flatMap(({ name, hostKey, ssh: { address } }) => {
     const last = recorded[name];
     const isSame = last?.hostKey.split(" ")[1] === hostKey.split(" ")[1];
-    return last && isSame && last.address !== address ? `${name} from ${last.address} to ${address}` : [];
+    return last && isSame && last.address !== address
+      ? `${name} from ${last.address} to ${address}`
+      : [];
   });
   if (moved.length > 0) {
-    throw new LabError(`the state has old addresses: ${moved.join(", ")}. First run: npx pulumi up -s ${environment}`);
+    throw new LabError(
+      `the state has old addresses: ${moved.join(", ")}. First run: npx pulumi up -s ${environment}`,
+    );
   }
 }

@@ -1,4 +1,9 @@
-import { backendFolder, CHECKOUT_BACKEND, CHECKOUT_URL, type Checkpoint } from "../../../toolchain/fileBackend.ts";
+import {
+  backendFolder,
+  CHECKOUT_BACKEND,
+  CHECKOUT_URL,
+  type Checkpoint,
+} from "../../../toolchain/fileBackend.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { sh } from "../../hosts/shell.ts";
 import { goodCopies, idsIn, lookAtState, type StateFileCondition } from "./copies.ts";
@@ -11,18 +16,31 @@ export interface LostState {
 }
 
 export const notUp = (environment: string): LabError =>
-  new LabError(`environment ${environment} is not up, so there is nothing to recover: npm start -- ${environment}`);
+  new LabError(
+    `environment ${environment} is not up, so there is nothing to recover: npm start -- ${environment}`,
+  );
 
 /** Refuses an environment whose state in a file backend is damaged. */
-export function refuseDamaged(environment: string, backendUrl = process.env.PULUMI_BACKEND_URL ?? ""): void {
+export function refuseDamaged(
+  environment: string,
+  backendUrl = process.env.PULUMI_BACKEND_URL ?? "",
+): void {
   const backend = backendFolder(backendUrl);
   const state = backend === undefined ? undefined : lookAtState(backend, environment);
   if (state?.kind !== "damaged") return;
-  throw new LabError(`${stateProblem(environment, state, 0)}; to bring it back: npx lab recover ${environment}`);
+  throw new LabError(
+    `${stateProblem(environment, state, 0)}; to bring it back: npx lab recover ${environment}`,
+  );
 }
 
-/** Returns the copy that replaces a lost state; undefined if the state is good, or nothing needs one. */
-export async function lostState(backend: string, environment: string): Promise<LostState | undefined> {
+/**
+ * Returns the copy that replaces a lost state; undefined if the state is good, or nothing needs
+ * one.
+ */
+export async function lostState(
+  backend: string,
+  environment: string,
+): Promise<LostState | undefined> {
   const state = lookAtState(backend, environment);
   if (state.kind === "good") return undefined;
   const { ids: there, unseen } = await labelledObjects(environment);
@@ -52,8 +70,9 @@ export async function lostState(backend: string, environment: string): Promise<L
 }
 
 /**
- * Returns the copy that replaces a state: the newest with resources. Exception: if the first run ever, or the first
- * after a destroy, has damaged the state, the empty copy from before that run, which created everything that exists.
+ * Returns the copy that replaces a state: the newest with resources. Exception: if the first run
+ * ever, or the first after a destroy, has damaged the state, the empty copy from before that run,
+ * which created everything that exists.
  */
 export function copyFor(
   state: StateFileCondition,
@@ -62,13 +81,15 @@ export function copyFor(
 ): Checkpoint | undefined {
   const [newest] = copies;
   const full = copies.find(({ resources }) => resources > 0);
-  if (state.kind === "damaged" && newest?.resources === 0 && !(full && knows(full, there))) return newest;
+  if (state.kind === "damaged" && newest?.resources === 0 && !(full && knows(full, there)))
+    return newest;
   return full;
 }
 
 /**
- * Says how to reach an environment's state if this checkout has the state, or a copy with some of these objects, while
- * another backend is in use. `backend` is the folder of the backend in use, if it is a file backend.
+ * Says how to reach an environment's state if this checkout has the state, or a copy with some of
+ * these objects, while another backend is in use. `backend` is the folder of the backend in use, if
+ * it is a file backend.
  */
 export function checkoutFix(
   backend: string | undefined,
@@ -80,7 +101,8 @@ export function checkoutFix(
   if (lookAtState(CHECKOUT_BACKEND, environment).kind !== "missing") {
     return `its state is in this checkout; to use that state, run export ${variable}`;
   }
-  if (!goodCopies(CHECKOUT_BACKEND, environment).some((copy) => knows(copy, objectIds))) return undefined;
+  if (!goodCopies(CHECKOUT_BACKEND, environment).some((copy) => knows(copy, objectIds)))
+    return undefined;
   return `this checkout has a copy of its state; to restore the copy, run ${variable} ${sh`npx lab recover ${environment}`}`;
 }
 

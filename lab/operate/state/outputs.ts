@@ -10,8 +10,14 @@ import { withLogins } from "./logins.ts";
 import { refuseDamaged } from "./lost.ts";
 import { exportOf, fileResources, NO_STACK, parseExport, type Resource } from "./stackExport.ts";
 
-/** Reads the outputs of an environment's last `pulumi up` from its state, with the logins of its settings. */
-export async function readOutputs(environment: string, env: NodeJS.ProcessEnv = {}): Promise<Outputs> {
+/**
+ * Reads the outputs of an environment's last `pulumi up` from its state, with the logins of its
+ * settings.
+ */
+export async function readOutputs(
+  environment: string,
+  env: NodeJS.ProcessEnv = {},
+): Promise<Outputs> {
   const inFile = fileResources(environment, { ...process.env, ...env }.PULUMI_BACKEND_URL);
   const outputs = outputsIn(environment, inFile ?? (await exportedResources(environment, env)));
   if (outputs === "none") throw notUp(environment);
@@ -23,8 +29,14 @@ export async function readOutputs(environment: string, env: NodeJS.ProcessEnv = 
   return outputs;
 }
 
-/** The outputs in a state that has been read already, or the reason why the state has no usable outputs. */
-export function outputsIn(environment: string, resources: readonly Resource[]): Outputs | "none" | "unknown-format" {
+/**
+ * The outputs in a state that has been read already, or the reason why the state has no usable
+ * outputs.
+ */
+export function outputsIn(
+  environment: string,
+  resources: readonly Resource[],
+): Outputs | "none" | "unknown-format" {
   const recorded = lastOutputs(resources);
   if (recorded === undefined) return "none";
   const parsed = Outputs.safeParse(recorded);
@@ -36,15 +48,22 @@ export function outputsIn(environment: string, resources: readonly Resource[]): 
 function withProbeImages(outputs: Outputs, resources: readonly Resource[]): Outputs {
   const images = ProbeImages.safeParse(probeImagesIn(resources)).data;
   if (!images) return outputs;
-  return { ...outputs, checks: outputs.checks.map((check) => (check.kind === "reach" ? { ...check, images } : check)) };
+  return {
+    ...outputs,
+    checks: outputs.checks.map((check) => (check.kind === "reach" ? { ...check, images } : check)),
+  };
 }
 
-async function exportedResources(environment: string, env: NodeJS.ProcessEnv): Promise<readonly Resource[]> {
+async function exportedResources(
+  environment: string,
+  env: NodeJS.ProcessEnv,
+): Promise<readonly Resource[]> {
   const args = [...exportOf(environment), "--non-interactive"];
   const text = await run("pulumi", args, { cwd: PROJECT, env }).catch(async (error) => {
     refuseDamaged(environment, env.PULUMI_BACKEND_URL);
     const said = errorTail(error, 3);
-    if (!NO_STACK.test(said)) throw new LabError(`the state of environment ${environment} could not be read:\n${said}`);
+    if (!NO_STACK.test(said))
+      throw new LabError(`the state of environment ${environment} could not be read:\n${said}`);
     const other = await secondState(environment, env);
     if (other) throw refused(other);
     requireSettings(environment);

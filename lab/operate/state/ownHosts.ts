@@ -9,7 +9,9 @@ export interface OwnHosts {
   readonly unseen: readonly string[];
 }
 
-/** Reads the setting `hosts`, and leaves out hosts marked as gone. Throws if the setting is wrong. */
+/**
+ * Reads the setting `hosts`, and leaves out hosts marked as gone. Throws if the setting is wrong.
+ */
 export function ownHosts(setting: string | undefined): OwnHosts {
   const hosts: Record<string, HostAccess> = {};
   const unseen: string[] = [];

@@ -6,8 +6,9 @@ import { editState } from "./editState.ts";
 import { hostsOfSettings } from "./logins.ts";
 import { nameOf, SIGNATURE } from "./stackExport.ts";
 
-// A refresh and a destroy do not run the program, so they log in as the state says. Virtual machines of Lima and Vagrant have another port
-// or key after each restart, and Pulumi has no command that changes a resource's inputs without running it.
+// A refresh and a destroy do not run the program, so they log in as the state says. Virtual
+// machines of Lima and Vagrant have another port or key after each restart, and Pulumi has no
+// command that changes a resource's inputs without running it.
 
 type Values = Record<string, unknown>;
 
@@ -18,15 +19,20 @@ interface Recorded {
   readonly outputs?: Values;
 }
 
-/** Which logins a command uses. Scripts keep theirs for a refresh, so that the next update runs them again: the host may be new. */
+/**
+ * Which logins a command uses. Scripts keep theirs for a refresh, so that the next update runs them
+ * again: the host may be new.
+ */
 export type LoginPurpose = "refresh" | "destroy";
 
 /** Writes the logins of the settings into the state of a stack, where they differ. */
 export async function adoptLogins(stack: string, use: LoginPurpose): Promise<void> {
   const hosts = hostsOfSettings(stack.split("/").at(-1) ?? stack);
   if (hosts.length === 0) return;
-  await editState<Recorded>(stack, "the logins in the state could not be compared with the settings", (resources) =>
-    withLoginsOf(hosts, resources, use),
+  await editState<Recorded>(
+    stack,
+    "the logins in the state could not be compared with the settings",
+    (resources) => withLoginsOf(hosts, resources, use),
   );
 }
 
@@ -38,17 +44,29 @@ export const withLoginsOf = (
   resources.map((resource) => {
     const [name, { type, inputs, outputs }] = [nameOf(resource), resource];
     const isScript = type === "command:remote:Command" && use === "destroy";
-    const host = hosts.find((each) => (isScript ? name.endsWith(`@${each.name}`) : name === each.name));
+    const host = hosts.find((each) =>
+      isScript ? name.endsWith(`@${each.name}`) : name === each.name,
+    );
     if (!host || !(isScript || type === "pulumi:providers:docker")) return resource;
-    const change = (values: Values) => ({ ...values, ...(isScript ? scriptLogin : engineLogin)(host, values) });
-    return { ...resource, ...(inputs && { inputs: change(inputs) }), ...(outputs && { outputs: change(outputs) }) };
+    const change = (values: Values) => ({
+      ...values,
+      ...(isScript ? scriptLogin : engineLogin)(host, values),
+    });
+    return {
+      ...resource,
+      ...(inputs && { inputs: change(inputs) }),
+      ...(outputs && { outputs: change(outputs) }),
+    };
   });
 
 /** The inputs of RemoteEngine's provider. */
 function engineLogin(own: OwnHost, { host }: Values): Values {
   const { address, user, port } = own.ssh;
   if (typeof host !== "string" || !host.includes(`@${address}:`)) return {};
-  return { host: `ssh://${encodeURI(user)}@${address}:${port}`, sshOpts: JSON.stringify(sshOptions(accessToOwn(own))) };
+  return {
+    host: `ssh://${encodeURI(user)}@${address}:${port}`,
+    sshOpts: JSON.stringify(sshOptions(accessToOwn(own))),
+  };
 }
 
 /** The inputs of a HostScript's command. */
@@ -56,8 +74,21 @@ function scriptLogin({ ssh, hostKey, privateKey, jump, sudo }: OwnHost, values: 
   const recorded = revealed(values.connection) as Values | undefined;
   if (recorded?.host !== ssh.address || typeof values.delete !== "string") return {};
   const { address: host, keyFile: _, ...login } = jump ?? {};
-  const proxy = jump && { ...dialLimits(), ...(recorded.proxy as Values), privateKey: undefined, host, ...login };
-  const current = JSON.stringify({ ...recorded, user: ssh.user, port: ssh.port, hostKey, privateKey, proxy });
+  const proxy = jump && {
+    ...dialLimits(),
+    ...(recorded.proxy as Values),
+    privateKey: undefined,
+    host,
+    ...login,
+  };
+  const current = JSON.stringify({
+    ...recorded,
+    user: ssh.user,
+    port: ssh.port,
+    hostKey,
+    privateKey,
+    proxy,
+  });
   return {
     delete: values.delete.replace(/^(sudo -n )?/, sudo ? "sudo -n " : ""),
     ...(!isDeepStrictEqual(JSON.parse(current), recorded) && {

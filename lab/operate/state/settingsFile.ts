@@ -1,5 +1,15 @@
 import { lstatSync, readlinkSync, statSync } from "node:fs";
-import { isMap, isPair, isScalar, isSeq, LineCounter, type Pair, parseDocument, visit, type YAMLMap } from "yaml";
+import {
+  isMap,
+  isPair,
+  isScalar,
+  isSeq,
+  LineCounter,
+  type Pair,
+  parseDocument,
+  visit,
+  type YAMLMap,
+} from "yaml";
 import { readUserFile } from "../../../stacks/settings/userFile.ts";
 import { PROJECT_NAME } from "../../../toolchain/environment.ts";
 import { LabError } from "../../hosts/errors.ts";
@@ -14,7 +24,8 @@ const NAMESPACES = ["pulumi", "docker", "command"];
 const MOST_KIB = 128;
 
 /**
- * A parsed settings file: values as Pulumi passes them, with lists and maps in JSON, and what is wrong with the file.
+ * A parsed settings file: values as Pulumi passes them, with lists and maps in JSON, and what is
+ * wrong with the file.
  */
 export interface SettingsFile {
   /** Secrets are replaced by {@link SECRET}. */
@@ -59,13 +70,19 @@ export function parseSettingsFile(name: string, bytes: Uint8Array): SettingsFile
     return refused(`${name}:${line}: a character that Pulumi cannot read; save the file as UTF-8`);
   }
   const lines = new LineCounter();
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, uniqueKeys: false, merge: true });
+  const document = parseDocument(text, {
+    lineCounter: lines,
+    prettyErrors: false,
+    uniqueKeys: false,
+    merge: true,
+  });
   // Something unterminated is reported in the last line, not after it.
   const last = Math.max(0, text.trimEnd().length - 1);
   const place = (offset: number) => `${name}:${lines.linePos(Math.min(offset, last)).line}`;
   const at = (node: unknown) => place((node as { range?: [number] } | null)?.range?.[0] ?? 0);
   const [broken] = [...document.errors, ...document.warnings];
-  if (broken) return refused(`${place(broken.pos[0])}: ${syntaxProblem(broken.code, broken.message)}`);
+  if (broken)
+    return refused(`${place(broken.pos[0])}: ${syntaxProblem(broken.code, broken.message)}`);
 
   const problems: string[] = [];
   visit(document, {
@@ -121,12 +138,16 @@ function decode(bytes: Uint8Array): string {
   return new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, "\n");
 }
 
-/** Unquoted values that Pulumi turns into others: points in time, and numbers that YAML 1.2 no longer has. */
+/**
+ * Unquoted values that Pulumi turns into others: points in time, and numbers that YAML 1.2 no
+ * longer has.
+ */
 const CHANGED =
   /^(\d{4}-\d\d?-\d\d?([Tt ][\d:.]+(Z|[-+][\d:]+)?)?|[-+]?(0b[01]+|0[\d_]+|\d[\d_]*_[\d_.]*|\.(inf|nan)))$/i;
 
 /**
- * Returns the name of a setting of this project; a key without a namespace is one for Pulumi. Undefined for other keys.
+ * Returns the name of a setting of this project; a key without a namespace is one for Pulumi.
+ * Undefined for other keys.
  */
 export const settingName = (key: string): string | undefined =>
   key.includes(":") ? new RegExp(`^${PROJECT_NAME}:(?:config:)?(.*)$`).exec(key)?.[1] : key;
@@ -136,7 +157,9 @@ export const SECRET = "[secret]";
 
 function valuesOf(config: Readonly<Record<string, unknown>>): Record<string, string> {
   const text = (value: unknown) =>
-    typeof value === "string" ? value : JSON.stringify(value, (_, each) => (isSecret(each) ? SECRET : each));
+    typeof value === "string"
+      ? value
+      : JSON.stringify(value, (_, each) => (isSecret(each) ? SECRET : each));
   return Object.fromEntries(
     Object.entries(config).flatMap(([key, value]) => {
       const name = settingName(key);
@@ -148,7 +171,10 @@ function valuesOf(config: Readonly<Record<string, unknown>>): Record<string, str
 const isSecret = (value: unknown): boolean =>
   typeof value === "object" && value !== null && Object.keys(value).join() === "secure";
 
-/** Whether Pulumi may have encrypted what is at these keys: settings that reach outputs cannot be secret. */
+/**
+ * Whether Pulumi may have encrypted what is at these keys: settings that reach outputs cannot be
+ * secret.
+ */
 const mayBeSecret = ([, key = "", ...rest]: readonly string[]): boolean => {
   const name = settingName(key);
   const isVariable = name === "swarm" && rest[0] === "environment" && rest.length === 2;
@@ -161,18 +187,23 @@ const isNameless = ({ key }: Pair): boolean => !isScalar(key) || isEmpty(key);
 const nameOf = (key: unknown): string => String(isScalar(key) ? key.value : key);
 const isEmpty = (node: unknown): boolean => isScalar(node) && node.value === null;
 
-/** Returns the problems of duplicate keys in a map, also with and without this project's namespace. */
+/**
+ * Returns the problems of duplicate keys in a map, also with and without this project's namespace.
+ */
 function twice(map: YAMLMap, at: (node: unknown) => string): string[] {
   const first = new Map<string, Pair["key"]>();
   return map.items.flatMap(({ key }) => {
     const name = settingName(nameOf(key)) ?? nameOf(key);
     const before = first.get(name);
     first.set(name, key);
-    return before === undefined ? [] : [`${at(key)}: ${doubleProblem(nameOf(key), at(before).replace(/.*:/, ""))}`];
+    return before === undefined
+      ? []
+      : [`${at(key)}: ${doubleProblem(nameOf(key), at(before).replace(/.*:/, ""))}`];
   });
 }
 
-const doubleProblem = (key: string, line: string) => `the key ${key} is already set on line ${line}`;
+const doubleProblem = (key: string, line: string) =>
+  `the key ${key} is already set on line ${line}`;
 const topProblem = (key: string) => `${key} does nothing here; settings are indented below config:`;
 const namespaceProblem = (key: string) =>
   `${key}: no such setting; this project's settings begin with ${PROJECT_NAME}:`;

@@ -27,9 +27,14 @@ const Exported = z.object({
   deployment: z
     .object({
       secrets_providers: z
-        .object({ type: z.string(), state: z.object({ salt: z.string().optional() }).nullish().catch(undefined) })
+        .object({
+          type: z.string(),
+          state: z.object({ salt: z.string().optional() }).nullish().catch(undefined),
+        })
         .optional(),
-      pending_operations: z.array(z.object({ type: z.string(), resource: z.object({ urn: z.string() }) })).nullish(),
+      pending_operations: z
+        .array(z.object({ type: z.string(), resource: z.object({ urn: z.string() }) }))
+        .nullish(),
       resources: z.array(Resource).nullish(),
     })
     .nullish(),
@@ -39,13 +44,15 @@ const Exported = z.object({
 export const isMade = ({ id, type }: Pick<Resource, "id" | "type">): boolean =>
   id !== undefined && !type.startsWith("pulumi:");
 
-export const urnsOf = (resources: readonly Pick<Resource, "urn">[]): string[] => resources.map(({ urn }) => urn);
+export const urnsOf = (resources: readonly Pick<Resource, "urn">[]): string[] =>
+  resources.map(({ urn }) => urn);
 
 /** The name of a resource. */
 export const nameOf = ({ urn }: Pick<Resource, "urn">): string => urn.split("::").at(-1) ?? "";
 
 /** The name of a script's resource without its `@host` suffix. */
-export const scriptNameOf = (resource: Pick<Resource, "urn">): string => nameOf(resource).split("@")[0] ?? "";
+export const scriptNameOf = (resource: Pick<Resource, "urn">): string =>
+  nameOf(resource).split("@")[0] ?? "";
 
 /** Content of a state. */
 export interface Deployment {
@@ -58,12 +65,19 @@ export interface Deployment {
   readonly encryptionSalt?: string | undefined;
 }
 
-/** Returns the arguments of the `pulumi` command that prints a state; its secrets stay encrypted. */
-export const exportOf = (environment: string): string[] => ["stack", "export", "--stack", environment];
+/**
+ * Returns the arguments of the `pulumi` command that prints a state; its secrets stay encrypted.
+ */
+export const exportOf = (environment: string): string[] => [
+  "stack",
+  "export",
+  "--stack",
+  environment,
+];
 
 /**
- * Reads the JSON that this command printed; undefined for a stack without a deployment. Throws a ZodError if it is no
- * export.
+ * Reads the JSON that this command printed; undefined for a stack without a deployment. Throws a
+ * ZodError if it is no export.
  */
 export function parseExport(printed: unknown): Deployment | undefined {
   const { deployment } = Exported.parse(printed);
@@ -80,7 +94,9 @@ export function parseExport(printed: unknown): Deployment | undefined {
 /** Reads the state of a stack in the backend of this process. */
 export async function readExport(environment: string): Promise<Deployment> {
   const text = await run("pulumi", [...exportOf(environment), "--non-interactive"]);
-  return parseExport(JSON.parse(text)) ?? { resources: [], pending: [], secretsProvider: undefined };
+  return (
+    parseExport(JSON.parse(text)) ?? { resources: [], pending: [], secretsProvider: undefined }
+  );
 }
 
 /** The stack of a `pulumi` command; without a name, the selected one. */
@@ -91,27 +107,41 @@ export interface StackOptions {
 
 /** The options of a `pulumi` command that select the stack. */
 const selecting = ({ stack, cwd }: StackOptions): string[] =>
-  Object.entries({ stack, cwd }).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value]));
+  Object.entries({ stack, cwd }).flatMap(([name, value]) =>
+    value === undefined ? [] : [`--${name}`, value],
+  );
 
-/** Pulumi's error for a stack that was never created, or was removed; or for a command that names none. */
+/**
+ * Pulumi's error for a stack that was never created, or was removed; or for a command that names
+ * none.
+ */
 export const NO_STACK = /no stack (named|selected)/;
 
 /** Returns the resources in a stack's state; none if there is no such stack. */
-export async function recordedResources({ stack, cwd }: StackOptions): Promise<readonly Resource[]> {
+export async function recordedResources({
+  stack,
+  cwd,
+}: StackOptions): Promise<readonly Resource[]> {
   const inFile = cwd === undefined && stack !== undefined ? fileResources(stack) : undefined;
   if (inFile) return inFile;
-  const text = await run("pulumi", ["stack", "export", ...selecting({ stack, cwd }), "--non-interactive"]).catch(
-    (error) => {
-      const said = errorTail(error, 3);
-      if (NO_STACK.test(said)) return "{}";
-      if (stack !== undefined) refuseDamaged(stack);
-      throw new LabError(`the state of ${stack ?? "the selected stack"} could not be read:\n${said}`);
-    },
-  );
+  const text = await run("pulumi", [
+    "stack",
+    "export",
+    ...selecting({ stack, cwd }),
+    "--non-interactive",
+  ]).catch((error) => {
+    const said = errorTail(error, 3);
+    if (NO_STACK.test(said)) return "{}";
+    if (stack !== undefined) refuseDamaged(stack);
+    throw new LabError(`the state of ${stack ?? "the selected stack"} could not be read:\n${said}`);
+  });
   return parseExport(JSON.parse(text))?.resources ?? [];
 }
 
-/** Reads the resources of a state in a file backend without starting the CLI; undefined if only the CLI can read it. */
+/**
+ * Reads the resources of a state in a file backend without starting the CLI; undefined if only the
+ * CLI can read it.
+ */
 export function fileResources(
   stack: string,
   backendUrl = process.env.PULUMI_BACKEND_URL,
@@ -126,7 +156,10 @@ export function fileResources(
   }
 }
 
-/** Marks each value of a state that JSON cannot represent, such as a secret (pulumi, sdk/go/common/resource/sig). */
+/**
+ * Marks each value of a state that JSON cannot represent, such as a secret (pulumi,
+ * sdk/go/common/resource/sig).
+ */
 export const SIGNATURE = "4dabf18193072939515e22adb298388d";
 
 /** Returns the hosts of the last `up`, by name; none if the environment is not up. */
@@ -134,8 +167,12 @@ export function hostsIn(resources: readonly Resource[]): Readonly<Record<string,
   return z.record(z.string(), HostAccess).safeParse(lastOutputs(resources)?.hosts).data ?? {};
 }
 
-/** The host whose engine has a Docker resource: its provider has the host's name. Undefined for the local engine. */
+/**
+ * The host whose engine has a Docker resource: its provider has the host's name. Undefined for the
+ * local engine.
+ */
 export const engineHostOf = ({ provider = "" }: Resource): string | undefined =>
   /RemoteEngine\$pulumi:providers:docker::(.+?)::/.exec(provider)?.[1];
 
-export const isOnEngineOf = (host: string, resource: Resource): boolean => engineHostOf(resource) === host;
+export const isOnEngineOf = (host: string, resource: Resource): boolean =>
+  engineHostOf(resource) === host;

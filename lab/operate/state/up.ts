@@ -7,9 +7,10 @@ import { hostsIn, isOnEngineOf, type Resource, recordedResources, urnsOf } from 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /**
- * `pulumi up --refresh`; returns the exit code. The refresh finds what the Docker provider has made and is stopped or gone. It comes before
- * the program, and fails for a host that is off, has moved or has lost its engine. So those hosts are left out, and get an update first.
- * (`--run-program` would refresh each resource at its turn, but the CLI panics if one has an alias.)
+ * `pulumi up --refresh`; returns the exit code. The refresh finds what the Docker provider has made
+ * and is stopped or gone. It comes before the program, and fails for a host that is off, has moved
+ * or has lost its engine. So those hosts are left out, and get an update first. (`--run-program`
+ * would refresh each resource at its turn, but the CLI panics if one has an alias.)
  */
 export async function up(environment: string): Promise<number> {
   const unreached = await onUnreachedEngines(environment);
@@ -23,7 +24,10 @@ export async function up(environment: string): Promise<number> {
   return pulumi(environment, ["up", "--refresh"]);
 }
 
-/** A new engine lacks the networks in the state, so this update may fail on a container. It has done its part once all engines answer. */
+/**
+ * A new engine lacks the networks in the state, so this update may fail on a container. It has done
+ * its part once all engines answer.
+ */
 async function updateHosts(environment: string): Promise<number> {
   let isInterrupted = false;
   const note = (signal: NodeJS.Signals): void => {
@@ -35,7 +39,8 @@ async function updateHosts(environment: string): Promise<number> {
   const code = await pulumi(environment, ["up"]).finally(() => {
     for (const signal of SIGNALS) process.off(signal, note);
   });
-  if (code === 0 || isInterrupted || (await onUnreachedEngines(environment)).length > 0) return code;
+  if (code === 0 || isInterrupted || (await onUnreachedEngines(environment)).length > 0)
+    return code;
   console.log("\nAll engines answer now. Updating again, with a refresh.\n");
   return 0;
 }
@@ -49,7 +54,8 @@ async function onUnreachedEngines(environment: string): Promise<Resource[]> {
   const names = Object.keys(hosts).filter((name) => !gone.includes(name));
   const found = names.map(async (name) => {
     const own = resources.filter((resource) => isOnEngineOf(name, resource));
-    return own.length > 0 && (await sessions(name).runOrUndefined(["docker", "ps", "--quiet"])) === undefined
+    return own.length > 0 &&
+      (await sessions(name).runOrUndefined(["docker", "ps", "--quiet"])) === undefined
       ? own
       : [];
   });

@@ -9,8 +9,9 @@ import { undeclaredOn } from "../../verify/findings/undeclared.ts";
 import { readOutputs } from "./outputs.ts";
 
 /**
- * Refuses a destroy while somebody else's container is on a network of the environment. The engine would refuse to remove that network,
- * and Pulumi would stop with most of the environment deleted. A host that does not answer is left to the destroy, which reports that host.
+ * Refuses a destroy while somebody else's container is on a network of the environment. The engine
+ * would refuse to remove that network, and Pulumi would stop with most of the environment deleted.
+ * A host that does not answer is left to the destroy, which reports that host.
  */
 export async function refuseUsedNetworks(environment: string): Promise<void> {
   const outputs = await readOutputs(environment).catch((error) => {
@@ -19,8 +20,12 @@ export async function refuseUsedNetworks(environment: string): Promise<void> {
     throw error;
   });
   if (!outputs) return;
-  const hosts = contextOf(environment, outputs).hosts.filter((host) => !isPracticeNode(outputs, host));
-  const found = await Promise.all(hosts.map((host) => ifSeen(foreignContainers(environment, outputs, host))));
+  const hosts = contextOf(environment, outputs).hosts.filter(
+    (host) => !isPracticeNode(outputs, host),
+  );
+  const found = await Promise.all(
+    hosts.map((host) => ifSeen(foreignContainers(environment, outputs, host))),
+  );
   const lines = found.flatMap((each) => each ?? []);
   if (lines.length === 0) return;
   throw new LabError(
@@ -37,7 +42,11 @@ function isPracticeNode({ topology }: Outputs, { on }: ObservedHost): boolean {
   return node?.in !== undefined || node?.facts.machine !== undefined;
 }
 
-async function foreignContainers(environment: string, { topology }: Outputs, host: ObservedHost): Promise<string[]> {
+async function foreignContainers(
+  environment: string,
+  { topology }: Outputs,
+  host: ObservedHost,
+): Promise<string[]> {
   const undeclared = await undeclaredOn(environment, topology, host);
   return undeclared
     .filter(({ isForeign }) => isForeign)

@@ -6,8 +6,8 @@ import type { EnvironmentContext } from "../../verify/findings/context.ts";
 import { type OwnedObject, owned } from "./objects.ts";
 
 /**
- * Two scripts for a host, which may call the functions of undo.sh. `undo` is safe after any part of `apply`, after a repair by
- * hand, and a second time. Nothing that `apply` does outlasts a reboot.
+ * Two scripts for a host, which may call the functions of undo.sh. `undo` is safe after any part of
+ * `apply`, after a repair by hand, and a second time. Nothing that `apply` does outlasts a reboot.
  */
 export interface FaultScripts {
   readonly on: string | undefined;
@@ -26,12 +26,19 @@ function sh(code: TemplateStringsArray, ...values: readonly (ShellWords | undefi
 
 /** A change that disappears with its object. */
 const of =
-  (base: string, plan: (object: OwnedObject) => readonly [apply: string, undo: string]): FaultPlanner =>
+  (
+    base: string,
+    plan: (object: OwnedObject) => readonly [apply: string, undo: string],
+  ): FaultPlanner =>
   async (context) => {
     const object = await owned(context, base);
     const [apply, undo] = plan(object);
     const isThere = sh`${object.isThere} && has_link ${object.device.name} ${object.enter}`;
-    return { on: object.host.on, apply: `${isThere} || exit 1\n${apply}`, undo: `if ${isThere}; then\n${undo}\nfi` };
+    return {
+      on: object.host.on,
+      apply: `${isThere} || exit 1\n${apply}`,
+      undo: `if ${isThere}; then\n${undo}\nfi`,
+    };
   };
 
 /** A change that depends on another object. */
@@ -40,7 +47,8 @@ export const using =
   async (context) =>
     plan(await owned(context, base))(context);
 
-export const addressOf = ({ device }: OwnedObject): string => withoutPrefix(device.addresses[0] ?? "");
+export const addressOf = ({ device }: OwnedObject): string =>
+  withoutPrefix(device.addresses[0] ?? "");
 
 /** Sets a property of an interface, as ip-link(8) names it. */
 const set = (enter: readonly string[], name: string | undefined, broken: string, whole: string) =>
@@ -49,14 +57,18 @@ const set = (enter: readonly string[], name: string | undefined, broken: string,
     sh`${enter} ip link set dev ${name} ${whole.split(" ")}`,
   ] as const;
 
-export const loopbackDown = (base: string): FaultPlanner => of(base, ({ enter }) => set(enter, "lo", "down", "up"));
+export const loopbackDown = (base: string): FaultPlanner =>
+  of(base, ({ enter }) => set(enter, "lo", "down", "up"));
 export const down = (base: string): FaultPlanner =>
   of(base, ({ enter, device }) => set(enter, device.name, "down", "up"));
-export const cableDown = (base: string): FaultPlanner => of(base, ({ peer }) => set([], peer?.name, "down", "up"));
+export const cableDown = (base: string): FaultPlanner =>
+  of(base, ({ peer }) => set([], peer?.name, "down", "up"));
 
 /** Detaches a container's veth peer from its bridge, and optionally attaches it to another. */
 export const unplugged = (base: string, bridge?: string): FaultPlanner =>
-  of(base, ({ peer }) => set([], peer?.name, bridge ? `master ${bridge}` : "nomaster", `master ${peer?.master}`));
+  of(base, ({ peer }) =>
+    set([], peer?.name, bridge ? `master ${bridge}` : "nomaster", `master ${peer?.master}`),
+  );
 
 export const tunnelUnplugged = (base: string): FaultPlanner =>
   of(base, ({ enter, device }) => set(enter, device.name, "nomaster", `master ${device.master}`));
@@ -78,7 +90,10 @@ export const readdressed = (base: string, prefix?: number): FaultPlanner =>
     ];
   });
 
-/** A change that costs the host its route to a network. Packets for it must not leave by the default route meanwhile. */
+/**
+ * A change that costs the host its route to a network. Packets for it must not leave by the default
+ * route meanwhile.
+ */
 export const unrouted =
   (base: string, plan: (base: string) => FaultPlanner): FaultPlanner =>
   async (context) => {
@@ -114,7 +129,10 @@ export const extraInterface = (base: string): FaultPlanner =>
 
 /** Makes the line of a name in /etc/hosts a comment. */
 export const nameRemoved = (base: string, alias: string): FaultPlanner =>
-  of(base, ({ name }) => [sh`edit_hosts ${name} ${`/${alias}/s/^/#/`}`, sh`edit_hosts ${name} ${`/${alias}/s/^#//`}`]);
+  of(base, ({ name }) => [
+    sh`edit_hosts ${name} ${`/${alias}/s/^/#/`}`,
+    sh`edit_hosts ${name} ${`/${alias}/s/^#//`}`,
+  ]);
 
 /** Adds a line to /etc/hosts, in which a name has the address of the gateway. */
 export const nameAdded = (base: string, alias: string): FaultPlanner =>
@@ -129,16 +147,27 @@ export const paused = (base: string): FaultPlanner =>
     sh`if says true docker inspect --format '{{.State.Paused}}' ${name}; then docker unpause ${name}; fi`,
   ]);
 
-/** A firewall rule on the host of an object, `TABLE CHAIN MATCH...`. It must match only packets of the environment. */
+/**
+ * A firewall rule on the host of an object, `TABLE CHAIN MATCH...`. It must match only packets of
+ * the environment.
+ */
 export const rule =
-  (base: string, text: (object: OwnedObject, context: EnvironmentContext) => string): FaultPlanner =>
+  (
+    base: string,
+    text: (object: OwnedObject, context: EnvironmentContext) => string,
+  ): FaultPlanner =>
   async (context) => {
     const object = await owned(context, base);
     const [table, ...words] = text(object, context).split(" ");
-    // A comment would give the answer away. Nobody else has this rule, because the lab works before the drill.
+    // A comment would give the answer away. Nobody else has this rule, because the lab works before
+    // the drill.
     const iptables = (verb: string) => sh`iptables --wait -t ${table} ${verb} ${words}`;
     const isThere = `command -v iptables && has_rule ${iptables("-C")}`;
-    return { on: object.host.on, apply: iptables("-I"), undo: `if ${isThere}; then ${iptables("-D")}; fi` };
+    return {
+      on: object.host.on,
+      apply: iptables("-I"),
+      undo: `if ${isThere}; then ${iptables("-D")}; fi`,
+    };
   };
 
 /** Stops the etcd member on the host of an object. */
@@ -149,5 +178,9 @@ export const memberStopped =
     const unit = `dockernet-etcd-${on}.service`;
     const isOurs = sh`grep -Fqsx ${`# Owner: ${markOf(context.environment)}`} ${`/etc/systemd/system/${unit}`}`;
     const ifOurs = (command: string) => `if ${isOurs}; then ${command}; fi`;
-    return { on, apply: ifOurs(sh`systemctl stop ${unit}`), undo: ifOurs(sh`systemctl start ${unit}`) };
+    return {
+      on,
+      apply: ifOurs(sh`systemctl stop ${unit}`),
+      undo: ifOurs(sh`systemctl start ${unit}`),
+    };
   };

@@ -19,13 +19,20 @@ export const drillsOf = ({ outputs }: EnvironmentContext): Drill[] =>
   DRILLS.filter(({ lab }) => outputs.checks.some((check) => check.lab === lab));
 
 /** The whole scripts of a drill. */
-export async function changeOf(context: EnvironmentContext, { breaks }: Pick<Drill, "breaks">): Promise<FaultScripts> {
+export async function changeOf(
+  context: EnvironmentContext,
+  { breaks }: Pick<Drill, "breaks">,
+): Promise<FaultScripts> {
   const { on, apply, undo } = await breaks(context);
   return { on, apply: `${FUNCTIONS}\n${apply}`, undo: `${FUNCTIONS}\n${undo}` };
 }
 
 /** Breaks a healthy lab. A drill without effect is undone and refused. */
-export async function start(context: EnvironmentContext, drill: Drill, onOwnHosts: boolean): Promise<void> {
+export async function start(
+  context: EnvironmentContext,
+  drill: Drill,
+  onOwnHosts: boolean,
+): Promise<void> {
   const { environment } = context;
   const { name, lab, symptom, shows } = drill;
   refuseRunning(environment);
@@ -34,10 +41,18 @@ export async function start(context: EnvironmentContext, drill: Drill, onOwnHost
     throw new LabError(`this drill changes your host ${on}; allow that with --yes-on-my-hosts`);
   if ((await failing(context, lab)).length > 0)
     throw new LabError(`the lab ${lab} is already broken; run npx lab recover ${environment}`);
-  beginJournal(environment, { drill: name, symptom, node: nodeNamed(context, shows.at).id, hints: 0, on, undo });
+  beginJournal(environment, {
+    drill: name,
+    symptom,
+    node: nodeNamed(context, shows.at).id,
+    hints: 0,
+    on,
+    undo,
+  });
   try {
     await runLocked(environmentHost(context, on).session, apply);
-    if ((await failing(context, shows.check)).length === 0) throw new Error("it has no effect on this host");
+    if ((await failing(context, shows.check)).length === 0)
+      throw new Error("it has no effect on this host");
   } catch (error) {
     await undoDrill(environment);
     throw new LabError(`the drill ${name} did not start: ${errorTail(error, 1)}`);
@@ -50,8 +65,13 @@ function isUsersHost({ outputs }: EnvironmentContext, on: string | undefined): b
 }
 
 /** The failed checks among those of a lab, or with an id. */
-export const failing = async ({ outputs }: EnvironmentContext, which: string): Promise<CheckResult[]> =>
-  (await verify({ ...outputs, checks: select(outputs.checks, [which]) })).filter(({ passed }) => !passed);
+export const failing = async (
+  { outputs }: EnvironmentContext,
+  which: string,
+): Promise<CheckResult[]> =>
+  (await verify({ ...outputs, checks: select(outputs.checks, [which]) })).filter(
+    ({ passed }) => !passed,
+  );
 
 /** What is wrong behind a drill's symptom. */
 export async function causes(context: EnvironmentContext, { shows }: Drill): Promise<Finding[]> {

@@ -2,13 +2,22 @@ import { hostOf } from "../../../components/lib/util/nodeId.ts";
 import type { TopologyNode } from "../../../stacks/topology/topology.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { type Interface, interfacesOf } from "../../hosts/interfaces.ts";
-import { needsRoot, netnsExec, netnsExecOfContainer, netnsExecOfProcess } from "../../hosts/netnsExec.ts";
+import {
+  needsRoot,
+  netnsExec,
+  netnsExecOfContainer,
+  netnsExecOfProcess,
+} from "../../hosts/netnsExec.ts";
 import { observe } from "../../hosts/observe.ts";
 import { netnsExecOfOverlay } from "../../hosts/overlayFacts.ts";
 import { networkOf, running } from "../../hosts/required.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { environmentOf, markOf, type OwnerMarks } from "../../verify/declared/ours.ts";
-import { type EnvironmentContext, environmentHost, namesOf } from "../../verify/findings/context.ts";
+import {
+  type EnvironmentContext,
+  environmentHost,
+  namesOf,
+} from "../../verify/findings/context.ts";
 
 /** A container, namespace or network that carries the environment's mark, as it is now. */
 export interface OwnedObject {
@@ -28,7 +37,9 @@ export interface OwnedObject {
 
 /** The node of an object, by its name in the tutorial. */
 export function nodeNamed(context: EnvironmentContext, base: string): TopologyNode {
-  const node = context.outputs.topology.nodes.find(({ name }) => namesOf(context, base).includes(name));
+  const node = context.outputs.topology.nodes.find(({ name }) =>
+    namesOf(context, base).includes(name),
+  );
   if (!node) throw new LabError(`environment ${context.environment} has no ${base}`);
   return node;
 }
@@ -45,7 +56,9 @@ export async function owned(context: EnvironmentContext, base: string): Promise<
     rest: Omit<OwnedObject, "host" | "name" | "device">,
   ): OwnedObject => {
     if (environmentOf(marked) !== context.environment) {
-      throw new LabError(`${name} does not belong to environment ${context.environment}, so no drill touches it`);
+      throw new LabError(
+        `${name} does not belong to environment ${context.environment}, so no drill touches it`,
+      );
     }
     if (!device) throw new LabError(`the interfaces of ${name} are not visible on ${host.name}`);
     return { host, name, device, ...rest };
@@ -65,7 +78,9 @@ export async function owned(context: EnvironmentContext, base: string): Promise<
     const device = (await interfacesOf(session, enter)).find((each) =>
       enter ? each.kind === "vxlan" : each.name === network.bridge,
     );
-    const isThere = enter ? ["test", "-e", enter[1].replace("--net=", "")] : ["has_link", network.bridge];
+    const isThere = enter
+      ? ["test", "-e", enter[1].replace("--net=", "")]
+      : ["has_link", network.bridge];
     return found(network, device, { enter: enter ?? [], isThere, subnet: network.subnets[0] });
   }
   const container = await running(session, name);

@@ -1,5 +1,6 @@
 # shellcheck shell=sh
-# What the scripts of drills ask before they undo something. A look that fails ends the script, and the journal stays.
+# What the scripts of drills ask before they undo something. A look that fails ends the script, and
+# the journal stays.
 
 # says TEXT COMMAND...: whether a command prints a text
 says() {

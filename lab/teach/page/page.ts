@@ -11,10 +11,14 @@ const CODE = fileURLToPath(new URL("browser/main.ts", import.meta.url));
 const STYLES = ["page.css", "list.css", "canvas.css", "panel.css", "print.css"];
 
 /**
- * Draws the model as an interactive page: one HTML file without network requests. Values of the model are never read as
- * HTML.
+ * Draws the model as an interactive page: one HTML file without network requests. Values of the
+ * model are never read as HTML.
  */
-export async function drawPage(model: Model, played?: PageData["played"], paths?: PageData["paths"]): Promise<string> {
+export async function drawPage(
+  model: Model,
+  played?: PageData["played"],
+  paths?: PageData["paths"],
+): Promise<string> {
   const picture = await drawSvg(model);
   const style = STYLES.map(read).join("");
   const script = await bundle(CODE);
@@ -23,9 +27,14 @@ export async function drawPage(model: Model, played?: PageData["played"], paths?
     model,
     played,
     paths,
-    labs: Object.fromEntries(labs.map((lab) => [lab, ofLabs(model, [lab]).nodes.map(({ id }) => id)])),
+    labs: Object.fromEntries(
+      labs.map((lab) => [lab, ofLabs(model, [lab]).nodes.map(({ id }) => id)]),
+    ),
   };
-  const styles = [style, ...[...picture.matchAll(/<style>([^<]*)<\/style>/g)].map(([, text = ""]) => text)];
+  const styles = [
+    style,
+    ...[...picture.matchAll(/<style>([^<]*)<\/style>/g)].map(([, text = ""]) => text),
+  ];
   const policy = [
     "default-src 'none'",
     `script-src ${hash(script)}`,
@@ -39,7 +48,9 @@ export async function drawPage(model: Model, played?: PageData["played"], paths?
     style: `<style>${style}</style>`,
     heading: `<h1>${escapeUTF8(model.environment)}</h1>`,
     when:
-      model.generatedAt === undefined ? "as the settings say" : `as seen at ${escapeUTF8(readable(model.generatedAt))}`,
+      model.generatedAt === undefined
+        ? "as the settings say"
+        : `as seen at ${escapeUTF8(readable(model.generatedAt))}`,
     picture,
     // With `<` escaped, the JSON cannot close the script element or be read as HTML.
     data: `<script type="application/json" id="data">${JSON.stringify(data).replaceAll("<", "\\u003c")}</script>`,
@@ -66,6 +77,7 @@ async function bundle(entry: string): Promise<string> {
 const read = (name: string): string => readFileSync(new URL(name, import.meta.url), "utf8");
 
 /** The source expression that allows an inline text (CSP Level 3, section 2.3.1). */
-const hash = (text: string): string => `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
+const hash = (text: string): string =>
+  `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
 
 const readable = (time: string): string => time.replace("T", " ").replace(/(\.\d+)?Z$/, " UTC");

@@ -12,7 +12,11 @@ import { pathBetween } from "../../verify/topology/paths.ts";
 import { linkId, type ModelCheck } from "./model.ts";
 
 /** Check results, each with the nodes that it concerns and the links on the path between them. */
-export function withMarks(environment: string, topology: Topology, results: readonly CheckResult[]): ModelCheck[] {
+export function withMarks(
+  environment: string,
+  topology: Topology,
+  results: readonly CheckResult[],
+): ModelCheck[] {
   const find = finderIn(environment, topology);
   return results.map(({ check, passed, actual }) => {
     const { id, row, lab, title } = check;
@@ -22,11 +26,17 @@ export function withMarks(environment: string, topology: Topology, results: read
 }
 
 /** Ids of the nodes that a check concerns, in the order in which packets pass them. */
-function marked(check: Check, { node, host, published, end }: ReturnType<typeof finderIn>): (string | undefined)[] {
+function marked(
+  check: Check,
+  { node, host, published, end }: ReturnType<typeof finderIn>,
+): (string | undefined)[] {
   const { from, to, at = from, port } = check as ParticipantFields & { readonly port?: number };
   if (to) {
     const source = from ?? "host";
-    return [end(source), (isHost(source) ? published(to, port, hostOfSource(source)) : undefined) ?? end(to)];
+    return [
+      end(source),
+      (isHost(source) ? published(to, port, hostOfSource(source)) : undefined) ?? end(to),
+    ];
   }
   if (at) return [end(at)];
   if (check.kind === "store") return [host(check.on), node("member", check.on, check.on)];
@@ -43,7 +53,11 @@ function finderIn(environment: string, { nodes, links }: Topology) {
   /** A host by its name; without a name, the host that runs `lab`. */
   const host = (on?: string) => nodes.find(({ id }) => id === hostId(on))?.id;
   /** The published port of a host that it reaches at this target. */
-  const published = (to: Target, port: number | undefined, on: string | undefined): string | undefined => {
+  const published = (
+    to: Target,
+    port: number | undefined,
+    on: string | undefined,
+  ): string | undefined => {
     if (!("address" in to)) return undefined;
     const addresses = to.address === "127.0.0.1" ? [to.address, EVERY_ADDRESS] : [to.address];
     return addresses.map((address) => node("port", `${address}:${port}`, on)).find(Boolean);
@@ -54,7 +68,8 @@ function finderIn(environment: string, { nodes, links }: Topology) {
     links.find(({ facts }) => facts.fromAddress?.replace(/\/.*/, "") === address)?.from ??
     nodes.find(
       ({ kind, name }) =>
-        kind === "container" && [address, objectName(identityOf(environment), address)].includes(name),
+        kind === "container" &&
+        [address, objectName(identityOf(environment), address)].includes(name),
     )?.id;
   /** Start or end of packets. */
   const end = (place: Source | Target): string | undefined => {
@@ -68,10 +83,14 @@ function finderIn(environment: string, { nodes, links }: Topology) {
   return { node, host, published, end };
 }
 
-/** Ids of the links that a check marks: the whole path if packets should arrive, or the link between two objects. */
+/**
+ * Ids of the links that a check marks: the whole path if packets should arrive, or the link between
+ * two objects.
+ */
 function linksOf(topology: Topology, check: Check, [from, to]: readonly string[]): string[] {
   if (from === undefined || to === undefined) return [];
-  if (!("to" in check)) return topology.links.filter((link) => link.from === from && link.to === to).map(linkId);
+  if (!("to" in check))
+    return topology.links.filter((link) => link.from === from && link.to === to).map(linkId);
   if ("expect" in check && ["silence", "closed", "blocked"].includes(check.expect)) return [];
   return pathBetween(topology, from, to).hops.flatMap(({ link }) => (link ? [linkId(link)] : []));
 }

@@ -34,7 +34,9 @@ export function drawDot(model: Model): string {
   };
   const drawLink = (link: ModelLink) =>
     `${quoted(endOf(link.from))} -> ${quoted(endOf(link.to))} ${list(linkAttributes(link))}`;
-  const routes = routesOf(model).map(([bridge, host]) => `${quoted(bridge)} -> ${quoted(host)} ${list(ROUTE)}`);
+  const routes = routesOf(model).map(
+    ([bridge, host]) => `${quoted(bridge)} -> ${quoted(host)} ${list(ROUTE)}`,
+  );
   const body = [
     `graph ${list({ id: "topology", label: head(model), labelloc: "t", labeljust: "l", rankdir: "LR", ranksep: "0.7", nodesep: "0.18", pad: "0.2", fontname: FONT, fontsize: "13", bgcolor: "transparent" })}`,
     `node ${list({ fontname: FONT, fontsize: "11", margin: "0.12,0.06" })}`,
@@ -47,8 +49,8 @@ export function drawDot(model: Model): string {
 }
 
 /**
- * A wide font that Graphviz can measure without having it, so labels also fit in the font that the reader's system
- * substitutes.
+ * A wide font that Graphviz can measure without having it, so labels also fit in the font that the
+ * reader's system substitutes.
  */
 const FONT = "Verdana";
 const ROUTE = { class: "route", dir: "none", style: "dotted", color: COLOURS.pale[0] };
@@ -59,9 +61,17 @@ const head = ({ environment, generatedAt }: Model) => ({
 
 function nodeAttributes(node: ModelNode, model: Model): Attributes {
   const { name, lines } = wordsOf(node, model);
-  const label = [`<B>${html(name)}</B>`, ...lines.map(html)].map((line) => `${line}<BR ALIGN="LEFT"/>`).join("");
+  const label = [`<B>${html(name)}</B>`, ...lines.map(html)]
+    .map((line) => `${line}<BR ALIGN="LEFT"/>`)
+    .join("");
   const [shape, style] = NODE_LOOKS[node.kind].dot;
-  return { ...common(node), shape, ...lineOf(node, style), fillcolor: fillOf(node), label: { html: label } };
+  return {
+    ...common(node),
+    shape,
+    ...lineOf(node, style),
+    fillcolor: fillOf(node),
+    label: { html: label },
+  };
 }
 
 const frameAttributes = (host: ModelNode): Attributes => ({
@@ -89,9 +99,10 @@ const common = ({ id, kind, state, failed }: ModelNode | ModelLink): Attributes 
 
 /** The line of an element, which shows its faults. */
 function lineOf({ state, failed }: ModelNode | ModelLink, style: string | undefined): Attributes {
-  const styles = [style, ["missing", "unexpected", "undeclared"].includes(state) ? "dashed" : undefined].filter(
-    Boolean,
-  );
+  const styles = [
+    style,
+    ["missing", "unexpected", "undeclared"].includes(state) ? "dashed" : undefined,
+  ].filter(Boolean);
   return {
     ...(styles.length > 0 && { style: styles.join(",") }),
     color: COLOURS[failed.length > 0 ? "bad" : LINES[state]][0],
@@ -103,8 +114,14 @@ const indented = (text: string): string => text.replace(/^/gm, "  ");
 
 const list = (attributes: Attributes): string =>
   `[${Object.entries(attributes)
-    .map(([name, value]) => `${name}=${typeof value === "string" ? quoted(value) : `<${value.html}>`}`)
+    .map(
+      ([name, value]) => `${name}=${typeof value === "string" ? quoted(value) : `<${value.html}>`}`,
+    )
     .join(" ")}]`;
 
-/** A quoted string. The second backslash keeps escape sequences of labels and ids, such as `\N`, literal. */
-const quoted = (text: string): string => `"${text.replaceAll("\\", "\\\\").replaceAll('"', '\\"')}"`;
+/**
+ * A quoted string. The second backslash keeps escape sequences of labels and ids, such as `\N`,
+ * literal.
+ */
+const quoted = (text: string): string =>
+  `"${text.replaceAll("\\", "\\\\").replaceAll('"', '\\"')}"`;

@@ -2,7 +2,9 @@ import { NODE_LOOKS } from "./looks.ts";
 import type { Model, ModelLink } from "./model.ts";
 
 /** The links that have no label in the picture, or a label that needs an explanation. */
-const LINES: Readonly<Partial<Record<ModelLink["kind"], { readonly words: string; readonly attributes: string }>>> = {
+const LINES: Readonly<
+  Partial<Record<ModelLink["kind"], { readonly words: string; readonly attributes: string }>>
+> = {
   veth: { words: "veth pair", attributes: "" },
   vxlan: { words: "tunnel of an overlay", attributes: ' stroke-width="2" stroke-dasharray="5,2"' },
 };
@@ -13,8 +15,14 @@ const SAMPLE = 22;
 /** The average width of a letter, in the font of the picture. */
 const LETTER = 6.5;
 
-/** A legend of the kinds of nodes and links that a model has, as an SVG group that begins at `top`. */
-export function drawLegend({ nodes, links }: Model, top: number, width: number): { svg: string; height: number } {
+/**
+ * A legend of the kinds of nodes and links that a model has, as an SVG group that begins at `top`.
+ */
+export function drawLegend(
+  { nodes, links }: Model,
+  top: number,
+  width: number,
+): { svg: string; height: number } {
   const boxes = Object.entries(NODE_LOOKS)
     .filter(([kind]) => kind !== "host" && nodes.some((node) => node.kind === kind))
     .map(([kind, { words }]) => ({
@@ -23,7 +31,10 @@ export function drawLegend({ nodes, links }: Model, top: number, width: number):
     }));
   const lines = Object.entries(LINES)
     .filter(([kind]) => links.some((link) => link.kind === kind))
-    .map(([, { words, attributes }]) => ({ words, sample: `<path d="M0 6h${SAMPLE}"${attributes}/>` }));
+    .map(([, { words, attributes }]) => ({
+      words,
+      sample: `<path d="M0 6h${SAMPLE}"${attributes}/>`,
+    }));
 
   const entries: string[] = [];
   let x = MARGIN;
@@ -34,8 +45,13 @@ export function drawLegend({ nodes, links }: Model, top: number, width: number):
       x = MARGIN;
       y += ROW;
     }
-    entries.push(`<g transform="translate(${x} ${y})">${sample}<text x="${SAMPLE + 6}" y="10">${words}</text></g>`);
+    entries.push(
+      `<g transform="translate(${x} ${y})">${sample}<text x="${SAMPLE + 6}" y="10">${words}</text></g>`,
+    );
     x += entryWidth + MARGIN;
   }
-  return { svg: `<g class="legend" font-size="11">\n${entries.join("\n")}\n</g>\n`, height: y - top + ROW };
+  return {
+    svg: `<g class="legend" font-size="11">\n${entries.join("\n")}\n</g>\n`,
+    height: y - top + ROW,
+  };
 }

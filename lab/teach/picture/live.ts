@@ -28,20 +28,29 @@ const MISSING: LiveObservation = { state: "missing", live: {} };
 const stateOf = (up: boolean): State => (up ? "up" : "down");
 
 const known = (facts: Readonly<Record<string, string | undefined>>): Record<string, string> =>
-  Object.fromEntries(Object.entries(facts).flatMap(([name, value]) => (value ? [[name, value]] : [])));
+  Object.fromEntries(
+    Object.entries(facts).flatMap(([name, value]) => (value ? [[name, value]] : [])),
+  );
 
-export const canBeSeen = async (host: ObservedHost): Promise<boolean> => (await hostFaults(host)).length === 0;
+export const canBeSeen = async (host: ObservedHost): Promise<boolean> =>
+  (await hostFaults(host)).length === 0;
 
 export const seeNode = async (placed: NodeOnHost): Promise<LiveObservation> =>
   (await ifSeen(observedNode(placed))) ?? UNKNOWN;
 
-export const seeLink = async (link: ModelLink, from: NodeOnHost, to: NodeOnHost): Promise<LiveObservation> =>
-  (await ifSeen(observedLink(link, from, to))) ?? UNKNOWN;
+export const seeLink = async (
+  link: ModelLink,
+  from: NodeOnHost,
+  to: NodeOnHost,
+): Promise<LiveObservation> => (await ifSeen(observedLink(link, from, to))) ?? UNKNOWN;
 
 async function observedNode({ node, host }: NodeOnHost): Promise<LiveObservation> {
   const { kind, name, facts } = node;
   if (kind === "host") {
-    return { state: stateOf(host !== undefined), live: known({ route: host && (await defaultRoute(host.session)) }) };
+    return {
+      state: stateOf(host !== undefined),
+      live: known({ route: host && (await defaultRoute(host.session)) }),
+    };
   }
   if (!host) return UNKNOWN;
   if (kind === "port") return seePort(host, node);
@@ -50,8 +59,12 @@ async function observedNode({ node, host }: NodeOnHost): Promise<LiveObservation
     return { state: stateOf(member?.healthy === true), live: known({ role: member?.role }) };
   }
   if (await isCompletedTask({ node, host })) return { state: "up", live: { status: "completed" } };
-  if (facts.keeper !== undefined) return { state: await presenceOf(host, "container", facts.keeper), live: {} };
-  const live = kind === "namespace" ? {} : await (kind === "container" ? containerFacts : networkFacts)(host, name);
+  if (facts.keeper !== undefined)
+    return { state: await presenceOf(host, "container", facts.keeper), live: {} };
+  const live =
+    kind === "namespace"
+      ? {}
+      : await (kind === "container" ? containerFacts : networkFacts)(host, name);
   return { state: await presenceOf(host, kind, name), live };
 }
 
@@ -62,12 +75,18 @@ async function isCompletedTask({ node, host }: NodeOnHost): Promise<boolean> {
   return container !== undefined && hasCompleted(container);
 }
 
-async function containerFacts({ session }: ObservedHost, name: string): Promise<LiveObservation["live"]> {
+async function containerFacts(
+  { session }: ObservedHost,
+  name: string,
+): Promise<LiveObservation["live"]> {
   const container = (await observe(session).containers()).get(name);
   return container ? { id: container.id.slice(0, 12), status: statusOf(container) } : {};
 }
 
-async function networkFacts({ session }: ObservedHost, name: string): Promise<LiveObservation["live"]> {
+async function networkFacts(
+  { session }: ObservedHost,
+  name: string,
+): Promise<LiveObservation["live"]> {
   const seen = observe(session);
   const network = (await seen.networks()).get(name);
   if (!network) return {};
@@ -91,17 +110,27 @@ async function networkFacts({ session }: ObservedHost, name: string): Promise<Li
   });
 }
 
-async function seePort({ session }: ObservedHost, { name, facts }: ModelNode): Promise<LiveObservation> {
+async function seePort(
+  { session }: ObservedHost,
+  { name, facts }: ModelNode,
+): Promise<LiveObservation> {
   const { containers, firewall } = observe(session);
   const published = [...(await containers()).values()]
     .filter(({ running }) => running)
     .flatMap((each) => each.published.filter((port) => port.startsWith(`${name}->`)));
   const rules = published.length > 0 ? await firewall() : undefined;
   const nat = rules && publishing(rules, facts.port ?? "")[0]?.text;
-  return { state: stateOf(published.length > 0), live: known({ published: published.join(", "), nat }) };
+  return {
+    state: stateOf(published.length > 0),
+    live: known({ published: published.join(", "), nat }),
+  };
 }
 
-async function observedLink(link: ModelLink, from: NodeOnHost, to: NodeOnHost): Promise<LiveObservation> {
+async function observedLink(
+  link: ModelLink,
+  from: NodeOnHost,
+  to: NodeOnHost,
+): Promise<LiveObservation> {
   const [{ host }, { host: far }] = [from, to];
   if (!host || !far || (await isCompletedTask(from))) return UNKNOWN;
   const { kind, facts } = link;
@@ -112,7 +141,9 @@ async function observedLink(link: ModelLink, from: NodeOnHost, to: NodeOnHost): 
       : seeCable(host, link, from.node, to.node);
   if (kind === "store") {
     const store = await clusterStore(host.session);
-    return store ? { state: stateOf(store.url.startsWith("etcd://")), live: known({ url: store.url }) } : UNKNOWN;
+    return store
+      ? { state: stateOf(store.url.startsWith("etcd://")), live: known({ url: store.url }) }
+      : UNKNOWN;
   }
   if (kind === "vxlan") return seeTunnel(from.node.name, host, far);
   if (kind === "peer") {
@@ -120,10 +151,16 @@ async function observedLink(link: ModelLink, from: NodeOnHost, to: NodeOnHost): 
     return { state: stateOf(members.every((member) => member !== undefined)), live: {} };
   }
   const isPort = kind === "publish";
-  const container = (await observe((isPort ? far : host).session).containers()).get((isPort ? to : from).node.name);
+  const container = (await observe((isPort ? far : host).session).containers()).get(
+    (isPort ? to : from).node.name,
+  );
   if (!container) return MISSING;
   const { running, published, addresses } = container;
-  if (isPort) return { state: stateOf(running && published.includes(`${from.node.name}->${facts.port}`)), live: {} };
+  if (isPort)
+    return {
+      state: stateOf(running && published.includes(`${from.node.name}->${facts.port}`)),
+      live: {},
+    };
   if (kind === "shares" && to.node.kind === "container") {
     return hasJoined(container) ? { state: stateOf(running), live: {} } : MISSING;
   }
@@ -131,16 +168,29 @@ async function observedLink(link: ModelLink, from: NodeOnHost, to: NodeOnHost): 
   return attached ? { state: stateOf(running), live: {} } : MISSING;
 }
 
-/** The interfaces in a container. Falls back to the container's own shell, which yields fewer details. */
-async function insideOf({ session }: ObservedHost, container: Container): Promise<readonly Interface[]> {
-  return (await ifSeen(observe(session).inside(container))) ?? interfacesBySysfs(session, container.name);
+/**
+ * The interfaces in a container. Falls back to the container's own shell, which yields fewer
+ * details.
+ */
+async function insideOf(
+  { session }: ObservedHost,
+  container: Container,
+): Promise<readonly Interface[]> {
+  return (
+    (await ifSeen(observe(session).inside(container))) ?? interfacesBySysfs(session, container.name)
+  );
 }
 
 /**
- * A container's veth pair: finds the end whose peer is a port of the bridge. An overlay's ports are in its own
- * namespace.
+ * A container's veth pair: finds the end whose peer is a port of the bridge. An overlay's ports are
+ * in its own namespace.
  */
-async function seePlug(host: ObservedHost, { facts }: ModelLink, from: string, to: string): Promise<LiveObservation> {
+async function seePlug(
+  host: ObservedHost,
+  { facts }: ModelLink,
+  from: string,
+  to: string,
+): Promise<LiveObservation> {
   const { containers, networks, interfaces } = observe(host.session);
   const [container, network, outside] = [
     (await containers()).get(from),
@@ -153,7 +203,10 @@ async function seePlug(host: ObservedHost, { facts }: ModelLink, from: string, t
   const inside = await insideOf(host, container);
   // Every namespace has a loopback, so an empty list means that it could not be inspected.
   if (inside.length === 0) return { state: "unknown", live: known({ fromAddress }) };
-  const ends = inside.map((end) => ({ end, peer: outside.find(({ index }) => index === end.peer) }));
+  const ends = inside.map((end) => ({
+    end,
+    peer: outside.find(({ index }) => index === end.peer),
+  }));
   const { end, peer } =
     ends.find((each) => each.peer?.master === network.bridge) ??
     ends.find((each) => fromAddress !== undefined && hasAddress(each.end, fromAddress)) ??
@@ -161,7 +214,12 @@ async function seePlug(host: ObservedHost, { facts }: ModelLink, from: string, t
     {};
   if (!end) return { ...MISSING, live: known({ fromAddress }) };
   const bridged = network.driver !== "bridge" || peer?.master === network.bridge;
-  const live = { fromInterface: end.name, fromAddress, fromMac: end.link.mac, toInterface: peer?.name };
+  const live = {
+    fromInterface: end.name,
+    fromAddress,
+    fromMac: end.link.mac,
+    toInterface: peer?.name,
+  };
   return {
     state: stateOf(isUp(end) && bridged && (!peer || isUp(peer))),
     live: known({ ...live, ...packetsOf(end) }),
@@ -177,17 +235,25 @@ async function seeOnParent(
 ): Promise<LiveObservation> {
   const { containers, interfaces } = observe(host.session);
   const container = from.kind === "container" ? (await containers()).get(from.name) : undefined;
-  if (from.kind === "container" && (!container || !(network in container.addresses))) return MISSING;
+  if (from.kind === "container" && (!container || !(network in container.addresses)))
+    return MISSING;
   if (container?.running === false) return { state: "down", live: {} };
   const all = container ? await insideOf(host, container) : await interfaces();
   if (all.length === 0) return UNKNOWN;
   const found = all.find(({ name }) => name === facts.fromInterface);
   if (!found) return MISSING;
-  const live = { fromInterface: found.name, fromAddress: container?.addresses[network], fromMac: found.link.mac };
+  const live = {
+    fromInterface: found.name,
+    fromAddress: container?.addresses[network],
+    fromMac: found.link.mac,
+  };
   return { state: stateOf(found.state === "up"), live: known({ ...live, ...packetsOf(found) }) };
 }
 
-const packetsOf = ({ link: { rx, tx } }: Interface) => ({ rxPackets: rx?.toString(), txPackets: tx?.toString() });
+const packetsOf = ({ link: { rx, tx } }: Interface) => ({
+  rxPackets: rx?.toString(),
+  txPackets: tx?.toString(),
+});
 
 /** A veth pair between two namespaces, or from the host to the namespace of an outside host. */
 async function seeCable(
@@ -199,7 +265,9 @@ async function seeCable(
   const { interfaces, namespaces, inside } = observe(session);
   const there = await namespaces();
   const [own, other] = await Promise.all(
-    [from, to].map(({ kind, name }) => (kind === "host" ? interfaces() : there.includes(name) ? inside(name) : [])),
+    [from, to].map(({ kind, name }) =>
+      kind === "host" ? interfaces() : there.includes(name) ? inside(name) : [],
+    ),
   );
   const [a, b] = [
     own?.find(({ name }) => name === facts.fromInterface),
@@ -209,7 +277,10 @@ async function seeCable(
   if (!a || (!b && to.facts.keeper === undefined)) return MISSING;
   const addressed = ({ addresses }: Interface, expected: string | undefined) =>
     expected !== undefined && addresses.includes(expected);
-  const whole = isUp(a) && addressed(a, facts.fromAddress) && (!b || (isUp(b) && addressed(b, facts.toAddress)));
+  const whole =
+    isUp(a) &&
+    addressed(a, facts.fromAddress) &&
+    (!b || (isUp(b) && addressed(b, facts.toAddress)));
   return {
     state: stateOf(whole),
     live: known({
@@ -222,7 +293,10 @@ async function seeCable(
   };
 }
 
-async function seeTunnel(name: string, ...hosts: readonly ObservedHost[]): Promise<LiveObservation> {
+async function seeTunnel(
+  name: string,
+  ...hosts: readonly ObservedHost[]
+): Promise<LiveObservation> {
   const [here, there] = await Promise.all(
     hosts.map(async ({ session }) => {
       const { networks, overlay } = observe(session);
@@ -231,5 +305,8 @@ async function seeTunnel(name: string, ...hosts: readonly ObservedHost[]): Promi
     }),
   );
   if (!here || !there) return { state: "down", live: {} };
-  return { state: stateOf(here.vni === there.vni), live: { vni: String(here.vni), mtu: String(here.mtu) } };
+  return {
+    state: stateOf(here.vni === there.vni),
+    live: { vni: String(here.vni), mtu: String(here.mtu) },
+  };
 }

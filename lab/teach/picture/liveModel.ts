@@ -19,9 +19,14 @@ export async function liveModel(environment: string, outputs: Outputs): Promise<
   const { topology } = outputs;
   const generatedAt = new Date().toISOString().replace(/\.\d+/, "");
   const { here, hosts } = contextOf(environment, outputs);
-  const reached = (await Promise.all(hosts.map(async (host) => ((await canBeSeen(host)) ? [host] : [])))).flat();
+  const reached = (
+    await Promise.all(hosts.map(async (host) => ((await canBeSeen(host)) ? [host] : [])))
+  ).flat();
   const own = await withUnexpected(environment, topology, reached);
-  const whole = offlineModel(environment, await withUndeclared(environment, topology, own, reached));
+  const whole = offlineModel(
+    environment,
+    await withUndeclared(environment, topology, own, reached),
+  );
   const answering = hosts.includes(here) ? reached : [here, ...reached];
   const places = new Map(
     whole.nodes.map((node): [string, NodeOnHost] => {
@@ -40,7 +45,10 @@ export async function liveModel(environment: string, outputs: Outputs): Promise<
   const ownIds = idsOf(own);
   const failures = checks.filter(({ passed }) => !passed);
   const drill = readJournal(environment);
-  const seen = <T extends { readonly id: string }>(part: T, found: LiveObservation | undefined) => ({
+  const seen = <T extends { readonly id: string }>(
+    part: T,
+    found: LiveObservation | undefined,
+  ) => ({
     ...part,
     ...found,
     ...(drill?.node === part.id && { live: { ...found?.live, symptom: drill.symptom } }),
@@ -63,7 +71,8 @@ const idsOf = ({ nodes, links }: Topology): Set<string> =>
   new Set([...nodes.map(({ id }) => id), ...links.map(linkId)]);
 
 /** Whether a failed check concerns a part: its links if it is about a path, else its nodes. */
-const blames = ({ nodes, links }: ModelCheck, id: string): boolean => (links.length > 0 ? links : nodes).includes(id);
+const blames = ({ nodes, links }: ModelCheck, id: string): boolean =>
+  (links.length > 0 ? links : nodes).includes(id);
 
 /** The topology plus objects that carry the environment's labels and are not in it. */
 async function withUnexpected(
@@ -79,7 +88,12 @@ async function withUnexpected(
     const containers = await observe(host.session).containers();
     for (const { id: from, name } of unexpected.filter(({ kind }) => kind === "container")) {
       const cables = Object.keys(containers.get(name)?.addresses ?? {}).map(
-        (network): TopologyLink => ({ kind: "veth", from, to: nodeId("network", network, host.on), facts: {} }),
+        (network): TopologyLink => ({
+          kind: "veth",
+          from,
+          to: nodeId("network", network, host.on),
+          facts: {},
+        }),
       );
       links.push(...cables.filter(({ to }) => nodes.some(({ id }) => id === to)));
     }
@@ -97,7 +111,9 @@ async function withUndeclared(
   const nodes = new Map(own.nodes.map((each) => [each.id, each]));
   const links = [...own.links];
   for (const host of hosts) {
-    for (const { container, network } of (await ifSeen(undeclaredOn(environment, declared, host))) ?? []) {
+    for (const { container, network } of (await ifSeen(
+      undeclaredOn(environment, declared, host),
+    )) ?? []) {
       const from = node("container", container, host.on, {});
       const to = node("network", network, host.on, {});
       for (const end of [from, to]) if (!nodes.has(end.id)) nodes.set(end.id, end);

@@ -9,18 +9,24 @@ import type { EnvironmentContext } from "../../verify/findings/context.ts";
 import { environmentNamespaceGraph } from "../../verify/findings/inventory.ts";
 import type { LivePath, LivePaths, Model } from "./model.ts";
 
-/** The kernels' paths between the hosts, containers and namespaces of a picture, as `lab explain` traces them. Sends nothing. */
+/**
+ * The kernels' paths between the hosts, containers and namespaces of a picture, as `lab explain`
+ * traces them. Sends nothing.
+ */
 export async function livePaths(context: EnvironmentContext, { nodes }: Model): Promise<LivePaths> {
   const graph = environmentNamespaceGraph(context);
   const isUp = (on: string | undefined) =>
     nodes.some(({ id, kind, state }) => kind === "host" && hostOf(id) === on && state === "up");
-  const wanted = nodes.filter(({ id, kind }) => ["host", "container", "namespace"].includes(kind) && isUp(hostOf(id)));
+  const wanted = nodes.filter(
+    ({ id, kind }) => ["host", "container", "namespace"].includes(kind) && isUp(hostOf(id)),
+  );
   const found = await Promise.all(wanted.map(({ id }) => ifSeen(endAt(graph, id))));
   const ends = found.flatMap((end) => (end?.netns.inode === undefined ? [] : end));
   const drawn = new Set(nodes.map(({ id }) => id));
   const pairs = ends.flatMap((from) =>
     ends.map(async (to) => {
-      const path = from.netns === to.netns ? undefined : await ifSeen(pathOf(graph, from, to, drawn));
+      const path =
+        from.netns === to.netns ? undefined : await ifSeen(pathOf(graph, from, to, drawn));
       return path ? [[`${from.id} ${to.id}`, path] as const] : [];
     }),
   );
@@ -40,7 +46,9 @@ async function pathOf(
   const cut = path.hops.findIndex((hop) => hop === down || hop === drop?.after);
   const steps: { to: string; by: string }[] = [];
   let entries: string[] = [];
-  for (const hop of path.hops.slice(0, cut < 0 ? undefined : cut + 1).filter(({ isTunnelled }) => !isTunnelled)) {
+  for (const hop of path.hops
+    .slice(0, cut < 0 ? undefined : cut + 1)
+    .filter(({ isTunnelled }) => !isTunnelled)) {
     const id = await objectOf(graph, hop, path.hops);
     entries.push([hop.device.name, ...hop.entries].join("; "));
     if (!drawn.has(id) || id === (steps.at(-1)?.to ?? from.id)) continue;
@@ -50,10 +58,14 @@ async function pathOf(
   if (cut >= 0)
     return {
       steps,
-      blocked: down && path.hops[cut] === down ? `${nameOf(down)} is down` : `a rule drops it: ${drop?.rule.text}`,
+      blocked:
+        down && path.hops[cut] === down
+          ? `${nameOf(down)} is down`
+          : `a rule drops it: ${drop?.rule.text}`,
     };
   const blocked =
-    endingOf(path) ?? (isAstray(path, to.netns) ? `${path.flow.destination} leads to ${path.at.name}` : undefined);
+    endingOf(path) ??
+    (isAstray(path, to.netns) ? `${path.flow.destination} leads to ${path.at.name}` : undefined);
   if (blocked === undefined && steps.at(-1)?.to !== to.id)
     steps.push({ to: to.id, by: entries.join(" → ") || "the same network namespace" });
   return { steps, blocked };

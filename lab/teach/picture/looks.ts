@@ -57,7 +57,12 @@ export const NODE_LOOKS: Readonly<Record<TopologyNode["kind"], NodeLook>> = {
     dot: ["cylinder", "filled"],
     mermaid: ["[(", ")]"],
   },
-  host: { words: ["host", "Hosts"], fill: COLOURS.paper, dot: ["box", "filled"], mermaid: ["[", "]"] },
+  host: {
+    words: ["host", "Hosts"],
+    fill: COLOURS.paper,
+    dot: ["box", "filled"],
+    mermaid: ["[", "]"],
+  },
 };
 
 interface LinkLook {
@@ -117,7 +122,10 @@ const OTHER_LINKS = {
     dot: { style: "dashed", constraint: "false" },
     mermaid: "-.->",
   },
-} as const satisfies Record<Exclude<TopologyLink["kind"], (typeof PARENT_DRIVERS)[number]>, LinkLook>;
+} as const satisfies Record<
+  Exclude<TopologyLink["kind"], (typeof PARENT_DRIVERS)[number]>,
+  LinkLook
+>;
 
 export const linkLook = (kind: TopologyLink["kind"]): LinkLook =>
   kind in OTHER_LINKS ? OTHER_LINKS[kind as keyof typeof OTHER_LINKS] : onParent(kind);

@@ -35,11 +35,18 @@ export function drawMermaid(model: Model): string {
   };
   const drawLink = (link: ModelLink) => {
     const [words, { mermaid }] = [alongLink(link), linkLook(link.kind)];
-    return join(endOf(link.from), words === "" ? mermaid : `${mermaid}|"${escaped(words)}"|`, endOf(link.to));
+    return join(
+      endOf(link.from),
+      words === "" ? mermaid : `${mermaid}|"${escaped(words)}"|`,
+      endOf(link.to),
+    );
   };
-  const join = (from: string, arrow: string, to: string) => `${nameOf(from)} ${arrow} ${nameOf(to)}`;
+  const join = (from: string, arrow: string, to: string) =>
+    `${nameOf(from)} ${arrow} ${nameOf(to)}`;
   const classes = Object.entries(CLASSES).flatMap(([name, style]) => {
-    const marked = model.nodes.filter(({ state, failed }) => (failed.length > 0 ? "failed" : state) === name);
+    const marked = model.nodes.filter(
+      ({ state, failed }) => (failed.length > 0 ? "failed" : state) === name,
+    );
     return marked.length === 0
       ? []
       : [`classDef ${name} ${style}`, `class ${marked.map(({ id }) => nameOf(id)).join()} ${name}`];
@@ -57,6 +64,8 @@ export function drawMermaid(model: Model): string {
   return `flowchart LR\n${body.map((line) => `  ${line}`).join("\n")}\n`;
 }
 
-/** Text of a label: replaces characters that Mermaid or Markdown might interpret by entity codes. */
+/**
+ * Text of a label: replaces characters that Mermaid or Markdown might interpret by entity codes.
+ */
 const escaped = (text: string): string =>
   text.replace(/[^\p{L}\p{N} .,:/@_-]/gu, (letter) => `#${letter.codePointAt(0)};`);

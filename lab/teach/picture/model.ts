@@ -7,7 +7,8 @@ import { type Topology, TopologyLink, TopologyNode } from "../../../stacks/topol
  * - `up`, `down`: exists, and works or does not
  * - `missing`: in the settings, but does not exist
  * - `unexpected`: carries the environment's labels, but is not in the settings
- * - `undeclared`: somebody else's container on a network of the environment, or a link that the settings do not have
+ * - `undeclared`: somebody else's container on a network of the environment, or a link that the
+ *   settings do not have
  * - `unknown`: not inspected, or could not be inspected
  */
 export const State = z.enum(["up", "down", "missing", "unexpected", "undeclared", "unknown"]);
@@ -17,11 +18,12 @@ export type State = z.infer<typeof State>;
 const seen = {
   state: State,
   /**
-   * Facts as found, with the names of {@link TopologyNode} and {@link TopologyLink}, and also: `address`, `mac`,
-   * `health`, `status`, `id` (in the engine), `role` (of a member), `vni`, `mtu` and `fdb` (of the bridge of an overlay
-   * network), `fromMac`, `toMac`, `rxPackets` and `txPackets` (of the end `from`), `published`, `route` (a host's
-   * default route), `nat` (the rule that translates addresses of a network or port) and `isolation` (the rule that
-   * isolates the bridge of a network from others), and the `symptom` of a running drill.
+   * Facts as found, with the names of {@link TopologyNode} and {@link TopologyLink}, and also:
+   * `address`, `mac`, `health`, `status`, `id` (in the engine), `role` (of a member), `vni`, `mtu`
+   * and `fdb` (of the bridge of an overlay network), `fromMac`, `toMac`, `rxPackets` and
+   * `txPackets` (of the end `from`), `published`, `route` (a host's default route), `nat` (the rule
+   * that translates addresses of a network or port) and `isolation` (the rule that isolates the
+   * bridge of a network from others), and the `symptom` of a running drill.
    */
   live: z.record(z.string(), z.string()),
   /** Ids of the failed checks that concern it. */
@@ -48,13 +50,16 @@ export const ModelCheck = z.strictObject({
 });
 export type ModelCheck = z.infer<typeof ModelCheck>;
 
-/** The input of `lab graph` and its JSON output: the topology of an environment with its live state. */
+/**
+ * The input of `lab graph` and its JSON output: the topology of an environment with its live state.
+ */
 export const Model = z.strictObject({
   environment: z.string(),
   /** Whether the hosts were inspected; if not, every state is `unknown` and there are no checks. */
   live: z.boolean(),
   /**
-   * Time of the inspection, in ISO 8601; omitted if nothing was inspected, so that the same state has the same output.
+   * Time of the inspection, in ISO 8601; omitted if nothing was inspected, so that the same state
+   * has the same output.
    */
   generatedAt: z.string().optional(),
   nodes: z.array(ModelNode),
@@ -80,7 +85,10 @@ export const offlineModel = (environment: string, { nodes, links }: Topology): M
 export const factOf = ({ live, facts }: ModelNode | ModelLink, name: string): string | undefined =>
   live[name] ?? facts[name];
 
-/** Restricts a model to the nodes of labs, the nodes that contain or connect to them, and the links between these. */
+/**
+ * Restricts a model to the nodes of labs, the nodes that contain or connect to them, and the links
+ * between these.
+ */
 export function ofLabs(model: Model, labs: readonly string[]): Model {
   const byId = new Map(model.nodes.map((node) => [node.id, node]));
   const kept = new Set<string>();
@@ -89,7 +97,9 @@ export function ofLabs(model: Model, labs: readonly string[]): Model {
     kept.add(id);
     keep(byId.get(id)?.in);
   };
-  const own = new Set(model.nodes.filter(({ lab }) => lab !== undefined && labs.includes(lab)).map(({ id }) => id));
+  const own = new Set(
+    model.nodes.filter(({ lab }) => lab !== undefined && labs.includes(lab)).map(({ id }) => id),
+  );
   for (const id of own) keep(id);
   for (const { from, to } of model.links) {
     if (own.has(from) && byId.get(to)?.lab === undefined) keep(to);

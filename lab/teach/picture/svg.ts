@@ -16,7 +16,9 @@ function style(): string {
     `svg.topology { ${Object.entries(COLOURS)
       .map(([name, colour]) => variable(name, colour))
       .join(" ")} }`,
-    ...Object.entries(NODE_LOOKS).map(([kind, { fill }]) => `.${kind} { ${variable("kind", fill)} }`),
+    ...Object.entries(NODE_LOOKS).map(
+      ([kind, { fill }]) => `.${kind} { ${variable("kind", fill)} }`,
+    ),
     readFileSync(new URL("picture.css", import.meta.url), "utf8"),
   ].join("\n");
 }
@@ -24,7 +26,8 @@ function style(): string {
 /** The picture with a legend below it, for a file of its own. */
 export async function drawSvgWithLegend(model: Model): Promise<string> {
   const picture = await drawSvg(model);
-  const [viewBox = "", width = "", height = ""] = /viewBox="[\d.]+ [\d.]+ ([\d.]+) ([\d.]+)"/.exec(picture) ?? [];
+  const [viewBox = "", width = "", height = ""] =
+    /viewBox="[\d.]+ [\d.]+ ([\d.]+) ([\d.]+)"/.exec(picture) ?? [];
   const legend = drawLegend(model, Number(height), Number(width));
   const wholeHeight = Number(height) + legend.height;
   return picture
@@ -34,12 +37,14 @@ export async function drawSvgWithLegend(model: Model): Promise<string> {
 }
 
 /**
- * Draws the model as a self-contained picture that follows the reader's light or dark theme. Every node and link is an
- * element with the model's id, and with its kind and state as classes.
+ * Draws the model as a self-contained picture that follows the reader's light or dark theme. Every
+ * node and link is an element with the model's id, and with its kind and state as classes.
  */
 export async function drawSvg(model: Model): Promise<string> {
   const drawn = (await instance()).renderString(drawDot(model), { format: "svg" });
-  const titles = new Map([...model.nodes, ...model.links].map((part) => [part.id, sentenceOf(part, model)]));
+  const titles = new Map(
+    [...model.nodes, ...model.links].map((part) => [part.id, sentenceOf(part, model)]),
+  );
   const { nodes, links, environment, generatedAt, checks } = model;
   const failed = checks.filter(({ passed }) => !passed);
   const summary = [
@@ -62,9 +67,12 @@ export async function drawSvg(model: Model): Promise<string> {
         ].join("\n"),
       )
       // Graphviz writes DOT names into titles, which browsers show as tooltips.
-      .replace(/(<g id="([^"]*)" class="[^"]*">)\s*<title>[^<]*<\/title>/g, (_, start: string, id: string) => {
-        const title = titles.get(decodeXML(id));
-        return title === undefined ? start : `${start}\n<title>${escapeUTF8(title)}</title>`;
-      })
+      .replace(
+        /(<g id="([^"]*)" class="[^"]*">)\s*<title>[^<]*<\/title>/g,
+        (_, start: string, id: string) => {
+          const title = titles.get(decodeXML(id));
+          return title === undefined ? start : `${start}\n<title>${escapeUTF8(title)}</title>`;
+        },
+      )
   );
 }

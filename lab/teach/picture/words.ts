@@ -13,7 +13,9 @@ export function wordsOf(node: ModelNode, model: Model): NodeLabel {
   return {
     // A member of etcd has the name of its host.
     name: node.kind === "member" ? "etcd" : node.name,
-    lines: [...own(node), ...ends, ...troubleOf(node), ...symptomOf(node)].filter((line) => line !== ""),
+    lines: [...own(node), ...ends, ...troubleOf(node), ...symptomOf(node)].filter(
+      (line) => line !== "",
+    ),
   };
 }
 
@@ -27,7 +29,11 @@ function own(node: ModelNode): string[] {
   if (kind === "network") return networkLines(node);
   if (kind === "port") return ["published port"];
   if (kind === "member")
-    return [[`member ${node.name}`, fact("role")].filter(Boolean).join(", "), fact("client"), fact("peer")];
+    return [
+      [`member ${node.name}`, fact("role")].filter(Boolean).join(", "),
+      fact("client"),
+      fact("peer"),
+    ];
   if (kind === "host") return [fact("address")];
   const listens = fact("listens");
   return [
@@ -59,11 +65,15 @@ function networkLines(node: ModelNode): string[] {
   ];
 }
 
-/** Interfaces of a link at a node, with their addresses. For a bridge these are ports, which have none. */
+/**
+ * Interfaces of a link at a node, with their addresses. For a bridge these are ports, which have
+ * none.
+ */
 function endsAt({ from, to, kind, ...link }: ModelLink, id: string): string[] {
   if (!INTERFACE_LINKS.some((each) => each === kind)) return [];
   const fact = (name: string) => factOf({ from, to, kind, ...link }, name);
-  const end = (side: "from" | "to") => `${fact(`${side}Interface`) ?? ""} ${fact(`${side}Address`) ?? ""}`.trim();
+  const end = (side: "from" | "to") =>
+    `${fact(`${side}Interface`) ?? ""} ${fact(`${side}Address`) ?? ""}`.trim();
   if (from === id) return [end("from")];
   return to === id && fact("toAddress") !== undefined ? [end("to")] : [];
 }
@@ -76,7 +86,8 @@ export function troubleOf({ state, failed }: ModelNode | ModelLink): string[] {
 export function alongLink(link: ModelLink): string {
   const fact = (name: string) => factOf(link, name) ?? "";
   if (link.state === "undeclared") return link.state;
-  if (link.kind === "veth") return link.facts.toAddress ? networkOf(link.facts.toAddress) : fact("toInterface");
+  if (link.kind === "veth")
+    return link.facts.toAddress ? networkOf(link.facts.toAddress) : fact("toInterface");
   if (link.kind === "vxlan") return [`VXLAN ${fact("vni")}`.trim(), fact("port")].join(", ");
   if (link.kind === "publish") return fact("port");
   if (link.kind === "link") return `link ${fact("alias")}`;
@@ -91,7 +102,13 @@ export function sentenceOf(part: ModelNode | ModelLink, model: Model): string {
   }
   const nameOf = (id: string) => model.nodes.find((node) => node.id === id)?.name ?? id;
   // Sorted by name, as in a state, so that a picture does not depend on the source of the facts.
-  const known = Object.entries({ ...part.facts, ...part.live }).sort(([a], [b]) => (a < b ? -1 : 1));
+  const known = Object.entries({ ...part.facts, ...part.live }).sort(([a], [b]) =>
+    a < b ? -1 : 1,
+  );
   const facts = known.map(([name, value]) => `${name} ${value}`);
-  return [`${part.kind} from ${nameOf(part.from)} to ${nameOf(part.to)}`, ...facts, ...troubleOf(part)].join(", ");
+  return [
+    `${part.kind} from ${nameOf(part.from)} to ${nameOf(part.to)}`,
+    ...facts,
+    ...troubleOf(part),
+  ].join(", ");
 }

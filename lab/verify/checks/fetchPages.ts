@@ -33,8 +33,15 @@ export async function fetchPages(
   return bodies.some((body) => body !== undefined) ? bodies.join("") : undefined;
 }
 
-/** Opens a new connection for each request: the server may close a kept-alive connection just when it is reused. */
-const fetchHere = (url: string, timeoutSec: number, signal: AbortSignal): Promise<string | undefined> =>
+/**
+ * Opens a new connection for each request: the server may close a kept-alive connection just when
+ * it is reused.
+ */
+const fetchHere = (
+  url: string,
+  timeoutSec: number,
+  signal: AbortSignal,
+): Promise<string | undefined> =>
   fetch(url, {
     headers: { ...CHECK_HEADER, connection: "close" },
     signal: AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(timeoutSec * 1_000))]),
@@ -42,7 +49,10 @@ const fetchHere = (url: string, timeoutSec: number, signal: AbortSignal): Promis
     .then((response) => (response.ok ? response.text() : undefined))
     .catch(() => undefined);
 
-/** Fails only if curl is missing or rejects its options (curl(1), exit code 2), so that the responses of other requests are kept. */
+/**
+ * Fails only if curl is missing or rejects its options (curl(1), exit code 2), so that the
+ * responses of other requests are kept.
+ */
 const CURL = `curl --noproxy '*' --fail --silent "$@" || case $? in 2 | 126 | 127) exit 1 ;; esac`;
 
 async function withCurl(
@@ -55,7 +65,9 @@ async function withCurl(
     "--max-time",
     String(timeoutSec),
     ...Object.entries(CHECK_HEADER).flatMap(([name, value]) => ["--header", `${name}: ${value}`]),
-    ...(urls.length > 1 ? ["--parallel", "--parallel-immediate", "--parallel-max", String(urls.length)] : []),
+    ...(urls.length > 1
+      ? ["--parallel", "--parallel-immediate", "--parallel-max", String(urls.length)]
+      : []),
   ];
   const { ok, text } = await sayFrom(sessions, from, ["sh", "-c", CURL, "sh", ...options, ...urls]);
   if (!ok) throw new ProbeError(`no request was sent: ${text.split("\n")[0]}`);

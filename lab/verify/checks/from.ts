@@ -30,7 +30,8 @@ export async function addressOf(sessions: HostSessions, target: Target): Promise
   }
   const { addresses, details } = await running(sessions(target.on), target.container);
   // Of several networks, the network that the container was created on.
-  const address = addresses[details.networkMode] || Object.values(addresses).find((each) => each !== "");
+  const address =
+    addresses[details.networkMode] || Object.values(addresses).find((each) => each !== "");
   if (!address) throw new ProbeError(`the container ${target.container} has no address`);
   return address;
 }
@@ -65,21 +66,28 @@ export async function sayFrom(
   const container = await running(session, source.container);
   const enter = by === "network" ? netnsExecOfContainer(session, container) : undefined;
   // The kernel still answers for a paused container, but its programs are frozen.
-  if (!enter && container.paused) throw new ProbeError(`the container ${source.container} is paused`);
+  if (!enter && container.paused)
+    throw new ProbeError(`the container ${source.container} is paused`);
   return session.outcome([...(enter ?? ["docker", "exec", container.name]), ...command]);
 }
 
 async function reachable(session: HostSession, namespace: string): Promise<void> {
   const file = `/var/run/netns/${namespace}`;
   const { local } = session;
-  const there = local ? existsSync(file) : (await session.runOrUndefined(["test", "-e", file])) !== undefined;
+  const there = local
+    ? existsSync(file)
+    : (await session.runOrUndefined(["test", "-e", file])) !== undefined;
   if (!there) throw new ProbeError(`there is no network namespace ${namespace}`);
   if (needsRoot(session)) throw new LabError("only root can inspect a network namespace");
 }
 
 /** The interfaces there, by name, each with its state and addresses. */
-export async function interfacesAt(sessions: HostSessions, at: Source): Promise<ReadonlyMap<string, string>> {
+export async function interfacesAt(
+  sessions: HostSessions,
+  at: Source,
+): Promise<ReadonlyMap<string, string>> {
   const text = await runFrom(sessions, at, ["ip", "-j", "address", "show"], "network");
-  if (text === undefined) throw new ProbeError("cannot list the interfaces: the ip command failed there");
+  if (text === undefined)
+    throw new ProbeError("cannot list the interfaces: the ip command failed there");
   return readInterfaces(text);
 }

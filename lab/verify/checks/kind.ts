@@ -9,8 +9,16 @@ export interface CheckImplementation<C> {
   readonly how: string;
   /** Possible causes of a failure. */
   readonly mayBe: string;
-  /** Probes from outside; throws a ProbeError if that is impossible. The signal aborts it at once. `slowness` multiplies its own timeouts. */
-  probe(check: C, sessions: HostSessions, signal: AbortSignal, slowness: number): Promise<ProbeResult>;
+  /**
+   * Probes from outside; throws a ProbeError if that is impossible. The signal aborts it at once.
+   * `slowness` multiplies its own timeouts.
+   */
+  probe(
+    check: C,
+    sessions: HostSessions,
+    signal: AbortSignal,
+    slowness: number,
+  ): Promise<ProbeResult>;
   /**
    * The objects whose faults make a check fail.
    * @default - those that its fields name
@@ -29,9 +37,16 @@ export interface CheckImplementation<C> {
 }
 
 /** Defines the probe for a kind of check. */
-export const checkKind = <K extends Check["kind"]>(kind: K, proof: CheckImplementation<CheckOf<K>>) => ({
+export const checkKind = <K extends Check["kind"]>(
+  kind: K,
+  proof: CheckImplementation<CheckOf<K>>,
+) => ({
   kind,
   ...proof,
-  probe: (check: CheckOf<K>, sessions: HostSessions, signal = new AbortController().signal, slowness = 1) =>
-    proof.probe(check, sessions, signal, slowness),
+  probe: (
+    check: CheckOf<K>,
+    sessions: HostSessions,
+    signal = new AbortController().signal,
+    slowness = 1,
+  ) => proof.probe(check, sessions, signal, slowness),
 });

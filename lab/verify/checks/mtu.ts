@@ -7,8 +7,9 @@ import { running } from "../../hosts/required.ts";
 import type { HostSessions } from "../../hosts/session.ts";
 
 /**
- * The size of a ping that fills a packet of a container's overlay network, and whether the hosts carry that. A ping alone cannot tell:
- * after one was too large, the kernel remembers the path's MTU for some minutes, and fragments the next.
+ * The size of a ping that fills a packet of a container's overlay network, and whether the hosts
+ * carry that. A ping alone cannot tell: after one was too large, the kernel remembers the path's
+ * MTU for some minutes, and fragments the next.
  */
 export async function overlayFit(
   sessions: HostSessions,

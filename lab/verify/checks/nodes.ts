@@ -15,8 +15,8 @@ export function sourceOf({ id, kind, name, in: inside }: TopologyNode): Source |
 }
 
 /**
- * The destination address of a packet to a host, container or namespace on that path: the one on the network that the packet
- * comes from, if it has several. Undefined if it has none.
+ * The destination address of a packet to a host, container or namespace on that path: the one on
+ * the network that the packet comes from, if it has several. Undefined if it has none.
  */
 export async function addressOn(
   topology: Topology,
@@ -30,7 +30,8 @@ export async function addressOn(
   const cable = [last?.link, ...topology.links].find(
     (link) => link?.kind === "veth" && [link.from, link.to].includes(to.id),
   );
-  // From an internal network, a container reaches its host only at the address of that network's bridge.
+  // From an internal network, a container reaches its host only at the address of that network's
+  // bridge.
   const isFromInternal = node(last?.from)?.facts.internal !== undefined;
   if (to.facts.address !== undefined && !isFromInternal) return to.facts.address;
   if (to.kind === "namespace") return cable && endAddress(cable, to.id);
@@ -39,8 +40,12 @@ export async function addressOn(
   // A host with several bridges: the one that the packet comes from, or any.
   const isBridge = (each: TopologyNode) =>
     each.kind === "network" && each.in === to.id && each.facts.driver === "bridge";
-  const bridge = node(last?.from)?.kind === "network" ? node(last?.from) : topology.nodes.find(isBridge);
-  return bridge && (bridge.facts.gateway ?? (await all(hostOf(to.id)).networks()).get(bridge.name)?.gateway);
+  const bridge =
+    node(last?.from)?.kind === "network" ? node(last?.from) : topology.nodes.find(isBridge);
+  return (
+    bridge &&
+    (bridge.facts.gateway ?? (await all(hostOf(to.id)).networks()).get(bridge.name)?.gateway)
+  );
 }
 
 const endAddress = ({ from, facts }: TopologyLink, id: string): string | undefined => {

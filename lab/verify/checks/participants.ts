@@ -1,6 +1,9 @@
 import type { Source, Target } from "../../../stacks/checks/fields.ts";
 
-/** An object that a check is about, by its name on a host. `on` is undefined for the host that runs `lab`. */
+/**
+ * An object that a check is about, by its name on a host. `on` is undefined for the host that runs
+ * `lab`.
+ */
 export interface Participant {
   readonly kind: "container" | "namespace" | "network" | "host";
   readonly name: string;
@@ -8,7 +11,11 @@ export interface Participant {
 }
 
 export const host = (name: string): Participant => ({ kind: "host", name, on: name });
-export const container = (name: string, on?: string): Participant => ({ kind: "container", name, on });
+export const container = (name: string, on?: string): Participant => ({
+  kind: "container",
+  name,
+  on,
+});
 
 /** The fields of a check that name objects. */
 export interface ParticipantFields {
@@ -25,19 +32,35 @@ export interface ParticipantFields {
 }
 
 export function namedIn(check: ParticipantFields): Participant[] {
-  const { from, to, at, on, holder = on, like, network, hosts = on === undefined ? [] : [on], ...rest } = check;
+  const {
+    from,
+    to,
+    at,
+    on,
+    holder = on,
+    like,
+    network,
+    hosts = on === undefined ? [] : [on],
+    ...rest
+  } = check;
   const ends = [from, to, at].flatMap((end) => (end === undefined ? [] : endOf(end)));
-  const networks = hosts.length > 0 ? hosts : [typeof from === "object" && "on" in from ? from.on : undefined];
+  const networks =
+    hosts.length > 0 ? hosts : [typeof from === "object" && "on" in from ? from.on : undefined];
   return [
     ...ends,
     ...(rest.container === undefined ? [] : endOf({ container: rest.container, on: holder })),
     ...(like === undefined ? [] : [container(like, on)]),
-    ...(network === undefined ? [] : networks.map((each) => ({ kind: "network", name: network, on: each }) as const)),
+    ...(network === undefined
+      ? []
+      : networks.map((each) => ({ kind: "network", name: network, on: each }) as const)),
     ...hosts.map(host),
   ];
 }
 
-/** Returns the objects at one end of packets: a container or namespace and its host, a network, or a host. */
+/**
+ * Returns the objects at one end of packets: a container or namespace and its host, a network, or a
+ * host.
+ */
 export function endOf(end: Source | Target): Participant[] {
   if (end === "host") return [];
   if ("host" in end) return [host(end.host)];

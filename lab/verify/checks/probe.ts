@@ -12,12 +12,24 @@ export const TIMEOUT_SEC = 20;
 export const slowest = (hosts: Readonly<Record<string, HostAccess>>): number =>
   Math.max(1, ...Object.values(hosts).map(({ slowness = 1 }) => slowness));
 
-/** Returns the timeout of a check, in seconds, in an environment with these hosts; the check may use any of them. */
-export const timeLimit = (hosts: Readonly<Record<string, HostAccess>>, timeoutSec = TIMEOUT_SEC): number =>
-  timeoutSec * slowest(hosts);
+/**
+ * Returns the timeout of a check, in seconds, in an environment with these hosts; the check may use
+ * any of them.
+ */
+export const timeLimit = (
+  hosts: Readonly<Record<string, HostAccess>>,
+  timeoutSec = TIMEOUT_SEC,
+): number => timeoutSec * slowest(hosts);
 
-/** Runs the probe of a check with a timeout. A missing or stopped container is a failed check, not an error. */
-export async function probe(check: Check, sessions: HostSessions, timeoutSec = TIMEOUT_SEC): Promise<ProbeResult> {
+/**
+ * Runs the probe of a check with a timeout. A missing or stopped container is a failed check, not
+ * an error.
+ */
+export async function probe(
+  check: Check,
+  sessions: HostSessions,
+  timeoutSec = TIMEOUT_SEC,
+): Promise<ProbeResult> {
   const deadline = new AbortController();
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<ProbeResult>((resolve) => {
@@ -29,7 +41,10 @@ export async function probe(check: Check, sessions: HostSessions, timeoutSec = T
   try {
     const { signal } = deadline;
     const slowness = Math.max(1, timeoutSec / TIMEOUT_SEC);
-    return await Promise.race([kindOf(check).probe(check, bounded(sessions, signal), signal, slowness), late]);
+    return await Promise.race([
+      kindOf(check).probe(check, bounded(sessions, signal), signal, slowness),
+      late,
+    ]);
   } catch (error) {
     if (error instanceof ProbeError) return { passed: false, actual: error.message };
     throw error;

@@ -34,18 +34,31 @@ export interface Verdict {
   readonly tried: string;
 }
 
-/** Connects from the network namespace `network` (`host` or `container:ID`) of a host, and returns what the probe prints. */
-type Connect = (on: string | undefined, network: string, label: string, to: readonly Endpoint[]) => Promise<string>;
+/**
+ * Connects from the network namespace `network` (`host` or `container:ID`) of a host, and returns
+ * what the probe prints.
+ */
+type Connect = (
+  on: string | undefined,
+  network: string,
+  label: string,
+  to: readonly Endpoint[],
+) => Promise<string>;
 
 /** Throws a ProbeError if the probe cannot run. */
 export async function probeReach(check: ReachCheck, sessions: HostSessions): Promise<Verdict> {
   const connect: Connect = async (on, network, label, endpoints) => {
     const image = check.images?.[on ?? LOCAL];
-    if (image === undefined) throw new ProbeError("the probe could not run: the last up has not brought its image");
-    const { ok, text } = await sessions(on).outcome(inNetworkOf(network, image, connectCommand(label, endpoints)));
+    if (image === undefined)
+      throw new ProbeError("the probe could not run: the last up has not brought its image");
+    const { ok, text } = await sessions(on).outcome(
+      inNetworkOf(network, image, connectCommand(label, endpoints)),
+    );
     // Also if there is no endpoint whose outcome could be missing.
     if (!ok)
-      throw new ProbeError(`the probe could not run: ${text.split("\n").find((line) => /error/i.test(line)) ?? text}`);
+      throw new ProbeError(
+        `the probe could not run: ${text.split("\n").find((line) => /error/i.test(line)) ?? text}`,
+      );
     return text;
   };
   try {
@@ -57,7 +70,12 @@ export async function probeReach(check: ReachCheck, sessions: HostSessions): Pro
   }
 }
 
-async function probeService(check: ReachCheck, to: Probed, sessions: HostSessions, connect: Connect): Promise<Verdict> {
+async function probeService(
+  check: ReachCheck,
+  to: Probed,
+  sessions: HostSessions,
+  connect: Connect,
+): Promise<Verdict> {
   const { from, port, expect, name } = check;
   const [sender, target] = await Promise.all([joined(sessions, from), joined(sessions, to)]);
   const question = await questionOf(check, to, sender, target, sessions);
@@ -71,8 +89,13 @@ async function probeService(check: ReachCheck, to: Probed, sessions: HostSession
   const printed = outputs.join("\n");
   const breaches = violationsOf(question, expect, printed);
   return {
-    breaches: breaches.length > 0 ? breaches : byName.flatMap((endpoint) => unreached(from, endpoint, printed)),
-    tried: outcomesOf(endpoints, printed) || "the target has no address that is valid on the sender's host",
+    breaches:
+      breaches.length > 0
+        ? breaches
+        : byName.flatMap((endpoint) => unreached(from, endpoint, printed)),
+    tried:
+      outcomesOf(endpoints, printed) ||
+      "the target has no address that is valid on the sender's host",
   };
 }
 
@@ -92,14 +115,23 @@ async function probeOutside(
   const shown = `${address}:${port}`;
   if (outcomeIn(printed, PROBES.sender, endpoint) === "open") {
     const fix = `put ${from.container} on internal networks only, or drop its packets in the chain DOCKER-USER`;
-    return { breaches: [{ id: "leak-route", what: `${from.container} reaches ${shown}`, fix }], tried };
+    return {
+      breaches: [{ id: "leak-route", what: `${from.container} reaches ${shown}`, fix }],
+      tried,
+    };
   }
   // No probe can run in that target, so the sender's host shows whether the target listens.
-  const ofHost = outcomeIn(await connect(from.on, "host", PROBES.target, [endpoint]), PROBES.target, endpoint);
+  const ofHost = outcomeIn(
+    await connect(from.on, "host", PROBES.target, [endpoint]),
+    PROBES.target,
+    endpoint,
+  );
   if (ofHost === "open") return { breaches: [], tried };
   const what = `${shown} is ${ofHost} for the host of ${from.container} too, so the probe proves nothing`;
   return {
-    breaches: [{ id: "listener-missing", what, fix: "name an address and a port that the host reaches" }],
+    breaches: [
+      { id: "listener-missing", what, fix: "name an address and a port that the host reaches" },
+    ],
     tried,
   };
 }
@@ -113,7 +145,9 @@ function unreached({ container }: Probed, endpoint: Endpoint, printed: string): 
 }
 
 const outcomesOf = (endpoints: readonly Endpoint[], printed: string): string =>
-  endpoints.map((each) => `${each.address}:${each.port} ${outcomeIn(printed, PROBES.sender, each)}`).join(", ");
+  endpoints
+    .map((each) => `${each.address}:${each.port} ${outcomeIn(printed, PROBES.sender, each)}`)
+    .join(", ");
 
 interface Joined {
   readonly container: Container;
@@ -123,12 +157,17 @@ interface Joined {
 
 async function joined(sessions: HostSessions, { container, on, owner }: Probed): Promise<Joined> {
   const session = sessions(on);
-  return { container: await running(session, container), owner: await running(session, owner?.container ?? container) };
+  return {
+    container: await running(session, container),
+    owner: await running(session, owner?.container ?? container),
+  };
 }
 
 const endOf = ({ container, owner }: Joined): ContainerEndpoint => ({
   name: container.name,
-  addresses: Object.fromEntries(Object.entries(owner.addresses).filter(([, address]) => address !== "")),
+  addresses: Object.fromEntries(
+    Object.entries(owner.addresses).filter(([, address]) => address !== ""),
+  ),
   published: publishedPorts(owner),
 });
 
@@ -141,22 +180,40 @@ async function questionOf(
 ): Promise<ReachabilityQuestion> {
   const ends = { from: endOf(sender), to: endOf(target), port };
   const targetNetworks = Object.keys(ends.to.addresses);
-  if (targetNetworks.length === 0) throw new ProbeError(`the container ${to.container} has no address`);
+  if (targetNetworks.length === 0)
+    throw new ProbeError(`the container ${to.container} has no address`);
   if (from.on !== to.on) {
     const networks = await sessions(to.on).networks();
-    const visibleNetworks = targetNetworks.filter((name) => networks.get(name)?.driver === "overlay");
-    return { ...ends, visibleNetworks, hostAddresses: targetHost === undefined ? [] : [targetHost], isOnHost: false };
+    const visibleNetworks = targetNetworks.filter(
+      (name) => networks.get(name)?.driver === "overlay",
+    );
+    return {
+      ...ends,
+      visibleNetworks,
+      hostAddresses: targetHost === undefined ? [] : [targetHost],
+      isOnHost: false,
+    };
   }
   const isOnHost = sender.owner.details.networkMode === "host";
-  const hostAddresses = isOnHost ? ["127.0.0.1"] : await bridgeGateways(sessions(from.on), ends.from);
+  const hostAddresses = isOnHost
+    ? ["127.0.0.1"]
+    : await bridgeGateways(sessions(from.on), ends.from);
   return { ...ends, visibleNetworks: targetNetworks, hostAddresses, isOnHost };
 }
 
-/** The addresses at which a container reaches its host. From an overlay, that is the address on the bridge that leads outside. */
-async function bridgeGateways(session: HostSession, { addresses }: ContainerEndpoint): Promise<string[]> {
+/**
+ * The addresses at which a container reaches its host. From an overlay, that is the address on the
+ * bridge that leads outside.
+ */
+async function bridgeGateways(
+  session: HostSession,
+  { addresses }: ContainerEndpoint,
+): Promise<string[]> {
   const all = await session.networks();
   const own = Object.keys(addresses).flatMap((name) => all.get(name) ?? []);
   const leadsOutside = own.some(({ driver, internal }) => driver === "overlay" && !internal);
   const outward = leadsOutside ? all.get(GWBRIDGE) : undefined;
-  return [...own, outward].flatMap((network) => (network?.driver === "bridge" && network.gateway) || []);
+  return [...own, outward].flatMap(
+    (network) => (network?.driver === "bridge" && network.gateway) || [],
+  );
 }

@@ -13,7 +13,10 @@ export interface OwnerMarks {
 /** Stack names that Pulumi accepts. */
 const STACK = /^[\w.-]{1,100}$/;
 
-/** The environment of this project that an object claims to belong to; undefined for everything that is not certainly ours. */
+/**
+ * The environment of this project that an object claims to belong to; undefined for everything that
+ * is not certainly ours.
+ */
 export function environmentOf({ labels, mark }: OwnerMarks): string | undefined {
   const [project, stack = "", ...more] = labels
     ? [labels["dockernet.project"], labels["dockernet.stack"]]
@@ -22,4 +25,7 @@ export function environmentOf({ labels, mark }: OwnerMarks): string | undefined 
 }
 
 /** Returns the identity of an environment of this project. */
-export const identityOf = (environment: string): Identity => ({ project: PROJECT_NAME, stack: environment });
+export const identityOf = (environment: string): Identity => ({
+  project: PROJECT_NAME,
+  stack: environment,
+});

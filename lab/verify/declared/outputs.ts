@@ -14,10 +14,15 @@ export const Outputs = z.object({
 });
 export type Outputs = z.infer<typeof Outputs>;
 
-/** Whether the engine of a host, or of any, keeps its networks in the environment's etcd cluster. */
+/**
+ * Whether the engine of a host, or of any, keeps its networks in the environment's etcd cluster.
+ */
 export const hasStore = ({ checks }: Pick<Outputs, "checks">, host?: string): boolean =>
   checks.some((check) => check.kind === "store" && (host === undefined || check.on === host));
 
 /** Whether nothing of an environment is on this host, which then needs neither Docker nor Linux. */
-export const isWhollyOnHosts = ({ hosts, topology }: Pick<Outputs, "hosts" | "topology">): boolean =>
+export const isWhollyOnHosts = ({
+  hosts,
+  topology,
+}: Pick<Outputs, "hosts" | "topology">): boolean =>
   Object.keys(hosts).length > 0 && !topology.nodes.some((node) => node.in === HERE.id);

@@ -13,10 +13,17 @@ import { isTask } from "./swarm.ts";
 import { judged } from "./unseen.ts";
 
 /** What is wrong with a container of an environment, the likeliest cause first. */
-export const containerFaults = (context: EnvironmentContext, host: EnvironmentHost, name: string): Promise<Finding[]> =>
-  judged(host, faultsOf(context, host, name));
+export const containerFaults = (
+  context: EnvironmentContext,
+  host: EnvironmentHost,
+  name: string,
+): Promise<Finding[]> => judged(host, faultsOf(context, host, name));
 
-async function faultsOf(context: EnvironmentContext, host: EnvironmentHost, name: string): Promise<Finding[]> {
+async function faultsOf(
+  context: EnvironmentContext,
+  host: EnvironmentHost,
+  name: string,
+): Promise<Finding[]> {
   const expected = expectedOf(context.outputs.topology, name, host.on);
   const container = (await observe(host.session).containers()).get(name);
   // The managers know why: they start another container for a task, and never the same one again.
@@ -24,7 +31,13 @@ async function faultsOf(context: EnvironmentContext, host: EnvironmentHost, name
   if (!container || isLostTask) {
     return isLostTask
       ? [warning("task-missing", `no task of the service ${name} runs on ${host.name}`)]
-      : [problem("container-missing", `there is no container ${name} on ${host.name}`, upAgain(context))];
+      : [
+          problem(
+            "container-missing",
+            `there is no container ${name} on ${host.name}`,
+            upAgain(context),
+          ),
+        ];
   }
   const own = expected ? ownerFaults(context, container) : [];
   if (expected?.isOneOff && hasCompleted(container)) return onHost(host.on, own);
@@ -32,7 +45,9 @@ async function faultsOf(context: EnvironmentContext, host: EnvironmentHost, name
   return onHost(host.on, [
     ...own,
     ...pausedFaults(container),
-    ...(expected ? [...networkFaults(context, container, expected), ...publishFaults(container, expected)] : []),
+    ...(expected
+      ? [...networkFaults(context, container, expected), ...publishFaults(container, expected)]
+      : []),
     ...(await judged(host, cableFaults(host, container, expected))),
     ...(await judged(host, hostsFileFaults(host, container, expected?.links ?? []))),
     ...nameFaults(context, container),
@@ -69,7 +84,11 @@ export async function lostNetworks(
   return container?.running && expected ? missingNetworks(container, expected) : [];
 }
 
-function networkFaults(context: EnvironmentContext, container: Container, expected: ExpectedContainer): Finding[] {
+function networkFaults(
+  context: EnvironmentContext,
+  container: Container,
+  expected: ExpectedContainer,
+): Finding[] {
   const { name, addresses, details } = container;
   const wanted = wantedNetworks(expected);
   const found = Object.keys(addresses);
@@ -86,36 +105,60 @@ function networkFaults(context: EnvironmentContext, container: Container, expect
   }
   return extra.map((network) => {
     const what = `the container ${name} is also on the network ${network}, but the state says only ${wanted.join(", ")}: it has an extra interface, and the name server of a user-defined network`;
-    return problem("container-network", what, sh`docker network disconnect ${operands(network, name)}`);
+    return problem(
+      "container-network",
+      what,
+      sh`docker network disconnect ${operands(network, name)}`,
+    );
   });
 }
 
 function publishFaults({ name, published }: Container, expected: ExpectedContainer): Finding[] {
   const lab = expected.published.length === 0 ? "none" : expected.published.join(", ");
-  const isChosenByEngine = (port: string) => expected.anyPorts.some((inside) => port.endsWith(`->${inside}`));
-  const extra = published.filter((each) => !expected.published.includes(each) && !isChosenByEngine(each));
+  const isChosenByEngine = (port: string) =>
+    expected.anyPorts.some((inside) => port.endsWith(`->${inside}`));
+  const extra = published.filter(
+    (each) => !expected.published.includes(each) && !isChosenByEngine(each),
+  );
   const missing = expected.published.filter((each) => !published.includes(each));
   return [
-    ...extra.map((each) => problem("port-extra", `${each} is published for ${name}, but the lab publishes ${lab}`)),
+    ...extra.map((each) =>
+      problem("port-extra", `${each} is published for ${name}, but the lab publishes ${lab}`),
+    ),
     ...missing.map((each) =>
-      problem("port-missing", `${each} is not published for ${name}, so no host port forwards to it`),
+      problem(
+        "port-missing",
+        `${each} is not published for ${name}, so no host port forwards to it`,
+      ),
     ),
   ];
 }
 
 /** Reports names that a DNS check expects and the container lacks. */
-function nameFaults({ outputs }: EnvironmentContext, { name, addresses, details }: Container): Finding[] {
+function nameFaults(
+  { outputs }: EnvironmentContext,
+  { name, addresses, details }: Container,
+): Finding[] {
   const known = [name, ...Object.values(details.aliases).flat()];
   const asked = outputs.checks.flatMap((check) => {
-    if (check.kind !== "dns" || check.expect === "unknown" || check.expect.container !== name) return [];
-    const linked = expectedOf(outputs.topology, check.from.container, check.from.on)?.links.includes(check.name);
+    if (check.kind !== "dns" || check.expect === "unknown" || check.expect.container !== name)
+      return [];
+    const linked = expectedOf(
+      outputs.topology,
+      check.from.container,
+      check.from.on,
+    )?.links.includes(check.name);
     return linked || known.includes(check.name) ? [] : [check.name];
   });
   const [network = ""] = Object.keys(addresses);
   return [...new Set(asked)].map((wanted) => {
     const what = `no name server knows the container ${name} by the name ${wanted}: on the network ${network} its names are ${known.join(", ")}`;
     const again = sh`docker network connect --alias ${wanted} ${operands(network, name)}`;
-    return problem("container-name", what, sh`docker network disconnect ${operands(network, name)} && ${again}`);
+    return problem(
+      "container-name",
+      what,
+      sh`docker network disconnect ${operands(network, name)} && ${again}`,
+    );
   });
 }
 
@@ -134,7 +177,10 @@ function healthFaults({ name, health, paused, details }: Container): Finding[] {
   // The engine calls every paused container unhealthy, which is not a second fault.
   if (paused) return [];
   if (health !== "unhealthy" && health !== "starting") return [];
-  const said = details.health === "" ? "has printed nothing" : `last printed: ${details.health.split("\n").at(-1)}`;
+  const said =
+    details.health === ""
+      ? "has printed nothing"
+      : `last printed: ${details.health.split("\n").at(-1)}`;
   const what = `the container ${name} is ${health}: its health check ${said}`;
   return [warning("container-health", what, sh`docker logs ${name}`)];
 }

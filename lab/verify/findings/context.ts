@@ -55,10 +55,15 @@ export function contextOf(environment: string, outputs: Outputs): EnvironmentCon
 }
 
 /** Returns the host of that name; this host if there is none. */
-export const environmentHost = (context: EnvironmentContext, on: string | undefined): EnvironmentHost =>
-  hostIn(context, on);
+export const environmentHost = (
+  context: EnvironmentContext,
+  on: string | undefined,
+): EnvironmentHost => hostIn(context, on);
 
-/** The names that an object named by the user may have. The environment's own is first: `practice` may have the bare one. */
+/**
+ * The names that an object named by the user may have. The environment's own is first: `practice`
+ * may have the bare one.
+ */
 export const namesOf = ({ environment }: EnvironmentContext, base: string): string[] => [
   ...new Set([objectName(identityOf(environment), base), base]),
 ];

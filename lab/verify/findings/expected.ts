@@ -66,7 +66,11 @@ export interface ExpectedEnd {
 }
 
 /** Returns the recorded veth ends in a namespace; undefined if the namespace is not recorded. */
-export function endsOf({ nodes, links }: Topology, name: string, on: string | undefined): ExpectedEnd[] | undefined {
+export function endsOf(
+  { nodes, links }: Topology,
+  name: string,
+  on: string | undefined,
+): ExpectedEnd[] | undefined {
   const id = nodeId("namespace", name, on);
   if (!nodes.some((each) => each.id === id)) return undefined;
   const nameOf = (other: string) => nodes.find((each) => each.id === other)?.name ?? other;
@@ -75,10 +79,15 @@ export function endsOf({ nodes, links }: Topology, name: string, on: string | un
     return {
       interface: facts[`${mine}Interface`] ?? "",
       address: facts[`${mine}Address`] ?? "",
-      other: { namespace: nameOf(mine === "from" ? to : from), interface: facts[`${far}Interface`] ?? "" },
+      other: {
+        namespace: nameOf(mine === "from" ? to : from),
+        interface: facts[`${far}Interface`] ?? "",
+      },
     };
   };
   return links
     .filter(({ kind }) => kind === "veth")
-    .flatMap((link) => (link.from === id ? [end("from", link)] : link.to === id ? [end("to", link)] : []));
+    .flatMap((link) =>
+      link.from === id ? [end("from", link)] : link.to === id ? [end("to", link)] : [],
+    );
 }

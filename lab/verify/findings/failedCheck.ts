@@ -30,7 +30,10 @@ const SYMPTOMS = [
   "network-icc",
 ];
 
-/** Faults that make a check fail: those of its packets and its objects, and else those of the rest of its lab. */
+/**
+ * Faults that make a check fail: those of its packets and its objects, and else those of the rest
+ * of its lab.
+ */
 export async function causesOf(
   context: EnvironmentContext,
   check: Check,
@@ -51,11 +54,15 @@ export async function causesOf(
   );
   if (faults.some((each) => !isSymptom(each))) return distinct(faults);
   const hosts = [...new Set(participants.map(({ on }) => environmentHost(context, on)))];
-  const unfit = (await Promise.all(hosts.map(({ session }) => unfitOn(session, settingsThatSpoil(check.lab))))).flat();
+  const unfit = (
+    await Promise.all(hosts.map(({ session }) => unfitOn(session, settingsThatSpoil(check.lab))))
+  ).flat();
   if (unfit.length > 0) return distinct([...unfit, ...faults]);
   const gossip = await gossipFaults(hosts);
   if (gossip.length > 0) return distinct([...gossip, ...faults]);
-  const rest = await Promise.all(objectsOf(context, check.lab).map((each) => objectFaults(context, each)));
+  const rest = await Promise.all(
+    objectsOf(context, check.lab).map((each) => objectFaults(context, each)),
+  );
   return distinct([...rest.flat(), ...faults]);
 }
 
@@ -75,17 +82,23 @@ async function betweenFaults(context: EnvironmentContext, check: Check): Promise
       const host = environmentHost(context, hostOfSource(from));
       const holder = "address" in to ? to.of : undefined;
       if (holder === undefined) return isHost(from) ? portFaults(context, host, port) : [];
-      return check.kind === "tcp" && check.expect === "closed" ? judged(host, listenerFaults(host, holder, port)) : [];
+      return check.kind === "tcp" && check.expect === "closed"
+        ? judged(host, listenerFaults(host, holder, port))
+        : [];
     }
     case "reach":
-      return check.expect === "blocked" ? judged(environmentHost(context, check.from.on), leaks(context, check)) : [];
+      return check.expect === "blocked"
+        ? judged(environmentHost(context, check.from.on), leaks(context, check))
+        : [];
     case "published": {
       const ports = check.expect.map((each) => Number(/:(\d+)->/.exec(each)?.[1]));
       const host = environmentHost(context, check.on);
       return (await Promise.all(ports.map((port) => portFaults(context, host, port)))).flat();
     }
     case "interface":
-      return check.expect.state === "absent" ? extraInterface(context, check.at, check.interface) : [];
+      return check.expect.state === "absent"
+        ? extraInterface(context, check.at, check.interface)
+        : [];
     case "stored":
       return storedFaults(context, environmentHost(context, check.on), check.network);
     case "swarmNodes":
@@ -100,22 +113,32 @@ async function betweenFaults(context: EnvironmentContext, check: Check): Promise
   }
 }
 
-/** Why a connection is not blocked. A network that was connected by hand is left to the findings of its container, which have the fix. */
+/**
+ * Why a connection is not blocked. A network that was connected by hand is left to the findings of
+ * its container, which have the fix.
+ */
 async function leaks(context: EnvironmentContext, check: CheckOf<"reach">): Promise<Finding[]> {
   const { breaches } = await probeReach(check, (on) => environmentHost(context, on).session);
   const isDeclared = (network: string) =>
     [check.from, check.to].every((end) => {
       if ("address" in end) return false;
-      // The findings of a container do not cover the networks of another container that it has joined.
+      // The findings of a container do not cover the networks of another container that it has
+      // joined.
       if (end.owner) return true;
-      return expectedOf(context.outputs.topology, end.container, end.on)?.networks.includes(network);
+      return expectedOf(context.outputs.topology, end.container, end.on)?.networks.includes(
+        network,
+      );
     });
   return breaches
     .filter(({ network }) => network === undefined || isDeclared(network))
     .map(({ id, what, fix }) => problem(id, what, fix));
 }
 
-async function extraInterface(context: EnvironmentContext, at: Source, name: string): Promise<Finding[]> {
+async function extraInterface(
+  context: EnvironmentContext,
+  at: Source,
+  name: string,
+): Promise<Finding[]> {
   const host = environmentHost(context, hostOfSource(at));
   const interfaces = observe(host.session).interfaces();
   return judged(

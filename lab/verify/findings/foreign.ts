@@ -20,8 +20,8 @@ import { contextOf } from "./context.ts";
 type Named = Pick<Container | Network, "name" | "labels">;
 
 /**
- * Foreign objects that conflict with an environment, judging by its failed checks and topology. This project
- * never removes them. Empty if all checks pass.
+ * Foreign objects that conflict with an environment, judging by its failed checks and topology.
+ * This project never removes them. Empty if all checks pass.
  */
 export async function foreigners(
   environment: string,
@@ -30,8 +30,12 @@ export async function foreigners(
 ): Promise<Finding[]> {
   if (results.every(({ passed }) => passed)) return [];
   const hasOwnLab = ({ on }: ObservedHost) =>
-    outputs.topology.nodes.some(({ id, lab }) => lab !== undefined && !isClusterLab(lab) && hostOf(id) === on);
-  const hosts = contextOf(environment, outputs).hosts.filter((host) => host.on === undefined || hasOwnLab(host));
+    outputs.topology.nodes.some(
+      ({ id, lab }) => lab !== undefined && !isClusterLab(lab) && hostOf(id) === on,
+    );
+  const hosts = contextOf(environment, outputs).hosts.filter(
+    (host) => host.on === undefined || hasOwnLab(host),
+  );
   const found = hosts.map(async (host) => {
     const own = foreignersOn(host, environment, outputs, results);
     // The failed checks already say that a host or its engine does not answer.
@@ -49,12 +53,21 @@ async function foreignersOn(
   const [containers, networks] = [await session.containers(), await session.networks()];
   const ours = [...containers.values()].filter((each) => environmentOf(each) === environment);
   const blocks = [
-    ...[...networks.values()].filter((each) => environmentOf(each) === environment).flatMap(({ subnets }) => subnets),
-    ...ours.flatMap(({ addresses }) => Object.values(addresses).filter((address) => address !== "")),
+    ...[...networks.values()]
+      .filter((each) => environmentOf(each) === environment)
+      .flatMap(({ subnets }) => subnets),
+    ...ours.flatMap(({ addresses }) =>
+      Object.values(addresses).filter((address) => address !== ""),
+    ),
   ];
-  const bridges = [...networks.values()].filter(({ driver }) => driver === "bridge").map(({ bridge }) => bridge);
+  const bridges = [...networks.values()]
+    .filter(({ driver }) => driver === "bridge")
+    .map(({ bridge }) => bridge);
   const unwanted = results.flatMap(({ check, passed }) =>
-    !passed && check.kind === "interface" && check.expect.state === "absent" && hostOfSource(check.at) === on
+    !passed &&
+    check.kind === "interface" &&
+    check.expect.state === "absent" &&
+    hostOfSource(check.at) === on
       ? check.interface
       : [],
   );
@@ -75,11 +88,15 @@ export function inTheWay(
   on?: string,
 ): Finding[] {
   const named = (kind: "container" | "network") =>
-    topology.nodes.filter((node) => node.kind === kind && hostOf(node.id) === on).map(({ name }) => name);
+    topology.nodes
+      .filter((node) => node.kind === kind && hostOf(node.id) === on)
+      .map(({ name }) => name);
   // The engine owns the default networks; the environment only uses them.
   const own = named("network").filter((name) => !isEngineNetwork(name));
   return [
-    ...named("container").flatMap((name) => foreignObject(environment, "container", containers.get(name))),
+    ...named("container").flatMap((name) =>
+      foreignObject(environment, "container", containers.get(name)),
+    ),
     ...own.flatMap((name) => foreignObject(environment, "network", networks.get(name))),
   ];
 }
@@ -87,14 +104,25 @@ export function inTheWay(
 const REMOVES = { container: sh`docker rm --force`, network: sh`docker network rm` };
 
 /** Reports an object that has one of the environment's names but a different owner. */
-export function foreignObject(environment: string, kind: keyof typeof REMOVES, object: Named | undefined): Finding[] {
+export function foreignObject(
+  environment: string,
+  kind: keyof typeof REMOVES,
+  object: Named | undefined,
+): Finding[] {
   if (!object || environmentOf(object) === environment) return [];
   const what = `the ${kind} ${object.name} was not created by this environment: it lacks the labels`;
   return [problem(`${kind}-foreign`, what, sh`${REMOVES[kind]} ${operands(object.name)}`)];
 }
 
-/** Host interfaces named like those that belong in a namespace. A veth pair with both ends on the host is reported once. */
-export function foreignInterfaces(host: string, names: readonly string[], interfaces: readonly Interface[]): Finding[] {
+/**
+ * Host interfaces named like those that belong in a namespace. A veth pair with both ends on the
+ * host is reported once.
+ */
+export function foreignInterfaces(
+  host: string,
+  names: readonly string[],
+  interfaces: readonly Interface[],
+): Finding[] {
   const found = interfaces.filter(({ name }) => names.includes(name));
   return found.flatMap(({ name, index, peer }) => {
     const other = found.find((each) => each.index === peer && each.peer === index);

@@ -9,7 +9,12 @@ import { type Finding, onHost, problem, skipped } from "../../hosts/finding.ts";
 import { ifSeen, ProbeError } from "../../hosts/probeError.ts";
 import { placed, runOn, type Shell, sh } from "../../hosts/shell.ts";
 import { hasStore } from "../declared/outputs.ts";
-import { type EnvironmentContext, type EnvironmentHost, environmentHost, upAgain } from "./context.ts";
+import {
+  type EnvironmentContext,
+  type EnvironmentHost,
+  environmentHost,
+  upAgain,
+} from "./context.ts";
 
 /** Reports an unreachable host. */
 async function reachFaults({ session, name, machine }: EnvironmentHost): Promise<Finding[]> {
@@ -32,13 +37,20 @@ export async function hostFaults(host: EnvironmentHost): Promise<Finding[]> {
   } catch (error) {
     if (!(error instanceof ProbeError)) throw error;
     const runs = await session.containers().then(Boolean, () => false);
-    return onHost(on, [skipped("engine", error.message, runs ? undefined : "systemctl start docker")]);
+    return onHost(on, [
+      skipped("engine", error.message, runs ? undefined : "systemctl start docker"),
+    ]);
   }
 }
 
-/** An engine that runs cannot list its networks while its cluster store is down. That is a consequence, not a second cause. */
+/**
+ * An engine that runs cannot list its networks while its cluster store is down. That is a
+ * consequence, not a second cause.
+ */
 export function withoutWaitingEngines(findings: readonly Finding[]): Finding[] {
-  const isStoreDown = findings.some(({ id, level }) => id.startsWith("etcd-") && level === "problem");
+  const isStoreDown = findings.some(
+    ({ id, level }) => id.startsWith("etcd-") && level === "problem",
+  );
   return findings.filter(({ id, fix }) => !(isStoreDown && id === "engine" && fix === undefined));
 }
 
@@ -48,12 +60,17 @@ export async function gossipFaults(hosts: readonly EnvironmentHost[]): Promise<F
   const found = gossipProblems(engines);
   return [...engines].flatMap(([name, settings]) => {
     const { fix, caution } = restartOf(settings);
-    return (found.get(name) ?? []).map((what) => problem("engine-gossip", what, { fix: runOn(name, fix), caution }));
+    return (found.get(name) ?? []).map((what) =>
+      problem("engine-gossip", what, { fix: runOn(name, fix), caution }),
+    );
   });
 }
 
 /** What is wrong with the member of an etcd cluster on a host, and with the store of its engine. */
-export async function memberFaults(context: EnvironmentContext, host: EnvironmentHost): Promise<Finding[]> {
+export async function memberFaults(
+  context: EnvironmentContext,
+  host: EnvironmentHost,
+): Promise<Finding[]> {
   const { session, name, on } = host;
   const members = membersOf(context);
   const own = members.find((each) => each.on === on);
@@ -67,7 +84,11 @@ export async function memberFaults(context: EnvironmentContext, host: Environmen
   );
   const answers = await Promise.all(members.map((each) => etcdVersion(session, each.client)));
   const silent = members.filter((_, index) => answers[index] === undefined);
-  const cures = curesOf(context.environment, name, wayBack(context.environment, members, silent, own));
+  const cures = curesOf(
+    context.environment,
+    name,
+    wayBack(context.environment, members, silent, own),
+  );
   const crowded = (room ? roomProblems(room) : []).map(({ id, what }) =>
     problem(id, `etcd on ${name}: ${what}`, cures[id]),
   );
@@ -76,12 +97,17 @@ export async function memberFaults(context: EnvironmentContext, host: Environmen
   const others = await Promise.all(
     silent.map((each) => stoppedFaults(context, environmentHost(context, each.on), each.name)),
   );
-  const certificates = judgeCertificates((await hostCertificates(session)) ?? [], addressOf(own.client));
+  const certificates = judgeCertificates(
+    (await hostCertificates(session)) ?? [],
+    addressOf(own.client),
+  );
   const store = hasStore(context.outputs, name) ? await clusterStore(session) : undefined;
   return [
     ...crowded,
     ...others.flat(),
-    ...certificates.flatMap((each) => (each.level === "problem" ? { ...each, what: `${name}: ${each.what}` } : [])),
+    ...certificates.flatMap((each) =>
+      each.level === "problem" ? { ...each, what: `${name}: ${each.what}` } : [],
+    ),
     ...((await etcdHealthy(session))
       ? []
       : [
@@ -115,7 +141,13 @@ async function stoppedFaults(
   const unit = `dockernet-etcd-${member}`;
   const hasUnit = (await session.readOrUndefined(["systemctl", "cat", unit])) !== undefined;
   const fix = hasUnit ? runOn(name, sh`systemctl start ${unit}`) : upAgain(context);
-  return [problem("etcd-stopped", `etcd is not running on ${name}, so it does not count towards the quorum`, fix)];
+  return [
+    problem(
+      "etcd-stopped",
+      `etcd is not running on ${name}, so it does not count towards the quorum`,
+      fix,
+    ),
+  ];
 }
 
 const addressOf = (url: string): string => URL.parse(url)?.hostname ?? "";
@@ -123,16 +155,28 @@ const addressOf = (url: string): string => URL.parse(url)?.hostname ?? "";
 type Member = ReturnType<typeof membersOf>[number];
 
 /** How a member that has lost its data gets it back. */
-function wayBack(environment: string, members: readonly Member[], silent: readonly Member[], own: Member): Shell {
-  if (silent.length <= failureTolerance(members.length)) return placed(sh`npx lab recover ${environment}`);
+function wayBack(
+  environment: string,
+  members: readonly Member[],
+  silent: readonly Member[],
+  own: Member,
+): Shell {
+  if (silent.length <= failureTolerance(members.length))
+    return placed(sh`npx lab recover ${environment}`);
   const survivor = members.find((each) => each !== own && !silent.includes(each));
   const restore = placed(sh`npx lab restore ${environment}`);
   return survivor
-    ? placed(sh`npx lab recover ${environment} --from ${survivor.name}, or from a backup: ${restore}`)
+    ? placed(
+        sh`npx lab recover ${environment} --from ${survivor.name}, or from a backup: ${restore}`,
+      )
     : restore;
 }
 
-const curesOf = (environment: string, host: string, withoutData: Shell): Readonly<Record<string, Shell>> => ({
+const curesOf = (
+  environment: string,
+  host: string,
+  withoutData: Shell,
+): Readonly<Record<string, Shell>> => ({
   "etcd-free": runOn(
     host,
     sh`free disk space, for example with journalctl --vacuum-size=50M; etcd then starts by itself`,
@@ -142,7 +186,10 @@ const curesOf = (environment: string, host: string, withoutData: Shell): Readonl
   "etcd-restore": placed(sh`npx lab restore ${environment}`),
 });
 
-/** Checks that etcd has the overlay network that a host's engine shows. memberFaults reports an unresponsive etcd. */
+/**
+ * Checks that etcd has the overlay network that a host's engine shows. memberFaults reports an
+ * unresponsive etcd.
+ */
 export async function storedFaults(
   { environment }: EnvironmentContext,
   { session, name }: EnvironmentHost,
@@ -150,8 +197,11 @@ export async function storedFaults(
 ): Promise<Finding[]> {
   const known = (await session.networks().catch(() => undefined))?.get(network);
   if (!known || !(await etcdHealthy(session))) return [];
-  const isStored = await ifSeen(storedNetwork(session, known.id).then((stored) => stored?.id === known.id));
-  if (isStored === undefined) return [skipped("unseen", `etcd on ${name} did not say whether it has ${network}`)];
+  const isStored = await ifSeen(
+    storedNetwork(session, known.id).then((stored) => stored?.id === known.id),
+  );
+  if (isStored === undefined)
+    return [skipped("unseen", `etcd on ${name} did not say whether it has ${network}`)];
   if (isStored) return [];
   const what = `etcd has no key with the id that the engine of ${name} shows for ${network}, ${known.id}: removed or changed by hand`;
   return [problem("etcd-network", what, placed(sh`npx lab recover ${environment}`))];
@@ -160,7 +210,12 @@ export async function storedFaults(
 export const membersOf = ({ outputs: { topology } }: EnvironmentContext) =>
   topology.nodes
     .filter(({ kind }) => kind === "member")
-    .map(({ id, name, facts }) => ({ name, on: hostOf(id), client: facts.client ?? "", peer: facts.peer ?? "" }));
+    .map(({ id, name, facts }) => ({
+      name,
+      on: hostOf(id),
+      client: facts.client ?? "",
+      peer: facts.peer ?? "",
+    }));
 
 /** Compares the number of responding members with the quorum. */
 export const arithmetic = (size: number, answering: number): string =>

@@ -9,7 +9,10 @@ import { sh } from "../../hosts/shell.ts";
 /** Further foreign entries are only counted, and further names of an entry are left out. */
 const MAX_SHOWN = 10;
 
-/** Returns the faults of a container's /etc/hosts (hosts(5)), which Docker writes when the container starts. */
+/**
+ * Returns the faults of a container's /etc/hosts (hosts(5)), which Docker writes when the container
+ * starts.
+ */
 export async function hostsFileFaults(
   { session }: ObservedHost,
   container: Container,
@@ -41,15 +44,22 @@ export async function hostsFileFaults(
     foreign++;
     if (foreign <= MAX_SHOWN) shown.push([address, ...names.slice(0, MAX_SHOWN)].join(" "));
   }
-  const fix = file.copy === undefined ? changeMount(file, container, sh`remove it`) : sh`docker restart ${name}`;
-  const has = (what: string) => problem("hosts-file", `/etc/hosts in the container ${name} has ${what}`, fix);
+  const fix =
+    file.copy === undefined
+      ? changeMount(file, container, sh`remove it`)
+      : sh`docker restart ${name}`;
+  const has = (what: string) =>
+    problem("hosts-file", `/etc/hosts in the container ${name} has ${what}`, fix);
   return [
     ...shown.map((entry) => has(`an entry that Docker did not write: ${entry}`)),
     ...(foreign > MAX_SHOWN ? [has(`${foreign} such entries in all`)] : []),
     ...expected
       .filter((alias) => !details.links.has(alias))
       .map((alias) =>
-        problem("link-missing", `the container ${name} has no link named ${alias}, but the state has one`),
+        problem(
+          "link-missing",
+          `the container ${name} has no link named ${alias}, but the state has one`,
+        ),
       ),
     ...lacking.map(({ alias, address = "the other container has no address" }) =>
       problem(

@@ -8,7 +8,10 @@ import { networkFaults } from "./network.ts";
 
 const inventories = new WeakMap<EnvironmentContext, Inventory>();
 
-/** An environment as lab/network takes it. A context has one inventory, so that each host is read once. */
+/**
+ * An environment as lab/network takes it. A context has one inventory, so that each host is read
+ * once.
+ */
 export function inventoryOf(context: EnvironmentContext): Inventory {
   const inventory = inventories.get(context) ?? makeInventory(context);
   inventories.set(context, inventory);
@@ -20,7 +23,8 @@ export const environmentNamespaceGraph = (context: EnvironmentContext): Namespac
 
 function makeInventory(context: EnvironmentContext): Inventory {
   const { here, hosts, slowness, sshTo, outputs } = context;
-  const hostNode = (on: string | undefined) => outputs.topology.nodes.find(({ id }) => id === hostId(on));
+  const hostNode = (on: string | undefined) =>
+    outputs.topology.nodes.find(({ id }) => id === hostId(on));
   return {
     here,
     hosts,

@@ -11,10 +11,17 @@ import { judged } from "./unseen.ts";
 
 const LOOPBACK = { interface: "lo", address: "127.0.0.1/8" };
 
-export const namespaceFaults = (context: EnvironmentContext, host: EnvironmentHost, name: string): Promise<Finding[]> =>
-  judged(host, faultsOf(context, host, name));
+export const namespaceFaults = (
+  context: EnvironmentContext,
+  host: EnvironmentHost,
+  name: string,
+): Promise<Finding[]> => judged(host, faultsOf(context, host, name));
 
-async function faultsOf(context: EnvironmentContext, host: EnvironmentHost, name: string): Promise<Finding[]> {
+async function faultsOf(
+  context: EnvironmentContext,
+  host: EnvironmentHost,
+  name: string,
+): Promise<Finding[]> {
   const seen = observe(host.session);
   if (!(await seen.namespaces()).includes(name)) {
     const what = `there is no network namespace ${name} on ${host.name}: it was deleted, or the host was rebooted`;
@@ -23,7 +30,9 @@ async function faultsOf(context: EnvironmentContext, host: EnvironmentHost, name
   const inside = await seen.inside(name);
   const ends = endsOf(context.outputs.topology, name, host.on);
   if (!ends) return [];
-  const strange = inside.filter((each) => each.name !== "lo" && !ends.some((end) => end.interface === each.name));
+  const strange = inside.filter(
+    (each) => each.name !== "lo" && !ends.some((end) => end.interface === each.name),
+  );
   return onHost(host.on, [
     ...addressFaults(name, inside, LOOPBACK),
     ...ends.flatMap((end) => [...carrierFaults(inside, end), ...addressFaults(name, inside, end)]),
@@ -39,7 +48,10 @@ async function faultsOf(context: EnvironmentContext, host: EnvironmentHost, name
 const downFault = (namespace: string, name: string, otherEnd: string | undefined): Finding =>
   interfaceDown({ role: "in a namespace", name, namespace, otherEnd });
 
-const carrierFaults = (inside: readonly Interface[], { interface: own, other }: ExpectedEnd): Finding[] =>
+const carrierFaults = (
+  inside: readonly Interface[],
+  { interface: own, other }: ExpectedEnd,
+): Finding[] =>
   inside.some((each) => each.name === own && each.state === "unplugged")
     ? [downFault(other.namespace, other.interface, own)]
     : [];

@@ -5,21 +5,34 @@ import { driverOf } from "../../network/drivers/drivers.ts";
 import { type EnvironmentContext, type EnvironmentHost, upAgain } from "./context.ts";
 import { judged } from "./unseen.ts";
 
-export const networkFaults = (context: EnvironmentContext, host: EnvironmentHost, name: string): Promise<Finding[]> =>
-  judged(host, faultsOf(context, host, name));
+export const networkFaults = (
+  context: EnvironmentContext,
+  host: EnvironmentHost,
+  name: string,
+): Promise<Finding[]> => judged(host, faultsOf(context, host, name));
 
-async function faultsOf(context: EnvironmentContext, host: EnvironmentHost, name: string): Promise<Finding[]> {
+async function faultsOf(
+  context: EnvironmentContext,
+  host: EnvironmentHost,
+  name: string,
+): Promise<Finding[]> {
   const network = (await observe(host.session).networks()).get(name);
   if (!network) {
-    return [problem("network-missing", `there is no network ${name} on ${host.name}`, upAgain(context))];
+    return [
+      problem("network-missing", `there is no network ${name} on ${host.name}`, upAgain(context)),
+    ];
   }
   const { findings } = driverOf(network);
   if (!findings) return [];
-  const node = context.outputs.topology.nodes.find(({ id }) => id === nodeId("network", name, host.on));
+  const node = context.outputs.topology.nodes.find(
+    ({ id }) => id === nodeId("network", name, host.on),
+  );
   const [block, expected] = [network.subnets.join(", "), node?.facts.subnet];
   const another = `the network ${name} has the subnet ${block}, but the state says ${expected}`;
   return [
-    ...(expected === undefined || expected === block ? [] : [problem("network-block", another, upAgain(context))]),
+    ...(expected === undefined || expected === block
+      ? []
+      : [problem("network-block", another, upAgain(context))]),
     ...onHost(host.on, await findings(host, network)),
   ];
 }

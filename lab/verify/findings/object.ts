@@ -5,7 +5,10 @@ import { hostFaults } from "./host.ts";
 import { namespaceFaults } from "./namespace.ts";
 import { networkFaults } from "./network.ts";
 
-/** An object of an environment, by its name on a host; `on` is undefined for the host that runs `lab`. */
+/**
+ * An object of an environment, by its name on a host; `on` is undefined for the host that runs
+ * `lab`.
+ */
 export interface ObjectRef {
   readonly kind: string;
   readonly name: string;
@@ -13,7 +16,10 @@ export interface ObjectRef {
 }
 
 /** What is wrong with a container, network or namespace, or else with its host. */
-export function objectFaults(context: EnvironmentContext, { kind, name, on }: ObjectRef): Promise<Finding[]> {
+export function objectFaults(
+  context: EnvironmentContext,
+  { kind, name, on }: ObjectRef,
+): Promise<Finding[]> {
   const host = environmentHost(context, on);
   if (kind === "container") return containerFaults(context, host, name);
   if (kind === "network") return networkFaults(context, host, name);

@@ -19,26 +19,43 @@ export const behind = async ({ session }: ObservedHost, port: number) =>
   );
 
 /** The containers that the state publishes at a port of a host. */
-export const meantAt = ({ outputs: { topology } }: EnvironmentContext, { on }: ObservedHost, port: number) =>
+export const meantAt = (
+  { outputs: { topology } }: EnvironmentContext,
+  { on }: ObservedHost,
+  port: number,
+) =>
   topology.links.flatMap(({ kind, from, to, facts }) => {
-    const [outside, container] = [from, to].map((id) => topology.nodes.find((node) => node.id === id));
-    return kind === "publish" && outside?.in === hostId(on) && container && outside.facts.port === String(port)
+    const [outside, container] = [from, to].map((id) =>
+      topology.nodes.find((node) => node.id === id),
+    );
+    return kind === "publish" &&
+      outside?.in === hostId(on) &&
+      container &&
+      outside.facts.port === String(port)
       ? [{ container: container.name, outside: outside.name, inside: facts.port ?? "" }]
       : [];
   });
 
-export async function portFaults(context: EnvironmentContext, host: EnvironmentHost, port: number): Promise<Finding[]> {
+export async function portFaults(
+  context: EnvironmentContext,
+  host: EnvironmentHost,
+  port: number,
+): Promise<Finding[]> {
   const meant = meantAt(context, host, port);
   if (meant.length === 0) return [];
   const down = await hostFaults(host);
   if (down.length > 0) return down;
   const found = await behind(host, port);
   const taken = found.length === 0 ? await judged(host, takenFaults(host, port)) : [];
-  const faults = await Promise.all(meant.map(({ container }) => containerFaults(context, host, container)));
+  const faults = await Promise.all(
+    meant.map(({ container }) => containerFaults(context, host, container)),
+  );
   return [
     ...taken,
     ...found
-      .filter(({ container }) => !meant.some((each) => each.container === nameInTopology(container)))
+      .filter(
+        ({ container }) => !meant.some((each) => each.container === nameInTopology(container)),
+      )
       .map((each) =>
         problem(
           "port-elsewhere",
@@ -51,5 +68,8 @@ export async function portFaults(context: EnvironmentContext, host: EnvironmentH
 
 const takenFaults = async ({ session, name }: ObservedHost, port: number): Promise<Finding[]> =>
   (await listeners(session, port)).map((program) =>
-    problem("port-taken", `port ${port} of ${name} is held by ${program}, not by the lab's container`),
+    problem(
+      "port-taken",
+      `port ${port} of ${name} is held by ${program}, not by the lab's container`,
+    ),
   );

@@ -24,17 +24,26 @@ type Listed = (typeof LISTED)[number];
 export const isListed = (kind: string): kind is Listed => LISTED.some((each) => each === kind);
 
 /** Whether an object is on a host. `lab inspect` and the picture both ask here, and so agree. */
-export const presenceOf = async (host: ObservedHost, kind: Listed, name: string): Promise<Presence> =>
-  (await ifSeen(observedPresence(host, kind, name))) ?? "unknown";
+export const presenceOf = async (
+  host: ObservedHost,
+  kind: Listed,
+  name: string,
+): Promise<Presence> => (await ifSeen(observedPresence(host, kind, name))) ?? "unknown";
 
-async function observedPresence({ session }: ObservedHost, kind: Listed, name: string): Promise<Presence> {
+async function observedPresence(
+  { session }: ObservedHost,
+  kind: Listed,
+  name: string,
+): Promise<Presence> {
   const { containers, namespaces, networks, interfaces } = observe(session);
   if (kind === "container") return ofContainer((await containers()).get(name));
   if (kind === "namespace") return (await namespaces()).includes(name) ? "up" : "missing";
   const network = (await networks()).get(name);
   if (!network) return "missing";
   if (network.driver !== "bridge") return "up";
-  return (await interfaces()).some((each) => each.name === network.bridge && isUp(each)) ? "up" : "down";
+  return (await interfaces()).some((each) => each.name === network.bridge && isUp(each))
+    ? "up"
+    : "down";
 }
 
 function ofContainer(container: Container | undefined): Presence {
@@ -42,7 +51,10 @@ function ofContainer(container: Container | undefined): Presence {
   return container.running && container.health !== "unhealthy" ? "up" : "down";
 }
 
-/** The objects on a host that carry an environment's mark and are not in its topology, as nodes for it. */
+/**
+ * The objects on a host that carry an environment's mark and are not in its topology, as nodes for
+ * it.
+ */
 export async function unexpectedOn(
   environment: string,
   { nodes }: Topology,
@@ -58,18 +70,25 @@ export async function unexpectedOn(
     facts,
   });
   return [
-    ...labelled(await networks(), labels).map(({ name, driver }) => node("network", name, { driver })),
+    ...labelled(await networks(), labels).map(({ name, driver }) =>
+      node("network", name, { driver }),
+    ),
     ...ownContainers(await containers(), labels).map(({ name }) => node("container", name)),
     ...(await markedNamespaces(environment, host)).map((name) => node("namespace", name)),
   ].filter(({ id }) => !nodes.some((each) => each.id === id));
 }
 
 /** The namespaces whose loopback says that they are an environment's. Only root sees that. */
-export async function markedNamespaces(environment: string, { session }: ObservedHost): Promise<string[]> {
+export async function markedNamespaces(
+  environment: string,
+  { session }: ObservedHost,
+): Promise<string[]> {
   if (needsRoot(session)) return [];
   const { namespaces, inside } = observe(session);
   const marked = (await namespaces()).map(async (name) =>
-    (await inside(name)).some((each) => each.name === "lo" && each.alias === markOf(environment)) ? [name] : [],
+    (await inside(name)).some((each) => each.name === "lo" && each.alias === markOf(environment))
+      ? [name]
+      : [],
   );
   return (await Promise.all(marked)).flat();
 }

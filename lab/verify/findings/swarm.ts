@@ -16,16 +16,21 @@ import { swarmMembership } from "../../hosts/swarmMembership.ts";
 import { type EnvironmentContext, type EnvironmentHost, environmentHost } from "./context.ts";
 
 /** The command that reverts manual changes to a swarm. */
-const again = ({ environment }: EnvironmentContext): Shell => placed(sh`npx lab recover ${environment}`);
+const again = ({ environment }: EnvironmentContext): Shell =>
+  placed(sh`npx lab recover ${environment}`);
 
 /** Whether a container of an environment is a task of a service, which its swarm replaces. */
 export const isTask = ({ outputs: { checks } }: EnvironmentContext, name: string): boolean =>
   checks.some((check) => check.kind === "swarmService" && check.service === name);
 
 /** Returns the faults that a manager reports, or a fault if it does not answer. */
-const unlessUnanswered = (context: EnvironmentContext, ask: () => Promise<Finding[]>): Promise<Finding[]> =>
+const unlessUnanswered = (
+  context: EnvironmentContext,
+  ask: () => Promise<Finding[]>,
+): Promise<Finding[]> =>
   ask().catch((error) => {
-    if (error instanceof ProbeError) return [problem("swarm-managers", error.message, again(context))];
+    if (error instanceof ProbeError)
+      return [problem("swarm-managers", error.message, again(context))];
     throw error;
   });
 
@@ -34,7 +39,10 @@ const allManagers = ({ outputs: { checks } }: EnvironmentContext): string[] => [
 ];
 
 /** What is wrong with nodes of a swarm, as a manager sees them. */
-export async function swarmNodeFaults(context: EnvironmentContext, names: readonly string[]): Promise<Finding[]> {
+export async function swarmNodeFaults(
+  context: EnvironmentContext,
+  names: readonly string[],
+): Promise<Finding[]> {
   return unlessUnanswered(context, async () => {
     const sessions = (name: string | undefined) => environmentHost(context, name).session;
     const nodes = await nodesOfAny(sessions, allManagers(context));
@@ -42,10 +50,20 @@ export async function swarmNodeFaults(context: EnvironmentContext, names: readon
       const own = nodes.filter((node) => node.name === name);
       const [node] = own;
       const wrong = (id: string, what: string) => [problem(id, `${name} ${what}`, again(context))];
-      if (!node) return wrong("swarm-removed", "is not a node of the swarm: its engine has left, or was removed");
+      if (!node)
+        return wrong(
+          "swarm-removed",
+          "is not a node of the swarm: its engine has left, or was removed",
+        );
       if (own.length > 1)
-        return wrong("swarm-twice", "is listed twice in the swarm: its engine has joined a second time");
-      return [...(node.state === "ready" ? [] : [await silentFault(context, name)]), ...changedFaults(context, node)];
+        return wrong(
+          "swarm-twice",
+          "is listed twice in the swarm: its engine has joined a second time",
+        );
+      return [
+        ...(node.state === "ready" ? [] : [await silentFault(context, name)]),
+        ...changedFaults(context, node),
+      ];
     });
     return (await Promise.all(faults)).flat();
   });
@@ -59,28 +77,51 @@ async function silentFault(context: EnvironmentContext, name: string): Promise<F
     return problem("swarm-left", what, again(context));
   }
   if (membership.kind === "error") {
-    return problem("swarm-error", `${name} cannot take part in the swarm: ${membership.self.problem}`, again(context));
+    return problem(
+      "swarm-error",
+      `${name} cannot take part in the swarm: ${membership.self.problem}`,
+      again(context),
+    );
   }
   return warning("swarm-silent", `the engine of ${name} does not answer the managers of the swarm`);
 }
 
 /** Manual changes to a node. */
-function changedFaults(context: EnvironmentContext, { name, role, availability, labels }: SwarmNode): Finding[] {
-  const checks = context.outputs.checks.flatMap((check) => (check.kind === "swarmNodes" ? [check] : []));
+function changedFaults(
+  context: EnvironmentContext,
+  { name, role, availability, labels }: SwarmNode,
+): Finding[] {
+  const checks = context.outputs.checks.flatMap((check) =>
+    check.kind === "swarmNodes" ? [check] : [],
+  );
   const roles = checks.flatMap(({ expect }) => expect[name] ?? []);
   const missing = checks.flatMap((check) => missingLabels(check.labels?.[name], labels));
   const fix = again(context);
   return [
     ...(availability === "active"
       ? []
-      : [problem("swarm-availability", `${name} is set to ${availability}, so it takes no tasks`, fix)]),
+      : [
+          problem(
+            "swarm-availability",
+            `${name} is set to ${availability}, so it takes no tasks`,
+            fix,
+          ),
+        ]),
     ...roles
       .filter((wanted) => wanted !== role)
       .map((wanted) =>
-        problem("swarm-role", `${name} is a ${role}, but the lab expects a ${wanted}: it was changed by hand`, fix),
+        problem(
+          "swarm-role",
+          `${name} is a ${role}, but the lab expects a ${wanted}: it was changed by hand`,
+          fix,
+        ),
       ),
     ...missing.map((label) =>
-      problem("swarm-label", `${name} does not have the label ${label}, which is used to place tasks`, fix),
+      problem(
+        "swarm-label",
+        `${name} does not have the label ${label}, which is used to place tasks`,
+        fix,
+      ),
     ),
   ];
 }
@@ -97,7 +138,13 @@ export async function serviceFaults(
     const replicas = await swarmReplicas(session, service);
     const names = new Map((await swarmNodes(session)).map(({ id, name }) => [id, name]));
     if (!found)
-      return [problem("service-missing", `the managers have no service ${service}: it was removed`, again(context))];
+      return [
+        problem(
+          "service-missing",
+          `the managers have no service ${service}: it was removed`,
+          again(context),
+        ),
+      ];
     return [
       ...(replicas === undefined || replicas === tasks
         ? []

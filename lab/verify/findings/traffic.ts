@@ -1,7 +1,13 @@
 import pMap from "p-map";
 import { isAddress } from "../../../components/lib/cidr.ts";
 import { hostId, hostOf, nodeId } from "../../../components/lib/util/nodeId.ts";
-import { fromHost, hostOfSource, isHost, type Source, type Target } from "../../../stacks/checks/fields.ts";
+import {
+  fromHost,
+  hostOfSource,
+  isHost,
+  type Source,
+  type Target,
+} from "../../../stacks/checks/fields.ts";
 import type { Check } from "../../../stacks/checks/kinds.ts";
 import { distinct, type Finding, skipped } from "../../hosts/finding.ts";
 import { bypassingRules } from "../../network/diagnosis/causes/rules.ts";
@@ -21,7 +27,9 @@ function idOf(end: Source | Exclude<Target, { address: string }>): string {
   if (end === "host") return hostId(undefined);
   if ("host" in end) return hostId(end.host);
   if ("gateway" in end) return nodeId("network", end.gateway, end.on);
-  return "container" in end ? nodeId("container", end.container, end.on) : nodeId("namespace", end.namespace, end.on);
+  return "container" in end
+    ? nodeId("container", end.container, end.on)
+    : nodeId("namespace", end.namespace, end.on);
 }
 
 interface Traffic {
@@ -35,7 +43,11 @@ interface Traffic {
 function trafficOf(check: Check): Traffic | undefined {
   switch (check.kind) {
     case "ping":
-      return { from: check.from, to: check.to, wants: check.expect === "reply" ? "packets" : "nothing" };
+      return {
+        from: check.from,
+        to: check.to,
+        wants: check.expect === "reply" ? "packets" : "nothing",
+      };
     case "vxlan":
       return { from: check.from, to: check.to, wants: "packets" };
     case "tcp":
@@ -56,19 +68,27 @@ function trafficOf(check: Check): Traffic | undefined {
       );
     case "reach": {
       const to = check.name === undefined ? check.to : { address: check.name };
-      return check.expect === "open" ? { from: check.from, to, port: check.port, wants: "packets" } : undefined;
+      return check.expect === "open"
+        ? { from: check.from, to, port: check.port, wants: "packets" }
+        : undefined;
     }
     case "dns":
-      return check.expect === "unknown" ? undefined : { from: check.from, to: { address: check.name }, wants: "name" };
+      return check.expect === "unknown"
+        ? undefined
+        : { from: check.from, to: { address: check.name }, wants: "name" };
     default:
       return undefined;
   }
 }
 
-async function probeTraffic(graph: NamespaceGraph, { from: source, to, port, wants }: Traffic): Promise<Diagnosis> {
+async function probeTraffic(
+  graph: NamespaceGraph,
+  { from: source, to, port, wants }: Traffic,
+): Promise<Diagnosis> {
   const from = await endAt(graph, idOf(source));
   if (wants === "nothing") {
-    const path = "address" in to ? undefined : await traceBetween(graph, from, await endAt(graph, idOf(to)));
+    const path =
+      "address" in to ? undefined : await traceBetween(graph, from, await endAt(graph, idOf(to)));
     return merged({ faults: path ? await bypassingRules(graph, path) : [] });
   }
   if (!("address" in to)) return reachObject(graph, from, await endAt(graph, idOf(to)), { port });
@@ -95,8 +115,13 @@ function concerned(context: EnvironmentContext, { from, to, port }: Traffic): st
   const isOnSender = (id: string) => isHost(from) && hostOf(id) === hostOfSource(from);
   const owners = (address: string, of: string | undefined) => [
     ...nodes.flatMap(({ id, name, kind, facts }) => {
-      const isPort = isOnSender(id) && of === undefined && kind === "port" && facts.port === String(port);
-      return isPort || name === of || (!isAddress(address) && namesOf(context, address).includes(name)) ? id : [];
+      const isPort =
+        isOnSender(id) && of === undefined && kind === "port" && facts.port === String(port);
+      return isPort ||
+        name === of ||
+        (!isAddress(address) && namesOf(context, address).includes(name))
+        ? id
+        : [];
     }),
     ...links.flatMap(({ facts, kind, ...ends }) => {
       if (kind === "shares")
@@ -110,8 +135,12 @@ function concerned(context: EnvironmentContext, { from, to, port }: Traffic): st
     }),
   ];
   const ends = [idOf(from), ...("address" in to ? owners(to.address, to.of) : [idOf(to)])];
-  const isPart = ({ kind, to: id }: (typeof links)[number]) => kind === "publish" || id.startsWith("network:");
-  return [...ends, ...links.flatMap((link) => (ends.includes(link.from) && isPart(link) ? link.to : []))];
+  const isPart = ({ kind, to: id }: (typeof links)[number]) =>
+    kind === "publish" || id.startsWith("network:");
+  return [
+    ...ends,
+    ...links.flatMap((link) => (ends.includes(link.from) && isPart(link) ? link.to : [])),
+  ];
 }
 
 /** An object's own faults, and those of the traffic that its lab expects it to take part in. */
@@ -126,16 +155,26 @@ export async function withTrafficFaults(
     if (!traffic) return false;
     const ids = concerned(context, traffic);
     // What passes between the containers of other hosts also passes those hosts.
-    return ids.includes(id) || ids.some((each) => hostOf(each) !== undefined && hostId(hostOf(each)) === id);
+    return (
+      ids.includes(id) ||
+      ids.some((each) => hostOf(each) !== undefined && hostId(hostOf(each)) === id)
+    );
   });
-  const found = await pMap(checks, (check) => diagnoseCheck(context, check), { concurrency: AT_ONCE });
+  const found = await pMap(checks, (check) => diagnoseCheck(context, check), {
+    concurrency: AT_ONCE,
+  });
   const { faults, unsent } = merged(...found);
   const all = withObserved(own, faults);
   // Without a finding, the object would count as healthy.
-  return all.length === 0 && unsent ? [skipped("not-probed", `its traffic could not be probed: ${unsent}`)] : all;
+  return all.length === 0 && unsent
+    ? [skipped("not-probed", `its traffic could not be probed: ${unsent}`)]
+    : all;
 }
 
-/** Findings of probes that a difference from the state already explains, by the id of that difference. */
+/**
+ * Findings of probes that a difference from the state already explains, by the id of that
+ * difference.
+ */
 const FOLLOWS_FROM: Readonly<Record<string, RegExp>> = {
   "container-network": /^(network|name|listener|port)-/,
   "container-name": /^(container-name|name-)/,
@@ -147,8 +186,13 @@ const FOLLOWS_FROM: Readonly<Record<string, RegExp>> = {
 };
 
 /** Joins the differences from the state with what probes have found, each cause once. */
-export function withObserved(declared: readonly Finding[], observed: readonly Finding[]): Finding[] {
+export function withObserved(
+  declared: readonly Finding[],
+  observed: readonly Finding[],
+): Finding[] {
   const isKnown = (found: Finding) =>
-    declared.some(({ id, fix }) => FOLLOWS_FROM[id]?.test(found.id) || (fix !== undefined && fix === found.fix));
+    declared.some(
+      ({ id, fix }) => FOLLOWS_FROM[id]?.test(found.id) || (fix !== undefined && fix === found.fix),
+    );
   return distinct([...declared, ...observed.filter((each) => !isKnown(each))]);
 }

@@ -13,7 +13,10 @@ export interface UndeclaredAttachment {
   readonly network: string;
   /** Empty if the container has no address there. */
   readonly address: string;
-  /** True for somebody else's container on a network of the environment; false for a container of the environment. */
+  /**
+   * True for somebody else's container on a network of the environment; false for a container of
+   * the environment.
+   */
   readonly isForeign: boolean;
 }
 
@@ -38,7 +41,8 @@ export async function undeclaredOn(
     const isForeign = declared === undefined && !ownIds.has(id);
     for (const [network, address] of Object.entries(addresses)) {
       const isIntruder = isForeign && running && ownNetworks.includes(network);
-      const isExtraLink = declared !== undefined && !declared.includes(network) && network !== INGRESS;
+      const isExtraLink =
+        declared !== undefined && !declared.includes(network) && network !== INGRESS;
       if (isIntruder || isExtraLink) found.push({ container: name, network, address, isForeign });
     }
   }

@@ -6,7 +6,9 @@ export type { InspectedHost } from "./look.ts";
 
 export function inspect(environment: string, outputs: Outputs): Promise<InspectedHost[]> {
   const { here, hosts } = contextOf(environment, outputs);
-  return Promise.all([...new Set([here, ...hosts])].map((host) => inspectHost(environment, outputs, host)));
+  return Promise.all(
+    [...new Set([here, ...hosts])].map((host) => inspectHost(environment, outputs, host)),
+  );
 }
 
 /** Exit code: 0 as the state says, 1 not as the state says, 2 a host could not be inspected. */
@@ -14,7 +16,9 @@ export function inspectCode(
   found: readonly Pick<InspectedHost, "seen" | "missing" | "unexpected" | "undeclared">[],
 ): 0 | 1 | 2 {
   if (found.some(({ seen }) => !seen)) return 2;
-  return found.some(({ missing, unexpected, undeclared }) => [...missing, ...unexpected, ...undeclared].length > 0)
+  return found.some(
+    ({ missing, unexpected, undeclared }) => [...missing, ...unexpected, ...undeclared].length > 0,
+  )
     ? 1
     : 0;
 }

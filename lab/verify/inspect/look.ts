@@ -5,7 +5,12 @@ import { clusterStore, engineVersion, lacksEngine } from "../../hosts/engineInfo
 import { etcdMember, storeKeys } from "../../hosts/etcd.ts";
 import type { Interface } from "../../hosts/interfaces.ts";
 import { labelFilters, labelled } from "../../hosts/labels.ts";
-import { expectedMachines, type HostMachine, machineNames, readMachines } from "../../hosts/machines.ts";
+import {
+  expectedMachines,
+  type HostMachine,
+  machineNames,
+  readMachines,
+} from "../../hosts/machines.ts";
 import { needsRoot } from "../../hosts/netnsExec.ts";
 import type { Network } from "../../hosts/networks.ts";
 import { observe } from "../../hosts/observe.ts";
@@ -33,13 +38,24 @@ export interface InspectedHost {
   readonly engine: string;
   /** The engine's cluster store, or its role in a swarm; empty without either. */
   readonly store: string;
-  /** Its member of the etcd cluster; undefined where none answers. `healthy`: it has a quorum behind it. */
-  readonly member: { readonly name: string; readonly role: string; readonly healthy: boolean } | undefined;
+  /**
+   * Its member of the etcd cluster; undefined where none answers. `healthy`: it has a quorum behind
+   * it.
+   */
+  readonly member:
+    | { readonly name: string; readonly role: string; readonly healthy: boolean }
+    | undefined;
   /** With the number of their containers. */
-  readonly networks: readonly (Network & { readonly count: number; readonly overlay?: OverlayFacts })[];
+  readonly networks: readonly (Network & {
+    readonly count: number;
+    readonly overlay?: OverlayFacts;
+  })[];
   readonly containers: readonly Omit<Container, "details">[];
   /** Network namespaces that have a name; their interfaces need root. */
-  readonly namespaces: readonly { readonly name: string; readonly interfaces: readonly Omit<Interface, "link">[] }[];
+  readonly namespaces: readonly {
+    readonly name: string;
+    readonly interfaces: readonly Omit<Interface, "link">[];
+  }[];
   readonly volumes: readonly string[];
   /** The virtual machines of the environment, which this host runs. */
   readonly machines: readonly HostMachine[];
@@ -48,7 +64,10 @@ export interface InspectedHost {
   readonly missing: readonly NamedObject[];
   /** Marked as the environment's, but not in the state. */
   readonly unexpected: readonly NamedObject[];
-  /** Other people's containers on the environment's networks, and links of its containers that the state does not have. */
+  /**
+   * Other people's containers on the environment's networks, and links of its containers that the
+   * state does not have.
+   */
   readonly undeclared: readonly UndeclaredAttachment[];
 }
 
@@ -67,10 +86,18 @@ const NOTHING = {
 };
 
 /** An unreachable host gives `seen: false`, not an error. */
-export async function inspectHost(environment: string, outputs: Outputs, host: ObservedHost): Promise<InspectedHost> {
+export async function inspectHost(
+  environment: string,
+  outputs: Outputs,
+  host: ObservedHost,
+): Promise<InspectedHost> {
   const { name, on } = host;
-  const known = { host: name, address: on === undefined ? "-" : (outputs.hosts[on]?.address ?? "-") };
-  if (on === undefined && isWhollyOnHosts(outputs)) return { ...known, seen: true, engine: "not used", ...NOTHING };
+  const known = {
+    host: name,
+    address: on === undefined ? "-" : (outputs.hosts[on]?.address ?? "-"),
+  };
+  if (on === undefined && isWhollyOnHosts(outputs))
+    return { ...known, seen: true, engine: "not used", ...NOTHING };
   try {
     return { ...known, seen: true, ...(await objectsOn(environment, outputs, host)) };
   } catch (error) {
@@ -84,7 +111,9 @@ async function objectsOn(environment: string, { topology }: Outputs, host: Obser
   const identity = identityOf(environment);
   const labels = stackLabels(identity);
   // What labs have in common, such as docker0, is there with any engine.
-  const expected = topology.nodes.filter(({ lab, in: inside }) => lab !== undefined && inside === hostId(on));
+  const expected = topology.nodes.filter(
+    ({ lab, in: inside }) => lab !== undefined && inside === hostId(on),
+  );
   if (await lacksEngine(session)) return withoutEngine(environment, host, expected);
   const [containers, all] = await Promise.all([session.containers(), session.networks()]);
   const [engine, store, role, volumes, namespaces, member, machines] = await Promise.all([
@@ -101,14 +130,21 @@ async function objectsOn(environment: string, { topology }: Outputs, host: Obser
   const own = ownContainers(containers, labels).map(({ details: _, ...container }) => container);
   const networks = await Promise.all(
     labelled(all, labels).map(async (network) => {
-      const count = [...containers.values()].filter(({ addresses }) => network.name in addresses).length;
-      const overlay = network.driver === "overlay" ? await observe(session).overlay(network) : undefined;
+      const count = [...containers.values()].filter(
+        ({ addresses }) => network.name in addresses,
+      ).length;
+      const overlay =
+        network.driver === "overlay" ? await observe(session).overlay(network) : undefined;
       return { ...network, count, ...(overlay && { overlay }) };
     }),
   );
   const isMissing = async ({ kind, name }: NamedObject) =>
-    isListed(kind) ? (await presenceOf(host, kind, name)) === "missing" : kind === "member" && member?.name !== name;
-  const missing = await Promise.all(expected.map(async (each) => ((await isMissing(each)) ? [each] : [])));
+    isListed(kind)
+      ? (await presenceOf(host, kind, name)) === "missing"
+      : kind === "member" && member?.name !== name;
+  const missing = await Promise.all(
+    expected.map(async (each) => ((await isMissing(each)) ? [each] : [])),
+  );
   const unexpected = await unexpectedOn(environment, topology, host);
   const lost = machines.filter(({ state }) => state !== "running").map(({ name }) => name);
   return {
@@ -127,21 +163,41 @@ async function objectsOn(environment: string, { topology }: Outputs, host: Obser
   };
 }
 
-async function withoutEngine(environment: string, host: ObservedHost, expected: readonly NamedObject[]) {
-  const [member, namespaces] = await Promise.all([etcdMember(host.session), namespacesOf(environment, host, expected)]);
+async function withoutEngine(
+  environment: string,
+  host: ObservedHost,
+  expected: readonly NamedObject[],
+) {
+  const [member, namespaces] = await Promise.all([
+    etcdMember(host.session),
+    namespacesOf(environment, host, expected),
+  ]);
   const isThere = ({ kind, name }: NamedObject) =>
-    kind === "member" ? member?.name === name : kind === "namespace" && namespaces.some((each) => each.name === name);
-  const missing = expected.filter((each) => (isListed(each.kind) || each.kind === "member") && !isThere(each));
+    kind === "member"
+      ? member?.name === name
+      : kind === "namespace" && namespaces.some((each) => each.name === name);
+  const missing = expected.filter(
+    (each) => (isListed(each.kind) || each.kind === "member") && !isThere(each),
+  );
   return { ...NOTHING, engine: "none", member, namespaces, missing };
 }
 
 /** The namespaces that the state has, and those with the environment's mark. */
-async function namespacesOf(environment: string, host: ObservedHost, expected: readonly NamedObject[]) {
+async function namespacesOf(
+  environment: string,
+  host: ObservedHost,
+  expected: readonly NamedObject[],
+) {
   const { namespaces, inside } = observe(host.session);
-  const wanted = [...expected.map(({ name }) => name), ...(await markedNamespaces(environment, host))];
+  const wanted = [
+    ...expected.map(({ name }) => name),
+    ...(await markedNamespaces(environment, host)),
+  ];
   const shown = async (name: string) => ({
     name,
-    interfaces: (needsRoot(host.session) ? [] : await inside(name)).map(({ link: _, ...rest }) => rest),
+    interfaces: (needsRoot(host.session) ? [] : await inside(name)).map(
+      ({ link: _, ...rest }) => rest,
+    ),
   });
   return Promise.all((await namespaces()).filter((name) => wanted.includes(name)).map(shown));
 }
@@ -152,10 +208,15 @@ async function machinesOf(
   owner: string,
   names: ReadonlyMap<string, string>,
 ): Promise<HostMachine[]> {
-  return names.size === 0 ? [] : (expectedMachines(names, owner, await readMachines(session)) ?? []);
+  return names.size === 0
+    ? []
+    : (expectedMachines(names, owner, await readMachines(session)) ?? []);
 }
 
-async function volumesOf(session: HostSession, labels: Readonly<Record<string, string>>): Promise<string[]> {
+async function volumesOf(
+  session: HostSession,
+  labels: Readonly<Record<string, string>>,
+): Promise<string[]> {
   const listed = await session.runOrUndefined([
     "docker",
     "volume",

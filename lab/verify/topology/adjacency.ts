@@ -6,7 +6,9 @@ import type { Topology, TopologyLink, TopologyNode } from "../../../stacks/topol
 export interface Hop {
   readonly from: string;
   readonly to: string;
-  /** The link that it takes, in either direction; undefined if a host's kernel forwards the packet. */
+  /**
+   * The link that it takes, in either direction; undefined if a host's kernel forwards the packet.
+   */
   readonly link: TopologyLink | undefined;
   /** Describes what carries it. */
   readonly by: string;
@@ -28,8 +30,9 @@ export interface Adjacency {
   /** Returns the node of that id; throws if there is none. */
   readonly node: (id: string) => TopologyNode;
   /**
-   * Returns the id of the node that has the network stack of a container, namespace or host. A container with the
-   * host's namespace has the host's, and a practice node is a host in a container: both have one stack, the host's.
+   * Returns the id of the node that has the network stack of a container, namespace or host. A
+   * container with the host's namespace has the host's, and a practice node is a host in a
+   * container: both have one stack, the host's.
    */
   readonly stackOf: (id: string) => string;
   /** Returns the hops from a node to its stack; none if the node is the stack. */
@@ -40,7 +43,8 @@ export interface Adjacency {
 }
 
 /** Returns the name of a bridge: its interface if that has the same name on every host. */
-export const bridgeOf = ({ name, facts }: TopologyNode): string => facts.interface ?? `the bridge of ${name}`;
+export const bridgeOf = ({ name, facts }: TopologyNode): string =>
+  facts.interface ?? `the bridge of ${name}`;
 
 export function adjacencyOf({ nodes, links }: Topology): Adjacency {
   const byId = new Map(nodes.map((each) => [each.id, each]));
@@ -68,15 +72,21 @@ export function adjacencyOf({ nodes, links }: Topology): Adjacency {
       : `the container ${self.name} is the host ${name}, a practice node`;
     return stack === id ? [] : [{ from: id, to: stack, link, by }];
   };
-  const fromStack = (id: string): Hop[] => toStack(id).map((hop) => ({ ...hop, from: hop.to, to: hop.from }));
+  const fromStack = (id: string): Hop[] =>
+    toStack(id).map((hop) => ({ ...hop, from: hop.to, to: hop.from }));
 
   /** Returns what is attached to a bridge and reachable through it. */
   const members = (bridge: TopologyNode) =>
     (bridge.name === GWBRIDGE ? [] : plugsOf(bridge.id)).map((link) => {
       const end = otherEnd(link, bridge.id);
       const by =
-        link.kind === "veth" ? `veth pair from ${bridgeOf(bridge)} to ${end.name}` : `LAN of ${bridge.facts.parent}`;
-      return { stack: stackOf(end.id), hops: [{ from: bridge.id, to: end.id, link, by }, ...toStack(end.id)] };
+        link.kind === "veth"
+          ? `veth pair from ${bridgeOf(bridge)} to ${end.name}`
+          : `LAN of ${bridge.facts.parent}`;
+      return {
+        stack: stackOf(end.id),
+        hops: [{ from: bridge.id, to: end.id, link, by }, ...toStack(end.id)],
+      };
     });
   /** Returns what is attached to an overlay network's bridges on other hosts. */
   const remoteMembers = (bridge: TopologyNode) =>
@@ -87,7 +97,10 @@ export function adjacencyOf({ nodes, links }: Topology): Adjacency {
       return members(far).map(({ stack, hops }) => ({ stack, hops: [tunnel, ...hops] }));
     });
 
-  /** Returns the host of a bridge, which is the router of everything on it unless the network is internal; none for another driver. */
+  /**
+   * Returns the host of a bridge, which is the router of everything on it unless the network is
+   * internal; none for another driver.
+   */
   const routers = (before: readonly Hop[], bridge: TopologyNode): Neighbour[] => {
     if (bridge.facts.driver !== "bridge") return [];
     const { id, name } = node(bridge.in ?? "");
@@ -106,10 +119,17 @@ export function adjacencyOf({ nodes, links }: Topology): Adjacency {
         return [{ stack: stackOf(other.id), hops, bridge: undefined, router: false }];
       }
       const by =
-        link.kind === "veth" ? `veth pair to ${bridgeOf(other)}` : `${link.kind} interface on ${other.facts.parent}`;
+        link.kind === "veth"
+          ? `veth pair to ${bridgeOf(other)}`
+          : `${link.kind} interface on ${other.facts.parent}`;
       const before = [...inside, { from: id, to: other.id, link, by }];
       const others = [...members(other), ...remoteMembers(other)].map(
-        ({ stack, hops }): Neighbour => ({ stack, hops: [...before, ...hops], bridge: other, router: false }),
+        ({ stack, hops }): Neighbour => ({
+          stack,
+          hops: [...before, ...hops],
+          bridge: other,
+          router: false,
+        }),
       );
       return [...others, ...routers(before, other)];
     });
@@ -122,7 +142,12 @@ export function adjacencyOf({ nodes, links }: Topology): Adjacency {
         const block = bridge.facts.subnet ?? "the subnet of that network";
         const by = `the routing table of ${name}: ${block} is on ${bridgeOf(bridge)}`;
         const first = { from: id, to: bridge.id, link: undefined, by };
-        return members(bridge).map(({ stack, hops }) => ({ stack, hops: [first, ...hops], bridge, router: false }));
+        return members(bridge).map(({ stack, hops }) => ({
+          stack,
+          hops: [first, ...hops],
+          bridge,
+          router: false,
+        }));
       });
 
   /** Hosts that the environment did not create are on an existing network. */

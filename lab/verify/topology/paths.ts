@@ -20,7 +20,8 @@ export interface BlockedPath {
   /** Id of the last node that has the packet. */
   readonly at: string;
   /**
-   * Whether the packet goes to another owner of that address, by a default route or on a network with the same subnet.
+   * Whether the packet goes to another owner of that address, by a default route or on a network
+   * with the same subnet.
    */
   readonly astray: boolean;
   /** Ids of the source and destination networks, if the host's isolation rules are the cause. */
@@ -30,9 +31,10 @@ export interface BlockedPath {
 export type Path = OpenPath | BlockedPath;
 
 /**
- * Returns the path of a packet between two nodes of a topology, as Docker and the kernel are known to forward it;
- * inspects no host. A network stands for the host's address on its bridge, a member of etcd for its host, a port for
- * the container behind it. Throws if the topology has no such node.
+ * Returns the path of a packet between two nodes of a topology, as Docker and the kernel are known
+ * to forward it; inspects no host. A network stands for the host's address on its bridge, a member
+ * of etcd for its host, a port for the container behind it. Throws if the topology has no such
+ * node.
  */
 export function pathBetween(topology: Topology, from: string, to: string): Path {
   const adjacency = adjacencyOf(topology);
@@ -47,7 +49,8 @@ export function pathBetween(topology: Topology, from: string, to: string): Path 
   }
   if (end.kind === "port") return toPort(adjacency, start, end, ports(end));
   const path = walk(adjacency, placeOf(start), placeOf(end));
-  // A practice node is both a container and a host: at either end, drop the half that was not asked for.
+  // A practice node is both a container and a host: at either end, drop the half that was not asked
+  // for.
   const hops = path.hops.slice(
     Math.max(
       0,
@@ -70,7 +73,12 @@ const portsOf =
     return link && { from: id, to: link.to, link, by };
   };
 
-function toPort(adjacency: Adjacency, start: TopologyNode, port: TopologyNode, mapping: Hop | undefined): Path {
+function toPort(
+  adjacency: Adjacency,
+  start: TopologyNode,
+  port: TopologyNode,
+  mapping: Hop | undefined,
+): Path {
   const host = adjacency.node(port.in ?? "");
   const address = port.facts.address ?? port.name;
   const way = walk(adjacency, placeOf(start), host.id);
@@ -79,7 +87,12 @@ function toPort(adjacency: Adjacency, start: TopologyNode, port: TopologyNode, m
     const blocked = `${port.name} is a loopback address: only ${host.name} itself reaches it`;
     return { ...way, blocked, at: host.id, astray: false };
   }
-  const hop = { from: host.id, to: port.id, link: undefined, by: `${port.name} is an address of ${host.name}` };
+  const hop = {
+    from: host.id,
+    to: port.id,
+    link: undefined,
+    by: `${port.name} is an address of ${host.name}`,
+  };
   return { hops: [...way.hops, hop, ...(mapping ? [mapping] : [])] };
 }
 
@@ -96,7 +109,8 @@ function walk(adjacency: Adjacency, from: string, to: string): Path {
     const trouble = troubleOf(adjacency, { stack, target, entry, ways, way, goals });
     if (trouble) return { ...trouble, hops, at: stack.id };
     const [first, ...rest] = way?.hops ?? [];
-    // A host forwards packets that come from a bridge of its engine and leave to another network than the engine's.
+    // A host forwards packets that come from a bridge of its engine and leave to another network
+    // than the engine's.
     if (first) hops.push(entry ? masqueraded(first, stack) : first, ...rest);
     entry = way?.bridge;
     stack = adjacency.node(way?.stack ?? "");
@@ -123,7 +137,10 @@ interface Stage {
 }
 
 /** Returns why the packet goes no further; undefined if it does. */
-function troubleOf(adjacency: Adjacency, stage: Stage): Omit<BlockedPath, "hops" | "at"> | undefined {
+function troubleOf(
+  adjacency: Adjacency,
+  stage: Stage,
+): Omit<BlockedPath, "hops" | "at"> | undefined {
   const { stack, target, entry, ways, way, goals } = stage;
   const dropped = (blocked: string) => ({ blocked, astray: false });
   if (ways.length === 0) return dropped(alone(stack));
@@ -142,15 +159,22 @@ function troubleOf(adjacency: Adjacency, stage: Stage): Omit<BlockedPath, "hops"
       `a host and the containers of ${aDriver(driver)} network cannot reach each other through the parent ${name}`,
     );
   }
-  const isShutIn = stack.kind !== "host" && ways.every(({ bridge }) => bridge?.facts.internal !== undefined);
+  const isShutIn =
+    stack.kind !== "host" && ways.every(({ bridge }) => bridge?.facts.internal !== undefined);
   if (isShutIn) return dropped(`${stack.name} is on internal networks only, which have no way out`);
   const double = target.kind === "host" ? undefined : sameBlock(goals, ways);
-  if (double) return { blocked: `${stack.name} looks for the address on its own network ${double}`, astray: true };
+  if (double)
+    return {
+      blocked: `${stack.name} looks for the address on its own network ${double}`,
+      astray: true,
+    };
   if (way) return undefined;
   const names = (all: readonly string[]) => [...new Set(all)].join(" and ");
   if (stack.kind === "namespace") {
     const peers = names(ways.map((each) => adjacency.node(each.stack).name));
-    return dropped(`${stack.name} has no default route: its veth pair leads to ${peers} and no further`);
+    return dropped(
+      `${stack.name} has no default route: its veth pair leads to ${peers} and no further`,
+    );
   }
   const places = goals.flatMap(({ bridge }) => {
     if (bridge?.name === GWBRIDGE) return [];
@@ -161,8 +185,13 @@ function troubleOf(adjacency: Adjacency, stage: Stage): Omit<BlockedPath, "hops"
   return { blocked: `no route of ${stack.name} leads to ${names(places)}`, astray: true };
 }
 
-/** Returns a network on a host that has a parent and that others are on; undefined if there is none. */
-const parentBetween = ({ id }: TopologyNode, others: readonly Neighbour[]): TopologyNode | undefined =>
+/**
+ * Returns a network on a host that has a parent and that others are on; undefined if there is none.
+ */
+const parentBetween = (
+  { id }: TopologyNode,
+  others: readonly Neighbour[],
+): TopologyNode | undefined =>
   others.find(({ bridge }) => bridge?.facts.parent !== undefined && bridge.in === id)?.bridge;
 
 function alone({ kind, name }: TopologyNode): string {
@@ -172,10 +201,15 @@ function alone({ kind, name }: TopologyNode): string {
     : `no veth pair leads to the namespace ${name}: it has no interface but lo`;
 }
 
-/** Returns the network here whose subnet overlaps with that of the target's network; undefined if there is none. */
+/**
+ * Returns the network here whose subnet overlaps with that of the target's network; undefined if
+ * there is none.
+ */
 function sameBlock(goals: readonly Neighbour[], ways: readonly Neighbour[]): string | undefined {
   const bridges = (all: readonly Neighbour[]) => all.flatMap(({ bridge }) => bridge ?? []);
   const clash = (a: TopologyNode, b: TopologyNode) =>
     a.facts.subnet && b.facts.subnet ? overlap(a.facts.subnet, b.facts.subnet) : a.name === b.name;
-  return bridges(ways).find((own) => bridges(goals).some((other) => own.id !== other.id && clash(own, other)))?.name;
+  return bridges(ways).find((own) =>
+    bridges(goals).some((other) => own.id !== other.id && clash(own, other)),
+  )?.name;
 }

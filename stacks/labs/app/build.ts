@@ -18,7 +18,10 @@ import { type Expectation, expectationsIn } from "./expectations.ts";
 import { type AppSettings, hostOfService, overlayName, placedNetworks } from "./networks.ts";
 import { type AppContainer, appContainers, appParts } from "./topology.ts";
 
-/** The user's Compose project. A network whose services are on several hosts is an overlay of the lab `swarm`. */
+/**
+ * The user's Compose project. A network whose services are on several hosts is an overlay of the
+ * lab `swarm`.
+ */
 export function buildApp(lab: Lab, settings: AppSettings, shared: SharedResources): LabOutputs {
   const project = shared.application;
   if (!project) throw new Error("the Compose project has not been read");
@@ -32,7 +35,8 @@ export function buildApp(lab: Lab, settings: AppSettings, shared: SharedResource
       return site;
     },
     overlay(name, network, opts) {
-      if (!shared.overlay?.addNetwork) throw new Error("only the lab swarm supplies further overlays");
+      if (!shared.overlay?.addNetwork)
+        throw new Error("only the lab swarm supplies further overlays");
       const args = {
         subnet: blocksOf(network).subnet,
         internal: network.internal,
@@ -41,9 +45,17 @@ export function buildApp(lab: Lab, settings: AppSettings, shared: SharedResource
       return shared.overlay.addNetwork(name, { ...args, networkName: overlayName(network) }, opts);
     },
   };
-  new ComposeProject("app", { files: settings.files, placement }, { parent: lab, dependsOn: shared.reservation });
+  new ComposeProject(
+    "app",
+    { files: settings.files, placement },
+    { parent: lab, dependsOn: shared.reservation },
+  );
 
-  const containers = appContainers(project.model, settings, (on) => shared.siteOf(on).publishAddress);
+  const containers = appContainers(
+    project.model,
+    settings,
+    (on) => shared.siteOf(on).publishAddress,
+  );
   const hostNamed = (on: HostName) => shared.hosts().filter(({ name }) => name === on);
   lab.record(...appParts(containers, placedNetworks(project.model, settings), hostNamed));
 
@@ -52,7 +64,9 @@ export function buildApp(lab: Lab, settings: AppSettings, shared: SharedResource
   const addressOfHost = (on: HostName) => hostNamed(on)[0]?.address;
   const checks = [
     ...containers.flatMap(checksOfContainer),
-    ...expectations.flatMap((each) => checksOfExpectation(each, project.model, containers, addressOfHost)),
+    ...expectations.flatMap((each) =>
+      checksOfExpectation(each, project.model, containers, addressOfHost),
+    ),
   ];
   return { ...directionsToAll(containers, shared), checks };
 }
@@ -66,15 +80,23 @@ function declareProbeImages(
 ): void {
   if (expectations.length === 0) return;
   const services = expectations.flatMap(({ from, to }) => [from, to]);
-  const hosts = containers.filter(({ serviceName }) => services.includes(serviceName)).map(({ on }) => on);
-  const images = Object.fromEntries(hosts.map((on) => [on ?? LOCAL, shared.siteOf(on).image("tiny")]));
+  const hosts = containers
+    .filter(({ serviceName }) => services.includes(serviceName))
+    .map(({ on }) => on);
+  const images = Object.fromEntries(
+    hosts.map((on) => [on ?? LOCAL, shared.siteOf(on).image("tiny")]),
+  );
   new ProbeImageRecord("probe-images", images, { parent: lab });
 }
 
 function composeSite(lab: Lab, shared: SharedResources, on: HostName): ComposeSite {
   const site = shared.siteOf(on);
   const ssh = site.host.kind === "ssh" ? site.host : undefined;
-  const copyImage = (name: string, image: pulumi.Output<string>, opts: pulumi.ComponentResourceOptions) => {
+  const copyImage = (
+    name: string,
+    image: pulumi.Output<string>,
+    opts: pulumi.ComponentResourceOptions,
+  ) => {
     if (!ssh) return image;
     // Practice nodes all have the same image store, so the copies need no name there.
     const repository = ssh.resource ? undefined : `app-${digest(name)}`;
@@ -100,14 +122,20 @@ function directionsToAll(containers: readonly AppContainer[], shared: SharedReso
       ({ protocol, containerPort }) => protocol === "tcp" && !NOT_HTTP.includes(containerPort),
     );
     return pages.map(({ address, hostPort, containerPort }): Directions => {
-      const label = pages.length === 1 ? `app-${serviceName}` : `app-${serviceName}-${containerPort}`;
+      const label =
+        pages.length === 1 ? `app-${serviceName}` : `app-${serviceName}-${containerPort}`;
       if (hostPort > 0) return shared.directionsTo(label, on, hostPort, address);
       const where = on === undefined ? "" : ` on ${on}`;
       return {
         urls: {},
-        notes: [`${label}: the engine chooses the port. Run docker port ${name} ${containerPort}${where}`],
+        notes: [
+          `${label}: the engine chooses the port. Run docker port ${name} ${containerPort}${where}`,
+        ],
       };
     });
   });
-  return { urls: Object.assign({}, ...all.map(({ urls }) => urls)), notes: all.flatMap(({ notes = [] }) => notes) };
+  return {
+    urls: Object.assign({}, ...all.map(({ urls }) => urls)),
+    notes: all.flatMap(({ notes = [] }) => notes),
+  };
 }

@@ -22,7 +22,10 @@ export function checksOfContainer({ name, on, ports, isOneOff }: AppContainer): 
       ...(hostPort > 0 && { outside: { address: reachableAddress(address), port: hostPort } }),
     }),
   );
-  return [{ id: `12.1-ready-${name}`, title: `${name} is ready`, kind: "ready", ...place, isOneOff }, ...portChecks];
+  return [
+    { id: `12.1-ready-${name}`, title: `${name} is ready`, kind: "ready", ...place, isOneOff },
+    ...portChecks,
+  ];
 }
 
 /** A check for each pair of a sender's container and a target's container. */
@@ -32,7 +35,8 @@ export function checksOfExpectation(
   containers: readonly AppContainer[],
   addressOfHost: (on: HostName) => string | undefined,
 ): LabCheck[] {
-  const containersOf = (service: string) => containers.filter(({ serviceName }) => serviceName === service);
+  const containersOf = (service: string) =>
+    containers.filter(({ serviceName }) => serviceName === service);
   const common = (sender: AppContainer, target: string) =>
     ({
       id: `${verb === "reaches" ? "12.3" : "12.4"}-${verb}-${sender.name}-${target}-${port}`,

@@ -10,14 +10,20 @@ const list = (what: string) => z.array(text(what), expected(`a list such as [${w
 export const app = describeSingleHostLab({
   row: 12,
   settings: z.strictObject({
-    files: list("../shop/compose.yaml").default([]).describe("Compose files, absolute or relative to this checkout"),
+    files: list("../shop/compose.yaml")
+      .default([])
+      .describe("Compose files, absolute or relative to this checkout"),
     projectName: text("a name such as shop")
       .optional()
-      .describe("Name of the project, which begins the names of its volumes; by default as in Compose"),
+      .describe(
+        "Name of the project, which begins the names of its volumes; by default as in Compose",
+      ),
     profiles: list("debug").default([]).describe("Profiles whose services also run"),
     envFiles: list("../shop/prod.env")
       .default([])
-      .describe("Files with the variables of the Compose files; by default `.env` beside the first file"),
+      .describe(
+        "Files with the variables of the Compose files; by default `.env` beside the first file",
+      ),
     placement: z
       .record(z.string(), text("the name of a host"), expected("a map such as {db: node2}"))
       .default({})
@@ -25,7 +31,8 @@ export const app = describeSingleHostLab({
     expect: expectSetting,
   }),
   resolve: (own) => own,
-  hosts: ({ host, placement }) => (host === LOCAL ? undefined : [...new Set([host, ...Object.values(placement)])]),
+  hosts: ({ host, placement }) =>
+    host === LOCAL ? undefined : [...new Set([host, ...Object.values(placement)])],
   problems: ({ files }) =>
     files.length === 0 ? ["files: expected a Compose file, such as [../shop/compose.yaml]"] : [],
   needs: { ...BRIDGED, images: [], hasUserImages: true },

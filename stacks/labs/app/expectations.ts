@@ -1,7 +1,12 @@
 import { distance } from "fastest-levenshtein";
 import * as z from "zod";
 import type { ComposeModel } from "../../../components/compose/model.ts";
-import { isJob, networkOwnerOf, replicasOf, runningServices } from "../../../components/compose/services.ts";
+import {
+  isJob,
+  networkOwnerOf,
+  replicasOf,
+  runningServices,
+} from "../../../components/compose/services.ts";
 import { isAddress } from "../../../components/lib/cidr.ts";
 import { text } from "../../settings/fields.ts";
 import { expected } from "../../settings/words.ts";
@@ -15,7 +20,10 @@ const A_TARGET = expected("a service or an address with its port, such as db:543
 const target = z
   .string(A_TARGET)
   .regex(/^\w[\w.-]*:\d{1,5}$/, { ...A_TARGET, abort: true })
-  .refine((value) => portOf(value) >= 1 && portOf(value) <= 65_535, expected("a port from 1 to 65535"))
+  .refine(
+    (value) => portOf(value) >= 1 && portOf(value) <= 65_535,
+    expected("a port from 1 to 65535"),
+  )
   .optional();
 
 const portOf = (value: string): number => Number(value.split(":")[1]);
@@ -25,8 +33,12 @@ export const expectSetting = z
     z
       .strictObject({
         from: text("the name of a service").describe("The service that connects"),
-        reaches: target.describe("`SERVICE:PORT` that it must reach; or an address or a DNS name, with a port"),
-        blocked: target.describe("`SERVICE:PORT` that it must not reach; or an address, with a port"),
+        reaches: target.describe(
+          "`SERVICE:PORT` that it must reach; or an address or a DNS name, with a port",
+        ),
+        blocked: target.describe(
+          "`SERVICE:PORT` that it must not reach; or an address, with a port",
+        ),
       })
       .refine(({ reaches, blocked }) => (reaches === undefined) !== (blocked === undefined), {
         error: "expected either reaches or blocked",
@@ -54,7 +66,8 @@ export const expectationsIn = (setting: ExpectSetting): Expectation[] =>
     return { from, verb: reaches === undefined ? "blocked" : "reaches", to, port: portOf(value) };
   });
 
-export const isService = ({ services }: ComposeModel, name: string): boolean => Object.hasOwn(services, name);
+export const isService = ({ services }: ComposeModel, name: string): boolean =>
+  Object.hasOwn(services, name);
 
 /** Why expectations cannot be checked. Each problem begins with its key. */
 export function expectationProblems(model: ComposeModel, setting: ExpectSetting): string[] {
@@ -67,14 +80,20 @@ export function expectationProblems(model: ComposeModel, setting: ExpectSetting)
     const ofTarget = targetProblem(model, expectation);
     if (ofTarget) problems.push(`${key}.${expectation.verb}: ${ofTarget}`);
     const first = expectations.findIndex(
-      ({ from, to, port }) => from === expectation.from && to === expectation.to && port === expectation.port,
+      ({ from, to, port }) =>
+        from === expectation.from && to === expectation.to && port === expectation.port,
     );
     if (first < index)
-      problems.push(`${key}: has the same sender and target as expect[${first}]. Remove one of the two`);
+      problems.push(
+        `${key}: has the same sender and target as expect[${first}]. Remove one of the two`,
+      );
   }
 
   const containersOf = (name: string) => replicasOf(model.services[name] ?? {});
-  const checks = expectations.reduce((sum, { from, to }) => sum + containersOf(from) * containersOf(to), 0);
+  const checks = expectations.reduce(
+    (sum, { from, to }) => sum + containersOf(from) * containersOf(to),
+    0,
+  );
   if (checks > MOST_CHECKS) {
     problems.push(
       `expect: makes ${checks} checks, one for each pair of containers; at most ${MOST_CHECKS} are allowed`,
@@ -90,23 +109,30 @@ function serviceProblem(model: ComposeModel, name: string): string | undefined {
     const hint = nearest === undefined ? "" : `. Did you mean ${nearest}?`;
     return `the project has no service ${name} in its active profiles${hint}`;
   }
-  if (replicasOf(model.services[name] ?? {}) === 0) return `${name} has no replica, so nothing can be probed`;
+  if (replicasOf(model.services[name] ?? {}) === 0)
+    return `${name} has no replica, so nothing can be probed`;
   if (isJob(model, name)) return `${name} is a job, which has ended when the checks run`;
   return undefined;
 }
 
-/** The edit distance counts two swapped letters as two edits. Comparing the sorted letters too keeps `wbe` nearer to `web` than to `db`. */
+/**
+ * The edit distance counts two swapped letters as two edits. Comparing the sorted letters too keeps
+ * `wbe` nearer to `web` than to `db`.
+ */
 function typingDistance(typed: string, name: string): number {
   const sorted = (word: string) => [...word].sort().join("");
   return distance(typed, name) + distance(sorted(typed), sorted(name));
 }
 
 function targetProblem(model: ComposeModel, { verb, to }: Expectation): string | undefined {
-  // A name without a dot is taken for a service, so that a typing error never sends a packet outside.
+  // A name without a dot is taken for a service, so that a typing error never sends a packet
+  // outside.
   if (!isService(model, to) && to.includes(".")) {
     if (isAddress(to)) return undefined;
     if (/^[\d.]+$/.test(to)) return `${to} is no IPv4 address`;
-    return verb === "blocked" ? `a name that does not resolve proves nothing. Give the address of ${to}` : undefined;
+    return verb === "blocked"
+      ? `a name that does not resolve proves nothing. Give the address of ${to}`
+      : undefined;
   }
   const problem = serviceProblem(model, to);
   if (problem) return problem;

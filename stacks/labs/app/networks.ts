@@ -12,7 +12,10 @@ export function hostOfService({ host, placement }: AppSettings, service: string)
   return name === LOCAL ? undefined : name;
 }
 
-/** Not the bridge's name: when a network becomes an overlay, Pulumi creates the overlay before it deletes the bridge. */
+/**
+ * Not the bridge's name: when a network becomes an overlay, Pulumi creates the overlay before it
+ * deletes the bridge.
+ */
 export const overlayName = ({ name }: Network): string => `${name}-overlay`;
 
 /** A network of the application that has containers. */
@@ -30,7 +33,8 @@ export function placedNetworks(model: ComposeModel, settings: AppSettings): Plac
   return [...places].map(([key, hosts]) => {
     const declared = model.networks?.[key] ?? { name: key };
     if (declared.external) return { key, declared, hosts, name: declared.name, driver: "external" };
-    if (hosts.length > 1) return { key, declared, hosts, name: overlayName(declared), driver: "overlay" };
+    if (hosts.length > 1)
+      return { key, declared, hosts, name: overlayName(declared), driver: "overlay" };
     return { key, declared, hosts, name: declared.name, driver: "bridge" };
   });
 }

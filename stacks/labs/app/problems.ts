@@ -10,27 +10,50 @@ import { blocksOf } from "../../../components/compose/subnets.ts";
 import { labelLinesProblem } from "../../../components/lib/util/labelLines.ts";
 import { type AppSettings, hostOfService, type PlacedNetwork, placedNetworks } from "./networks.ts";
 
-/** Why the services of a project cannot run on the hosts that the settings name. Each problem begins with its key. */
-export function spreadProblems(project: Project, settings: AppSettings, hasSwarm: boolean): string[] {
+/**
+ * Why the services of a project cannot run on the hosts that the settings name. Each problem begins
+ * with its key.
+ */
+export function spreadProblems(
+  project: Project,
+  settings: AppSettings,
+  hasSwarm: boolean,
+): string[] {
   const known = Object.keys(project.model.services);
   const unknown = Object.keys(settings.placement).filter((service) => !known.includes(service));
   if (unknown.length > 0) {
-    return unknown.map((service) => `placement.${service}: no such service; expected one of ${known.join(", ")}`);
+    return unknown.map(
+      (service) => `placement.${service}: no such service; expected one of ${known.join(", ")}`,
+    );
   }
-  const overlays = placedNetworks(project.model, settings).filter(({ driver }) => driver === "overlay");
+  const overlays = placedNetworks(project.model, settings).filter(
+    ({ driver }) => driver === "overlay",
+  );
   return [
     ...overlays.flatMap((network) => overlayProblems(network, hasSwarm)),
-    ...pairsAcrossHosts(project, settings).flatMap(([one, other]) => sharingProblems(project, one, other)),
+    ...pairsAcrossHosts(project, settings).flatMap(([one, other]) =>
+      sharingProblems(project, one, other),
+    ),
   ];
 }
 
 function overlayProblems({ key, declared, hosts }: PlacedNetwork, hasSwarm: boolean): string[] {
   const subject = `networks.${key}: its services are on ${hosts.join(" and ")}, so it is an overlay`;
-  if (!hasSwarm) return [`${subject}. Add swarm to dockernet:labs, or place these services on one host`];
+  if (!hasSwarm)
+    return [`${subject}. Add swarm to dockernet:labs, or place these services on one host`];
   const { gateway, ipRange, ipv6 } = blocksOf(declared);
-  const given = { driver_opts: declared.driver_opts, gateway, ip_range: ipRange, enable_ipv6: ipv6 };
-  const unsupported = Object.entries(given).flatMap(([name, value]) => (value === undefined ? [] : name));
-  const problems = unsupported.map((name) => `${subject}, which does not support ${name}. Remove the key`);
+  const given = {
+    driver_opts: declared.driver_opts,
+    gateway,
+    ip_range: ipRange,
+    enable_ipv6: ipv6,
+  };
+  const unsupported = Object.entries(given).flatMap(([name, value]) =>
+    value === undefined ? [] : name,
+  );
+  const problems = unsupported.map(
+    (name) => `${subject}, which does not support ${name}. Remove the key`,
+  );
   const labelProblem = labelLinesProblem(declared.labels ?? {});
   if (labelProblem !== undefined) problems.push(`${subject}: ${labelProblem}`);
   return problems;
@@ -56,10 +79,17 @@ function sharingProblems(project: Project, one: string, other: string): string[]
     if (namedVolumesOf(model, second).has(key)) shared.push(`the volume ${name}`);
   }
   for (const key of NAMESPACE_KEYS) {
-    if (joinedService(first[key]) === other || joinedService(second[key]) === one) shared.push(`a namespace (${key})`);
+    if (joinedService(first[key]) === other || joinedService(second[key]) === one)
+      shared.push(`a namespace (${key})`);
   }
-  shared.push(...sharedWritablePaths(project, one, other).map((path) => `the path ${path}, which is not :ro in both`));
-  return shared.map((what) => `placement: ${one} and ${other} share ${what}. Place both services on one host`);
+  shared.push(
+    ...sharedWritablePaths(project, one, other).map(
+      (path) => `the path ${path}, which is not :ro in both`,
+    ),
+  );
+  return shared.map(
+    (what) => `placement: ${one} and ${other} share ${what}. Place both services on one host`,
+  );
 }
 
 function sharedWritablePaths(project: Project, one: string, other: string): string[] {
@@ -71,7 +101,8 @@ function sharedWritablePaths(project: Project, one: string, other: string): stri
   const others = inProject(other);
   const isShared = (own: (typeof others)[number]) =>
     others.some(
-      ({ path, readOnly }) => !(readOnly && own.readOnly) && (isWithin(path, own.path) || isWithin(own.path, path)),
+      ({ path, readOnly }) =>
+        !(readOnly && own.readOnly) && (isWithin(path, own.path) || isWithin(own.path, path)),
     );
   return inProject(one)
     .filter(isShared)

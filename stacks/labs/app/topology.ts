@@ -40,7 +40,9 @@ export interface AppContainer {
   readonly service: Service;
   readonly on: HostName;
   readonly ports: readonly AppPort[];
-  /** The container whose network namespace it has, if that is another container of the application. */
+  /**
+   * The container whose network namespace it has, if that is another container of the application.
+   */
   readonly joins: string | undefined;
   /** True if an exit with code 0 is no fault. */
   readonly isOneOff: boolean;
@@ -53,15 +55,18 @@ export function appContainers(
 ): AppContainer[] {
   return runningServices(model).flatMap(([serviceName, service]) => {
     const on = hostOfService(settings, serviceName);
-    const ports = publishedPortsOf(service).map(({ host_ip, published, target, protocol = "tcp" }) => ({
-      address: host_ip ?? publishAddressOn(on),
-      hostPort: Number(published ?? 0),
-      containerPort: target,
-      protocol,
-    }));
+    const ports = publishedPortsOf(service).map(
+      ({ host_ip, published, target, protocol = "tcp" }) => ({
+        address: host_ip ?? publishAddressOn(on),
+        hostPort: Number(published ?? 0),
+        containerPort: target,
+        protocol,
+      }),
+    );
     const isOneOff = mayComplete(model, serviceName, service);
     const owner = networkOwnerOf(model, serviceName);
-    const [joins] = owner === serviceName ? [] : containerNames(model, owner, model.services[owner] ?? {});
+    const [joins] =
+      owner === serviceName ? [] : containerNames(model, owner, model.services[owner] ?? {});
     return containerNames(model, serviceName, service).map((name) => ({
       name,
       serviceName,
@@ -74,11 +79,15 @@ export function appContainers(
   });
 }
 
-/** Whether a service may be a one-off task: nothing restarts it after a success, and nothing shows that it is a server. */
+/**
+ * Whether a service may be a one-off task: nothing restarts it after a success, and nothing shows
+ * that it is a server.
+ */
 function mayComplete(model: ComposeModel, name: string, service: Service): boolean {
   if (isJob(model, name)) return true;
   const hasCheck = service.healthcheck !== undefined && !isHealthcheckOff(service);
-  const isNeeded = isAwaitedAs(model, name, "service_started") || isAwaitedAs(model, name, "service_healthy");
+  const isNeeded =
+    isAwaitedAs(model, name, "service_started") || isAwaitedAs(model, name, "service_healthy");
   const isServer = hasCheck || isNeeded || Boolean(service.ports?.length || service.expose?.length);
   return !isServer && ["no", "on-failure"].includes(restartOf(service).policy);
 }
@@ -102,10 +111,16 @@ function networkParts(
 ): TopologyPart[] {
   const { subnet, ipv6 } = blocksOf(declared);
   const isolation = declared.internal ? { internal: "true" } : undefined;
-  if (driver === "overlay") return overlayNetworkParts(name, subnet, hosts.flatMap(hostNamed), isolation);
-  if (driver === "external") return [{ shared: hosts.map((on) => node("network", name, on, { driver })) }];
+  if (driver === "overlay")
+    return overlayNetworkParts(name, subnet, hosts.flatMap(hostNamed), isolation);
+  if (driver === "external")
+    return [{ shared: hosts.map((on) => node("network", name, on, { driver })) }];
   // The fact is compared with all subnets of the network.
-  const facts = { driver, ...(subnet !== undefined && ipv6 === undefined && { subnet }), ...isolation };
+  const facts = {
+    driver,
+    ...(subnet !== undefined && ipv6 === undefined && { subnet }),
+    ...isolation,
+  };
   return hosts.map((on) => networkPart(name, facts, on));
 }
 
@@ -113,7 +128,9 @@ function servicePart(
   { name, serviceName, service, on, ports, joins, isOneOff }: AppContainer,
   networks: readonly PlacedNetwork[],
 ): TopologyPart {
-  const tcpPorts = ports.filter(({ protocol }) => protocol === "tcp").map(({ containerPort }) => containerPort);
+  const tcpPorts = ports
+    .filter(({ protocol }) => protocol === "tcp")
+    .map(({ containerPort }) => containerPort);
   const exposed = (service.expose ?? [])
     .filter((port) => !port.endsWith("/udp"))
     .map((port) => Number.parseInt(port, 10));
@@ -140,7 +157,9 @@ function servicePart(
 function attachedNetworks(service: Service, networks: readonly PlacedNetwork[]): string[] {
   const { network_mode: mode } = service;
   if (mode !== undefined) return isEngineNetwork(mode) ? [mode] : [];
-  const own = networkKeysOf(service).flatMap((key) => networks.filter((network) => network.key === key));
+  const own = networkKeysOf(service).flatMap((key) =>
+    networks.filter((network) => network.key === key),
+  );
   // The engine adds its gateway bridge if only overlays lead outside.
   const waysOut = own.filter(({ declared }) => !declared.internal);
   const needsGateway = waysOut.length > 0 && waysOut.every(({ driver }) => driver === "overlay");

@@ -1,7 +1,18 @@
 import { hostAddress } from "../../../components/lib/cidr.ts";
 import { interfaceName, ownerOf } from "../../../components/lib/util/identity.ts";
 import { OutsideHost } from "../../../components/OutsideHost.ts";
-import { attached, driver, interfaces, knows, knowsNot, page, ping, silence, stack, tcp } from "../../checks/lines.ts";
+import {
+  attached,
+  driver,
+  interfaces,
+  knows,
+  knowsNot,
+  page,
+  ping,
+  silence,
+  stack,
+  tcp,
+} from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
 import { type CreatedContainer, ENGINE, type Lab, type Network } from "../../environment/lab.ts";
 import type { SharedResources } from "../../environment/shared.ts";
@@ -18,15 +29,22 @@ interface Outside {
 /** Port of the outside host's web server, and a port without a listener. */
 const [OPEN, CLOSED] = [8080, 8081];
 
-/** A container: its name in the tutorial (which has no peer5 and peer6), and its name on the engine. */
+/**
+ * A container: its name in the tutorial (which has no peer5 and peer6), and its name on the engine.
+ */
 type Named = Pick<CreatedContainer, "base" | "name">;
 
 /**
- * Rows 1 to 4 of the tutorial: two containers on the engine's default bridge, two on a user-defined one, and an outside
- * host that returns each client's source address.
+ * Rows 1 to 4 of the tutorial: two containers on the engine's default bridge, two on a user-defined
+ * one, and an outside host that returns each client's source address.
  */
-export function buildBridge(lab: Lab, settings: LabSettings["bridge"], shared: SharedResources): LabOutputs {
-  const box = (base: string, on: Network) => lab.container(base, { image: "box", hostname: base, network: on });
+export function buildBridge(
+  lab: Lab,
+  settings: LabSettings["bridge"],
+  shared: SharedResources,
+): LabOutputs {
+  const box = (base: string, on: Network) =>
+    lab.container(base, { image: "box", hostname: base, network: on });
   const [test5, test6] = [box("test5", ENGINE.bridge), box("test6", ENGINE.bridge)];
   const own = lab.network("bridge", "bridge-net", settings);
   const [peer5, peer6] = [box("peer5", own), box("peer6", own)];
@@ -68,7 +86,14 @@ function outsideHost(lab: Lab, subnet: string, { identity }: SharedResources): O
   const cable = { interface: interfaceName(identity, OUTSIDE_INTERFACE), subnet };
   new OutsideHost(
     "outside",
-    { ...cable, containerName, image: lab.site.image("box"), port: OPEN, owner: ownerOf(identity), labels: lab.labels },
+    {
+      ...cable,
+      containerName,
+      image: lab.site.image("box"),
+      port: OPEN,
+      owner: ownerOf(identity),
+      labels: lab.labels,
+    },
     lab.onEngine(),
   );
   lab.record(...outsideHostParts(containerName, "box", cable, OPEN, lab.site.on));
@@ -85,24 +110,54 @@ const twoKindsOfCheck = (to: Outside): LabCheck[] => [
     OPEN,
     "open",
   ),
-  tcp("2.2-no-service", `its port ${CLOSED} is closed, although it answers ping`, "host", to, CLOSED, "closed"),
+  tcp(
+    "2.2-no-service",
+    `its port ${CLOSED} is closed, although it answers ping`,
+    "host",
+    to,
+    CLOSED,
+    "closed",
+  ),
 ];
 
 function portChecks({ base, name }: Named, network: string): LabCheck[] {
   const bridge = network === ENGINE.bridge.name ? "docker0" : `the bridge of ${network}`;
   const title = `the other end of ${name}'s eth0 is a port of ${bridge}`;
   return [
-    interfaces(`3.1-interfaces-${base}`, `${name} has a loopback and one eth0`, name, ["eth0", "lo"]),
-    attached(`4.1-attached-${base}`, `${name} is on the network ${network}, with an address`, name, network, true),
+    interfaces(`3.1-interfaces-${base}`, `${name} has a loopback and one eth0`, name, [
+      "eth0",
+      "lo",
+    ]),
+    attached(
+      `4.1-attached-${base}`,
+      `${name} is on the network ${network}, with an address`,
+      name,
+      network,
+      true,
+    ),
     { id: `4.2-port-${base}`, title, kind: "bridged", container: name, network },
   ];
 }
 
-/** Only a user-defined bridge resolves names. Neither bridge accepts packets from the other's containers. */
+/**
+ * Only a user-defined bridge resolves names. Neither bridge accepts packets from the other's
+ * containers.
+ */
 const nameChecks = (test5: string, test6: string, peer5: string, peer6: string): LabCheck[] => [
   ping("4.2-reach", `${test5} reaches ${test6} by its address`, test5, test6),
-  knowsNot("4.2-no-name", `${test5} cannot resolve the name test6, since docker0 has no name server`, test5, "test6"),
-  knows("4.2-name", `${peer5} resolves the name peer6: a user-defined bridge has a name server`, peer5, "peer6", peer6),
+  knowsNot(
+    "4.2-no-name",
+    `${test5} cannot resolve the name test6, since docker0 has no name server`,
+    test5,
+    "test6",
+  ),
+  knows(
+    "4.2-name",
+    `${peer5} resolves the name peer6: a user-defined bridge has a name server`,
+    peer5,
+    "peer6",
+    peer6,
+  ),
   ping("4.2-peers", `${peer5} reaches ${peer6}`, peer5, peer6),
   silence("4.2-apart", `${test5} does not reach ${peer5} on the other bridge`, test5, peer5),
 ];

@@ -10,8 +10,15 @@ import { reachableAddress } from "../../settings/config.ts";
 import { containerPart, publishPart } from "../../topology/parts.ts";
 import type { LabSettings } from "../index.ts";
 
-/** Row 8 of the tutorial: a Flask application that counts visits in redis. Only the application is published. */
-export function buildCounter(lab: Lab, settings: LabSettings["counter"], shared: SharedResources): LabOutputs {
+/**
+ * Row 8 of the tutorial: a Flask application that counts visits in redis. Only the application is
+ * published.
+ */
+export function buildCounter(
+  lab: Lab,
+  settings: LabSettings["counter"],
+  shared: SharedResources,
+): LabOutputs {
   const { port, host, redisHost } = settings;
   // On one host the two share a bridge, and on two hosts the overlay.
   const overlay = redisHost === host ? undefined : shared.overlay;
@@ -19,7 +26,11 @@ export function buildCounter(lab: Lab, settings: LabSettings["counter"], shared:
   const network = overlay ?? lab.network("counter", "counter-net", settings);
   const addresses = { redis: overlay?.spareAddress?.(0), web: overlay?.spareAddress?.(1) };
 
-  const names = { redis: lab.named("redis"), web: lab.named("flask-redis"), volume: lab.named("redis-hits") };
+  const names = {
+    redis: lab.named("redis"),
+    web: lab.named("flask-redis"),
+    volume: lab.named("redis-hits"),
+  };
   const publish = { address: front.publishAddress, port };
   const images = { redis: back.image("redis"), web: front.image("web") };
   const labels = { ...lab.labels, ...back.labels };
@@ -43,7 +54,14 @@ export function buildCounter(lab: Lab, settings: LabSettings["counter"], shared:
       listens: REDIS.port,
       on: back.on,
     }),
-    containerPart({ name: names.web, image: "web", networks, address: addresses.web, listens: WEB.port, on: front.on }),
+    containerPart({
+      name: names.web,
+      image: "web",
+      networks,
+      address: addresses.web,
+      listens: WEB.port,
+      on: front.on,
+    }),
     publishPart(publish.address, port, names.web, WEB.port, front.on),
   );
 
@@ -76,15 +94,35 @@ const ownChecks = (redis: Redis, web: string, neighbour: string): LabCheck[] => 
     REDIS.port,
     "open",
   ),
-  page("8.2-greeting", `${web} answers with the tutorial's sentence`, neighbour, web, WEB.port, GREETING),
+  page(
+    "8.2-greeting",
+    `${web} answers with the tutorial's sentence`,
+    neighbour,
+    web,
+    WEB.port,
+    GREETING,
+  ),
 ];
 
 function linkChecks(redis: Redis, web: string): LabCheck[] {
   const told = `${web} gets redis's hostname from REDIS_HOST`;
   const greets = `inside ${web} the application answers on 127.0.0.1:${WEB.port}`;
   return [
-    { id: "8.3-env", title: told, kind: "environment", container: web, variable: "REDIS_HOST", expect: "redis" },
-    knows("8.3-dns", `inside ${web} the name redis resolves to the address of ${redis.container}`, web, "redis", redis),
+    {
+      id: "8.3-env",
+      title: told,
+      kind: "environment",
+      container: web,
+      variable: "REDIS_HOST",
+      expect: "redis",
+    },
+    knows(
+      "8.3-dns",
+      `inside ${web} the name redis resolves to the address of ${redis.container}`,
+      web,
+      "redis",
+      redis,
+    ),
     ping("8.3-ping", `${web} reaches ${redis.container}`, web, redis),
     page("8.3-http", greets, web, { address: "127.0.0.1" }, WEB.port, GREETING),
   ];

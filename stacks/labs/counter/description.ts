@@ -26,6 +26,10 @@ export const counter = describeSingleHostLab({
   }),
   problems: networkProblems,
   needs: { ...BRIDGED, images: ["redis", "web"] },
-  objects: { container: ["redis", "flask-redis"], network: ["counter-net"], volume: ["redis-hits"] },
+  objects: {
+    container: ["redis", "flask-redis"],
+    network: ["counter-net"],
+    volume: ["redis-hits"],
+  },
   presets: { practice: { port: 5000 }, basics: {} },
 });

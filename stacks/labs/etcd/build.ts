@@ -10,30 +10,49 @@ import type { LabSettings } from "../index.ts";
 import { etcdChecks } from "./checks.ts";
 
 /** Rows 9.1 to 9.3 of the tutorial: an etcd cluster, on hosts with or without Docker. */
-export function buildEtcd(lab: Lab, settings: LabSettings["etcd"], shared: SharedResources): LabOutputs {
+export function buildEtcd(
+  lab: Lab,
+  settings: LabSettings["etcd"],
+  shared: SharedResources,
+): LabOutputs {
   const { etcd, members } = clusterOf(lab, settings, shared);
   lab.record(...etcdClusterParts(members));
   return {
-    urls: Object.fromEntries(members.map((member) => [`etcd-${member.memberName}`, clientUrl(member)])),
+    urls: Object.fromEntries(
+      members.map((member) => [`etcd-${member.memberName}`, clientUrl(member)]),
+    ),
     notes: members.slice(0, 1).map((first) => howToConnect(first, members)),
     checks: etcdChecks(members),
     quorum: etcd.quorum,
   };
 }
 
-function howToConnect({ memberName, tls }: MemberIdentity, members: readonly MemberIdentity[]): string {
+function howToConnect(
+  { memberName, tls }: MemberIdentity,
+  members: readonly MemberIdentity[],
+): string {
   const folder = `/etc/dockernet-etcd-${memberName}/now`;
-  const client = tls ? `cd ${folder} && etcdctl --cacert ca.pem --cert cert.pem --key key.pem` : "etcdctl";
+  const client = tls
+    ? `cd ${folder} && etcdctl --cacert ca.pem --cert cert.pem --key key.pem`
+    : "etcdctl";
   return `To connect to etcd, run as root on ${memberName}: ${client} --endpoints ${members.map(clientUrl).join(",")} member list`;
 }
 
-/** One member on each host. The resource has the same name in both labs, so a change between them keeps the data. */
+/**
+ * One member on each host. The resource has the same name in both labs, so a change between them
+ * keeps the data.
+ */
 export function clusterOf(lab: Lab, settings: LabSettings["etcd"], shared: SharedResources) {
   const { supervisor, archive, certificates } = settings;
   const hosts = shared.hosts();
   // On practice nodes etcd has no TLS by default, as in the tutorial.
   const tls = settings.tls ?? hosts.every(({ ssh }) => ssh.resource === undefined);
-  const members = hosts.map(({ name, address, ssh }) => ({ memberName: name, address, host: ssh, tls }));
+  const members = hosts.map(({ name, address, ssh }) => ({
+    memberName: name,
+    address,
+    host: ssh,
+    tls,
+  }));
   const etcd = new EtcdCluster(
     "etcd",
     {

@@ -1,4 +1,9 @@
-import { clientUrl, type MemberIdentity, ownUrl, peerUrl } from "../../../components/etcd-cluster/settings.ts";
+import {
+  clientUrl,
+  type MemberIdentity,
+  ownUrl,
+  peerUrl,
+} from "../../../components/etcd-cluster/settings.ts";
 import type { LabCheck } from "../../checks/schema.ts";
 
 /** What must be true of an etcd cluster: rows 9.1 to 9.3 of the tutorial. */

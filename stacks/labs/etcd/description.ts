@@ -5,7 +5,9 @@ import { describeLab } from "../describe.ts";
 
 /** An etcd release archive, as an alternative to the distribution's package. */
 const archive = z.strictObject({
-  version: text("a version").describe("etcd version to install from an archive, instead of Debian's package"),
+  version: text("a version").describe(
+    "etcd version to install from an archive, instead of Debian's package",
+  ),
   url: text("a URL")
     .optional()
     .describe("URL of the archive, which may be a secret; by default etcd's releases on GitHub"),
@@ -37,7 +39,10 @@ export const CLUSTER_SETTINGS = {
   certificates: certificates.prefault({}),
 };
 
-/** Just the etcd cluster of the lab `overlay`. Uses the practice nodes of `swarm` if that lab is built, else those of `overlay`. */
+/**
+ * Just the etcd cluster of the lab `overlay`. Uses the practice nodes of `swarm` if that lab is
+ * built, else those of `overlay`.
+ */
 export const etcd = describeLab({
   row: 9,
   settings: z.strictObject(CLUSTER_SETTINGS),

@@ -1,4 +1,13 @@
-import { attached, driver, interfaces, ping, published, silence, stack, tcp } from "../../checks/lines.ts";
+import {
+  attached,
+  driver,
+  interfaces,
+  ping,
+  published,
+  silence,
+  stack,
+  tcp,
+} from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
 import { ENGINE, type Lab } from "../../environment/lab.ts";
 import { reachableAddress } from "../../settings/config.ts";
@@ -8,7 +17,11 @@ import type { LabSettings } from "../index.ts";
 export function buildIsolation(lab: Lab, { port }: LabSettings["isolation"]): LabOutputs {
   const { publishAddress } = lab.site;
   const address = reachableAddress(publishAddress);
-  const test10 = lab.container("test10", { image: "box", hostname: "test10", network: ENGINE.none });
+  const test10 = lab.container("test10", {
+    image: "box",
+    hostname: "test10",
+    network: ENGINE.none,
+  });
   const test11 = lab.container("test11", {
     image: "box",
     network: ENGINE.host,
@@ -19,16 +32,32 @@ export function buildIsolation(lab: Lab, { port }: LabSettings["isolation"]): La
     healthcheck: `curl -fsS -o /dev/null http://${address}:${port}/`,
   });
 
-  return { urls: {}, checks: [...noneChecks(test10.name), ...hostChecks(test11.name, address, port)] };
+  return {
+    urls: {},
+    checks: [...noneChecks(test10.name), ...hostChecks(test11.name, address, port)],
+  };
 }
 
 const noneChecks = (name: string): LabCheck[] => [
-  driver("1.1-none", `${name} is on the network none, whose null driver provides no networking`, name, "null"),
-  attached("7.1-attached", `${name} is on the network none, without an address`, name, "none", false),
+  driver(
+    "1.1-none",
+    `${name} is on the network none, whose null driver provides no networking`,
+    name,
+    "null",
+  ),
+  attached(
+    "7.1-attached",
+    `${name} is on the network none, without an address`,
+    name,
+    "none",
+    false,
+  ),
   interfaces("7.1-interfaces", `${name} has only a loopback interface`, name, ["lo"]),
   stack("7.1-stack", `${name} has a network namespace of its own`, name, "own"),
   ping("7.1-loopback", `${name} reaches itself`, name, { address: "127.0.0.1" }),
-  silence("7.1-silence", `${name} does not reach even the host's docker0`, name, { gateway: "bridge" }),
+  silence("7.1-silence", `${name} does not reach even the host's docker0`, name, {
+    gateway: "bridge",
+  }),
   published("7.1-unpublished", `no host port forwards to ${name}`, name),
 ];
 
@@ -36,7 +65,13 @@ function hostChecks(name: string, address: string, port: number): LabCheck[] {
   const title = `and yet it answers on the host's port ${port}: its sockets are the host's`;
   return [
     driver("1.1-host", `${name} is on the host's own network, whose driver is host`, name, "host"),
-    attached("7.2-attached", `${name} is on the network host, without an address of its own`, name, "host", false),
+    attached(
+      "7.2-attached",
+      `${name} is on the network host, without an address of its own`,
+      name,
+      "host",
+      false,
+    ),
     stack("7.2-stack", `${name} is in the host's network namespace`, name, "host"),
     interfaces("7.2-interfaces", `${name} sees the host's interfaces`, name, "host"),
     published("7.2-published", `nothing is published for ${name}`, name),

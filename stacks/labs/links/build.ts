@@ -2,7 +2,12 @@ import type * as pulumi from "@pulumi/pulumi";
 import { LinkedContainer } from "../../../components/linked-container/LinkedContainer.ts";
 import { knows, knowsNot, ping, tcp } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
-import { type ContainerSettings, type CreatedContainer, ENGINE, type Lab } from "../../environment/lab.ts";
+import {
+  type ContainerSettings,
+  type CreatedContainer,
+  ENGINE,
+  type Lab,
+} from "../../environment/lab.ts";
 import { linkedContainerParts } from "../../topology/ofComponents.ts";
 import type { LabSettings } from "../index.ts";
 
@@ -16,7 +21,10 @@ interface Names {
   readonly peer8: string;
 }
 
-/** Row 5 of the tutorial: a legacy link resolves names in one direction, a user-defined network in both. */
+/**
+ * Row 5 of the tutorial: a legacy link resolves names in one direction, a user-defined network in
+ * both.
+ */
 export function buildLinks(lab: Lab, settings: LabSettings["links"]): LabOutputs {
   const listening = {
     image: "box",
@@ -35,8 +43,17 @@ export function buildLinks(lab: Lab, settings: LabSettings["links"]): LabOutputs
   return { urls: {}, checks: [...linkChecks(names), ...networkChecks(names)] };
 }
 
-/** Creates a container on the default bridge with a legacy link to another one there, which it knows by `alias`. */
-function linked(lab: Lab, image: pulumi.Input<string>, hostname: string, to: CreatedContainer, alias: string): string {
+/**
+ * Creates a container on the default bridge with a legacy link to another one there, which it knows
+ * by `alias`.
+ */
+function linked(
+  lab: Lab,
+  image: pulumi.Input<string>,
+  hostname: string,
+  to: CreatedContainer,
+  alias: string,
+): string {
   const containerName = lab.named(hostname);
   const target = to.container.containerId;
   new LinkedContainer(
@@ -51,9 +68,21 @@ function linked(lab: Lab, image: pulumi.Input<string>, hostname: string, to: Cre
 const linkChecks = ({ test7, test8 }: Names): LabCheck[] => [
   ping("5.1-ping", `${test8} reaches ${test7} by its address`, test8, test7),
   knows("5.1-name", `${test8} resolves the name test7 through its link`, test8, "test7", test7),
-  knowsNot("5.2-no-name", `${test7} cannot resolve the name test8: a link is one-way`, test7, "test8"),
+  knowsNot(
+    "5.2-no-name",
+    `${test7} cannot resolve the name test8: a link is one-way`,
+    test7,
+    "test8",
+  ),
   ping("5.2-ping", `${test7} still reaches ${test8} by its address`, test7, test8),
-  tcp("5.3-service", `${test8} reaches the service at test7:${PORT}`, test8, { address: "test7" }, PORT, "open"),
+  tcp(
+    "5.3-service",
+    `${test8} reaches the service at test7:${PORT}`,
+    test8,
+    { address: "test7" },
+    PORT,
+    "open",
+  ),
 ];
 
 function networkChecks({ peer7, peer8 }: Names): LabCheck[] {

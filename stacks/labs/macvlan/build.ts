@@ -26,8 +26,9 @@ interface OnLan extends Pick<CreatedContainer, "base" | "name"> {
 }
 
 /**
- * Row 10: two containers directly on a LAN. The LAN is the lab's own veth pair, so that no network card of the host is
- * touched: one end is the parent of a macvlan network, at the other end is a machine with a web server.
+ * Row 10: two containers directly on a LAN. The LAN is the lab's own veth pair, so that no network
+ * card of the host is touched: one end is the parent of a macvlan network, at the other end is a
+ * machine with a web server.
  */
 export function buildMacvlan(
   lab: Lab,
@@ -64,18 +65,27 @@ export function buildMacvlan(
       ...[mac1, mac2].flatMap((each) => ownChecks(each, parent, prefix)),
       ...[reachChecks(mac1, mac2), reachChecks(mac2, mac1)].flat(),
       ...[mac1, mac2].flatMap((each) => lanChecks(each, lan)),
-      ping("10.4-host", "the host reaches the machine on the LAN through the parent interface", "host", lan),
+      ping(
+        "10.4-host",
+        "the host reaches the machine on the LAN through the parent interface",
+        "host",
+        lan,
+      ),
       ...[mac1, mac2].flatMap((each) => apartChecks(each, host)),
       ...[mac1, mac2].map(({ base, name }) =>
-        published(`10.5-unpublished-${base}`, `no host port forwards to ${name}, and the LAN needs none`, name),
+        published(
+          `10.5-unpublished-${base}`,
+          `no host port forwards to ${name}, and the LAN needs none`,
+          name,
+        ),
       ),
     ],
   };
 }
 
 /**
- * Creates the veth pair. Returns its end on the lab's host, and the name of the container that keeps the machine at the
- * other end.
+ * Creates the veth pair. Returns its end on the lab's host, and the name of the container that
+ * keeps the machine at the other end.
  */
 function lanOf(lab: Lab, subnet: string, { identity }: SharedResources) {
   const machine = lab.named("lan");
@@ -105,7 +115,13 @@ const ownChecks = ({ base, name, address }: OnLan, parent: string, prefix: numbe
     parent,
     expect: "bridge",
   },
-  up(`10.1-address-${base}`, `${name} has an address on the LAN`, name, "eth0", `${address}/${prefix}`),
+  up(
+    `10.1-address-${base}`,
+    `${name} has an address on the LAN`,
+    name,
+    "eth0",
+    `${address}/${prefix}`,
+  ),
 ];
 
 function reachChecks({ base, name }: OnLan, to: OnLan): LabCheck[] {
@@ -128,6 +144,11 @@ function apartChecks({ base, name }: OnLan, host: Kept): LabCheck[] {
   const title = `the host does not reach ${name}: a parent cannot talk to its own macvlan interfaces`;
   return [
     silence(`10.4-apart-${base}`, title, "host", name),
-    silence(`10.4-back-${base}`, `nor does ${name} reach the host's address on the LAN, ${host.address}`, name, host),
+    silence(
+      `10.4-back-${base}`,
+      `nor does ${name} reach the host's address on the LAN, ${host.address}`,
+      name,
+      host,
+    ),
   ];
 }

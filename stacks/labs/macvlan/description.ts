@@ -26,7 +26,12 @@ export const macvlan = describeSingleHostLab({
     };
   },
   reserves: ({ subnet }) => ({ subnets: { subnet } }),
-  needs: { modules: ["veth", "macvlan"], images: ["box"], engine: true, spoiledBy: ["userns-remap"] },
+  needs: {
+    modules: ["veth", "macvlan"],
+    images: ["box"],
+    engine: true,
+    spoiledBy: ["userns-remap"],
+  },
   objects: { container: ["lan", "mac1", "mac2"], network: ["macvlan-net"], interface: [PARENT] },
   presets: {},
 });

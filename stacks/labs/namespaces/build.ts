@@ -12,7 +12,10 @@ import type { LabSettings } from "../index.ts";
 
 type Pair = readonly [string, string];
 
-/** Rows 3.2 to 3.5 of the tutorial: two network namespaces and a veth pair between them, like that of a container. */
+/**
+ * Rows 3.2 to 3.5 of the tutorial: two network namespaces and a veth pair between them, like that
+ * of a container.
+ */
 export function buildNamespaces(
   lab: Lab,
   settings: LabSettings["namespaces"],
@@ -21,12 +24,24 @@ export function buildNamespaces(
   const { addresses } = settings;
   const { host, on } = lab.site;
   const names = namespaceNames(identity);
-  const end = (index: 0 | 1) => ({ namespace: names[index], interface: CABLE_ENDS[index], address: addresses[index] });
+  const end = (index: 0 | 1) => ({
+    namespace: names[index],
+    interface: CABLE_ENDS[index],
+    address: addresses[index],
+  });
   const inside = (base: string, { namespace, ...rest }: NamespaceEnd) => {
     const args = { host, namespace, owner: ownerOf(identity) };
-    return { namespace: new NetworkNamespace(base, args, { parent: lab, dependsOn: reservation }).namespace, ...rest };
+    return {
+      namespace: new NetworkNamespace(base, args, { parent: lab, dependsOn: reservation })
+        .namespace,
+      ...rest,
+    };
   };
-  new VethPair("veth-test", { host, ends: [inside("test1", end(0)), inside("test2", end(1))] }, { parent: lab });
+  new VethPair(
+    "veth-test",
+    { host, ends: [inside("test1", end(0)), inside("test2", end(1))] },
+    { parent: lab },
+  );
   lab.record(vethPairPart([end(0), end(1)], on));
 
   const checks = ([0, 1] as const).flatMap((index) => endChecks(names, addresses, index));
@@ -42,11 +57,28 @@ function endChecks(names: Pair, addresses: Pair, end: 0 | 1): LabCheck[] {
   const other = withoutPrefix(addresses[end === 0 ? 1 : 0]);
   const at = { namespace };
   return [
-    up(`3.2-loopback-${end + 1}`, `the loopback of namespace ${namespace} is up`, at, "lo", "127.0.0.1/8"),
-    up(`3.3-end-${end + 1}`, `${name} is in namespace ${namespace}, up, with address ${address}`, at, name, address),
+    up(
+      `3.2-loopback-${end + 1}`,
+      `the loopback of namespace ${namespace} is up`,
+      at,
+      "lo",
+      "127.0.0.1/8",
+    ),
+    up(
+      `3.3-end-${end + 1}`,
+      `${name} is in namespace ${namespace}, up, with address ${address}`,
+      at,
+      name,
+      address,
+    ),
     absent(`3.4-moved-${end + 1}`, `${name} is not among the host's own interfaces`, "host", name),
-    ping(`3.5-ping-${end + 1}`, `namespace ${namespace} reaches ${other} through the veth pair`, at, {
-      address: other,
-    }),
+    ping(
+      `3.5-ping-${end + 1}`,
+      `namespace ${namespace} reaches ${other} through the veth pair`,
+      at,
+      {
+        address: other,
+      },
+    ),
   ];
 }

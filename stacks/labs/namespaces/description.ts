@@ -9,7 +9,9 @@ const CABLE: readonly [string, string] = ["192.168.1.1/24", "192.168.1.2/24"];
 export const namespaces = describeSingleHostLab({
   row: 3,
   settings: z.strictObject({
-    addresses: cable.default(CABLE).describe("Addresses of the two ends of the veth pair, in the same subnet"),
+    addresses: cable
+      .default(CABLE)
+      .describe("Addresses of the two ends of the veth pair, in the same subnet"),
   }),
   resolve: (own) => own,
   uses: ({ addresses }) => ({ addresses: addresses.map(withoutPrefix) }),

@@ -10,13 +10,21 @@ import { ENGINE, type Lab, TINY } from "../../environment/lab.ts";
 import { containerHost, isAlive } from "../../environment/labHosts.ts";
 import type { SharedResources } from "../../environment/shared.ts";
 import { MOST_HOSTS } from "../../settings/fields.ts";
-import { clusterStorePart, etcdClusterParts, overlayNetworkParts } from "../../topology/ofComponents.ts";
+import {
+  clusterStorePart,
+  etcdClusterParts,
+  overlayNetworkParts,
+} from "../../topology/ofComponents.ts";
 import { clusterOf } from "../etcd/build.ts";
 import type { LabSettings } from "../index.ts";
 import { overlayChecks } from "./checks.ts";
 
 /** Row 9 of the tutorial: one network across hosts, whose engines keep it in an etcd cluster. */
-export function buildOverlay(lab: Lab, settings: LabSettings["overlay"], shared: SharedResources): LabOutputs {
+export function buildOverlay(
+  lab: Lab,
+  settings: LabSettings["overlay"],
+  shared: SharedResources,
+): LabOutputs {
   const { network: subnet, mtu, listen } = settings;
   const owner = ownerOf(shared.identity);
   const inLab = { parent: lab };
@@ -31,7 +39,17 @@ export function buildOverlay(lab: Lab, settings: LabSettings["overlay"], shared:
     const endpoint = etcd.clientUrls.apply((urls) => urls[name] ?? "");
     const { store } = new ClusterStoreEngine(
       name,
-      { host, address, listen, owner, endpoint, clusterToken, caCertificate, clientCertificate, clientKey },
+      {
+        host,
+        address,
+        listen,
+        owner,
+        endpoint,
+        clusterToken,
+        caCertificate,
+        clientCertificate,
+        clientKey,
+      },
       inLab,
     );
     return { host, address, store };
@@ -44,18 +62,24 @@ export function buildOverlay(lab: Lab, settings: LabSettings["overlay"], shared:
     inLab,
   );
   const network = { name: DEMO, networkName: demo.networkName, beside: GWBRIDGE };
-  // Static, because engines keep sending an address's packets to a lost host. Taken from the top of the subnet,
-  // because Docker allocates from the bottom.
+  // Static, because engines keep sending an address's packets to a lost host. Taken from the top of
+  // the subnet, because Docker allocates from the bottom.
   const addressAt = (number: number) => lastHostAddress(subnet, number + 1);
 
   // The containers: test12 on the first host, test13 on the second, and so on.
   const places = hosts.flatMap((host) => {
     const tiny = shared.imageOn("tiny", host);
-    return isAlive(host) ? { ...containerHost(lab, host, tiny, demo.networkName), number: host.number } : [];
+    return isAlive(host)
+      ? { ...containerHost(lab, host, tiny, demo.networkName), number: host.number }
+      : [];
   });
   const containers = places.map((place) => {
     const name = overlayContainer(place.number);
-    lab.container(name, { ...TINY, hostname: name, network, address: addressAt(place.number) }, place);
+    lab.container(
+      name,
+      { ...TINY, hostname: name, network, address: addressAt(place.number) },
+      place,
+    );
     return { container: name, on: place.on };
   });
   // A container outside the network, which must not reach them.
@@ -66,7 +90,11 @@ export function buildOverlay(lab: Lab, settings: LabSettings["overlay"], shared:
   for (const { ssh } of hosts) appendToChain(engineChainKey(ssh), demo);
 
   const alive = hosts.filter(isAlive);
-  lab.record(...etcdClusterParts(members), clusterStorePart(members), ...overlayNetworkParts(DEMO, subnet, alive));
+  lab.record(
+    ...etcdClusterParts(members),
+    clusterStorePart(members),
+    ...overlayNetworkParts(DEMO, subnet, alive),
+  );
   return {
     urls: {},
     overlay: lab.offer(network, (index) => addressAt(MOST_HOSTS + index)),

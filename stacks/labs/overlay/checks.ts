@@ -4,7 +4,10 @@ import { type ContainerOnHost, DEMO, overlayNetworkChecks } from "../../checks/o
 import type { LabCheck } from "../../checks/schema.ts";
 import { etcdChecks } from "../etcd/checks.ts";
 
-/** What must be true of the lab `overlay`, on hosts with a member and a container each and an outsider on the first one. */
+/**
+ * What must be true of the lab `overlay`, on hosts with a member and a container each and an
+ * outsider on the first one.
+ */
 export function overlayChecks(
   members: readonly MemberIdentity[],
   containers: readonly ContainerOnHost[],

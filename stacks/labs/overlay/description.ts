@@ -1,6 +1,13 @@
 import * as z from "zod";
 import { engineSourceProblem } from "../../../components/docker-engine/source.ts";
-import { block, engineArchive, MOST_HOSTS, mtu, nodeSlowness, text } from "../../settings/fields.ts";
+import {
+  block,
+  engineArchive,
+  MOST_HOSTS,
+  mtu,
+  nodeSlowness,
+  text,
+} from "../../settings/fields.ts";
 import { expected } from "../../settings/words.ts";
 import { BRIDGED, describeLab } from "../describe.ts";
 import { CLUSTER_SETTINGS } from "../etcd/description.ts";
@@ -37,9 +44,16 @@ export const overlay = describeLab({
   resolve: (own, share) => ({ ...own, subnet: own.subnet ?? share.subnet }),
   uses: ({ network }) => ({ network: [network] }),
   problems: ({ engine: archive }) =>
-    [engineSourceProblem({ clusterStore: true, archive })].flatMap((each) => (each ? `engine: ${each}` : [])),
+    [engineSourceProblem({ clusterStore: true, archive })].flatMap((each) =>
+      each ? `engine: ${each}` : [],
+    ),
   hosts: () => "all",
   hostEngine: ({ engine: archive }) => ({ clusterStore: true, archive }),
-  needs: { ...BRIDGED, images: ["tiny"], modules: [...BRIDGED.modules, "vxlan"], spoiledBy: ["userns-remap"] },
+  needs: {
+    ...BRIDGED,
+    images: ["tiny"],
+    modules: [...BRIDGED.modules, "vxlan"],
+    spoiledBy: ["userns-remap"],
+  },
   presets: { practice: { subnet: "192.168.174.0/24" } },
 });

@@ -9,8 +9,15 @@ const WELCOME = "Welcome to nginx!";
 /** Capabilities that nginx needs as root, to bind port 80 and to switch to its own user. */
 const CAPABILITIES = ["CHOWN", "DAC_OVERRIDE", "NET_BIND_SERVICE", "SETGID", "SETUID"];
 
-/** Row 6 of the tutorial: nginx that is reachable only at its container address, and nginx with a published port. */
-export function buildPorts(lab: Lab, settings: LabSettings["ports"], { directionsTo }: SharedResources): LabOutputs {
+/**
+ * Row 6 of the tutorial: nginx that is reachable only at its container address, and nginx with a
+ * published port.
+ */
+export function buildPorts(
+  lab: Lab,
+  settings: LabSettings["ports"],
+  { directionsTo }: SharedResources,
+): LabOutputs {
   const { on, publishAddress } = lab.site;
   const publish = { address: publishAddress, port: settings.port };
   const nginx = {
@@ -25,13 +32,23 @@ export function buildPorts(lab: Lab, settings: LabSettings["ports"], { direction
 
   return {
     ...directionsTo("web", on, publish.port),
-    checks: [...unpublishedChecks(unpublished.name), ...publishedChecks(web.name, publishAddress, publish.port)],
+    checks: [
+      ...unpublishedChecks(unpublished.name),
+      ...publishedChecks(web.name, publishAddress, publish.port),
+    ],
   };
 }
 
 const unpublishedChecks = (name: string): LabCheck[] => [
   ping("6.1-ping", `the host reaches ${name} by its container address`, "host", name),
-  page("6.1-http", `${name} serves its welcome page at its container address`, "host", name, 80, WELCOME),
+  page(
+    "6.1-http",
+    `${name} serves its welcome page at its container address`,
+    "host",
+    name,
+    80,
+    WELCOME,
+  ),
   published("6.1-unpublished", `no host port forwards to ${name}`, name),
 ];
 
@@ -40,6 +57,13 @@ function publishedChecks(name: string, address: string, port: number): LabCheck[
   const host = { address: reachableAddress(address) };
   return [
     published("6.2-published", title, name, `${address}:${port}->80/tcp`),
-    page("6.2-http", `port ${port} of the host serves the welcome page`, "host", host, port, WELCOME),
+    page(
+      "6.2-http",
+      `port ${port} of the host serves the welcome page`,
+      "host",
+      host,
+      port,
+      WELCOME,
+    ),
   ];
 }

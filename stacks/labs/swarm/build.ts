@@ -9,7 +9,14 @@ import { SwarmNetwork } from "../../../components/swarm-network/SwarmNetwork.ts"
 import { SwarmService } from "../../../components/swarm-service/SwarmService.ts";
 import { DEMO, OUTSIDER, overlayContainer } from "../../checks/overlay.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
-import { type ContainerHost, ENGINE, type Lab, type Network, type Overlay, TINY } from "../../environment/lab.ts";
+import {
+  type ContainerHost,
+  ENGINE,
+  type Lab,
+  type Network,
+  type Overlay,
+  TINY,
+} from "../../environment/lab.ts";
 import type { LabHost } from "../../environment/labDependencies.ts";
 import { containerHost, isAlive } from "../../environment/labHosts.ts";
 import type { SharedResources } from "../../environment/shared.ts";
@@ -27,11 +34,13 @@ type Settings = LabSettings["swarm"];
 type SuppliedHost = LabHost & { readonly tiny: pulumi.Output<string> };
 
 /**
- * Rows 9.5 to 9.8 of the tutorial, and the application of row 8, on engines in Swarm mode: the managers keep the network, and
- * decide where the tasks of a service run.
+ * Rows 9.5 to 9.8 of the tutorial, and the application of row 8, on engines in Swarm mode: the
+ * managers keep the network, and decide where the tasks of a service run.
  */
 export function buildSwarm(lab: Lab, settings: Settings, shared: SharedResources): LabOutputs {
-  const hosts = shared.hosts().map((host): SuppliedHost => ({ ...host, tiny: shared.imageOn("tiny", host) }));
+  const hosts = shared
+    .hosts()
+    .map((host): SuppliedHost => ({ ...host, tiny: shared.imageOn("tiny", host) }));
   const [first] = hosts;
   if (!first) throw new Error("expected at least one member");
   const isPublished = isSwarmPublished(shared.publishAddress, first.ssh.resource !== undefined);
@@ -56,11 +65,14 @@ export function buildSwarm(lab: Lab, settings: Settings, shared: SharedResources
   });
   const [engine] = engines;
   if (engine) lab.container(OUTSIDER, { ...TINY, network: ENGINE.bridge }, engine);
-  if (settings.services) hitCounter(lab, settings, shared, { hosts, first, engine, clusterId, network, isPublished });
+  if (settings.services)
+    hitCounter(lab, settings, shared, { hosts, first, engine, clusterId, network, isPublished });
 
   lab.record(...overlayNetworkParts(DEMO, settings.network, alive));
   return {
-    ...(settings.services && isPublished ? shared.directionsTo("counter", first.name, settings.port) : { urls: {} }),
+    ...(settings.services && isPublished
+      ? shared.directionsTo("counter", first.name, settings.port)
+      : { urls: {} }),
     overlay: { ...lab.offer(network), addNetwork },
     checks: alive.length > 0 ? swarmChecks(settings, alive, containers, OUTSIDER, isPublished) : [],
   };
@@ -100,10 +112,14 @@ function networksIn(
   if (!first) throw new Error("expected at least one member");
   const users = others.map(({ ssh: host, tiny }) => ({ host, image: tiny }));
   return (name, args, opts) =>
-    new SwarmNetwork(name, { ...args, manager: first.ssh, clusterId, mtu, users }, opts).networkName;
+    new SwarmNetwork(name, { ...args, manager: first.ssh, clusterId, mtu, users }, opts)
+      .networkName;
 }
 
-/** What the hit counter's services depend on. `engine` is on redis's host, and undefined if all hosts are gone. */
+/**
+ * What the hit counter's services depend on. `engine` is on redis's host, and undefined if all
+ * hosts are gone.
+ */
 interface RunningSwarm {
   readonly hosts: readonly SuppliedHost[];
   readonly first: SuppliedHost;
@@ -113,14 +129,27 @@ interface RunningSwarm {
   readonly isPublished: boolean;
 }
 
-/** The hit counter: redis on the host that has the label, and a front end on each host, published there. */
-function hitCounter(lab: Lab, { port, environment }: Settings, shared: SharedResources, place: RunningSwarm): void {
+/**
+ * The hit counter: redis on the host that has the label, and a front end on each host, published
+ * there.
+ */
+function hitCounter(
+  lab: Lab,
+  { port, environment }: Settings,
+  shared: SharedResources,
+  place: RunningSwarm,
+): void {
   const { hosts, first, engine, clusterId, network, isPublished } = place;
   const alive = hosts.filter(isAlive);
   const variables = Object.fromEntries(
     Object.entries(environment).map(([name, value]) => [name, settingInput(shared, value)]),
   );
-  const common = { manager: first.ssh, clusterId, networks: [network.networkName], labels: lab.labels };
+  const common = {
+    manager: first.ssh,
+    clusterId,
+    networks: [network.networkName],
+    labels: lab.labels,
+  };
   const hits =
     engine &&
     new docker.Volume(
@@ -140,7 +169,8 @@ function hitCounter(lab: Lab, { port, environment }: Settings, shared: SharedRes
       command: [...REDIS.command],
       healthcheck: REDIS.healthcheck,
       capabilities: [...REDIS.capabilities],
-      // When its host is gone, the swarm may start redis on the next one before Pulumi creates the volume there.
+      // When its host is gone, the swarm may start redis on the next one before Pulumi creates the
+      // volume there.
       volume: { name: hits?.name ?? HITS, path: REDIS.data, labels: lab.labels },
     },
     { parent: lab },
@@ -160,7 +190,15 @@ function hitCounter(lab: Lab, { port, environment }: Settings, shared: SharedRes
     { parent: lab, dependsOn: store },
   );
   const networks = [network.name, GWBRIDGE];
-  lab.record(containerPart({ name: SERVICES.redis, image: "redis", networks, listens: REDIS.port, on: first.name }));
+  lab.record(
+    containerPart({
+      name: SERVICES.redis,
+      image: "redis",
+      networks,
+      listens: REDIS.port,
+      on: first.name,
+    }),
+  );
   for (const { name: on } of alive) {
     lab.record(
       containerPart({ name: SERVICES.web, image: "web", networks, listens: WEB.port, on }),

@@ -11,7 +11,10 @@ export const SERVICES = { redis: REDIS.host, web: "web" } as const;
 /** Label of the node that runs redis. */
 export const STORE_LABEL = "store";
 
-/** What must be true of the lab `swarm`, on hosts with a container each and an outsider on the first one. */
+/**
+ * What must be true of the lab `swarm`, on hosts with a container each and an outsider on the first
+ * one.
+ */
 export function swarmChecks(
   settings: LabSettings["swarm"],
   hosts: readonly LabHost[],
@@ -29,7 +32,9 @@ export function swarmChecks(
       title: `the swarm has ${names.length} nodes, ${Math.min(settings.managers, names.length)} with the manager role, and all are ready`,
       kind: "swarmNodes",
       on,
-      expect: Object.fromEntries(names.map((name, index) => [name, index < settings.managers ? "manager" : "worker"])),
+      expect: Object.fromEntries(
+        names.map((name, index) => [name, index < settings.managers ? "manager" : "worker"]),
+      ),
       labels: { [on]: { [STORE_LABEL]: SERVICES.redis } },
     },
     {
@@ -101,6 +106,8 @@ function publishedChecks(port: number, hosts: readonly LabHost[]): LabCheck[] {
       return page(`11.6-published-${name}`, title, other, { address }, port, GREETING);
     }),
     // The user's own hosts may be reachable only over SSH.
-    ...visited.slice(0, 1).map(({ name, address }) => counts("11.6-counts", `port ${port} of ${name}`, address, port)),
+    ...visited
+      .slice(0, 1)
+      .map(({ name, address }) => counts("11.6-counts", `port ${port} of ${name}`, address, port)),
   ];
 }

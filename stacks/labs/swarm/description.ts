@@ -2,7 +2,14 @@ import * as z from "zod";
 import { engineSourceProblem } from "../../../components/docker-engine/source.ts";
 import { poolsProblem } from "../../../components/swarm-cluster/settings.ts";
 import { overlayObjects } from "../../checks/overlayNames.ts";
-import { block, engineArchive, MOST_HOSTS, mtu, nodeSlowness, port } from "../../settings/fields.ts";
+import {
+  block,
+  engineArchive,
+  MOST_HOSTS,
+  mtu,
+  nodeSlowness,
+  port,
+} from "../../settings/fields.ts";
 import { expected } from "../../settings/words.ts";
 import { BRIDGED, describeLab } from "../describe.ts";
 
@@ -21,7 +28,9 @@ const settings = z.strictObject({
   network: block(8, 28).default("10.10.0.0/24").describe("Subnet of the overlay network"),
   mtu,
   engine: engineArchive.optional(),
-  pool: block(8, 24).default("10.20.0.0/16").describe("Address pool for networks that set no subnet"),
+  pool: block(8, 24)
+    .default("10.20.0.0/16")
+    .describe("Address pool for networks that set no subnet"),
   services: z
     .boolean()
     .optional()
@@ -44,7 +53,10 @@ export const POOL_PREFIX = 24;
 export const swarm = describeLab({
   row: 11,
   settings,
-  /** `subnet` is the practice nodes' LAN, `network` is the overlay's subnet, and `port` is published on each host. */
+  /**
+   * `subnet` is the practice nodes' LAN, `network` is the overlay's subnet, and `port` is published
+   * on each host.
+   */
   resolve: (own, share) => ({
     ...own,
     subnet: own.subnet ?? share.subnet,
@@ -56,8 +68,12 @@ export const swarm = describeLab({
   uses: ({ network, pool }) => ({ network: [network], pool: [pool] }),
   problems: ({ managers, pool, engine: archive }, hosts) => [
     ...[engineSourceProblem({ archive })].flatMap((each) => (each ? `engine: ${each}` : [])),
-    ...(managers > hosts ? [`managers: expected at most ${hosts} (the number of hosts), got ${managers}`] : []),
-    ...[poolsProblem([pool], POOL_PREFIX)].flatMap((problem) => (problem === undefined ? [] : [`pool: ${problem}`])),
+    ...(managers > hosts
+      ? [`managers: expected at most ${hosts} (the number of hosts), got ${managers}`]
+      : []),
+    ...[poolsProblem([pool], POOL_PREFIX)].flatMap((problem) =>
+      problem === undefined ? [] : [`pool: ${problem}`],
+    ),
   ],
   hosts: () => "all",
   hostEngine: ({ engine: archive }) => ({ archive }),

@@ -9,7 +9,12 @@ import { OWN_COMPOSE, PROJECT } from "../../../toolchain/environment.ts";
 import { which } from "../../../toolchain/run.ts";
 import { naming } from "../../support/assertions.ts";
 import { composeCommand, writeFiles } from "../../support/compose/projects.ts";
-import { makeUser, readmeSettings, rebootAndVerify, visit } from "../../support/hosts/application.ts";
+import {
+  makeUser,
+  readmeSettings,
+  rebootAndVerify,
+  visit,
+} from "../../support/hosts/application.ts";
 import { type BareHosts, makeBareHosts } from "../../support/hosts/bareHosts.ts";
 import { type Colleague, makeTeam } from "../../support/hosts/colleague.ts";
 import { keepOverlayProbesInside } from "../../support/hosts/overlayPool.ts";
@@ -46,27 +51,40 @@ describe("the lab app on two bare hosts, by two users without Docker", function 
   const shopOf = (user: Colleague) => join(user.home, "shop");
   const settings = (app: object = {}) => ({
     labs: ["swarm", "app"],
-    app: { files: ["../shop/compose.yaml"], host: "node1", placement: { db: "node2" }, expect: EXPECT, ...app },
+    app: {
+      files: ["../shop/compose.yaml"],
+      host: "node1",
+      placement: { db: "node2" },
+      expect: EXPECT,
+      ...app,
+    },
     publishAddress: "0.0.0.0",
     hostImages: hosts.registry.hostImages,
     hosts: readmeSettings(hosts).hosts,
   });
   const idsOn = async (host: string) =>
-    (await hosts.on(host, "docker ps --filter name=shop- --format '{{.Names}}={{.ID}}'")).split("\n");
+    (await hosts.on(host, "docker ps --filter name=shop- --format '{{.Names}}={{.ID}}'")).split(
+      "\n",
+    );
   const ids = async () => [...(await idsOn("h1")), ...(await idsOn("h2"))];
 
   /** Runs an `up`, and returns the containers that it has made. */
   async function replacedBy(user: Colleague): Promise<string[]> {
     const before = await ids();
     await user.runs(`npx pulumi up -s ${name} --yes --skip-preview`);
-    return (await ids()).filter((each) => !before.includes(each)).map((each) => each.replace(/=.*/, ""));
+    return (await ids())
+      .filter((each) => !before.includes(each))
+      .map((each) => each.replace(/=.*/, ""));
   }
 
   /** examples/shop beside the user's clone, with a build of its own and a writable folder. */
   function giveShop(user: Colleague): void {
     const model = parse(readFileSync(join(SHOP, "compose.yaml"), "utf8"));
     const { nginx, redis, web } = hosts.registry.hostImages;
-    Object.assign(model.services.web, { build: { context: "web", args: { BASE: web } }, env_file: "web.env" });
+    Object.assign(model.services.web, {
+      build: { context: "web", args: { BASE: web } },
+      env_file: "web.env",
+    });
     model.services.proxy.volumes.push("./uploads:/uploads");
     writeFiles(shopOf(user), {
       "compose.yaml": model,
@@ -108,7 +126,10 @@ describe("the lab app on two bare hosts, by two users without Docker", function 
   it("has an internal overlay for the back network, which the proxy does not reach", async () => {
     const format = "{{.Driver}} {{.Internal}}";
     assert.equal(
-      await hosts.on("h1", `docker network inspect --format '${format}' shop_front shop_back-overlay`),
+      await hosts.on(
+        "h1",
+        `docker network inspect --format '${format}' shop_front shop_back-overlay`,
+      ),
       "bridge false\noverlay true",
     );
     const db = await hosts.on(
@@ -116,10 +137,16 @@ describe("the lab app on two bare hosts, by two users without Docker", function 
       "docker inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' shop-db-1",
     );
     const route = (from: string) =>
-      hosts.on("h1", `nsenter --net --target $(docker inspect -f '{{.State.Pid}}' ${from}) ip route`);
+      hosts.on(
+        "h1",
+        `nsenter --net --target $(docker inspect -f '{{.State.Pid}}' ${from}) ip route`,
+      );
     const subnet = db.replace(/\d+$/, "0/24");
     assert.deepEqual(
-      [(await route("shop-web-1")).includes(subnet), (await route("shop-proxy-1")).includes(subnet)],
+      [
+        (await route("shop-web-1")).includes(subnet),
+        (await route("shop-proxy-1")).includes(subnet),
+      ],
       [true, false],
     );
     await assert.rejects(hosts.on("h1", "docker exec shop-proxy-1 getent hosts db"));
@@ -132,10 +159,17 @@ describe("the lab app on two bare hosts, by two users without Docker", function 
     await hosts.on("h1", "docker network disconnect shop_back-overlay shop-proxy-1");
     assert.equal(code, 1);
     naming("shop-proxy-1 reaches shop-db-1", "shop_back-overlay")({ message: printed });
-    const undeclared = (JSON.parse(drawn.printed) as Model).links.filter(({ state }) => state === "undeclared");
+    const undeclared = (JSON.parse(drawn.printed) as Model).links.filter(
+      ({ state }) => state === "undeclared",
+    );
     assert.deepEqual(
       undeclared.map(({ from, to }) => [from, to]),
-      [[nodeId("container", "shop-proxy-1", "node1"), nodeId("network", "shop_back-overlay", "node1")]],
+      [
+        [
+          nodeId("container", "shop-proxy-1", "node1"),
+          nodeId("network", "shop_back-overlay", "node1"),
+        ],
+      ],
     );
     await first.runs(`npx lab verify ${name} --only app`);
   });
@@ -167,7 +201,10 @@ describe("the lab app on two bare hosts, by two users without Docker", function 
     assert.deepEqual((await replacedBy(second)).sort(), ["shop-proxy-1", "shop-web-1"]);
     assert.equal((await fetch(`${url}healthz`)).headers.get("shop"), "changed");
     assert.equal(
-      await hosts.on("h1", "docker exec shop-web-1 cat /version; docker exec shop-proxy-1 cat /uploads/notes"),
+      await hosts.on(
+        "h1",
+        "docker exec shop-web-1 cat /version; docker exec shop-proxy-1 cat /uploads/notes",
+      ),
       "2\nfirst\nrow",
     );
     assert.equal(await visit(url), 5);
@@ -175,10 +212,15 @@ describe("the lab app on two bare hosts, by two users without Docker", function 
 
   it("is inspected, drawn, explained and swept by the names of its services", async () => {
     const printed = await second.runs(
-      ["inspect", "sweep", "graph --live --format mermaid"].map((verb) => `npx lab ${verb} ${name}`).join("\n"),
+      ["inspect", "sweep", "graph --live --format mermaid"]
+        .map((verb) => `npx lab ${verb} ${name}`)
+        .join("\n"),
     );
     assert.doesNotMatch(printed, /no answer|unexpected|undeclared|not in the state/i);
-    assert.match(await second.runs(`npx lab explain ${name} web db:6379`), /shop_back-overlay@node2 vxlan0/);
+    assert.match(
+      await second.runs(`npx lab explain ${name} web db:6379`),
+      /shop_back-overlay@node2 vxlan0/,
+    );
   });
 
   it("refuses to move the database", async () => {

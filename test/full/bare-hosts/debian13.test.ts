@@ -12,5 +12,6 @@ describe("the README's example on two hosts of Debian 13", function () {
 
   describe("with only systemd, sshd and sudo", () => itRunsTheReadme(() => hosts));
 
-  describe("with Docker 26 and 28, which run somebody's container", () => itRunsBesideOwnEngines(() => hosts));
+  describe("with Docker 26 and 28, which run somebody's container", () =>
+    itRunsBesideOwnEngines(() => hosts));
 });

@@ -14,7 +14,8 @@ const HOUR_SEC = 3_600;
 
 /** The address 10.0.0.111 for 10.0.0.11. */
 const otherAddress = (address: string): string => address.replace(/\d+$/, (last) => `1${last}`);
-const placesAndIds = (findings: readonly Finding[]): string[] => findings.map(({ on, id }) => `${on} ${id}`);
+const placesAndIds = (findings: readonly Finding[]): string[] =>
+  findings.map(({ on, id }) => `${on} ${id}`);
 /** The error of an `up`, without the progress lines that Pulumi prints before. */
 const diagnostics = async (up: Promise<unknown>): Promise<string> =>
   (await messageOf(up)).split("Diagnostics:").at(-1) ?? "";
@@ -32,7 +33,10 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
     pair.settle(["etcd"]);
     await withWrongClock(lab(), 2 * HOUR_SEC, async (ahead) => {
       const findings: Finding[] = JSON.parse((await labCommand(ahead, "doctor", "--json")).stdout);
-      assert.deepEqual(placesAndIds(findings.filter(({ level }) => level === "problem")), ["h1 clock", "h2 clock"]);
+      assert.deepEqual(placesAndIds(findings.filter(({ level }) => level === "problem")), [
+        "h1 clock",
+        "h2 clock",
+      ]);
       await assert.rejects(ahead.stack.up(), naming("clock of h1", "clock of h2", "timedatectl"));
     });
     const { deployment } = await lab().stack.exportStack();
@@ -41,7 +45,10 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
 
   it("names only the host whose clock is two hours behind", async () => {
     const date = "/usr/local/bin/date";
-    await hosts().on("h2", `cat >${date} <<'END'\n#!/bin/sh\n${shiftedDate(-2 * HOUR_SEC)}\nEND\nchmod +x ${date}`);
+    await hosts().on(
+      "h2",
+      `cat >${date} <<'END'\n#!/bin/sh\n${shiftedDate(-2 * HOUR_SEC)}\nEND\nchmod +x ${date}`,
+    );
     try {
       assert.deepEqual(placesAndIds(await pair.problems()), ["h2 clock"]);
       const refusal = await messageOf(lab().stack.preview());
@@ -54,7 +61,8 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
 
   it("names the source address of hosts whose address is their second one, and passes the doctor with that address", async () => {
     const { settings } = hosts();
-    for (const { name, address } of settings) await hosts().setAddresses(name, [address, otherAddress(address)]);
+    for (const { name, address } of settings)
+      await hosts().setAddresses(name, [address, otherAddress(address)]);
     const second = settings.map((host) => ({ ...host, address: otherAddress(host.address) }));
     lab().settle({ labs: ["etcd"], hosts: second });
     const problems = await pair.problems();
@@ -72,7 +80,8 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
     pair.settle(["etcd"]);
     await pair.comesUp(7);
     assert.equal(await hosts().on("h1", "command -v docker dockerd || :"), "");
-    for (const command of ["inspect", "doctor"]) assert.equal((await labCommand(lab(), command)).code, 0, command);
+    for (const command of ["inspect", "doctor"])
+      assert.equal((await labCommand(lab(), command)).code, 0, command);
   });
 
   it("restores a backup", () => pair.restoresBackup());
@@ -85,8 +94,14 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
 
   it("refuses a rotation with a clock that is two hours ahead, and rotates 30 minutes ahead or two hours behind", async () => {
     const first = await certificateOfH1();
-    lab().settle({ labs: ["etcd"], hosts: hosts().settings, etcd: { certificates: { rotation: "second" } } });
-    await withWrongClock(lab(), 2 * HOUR_SEC, ({ stack }) => assert.rejects(stack.up(), naming("clock of h1")));
+    lab().settle({
+      labs: ["etcd"],
+      hosts: hosts().settings,
+      etcd: { certificates: { rotation: "second" } },
+    });
+    await withWrongClock(lab(), 2 * HOUR_SEC, ({ stack }) =>
+      assert.rejects(stack.up(), naming("clock of h1")),
+    );
     assert.equal(await certificateOfH1(), first);
     await withWrongClock(lab(), HOUR_SEC / 2, ({ stack }) => stack.up());
     const second = await certificateOfH1();
@@ -106,7 +121,11 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
     assert.match(said, /Fix: .*timedatectl/);
     assert.doesNotMatch(said, /lab recover/);
     pair.settle(["etcd"]);
-    assert.deepEqual(placesAndIds(await pair.problems()), ["h1 etcd-quorum", "h1 certificates", "h2 certificates"]);
+    assert.deepEqual(placesAndIds(await pair.problems()), [
+      "h1 etcd-quorum",
+      "h1 certificates",
+      "h2 certificates",
+    ]);
     await pair.comesUp(7);
     assert.equal(await keptKey(), "yes");
   });
@@ -118,7 +137,11 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
     }
     const said = await diagnostics(lab().stack.up());
     const source = otherAddress(hosts().settings[1]?.address ?? "");
-    assert.deepEqual(said.match(/(?<=x509: certificate is valid for .* not )[\d.]+/g), [source], said);
+    assert.deepEqual(
+      said.match(/(?<=x509: certificate is valid for .* not )[\d.]+/g),
+      [source],
+      said,
+    );
     await hosts().on("h2", /ip route replace .*/.exec(said)?.[0] ?? assert.fail(said));
 
     const remaining = (await pair.problems()).filter(({ id }) => id === "source-address");
@@ -146,12 +169,19 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
 
   it("names its environment to a second one on its hosts, which changes nothing", async () => {
     const [first, other] = hosts().settings;
-    const second = await makeEnvironment({ labs: ["etcd"], hosts: [first, { ...other, name: "renamed" }] });
+    const second = await makeEnvironment({
+      labs: ["etcd"],
+      hosts: [first, { ...other, name: "renamed" }],
+    });
     const state = () =>
-      Promise.all(["h1", "h2"].flatMap((name) => [hosts().contents(name), hosts().on(name, "pidof etcd")]));
+      Promise.all(
+        ["h1", "h2"].flatMap((name) => [hosts().contents(name), hosts().on(name, "pidof etcd")]),
+      );
     const before = await state();
     try {
-      const problems = (await runDoctor(second.name, second.env)).filter(({ level }) => level === "problem");
+      const problems = (await runDoctor(second.name, second.env)).filter(
+        ({ level }) => level === "problem",
+      );
       assert.deepEqual(
         problems.map(({ on, id, what }) => [on, id, what.includes(lab().name)]),
         [
@@ -167,7 +197,10 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
   });
 
   it("starts no new cluster with a member that is replaced while the other one is off", async () => {
-    await hosts().on("h1", "systemctl mask --runtime --now dockernet-etcd-h1; systemctl stop dockernet-etcd-h1");
+    await hosts().on(
+      "h1",
+      "systemctl mask --runtime --now dockernet-etcd-h1; systemctl stop dockernet-etcd-h1",
+    );
     await lab().stack.setConfig("dockernet:probes", { value: "false" });
     await assert.rejects(lab().stack.up({ replace: ["**Command::etcd-h2@h2"] }), /--from h1/);
     assert.equal(await hosts().on("h2", "pidof etcd || :"), "");
@@ -186,9 +219,13 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
       "sed -i s/^IPV6=yes/IPV6=no/ /etc/default/ufw; ufw logging off; ufw allow 22/tcp; ufw --force enable",
     );
     await hosts().on("h2", "systemctl restart --no-block dockernet-etcd-h2");
-    const fixes = (await pair.problems()).flatMap(({ id, fix = "" }) => (id === "peer-port" ? fix : []));
+    const fixes = (await pair.problems()).flatMap(({ id, fix = "" }) =>
+      id === "peer-port" ? fix : [],
+    );
     const peer = hosts().settings[0]?.address;
-    const commands = [2379, 2380].map((port) => `on h2: ufw prepend allow from ${peer} to any port ${port} proto tcp`);
+    const commands = [2379, 2380].map(
+      (port) => `on h2: ufw prepend allow from ${peer} to any port ${port} proto tcp`,
+    );
     assert.deepEqual(fixes, commands);
     const { stdout } = await labCommand(lab(), "explain", "9.3-health-h1", "--json");
     const faults: { id: string; fix: string }[] = JSON.parse(stdout).faults;
@@ -202,7 +239,10 @@ describe("the lab etcd on two hosts of Debian 12 without Docker", function () {
 
   it("fails a preview that expects no changes while the peers' port is blocked", async () => {
     const rule = (verb: string) =>
-      hosts().on("h2", `for chain in INPUT OUTPUT; do iptables ${verb} $chain -p tcp --dport 2380 -j DROP; done`);
+      hosts().on(
+        "h2",
+        `for chain in INPUT OUTPUT; do iptables ${verb} $chain -p tcp --dport 2380 -j DROP; done`,
+      );
     await rule("--insert");
     await assert
       .rejects(lab().stack.preview({ expectNoChanges: true }), /drift: .*quorum.*2380/)

@@ -36,8 +36,12 @@ describe("the lab app on practice nodes", function () {
     lab = await makeEnvironment();
     // Commands of the page edit the file, so it has to be the page's.
     const page = readFileSync(join(PROJECT, "docs/course/app.md"), "utf8");
-    const [, settings] = /^```yaml\n# stacks\/Pulumi\.mine\.yaml\n([\s\S]*?)^```$/m.exec(page) ?? [];
-    writeFileSync(join(PROJECT, "stacks", `Pulumi.${lab.name}.yaml`), settings ?? assert.fail("no settings"));
+    const [, settings] =
+      /^```yaml\n# stacks\/Pulumi\.mine\.yaml\n([\s\S]*?)^```$/m.exec(page) ?? [];
+    writeFileSync(
+      join(PROJECT, "stacks", `Pulumi.${lab.name}.yaml`),
+      settings ?? assert.fail("no settings"),
+    );
     await lab.stack.up();
   });
   after(() => lab.remove());
@@ -109,11 +113,26 @@ describe("the lab app on practice nodes", function () {
 
     it("probes an address that the user names, and fails if the probe has no image", async () => {
       const outputs = await lab.outputs();
-      const { name: _, ...check } = outputs.checks.find(({ id }) => id === BLOCKED) as CheckOf<"reach">;
-      const toNode = { ...check, to: { address: outputs.hosts["docker-node2"]?.address ?? assert.fail() }, port: 22 };
+      const { name: _, ...check } = outputs.checks.find(
+        ({ id }) => id === BLOCKED,
+      ) as CheckOf<"reach">;
+      const toNode = {
+        ...check,
+        to: { address: outputs.hosts["docker-node2"]?.address ?? assert.fail() },
+        port: 22,
+      };
       const fromDb = { ...toNode, from: check.to };
-      const checks = [{ ...toNode, expect: "open" }, toNode, fromDb, { ...fromDb, port: 1 }, { ...fromDb, images: {} }];
-      const results = await verify({ hosts: outputs.hosts, checks: checks.map((each) => Check.parse(each)) });
+      const checks = [
+        { ...toNode, expect: "open" },
+        toNode,
+        fromDb,
+        { ...fromDb, port: 1 },
+        { ...fromDb, images: {} },
+      ];
+      const results = await verify({
+        hosts: outputs.hosts,
+        checks: checks.map((each) => Check.parse(each)),
+      });
       assert.deepEqual(
         results.map(({ passed }) => passed),
         [true, false, true, false, false],
@@ -149,11 +168,21 @@ describe("the lab app on practice nodes", function () {
   });
 
   it("runs a ComposeProject with a build and a mounted file, and a Reachability, on a RemoteEngine of another stack", async () => {
-    const { address, hostKey, keyFile = "" } = (await lab.outputs()).hosts["docker-node2"] ?? assert.fail();
+    const {
+      address,
+      hostKey,
+      keyFile = "",
+    } = (await lab.outputs()).hosts["docker-node2"] ?? assert.fail();
     const key = resolve(PROJECT, keyFile);
     const connection = { host: address, hostKey, privateKey: readFileSync(key, "utf8") };
-    await onSecondNode("sh", "-c", "docker tag $(docker inspect --format '{{.Image}}' test13) busybox-here");
-    const model = { services: { reader: { build: ".", init: true, volumes: ["./mounted:/mounted:ro"] } } };
+    await onSecondNode(
+      "sh",
+      "-c",
+      "docker tag $(docker inspect --format '{{.Image}}' test13) busybox-here",
+    );
+    const model = {
+      services: { reader: { build: ".", init: true, volumes: ["./mounted:/mounted:ro"] } },
+    };
     const file = writeProject(
       model,
       { Dockerfile: "FROM busybox-here\nCOPY built /\n", built: "a", mounted: "b" },
@@ -167,7 +196,10 @@ describe("the lab app on practice nodes", function () {
     };
     const stack = await inlineStack("remote", "remote", scratchFolder());
     await stack.up({ program });
-    assert.equal(await onSecondNode("docker", "exec", "remote-reader-1", "cat", "/built", "/mounted"), "ab");
+    assert.equal(
+      await onSecondNode("docker", "exec", "remote-reader-1", "cat", "/built", "/mounted"),
+      "ab",
+    );
     await unchanged({ stack }, { program });
     await stack.destroy();
     assert.equal(await onSecondNode("ls", "/var/lib/dockernet/compose"), "shop");

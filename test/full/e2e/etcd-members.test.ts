@@ -37,7 +37,8 @@ describe("the members of a living etcd cluster", function () {
   const address = (node: Node) => hostAddress(subnet, 10 + node);
   const container = (node: Node) => `${name}-${node}`;
   const url = (node: Node) => `https://${address(node)}:2379`;
-  const on = (node: Node, ...command: string[]) => run("docker", ["exec", container(node), ...command]);
+  const on = (node: Node, ...command: string[]) =>
+    run("docker", ["exec", container(node), ...command]);
   let stack: TestStack;
   let token: string;
   let writer: Writer;
@@ -51,7 +52,11 @@ describe("the members of a living etcd cluster", function () {
       const image = new ServiceImage("node", { source: imageSource("node", "debian") }).imageId;
       const userKey = new SshKey("user-key", { file: join(work, "keys", "id_ed25519") });
       const nodes = NODES.map((node) => {
-        const place = { containerName: container(node), hostname: `node${node}`, address: address(node) };
+        const place = {
+          containerName: container(node),
+          hostname: `node${node}`,
+          address: address(node),
+        };
         const args = { image, network: lan.networkName, userKey, labels, ...place };
         return new PracticeNode(`node${node}`, args);
       });
@@ -139,7 +144,11 @@ describe("the members of a living etcd cluster", function () {
     const { acknowledged } = await writer.stop();
     const there = await written(client, url(3));
     const lost = acknowledged.filter((each) => !there.has(each));
-    assert.deepEqual(lost, [], `${lost.length} of ${acknowledged.length} acknowledged writes are lost`);
+    assert.deepEqual(
+      lost,
+      [],
+      `${lost.length} of ${acknowledged.length} acknowledged writes are lost`,
+    );
     assert.ok(acknowledged.length > 100, `only ${acknowledged.length} writes were acknowledged`);
     for (const node of [1, 2] as const)
       assert.equal(await on(node, "sh", "-c", "ls /var/lib | grep -c dockernet-etcd || :"), "0");

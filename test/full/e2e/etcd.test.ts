@@ -37,7 +37,10 @@ const TRACES = `ls -d /etc/systemd/system/*etcd* /etc/systemd/system/docker.serv
 const PEERS = ["--protocol", "tcp", "--match", "multiport", "--ports", "2380", "--jump", "DROP"];
 
 interface Options extends EtcdSettings {
-  /** Extent of the program: only nodes, plus an etcd cluster, plus engines that use it, plus a network. */
+  /**
+   * Extent of the program: only nodes, plus an etcd cluster, plus engines that use it, plus a
+   * network.
+   */
   readonly until: "nodes" | "cluster" | "engines" | "network";
   readonly listen?: string[];
   readonly tokenPrefix?: string;
@@ -72,13 +75,26 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
       const userKey = new SshKey("user-key", { file: join(work, "keys", "id_ed25519") });
       const common = { image, network: lan.networkName, userKey, labels };
       const node = (index: 0 | 1) => {
-        const [containerName, hostname, address] = [containers[index], NAMES[index], addresses[index]];
-        return new PracticeNode(`node${index + 1}`, { ...common, containerName, hostname, address });
+        const [containerName, hostname, address] = [
+          containers[index],
+          NAMES[index],
+          addresses[index],
+        ];
+        return new PracticeNode(`node${index + 1}`, {
+          ...common,
+          containerName,
+          hostname,
+          address,
+        });
       };
       const first = node(0);
       // The second host has a user with sudo, as on most cloud hosts.
       const hosts = [first.host, node(1).userHost] as const;
-      const tiny = new HostScript("tiny", { host: first.host, script: IMAGE, variables: { NAME: "tiny" } });
+      const tiny = new HostScript("tiny", {
+        host: first.host,
+        script: IMAGE,
+        variables: { NAME: "tiny" },
+      });
       if (until === "nodes") return { image: tiny.stdout };
 
       const members = hosts.map((host, index) => ({
@@ -94,22 +110,41 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
       const engines = hosts.map((host, index) => {
         const endpoint = clientUrls.apply((urls) => urls[NAMES[index] ?? ""] ?? "");
         const address = addresses[index] ?? "";
-        const options = { host, endpoint, clusterToken: token, address, listen: index === 0 ? listen : undefined };
-        return { host, store: new ClusterStoreEngine(`engine${index + 1}`, { ...options, ...credentials }).store };
+        const options = {
+          host,
+          endpoint,
+          clusterToken: token,
+          address,
+          listen: index === 0 ? listen : undefined,
+        };
+        return {
+          host,
+          store: new ClusterStoreEngine(`engine${index + 1}`, { ...options, ...credentials }).store,
+        };
       });
       if (until === "engines") return { token, stores: engines.map(({ store }) => store) };
 
-      const network = { networkName: "demo", subnet: "10.10.0.0/24", engines, clusterToken: token, labels };
+      const network = {
+        networkName: "demo",
+        subnet: "10.10.0.0/24",
+        engines,
+        clusterToken: token,
+        labels,
+      };
       const { networkId } = new OverlayNetwork("demo", network);
       return { token, clientUrls, networkId, image: tiny.stdout, ...credentials };
     };
   const containers = [`${name}-1`, `${name}-2`] as const;
-  const on = (node: number, ...command: string[]) => run("docker", ["exec", `${name}-${node}`, ...command]);
+  const on = (node: number, ...command: string[]) =>
+    run("docker", ["exec", `${name}-${node}`, ...command]);
   const both = (...command: string[]) => Promise.all([on(1, ...command), on(2, ...command)]);
   const up = async (options: Options) => {
     const { stdout } = await stack.up({ program: program(options) });
     const outputs = await stack.outputs();
-    return { values: Object.fromEntries(Object.entries(outputs).map(([key, { value }]) => [key, value])), stdout };
+    return {
+      values: Object.fromEntries(Object.entries(outputs).map(([key, { value }]) => [key, value])),
+      stdout,
+    };
   };
   const failure = (options: Options) => messageOf(stack.up({ program: program(options) }));
   /** A key that exists in the cluster since the first test. */
@@ -137,10 +172,16 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     for (const health of await both("env", "ETCDCTL_API=2", "etcdctl", "cluster-health")) {
       assert.match(health, /^(member .* is healthy.*\n){2}cluster is healthy$/);
     }
-    assert.deepEqual(await both("docker", "network", "inspect", "--format", "{{.Id}}", "demo"), [networkId, networkId]);
+    assert.deepEqual(await both("docker", "network", "inspect", "--format", "{{.Id}}", "demo"), [
+      networkId,
+      networkId,
+    ]);
     for (const [index, address] of addresses.entries()) {
       const key = `http://${address}:2379/v2/keys/docker/network/v1.0/network/${networkId}`;
-      assert.equal(JSON.parse(JSON.parse(await on(index + 1, "curl", "--silent", key)).node.value).name, "demo");
+      assert.equal(
+        JSON.parse(JSON.parse(await on(index + 1, "curl", "--silent", key)).node.value).name,
+        "demo",
+      );
     }
     await on(1, "env", "ETCDCTL_API=2", "etcdctl", "set", "/kept", "yes");
   });
@@ -158,17 +199,22 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
         `--initial-cluster-token ${token} --initial-cluster docker-node1=http://${a}:2380,docker-node2=http://${b}:2380 ` +
         "--initial-cluster-state new --data-dir /var/lib/dockernet-etcd-docker-node1/data --enable-v2",
     );
-    for (const user of await both("sh", "-c", "ps -o uid= -p $(pidof etcd)")) assert.ok(Number(user) >= 61_184, user);
+    for (const user of await both("sh", "-c", "ps -o uid= -p $(pidof etcd)"))
+      assert.ok(Number(user) >= 61_184, user);
   });
 
   it("restarts an engine for another socket, and its containers keep running, on the bridge and on the overlay", async () => {
     await on(1, "docker", "run", "--detach", "--name", "on-bridge", "tiny");
     await on(1, "docker", "run", "--detach", "--name", "on-overlay", "--network", "demo", "tiny");
-    const processes = () => on(1, "docker", "inspect", "--format", "{{.State.Pid}}", "on-bridge", "on-overlay");
+    const processes = () =>
+      on(1, "docker", "inspect", "--format", "{{.State.Pid}}", "on-bridge", "on-overlay");
     const before = await processes();
     const { stdout } = await up({ until: "network", listen: ["tcp://127.0.0.1:2375"] });
     assert.match(stdout, /every client of tcp:\/\/127\.0\.0\.1:2375 has root access/);
-    assert.match(await on(1, "curl", "--silent", "http://127.0.0.1:2375/info"), /"ClusterStore":"etcd:/);
+    assert.match(
+      await on(1, "curl", "--silent", "http://127.0.0.1:2375/info"),
+      /"ClusterStore":"etcd:/,
+    );
     assert.equal(await processes(), before);
     const said = await failure({ until: "network", listen: ["tcp://192.0.2.1:2375"] });
     assert.match(said, /last lines:.*restored/s);
@@ -191,7 +237,10 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     const { values } = await up({ until: "network", supervisor: "nohup" });
     assert.deepEqual([values.token, values.networkId], [token, networkId]);
     assert.deepEqual(await kept(), ["yes", "yes"]);
-    assert.equal(await on(1, "sh", "-c", "ls /etc/systemd/system | grep -c dockernet-etcd || true"), "0");
+    assert.equal(
+      await on(1, "sh", "-c", "ls /etc/systemd/system | grep -c dockernet-etcd || true"),
+      "0",
+    );
     assert.equal(await on(1, "sh", "-c", "ps -o uid= -p $(pidof etcd) | tr -d ' '"), "0");
   });
 
@@ -200,14 +249,22 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     const { server, url, requests } = await serve(archive.file, hostAddress(subnet, 1));
     try {
       const source = (sha256: string) =>
-        ({ kind: "archive", url, version: archive.version, sha256: { [archive.arch]: sha256 } }) as const;
+        ({
+          kind: "archive",
+          url,
+          version: archive.version,
+          sha256: { [archive.arch]: sha256 },
+        }) as const;
       const said = await failure({ until: "network", source: source("0".repeat(64)) });
       assert.match(said, new RegExp(`has the SHA-256 ${archive.sha256}, expected 0{64}`));
       assert.match(await memberProcess(1), /^\d+ \/usr\/bin\/etcd /);
       requests.length = 0;
       await up({ until: "network", source: source(archive.sha256) });
       assert.match(await memberProcess(1), /^\d+ \/usr\/local\/etcd-v[\d.]+-linux-\w+\/etcd /);
-      assert.match(await on(2, "readlink", "/usr/local/bin/etcdctl"), /^\/usr\/local\/etcd-v.*\/etcdctl$/);
+      assert.match(
+        await on(2, "readlink", "/usr/local/bin/etcdctl"),
+        /^\/usr\/local\/etcd-v.*\/etcdctl$/,
+      );
       assert.deepEqual(await kept(), ["yes", "yes"]);
       assert.ok(
         requests.some((range) => /^bytes=[1-9]\d*-$/.test(range)),
@@ -221,7 +278,9 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
   it("replaces the cluster for another prefix of its token, and protect refuses that before any change", async () => {
     const tokenPrefix = "other";
     await up({ until: "network", protect: true });
-    const preview = stack.preview({ program: program({ until: "network", tokenPrefix, protect: true }) });
+    const preview = stack.preview({
+      program: program({ until: "network", tokenPrefix, protect: true }),
+    });
     await assert.rejects(preview, /marked for protection/);
     const { values } = await up({ until: "network" });
     assert.deepEqual([values.token, values.networkId], [token, networkId]);
@@ -246,7 +305,12 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     await on(1, "docker", "swarm", "init", "--advertise-addr", addresses[0]);
     assert.match(await failure({ until: "engines" }), /Swarm mode.*cluster store/);
     await on(1, "docker", "swarm", "leave", "--force");
-    await on(1, "sh", "-c", "printf '#!/bin/sh\necho 28.0.4\n' >/usr/local/bin/docker; chmod +x /usr/local/bin/docker");
+    await on(
+      1,
+      "sh",
+      "-c",
+      "printf '#!/bin/sh\necho 28.0.4\n' >/usr/local/bin/docker; chmod +x /usr/local/bin/docker",
+    );
     assert.match(await failure({ until: "engines" }), / 28\.0\.4\b.* 23\.0/);
     await on(1, "rm", "/usr/local/bin/docker");
     await assert.rejects(on(1, "ls", DROP_IN));
@@ -276,7 +340,10 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
     await up({ until: "cluster" });
     await up({ until: "nodes" });
     await assert.rejects(on(2, "ls", "/usr/bin/etcd"));
-    assert.equal(await on(2, "sh", "-c", "cat /var/lib/etcd/db; systemctl is-enabled etcd"), "theirs\nenabled");
+    assert.equal(
+      await on(2, "sh", "-c", "cat /var/lib/etcd/db; systemctl is-enabled etcd"),
+      "theirs\nenabled",
+    );
     await on(2, "sh", "-ec", `systemctl disable etcd; rm ${unit}; apt-get purge --yes etcd-server`);
   });
 
@@ -292,7 +359,14 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
   describe("with TLS", () => {
     const certificates = "/etc/dockernet-etcd-docker-node1/now";
     const curl = (...options: string[]) =>
-      on(1, "curl", "--silent", "--show-error", ...options, `https://${addresses[1]}:2379/v2/keys/kept`).then(
+      on(
+        1,
+        "curl",
+        "--silent",
+        "--show-error",
+        ...options,
+        `https://${addresses[1]}:2379/v2/keys/kept`,
+      ).then(
         (answer) => JSON.parse(answer).node.value as string,
         (error: Error) => error.message,
       );
@@ -304,7 +378,8 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
       await up({ until: "cluster" });
       const said = await failure({ until: "cluster", tls: true });
       assert.match(said, /member docker-node\d: .*without TLS/);
-      for (const each of await both("pgrep", "-a", "etcd")) assert.match(each, /--listen-peer-urls http:/);
+      for (const each of await both("pgrep", "-a", "etcd"))
+        assert.match(each, /--listen-peer-urls http:/);
       await up({ until: "nodes" });
     });
 
@@ -318,12 +393,28 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
         Array(2).fill(values.networkId),
       );
       const options = [...ca, ...own];
-      await on(1, "curl", "--silent", ...options, `https://${addresses[0]}:2379/v2/keys/kept`, "-XPUT", "-dvalue=yes");
+      await on(
+        1,
+        "curl",
+        "--silent",
+        ...options,
+        `https://${addresses[0]}:2379/v2/keys/kept`,
+        "-XPUT",
+        "-dvalue=yes",
+      );
       assert.equal(await curl(...options), "yes");
       assert.match(await curl(...ca), /^Command failed/);
-      assert.match(await curl(...own), /unable to get local issuer certificate|self[- ]signed certificate/);
+      assert.match(
+        await curl(...own),
+        /unable to get local issuer certificate|self[- ]signed certificate/,
+      );
       for (const port of [2379, 2380]) {
-        const plain = await on(2, "curl", "--silent", `http://${addresses[0]}:${port}/version`).catch(() => "refused");
+        const plain = await on(
+          2,
+          "curl",
+          "--silent",
+          `http://${addresses[0]}:${port}/version`,
+        ).catch(() => "refused");
         assert.doesNotMatch(plain, /etcdserver/);
       }
       await unchanged({ stack }, { program: program({ until: "network", tls: true }) });
@@ -340,7 +431,11 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
       const [, line = ""] = issued.clientKey.split("\n");
       const base64 = Buffer.from(issued.clientKey).toString("base64").slice(0, 100);
       for (const text of [line, base64]) assert.ok(text.length > 50 && !state.includes(text));
-      for (const each of await both("sh", "-c", "tr '\\0' ' ' </proc/$(pidof etcd)/cmdline; journalctl -o cat")) {
+      for (const each of await both(
+        "sh",
+        "-c",
+        "tr '\\0' ' ' </proc/$(pidof etcd)/cmdline; journalctl -o cat",
+      )) {
         assert.doesNotMatch(each, /PRIVATE KEY/);
         assert.match(each, /--peer-client-cert-auth --peer-cert-allowed-cn etcd-member/);
       }
@@ -380,8 +475,14 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
       const { values } = await up({ until: "network", tls: true, rotation: "2" });
       assert.notEqual(values.clientCertificate, issued.clientCertificate);
       assert.equal(await curl(...ca, ...own), "yes");
-      assert.deepEqual(await both("sh", "-c", "ls /etc/dockernet-etcd-*/ | grep -c '^[0-9a-f]\\{12\\}$'"), ["1", "1"]);
-      await unchanged({ stack }, { program: program({ until: "network", tls: true, rotation: "2" }) });
+      assert.deepEqual(
+        await both("sh", "-c", "ls /etc/dockernet-etcd-*/ | grep -c '^[0-9a-f]\\{12\\}$'"),
+        ["1", "1"],
+      );
+      await unchanged(
+        { stack },
+        { program: program({ until: "network", tls: true, rotation: "2" }) },
+      );
     });
 
     it("goes on with the data of the other member if a node was lost with its disk, and starts an empty cluster only if told to", async () => {
@@ -393,7 +494,10 @@ describe("an etcd cluster, engines that keep their networks in it, and an overla
       const after = await up({ ...settings, rotation: "2" });
       assert.equal(after.values.token, before.values.token);
       assert.equal(after.values.networkId, before.values.networkId);
-      assert.match(await on(1, "ls", "/var/lib/dockernet-etcd-docker-node1"), /^data\.before-lost-[0-9a-f-]{12}$/m);
+      assert.match(
+        await on(1, "ls", "/var/lib/dockernet-etcd-docker-node1"),
+        /^data\.before-lost-[0-9a-f-]{12}$/m,
+      );
       const { values } = await up({ ...settings, tokenPrefix: "another" });
       assert.notEqual(values.token, before.values.token);
       assert.deepEqual(
@@ -417,8 +521,13 @@ function forge(work: string): Credentials {
     "-subj",
     "/CN=etcd-client",
   ];
-  execFileSync("openssl", ["req", ...options, "-days", "1", "-keyout", key, "-out", certificate], { stdio: "ignore" });
-  const [text, secret] = [certificate, key].map((file) => readFileSync(file, "utf8").trim()) as [string, string];
+  execFileSync("openssl", ["req", ...options, "-days", "1", "-keyout", key, "-out", certificate], {
+    stdio: "ignore",
+  });
+  const [text, secret] = [certificate, key].map((file) => readFileSync(file, "utf8").trim()) as [
+    string,
+    string,
+  ];
   return { caCertificate: text, clientCertificate: text, clientKey: secret };
 }
 
@@ -433,11 +542,22 @@ async function packArchive(container: string, work: string) {
     await run("docker", ["cp", `${container}:/usr/bin/${program}`, join(work, folder)]);
   const file = join(work, `${folder}.tar.gz`);
   await run("tar", ["--create", "--gzip", "--file", file, "--directory", work, folder]);
-  return { file, version, arch, sha256: createHash("sha256").update(readFileSync(file)).digest("hex") };
+  return {
+    file,
+    version,
+    arch,
+    sha256: createHash("sha256").update(readFileSync(file)).digest("hex"),
+  };
 }
 
-/** Serves one file, with range requests; it closes the connection halfway through each request from the beginning. */
-async function serve(file: string, address: string): Promise<{ server: Server; url: string; requests: string[] }> {
+/**
+ * Serves one file, with range requests; it closes the connection halfway through each request from
+ * the beginning.
+ */
+async function serve(
+  file: string,
+  address: string,
+): Promise<{ server: Server; url: string; requests: string[] }> {
   const body = readFileSync(file);
   const requests: string[] = [];
   const server = createServer(({ headers: { range = "" } }, response) => {
@@ -448,7 +568,9 @@ async function serve(file: string, address: string): Promise<{ server: Server; u
       response.write(body.subarray(0, body.length / 2), () => response.destroy());
       return;
     }
-    response.writeHead(206, { "content-range": `bytes ${start}-${body.length - 1}/${body.length}` });
+    response.writeHead(206, {
+      "content-range": `bytes ${start}-${body.length - 1}/${body.length}`,
+    });
     response.end(body.subarray(start));
   });
   await new Promise<void>((resolve) => server.listen(0, address, resolve));

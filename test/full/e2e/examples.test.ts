@@ -15,10 +15,15 @@ const COMPONENTS = new URL("../../../components/", import.meta.url);
 
 /** The example in the comment of a component, which orders nothing by hand. */
 const exampleOf = (file: string): string =>
-  (/```ts\n(.*?) \* ```/s.exec(readFileSync(new URL(file, COMPONENTS), "utf8"))?.[1] ?? "").replaceAll(/^ \* ?/gm, "");
+  (
+    /```ts\n(.*?) \* ```/s.exec(readFileSync(new URL(file, COMPONENTS), "utf8"))?.[1] ?? ""
+  ).replaceAll(/^ \* ?/gm, "");
 
 /** A text with others in it: each `from` is there. */
-const changed = (text: string, ...texts: readonly (readonly [from: string, to: string])[]): string =>
+const changed = (
+  text: string,
+  ...texts: readonly (readonly [from: string, to: string])[]
+): string =>
   texts.reduce((before, [from, to]) => {
     assert.ok(before.includes(from), `the example has no ${from}`);
     return before.replaceAll(from, to);
@@ -46,7 +51,8 @@ describe("the example of OverlayNetwork, as an ES module from git: practice node
   let stack: TestStack;
   let text = "";
   let image = "";
-  const atIndex = (index: 0 | 1, ...command: string[]) => run("docker", ["exec", nodes[index], "docker", ...command]);
+  const atIndex = (index: 0 | 1, ...command: string[]) =>
+    run("docker", ["exec", nodes[index], "docker", ...command]);
 
   before(async () => {
     const [node, tiny] = await Promise.all([sourceHere("node"), sourceHere("tiny")]);
@@ -70,7 +76,10 @@ describe("the example of OverlayNetwork, as an ES module from git: practice node
   });
 
   it("previews another flag of etcd as a change of the members only", async () => {
-    const flags = changed(text, ["{ members }", '{ members, flags: { "snapshot-count": "5000" } }']);
+    const flags = changed(text, [
+      "{ members }",
+      '{ members, flags: { "snapshot-count": "5000" } }',
+    ]);
     write(flags);
     const { changeSummary } = await stack.preview();
     assert.equal(changeSummary.update, 3); // the members, and what waits for their quorum
@@ -128,7 +137,10 @@ describe("the example of SwarmService, as CommonJS from the tarball, on a practi
 
   it("answers after the first up, and is then unchanged", async () => {
     await stack.up();
-    assert.match(await run("curl", ["-fsS", "--noproxy", "*", `http://${block}11:8080/`]), /Welcome to nginx!/);
+    assert.match(
+      await run("curl", ["-fsS", "--noproxy", "*", `http://${block}11:8080/`]),
+      /Welcome to nginx!/,
+    );
     await unchanged({ stack });
   });
 

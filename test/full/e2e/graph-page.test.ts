@@ -44,7 +44,10 @@ async function everything(): Promise<Model> {
       state: "up",
       live: (link.kind === "veth" ? { toInterface: "veth0815" } : {}) as Record<string, string>,
     })),
-    checks: [check("4.2", false, ["container:peer5", PEER6]), check("6.1", true, ["container:web"])],
+    checks: [
+      check("4.2", false, ["container:peer5", PEER6]),
+      check("6.1", true, ["container:web"]),
+    ],
   };
 }
 
@@ -97,7 +100,8 @@ describe("the page of an environment", function () {
 
   const write = async (name: string, drawn: Model): Promise<void> =>
     writeFileSync(join(folder, name), await drawPage(drawn));
-  const url = (name = "all.html", fragment = "") => `${pathToFileURL(join(folder, name))}${fragment}`;
+  const url = (name = "all.html", fragment = "") =>
+    `${pathToFileURL(join(folder, name))}${fragment}`;
   /** Opens the page with a fresh load: a changed fragment alone would not reload it. */
   const open = async (fragment = "", name = "all.html"): Promise<void> => {
     await page.goto("about:blank");
@@ -135,7 +139,9 @@ describe("the page of an environment", function () {
       .locator("[role=treeitem][data-id]")
       .evaluateAll((all) => all.map((each) => each.getAttribute("data-id")));
     assert.deepEqual(listed.sort(), model.nodes.map(({ id }) => id).sort());
-    const drawn = await page.locator("svg .object").evaluateAll((all) => all.map((each) => each.id));
+    const drawn = await page
+      .locator("svg .object")
+      .evaluateAll((all) => all.map((each) => each.id));
     assert.deepEqual(drawn.sort(), listed);
     await showAll();
     await inPicture("container:web").click();
@@ -150,7 +156,10 @@ describe("the page of an environment", function () {
     await page.setViewportSize({ width: 1440, height: 900 });
     await page.emulateMedia({ reducedMotion: "reduce" });
     const isReadableInView = async (id: string) => {
-      const [frame, box] = [await page.locator("#picture").boundingBox(), await inPicture(id).boundingBox()];
+      const [frame, box] = [
+        await page.locator("#picture").boundingBox(),
+        await inPicture(id).boundingBox(),
+      ];
       assert.ok(frame && box);
       const isInside =
         box.x >= frame.x &&
@@ -175,7 +184,13 @@ describe("the page of an environment", function () {
   it("shows facts, connections and checks of an object, and the command that shows more", async () => {
     await open("#select=container:web");
     const text = await panel();
-    for (const part of ["npx lab explain practice web", "80/tcp", "veth0815", "row 6.1 is true", "✓"])
+    for (const part of [
+      "npx lab explain practice web",
+      "80/tcp",
+      "veth0815",
+      "row 6.1 is true",
+      "✓",
+    ])
       assert.ok(text.includes(part), `${part} in ${text}`);
     await page.locator("#panel").getByRole("button", { name: "ports-net" }).click();
     assert.equal(await fragment(), "#select=network:ports-net");
@@ -190,8 +205,13 @@ describe("the page of an environment", function () {
     const text = await panel();
     assert.match(text, /Outbound test5.*docker0.*NAT: MASQUERADE.*Return.*No path: /);
     assert.match(await said(), /^Path from test5 to outside.* \d hops$/);
-    const lit = await page.locator("svg .edge.on-path").evaluateAll((all) => all.map((each) => each.id));
-    assert.deepEqual(lit.sort(), ["veth:container:test5->network:bridge", "veth:host:->namespace:outside"]);
+    const lit = await page
+      .locator("svg .edge.on-path")
+      .evaluateAll((all) => all.map((each) => each.id));
+    assert.deepEqual(lit.sort(), [
+      "veth:container:test5->network:bridge",
+      "veth:host:->namespace:outside",
+    ]);
     await page.getByRole("button", { name: "Swap ends" }).click();
     assert.equal(await fragment(), "#select=namespace:outside&to=container:test5");
   });
@@ -252,7 +272,8 @@ describe("the page of an environment", function () {
 
   it("has a tree with arrow-key navigation and folding", async () => {
     await open();
-    const active = () => page.evaluate(() => document.activeElement?.firstElementChild?.textContent);
+    const active = () =>
+      page.evaluate(() => document.activeElement?.firstElementChild?.textContent);
     await page.locator("[role=treeitem]").first().focus();
     await page.keyboard.press("ArrowRight");
     assert.equal(await active(), "Containers");
@@ -290,7 +311,10 @@ describe("the page of an environment", function () {
     const [left, top] = [(box?.x ?? 0) + 40, (box?.y ?? 0) + 40];
     await page.mouse.move(left, top);
     await page.mouse.wheel(0, -400);
-    await page.waitForFunction((width) => document.querySelector("svg")?.viewBox.baseVal.width !== width, whole);
+    await page.waitForFunction(
+      (width) => document.querySelector("svg")?.viewBox.baseVal.width !== width,
+      whole,
+    );
     const before = await viewBox();
     await page.mouse.down();
     await page.mouse.move(left + 100, top + 50, { steps: 4 });
@@ -308,7 +332,10 @@ describe("the page of an environment", function () {
       `${ofLabs(model, ["bridge"]).nodes.length} objects of ${all}`,
     );
     assert.equal(await inList("container:web").isVisible(), false);
-    assert.equal(await inPicture("container:web").evaluate((each) => each.classList.contains("dim")), true);
+    assert.equal(
+      await inPicture("container:web").evaluate((each) => each.classList.contains("dim")),
+      true,
+    );
     await page.getByLabel("Lab", { exact: true }).selectOption("ports");
     await inList("container:web").click();
     assert.equal(await fragment(), "#select=container:web&lab=ports");
@@ -319,7 +346,10 @@ describe("the page of an environment", function () {
     await page.goForward();
     assert.equal(await page.getByLabel("Lab", { exact: true }).inputValue(), "ports");
     await open("#select=container:gone");
-    assert.equal(await page.locator("#unknown").innerText(), "This environment has no object container:gone.");
+    assert.equal(
+      await page.locator("#unknown").innerText(),
+      "This environment has no object container:gone.",
+    );
   });
 
   it("plays a capture hop by hop, and stops at its end", async () => {
@@ -336,7 +366,10 @@ describe("the page of an environment", function () {
         await page.locator(".ring.packet").boundingBox(),
         await inPicture(way[index] ?? "").boundingBox(),
       ];
-      assert.ok(ring && node && ring.y < node.y && ring.y + ring.height > node.y + node.height, way[index]);
+      assert.ok(
+        ring && node && ring.y < node.y && ring.y + ring.height > node.y + node.height,
+        way[index],
+      );
     };
     await isAt(0);
     await page.getByRole("button", { name: "Play", exact: true }).click();
@@ -364,7 +397,11 @@ describe("the page of an environment", function () {
       await page.getByLabel("Lab", { exact: true }).selectOption(name);
     }
     assert.equal(await page.locator("img, svg svg, script:not(#data)").count(), 1);
-    assert.ok(browser.requests().every((each) => each === "about:blank" || each.startsWith(url("hostile.html"))));
+    assert.ok(
+      browser
+        .requests()
+        .every((each) => each === "about:blank" || each.startsWith(url("hostile.html"))),
+    );
   });
 
   it("runs no script but its own", async () => {
@@ -381,11 +418,17 @@ describe("the page of an environment", function () {
   for (const colorScheme of ["light", "dark"] as const) {
     it(`is accessible (${colorScheme})`, async () => {
       await page.emulateMedia({ colorScheme });
-      for (const choice of ["", "#select=container:peer6", "#select=container:test5&to=container:peer5"]) {
+      for (const choice of [
+        "",
+        "#select=container:peer6",
+        "#select=container:test5&to=container:peer5",
+      ]) {
         await open(choice);
         await page.evaluate(AXE);
         const violations = await page.evaluate(async () => {
-          const axe = (globalThis as unknown as { axe: { run: () => Promise<{ violations: Violation[] }> } }).axe;
+          const axe = (
+            globalThis as unknown as { axe: { run: () => Promise<{ violations: Violation[] }> } }
+          ).axe;
           return (await axe.run()).violations.map(
             ({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(" ")}`,
           );
@@ -401,14 +444,18 @@ describe("the page of an environment", function () {
     const dark = () =>
       page.evaluate(
         () =>
-          matchMedia("(prefers-color-scheme: dark)").matches || getComputedStyle(document.documentElement).colorScheme,
+          matchMedia("(prefers-color-scheme: dark)").matches ||
+          getComputedStyle(document.documentElement).colorScheme,
       );
     await open();
     assert.equal(await dark(), "light dark");
     await page.getByRole("button", { name: "Dark" }).click();
     assert.equal(await dark(), "dark");
     await open();
-    assert.equal(await page.getByRole("button", { name: "Dark" }).getAttribute("aria-pressed"), "true");
+    assert.equal(
+      await page.getByRole("button", { name: "Dark" }).getAttribute("aria-pressed"),
+      "true",
+    );
     await page.getByRole("button", { name: "Dark" }).click();
     assert.equal(await dark(), "light");
     await page.emulateMedia({ colorScheme: null });
@@ -441,9 +488,18 @@ describe("the page of an environment", function () {
   it("prints in light colors, with the picture and the selection, and without controls", async () => {
     await page.emulateMedia({ media: "print", colorScheme: "dark" });
     await open("#select=container:web");
-    assert.equal(await page.evaluate(() => getComputedStyle(document.documentElement).colorScheme), "light");
-    assert.equal(await page.locator("#search, #theme, #closer, #pick").filter({ visible: true }).count(), 0);
-    assert.equal(await page.locator("svg.topology, #panel h2").filter({ visible: true }).count(), 2);
+    assert.equal(
+      await page.evaluate(() => getComputedStyle(document.documentElement).colorScheme),
+      "light",
+    );
+    assert.equal(
+      await page.locator("#search, #theme, #closer, #pick").filter({ visible: true }).count(),
+      0,
+    );
+    assert.equal(
+      await page.locator("svg.topology, #panel h2").filter({ visible: true }).count(),
+      2,
+    );
     await page.emulateMedia({ media: null, colorScheme: null });
   });
 });

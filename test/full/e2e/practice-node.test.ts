@@ -41,7 +41,8 @@ describe("a practice node", function () {
   /** One node; its image is the project's own unless another image id is given. */
   const oneNode = (other?: string, readyTimeoutSec?: number) => {
     const network = new BridgeNetwork("lan", { networkName: name, subnet, labels });
-    const image = other ?? new ServiceImage("node", { source: imageSource("node", "debian") }).imageId;
+    const image =
+      other ?? new ServiceImage("node", { source: imageSource("node", "debian") }).imageId;
     const userKey = new SshKey("user-key", { file: keyFile });
     const node = new PracticeNode("node", {
       containerName: name,
@@ -63,7 +64,11 @@ describe("a practice node", function () {
       const { node, image, keyFile } = oneNode();
       const variables = { FILE: "/root/made", TEXT, JOURNAL: "/root/journal" };
       new HostScript("as-lab", { host: node.userHost, script: FILE, variables });
-      const tiny = new HostScript("tiny", { host: node.host, script: IMAGE, variables: { NAME: "tiny" } });
+      const tiny = new HostScript("tiny", {
+        host: node.host,
+        script: IMAGE,
+        variables: { NAME: "tiny" },
+      });
       const { provider } = new RemoteEngine("engine", { host: { ...node.host, keyFile } });
       new docker.Container(
         "on-node",
@@ -84,7 +89,8 @@ describe("a practice node", function () {
     ];
     return (await Promise.all(kinds.map((kind) => run("docker", [...kind, ...filter])))).join("");
   };
-  const readStateFile = () => readFileSync(join(work, ".pulumi", "stacks", "practice-node", "test.json"), "utf8");
+  const readStateFile = () =>
+    readFileSync(join(work, ".pulumi", "stacks", "practice-node", "test.json"), "utf8");
   const failure = (program: PulumiFn) => messageOf(stack.up({ program }));
 
   it("comes up with systemd, sshd and its own engine, for root and for a user with sudo", async () => {
@@ -92,15 +98,26 @@ describe("a practice node", function () {
     const outputs = await stack.outputs();
     nodeImage = outputs.image?.value;
     assert.equal(await onNode("systemctl", "is-system-running"), "running");
-    assert.equal(await onNode("docker", "version", "--format", "{{.Server.Version}}"), outputs.engineVersion?.value);
+    assert.equal(
+      await onNode("docker", "version", "--format", "{{.Server.Version}}"),
+      outputs.engineVersion?.value,
+    );
     assert.equal(await onNode("docker", "ps", "--format", "{{.Names}}"), "on-node");
     assert.equal(await onNode("stat", "--format", "%U", "/root/made"), "root");
-    assert.equal(await runOrUndefined("docker", ["exec", name, "systemctl", "is-active", "etcd"]), undefined);
+    assert.equal(
+      await runOrUndefined("docker", ["exec", name, "systemctl", "is-active", "etcd"]),
+      undefined,
+    );
   });
 
   it("accepts the key, and as many connections at once as a lab needs", async () => {
     const settings = (await onNode("/usr/sbin/sshd", "-T")).split("\n");
-    const expected = ["passwordauthentication no", "permitrootlogin without-password", "usedns no", "maxsessions 100"];
+    const expected = [
+      "passwordauthentication no",
+      "permitrootlogin without-password",
+      "usedns no",
+      "maxsessions 100",
+    ];
     assert.deepEqual(
       expected.filter((line) => !settings.includes(line)),
       [],
@@ -113,7 +130,10 @@ describe("a practice node", function () {
     assert.equal(statSync(join(work, "keys")).mode & 0o777, 0o700);
     const state = readStateFile();
     assert.match(state, /"ciphertext"/);
-    assert.equal(`${state}${await run("docker", ["inspect", name])}`.includes("PRIVATE KEY"), false);
+    assert.equal(
+      `${state}${await run("docker", ["inspect", name])}`.includes("PRIVATE KEY"),
+      false,
+    );
   });
 
   it("shows no change in a second preview", async () => {
@@ -147,7 +167,8 @@ describe("a practice node", function () {
       stack.preview({ program, refresh: true }),
       /Warning: Identity file \S+id_ed25519 not accessible: No such file/,
     );
-    // Checks nothing else: a provider that is asked before the file exists remembers the failed login.
+    // Checks nothing else: a provider that is asked before the file exists remembers the failed
+    // login.
     const file = ["**:Command::user-key-file"];
     await stack.up({ program, replace: file, target: file });
     assert.equal(readFileSync(keyFile, "utf8"), readFileSync(lost, "utf8"));
@@ -157,18 +178,34 @@ describe("a practice node", function () {
   it("has an engine on which a Container keeps its anonymous volume, and says why it does not start", async () => {
     const remote = (args: Partial<ContainerArgs>) => async () => {
       const { node, keyFile } = oneNode();
-      const tiny = new HostScript("tiny", { host: node.host, script: IMAGE, variables: { NAME: "tiny" } });
+      const tiny = new HostScript("tiny", {
+        host: node.host,
+        script: IMAGE,
+        variables: { NAME: "tiny" },
+      });
       const { options } = new RemoteEngine("engine", { host: { ...node.host, keyFile } });
-      const common = { containerName: "remote", image: tiny.stdout, network: "none", mounts: [{ target: "/data" }] };
+      const common = {
+        containerName: "remote",
+        image: tiny.stdout,
+        network: "none",
+        mounts: [{ target: "/data" }],
+      };
       new Container("remote", { ...common, healthTimeoutSec: 600, ...args }, options);
     };
-    const volume = () => onNode("docker", "inspect", "--format", "{{range .Mounts}}{{.Name}}{{end}}", "remote");
+    const volume = () =>
+      onNode("docker", "inspect", "--format", "{{range .Mounts}}{{.Name}}{{end}}", "remote");
     await stack.up({ program: remote({}) });
     const first = await volume();
-    assert.match(await failure(remote({ command: ["sleep", "no-luck"], restart: "no" })), /Output:.*no-luck/s);
+    assert.match(
+      await failure(remote({ command: ["sleep", "no-luck"], restart: "no" })),
+      /Output:.*no-luck/s,
+    );
     await stack.up({ program: remote({}) });
     assert.equal(await volume(), first);
-    assert.match(await failure(remote({ mounts: [{ type: "bind", source: ".", target: "/src" }] })), /\/src.*absolute/);
+    assert.match(
+      await failure(remote({ mounts: [{ type: "bind", source: ".", target: "/src" }] })),
+      /\/src.*absolute/,
+    );
     await stack.up({ program });
   });
 
@@ -176,7 +213,9 @@ describe("a practice node", function () {
     const impostor: PulumiFn = async () => {
       const { node, keyFile, otherKey } = oneNode();
       const connection = { ...node.host.connection, hostKey: otherKey };
-      const { provider } = new RemoteEngine("engine", { host: { ...node.host, connection, keyFile } });
+      const { provider } = new RemoteEngine("engine", {
+        host: { ...node.host, connection, keyFile },
+      });
       new docker.Network("never", { name: "never" }, { provider });
     };
     assert.match(await failure(impostor), /Host key verification failed/);
@@ -207,11 +246,22 @@ describe("a practice node", function () {
 
   it("shows its last output when it is not ready in time, or exits", async () => {
     const broken = (fault: string) =>
-      run("docker", ["build", "--quiet", "--build-arg", `BASE=${nodeImage}`, "--build-arg", `FAULT=${fault}`, BROKEN]);
+      run("docker", [
+        "build",
+        "--quiet",
+        "--build-arg",
+        `BASE=${nodeImage}`,
+        "--build-arg",
+        `FAULT=${fault}`,
+        BROKEN,
+      ]);
     const [mute, ended] = [await broken("sshd"), await broken("exit")];
     try {
       const late = await failure(async () => void oneNode(mute, 8));
-      assert.match(late, /node dockernet-node-\w+ .* 8 s \(.*refused\).*\n.*Started docker.service/s);
+      assert.match(
+        late,
+        /node dockernet-node-\w+ .* 8 s \(.*refused\).*\n.*Started docker.service/s,
+      );
       await stack.destroy(); // the node would keep its image
       assert.match(
         await failure(async () => void oneNode(ended)),

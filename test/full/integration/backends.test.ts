@@ -1,5 +1,12 @@
 import assert from "node:assert/strict";
-import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { type CommandFailure, run } from "../../../components/lib/util/run.ts";
 import type { Finding } from "../../../lab/hosts/finding.ts";
@@ -10,7 +17,10 @@ import { makeClone } from "../../support/clone.ts";
 import { type PulumiCloud, servePulumiCloud } from "../../support/pulumiCloud.ts";
 import { leftOf, scratchFolder, uniqueName } from "../../support/workshop.ts";
 
-/** Replaces the labs: one network with the environment's labels, and a secret that needs the passphrase. */
+/**
+ * Replaces the labs: one network with the environment's labels, and a secret that needs the
+ * passphrase.
+ */
 const PROGRAM = `import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 const stack = pulumi.getStack();
@@ -44,11 +54,17 @@ describe("the backend of an environment, for users of Pulumi Cloud", function ()
     PULUMI_CONFIG_PASSPHRASE: undefined,
     PULUMI_CONFIG_PASSPHRASE_FILE: undefined,
   });
-  /** Runs shell code in the clone. Its linked node_modules would give npx the commands of the original checkout. */
+  /**
+   * Runs shell code in the clone. Its linked node_modules would give npx the commands of the
+   * original checkout.
+   */
   const tries = async (env: NodeJS.ProcessEnv, code: string): Promise<Outcome> => {
     const stderrFile = join(scratchFolder(), "stderr");
     const script = `npx() { name=$1; shift; sh "${clone.folder}/toolchain/commands/$name.sh" "$@"; }; ${code}`;
-    const ended = await run("sh", ["-ec", `exec 2>${stderrFile}; ${script}`], { cwd: clone.folder, env }).then(
+    const ended = await run("sh", ["-ec", `exec 2>${stderrFile}; ${script}`], {
+      cwd: clone.folder,
+      env,
+    }).then(
       (stdout) => ({ code: 0, stdout }),
       ({ code, stdout = "" }: CommandFailure) => ({ code, stdout }),
     );
@@ -60,7 +76,11 @@ describe("the backend of an environment, for users of Pulumi Cloud", function ()
     return outcome;
   };
   /** Returns the error message. */
-  const fails = async (env: NodeJS.ProcessEnv, code: string, ...values: string[]): Promise<string> => {
+  const fails = async (
+    env: NodeJS.ProcessEnv,
+    code: string,
+    ...values: string[]
+  ): Promise<string> => {
     const outcome = await tries(env, code);
     assert.notEqual(outcome.code, 0, outcome.stdout + outcome.stderr);
     naming(...values)({ message: outcome.stderr });
@@ -68,13 +88,21 @@ describe("the backend of an environment, for users of Pulumi Cloud", function ()
   };
   const exportIn = (message: string): string =>
     /export PULUMI_BACKEND_URL=\S+/.exec(message)?.[0] ?? assert.fail(message);
-  /** Returns the owner of the stack that a command finds; in a file backend that is always `organization`. */
+  /**
+   * Returns the owner of the stack that a command finds; in a file backend that is always
+   * `organization`.
+   */
   const ownerOf = async (env: NodeJS.ProcessEnv, options = ""): Promise<string | undefined> =>
-    (await runs(env, `npx pulumi stack --show-name --fully-qualify-stack-names ${options}`)).stdout.split("/")[0];
+    (
+      await runs(env, `npx pulumi stack --show-name --fully-qualify-stack-names ${options}`)
+    ).stdout.split("/")[0];
   const doctor = async (env: NodeJS.ProcessEnv, environment: string): Promise<Finding[]> =>
     JSON.parse((await tries(env, `npx lab doctor ${environment} --json`)).stdout);
   const writeSettings = (environment: string, config: object): void =>
-    writeFileSync(join(clone.folder, "stacks", `Pulumi.${environment}.yaml`), JSON.stringify({ config }));
+    writeFileSync(
+      join(clone.folder, "stacks", `Pulumi.${environment}.yaml`),
+      JSON.stringify({ config }),
+    );
 
   before(async () => {
     [clone, cloud] = await Promise.all([makeClone(), servePulumiCloud("acme")]);
@@ -104,7 +132,10 @@ describe("the backend of an environment, for users of Pulumi Cloud", function ()
   });
 
   it("stays the checkout for an environment that is there, however the stack is named", async () => {
-    const { stdout, stderr } = await runs(ann, `npx pulumi stack output secret --show-secrets -s ${local}`);
+    const { stdout, stderr } = await runs(
+      ann,
+      `npx pulumi stack output secret --show-secrets -s ${local}`,
+    );
     assert.equal(stdout, "kept");
     naming(local, checkoutBackend)({ message: stderr });
     assert.equal(await ownerOf({ ...ann, PULUMI_STACK: local }), "organization");
@@ -126,7 +157,9 @@ describe("the backend of an environment, for users of Pulumi Cloud", function ()
     const findings = await doctor(ann, local);
     naming(checkoutBackend)({ message: findings.find(({ id }) => id === "state")?.what ?? "" });
     assert.deepEqual(
-      findings.filter(({ id, level }) => ["passphrase", "other-state"].includes(id) && level !== "ok"),
+      findings.filter(
+        ({ id, level }) => ["passphrase", "other-state"].includes(id) && level !== "ok",
+      ),
       [],
     );
     const { stdout } = await tries(ann, "npx lab sweep --all --json");
@@ -144,13 +177,24 @@ describe("the backend of an environment, for users of Pulumi Cloud", function ()
     assert.equal(stdout, `ann/dockernet/${local}`);
     naming("warning", local, checkoutBackend)({ message: stderr });
     const message = await fails(ann, `npx pulumi up --yes -s ${local}`, local, checkoutBackend);
-    await runs(ann, `${exportIn(message)}; npx pulumi stack output secret --show-secrets -s ${local}`);
+    await runs(
+      ann,
+      `${exportIn(message)}; npx pulumi stack output secret --show-secrets -s ${local}`,
+    );
   });
 
   it("is not guessed if the token has expired, or the credentials cannot be decrypted", async () => {
     cloud.users.delete("ann");
-    const message = await fails(ann, `npx pulumi destroy --yes -s ${local}`, local, checkoutBackend);
-    await runs(ann, `${exportIn(message)}; npx pulumi stack output secret --show-secrets -s ${local}`);
+    const message = await fails(
+      ann,
+      `npx pulumi destroy --yes -s ${local}`,
+      local,
+      checkoutBackend,
+    );
+    await runs(
+      ann,
+      `${exportIn(message)}; npx pulumi stack output secret --show-secrets -s ${local}`,
+    );
     await fails(ann, `npx lab verify ${local}`, local, checkoutBackend);
 
     const locked = user();
@@ -161,8 +205,16 @@ describe("the backend of an environment, for users of Pulumi Cloud", function ()
       nonce: "AA==",
       data: "AA==",
     };
-    writeFileSync(join(locked.PULUMI_CREDENTIALS_PATH ?? "", "credentials.json"), JSON.stringify(envelope));
-    await fails(locked, `npx pulumi destroy --yes -s ${local}`, "credentials.json", checkoutBackend);
+    writeFileSync(
+      join(locked.PULUMI_CREDENTIALS_PATH ?? "", "credentials.json"),
+      JSON.stringify(envelope),
+    );
+    await fails(
+      locked,
+      `npx pulumi destroy --yes -s ${local}`,
+      "credentials.json",
+      checkoutBackend,
+    );
     await fails(locked, "npx pulumi stack init other", "credentials.json");
     assert.ok(!existsSync(stateFile(checkoutBackend, "other")));
   });
@@ -201,19 +253,28 @@ describe("the backend of an environment, for users of Pulumi Cloud", function ()
     assert.ok(!findings.some(({ id }) => id === "passphrase"));
     await fails(bob, `npx pulumi destroy --yes -s ${team}`, fix);
     // Has the effect of that command, which the CLI of offline/ lacks.
-    assert.equal(await ownerOf({ ...bob, PULUMI_DEFAULT_ORGANIZATION: "acme" }, `-s ${team}`), "acme");
+    assert.equal(
+      await ownerOf({ ...bob, PULUMI_DEFAULT_ORGANIZATION: "acme" }, `-s ${team}`),
+      "acme",
+    );
   });
 
   it("is not a personal stack beside the organization's if the environment has hosts", async () => {
     // No host has to answer. The port is that of the imitation, so that nothing else is contacted.
-    const hosts = [{ name: "one", address: "127.0.0.1", port: Number(new URL(cloud.url).port), user: "lab" }];
+    const hosts = [
+      { name: "one", address: "127.0.0.1", port: Number(new URL(cloud.url).port), user: "lab" },
+    ];
     writeSettings("shared", {
       "dockernet:labs": ["counter"],
       "dockernet:counter": { host: "one" },
       "dockernet:hosts": hosts,
     });
     cloud.stacks.add("acme/dockernet/shared").add("acme/dockernet/basics");
-    await fails(ann, "npx pulumi config set -s shared dockernet:probes strict", "npx pulumi org set-default acme");
+    await fails(
+      ann,
+      "npx pulumi config set -s shared dockernet:probes strict",
+      "npx pulumi org set-default acme",
+    );
     await runs(ann, "npx pulumi config set -s basics dockernet:probes strict");
     assert.deepEqual(
       [...cloud.stacks].filter((stack) => stack.startsWith("ann/")),
@@ -234,7 +295,10 @@ describe("the backend of an environment, for users of Pulumi Cloud", function ()
   it("is the checkout for a destroy after a login, and the login once the stack is removed", async () => {
     await runs(ann, `npx pulumi login; npx pulumi destroy -s ${local} --yes --skip-preview`);
     assert.deepEqual(await leftOf(local), []);
-    await runs(ann, `npx pulumi stack rm ${local} --yes --preserve-config; npx pulumi stack init ${local}`);
+    await runs(
+      ann,
+      `npx pulumi stack rm ${local} --yes --preserve-config; npx pulumi stack init ${local}`,
+    );
     assert.deepEqual([...cloud.stacks], [`ann/dockernet/${local}`]);
   });
 });

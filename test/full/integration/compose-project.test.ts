@@ -112,11 +112,17 @@ describe("ComposeProject on an engine", function () {
       assert.equal(containerId, await docker("inspect", "--format", "{{.Id}}", containerName));
       assert.equal(hostPorts["82/tcp"], port);
       assert.equal(await docker("port", containerName, "80"), `127.0.0.1:${hostPorts["80/tcp"]}`);
-      assert.deepEqual(Object.keys(containers?.value).sort(), Object.keys(await idsOf(name)).sort());
+      assert.deepEqual(
+        Object.keys(containers?.value).sort(),
+        Object.keys(await idsOf(name)).sort(),
+      );
     });
 
     it("keeps the values of variables and secrets encrypted in the state", () => {
-      const state = readFileSync(join(work, ".pulumi", "stacks", "compose", `${name}.json`), "utf8");
+      const state = readFileSync(
+        join(work, ".pulumi", "stacks", "compose", `${name}.json`),
+        "utf8",
+      );
       assert.ok(state.includes(`${name}-storage-1`));
       assert.doesNotMatch(state, /a-value-of-|the-token-of|password-of-dotenv/);
     });
@@ -127,7 +133,10 @@ describe("ComposeProject on an engine", function () {
     });
 
     it("keeps its resources in an inline program that uses none of its outputs", () =>
-      unchanged({ stack }, { program: async () => void new ComposeProject("shop", { files: [file] }) }));
+      unchanged(
+        { stack },
+        { program: async () => void new ComposeProject("shop", { files: [file] }) },
+      ));
 
     it("is not removed by docker compose down", async () => {
       const before = await idsOf(name);
@@ -140,7 +149,9 @@ describe("ComposeProject on an engine", function () {
       const dotenv = join(dirname(file), ".env");
       writeFileSync(dotenv, readFileSync(dotenv, "utf8").replace("password-of", "new-password-of"));
       await stack.up({ program });
-      const changed = Object.entries(await idsOf(name)).filter(([container, id]) => before[container] !== id);
+      const changed = Object.entries(await idsOf(name)).filter(
+        ([container, id]) => before[container] !== id,
+      );
       assert.deepEqual(
         changed.map(([container]) => container),
         [`${name}-storage-1`],
@@ -155,16 +166,28 @@ describe("ComposeProject on an engine", function () {
       // The engine would mount other paths.
       const text = readFileSync(file, "utf8").replaceAll("./site", join(dirname(file), "site"));
       writeFiles(clone, {
-        "compose.yaml": text.replace("file: token.txt", `file: ${join(dirname(file), "token.txt")}`),
+        "compose.yaml": text.replace(
+          "file: token.txt",
+          `file: ${join(dirname(file), "token.txt")}`,
+        ),
       });
-      await assert.rejects(stack.up({ program: programOf({ files }) }), naming(name, `${name}-clone`, "projectName"));
+      await assert.rejects(
+        stack.up({ program: programOf({ files }) }),
+        naming(name, `${name}-clone`, "projectName"),
+      );
       await unchanged({ stack }, { program: programOf({ files, projectName: name }) });
     });
 
     it("keeps the named volumes in a destroy", async () => {
       await stack.destroy();
-      assert.equal(await docker("run", "--rm", "--volume", `${name}_data:/data`, image, "cat", "/data/rows"), "row");
-      assert.equal(await docker("volume", "inspect", "--format", "{{.Options.type}}", `${name}_memory`), "tmpfs");
+      assert.equal(
+        await docker("run", "--rm", "--volume", `${name}_data:/data`, image, "cat", "/data/rows"),
+        "row",
+      );
+      assert.equal(
+        await docker("volume", "inspect", "--format", "{{.Options.type}}", `${name}_memory`),
+        "tmpfs",
+      );
     });
   });
 
@@ -172,7 +195,8 @@ describe("ComposeProject on an engine", function () {
     let name: string;
     let stack: TestStack;
     const sleeper = { image, init: true };
-    const upWith = (model: object) => stack.up({ program: programOf({ files: [writeProject(model, {}, name)] }) });
+    const upWith = (model: object) =>
+      stack.up({ program: programOf({ files: [writeProject(model, {}, name)] }) });
 
     beforeEach(async () => {
       name = uniqueName("test");
@@ -223,7 +247,10 @@ describe("ComposeProject on an engine", function () {
     });
 
     it("refuses to start a service whose volume has vanished, until the volume is created", async () => {
-      const model = { services: { db: { ...sleeper, volumes: ["data:/data"] } }, volumes: { data: null } };
+      const model = {
+        services: { db: { ...sleeper, volumes: ["data:/data"] } },
+        volumes: { data: null },
+      };
       await upWith(model);
       await docker("rm", "--force", `${name}-db-1`);
       await docker("volume", "rm", `${name}_data`);
@@ -235,7 +262,11 @@ describe("ComposeProject on an engine", function () {
     });
 
     it("starts a service before its dependency is healthy if the condition is service_started", async () => {
-      const healthcheck = { test: ["CMD", "test", "-e", "/data/client"], interval: "1s", retries: 60 };
+      const healthcheck = {
+        test: ["CMD", "test", "-e", "/data/client"],
+        interval: "1s",
+        retries: 60,
+      };
       const client = {
         ...sleeper,
         command: ["sh", "-c", "touch /data/client; exec sleep 9999"],
@@ -246,13 +277,22 @@ describe("ComposeProject on an engine", function () {
         services: { server: { ...sleeper, healthcheck, volumes }, client: { ...client, volumes } },
         volumes: { data: null },
       });
-      assert.equal(await docker("inspect", "--format", "{{.State.Health.Status}}", `${name}-server-1`), "healthy");
+      assert.equal(
+        await docker("inspect", "--format", "{{.State.Health.Status}}", `${name}-server-1`),
+        "healthy",
+      );
     });
 
     it("does not start a service whose job has failed", async () => {
       const migration = { image, command: ["sh", "-c", "echo no-such-table; exit 3"] };
-      const web = { ...sleeper, depends_on: { migration: { condition: "service_completed_successfully" } } };
-      await assert.rejects(upWith({ services: { migration, web } }), naming("exit code 3", "no-such-table"));
+      const web = {
+        ...sleeper,
+        depends_on: { migration: { condition: "service_completed_successfully" } },
+      };
+      await assert.rejects(
+        upWith({ services: { migration, web } }),
+        naming("exit code 3", "no-such-table"),
+      );
       assert.deepEqual(Object.keys(await idsOf(name)), [`${name}-migration-1`]);
     });
 
@@ -266,14 +306,20 @@ describe("ComposeProject on an engine", function () {
 
     it("fails if a service waits for the health of a service without a health check", async () => {
       const web = { ...sleeper, depends_on: { db: { condition: "service_healthy" } } };
-      await assert.rejects(upWith({ services: { db: sleeper, web } }), naming("healthcheck", "service_started"));
+      await assert.rejects(
+        upWith({ services: { db: sleeper, web } }),
+        naming("healthcheck", "service_started"),
+      );
       assert.deepEqual(Object.keys(await idsOf(name)), [`${name}-db-1`]);
     });
 
     it("refuses a renamed service that needs its former port, and renames it as the refusal says", async () => {
       const service = { ...sleeper, ports: [`${randomInt(12_000, 19_000)}:80`] };
       await upWith({ services: { web: service } });
-      await assert.rejects(upWith({ services: { site: service } }), naming("services.site", "web", "scale: 0"));
+      await assert.rejects(
+        upWith({ services: { site: service } }),
+        naming("services.site", "web", "scale: 0"),
+      );
       await upWith({ services: { site: { ...service, scale: 0 } } });
       await upWith({ services: { site: service } });
       assert.deepEqual(Object.keys(await idsOf(name)), [`${name}-site-1`]);

@@ -32,8 +32,14 @@ describe("containers with what a Compose service takes", function () {
   let source: Awaited<ReturnType<typeof sourceHere>>;
   let reference: string;
 
-  /** Each service by our arguments, and by the options of `docker run`, which Compose's keys are named after. */
-  const services = (): Record<string, readonly [args: Partial<ContainerArgs>, options: string]> => ({
+  /**
+   * Each service by our arguments, and by the options of `docker run`, which Compose's keys are
+   * named after.
+   */
+  const services = (): Record<
+    string,
+    readonly [args: Partial<ContainerArgs>, options: string]
+  > => ({
     web: [
       {
         dropCapabilities: [],
@@ -95,7 +101,10 @@ describe("containers with what a Compose service takes", function () {
       `--restart unless-stopped --cap-drop ALL --init=false --stop-signal SIGKILL --stop-timeout 25 --sysctl net.ipv4.ip_forward=0
        --ulimit nofile=1000:2000 --ulimit core=0:0 -e MODE=given -e TOKEN=${secret}#1 -v ${resolve("docs")}:/docs:ro -p 127.0.0.1:0:80`,
     ],
-    slow: [{ healthcheck: pulumi.secret(`sleep 6 # ${secret}`) }, "--restart unless-stopped --cap-drop ALL"],
+    slow: [
+      { healthcheck: pulumi.secret(`sleep 6 # ${secret}`) },
+      "--restart unless-stopped --cap-drop ALL",
+    ],
     checked: [
       {
         healthcheck: {
@@ -121,17 +130,34 @@ describe("containers with what a Compose service takes", function () {
 
   const program = async () => {
     const { imageId } = new ServiceImage("box", { source });
-    const network = new BridgeNetwork("front", { networkName: `${name}-front`, subnet: front, ipRange: half(front) });
+    const network = new BridgeNetwork("front", {
+      networkName: `${name}-front`,
+      subnet: front,
+      ipRange: half(front),
+    });
     const ipv6 = `fd00:${randomPart}::/64`;
-    const other = new BridgeNetwork("back", { networkName: `${name}-back`, subnet: back, ipv6, internal: true });
+    const other = new BridgeNetwork("back", {
+      networkName: `${name}-back`,
+      subnet: back,
+      ipv6,
+      internal: true,
+    });
     const options = { "com.docker.network.driver.mtu": "1400" };
     const free = new BridgeNetwork("free", { networkName: `${name}-free`, options });
     let previous: Container | undefined;
     let web: Container | undefined;
     for (const [service, [args]] of Object.entries(services())) {
-      const common = { containerName: `${name}-${service}`, network: network.networkName, command: sleep };
+      const common = {
+        containerName: `${name}-${service}`,
+        network: network.networkName,
+        command: sleep,
+      };
       const image = service === "web" ? reference : imageId;
-      previous = new Container(service, { ...common, image, ...args }, { dependsOn: [previous ?? other] });
+      previous = new Container(
+        service,
+        { ...common, image, ...args },
+        { dependsOn: [previous ?? other] },
+      );
       if (service === "web") web = previous;
     }
     const beside = pulumi.interpolate`container:${web?.containerId}`;
@@ -150,7 +176,9 @@ describe("containers with what a Compose service takes", function () {
     writeFileSync(envFile, `MODE=file\nTOKEN=${secret}#1\n`);
     reference = `${name}:1`;
     const { repository } = source as { readonly repository: string };
-    const [built = assert.fail()] = (await run("docker", ["images", "--quiet", repository])).split("\n");
+    const [built = assert.fail()] = (await run("docker", ["images", "--quiet", repository])).split(
+      "\n",
+    );
     await run("docker", ["tag", built, reference]);
   });
   after(async () => {
@@ -166,7 +194,16 @@ describe("containers with what a Compose service takes", function () {
   const inspected = async (container: string) => {
     const [found] = JSON.parse(await run("docker", ["inspect", container]));
     const { HostConfig: host, Config: config, Mounts: mounts } = found;
-    const { Memory, MemorySwap, NanoCpus, ReadonlyRootfs, RestartPolicy, LogConfig, ExtraHosts, Tmpfs } = host;
+    const {
+      Memory,
+      MemorySwap,
+      NanoCpus,
+      ReadonlyRootfs,
+      RestartPolicy,
+      LogConfig,
+      ExtraHosts,
+      Tmpfs,
+    } = host;
     return {
       Memory,
       MemorySwap,
@@ -182,12 +219,17 @@ describe("containers with what a Compose service takes", function () {
         (names ?? []).map((each) => each.replace(/^CAP_/, "")).sort(),
       ),
       mounts: mounts
-        .map(({ Type, Source, Destination, RW }: Record<string, unknown>) => [Type, Source, Destination, RW].join())
+        .map(({ Type, Source, Destination, RW }: Record<string, unknown>) =>
+          [Type, Source, Destination, RW].join(),
+        )
         .sort(),
       process: [config.User, config.WorkingDir, config.Entrypoint, config.Cmd, config.Env.sort()],
       hardening: [host.Init, host.SecurityOpt ?? []],
       stop: [config.StopSignal, config.StopTimeout],
-      limits: [host.Sysctls, (host.Ulimits ?? []).map((each: object) => JSON.stringify(each)).sort()],
+      limits: [
+        host.Sysctls,
+        (host.Ulimits ?? []).map((each: object) => JSON.stringify(each)).sort(),
+      ],
     };
   };
 
@@ -197,7 +239,9 @@ describe("containers with what a Compose service takes", function () {
     for (const [service, [{ command = sleep }, options]] of Object.entries(services())) {
       const ours = await inspected(`${name}-${service}`);
       const theirs = `${name}-${service}-run`;
-      const hardened = options.includes("--init") ? [] : ["--init", "--security-opt", "no-new-privileges"];
+      const hardened = options.includes("--init")
+        ? []
+        : ["--init", "--security-opt", "no-new-privileges"];
       const flags = [...hardened, ...options.split(/\s+/)];
       await run("docker", [
         "create",
@@ -215,7 +259,9 @@ describe("containers with what a Compose service takes", function () {
 
   it("have an address and names on each network", async () => {
     const format = "{{json .NetworkSettings.Networks}}";
-    const networks = JSON.parse(await run("docker", ["inspect", "--format", format, `${name}-web`]));
+    const networks = JSON.parse(
+      await run("docker", ["inspect", "--format", format, `${name}-web`]),
+    );
     const { [`${name}-front`]: one, [`${name}-back`]: other } = networks;
     assert.deepEqual([one.IPAddress, other.IPAddress], [at(front, 9), at(back, 9)]);
     assert.ok(other.Aliases.includes("site"));
@@ -241,8 +287,14 @@ describe("containers with what a Compose service takes", function () {
   });
 
   it("have their secrets as files, which the state keeps encrypted", async () => {
-    assert.equal(await run("docker", ["exec", `${name}-reader`, "cat", "/run/secrets/token"]), secret);
-    const state = readFileSync(join(work, ".pulumi", "stacks", identity.project, `${name}.json`), "utf8");
+    assert.equal(
+      await run("docker", ["exec", `${name}-reader`, "cat", "/run/secrets/token"]),
+      secret,
+    );
+    const state = readFileSync(
+      join(work, ".pulumi", "stacks", identity.project, `${name}.json`),
+      "utf8",
+    );
     assert.ok(state.includes("/run/secrets/token"));
     assert.ok(!state.includes(secret));
   });
@@ -250,7 +302,10 @@ describe("containers with what a Compose service takes", function () {
   it("can join a network whose block the engine has chosen", async () => {
     const format = "{{(index .IPAM.Config 0).Subnet}}";
     const { subnet } = await stack.outputs();
-    assert.equal(await run("docker", ["network", "inspect", "--format", format, `${name}-free`]), subnet?.value);
+    assert.equal(
+      await run("docker", ["network", "inspect", "--format", format, `${name}-free`]),
+      subnet?.value,
+    );
   });
 
   it("show no change, also after a refresh", async () => {

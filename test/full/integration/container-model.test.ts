@@ -26,7 +26,8 @@ describe("the arguments that the model does not draw", function () {
   const undo = () => change({}).then(rig.hasData);
 
   it("set, change and remove an address", async () => {
-    const fixed = () => rig.inspect("{{range .NetworkSettings.Networks}}{{json .IPAMConfig}}{{end}}");
+    const fixed = () =>
+      rig.inspect("{{range .NetworkSettings.Networks}}{{json .IPAMConfig}}{{end}}");
     for (const address of [hostAddress(subnet, 20), hostAddress(subnet, 21)]) {
       await change({ address });
       assert.equal(JSON.parse(await fixed()).IPv4Address, address);
@@ -36,7 +37,8 @@ describe("the arguments that the model does not draw", function () {
   });
 
   it("move it between networks", async () => {
-    const networks = async () => Object.keys(JSON.parse(await rig.inspect("{{json .NetworkSettings.Networks}}")));
+    const networks = async () =>
+      Object.keys(JSON.parse(await rig.inspect("{{json .NetworkSettings.Networks}}")));
     for (const network of ["bridge", rig.name, "none"]) {
       await change({ network });
       assert.deepEqual(await networks(), [network]);
@@ -65,7 +67,10 @@ describe("the arguments that the model does not draw", function () {
   });
 
   it("fail a new container whose image lacks the health check", async () => {
-    await assert.rejects(rig.up(program({ imageHealthcheck: true, hostname: "checked" })), /imageHealthcheck/);
+    await assert.rejects(
+      rig.up(program({ imageHealthcheck: true, hostname: "checked" })),
+      /imageHealthcheck/,
+    );
     await undo();
   });
 });

@@ -12,7 +12,10 @@ describe("a container with an explicit Docker provider", function () {
   });
   after(() => rig.remove());
 
-  /** The SDK would fill `host` from this process's DOCKER_HOST. The provider's own process still gets that variable. */
+  /**
+   * The SDK would fill `host` from this process's DOCKER_HOST. The provider's own process still
+   * gets that variable.
+   */
   function providerWithoutHost(args: docker.ProviderArgs): docker.Provider {
     const { DOCKER_HOST } = process.env;
     delete process.env.DOCKER_HOST;
@@ -24,7 +27,8 @@ describe("a container with an explicit Docker provider", function () {
   const withProvider = (declare: () => docker.Provider, components = current): Program => ({
     instead: (defaults) => {
       const opts = { provider: declare() };
-      const network = new components.BridgeNetwork("net", { networkName: rig.name }, opts).networkName;
+      const network = new components.BridgeNetwork("net", { networkName: rig.name }, opts)
+        .networkName;
       new components.Container("it", { ...defaults, network }, opts);
     },
   });
@@ -43,7 +47,9 @@ describe("a container with an explicit Docker provider", function () {
   it("is not looked for on the default engine while the provider's host is not known", async () => {
     const hostFrom = (run: string) => () => {
       const create = `printf %s "\${DOCKER_HOST:-unix:///var/run/docker.sock}"`;
-      return providerWithoutHost({ host: new local.Command("host", { create, triggers: [run] }).stdout });
+      return providerWithoutHost({
+        host: new local.Command("host", { create, triggers: [run] }).stdout,
+      });
     };
     await rig.begin(withProvider(hostFrom("first")));
     await rig.docker("network", "disconnect", rig.name, rig.name);
@@ -56,7 +62,9 @@ describe("a container with an explicit Docker provider", function () {
     it(`of 42bc41b upgrades unchanged, and is reconnected, with the default providers "${disabled}" disabled`, async () => {
       const declare = () => new docker.Provider("own");
       await rig.stack.destroy();
-      await rig.stack.setConfig("pulumi:disable-default-providers", { value: JSON.stringify([disabled]) });
+      await rig.stack.setConfig("pulumi:disable-default-providers", {
+        value: JSON.stringify([disabled]),
+      });
       await rig.begin(withProvider(declare, (await released("42bc41b")) as typeof current));
       await rig.untouched(() => rig.up(withProvider(declare)));
       await rig.unchanged(withProvider(declare));

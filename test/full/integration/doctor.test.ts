@@ -18,14 +18,20 @@ import { type Environment, makeEnvironment } from "../../support/environment/env
 import { type SshServer, startSshServer } from "../../support/hosts/sshServer.ts";
 import { scratchFolder, uniqueName } from "../../support/workshop.ts";
 
-/** Findings other than `ok`, as lines `level id: what`. Direct routing and stored keys have their own tests. */
+/**
+ * Findings other than `ok`, as lines `level id: what`. Direct routing and stored keys have their
+ * own tests.
+ */
 const bad = (findings: readonly Finding[]) =>
   findings
     .filter(({ level, id }) => level !== "ok" && id !== "direct-routing" && id !== "stored-key")
     .map(({ level, id, what }) => `${level} ${id}: ${what}`);
 
 const listener = async (greeting = ""): Promise<{ port: number; server: Server }> => {
-  const server = createServer((socket) => socket.on("error", () => {}).write(greeting)).listen(0, "127.0.0.1");
+  const server = createServer((socket) => socket.on("error", () => {}).write(greeting)).listen(
+    0,
+    "127.0.0.1",
+  );
   await new Promise((resolve) => server.once("listening", resolve));
   // Otherwise a failed assertion keeps the process alive.
   server.unref();
@@ -90,7 +96,9 @@ describe("lab doctor on this host", function () {
         "5",
         web,
       ]);
-      const finding = (await runDoctor(lab.name, lab.env)).find(({ id }) => id === "direct-routing");
+      const finding = (await runDoctor(lab.name, lab.env)).find(
+        ({ id }) => id === "direct-routing",
+      );
       assert.equal(finding?.level, page === undefined ? "ok" : "warning");
     } finally {
       await run("sh", ["-c", `ip link delete ${name}; ip netns delete ${name}`]);
@@ -160,7 +168,9 @@ describe("lab doctor on this host", function () {
       const found = bad(findings).join("\n");
       for (const each of expected) assert.match(found, new RegExp(`^problem ${each}`, "m"));
       assert.equal(bad(findings).length, expected.length, found);
-      const [fix] = findings.filter(({ id, level }) => id === "port" && level === "problem").map((each) => each.fix);
+      const [fix] = findings
+        .filter(({ id, level }) => id === "port" && level === "problem")
+        .map((each) => each.fix);
       assert.match(fix ?? "", new RegExp(`dockernet:ports .*stacks/Pulumi.${lab.name}.yaml`));
     } finally {
       server.close();
@@ -178,7 +188,10 @@ describe("lab doctor on this host", function () {
 
   it("reports a file that is not YAML in the same words as npm start and npx pulumi, with the line", async () => {
     const said = `stacks/Pulumi.${lab.name}.yaml:2: a tab; YAML is indented by spaces`;
-    writeFileSync(join(PROJECT, "stacks", `Pulumi.${lab.name}.yaml`), "config:\n\tdockernet:labs: [ports]\n");
+    writeFileSync(
+      join(PROJECT, "stacks", `Pulumi.${lab.name}.yaml`),
+      "config:\n\tdockernet:labs: [ports]\n",
+    );
     assert.deepEqual(await look(), [`problem settings: ${said}`]);
     for (const [command = "", ...args] of [
       ["npx", "pulumi", "preview", "-s", lab.name],
@@ -189,7 +202,11 @@ describe("lab doctor on this host", function () {
         () => assert.fail(`${command} ${args.join(" ")} succeeded`),
         (error) => error,
       );
-      assert.deepEqual([stdout, stderr.trim()], ["", `error: ${said}`], `${command} ${args.join(" ")}`);
+      assert.deepEqual(
+        [stdout, stderr.trim()],
+        ["", `error: ${said}`],
+        `${command} ${args.join(" ")}`,
+      );
     }
   });
 
@@ -211,7 +228,11 @@ describe("lab doctor on this host", function () {
   });
 
   it("reports the lock of an exited pulumi, and a missing passphrase", async () => {
-    const folder = join(lab.env.PULUMI_BACKEND_URL?.slice(7) ?? "", ".pulumi/locks/organization/dockernet", lab.name);
+    const folder = join(
+      lab.env.PULUMI_BACKEND_URL?.slice(7) ?? "",
+      ".pulumi/locks/organization/dockernet",
+      lab.name,
+    );
     const lock = {
       pid: 2 ** 22 + 1,
       username: "ann",
@@ -221,7 +242,11 @@ describe("lab doctor on this host", function () {
     await run("mkdir", ["-p", folder]);
     writeFileSync(join(folder, "lock.json"), JSON.stringify(lock));
     try {
-      const env = { ...lab.env, PULUMI_CONFIG_PASSPHRASE: undefined, PULUMI_CONFIG_PASSPHRASE_FILE: "/nowhere" };
+      const env = {
+        ...lab.env,
+        PULUMI_CONFIG_PASSPHRASE: undefined,
+        PULUMI_CONFIG_PASSPHRASE_FILE: "/nowhere",
+      };
       const found = bad(await runDoctor(lab.name, env)).join("\n");
       assert.match(found, /^problem lock: .* 4194305 .*ann /m);
       assert.match(found, /^problem passphrase: .* \/nowhere\b/m);
@@ -240,9 +265,15 @@ describe("lab doctor on a user's hosts", function () {
 
   before(async () => {
     for (const name of names) {
-      const server = await startSshServer(name, mkdtempSync(join(work, "server-")), randomBytes(12).toString("hex"));
+      const server = await startSshServer(
+        name,
+        mkdtempSync(join(work, "server-")),
+        randomBytes(12).toString("hex"),
+      );
       const format = "{{.NetworkSettings.IPAddress}} {{.State.Pid}}";
-      const [address = "", pid = ""] = (await run("docker", ["inspect", "--format", format, name])).split(" ");
+      const [address = "", pid = ""] = (
+        await run("docker", ["inspect", "--format", format, name])
+      ).split(" ");
       hosts.push({ server, address, pid });
     }
     writeFileSync(keyFile, hosts[0]?.server.connection.privateKey ?? "", { mode: 0o600 });
@@ -262,15 +293,26 @@ describe("lab doctor on a user's hosts", function () {
   const host = (index: number) => hosts[index] ?? assert.fail();
   const atIndex = (index: number, ...command: string[]) => host(index).server.exec(...command);
   /** Changes the network of one host only. */
-  const net = (index: number, ...command: string[]) => run("nsenter", ["-t", host(index).pid, "-n", ...command]);
+  const net = (index: number, ...command: string[]) =>
+    run("nsenter", ["-t", host(index).pid, "-n", ...command]);
   /** Gives a host a docker command that reports an engine of that version. */
   const engine = async (index: number, version: string) => {
     const info = `{"ServerVersion":"${version}","OSType":"linux","DockerRootDir":"/"}`;
     const script = `#!/bin/sh\ncase "$*" in *json*) echo 'engine ${info}';; version*) echo ${version};; *Swarm*) echo inactive;; esac\n`;
-    await atIndex(index, "sh", "-c", `printf '%s' "$0" >/usr/local/bin/docker; chmod +x /usr/local/bin/docker`, script);
+    await atIndex(
+      index,
+      "sh",
+      "-c",
+      `printf '%s' "$0" >/usr/local/bin/docker; chmod +x /usr/local/bin/docker`,
+      script,
+    );
   };
   const config = parseConfig({ project: "dockernet", stack: "doctor" }, { labs: '["overlay"]' });
-  const look = (index: number, change: Partial<HostAccess> = {}, labs: readonly LabName[] = ["overlay"]) => {
+  const look = (
+    index: number,
+    change: Partial<HostAccess> = {},
+    labs: readonly LabName[] = ["overlay"],
+  ) => {
     const { server, address } = host(index);
     const access = {
       address,
@@ -283,7 +325,8 @@ describe("lab doctor on a user's hosts", function () {
     };
     return lookAtHost(config, { name: `node${index + 1}`, address, access, labs }, { up: false });
   };
-  const refused = async (change: Partial<HostAccess>) => bad((await look(0, change)).findings).join("\n");
+  const refused = async (change: Partial<HostAccess>) =>
+    bad((await look(0, change)).findings).join("\n");
   const file = (text: string, mode: number) => {
     const path = join(work, uniqueName("key"));
     writeFileSync(path, text);
@@ -295,7 +338,8 @@ describe("lab doctor on a user's hosts", function () {
     // A login itself writes the message of the day.
     const files =
       "find / -xdev -path /run/motd.dynamic -prune -o -type f -newer /keys/user -printf '%p %T@ %m\\n' | sort; ls /root/.ssh";
-    const network = "ip address; ip route; iptables-nft-save | grep -v '^[#:]'; cat /proc/net/ip_tables_names";
+    const network =
+      "ip address; ip route; iptables-nft-save | grep -v '^[#:]'; cat /proc/net/ip_tables_names";
     const state = async () =>
       `${await atIndex(0, "sh", "-c", files)}\n${await net(0, "sh", "-c", network)}`.split("\n");
     const before = await state();
@@ -319,7 +363,10 @@ describe("lab doctor on a user's hosts", function () {
       [{ keyFile: file(key, 0o644) }, /^problem ssh-key: .* 0644\b/],
       [{ keyFile: file(server.lockedKey, 0o600) }, /^problem ssh-key: .*passphrase$/],
       [{ keyFile: file("no key", 0o600) }, /^problem ssh-key: .*not a private key/],
-      [{ keyFile: file(server.strangerKey, 0o600) }, new RegExp(`^problem ssh-key: root@${address} rejects the key `)],
+      [
+        { keyFile: file(server.strangerKey, 0o600) },
+        new RegExp(`^problem ssh-key: root@${address} rejects the key `),
+      ],
       [{ user: "nobody-here" }, /^problem ssh-key: nobody-here@\S+ rejects the key /],
     ];
     const dials = async () => (await server.log()).split("Connection from").length;
@@ -351,7 +398,11 @@ describe("lab doctor on a user's hosts", function () {
     const said = await refused({ hostKey: server.otherKey.trim() });
     assert.ok(said.startsWith(`problem host-key: ${address} `), said);
     assert.deepEqual(said.match(/SHA256:[\w+/]+/g), [theirs, ours]);
-    assert.ok((await atIndex(0, "ssh-keygen", "-lf", "/etc/ssh/ssh_host_ed25519_key.pub")).includes(theirs ?? "?"));
+    assert.ok(
+      (await atIndex(0, "ssh-keygen", "-lf", "/etc/ssh/ssh_host_ed25519_key.pub")).includes(
+        theirs ?? "?",
+      ),
+    );
   });
 
   it("distinguishes a silent host from a blocked port", async () => {
@@ -359,7 +410,10 @@ describe("lab doctor on a user's hosts", function () {
       net(0, "iptables", verb, "INPUT", "-p", "tcp", "--dport", "22", "-j", ...target);
     for (const [target, expected] of [
       [["DROP"], /^problem ssh: \S+:22: connection timed out after 3 s$/],
-      [["REJECT", "--reject-with", "icmp-host-unreachable"], /^problem ssh: \S+:22: no route to host$/],
+      [
+        ["REJECT", "--reject-with", "icmp-host-unreachable"],
+        /^problem ssh: \S+:22: no route to host$/,
+      ],
     ] as const) {
       await rule("-I", [...target]);
       try {
@@ -371,14 +425,18 @@ describe("lab doctor on a user's hosts", function () {
   });
 
   it("distinguishes a sudo that asks for a password, one that refuses, and a missing one", async () => {
-    const home = "useradd -m -s /bin/sh ann && cp -r /root/.ssh /home/ann/ && chown -R ann /home/ann";
+    const home =
+      "useradd -m -s /bin/sh ann && cp -r /root/.ssh /home/ann/ && chown -R ann /home/ann";
     await atIndex(0, "sh", "-c", `${home} && echo 'ann ALL=(ALL) ALL' >/etc/sudoers.d/ann`);
     assert.match(await refused({ user: "ann", sudo: true }), /^problem sudo: .* ann .*password$/);
     await atIndex(0, "sh", "-c", "echo 'ann ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ann");
     assert.doesNotMatch(await refused({ user: "ann", sudo: true }), /sudo|root/);
     assert.match(await refused({ user: "ann" }), /^problem root: .* ann\b/m);
     await atIndex(0, "mv", "/usr/bin/sudo", "/usr/bin/sudo.gone");
-    assert.match(await refused({ user: "ann", sudo: true }), /^problem sudo: sudo is not installed$/);
+    assert.match(
+      await refused({ user: "ann", sudo: true }),
+      /^problem sudo: sudo is not installed$/,
+    );
     await atIndex(0, "mv", "/usr/bin/sudo.gone", "/usr/bin/sudo");
   });
 
@@ -414,7 +472,14 @@ describe("lab doctor on a user's hosts", function () {
     const date = "#!/bin/sh\\nexec /usr/bin/date -d '60 seconds ago' \"$@\"\\n";
     const hostname = `#!/bin/sh\\necho ${await atIndex(0, "hostname")}\\n`;
     for (const [program, script] of Object.entries({ date, hostname })) {
-      await atIndex(1, "sh", "-c", `printf "%b" "$1" >"$0"; chmod +x "$0"`, `/usr/local/bin/${program}`, script);
+      await atIndex(
+        1,
+        "sh",
+        "-c",
+        `printf "%b" "$1" >"$0"; chmod +x "$0"`,
+        `/usr/local/bin/${program}`,
+        script,
+      );
     }
     const broken = bad(await lookBetween(await both(), config));
     for (const expected of [

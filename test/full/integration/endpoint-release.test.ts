@@ -44,7 +44,12 @@ describe("EndpointRelease", function () {
           labels: labelList(labels),
         }),
     );
-    new EndpointRelease("release", { host: { kind: "local" }, network: network.networkName, label, containers });
+    new EndpointRelease("release", {
+      host: { kind: "local" },
+      network: network.networkName,
+      label,
+      containers,
+    });
   };
 
   before(async () => {
@@ -58,13 +63,34 @@ describe("EndpointRelease", function () {
 
   it("disconnects its containers from the network before any is removed, and leaves other containers on it", async () => {
     const image = await run("docker", ["inspect", "--format", "{{.Image}}", `${name}-0`]);
-    await run("docker", ["run", "--detach", "--name", `${name}-stranger`, "--network", name, image, "sleep", "86400"]);
+    await run("docker", [
+      "run",
+      "--detach",
+      "--name",
+      `${name}-stranger`,
+      "--network",
+      name,
+      image,
+      "sleep",
+      "86400",
+    ]);
     const since = String(Date.now() / 1000);
     await assert.rejects(stack.destroy(), /Network net .*deleting failed/);
 
     const events = async (...filters: string[]): Promise<Event[]> => {
-      const args = ["events", "--since", since, "--until", String(Date.now() / 1000), "--format", "{{json .}}"];
-      const text = await run("docker", [...args, ...filters.flatMap((filter) => ["--filter", filter])]);
+      const args = [
+        "events",
+        "--since",
+        since,
+        "--until",
+        String(Date.now() / 1000),
+        "--format",
+        "{{json .}}",
+      ];
+      const text = await run("docker", [
+        ...args,
+        ...filters.flatMap((filter) => ["--filter", filter]),
+      ]);
       return text
         .split("\n")
         .filter((line) => line !== "")
@@ -78,6 +104,9 @@ describe("EndpointRelease", function () {
     const [last, first] = [left, removed].map((each) => each.map(({ timeNano }) => timeNano));
     assert.ok(Math.max(...(last ?? [])) < Math.min(...(first ?? [])));
     const attached = "{{range .Containers}}{{.Name}} {{end}}";
-    assert.equal(await run("docker", ["network", "inspect", "--format", attached, name]), `${name}-stranger`);
+    assert.equal(
+      await run("docker", ["network", "inspect", "--format", attached, name]),
+      `${name}-stranger`,
+    );
   });
 });

@@ -5,7 +5,10 @@ import { type Fixture, fixtureIn } from "../../support/explain/fixture.ts";
 import { bringImages } from "../../support/images/bring.ts";
 import { makeWorld, type World } from "../../support/world.ts";
 
-/** What breaks, the finding, and an object, a pair and a check that must all name it. `$P` is the prefix of the lab's names. */
+/**
+ * What breaks, the finding, and an object, a pair and a check that must all name it. `$P` is the
+ * prefix of the lab's names.
+ */
 const FAULTS = [
   ["sysctl -w net.ipv4.ip_forward=0", "ip-forward", "peer5", "peer5 outside", "4.3-ping-peer5"],
   ['ip link set "$(veth_of $P-peer6)" mtu 1000', "mtu", "peer6", "peer5 peer6", "4.2-peers"],
@@ -31,7 +34,13 @@ const FAULTS = [
     "test5 test6",
     "4.2-reach",
   ],
-  ["lab drill $E --start invisible", "firewall-rule", "web-unpublished", "host web-unpublished", "6.1-ping"],
+  [
+    "lab drill $E --start invisible",
+    "firewall-rule",
+    "web-unpublished",
+    "host web-unpublished",
+    "6.1-ping",
+  ],
 ] as const;
 
 // In a world of its own, because forwarding and nftables concern the whole host.
@@ -84,7 +93,11 @@ describe("lab explain, capture and graph on labs that were changed by hand", fun
     const { faults, lost } = await fixture.explain("$E peer5 peer7");
     // It arrives, and differs from the state.
     assert.deepEqual([faults.map((each) => each.id), lost], [["container-network"], undefined]);
-    const [start, ...rest] = [id("container", "peer5"), id("network", "links-net"), id("container", "peer7")];
+    const [start, ...rest] = [
+      id("container", "peer5"),
+      id("network", "links-net"),
+      id("container", "peer7"),
+    ];
     assert.deepEqual(
       (await captured("peer5 peer7 --ping --filter icmp")).map(({ node }) => node),
       [start, ...rest],
@@ -122,14 +135,19 @@ describe("lab explain, capture and graph on labs that were changed by hand", fun
         ends,
       );
     }
-    await assert.rejects(fixture.sh("lab capture $E outside web --filter udp --run true"), { code: 1 });
+    await assert.rejects(fixture.sh("lab capture $E outside web --filter udp --run true"), {
+      code: 1,
+    });
   });
 
   it("takes a container that was connected again as the solution of a drill", async () => {
-    const again = "docker network disconnect bridge $P-test6; docker network connect bridge $P-test6";
+    const again =
+      "docker network disconnect bridge $P-test6; docker network connect bridge $P-test6";
     for (const end of ["--check", "--stop"]) {
       assert.match(
-        await fixture.sh(`lab drill $E --start deaf; ${again}; lab drill $E ${end}; lab verify $E --only bridge`),
+        await fixture.sh(
+          `lab drill $E --start deaf; ${again}; lab drill $E ${end}; lab verify $E --only bridge`,
+        ),
         / 0 failed$/,
       );
     }

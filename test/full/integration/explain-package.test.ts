@@ -57,7 +57,9 @@ describe("the command dockernet, copied to a server as one file", function () {
   it("says that forwarded traffic is not tested, if a container forwards", async () => {
     await fixture.sh("start one front -; start two front 80 --sysctl net.ipv4.ip_forward=1");
     assert.doesNotMatch(await fixture.isHealthy("one two:80"), /forwards/);
-    await fixture.sh("inside two iptables -t nat -A POSTROUTING -s 10.13.13.0/24 -o eth0 -j MASQUERADE");
+    await fixture.sh(
+      "inside two iptables -t nat -A POSTROUTING -s 10.13.13.0/24 -o eth0 -j MASQUERADE",
+    );
     assert.match(await fixture.isHealthy("one two:80"), /two forwards/);
     assert.match(await fixture.isHealthy("two db:5432"), /two forwards/);
   });
@@ -65,7 +67,8 @@ describe("the command dockernet, copied to a server as one file", function () {
   it("has a fix for the doctor that lets containers out through a policy, and nobody in", async () => {
     const policies = async () =>
       dropping(
-        readFirewall(readFacts(await fixture.sh(". lab/hosts/firewall/read.sh; firewall"))) ?? assert.fail(),
+        readFirewall(readFacts(await fixture.sh(". lab/hosts/firewall/read.sh; firewall"))) ??
+          assert.fail(),
         {},
       );
     await fixture.sh(`start one back -; ${nft("forward", "counter", "drop")}`);
@@ -126,7 +129,10 @@ describe("the command dockernet, copied to a server as one file", function () {
 
     it("for a small MTU if a rule clamps TCP to it", async () => {
       const clamps = [
-        ["iptables -t mangle -A FORWARD -p tcp --syn -j TCPMSS --clamp-mss-to-pmtu", "iptables -t mangle -F"],
+        [
+          "iptables -t mangle -A FORWARD -p tcp --syn -j TCPMSS --clamp-mss-to-pmtu",
+          "iptables -t mangle -F",
+        ],
         [nft("forward", "tcp flags syn tcp option maxseg size set 1360"), NO_TABLE],
       ];
       for (const [clamp, undo] of clamps) {
@@ -142,7 +148,8 @@ describe("the command dockernet, copied to a server as one file", function () {
     const received = () => fixture.sh("ip netns exec wan nft list chain inet mine c");
     await fixture.sh(`ip netns exec wan ${nft("prerouting", "ip daddr 203.0.113.77 counter")}`);
     const before = await received();
-    for (const target of ["host:15432", "db", "db:5432"]) await fixture.isHealthy(`203.0.113.77 ${target}`);
+    for (const target of ["host:15432", "db", "db:5432"])
+      await fixture.isHealthy(`203.0.113.77 ${target}`);
     assert.equal(await received(), before);
   });
 
@@ -165,7 +172,10 @@ describe("the command dockernet, copied to a server as one file", function () {
         fixture.sh(`docker rm -f one; docker run -d --name one --restart ${policy} --dns 192.0.2.2 --network ${network} "$IMAGE" nc ${target}
           until docker ps --all --filter name=one | grep -Eq '(Exited|Restarting) .1'; do sleep 0.1; done`);
       await crash("front", "localhost 6379");
-      assert.equal(await fixture.names("one redis://localhost", "localhost"), "connect to cache:6379");
+      assert.equal(
+        await fixture.names("one redis://localhost", "localhost"),
+        "connect to cache:6379",
+      );
       await crash("back", "cache 6379");
       await fixture.finds("one cache:6379", "network-unshared");
     }
@@ -186,14 +196,20 @@ describe("the command dockernet, copied to a server as one file", function () {
       "host localhost:8081": "port-unpublished",
     };
     for (const [ask, id] of Object.entries(causes)) await fixture.finds(ask, id, AS_MEMBER);
-    const { code, faults, text } = await fixture.explain("app postgres://me:secret@db/shop", AS_MEMBER);
+    const { code, faults, text } = await fixture.explain(
+      "app postgres://me:secret@db/shop",
+      AS_MEMBER,
+    );
     assert.deepEqual([code, text.includes("secret")], [2, false], text);
     await fixture.sh(/^sudo (.*)/.exec(faults[0]?.fix ?? "")?.[1] ?? assert.fail(text));
   });
 
   it("captures at a container, and between two", async () => {
     assert.match(await fixture.sh("lab capture api db --ping"), /echo reply/);
-    assert.match(await fixture.sh("node lab/main.js capture db --run 'docker exec app nc db 5432'"), /SYN/);
+    assert.match(
+      await fixture.sh("node lab/main.js capture db --run 'docker exec app nc db 5432'"),
+      /SYN/,
+    );
   });
 
   // Last, because these tests restart the engine and replace its firewall.
@@ -202,7 +218,9 @@ describe("the command dockernet, copied to a server as one file", function () {
     itMendsForAClient(ON_A_SERVER);
 
     it("advises no restart if the host's name server does not know the name either", async () => {
-      await fixture.sh("use_name_server 192.0.2.3; start_with_hosts_servers one bridge; use_name_server 192.0.2.2");
+      await fixture.sh(
+        "use_name_server 192.0.2.3; start_with_hosts_servers one bridge; use_name_server 192.0.2.2",
+      );
       await fixture.finds("one nowhere.test:5432", "name-unknown");
     });
 

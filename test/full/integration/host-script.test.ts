@@ -30,7 +30,11 @@ describe("HostScript, on this host and over SSH", function () {
   const container = uniqueName("dockernet-host-script");
   // The same paths on both sides; the server is a container, so they do not collide.
   const work = join(tmpdir(), container);
-  const [one, two, journal] = ["one", "two", "journal"].map((file) => join(work, file)) as [string, string, string];
+  const [one, two, journal] = ["one", "two", "journal"].map((file) => join(work, file)) as [
+    string,
+    string,
+    string,
+  ];
   let server: SshServer;
   let stack: TestStack;
 
@@ -60,7 +64,10 @@ describe("HostScript, on this host and over SSH", function () {
   /** Content of both sides: one value, because they must not differ. */
   const both = async (...command: [string, ...string[]]) => {
     const [program, ...args] = command;
-    const answers = [await runOrUndefined(program, args), await server.exec(...command).catch(() => undefined)];
+    const answers = [
+      await runOrUndefined(program, args),
+      await server.exec(...command).catch(() => undefined),
+    ];
     assert.equal(answers[0], answers[1]);
     return answers[0];
   };
@@ -95,7 +102,10 @@ describe("HostScript, on this host and over SSH", function () {
       assert.deepEqual([unseen.operations, unseen.unknown.length > 0], [["same"], true]);
       await both("rm", `${one}.unreadable`);
       const { updated, drifted, stdout } = await previewed(stack, { program });
-      assert.deepEqual([stdout.includes(one), stdout.includes("[secret] is missing")], [false, true]);
+      assert.deepEqual(
+        [stdout.includes(one), stdout.includes("[secret] is missing")],
+        [false, true],
+      );
       assert.deepEqual([updated.sort(), drifted.sort()], Array(2).fill(["here", "there"]));
       assert.equal(await both("ls", one), undefined);
       await stack.up({ program });
@@ -111,9 +121,15 @@ describe("HostScript, on this host and over SSH", function () {
   });
 
   it("a change that check refuses runs nothing, and one that fails halfway leaves what existed", async () => {
-    assert.match(await failure(file(two, "refused")), /sh -s -- update":\s+the text must not be refused\n/);
+    assert.match(
+      await failure(file(two, "refused")),
+      /sh -s -- update":\s+the text must not be refused\n/,
+    );
     assert.equal(await both("cat", two), "changed");
-    assert.match(await failure(file(two, "broken")), /sh -s -- update":\s+the text must not be broken\n/);
+    assert.match(
+      await failure(file(two, "broken")),
+      /sh -s -- update":\s+the text must not be broken\n/,
+    );
     assert.equal(await both("cat", two), "broken");
     assert.deepEqual(await journalled(), ["up two"]);
     await stack.up({ program: file(two, "mended") });
@@ -132,9 +148,18 @@ describe("HostScript, on this host and over SSH", function () {
       await failure(file(one, "broken")),
       /status 1: running "timeout .* up":\s+the text must not be broken\n/,
     );
-    assert.deepEqual([await both("ls", one), await journalled()], [undefined, ["up one", "down one"]]);
-    assert.match(await failure(file(one, "slow", 1)), /status 124: running .*time limit exceeded\n/s);
-    assert.deepEqual([await both("ls", one), await journalled()], [undefined, ["up one", "down one"]]);
+    assert.deepEqual(
+      [await both("ls", one), await journalled()],
+      [undefined, ["up one", "down one"]],
+    );
+    assert.match(
+      await failure(file(one, "slow", 1)),
+      /status 124: running .*time limit exceeded\n/s,
+    );
+    assert.deepEqual(
+      [await both("ls", one), await journalled()],
+      [undefined, ["up one", "down one"]],
+    );
     await stack.destroy();
   });
 
@@ -183,7 +208,13 @@ describe("HostScript, on this host and over SSH", function () {
     writeFileSync(keyFile, privateKey, { mode: 0o600 });
     return { address, port, user: "root", keyFile, hostKey, sudo: false };
   };
-  const NOISE = ["echo Welcome to the host", "printf Welcome", "sh -c 'echo to all >&2'", "umask 077", "false"];
+  const NOISE = [
+    "echo Welcome to the host",
+    "printf Welcome",
+    "sh -c 'echo to all >&2'",
+    "umask 077",
+    "false",
+  ];
 
   for (const shell of Object.keys(SHELLS) as (keyof typeof SHELLS)[]) {
     it(`output of the login shell ${shell} does not become part of a command's or script's output`, async () => {
@@ -201,7 +232,10 @@ describe("HostScript, on this host and over SSH", function () {
       const program: PulumiFn = async () => {
         const host = { kind: "ssh", connection: server.connection } as const;
         const variables = { FILE: one, TEXT: shell, JOURNAL: journal };
-        return { said: new HostScript("there", { host, script: SCRIPT, variables, expected: "written" }).stdout };
+        return {
+          said: new HostScript("there", { host, script: SCRIPT, variables, expected: "written" })
+            .stdout,
+        };
       };
       await stack.up({ program });
       assert.equal((await stack.outputs()).said?.value, "written");
@@ -220,7 +254,8 @@ describe("HostScript, on this host and over SSH", function () {
     const { version, deployment } = await stack.exportStack();
     for (const { type, inputs, outputs } of deployment.resources) {
       if (type !== "command:remote:Command") continue;
-      for (const each of [inputs, outputs]) each.stdin = String(each.stdin).replaceAll("framed", "printed");
+      for (const each of [inputs, outputs])
+        each.stdin = String(each.stdin).replaceAll("framed", "printed");
       outputs.stdout = "Welcome to the host\nwritten";
     }
     await stack.importStack({ version, deployment });
@@ -233,7 +268,11 @@ describe("HostScript, on this host and over SSH", function () {
   it("a login shell that exits is reported, and its script runs when it no longer does", async () => {
     const program: PulumiFn = async () => {
       const variables = { FILE: one, TEXT: "text", JOURNAL: journal };
-      new HostScript("there", { host: { kind: "ssh", connection: server.connection }, script: SCRIPT, variables });
+      new HostScript("there", {
+        host: { kind: "ssh", connection: server.connection },
+        script: SCRIPT,
+        variables,
+      });
     };
     await login("bash", "echo Please log in as the user debian", "exit 3");
     // The banner is sent only on the first connection.
@@ -241,12 +280,16 @@ describe("HostScript, on this host and over SSH", function () {
       runOverSsh(access(), "true"),
       /root@127\.0\.0\.1 .*code 3 .*"Please log in as the user debian/,
     );
-    assert.match(await failure(program), /status 3: running .*:\s+Please log in as the user debian\n/);
+    assert.match(
+      await failure(program),
+      /status 3: running .*:\s+Please log in as the user debian\n/,
+    );
     await login("bash", "echo Please log in as the user debian", "exit 0");
     const said = await failure(program);
     const urn = /there: .* "Please log in as the user debian".* --replace '(\S+)'/.exec(said)?.[1];
     // A shell that exits before the provider has sent the whole script makes the command fail.
-    if (urn === undefined) assert.match(said, /EOF: running .*:\s+Please log in as the user debian\n/);
+    if (urn === undefined)
+      assert.match(said, /EOF: running .*:\s+Please log in as the user debian\n/);
     await login("bash");
     await stack.up({ program, replace: urn === undefined ? [] : [urn] });
     assert.equal(await server.exec("cat", one), "text");

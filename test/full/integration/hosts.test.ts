@@ -57,7 +57,8 @@ describe("hosts of HostScript", function () {
     const diagnostic = /\n {2}command:remote:Command \((.*)\):\n {4}error: (.*)\n/.exec(said);
     return { resource: diagnostic?.[1], error: diagnostic?.[2] };
   };
-  const journal = async () => (await server.exec("sh", "-c", "cat /tmp/journal; : >/tmp/journal")).split("\n");
+  const journal = async () =>
+    (await server.exec("sh", "-c", "cat /tmp/journal; : >/tmp/journal")).split("\n");
 
   it("one is probed with a password, a key with a passphrase, or an agent's socket", async () => {
     const { lockedKey, agentSocket } = server;
@@ -78,7 +79,10 @@ describe("hosts of HostScript", function () {
   it("one that refuses connections fails after four attempts", async () => {
     const { resource, error } = await failure(onHost({ port: 1 }));
     assert.equal(resource, "file@docker-node9");
-    assert.equal(error, "after 4 failed attempts: dial tcp 127.0.0.1:1: connect: connection refused");
+    assert.equal(
+      error,
+      "after 4 failed attempts: dial tcp 127.0.0.1:1: connect: connection refused",
+    );
   });
 
   it("one that is silent fails after four attempts", async () => {
@@ -108,7 +112,10 @@ describe("hosts of HostScript", function () {
   it("one that rejects the user's key, or has another host key, causes an error with its name", async () => {
     const stranger = await failure(onHost({ privateKey: server.strangerKey }));
     assert.equal(stranger.resource, "file@docker-node9");
-    assert.match(stranger.error ?? "", /ssh: unable to authenticate, attempted methods \[none publickey\]/);
+    assert.match(
+      stranger.error ?? "",
+      /ssh: unable to authenticate, attempted methods \[none publickey\]/,
+    );
     const other = await failure(onHost({ hostKey: server.otherKey }));
     assert.equal(other.resource, "file@docker-node9");
     assert.match(other.error ?? "", /ssh: host key mismatch$/);
@@ -178,7 +185,10 @@ describe("hosts of HostScript", function () {
       async () => {
         const options = { secretOutput: true, previousOutput: true };
         const host = { kind: "local" } as const;
-        return { key: new HostScript("key", { host, script: GENERATE, variables: { CHANGE }, ...options }).stdout };
+        return {
+          key: new HostScript("key", { host, script: GENERATE, variables: { CHANGE }, ...options })
+            .stdout,
+        };
       };
     const shown: string[] = [];
     await stack.up({ program: program("1"), onOutput: (line) => shown.push(line) });
@@ -187,19 +197,29 @@ describe("hosts of HostScript", function () {
     await stack.up({ program: program("2"), onOutput: (line) => shown.push(line) });
     assert.equal((await stack.info())?.resourceChanges?.update, 1);
     assert.deepEqual((await stack.outputs()).key, { value: first, secret: true });
-    const state = readFileSync(join(stack.workspace.workDir, ".pulumi/stacks/hosts/test.json"), "utf8");
+    const state = readFileSync(
+      join(stack.workspace.workDir, ".pulumi/stacks/hosts/test.json"),
+      "utf8",
+    );
     assert.equal(`${state}${shown.join("")}`.includes("PRIVATE KEY"), false);
   });
 });
 
-/** A port that neither accepts nor refuses connections: its queue is full, and its process is stopped. */
+/**
+ * A port that neither accepts nor refuses connections: its queue is full, and its process is
+ * stopped.
+ */
 async function silence(): Promise<{ port: number; stop: () => void }> {
   const program = `const s = require("net").createServer().listen(0, "127.0.0.1", 1, () => console.log(s.address().port))`;
-  const owner: ChildProcess = spawn(process.execPath, ["-e", program], { stdio: ["ignore", "pipe", "inherit"] });
+  const owner: ChildProcess = spawn(process.execPath, ["-e", program], {
+    stdio: ["ignore", "pipe", "inherit"],
+  });
   const [line] = await once(owner.stdout as NodeJS.ReadableStream, "data");
   const port = Number(String(line));
   owner.kill("SIGSTOP");
-  const queued: Socket[] = Array.from({ length: 4 }, () => connect(port, "127.0.0.1").on("error", () => undefined));
+  const queued: Socket[] = Array.from({ length: 4 }, () =>
+    connect(port, "127.0.0.1").on("error", () => undefined),
+  );
   // The kernel queues one connection more than the backlog.
   await eventually(() => assert.ok(queued.filter(({ connecting }) => !connecting).length >= 2));
   return {
@@ -217,8 +237,9 @@ interface Address {
 }
 
 /**
- * An address that forwards to a port after it was opened, and refuses connections until then. No system assigns it
- * to a server that asks for any free port, such as those of Pulumi and its plugins.
+ * An address that forwards to a port after it was opened, and refuses connections until then. No
+ * system assigns it to a server that asks for any free port, such as those of Pulumi and its
+ * plugins.
  */
 function closedRelay(to: number): { at: Address; openIn: (ms: number) => void; stop: () => void } {
   const at: Address = { host: "127.0.0.9", port: 22_022 };

@@ -2,7 +2,11 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { run } from "../../../components/lib/util/run.ts";
-import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
+import {
+  type Environment,
+  failures,
+  makeEnvironment,
+} from "../../support/environment/environment.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
@@ -20,7 +24,9 @@ describe("a link", function () {
   /** Runs an `up` whose docker command first runs `script`; returns its error. */
   const refusal = async (script: string): Promise<string> => {
     const path = process.env.PATH;
-    writeFileSync(join(shim, "docker"), `#!/bin/sh\n${script}\nexec /usr/bin/docker "$@"\n`, { mode: 0o755 });
+    writeFileSync(join(shim, "docker"), `#!/bin/sh\n${script}\nexec /usr/bin/docker "$@"\n`, {
+      mode: 0o755,
+    });
     process.env.PATH = [shim, path].join(delimiter);
     try {
       return await lab.stack.up().then(
@@ -49,7 +55,8 @@ describe("a link", function () {
 
   it("is refused if an engine with an unreadable version omits it, and created if it does not", async () => {
     const version = '[ "$1" = version ] && echo library-import && exit';
-    const without = 'if [ "$1" = run ]; then shift 8; exec /usr/bin/docker run --detach --name "$NAME" "$@"; fi';
+    const without =
+      'if [ "$1" = run ]; then shift 8; exec /usr/bin/docker run --detach --name "$NAME" "$@"; fi';
     const said = await refusal(`${version}\n${without.replace("$NAME", name("test8"))}`);
     assert.match(said, new RegExp(`container ${name("test8")}: .* library-import .*without`));
     await assert.rejects(id("test8"));

@@ -7,7 +7,12 @@ import { runOrUndefined } from "../../../toolchain/run.ts";
 import { eventually } from "../../support/assertions.ts";
 import { accusations } from "../../support/environment/accusations.ts";
 import { noticesEachCutOff } from "../../support/environment/cutOff.ts";
-import { type Environment, failures, makeEnvironment, recovers } from "../../support/environment/environment.ts";
+import {
+  type Environment,
+  failures,
+  makeEnvironment,
+  recovers,
+} from "../../support/environment/environment.ts";
 import { shownAsPrinted } from "../../support/lessons/shown.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 
@@ -18,13 +23,17 @@ describe("an environment with the macvlan lab", function () {
   let parent: string;
   let owner: string;
   const named = (base: string) => `dockernet-${lab.name}-${base}`;
-  const inspect = (base: string, format: string) => run("docker", ["inspect", "--format", format, named(base)]);
+  const inspect = (base: string, format: string) =>
+    run("docker", ["inspect", "--format", format, named(base)]);
   /** Runs a command as root in a container's network namespace. */
   const inside = async (base: string, ...command: string[]) =>
     run("nsenter", ["--net", "--target", await inspect(base, "{{.State.Pid}}"), ...command]);
   const tell = async (object: string) => (await explain(lab.name, outputs, object)).text;
   const links = async () => {
-    const all = JSON.parse(await run("ip", ["-j", "link", "show"])) as { ifname: string; ifalias?: string }[];
+    const all = JSON.parse(await run("ip", ["-j", "link", "show"])) as {
+      ifname: string;
+      ifalias?: string;
+    }[];
     return all.filter(({ ifname }) => ifname === parent);
   };
 
@@ -37,7 +46,8 @@ describe("an environment with the macvlan lab", function () {
   });
   after(async () => {
     await lab.remove();
-    // The kernel deletes a namespace, with its end of the veth pair, some time after its last process has exited.
+    // The kernel deletes a namespace, with its end of the veth pair, some time after its last
+    // process has exited.
     await eventually(async () => assert.deepEqual(await links(), []), 10_000);
   });
 
@@ -54,7 +64,9 @@ describe("an environment with the macvlan lab", function () {
       [owner],
     );
     const macs = await Promise.all(
-      ["mac1", "mac2"].map((base) => run("docker", ["exec", named(base), "cat", "/sys/class/net/eth0/address"])),
+      ["mac1", "mac2"].map((base) =>
+        run("docker", ["exec", named(base), "cat", "/sys/class/net/eth0/address"]),
+      ),
     );
     macs.push(await run("cat", [`/sys/class/net/${parent}/address`]));
     assert.equal(new Set(macs).size, 3);
@@ -62,11 +74,21 @@ describe("an environment with the macvlan lab", function () {
 
   it("lab explain describes its network, container and ways, and reports no fault for any object", async () => {
     assert.deepEqual(await accusations(lab.name, outputs), []);
-    assert.match(await tell("macvlan-net"), new RegExp(`^Parent: +${parent} up .*, veth; it cannot reach`, "m"));
+    assert.match(
+      await tell("macvlan-net"),
+      new RegExp(`^Parent: +${parent} up .*, veth; it cannot reach`, "m"),
+    );
     assert.match(await tell("mac1"), new RegExp(`mac1 eth0 +macvlan.* ${parent} .*lan eth0 `, "s"));
-    const way = async (from: string, to: string) => (await explainWay(lab.name, outputs, from, to)).text;
-    assert.match(await way("mac1", "mac2"), new RegExp(`mac1 eth0 .* ${parent} .*mac2 eth0 .*none found`, "s"));
-    assert.match(await way("mac1", "lan"), new RegExp(`mac1 eth0 .* ${parent} .*lan eth0 .*none found`, "s"));
+    const way = async (from: string, to: string) =>
+      (await explainWay(lab.name, outputs, from, to)).text;
+    assert.match(
+      await way("mac1", "mac2"),
+      new RegExp(`mac1 eth0 .* ${parent} .*mac2 eth0 .*none found`, "s"),
+    );
+    assert.match(
+      await way("mac1", "lan"),
+      new RegExp(`mac1 eth0 .* ${parent} .*lan eth0 .*none found`, "s"),
+    );
     assert.match(await way("host", "mac1"), new RegExp(`not reach .* parent ${parent}`));
   });
 
@@ -74,21 +96,55 @@ describe("an environment with the macvlan lab", function () {
 
   it("reports an interface in another mode, by its cause, and no other check", async () => {
     await inside("mac1", "ip", "link", "set", "dev", "eth0", "type", "macvlan", "mode", "private");
-    assert.deepEqual(failures(await lab.verify()).sort(), ["10.1-mac-mac1", "10.2-ping-mac1", "10.2-ping-mac2"]);
+    assert.deepEqual(failures(await lab.verify()).sort(), [
+      "10.1-mac-mac1",
+      "10.2-ping-mac1",
+      "10.2-ping-mac2",
+    ]);
     assert.match(await tell("10.2-ping-mac2"), /eth0 .*-mac1 .*mode private/);
     await inside("mac1", "ip", "link", "set", "dev", "eth0", "type", "macvlan", "mode", "bridge");
     await recovers(lab, 60_000);
   });
 
   it("reports that the source address of a container is translated, and no other check", async () => {
-    const address = await inspect("mac1", "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}");
+    const address = await inspect(
+      "mac1",
+      "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}",
+    );
     // The address stays on eth0; packets to the LAN get another source address.
     const other = address.replace(/\d+$/, "140");
     const block = address.replace(/\d+$/, "0/24");
     await inside("mac1", "ip", "address", "add", `${other}/32`, "dev", "eth0");
-    await inside("mac1", "ip", "route", "replace", block, "dev", "eth0", "scope", "link", "src", other);
-    assert.deepEqual(failures(await lab.verify()).sort(), ["10.1-address-mac1", "10.3-source-mac1"]);
-    await inside("mac1", "ip", "route", "replace", block, "dev", "eth0", "scope", "link", "src", address);
+    await inside(
+      "mac1",
+      "ip",
+      "route",
+      "replace",
+      block,
+      "dev",
+      "eth0",
+      "scope",
+      "link",
+      "src",
+      other,
+    );
+    assert.deepEqual(failures(await lab.verify()).sort(), [
+      "10.1-address-mac1",
+      "10.3-source-mac1",
+    ]);
+    await inside(
+      "mac1",
+      "ip",
+      "route",
+      "replace",
+      block,
+      "dev",
+      "eth0",
+      "scope",
+      "link",
+      "src",
+      address,
+    );
     await inside("mac1", "ip", "address", "delete", `${other}/32`, "dev", "eth0");
     await recovers(lab, 60_000);
   });
@@ -96,7 +152,9 @@ describe("an environment with the macvlan lab", function () {
   it("reports interfaces that went with their parent, and is repaired by a restart of their containers", async () => {
     await run("docker", ["restart", named("lan")]);
     const lost = ["mac1", "mac2"].flatMap((base) => [
-      ...["10.1-address", "10.1-mac", "10.2-ping", "10.3-ping", "10.3-source"].map((id) => `${id}-${base}`),
+      ...["10.1-address", "10.1-mac", "10.2-ping", "10.3-ping", "10.3-source"].map(
+        (id) => `${id}-${base}`,
+      ),
     ]);
     const found = failures(await lab.verify());
     assert.deepEqual(
@@ -117,16 +175,28 @@ describe("an environment with the macvlan lab", function () {
     await run("ip", ["link", "add", shim, "link", parent, "type", "macvlan", "mode", "bridge"]);
     try {
       await run("ip", ["link", "set", "dev", shim, "up"]);
-      await run("ip", ["route", "add", `${address}/32`, "dev", shim, "src", address.replace(/\d+$/, "1")]);
+      await run("ip", [
+        "route",
+        "add",
+        `${address}/32`,
+        "dev",
+        shim,
+        "src",
+        address.replace(/\d+$/, "1"),
+      ]);
       assert.deepEqual(failures(await lab.verify()).sort(), ["10.4-apart-mac1", "10.4-back-mac1"]);
-      assert.match(await tell("10.4-apart-mac1"), new RegExp(`this host .*macvlan interface ${shim} `));
+      assert.match(
+        await tell("10.4-apart-mac1"),
+        new RegExp(`this host .*macvlan interface ${shim} `),
+      );
     } finally {
       await runOrUndefined("ip", ["link", "delete", shim]);
     }
     await recovers(lab, 60_000);
   });
 
-  it("docs/course/macvlan.md shows what its commands print", () => shownAsPrinted("macvlan", lab)).timeout(400_000);
+  it("docs/course/macvlan.md shows what its commands print", () =>
+    shownAsPrinted("macvlan", lab)).timeout(400_000);
 
   it("is replaced as a whole if the machine that keeps the parent is", async () => {
     const before = await inspect("mac1", "{{.Id}}");

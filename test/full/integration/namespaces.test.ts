@@ -6,7 +6,11 @@ import { NetworkNamespace } from "../../../components/network-namespace/NetworkN
 import { VethPair } from "../../../components/veth-pair/VethPair.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
-import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
+import {
+  type Environment,
+  failures,
+  makeEnvironment,
+} from "../../support/environment/environment.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
@@ -29,13 +33,23 @@ describe("an environment with the namespaces lab", function () {
   let test1: string;
   let test2: string;
   let outside: string;
-  const settle = (addresses = ADDRESSES) => lab.settle({ labs: ["namespaces"], namespaces: { addresses } });
-  const index = async () => JSON.parse(await ip("-n", test1, "-j", "link", "show", "dev", "veth-test1"))[0].ifindex;
-  /** Interfaces and routes of the host that have the lab's names or addresses; others come and go with containers. */
+  const settle = (addresses = ADDRESSES) =>
+    lab.settle({ labs: ["namespaces"], namespaces: { addresses } });
+  const index = async () =>
+    JSON.parse(await ip("-n", test1, "-j", "link", "show", "dev", "veth-test1"))[0].ifindex;
+  /**
+   * Interfaces and routes of the host that have the lab's names or addresses; others come and go
+   * with containers.
+   */
   const hostSide = async () => {
-    const [links, routes] = await Promise.all([ip("-o", "link", "show"), ip("route", "show", "table", "all")]);
+    const [links, routes] = await Promise.all([
+      ip("-o", "link", "show"),
+      ip("route", "show", "table", "all"),
+    ]);
     const names = links.split("\n").map((line) => line.split(": ")[1] ?? "");
-    return JSON.stringify([...names, ...routes.split("\n")].filter((line) => /veth-test|192\.168\.1\./.test(line)));
+    return JSON.stringify(
+      [...names, ...routes.split("\n")].filter((line) => /veth-test|192\.168\.1\./.test(line)),
+    );
   };
 
   before(async () => {
@@ -147,11 +161,15 @@ describe("an environment with the namespaces lab that conflicts with existing ob
     await ip("-n", test2, "link", "add", "veth-test2", "type", "veth", "peer", "name", "other");
     // Without its old state, the veth pair is created again.
     const { deployment, ...rest } = await lab.stack.exportStack();
-    const resources = deployment.resources.filter(({ urn }: { urn: string }) => !urn.endsWith("Command::veth-test"));
+    const resources = deployment.resources.filter(
+      ({ urn }: { urn: string }) => !urn.endsWith("Command::veth-test"),
+    );
     await lab.stack.importStack({ ...rest, deployment: { ...deployment, resources } });
     await assert.rejects(
       lab.stack.up(),
-      new RegExp(`veth pair veth-test1, veth-test2: interface veth-test2 in namespace ${test2} exists already`),
+      new RegExp(
+        `veth pair veth-test1, veth-test2: interface veth-test2 in namespace ${test2} exists already`,
+      ),
     );
     assert.match(await ip("-n", test2, "-o", "link", "show"), /veth-test2@other/);
     assert.doesNotMatch(await ip("-n", test1, "-o", "link", "show"), /veth/);
@@ -182,7 +200,9 @@ describe("NetworkNamespace and VethPair in another program", function () {
       });
     };
   const interfaces = async (namespace: string) =>
-    JSON.parse(await ip("-n", namespace, "-j", "link", "show")).map(({ ifname }: { ifname: string }) => ifname);
+    JSON.parse(await ip("-n", namespace, "-j", "link", "show")).map(
+      ({ ifname }: { ifname: string }) => ifname,
+    );
   let stack: TestStack;
 
   before(async () => {
@@ -216,7 +236,9 @@ describe("NetworkNamespace and VethPair in another program", function () {
   });
 
   it("are not removed by a user who cannot see them", async () => {
-    const script = readScript(new URL("../../../components/network-namespace/namespace.sh", import.meta.url));
+    const script = readScript(
+      new URL("../../../components/network-namespace/namespace.sh", import.meta.url),
+    );
     const nobody = ["--reuid", "65534", "--clear-groups", "sh", "-c"];
     const down = run("setpriv", [...nobody, `NAME=${left} OWNER=${left}\n${script}\ndown`]);
     await assert.rejects(down, /only root .* nobody/);

@@ -71,12 +71,16 @@ describe("Pulumi's resource options on components", function () {
       new BridgeNetwork(resource, { networkName: name, subnet, labels: { team } }, opts);
       new NetworkNamespace(resource, { namespace: name }, opts);
     };
-  const preview = async (settings: Settings) => (await stack.preview({ program: program(settings) })).changeSummary;
-  const inspect = (format: string) => run("docker", ["network", "inspect", "--format", format, name]);
+  const preview = async (settings: Settings) =>
+    (await stack.preview({ program: program(settings) })).changeSummary;
+  const inspect = (format: string) =>
+    run("docker", ["network", "inspect", "--format", format, name]);
   const namespace = () => run("stat", ["--format", "%i", `/run/netns/${name}`]);
   const identity = async () => [await inspect("{{.Id}}"), await namespace()].join();
   const children = async (): Promise<Recorded[]> => {
-    const { resources } = (await stack.exportStack()).deployment as { readonly resources: Recorded[] };
+    const { resources } = (await stack.exportStack()).deployment as {
+      readonly resources: Recorded[];
+    };
     return resources.filter(({ type }) => type === NETWORK || type === COMMAND);
   };
 
@@ -84,7 +88,10 @@ describe("Pulumi's resource options on components", function () {
     stack = await inlineStack("options", name, work, env);
   });
   after(async () => {
-    await runOrUndefined("pulumi", ["state", "unprotect", "--all", "--yes", "--stack", name], { cwd: work, env });
+    await runOrUndefined("pulumi", ["state", "unprotect", "--all", "--yes", "--stack", name], {
+      cwd: work,
+      env,
+    });
     await stack.destroy();
     assert.equal(await runOrUndefined("docker", ["network", "inspect", name]), undefined);
     assert.equal(await runOrUndefined("stat", [`/run/netns/${name}`]), undefined);
@@ -93,13 +100,18 @@ describe("Pulumi's resource options on components", function () {
   it("transforms and transformations change the children", async () => {
     const labels = [{ label: "team", value: "changed" }];
     const transforms: pulumi.ResourceTransform[] = [
-      ({ type, props, opts }) => (type === NETWORK ? { props: { ...props, labels }, opts } : undefined),
+      ({ type, props, opts }) =>
+        type === NETWORK ? { props: { ...props, labels }, opts } : undefined,
     ];
     const transformations: pulumi.ResourceTransformation[] = [
       ({ type, props, opts }) =>
-        type === COMMAND ? { props: { ...props, environment: { TEAM: "changed" } }, opts } : undefined,
+        type === COMMAND
+          ? { props: { ...props, environment: { TEAM: "changed" } }, opts }
+          : undefined,
     ];
-    await stack.up({ program: program({ team: "a", options: { transforms, transformations, protect: true } }) });
+    await stack.up({
+      program: program({ team: "a", options: { transforms, transformations, protect: true } }),
+    });
     assert.equal(await inspect('{{index .Labels "team"}}'), "changed");
     first = await children();
     const [environment] = first.flatMap(({ inputs }) => inputs?.environment ?? []);
@@ -122,16 +134,22 @@ describe("Pulumi's resource options on components", function () {
   });
 
   it("ignoreChanges, added by a transform, keeps what was changed, and a preview without it shows the change", async () => {
-    assert.deepEqual(Object.keys(await preview({ team: "a", options: { transforms: [ignoring], protect: true } })), [
-      "same",
-    ]);
+    assert.deepEqual(
+      Object.keys(await preview({ team: "a", options: { transforms: [ignoring], protect: true } })),
+      ["same"],
+    );
     const changed = await preview({ team: "a" });
     assert.equal(changed.update, 1, JSON.stringify(changed));
   });
 
   it("aliases keep network and namespace when components are renamed and get another parent", async () => {
     const aliases = [{ name: "net", parent: pulumi.rootStackResource }];
-    const settings = { name: "lan", nested: true, team: "a", options: { transforms: [ignoring], aliases } };
+    const settings = {
+      name: "lan",
+      nested: true,
+      team: "a",
+      options: { transforms: [ignoring], aliases },
+    };
     await stack.up({ program: program(settings) });
     assert.equal(await identity(), made);
     assert.deepEqual(

@@ -23,8 +23,10 @@ describe("a clean checkout with the user's own Node.js 20, CLI, plugins, backend
   /** Runs a command with only the environment of a user's shell. */
   const command = (...words: string[]) =>
     run("env", ["--ignore-environment", ...environment, ...words], { cwd: folder });
-  const pulumi = (...words: string[]) => command("pulumi", ...words, "--stack", STACK, "--non-interactive");
-  const lab = (...words: string[]) => command("sh", join("toolchain", "commands", "lab.sh"), ...words);
+  const pulumi = (...words: string[]) =>
+    command("pulumi", ...words, "--stack", STACK, "--non-interactive");
+  const lab = (...words: string[]) =>
+    command("sh", join("toolchain", "commands", "lab.sh"), ...words);
 
   before(async () => {
     ({ folder, remove: removeClone } = await makeClone());
@@ -46,7 +48,13 @@ describe("a clean checkout with the user's own Node.js 20, CLI, plugins, backend
   });
   after(async () => {
     await pulumi("destroy", "--yes", "--skip-preview");
-    const left = await run("docker", ["ps", "--all", "--quiet", "--filter", `label=dockernet.stack=${STACK}`]);
+    const left = await run("docker", [
+      "ps",
+      "--all",
+      "--quiet",
+      "--filter",
+      `label=dockernet.stack=${STACK}`,
+    ]);
     removeClone();
     assert.equal(left, "");
   });

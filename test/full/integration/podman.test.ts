@@ -33,15 +33,40 @@ describe("Podman as DOCKER_HOST", function () {
   before(async () => {
     const CONTAINERS_CONF = join(work, "containers.conf");
     writeFileSync(CONTAINERS_CONF, SETTINGS);
-    const folders = ["root", "runroot", "tmpdir", "network-config-dir"].map((each) => `--${each}=${join(work, each)}`);
-    const command = ["podman", ...folders, "--storage-driver=vfs", "system", "service", "--time=0", DOCKER_HOST];
+    const folders = ["root", "runroot", "tmpdir", "network-config-dir"].map(
+      (each) => `--${each}=${join(work, each)}`,
+    );
+    const command = [
+      "podman",
+      ...folders,
+      "--storage-driver=vfs",
+      "system",
+      "service",
+      "--time=0",
+      DOCKER_HOST,
+    ];
     // In its own namespaces, Podman's bridges, firewall rules and mounts end with its process.
     const env = { ...process.env, CONTAINERS_CONF };
     const withLoopback = ["sh", "-euc", 'ip link set lo up; exec "$@"', "sh"];
-    service = spawn("unshare", ["--net", "--mount", ...withLoopback, ...command], { env, stdio: "ignore" });
+    service = spawn("unshare", ["--net", "--mount", ...withLoopback, ...command], {
+      env,
+      stdio: "ignore",
+    });
     await eventually(() => podman("version"));
-    const image = await run("docker", ["image", "inspect", "--format", "{{.Id}}", debianImage(imagesFrom())]);
-    await run("sh", ["-euc", 'docker save "$1" | docker --host "$2" load', "sh", image, DOCKER_HOST]);
+    const image = await run("docker", [
+      "image",
+      "inspect",
+      "--format",
+      "{{.Id}}",
+      debianImage(imagesFrom()),
+    ]);
+    await run("sh", [
+      "-euc",
+      'docker save "$1" | docker --host "$2" load',
+      "sh",
+      image,
+      DOCKER_HOST,
+    ]);
     await podman("tag", image, `localhost/${name}:1`);
   });
   after(async () => {
@@ -65,7 +90,10 @@ describe("Podman as DOCKER_HOST", function () {
     };
     try {
       await stack.up({ program });
-      assert.equal(await podman("inspect", "--type=container", "--format", "{{.State.Status}}", name), "running");
+      assert.equal(
+        await podman("inspect", "--type=container", "--format", "{{.State.Status}}", name),
+        "running",
+      );
       for (const refresh of [false, true]) await unchanged({ stack }, { program, refresh });
     } finally {
       await stack.destroy();

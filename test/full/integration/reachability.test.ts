@@ -1,7 +1,12 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import type { EngineEvent } from "@pulumi/pulumi/automation/index.js";
-import { BridgeNetwork, Container, type ContainerArgs, Reachability } from "../../../components/index.ts";
+import {
+  BridgeNetwork,
+  Container,
+  type ContainerArgs,
+  Reachability,
+} from "../../../components/index.ts";
 import { run } from "../../../components/lib/util/run.ts";
 import { debianImage } from "../../../stacks/environment/images.ts";
 import { imageOrigin } from "../../../toolchain/baseImage.ts";
@@ -29,10 +34,19 @@ describe("Reachability on an engine", function () {
     ({ db = {}, more = (_ids: Ids): unknown => undefined } = {}) =>
     async () => {
       const network = (tier: string, half: string) =>
-        new BridgeNetwork(tier, { networkName: `${name}-${tier}`, subnet: subnet.replace("0/24", half) }).networkName;
+        new BridgeNetwork(tier, {
+          networkName: `${name}-${tier}`,
+          subnet: subnet.replace("0/24", half),
+        }).networkName;
       const [inFront, inBack] = [network("front", "0/25"), network("back", "128/25")];
       const container = (tier: string, args: Omit<ContainerArgs, "containerName" | "image">) =>
-        new Container(tier, { containerName: `${name}-${tier}`, image, init: true, stayUpSec: 0, ...args }).containerId;
+        new Container(tier, {
+          containerName: `${name}-${tier}`,
+          image,
+          init: true,
+          stayUpSec: 0,
+          ...args,
+        }).containerId;
       const ids = {
         proxy: container("proxy", { network: inFront }),
         web: container("web", { network: inFront, networks: [{ name: inBack }] }),
@@ -44,12 +58,20 @@ describe("Reachability on an engine", function () {
         }),
       };
       new Reachability("web-db", { from: ids.web, to: ids.db, port: 5432, expect: "open", image });
-      new Reachability("proxy-db", { from: ids.proxy, to: ids.db, port: 5432, expect: "blocked", image });
+      new Reachability("proxy-db", {
+        from: ids.proxy,
+        to: ids.db,
+        port: 5432,
+        expect: "blocked",
+        image,
+      });
       more(ids);
     };
   const program = programOf();
 
-  /** The names of the resources that a preview would change, and the containers that it has started. */
+  /**
+   * The names of the resources that a preview would change, and the containers that it has started.
+   */
   async function previewed(options = { program }) {
     const since = String(Date.now() / 1000);
     const changed: string[] = [];
@@ -59,8 +81,18 @@ describe("Reachability on an engine", function () {
     };
     await stack.preview({ ...options, onEvent });
     const until = String(Date.now() / 1000);
-    const filters = ["--filter", "event=create", "--filter", `image=${image}`, "--format", "{{.ID}}"];
-    return { changed: changed.sort(), started: await docker("events", "--since", since, "--until", until, ...filters) };
+    const filters = [
+      "--filter",
+      "event=create",
+      "--filter",
+      `image=${image}`,
+      "--format",
+      "{{.ID}}",
+    ];
+    return {
+      changed: changed.sort(),
+      started: await docker("events", "--since", since, "--until", until, ...filters),
+    };
   }
 
   before(async () => {
@@ -92,10 +124,14 @@ describe("Reachability on an engine", function () {
       apart: [{ port: 5432, expect: "open" }, `${name}-front`],
       closed: [{ port: 5433, expect: "blocked" }, "nothing listens on port 5433"],
       loopback: [{ port: 6000, expect: "blocked" }, "0.0.0.0"],
-      imageless: [{ port: 5432, expect: "blocked", image: `sha256:${"0".repeat(64)}` }, "could not run"],
+      imageless: [
+        { port: 5432, expect: "blocked", image: `sha256:${"0".repeat(64)}` },
+        "could not run",
+      ],
     } as const;
     for (const [which, [args, named]] of Object.entries(BROKEN)) {
-      const more = (ids: Ids) => new Reachability(which, { from: ids.proxy, to: ids.db, image, ...args });
+      const more = (ids: Ids) =>
+        new Reachability(which, { from: ids.proxy, to: ids.db, image, ...args });
       await assert.rejects(stack.up({ program: programOf({ more }) }), naming(named));
     }
   });
@@ -108,7 +144,9 @@ describe("Reachability on an engine", function () {
             opts,
             props: {
               ...props,
-              build: pulumi.output(props.build).apply((build) => ({ ...build, buildArgs: { BASE: base } })),
+              build: pulumi
+                .output(props.build)
+                .apply((build) => ({ ...build, buildArgs: { BASE: base } })),
             },
           }
         : undefined;
@@ -127,6 +165,9 @@ describe("Reachability on an engine", function () {
     const publish = { address: "0.0.0.0", port: 0, containerPort: 5432 };
     const published = { program: programOf({ db: { publish } }) };
     assert.ok((await previewed(published)).changed.includes("proxy-db-probe"));
-    await assert.rejects(stack.up(published), naming(proxy, "published port", subnet.replace("0/24", "1:")));
+    await assert.rejects(
+      stack.up(published),
+      naming(proxy, "published port", subnet.replace("0/24", "1:")),
+    );
   });
 });

@@ -1,6 +1,14 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { hostname } from "node:os";
 import { delimiter, join } from "node:path";
 import { setTimeout } from "node:timers/promises";
@@ -17,7 +25,11 @@ import { backendFolder, locksFolder, stacksFolder } from "../../../toolchain/fil
 import { which } from "../../../toolchain/run.ts";
 import { eventually } from "../../support/assertions.ts";
 import { NPX_PULUMI } from "../../support/environment/begin.ts";
-import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
+import {
+  type Environment,
+  failures,
+  makeEnvironment,
+} from "../../support/environment/environment.ts";
 import { labCommand, type Outcome } from "../../support/environment/labCommand.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import { scratchFolder, uniqueName } from "../../support/workshop.ts";
@@ -48,8 +60,10 @@ describe("lab recover: a dead run, and a lost state", function () {
   };
   const lockOf = (pid: number, host = hostname()) =>
     lock(JSON.stringify({ pid, username: "somebody", hostname: host, timestamp: new Date() }));
-  const locks = () => readdirSync(locksFolder(backend, lab.name)).filter((name) => name.endsWith(".json"));
-  const until = (what: string, met: () => boolean) => eventually(() => assert.ok(met(), what), 60_000, 50);
+  const locks = () =>
+    readdirSync(locksFolder(backend, lab.name)).filter((name) => name.endsWith(".json"));
+  const until = (what: string, met: () => boolean) =>
+    eventually(() => assert.ok(met(), what), 60_000, 50);
   /** A program that only waits, with another program's name. */
   const waiting = (program: string) => {
     const file = join(scratch, program);
@@ -101,14 +115,20 @@ describe("lab recover: a dead run, and a lost state", function () {
     stand.push(beside, foreign, elsewhere);
 
     await run("docker", ["rm", "--force", ...(await ids())]);
-    const up = spawn("pulumi", ["up", "--yes", "--skip-preview", "--refresh", "--stack", lab.name], {
-      cwd: PROJECT,
-      env,
-    });
+    const up = spawn(
+      "pulumi",
+      ["up", "--yes", "--skip-preview", "--refresh", "--stack", lab.name],
+      {
+        cwd: PROJECT,
+        env,
+      },
+    );
     up.stdout.resume();
     const isCreating = () => readFileSync(state, "utf8").includes('"type":"creating"');
     await until("a creation is in the state", isCreating);
-    const { pid } = JSON.parse(readFileSync(join(locksFolder(backend, lab.name), locks()[0] ?? ""), "utf8"));
+    const { pid } = JSON.parse(
+      readFileSync(join(locksFolder(backend, lab.name), locks()[0] ?? ""), "utf8"),
+    );
     // A kill in the middle of a write damages the state, which other tests cover.
     await eventually(
       async () => {
@@ -144,7 +164,8 @@ describe("lab recover: a dead run, and a lost state", function () {
   ] as const) {
     it(`a provider that died before ${lacking} was recorded: completes the state, although all checks pass`, async () => {
       const { resources = [] } = parseExport(await lab.stack.exportStack()) ?? {};
-      const { urn } = resources.find((each) => each.custom && nameOf(each) === lacking) ?? assert.fail();
+      const { urn } =
+        resources.find((each) => each.custom && nameOf(each) === lacking) ?? assert.fail();
       const forget = ["state", "delete", urn, "--target-dependents", "--yes", "--stack", lab.name];
       await run("pulumi", forget, { cwd: PROJECT, env: lab.env });
       const plan = JSON.parse((await recover("--json")).stdout);
@@ -160,10 +181,17 @@ describe("lab recover: a dead run, and a lost state", function () {
   it("outputs in an unknown format: plans to remove no network that the state lacks", async () => {
     const whole = await lab.stack.exportStack();
     const altered = structuredClone(whole);
-    const record = altered.deployment.resources.find(({ type }: { type: string }) => type === RECORD_TYPE);
+    const record = altered.deployment.resources.find(
+      ({ type }: { type: string }) => type === RECORD_TYPE,
+    );
     record.outputs = { format: "unknown" };
     const unrecorded = uniqueName("unrecorded");
-    const labels = ["--label", "dockernet.project=dockernet", "--label", `dockernet.stack=${lab.name}`];
+    const labels = [
+      "--label",
+      "dockernet.project=dockernet",
+      "--label",
+      `dockernet.stack=${lab.name}`,
+    ];
     await run("docker", ["network", "create", ...labels, unrecorded]);
     try {
       await lab.stack.importStack(altered);
@@ -185,7 +213,10 @@ describe("lab recover: a dead run, and a lost state", function () {
     assert.equal(verified.code, 2);
     assert.match(verified.stderr, /truncated .*700 .*npx lab recover/);
     for (const command of ["preview", "cancel"]) {
-      const pulumi = run("sh", [NPX_PULUMI, command, "--stack", lab.name], { cwd: PROJECT, env: lab.env });
+      const pulumi = run("sh", [NPX_PULUMI, command, "--stack", lab.name], {
+        cwd: PROJECT,
+        env: lab.env,
+      });
       await assert.rejects(pulumi, /truncated .*700 .*npx lab recover/);
     }
 
@@ -197,7 +228,9 @@ describe("lab recover: a dead run, and a lost state", function () {
     await green(await recover("--yes"));
     assert.deepEqual(await ids(), before);
     assert.deepEqual(locks(), []);
-    const kept = readdirSync(stacksFolder(backend)).filter((name) => name.startsWith(`${lab.name}.json.damaged-`));
+    const kept = readdirSync(stacksFolder(backend)).filter((name) =>
+      name.startsWith(`${lab.name}.json.damaged-`),
+    );
     assert.equal(kept.length, 1);
   });
 
@@ -229,9 +262,13 @@ describe("lab recover: a dead run, and a lost state", function () {
       mkdirSync(bin, { recursive: true });
       const shim = join(bin, "docker");
       const other = `[ "$*" = "network inspect --format {{.Id}} none" ] && echo ${"0f".repeat(32)} && exit`;
-      writeFileSync(shim, `#!/bin/sh\n${other}\nexec ${which("docker", (folder) => folder === bin)} "$@"\n`, {
-        mode: 0o755,
-      });
+      writeFileSync(
+        shim,
+        `#!/bin/sh\n${other}\nexec ${which("docker", (folder) => folder === bin)} "$@"\n`,
+        {
+          mode: 0o755,
+        },
+      );
       process.env.PATH = [bin, own.PATH].join(delimiter);
     };
     beforeEach(leave);
@@ -241,7 +278,10 @@ describe("lab recover: a dead run, and a lost state", function () {
       const before = readFileSync(state);
       enter();
       for (const args of [["up", "--refresh"], ["refresh"], ["destroy"]]) {
-        await assert.rejects(run("sh", [NPX_PULUMI, ...args, "--yes", "-s", lab.name], { env: lab.env }), refusal);
+        await assert.rejects(
+          run("sh", [NPX_PULUMI, ...args, "--yes", "-s", lab.name], { env: lab.env }),
+          refusal,
+        );
       }
       for (const args of [["verify"], ["inspect"], ["recover", "--yes"]]) {
         const { code, stderr } = await labCommand(lab, args[0] ?? "", ...args.slice(1));

@@ -29,19 +29,34 @@ describe("an image from an ordinary Dockerfile", function () {
       "FROM dev",
       "ENV GREETING=production",
     ];
-    const files = { "docker/app.Dockerfile": recipe.join("\n"), ".dockerignore": "*.log\n", tool: "", "a.log": "" };
+    const files = {
+      "docker/app.Dockerfile": recipe.join("\n"),
+      ".dockerignore": "*.log\n",
+      tool: "",
+      "a.log": "",
+    };
     for (const [file, text] of Object.entries(files)) writeFileSync(join(context, file), text);
     stack = await inlineStack("image", name, scratchFolder());
   });
   after(async () => {
     await stack.destroy();
-    await runOrUndefined("sh", ["-c", 'docker image rm $(docker image ls --format "$0:{{.Tag}}" "$0")', name]);
+    await runOrUndefined("sh", [
+      "-c",
+      'docker image rm $(docker image ls --format "$0:{{.Tag}}" "$0")',
+      name,
+    ]);
   });
 
   const building = (more: Partial<BuiltImage>) => async () => {
     const source = { repository: name, context, dockerfile: "docker/app.Dockerfile", ...more };
     const image = new ServiceImage("app", { source }).imageId;
-    new Container("it", { containerName: name, image, network: "none", command: ["sleep", "1000"], stayUpSec: 0 });
+    new Container("it", {
+      containerName: name,
+      image,
+      network: "none",
+      command: ["sleep", "1000"],
+      stayUpSec: 0,
+    });
   };
   const inside = (script: string) => run("docker", ["exec", name, "sh", "-c", script]);
 

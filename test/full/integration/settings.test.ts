@@ -59,7 +59,13 @@ const WRITTEN = [
 /** How files are saved. */
 const TEXT = "config:\r\n  # für\r\n  dockernet:labs: [ports]\r\n";
 const UTF16 = Buffer.from(`\ufeff${TEXT}`, "utf16le");
-const SAVED = [TEXT, TEXT.replaceAll("\r\n", "\r"), `\ufeff${TEXT}`, UTF16, Buffer.from(UTF16).swap16()];
+const SAVED = [
+  TEXT,
+  TEXT.replaceAll("\r\n", "\r"),
+  `\ufeff${TEXT}`,
+  UTF16,
+  Buffer.from(UTF16).swap16(),
+];
 
 describe("a settings file and the real Pulumi", function () {
   this.timeout(120_000);
@@ -78,19 +84,25 @@ describe("a settings file and the real Pulumi", function () {
   });
 
   it("have the same values, or the file is refused", async () => {
-    const lines = WRITTEN.map((value, at) => `  dockernet:a${at}: ${value}\n  dockernet:b${at}: { k: ${value} }\n`);
+    const lines = WRITTEN.map(
+      (value, at) => `  dockernet:a${at}: ${value}\n  dockernet:b${at}: { k: ${value} }\n`,
+    );
     const passed = await read(`config:\n${lines.join("")}`);
     for (const [at, line] of lines.entries()) {
       const { values, problems } = parseSettingsFile("", Buffer.from(`config:\n${line}`));
       const [a, b] = [`a${at}`, `b${at}`];
-      if (problems.length === 0) assert.deepEqual(values, { [a]: passed[a], [b]: passed[b] }, WRITTEN[at]);
+      if (problems.length === 0)
+        assert.deepEqual(values, { [a]: passed[a], [b]: passed[b] }, WRITTEN[at]);
     }
   });
 
   it("agree on how a file may be saved", async () => {
     for (const content of SAVED) {
       const { values } = parseSettingsFile("", Buffer.from(content as string));
-      assert.deepEqual([values, await read(content)], [{ labs: '["ports"]' }, { labs: '["ports"]' }]);
+      assert.deepEqual(
+        [values, await read(content)],
+        [{ labs: '["ports"]' }, { labs: '["ports"]' }],
+      );
     }
   });
 
@@ -99,7 +111,15 @@ describe("a settings file and the real Pulumi", function () {
     const own = settingsOf(environment);
     writeFileSync(own, "config: {}\n");
     try {
-      const set = ["pulumi", "config", "set", "--stack", environment, "dockernet:publishAddress", "127.0.0.1"];
+      const set = [
+        "pulumi",
+        "config",
+        "set",
+        "--stack",
+        environment,
+        "dockernet:publishAddress",
+        "127.0.0.1",
+      ];
       await run("npx", set, { cwd: PROJECT, env });
       assert.deepEqual(readSettingsFile(environment)?.values, { publishAddress: "127.0.0.1" });
       truncateSync(own, 50 * 2 ** 20);

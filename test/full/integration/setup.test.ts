@@ -12,7 +12,10 @@ const NEWER = `require("node:http").createServer(({ url }, response) => {
   response.end(JSON.stringify({ message: "client version 1.41 is too old. Minimum supported API version is 1.99" }));
 }).listen("/run/docker.sock")`;
 
-/** What a machine lacks, a script that runs the set-up (`$0`) in mounts of its own, its variables, and the error. */
+/**
+ * What a machine lacks, a script that runs the set-up (`$0`) in mounts of its own, its variables,
+ * and the error.
+ */
 const REFUSALS: readonly (readonly [string, string, NodeJS.ProcessEnv, RegExp])[] = [
   [
     "no engine at DOCKER_HOST",
@@ -49,7 +52,10 @@ const REFUSALS: readonly (readonly [string, string, NodeJS.ProcessEnv, RegExp])[
 ];
 
 function execute(command: string, args: readonly string[], env: NodeJS.ProcessEnv = {}) {
-  const { status, stdout, stderr } = spawnSync(command, args, { encoding: "utf8", env: { ...process.env, ...env } });
+  const { status, stdout, stderr } = spawnSync(command, args, {
+    encoding: "utf8",
+    env: { ...process.env, ...env },
+  });
   return { status, stdout, stderr };
 }
 
@@ -66,7 +72,8 @@ describe("the set-up on this machine", function () {
   });
 
   it("keeps the state and its passphrase from other users", () => {
-    const mode = (path: string) => (statSync(join(PROJECT, ".dockernet", path)).mode & 0o777).toString(8);
+    const mode = (path: string) =>
+      (statSync(join(PROJECT, ".dockernet", path)).mode & 0o777).toString(8);
     assert.deepEqual([mode("."), mode("state"), mode("passphrase")], ["700", "700", "600"]);
   });
 

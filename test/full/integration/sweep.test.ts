@@ -37,7 +37,9 @@ describe("lab sweep", function () {
       (error) => ({ code: error.code, stdout: error.stdout.trim(), stderr: error.stderr }),
     );
   const names = async (env: NodeJS.ProcessEnv) =>
-    (await findLeftovers(lab.name, env)).map(({ kind, name }) => `${kind} ${name.replace(prefix, "")}`).sort();
+    (await findLeftovers(lab.name, env))
+      .map(({ kind, name }) => `${kind} ${name.replace(prefix, "")}`)
+      .sort();
   const own = async () => (await findLeftovers(lab.name, elsewhere)).map(({ id }) => id).sort();
   /** Everything that the engine and the kernel report about look-alikes. */
   const lookAlikes = async () => {
@@ -46,7 +48,10 @@ describe("lab sweep", function () {
       run("docker", ["network", "inspect", ...networks]),
       run("docker", ["volume", "inspect", ...volumes]),
     ]);
-    const kernel = [...namespaces.map((each) => ["-n", each, "-d", "address"]), ["-d", "link", "show", "dev", cable]];
+    const kernel = [
+      ...namespaces.map((each) => ["-n", each, "-d", "address"]),
+      ["-d", "link", "show", "dev", cable],
+    ];
     return [...docker, ...(await Promise.all(kernel.map((args) => run("ip", args))))].join("\n");
   };
 
@@ -73,20 +78,45 @@ describe("lab sweep", function () {
     [containers, networks, volumes] = [Object.keys(whose), Object.keys(whose), Object.keys(whose)];
     namespaces = [`${prefix}test3`, `${prefix}test1x`, `dockernet-${lab.name}x-test1`];
     cable = interfaceName({ project: "dockernet", stack: `${lab.name}x` }, "veth-outside");
-    const image = await run("docker", ["inspect", "--format", "{{.Image}}", `${prefix}flask-redis`]);
+    const image = await run("docker", [
+      "inspect",
+      "--format",
+      "{{.Image}}",
+      `${prefix}flask-redis`,
+    ]);
     for (const [index, [name, args]] of Object.entries(whose).entries()) {
-      await run("docker", ["network", "create", "--subnet", `10.${a}.${b}.${index * 16}/28`, ...args, name]);
+      await run("docker", [
+        "network",
+        "create",
+        "--subnet",
+        `10.${a}.${b}.${index * 16}/28`,
+        ...args,
+        name,
+      ]);
       await run("docker", ["volume", "create", ...args, name]);
       const ends = ["--network", name, "--volume", `${name}:/sw`, image, "sleep", "900"];
       await run("docker", ["run", "--detach", "--init", "--name", name, ...args, ...ends]);
     }
     for (const name of namespaces) {
       await run("ip", ["netns", "add", name]);
-      const owner = name.includes(`${lab.name}x`) ? `dockernet/${lab.name}x` : `dockernet/${lab.name}`;
+      const owner = name.includes(`${lab.name}x`)
+        ? `dockernet/${lab.name}x`
+        : `dockernet/${lab.name}`;
       await run("ip", ["-n", name, "link", "set", "dev", "lo", "alias", owner]);
     }
     // Only its alias is the environment's, not its name.
-    await run("ip", ["link", "add", cable, "type", "veth", "peer", "name", "sw", "netns", namespaces[0] ?? ""]);
+    await run("ip", [
+      "link",
+      "add",
+      cable,
+      "type",
+      "veth",
+      "peer",
+      "name",
+      "sw",
+      "netns",
+      namespaces[0] ?? "",
+    ]);
     await run("ip", ["link", "set", "dev", cable, "alias", `dockernet/${lab.name}`]);
     untouched = await lookAlikes();
   });
@@ -100,7 +130,11 @@ describe("lab sweep", function () {
   afterEach(async () => assert.equal(await lookAlikes(), untouched));
 
   it("finds nothing in an environment whose state knows everything", async () => {
-    assert.deepEqual(await sweep([lab.name], lab.env), { code: 0, stdout: "No orphans found", stderr: "" });
+    assert.deepEqual(await sweep([lab.name], lab.env), {
+      code: 0,
+      stdout: "No orphans found",
+      stderr: "",
+    });
   });
 
   it("ignores environments that are not named and have no state here", async () => {
@@ -141,7 +175,8 @@ describe("lab sweep", function () {
 
   it("lists what the state has lost, and changes nothing without --yes", async () => {
     const { deployment, ...rest } = await lab.stack.exportStack();
-    const lost = /Command::(test2|veth-test|hit-counter-ready)$|\/container:Container::hit-counter$/;
+    const lost =
+      /Command::(test2|veth-test|hit-counter-ready)$|\/container:Container::hit-counter$/;
     const resources = deployment.resources.filter(({ urn }: { urn: string }) => !lost.test(urn));
     await lab.stack.importStack({ ...rest, deployment: { ...deployment, resources } });
     const left = ["container flask-redis", "namespace test2"];
@@ -152,9 +187,14 @@ describe("lab sweep", function () {
     assert.equal(dry.code, 1);
     assert.match(
       dry.stdout,
-      new RegExp(`container +${prefix}flask-redis +this host +labels of .*, lab counter +not in the state`),
+      new RegExp(
+        `container +${prefix}flask-redis +this host +labels of .*, lab counter +not in the state`,
+      ),
     );
-    assert.match(dry.stdout, new RegExp(`Nothing removed. To remove: npx lab sweep ${lab.name} --yes$`));
+    assert.match(
+      dry.stdout,
+      new RegExp(`Nothing removed. To remove: npx lab sweep ${lab.name} --yes$`),
+    );
     assert.deepEqual(await own(), objects);
 
     const wet = await sweep([lab.name, "--yes", "--json"], lab.env);
@@ -170,27 +210,49 @@ describe("lab sweep", function () {
 
   it("does not remove a network with a container of another owner, names the owner, and removes the rest", async () => {
     const image = await run("docker", ["inspect", "--format", "{{.Image}}", `${prefix}sw`]);
-    const guest = ["--name", `${prefix}guest`, "--network", `${prefix}counter-net`, "--init", image, "sleep", "900"];
+    const guest = [
+      "--name",
+      `${prefix}guest`,
+      "--network",
+      `${prefix}counter-net`,
+      "--init",
+      image,
+      "sleep",
+      "900",
+    ];
     await run("docker", ["run", "--detach", ...guest]);
     const { code, stdout } = await sweep([lab.name, "--yes"], elsewhere);
     assert.equal(code, 1);
     assert.match(
       stdout,
-      new RegExp(`Warning: environment ${lab.name} has no state here: .*npx lab recover ${lab.name}`),
+      new RegExp(
+        `Warning: environment ${lab.name} has no state here: .*npx lab recover ${lab.name}`,
+      ),
     );
     assert.match(
       stdout,
-      new RegExp(`^stays +network ${prefix}counter-net on this host: the container ${prefix}guest, which is not`, "m"),
+      new RegExp(
+        `^stays +network ${prefix}counter-net on this host: the container ${prefix}guest, which is not`,
+        "m",
+      ),
     );
     assert.deepEqual(await names(elsewhere), ["network counter-net"]);
-    assert.match(await run("docker", ["inspect", "--format", "{{.State.Running}}", `${prefix}guest`]), /true/);
+    assert.match(
+      await run("docker", ["inspect", "--format", "{{.State.Running}}", `${prefix}guest`]),
+      /true/,
+    );
     await run("docker", ["rm", "--force", `${prefix}guest`]);
   });
 
   it("treats objects that were removed in the meantime as removed, and continues after a failure", async () => {
     const [network] = await findLeftovers(lab.name, elsewhere);
     assert.ok(network);
-    const never = { ...network, kind: "volume" as const, id: `sw-${lab.name}-space`, name: `sw-${lab.name}-space` };
+    const never = {
+      ...network,
+      kind: "volume" as const,
+      id: `sw-${lab.name}-space`,
+      name: `sw-${lab.name}-space`,
+    };
     await run("docker", ["network", "rm", network.id]);
     const removals = await removeLeftovers([never, network]);
     assert.deepEqual(

@@ -29,12 +29,16 @@ describe("the take-over", function () {
   after(() => rig.remove());
 
   const plain = (args: Partial<docker.ContainerArgs> = {}, resource = "it"): Program => ({
-    instead: ({ containerName, image }) => new docker.Container(resource, { name: containerName, image, ...args }),
+    instead: ({ containerName, image }) =>
+      new docker.Container(resource, { name: containerName, image, ...args }),
   });
   const byType = { aliases: [{ type: CONTAINER_TYPE }] };
   const toRoot = adding(CONTAINER_TYPE, { aliases: [{ parent: pulumi.rootStackResource }] });
 
-  /** Runs the two updates. The file /data/saved proves that the old container was stopped, not killed. */
+  /**
+   * Runs the two updates. The file /data/saved proves that the old container was stopped, not
+   * killed.
+   */
   async function takesOver(first: Program, second = first): Promise<void> {
     await rig.untouched(async () => {
       naming("warning", GUIDE)(await rig.preview(first));
@@ -82,7 +86,10 @@ describe("the take-over", function () {
         await assert.rejects(rig.preview({}), naming(GUIDE));
         const otherName = { args: { containerName: `${rig.name}-new` } };
         await assert.rejects(rig.up(otherName), naming(GUIDE));
-        await assert.rejects(rig.up({ ...otherName, opts: { transforms: [toRoot] } }), naming(GUIDE));
+        await assert.rejects(
+          rig.up({ ...otherName, opts: { transforms: [toRoot] } }),
+          naming(GUIDE),
+        );
         refusal = await messageOf(rig.up({}));
       });
       const [, aliases = ""] = /aliases: (\[".*?"\])/.exec(refusal) ?? [];
@@ -93,10 +100,17 @@ describe("the take-over", function () {
       await rig.begin({
         network: {},
         instead: ({ containerName, image, network }) =>
-          new docker.Container("it", { name: containerName, image, networksAdvanced: [{ name: network }] }),
+          new docker.Container("it", {
+            name: containerName,
+            image,
+            networksAdvanced: [{ name: network }],
+          }),
       });
       const opts = { aliases: [{ type: CONTAINER_TYPE, parent: pulumi.rootStackResource }] };
-      await assert.rejects(rig.preview({ network: { internal: true }, opts }), naming(rig.name, GUIDE));
+      await assert.rejects(
+        rig.preview({ network: { internal: true }, opts }),
+        naming(rig.name, GUIDE),
+      );
       await takesOver({ network: {}, opts });
     });
   });
@@ -132,7 +146,10 @@ describe("the take-over", function () {
   describe("of a network", () => {
     const { subnet } = workshop();
     const networkId = () => rig.docker("network", "inspect", "--format", "{{.Id}}", rig.name);
-    const component = (args: Partial<BridgeNetworkArgs>, opts?: pulumi.ComponentResourceOptions): Program => ({
+    const component = (
+      args: Partial<BridgeNetworkArgs>,
+      opts?: pulumi.ComponentResourceOptions,
+    ): Program => ({
       instead: () => new BridgeNetwork("net", { networkName: rig.name, subnet, ...args }, opts),
     });
 
@@ -143,7 +160,9 @@ describe("the take-over", function () {
       for (const refresh of [false, true]) await rig.unchanged(component({}), refresh);
       await rig.unchanged(component({ gateway: hostAddress(subnet, 1) }));
       assert.equal(await networkId(), id);
-      assert.deepEqual((await rig.preview(component({ gateway: hostAddress(subnet, 9) }))).steps, ["replace net"]);
+      assert.deepEqual((await rig.preview(component({ gateway: hostAddress(subnet, 9) }))).steps, [
+        "replace net",
+      ]);
     });
 
     it("leaves a new network to be replaced together with the resource that supplies its subnet", async () => {
@@ -154,7 +173,10 @@ describe("the take-over", function () {
             { create: `echo ${block}`, triggers: [block] },
             { deleteBeforeReplace: true },
           );
-          const network = new BridgeNetwork("net", { networkName: rig.name, subnet: supplier.stdout }).networkName;
+          const network = new BridgeNetwork("net", {
+            networkName: rig.name,
+            subnet: supplier.stdout,
+          }).networkName;
           new Container("it", { containerName, image, network, stayUpSec: 0 });
         },
       });
@@ -176,7 +198,8 @@ describe("the take-over", function () {
       await rig.stack.destroy();
       const options = { "com.docker.network.driver.mtu": "1400" };
       await rig.up({
-        instead: () => new docker.Network("net", { name: rig.name, options, ipamConfigs: [{ subnet }] }),
+        instead: () =>
+          new docker.Network("net", { name: rig.name, options, ipamConfigs: [{ subnet }] }),
       });
       const id = await networkId();
       const opts = { aliases: [{ type: NETWORK_TYPE }] };
@@ -198,9 +221,9 @@ describe("the take-over", function () {
       .replaceAll("172.30.9.0/24", subnet)
       .replaceAll("redis:7.2-alpine", IMAGES[0])
       .replace('"dockernet"', JSON.stringify(join(PROJECT, "components/index.ts")));
-    const [made = "", imports = "", program = "", updates = ""] = [...page.matchAll(/^```\w+\n(.*?)^```$/gms)].map(
-      ([, code]) => code,
-    );
+    const [made = "", imports = "", program = "", updates = ""] = [
+      ...page.matchAll(/^```\w+\n(.*?)^```$/gms),
+    ].map(([, code]) => code);
     const env = { PULUMI_BACKEND_URL: `file://${work}`, PULUMI_CONFIG_PASSPHRASE: "test" };
     const shell = (commands: string) => run("sh", ["-euc", commands], { cwd: work, env });
     writeProject(work, "index.ts");
@@ -210,7 +233,9 @@ describe("the take-over", function () {
     writeFileSync(join(work, "index.ts"), "");
 
     const before = await shell(`pulumi stack init dev >&2; ${made}`);
-    const volume = await shell(`docker inspect --format '{{range .Mounts}}{{.Name}}{{end}}' ${name}-db`);
+    const volume = await shell(
+      `docker inspect --format '{{range .Mounts}}{{.Name}}{{end}}' ${name}-db`,
+    );
     try {
       await shell(`docker exec ${name}-db sh -c 'echo kept >/data/file'; ${imports}`);
       writeFileSync(join(work, "index.ts"), program);
@@ -223,7 +248,9 @@ describe("the take-over", function () {
       await shell("pulumi destroy --yes --skip-preview");
       assert.deepEqual(await leftOf(name), []);
     } finally {
-      await shell(`docker rm --force ${name}-db; docker network rm ${name} || :; docker volume rm ${volume}`);
+      await shell(
+        `docker rm --force ${name}-db; docker network rm ${name} || :; docker volume rm ${volume}`,
+      );
     }
   });
 });

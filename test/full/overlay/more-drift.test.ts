@@ -1,7 +1,12 @@
 import assert from "node:assert/strict";
 import { run } from "../../../components/lib/util/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { DRIFTS, itLeavesSilentHost, itRepairs, repairedByUp } from "../../support/environment/drift.ts";
+import {
+  DRIFTS,
+  itLeavesSilentHost,
+  itRepairs,
+  repairedByUp,
+} from "../../support/environment/drift.ts";
 import { sharedFixture } from "../../support/environment/driftFixture.ts";
 import { on } from "../../support/environment/onNode.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
@@ -41,8 +46,13 @@ describe("drift in an environment", function () {
       run(`${PROJECT}/node_modules/.bin/pulumi`, [...args, "--stack", name], { cwd: PROJECT, env });
     const printed = await pulumi("up", "--yes");
     assert.ok(printed.split("\n").length <= 25, printed);
-    const urls = Object.values<string>(JSON.parse(await pulumi("stack", "output", "urls", "--json")));
-    assert.ok(urls.length > 0 && urls.every((url) => printed.split("Diagnostics:").at(-1)?.includes(url)), printed);
+    const urls = Object.values<string>(
+      JSON.parse(await pulumi("stack", "output", "urls", "--json")),
+    );
+    assert.ok(
+      urls.length > 0 && urls.every((url) => printed.split("Diagnostics:").at(-1)?.includes(url)),
+      printed,
+    );
     assert.ok(JSON.parse(await pulumi("stack", "output", "checks", "--json")).length > 0);
   });
 });

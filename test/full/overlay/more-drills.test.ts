@@ -43,21 +43,29 @@ describe("a running drill", function () {
   });
 
   it("is undone by --stop wherever --start is killed", async () => {
-    const property = fc.asyncProperty(fc.constantFrom(...DRILLS), fc.nat(60), async (drill, afterMs) => {
-      const now = await contextIn(lab);
-      const { on } = await changeOf(now, drill);
-      const whole = await snapshot(now, on);
-      const child = spawn(process.execPath, ["lab/lab.ts", "drill", lab.name, "--start", drill.name], {
-        env: { ...process.env, ...lab.env },
-      });
-      const ended = once(child, "exit");
-      while (!readJournal(lab.name) && child.exitCode === null) await setTimeout(5);
-      await setTimeout(afterMs);
-      child.kill("SIGKILL");
-      await ended;
-      assert.deepEqual(await says(lab, 0, "drill", "--stop"), { undone: drill.name });
-      assert.equal(await snapshot(now, on), whole);
-    });
+    const property = fc.asyncProperty(
+      fc.constantFrom(...DRILLS),
+      fc.nat(60),
+      async (drill, afterMs) => {
+        const now = await contextIn(lab);
+        const { on } = await changeOf(now, drill);
+        const whole = await snapshot(now, on);
+        const child = spawn(
+          process.execPath,
+          ["lab/lab.ts", "drill", lab.name, "--start", drill.name],
+          {
+            env: { ...process.env, ...lab.env },
+          },
+        );
+        const ended = once(child, "exit");
+        while (!readJournal(lab.name) && child.exitCode === null) await setTimeout(5);
+        await setTimeout(afterMs);
+        child.kill("SIGKILL");
+        await ended;
+        assert.deepEqual(await says(lab, 0, "drill", "--stop"), { undone: drill.name });
+        assert.equal(await snapshot(now, on), whole);
+      },
+    );
     await fc.assert(property, { seed: 7, numRuns: 6, endOnFailure: true });
   });
 
@@ -65,22 +73,38 @@ describe("a running drill", function () {
     const { hints, symptom } = named("invisible");
     await says(lab, 0, "drill", "--start", "invisible");
     await says(lab, 2, "drill", "--start", "self");
-    for (const count of [1, 2]) assert.deepEqual((await says(lab, 0, "drill", "--hint")).hint, hints.slice(0, count));
-    const picture = JSON.parse((await labCommand(lab, "graph", "--live", "--format", "json")).stdout);
-    assert.equal(picture.nodes.find(({ id }: { id: string }) => id.endsWith("web-unpublished")).live.symptom, symptom);
+    for (const count of [1, 2])
+      assert.deepEqual((await says(lab, 0, "drill", "--hint")).hint, hints.slice(0, count));
+    const picture = JSON.parse(
+      (await labCommand(lab, "graph", "--live", "--format", "json")).stdout,
+    );
+    assert.equal(
+      picture.nodes.find(({ id }: { id: string }) => id.endsWith("web-unpublished")).live.symptom,
+      symptom,
+    );
     assert.equal((await says(lab, 1, "drill", "--check")).failed.length, 1);
     const workaround = (await says(lab, 0, "drill", "--solve")).fix[0].replace("DROP", "ACCEPT");
     await run("sh", ["-c", workaround.replace(" -D ", " -I ")]);
-    const { result } = await says(lab, 0, "drill", "--check").finally(() => run("sh", ["-c", workaround]));
+    const { result } = await says(lab, 0, "drill", "--check").finally(() =>
+      run("sh", ["-c", workaround]),
+    );
     assert.equal(result, "solved");
     assert.ok(!(await run("iptables", ["-S", "OUTPUT"])).includes(lab.name));
   });
 
   it("touches no object of another owner, and no host of the user without leave", async () => {
     const now = await contextIn(lab);
-    await assert.rejects(changeOf({ ...now, environment: "other" }, named("cut-off")), /demo .* other/);
-    const nodes = now.outputs.topology.nodes.map((node) => (node.kind === "host" ? { ...node, in: undefined } : node));
-    const own = contextOf(lab.name, { ...now.outputs, topology: { ...now.outputs.topology, nodes } });
+    await assert.rejects(
+      changeOf({ ...now, environment: "other" }, named("cut-off")),
+      /demo .* other/,
+    );
+    const nodes = now.outputs.topology.nodes.map((node) =>
+      node.kind === "host" ? { ...node, in: undefined } : node,
+    );
+    const own = contextOf(lab.name, {
+      ...now.outputs,
+      topology: { ...now.outputs.topology, nodes },
+    });
     await assert.rejects(start(own, named("wall"), false), /--yes-on-my-hosts/);
   });
 });

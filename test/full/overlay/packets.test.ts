@@ -32,7 +32,8 @@ describe("the packets of the labs", function () {
         const { faults, text } = await says(lab, 1, "explain", ...question);
         assert.ok(
           faults.some(
-            (each: { id: string; fix: string }) => each.id === "mtu" && each.fix === `on docker-node2: ${fix}`,
+            (each: { id: string; fix: string }) =>
+              each.id === "mtu" && each.fix === `on docker-node2: ${fix}`,
           ),
           text,
         );

@@ -5,7 +5,12 @@ import { findLeftovers } from "../../../lab/operate/orphans/survey.ts";
 import { identityOf } from "../../../lab/verify/declared/ours.ts";
 import { naming } from "../../support/assertions.ts";
 import { accusations } from "../../support/environment/accusations.ts";
-import { type Environment, explains, failures, recovers } from "../../support/environment/environment.ts";
+import {
+  type Environment,
+  explains,
+  failures,
+  recovers,
+} from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
 import { on } from "../../support/environment/onNode.ts";
 import { SHARED_LABS, sharedEnvironment } from "../../support/environment/overlay.ts";
@@ -59,12 +64,16 @@ describe("single-host labs on practice nodes", function () {
     await on(lab, 2, `docker stop ${named("web")}`);
     assert.deepEqual(failures(await lab.verify()), ["6.2-published", "6.2-http"]);
     const { port } = new URL((await lab.outputs()).urls.web ?? "");
-    for (const object of ["6.2-http", port]) await explains(lab, object, `container-stopped ${named("web")}`);
+    for (const object of ["6.2-http", port])
+      await explains(lab, object, `container-stopped ${named("web")}`);
     await on(lab, 2, `docker start ${named("web")}`);
     await recovers(lab, 60_000);
 
     await moveTo({ labs: SHARED_LABS });
     assert.deepEqual(await lab.objects(), here);
-    assert.equal(await on(lab, 2, "docker ps --all --format {{.Names}}; docker volume ls --quiet"), "test13");
+    assert.equal(
+      await on(lab, 2, "docker ps --all --format {{.Names}}; docker volume ls --quiet"),
+      "test13",
+    );
   });
 });

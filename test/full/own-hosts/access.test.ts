@@ -30,13 +30,15 @@ describe("the doctor's advice on the login and the engine of an existing host", 
   let access: HostAccess;
   let lab: Environment;
 
-  const asRoot = (script: string) => run("docker", ["exec", containerOf(shop.name, 1), "sh", "-euc", script]);
+  const asRoot = (script: string) =>
+    run("docker", ["exec", containerOf(shop.name, 1), "sh", "-euc", script]);
   const asUser = (script: string) => runOverSsh({ ...access, sudo: false }, script);
   const settle = (login: object, labName = "ports") => {
     const host = { name, address: access.address, hostKey: access.hostKey, slowness, ...login };
     lab.settle({ labs: [labName], [labName]: { host: name }, hosts: [host] });
   };
-  const problems = async () => (await runDoctor(lab.name, lab.env)).filter(({ level }) => level === "problem");
+  const problems = async () =>
+    (await runDoctor(lab.name, lab.env)).filter(({ level }) => level === "problem");
   async function onlyProblem(id: string): Promise<Finding & { fix: string }> {
     const [first, ...others] = await problems();
     assert.deepEqual([first?.id, first?.on, others], [id, name, []]);
@@ -62,7 +64,15 @@ describe("the doctor's advice on the login and the engine of an existing host", 
   before(async () => {
     const { addresses, hostKeys } = await sharedHosts();
     const [address = ""] = addresses;
-    access = { address, hostKey: hostKeys[0] ?? "", port: 22, user: "lab", keyFile, sudo: true, slowness };
+    access = {
+      address,
+      hostKey: hostKeys[0] ?? "",
+      port: 22,
+      user: "lab",
+      keyFile,
+      sudo: true,
+      slowness,
+    };
     lab = await makeEnvironment();
   });
   beforeEach(() => settle({ user: "lab", keyFile, sudo: true }));
@@ -73,7 +83,10 @@ describe("the doctor's advice on the login and the engine of an existing host", 
     await asRoot("gpasswd --delete lab docker");
     const found = await onlyProblem("engine-access");
     assert.equal(found.fix, `on ${name}: sudo usermod -aG docker lab`);
-    const up = run("npx", ["pulumi", "up", "--yes", "--stack", lab.name], { cwd: PROJECT, env: lab.env });
+    const up = run("npx", ["pulumi", "up", "--yes", "--stack", lab.name], {
+      cwd: PROJECT,
+      env: lab.env,
+    });
     await assert.rejects(up, naming(name, found.fix));
 
     // This opens a shared connection, which keeps the old groups.
@@ -118,7 +131,8 @@ describe("the doctor's advice on the login and the engine of an existing host", 
   it("counts the agent's keys if the right key is the seventh, and both fixes work", async () => {
     const folder = scratchFolder();
     const strangers = [1, 2, 3, 4, 5, 6].map((number) => join(folder, `key${number}`));
-    for (const file of strangers) execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", file]);
+    for (const file of strangers)
+      execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", file]);
 
     await withAgent([...strangers, keyFile], async () => {
       settle({ user: "lab", sudo: true });

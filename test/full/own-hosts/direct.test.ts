@@ -2,7 +2,11 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../../../components/lib/util/run.ts";
-import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
+import {
+  type Environment,
+  failures,
+  makeEnvironment,
+} from "../../support/environment/environment.ts";
 import { IMAGES, NAMES, sharedHosts, shop, TRACES } from "../../support/hosts/ownHosts.ts";
 import { containerOf, type PracticeNodes } from "../../support/hosts/practiceNodes.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
@@ -17,18 +21,36 @@ describe("an environment with the overlay lab, on existing hosts", function () {
   let clean: string[];
 
   const traces = () => nodes.onEach(`${TRACES}; ${IMAGES}; ip -o link show | cut -d: -f 2`);
-  const settle = (change: (host: Record<string, unknown>, index: number) => Record<string, unknown> = (host) => host) =>
-    lab.settle({ labs: ["overlay"], hosts: hosts.map(change), hostImages: { copy: true } });
+  const settle = (
+    change: (host: Record<string, unknown>, index: number) => Record<string, unknown> = (host) =>
+      host,
+  ) => lab.settle({ labs: ["overlay"], hosts: hosts.map(change), hostImages: { copy: true } });
 
   before(async () => {
     nodes = await sharedHosts();
     clean = await traces();
     const { addresses, hostKeys } = nodes;
     // The second host is described like Vagrant does: `vagrant ssh-config`.
-    writeFileSync(configFile, `Host docker-node2\n  HostName ${addresses[1]}\n  User lab\n  IdentityFile ${keyFile}\n`);
+    writeFileSync(
+      configFile,
+      `Host docker-node2\n  HostName ${addresses[1]}\n  User lab\n  IdentityFile ${keyFile}\n`,
+    );
     hosts = [
-      { name: NAMES[0], address: addresses[0], hostKey: hostKeys[0], user: "lab", keyFile, sudo: true },
-      { name: NAMES[1], address: addresses[1], hostKey: hostKeys[1], sshConfig: configFile, sudo: true },
+      {
+        name: NAMES[0],
+        address: addresses[0],
+        hostKey: hostKeys[0],
+        user: "lab",
+        keyFile,
+        sudo: true,
+      },
+      {
+        name: NAMES[1],
+        address: addresses[1],
+        hostKey: hostKeys[1],
+        sshConfig: configFile,
+        sudo: true,
+      },
     ];
     lab = await makeEnvironment();
     settle();
@@ -56,7 +78,8 @@ describe("an environment with the overlay lab, on existing hosts", function () {
   });
 
   it("restores the hosts to their previous state, and keeps an image that has a name there", async () => {
-    const onFirst = (script: string) => run("docker", ["exec", containerOf(shop.name, 1), "sh", "-euc", script]);
+    const onFirst = (script: string) =>
+      run("docker", ["exec", containerOf(shop.name, 1), "sh", "-euc", script]);
     await onFirst("docker tag $(docker inspect --format {{.Image}} test12) mine");
     await lab.stack.destroy();
     await onFirst("docker image rm mine");

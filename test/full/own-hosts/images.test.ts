@@ -17,7 +17,8 @@ describe("images on an existing host", function () {
   this.timeout(600_000);
   let host: SshHost;
   let registry: HostRegistry;
-  const on = (script: string) => run("docker", ["exec", containerOf(shop.name, 1), "sh", "-euc", script]);
+  const on = (script: string) =>
+    run("docker", ["exec", containerOf(shop.name, 1), "sh", "-euc", script]);
 
   before(async () => {
     const { addresses, hostKeys } = await sharedHosts();

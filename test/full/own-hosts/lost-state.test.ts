@@ -5,7 +5,10 @@ import { type Environment, makeEnvironment } from "../../support/environment/env
 import { NAMES, sharedHosts, shop, TRACES } from "../../support/hosts/ownHosts.ts";
 import type { PracticeNodes } from "../../support/hosts/practiceNodes.ts";
 
-/** Objects that look like a lab's: a member and a token without a mark, and a member of another environment. */
+/**
+ * Objects that look like a lab's: a member and a token without a mark, and a member of another
+ * environment.
+ */
 const LOOK_ALIKES = `mkdir -p /var/lib/dockernet-etcd-other /var/lib/dockernet-etcd-unmarked
   echo dockernet/other >/var/lib/dockernet-etcd-other/owner; echo t >/var/lib/dockernet-etcd-x.token
   printf '[Service]\\nExecStart=/bin/true\\n' >/etc/systemd/system/dockernet-etcd-unmarked.service`;
@@ -19,7 +22,8 @@ describe("lab sweep on a user's host whose environment has lost its state", func
   let clean: string[];
 
   const traces = () => nodes.onEach(TRACES);
-  const left = async () => (await findLeftovers(lab.name, lab.env)).map(({ kind, name: what }) => `${kind} ${what}`);
+  const left = async () =>
+    (await findLeftovers(lab.name, lab.env)).map(({ kind, name: what }) => `${kind} ${what}`);
 
   before(async () => {
     nodes = await sharedHosts();
@@ -39,7 +43,9 @@ describe("lab sweep on a user's host whose environment has lost its state", func
     await lab.remove();
     // The image stays in a sweep.
     await nodes.onEach("docker image prune --all --force");
-    await nodes.onEach("rm -r /var/lib/dockernet-etcd-* /etc/systemd/system/dockernet-etcd-unmarked.service");
+    await nodes.onEach(
+      "rm -r /var/lib/dockernet-etcd-* /etc/systemd/system/dockernet-etcd-unmarked.service",
+    );
   });
 
   it("finds nothing while the state knows everything", async () => {
@@ -62,7 +68,9 @@ describe("lab sweep on a user's host whose environment has lost its state", func
     );
     const removals = await removeLeftovers(leftovers);
     assert.deepEqual(
-      removals.filter(({ outcome }) => outcome !== "removed").map(({ outcome, reason }) => `${outcome}: ${reason}`),
+      removals
+        .filter(({ outcome }) => outcome !== "removed")
+        .map(({ outcome, reason }) => `${outcome}: ${reason}`),
       [],
     );
     assert.deepEqual(await traces(), clean);

@@ -6,7 +6,12 @@ import { run } from "../../../components/lib/util/run.ts";
 import type { Finding } from "../../../lab/hosts/finding.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { naming } from "../../support/assertions.ts";
-import { admitting, type Colleague, makeColleague, makeTeam } from "../../support/hosts/colleague.ts";
+import {
+  admitting,
+  type Colleague,
+  makeColleague,
+  makeTeam,
+} from "../../support/hosts/colleague.ts";
 import { IMAGES, NAMES, sharedHosts, shop, TRACES } from "../../support/hosts/ownHosts.ts";
 import { containerOf, type PracticeNodes } from "../../support/hosts/practiceNodes.ts";
 import { UFW_LIMIT } from "../../support/hosts/ufwLimit.ts";
@@ -27,11 +32,13 @@ describe("an environment on a host, shared by two users without Docker and a CI 
   let bob: Colleague;
   let clean: string;
 
-  const onHost = (script: string) => run("docker", ["exec", containerOf(shop.name, 1), "sh", "-c", script]);
+  const onHost = (script: string) =>
+    run("docker", ["exec", containerOf(shop.name, 1), "sh", "-c", script]);
   const traces = () => onHost(`${TRACES}; ${IMAGES}; docker volume ls --quiet`);
   const redis = (words: string) => onHost(`docker exec dockernet-team-redis redis-cli ${words}`);
   const keyOf = ({ home }: Colleague) => readFileSync(join(home, ".ssh", "id_ed25519"), "utf8");
-  const job = (verb: string) => bob.tries(`sh ci.sh ${verb}`, { SSH_KEY: keyOf(bob), SSH_AUTH_SOCK: "" });
+  const job = (verb: string) =>
+    bob.tries(`sh ci.sh ${verb}`, { SSH_KEY: keyOf(bob), SSH_AUTH_SOCK: "" });
   const jobPasses = async (verb: string) => {
     const { code, printed } = await job(verb);
     assert.equal(code, 0, printed);
@@ -47,9 +54,21 @@ describe("an environment on a host, shared by two users without Docker and a CI 
   };
   const exported = () => bob.runs("npx pulumi stack export -s team --show-secrets");
   const settle = (login: object = {}) => {
-    const host = { name, address: nodes.addresses[0], hostKey: nodes.hostKeys[0], user: "lab", sudo: true, ...login };
+    const host = {
+      name,
+      address: nodes.addresses[0],
+      hostKey: nodes.hostKeys[0],
+      user: "lab",
+      sudo: true,
+      ...login,
+    };
     const { hostImages } = registry;
-    ann.settle("team", { labs: ["etcd", "counter"], counter: { host: name }, hosts: [host], hostImages });
+    ann.settle("team", {
+      labs: ["etcd", "counter"],
+      counter: { host: name },
+      hosts: [host],
+      hostImages,
+    });
     bob.pull(ann, "team");
   };
 
@@ -61,7 +80,8 @@ describe("an environment on a host, shared by two users without Docker and a CI 
     writeFileSync(join(bob.clone, "ci.sh"), JOB);
     await onHost(`${admitting(ann, bob)}\n${registry.connect}`);
     clean = await traces();
-    for (const each of [ann, bob]) await each.runs('umask 077; echo "$KEY" >~/.ssh/team', { KEY: keyOf(ann) });
+    for (const each of [ann, bob])
+      await each.runs('umask 077; echo "$KEY" >~/.ssh/team', { KEY: keyOf(ann) });
     settle({ keyFile: "~/.ssh/team" });
   });
   after(async () => {
@@ -74,13 +94,16 @@ describe("an environment on a host, shared by two users without Docker and a CI 
     await ann.runs("npm start -- team");
     await redis("set kept yes");
     bob.pull(ann, "team");
-    await conclusive(() => bob.runs("npm run setup -- team; npx pulumi preview -s team --expect-no-changes"));
+    await conclusive(() =>
+      bob.runs("npm run setup -- team; npx pulumi preview -s team --expect-no-changes"),
+    );
     assert.equal((await findings("stored-key")).length, 1);
     assert.ok((await exported()).includes("OPENSSH PRIVATE KEY"));
   });
 
   it("goes to the agent without a restart, and then stores nothing of a user", async () => {
-    const running = () => onHost("pidof etcd; docker inspect --format '{{.Id}} {{.State.StartedAt}}' $(docker ps -q)");
+    const running = () =>
+      onHost("pidof etcd; docker inspect --format '{{.Id}} {{.State.StartedAt}}' $(docker ps -q)");
     const before = await running();
     settle();
     await jobPasses("preview");
@@ -117,11 +140,16 @@ describe("an environment on a host, shared by two users without Docker and a CI 
   });
 
   it("is refused from a backend that does not have it", async () => {
-    await fails(bob.tries(UP, { PULUMI_BACKEND_URL: `file://${bob.home}` }), "npx lab recover team");
+    await fails(
+      bob.tries(UP, { PULUMI_BACKEND_URL: `file://${bob.home}` }),
+      "npx lab recover team",
+    );
   });
 
   it("is swept and destroyed by the colleague, which leaves the host as it was", async () => {
-    await onHost("docker volume create --label dockernet.project=dockernet --label dockernet.stack=team stray");
+    await onHost(
+      "docker volume create --label dockernet.project=dockernet --label dockernet.stack=team stray",
+    );
     await bob.runs("npx lab sweep team --yes");
     assert.equal(await onHost("docker volume ls --quiet"), VOLUME);
     await bob.runs("npx pulumi destroy -s team --yes --skip-preview");

@@ -18,14 +18,19 @@ import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
-import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
+import {
+  type Environment,
+  failures,
+  makeEnvironment,
+} from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
 import { IMAGES, NAMES, sharedHosts, shop, TRACES } from "../../support/hosts/ownHosts.ts";
 import { containerOf, type PracticeNodes } from "../../support/hosts/practiceNodes.ts";
 import { type SshServer, startSshServer } from "../../support/hosts/sshServer.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 
-// Files run in the order of their names. This one cuts the hosts off from this one, and must stay the last.
+// Files run in the order of their names. This one cuts the hosts off from this one, and must stay
+// the last.
 describe("an environment on hosts behind a jump host, one key of which is in an SSH agent", function () {
   this.timeout(300_000);
   const { name, subnet, work, keyFile } = shop;
@@ -56,14 +61,26 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
       sharedHosts().then((made) => {
         nodes = made;
       }),
-      startSshServer(bastion, mkdtempSync(join(work, "server-")), randomBytes(12).toString("hex")).then((started) => {
+      startSshServer(
+        bastion,
+        mkdtempSync(join(work, "server-")),
+        randomBytes(12).toString("hex"),
+      ).then((started) => {
         server = started;
       }),
     ]);
     await run("docker", ["network", "connect", name, bastion]);
     // Without an address on their LAN this host cannot reach them; the bastion has one and can.
     const bridge = `br-${(await run("docker", ["network", "inspect", "--format", "{{.Id}}", name])).slice(0, 12)}`;
-    const tool = ["run", "--rm", "--network", "host", "--cap-add", "NET_ADMIN", "dockernet-test/sshd"];
+    const tool = [
+      "run",
+      "--rm",
+      "--network",
+      "host",
+      "--cap-add",
+      "NET_ADMIN",
+      "dockernet-test/sshd",
+    ];
     await run("docker", [...tool, "ip", "address", "flush", "dev", bridge]);
     clean = await traces();
 
@@ -84,7 +101,10 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
         `UserKnownHostsFile ${path(known)}`,
       ],
     ];
-    writeFileSync(sshConfig, `Host ${names[0]}\n  ${there?.join("\n  ")}\nHost bastion\n  ${jump?.join("\n  ")}\n`);
+    writeFileSync(
+      sshConfig,
+      `Host ${names[0]}\n  ${there?.join("\n  ")}\nHost bastion\n  ${jump?.join("\n  ")}\n`,
+    );
     hosts = [
       { name: names[0], address: addresses[0], hostKey: nodes.hostKeys[0], sshConfig, sudo: true },
       {
@@ -118,7 +138,11 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
 
   it("refuses a jump host with another key than the pinned one, and changes nothing", async () => {
     const jump = { ...(hosts[1]?.jump as object), hostKey: server.otherKey.trim() };
-    lab.settle({ labs: ["namespaces"], namespaces: { host: names[1] }, hosts: [hosts[0], { ...hosts[1], jump }] });
+    lab.settle({
+      labs: ["namespaces"],
+      namespaces: { host: names[1] },
+      hosts: [hosts[0], { ...hosts[1], jump }],
+    });
     await assert.rejects(
       lab.stack.up(),
       /@docker-node2\)[\s\S]*proxy: after \d failed attempts: .*ssh: host key mismatch/,
@@ -137,18 +161,25 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
   });
 
   it("has no private key in its outputs, and nothing of the agent in its state", async () => {
-    const state = await run("pulumi", ["stack", "export", "--show-secrets", "--stack", lab.name], { env: lab.env });
+    const state = await run("pulumi", ["stack", "export", "--show-secrets", "--stack", lab.name], {
+      env: lab.env,
+    });
     assert.equal(state.includes(socket), false);
     const { resources } = JSON.parse(state).deployment as {
       resources: { urn: string; inputs?: { connection?: unknown } }[];
     };
-    const ofNode2 = resources.filter(({ urn, inputs }) => urn.endsWith(`@${names[1]}`) && inputs?.connection);
+    const ofNode2 = resources.filter(
+      ({ urn, inputs }) => urn.endsWith(`@${names[1]}`) && inputs?.connection,
+    );
     assert.ok(ofNode2.length > 3);
     const connections = ofNode2.map(({ inputs }) => inputs?.connection);
     assert.equal(JSON.stringify(connections).includes("PRIVATE KEY"), false);
     const { hosts: access } = await lab.outputs();
     assert.equal(JSON.stringify(access).includes("PRIVATE KEY"), false);
-    assert.deepEqual([access[names[0]]?.jump?.keyFile, access[names[1]]?.jump?.keyFile], [jumpKey, undefined]);
+    assert.deepEqual(
+      [access[names[0]]?.jump?.keyFile, access[names[1]]?.jump?.keyFile],
+      [jumpKey, undefined],
+    );
   });
 
   it("has no problem for lab doctor, and works with inspect, explain and sweep", async () => {
@@ -189,7 +220,12 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
     const jump = access.jump ?? assert.fail();
     const config = parseConfig({ project: "dockernet", stack: "doctor" }, {});
     const problem = async (change: Partial<HostAccess>) => {
-      const host = { name: names[1], address: addresses[1], access: { ...access, ...change }, labs: [] };
+      const host = {
+        name: names[1],
+        address: addresses[1],
+        access: { ...access, ...change },
+        labs: [],
+      };
       const { findings } = await lookAtHost(config, host, { up: true });
       return findings.map(({ id, level, what }) => `${level} ${id}: ${what}`).join("\n");
     };
@@ -215,7 +251,10 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
     }
     const drop = (verb: string) => onNode(2, `iptables ${verb} INPUT -p tcp --dport 22 -j DROP`);
     await drop("-I");
-    assert.match(await problem({}), new RegExp(`^problem ssh: ${there}:22: connection timed out after 3 s$`));
+    assert.match(
+      await problem({}),
+      new RegExp(`^problem ssh: ${there}:22: connection timed out after 3 s$`),
+    );
     await drop("-D");
     await assert.rejects(runOverSsh({ ...access, jump: { ...jump, port: 1 } }, "true"), {
       message: new RegExp(`^jump host 127.0.0.1 .* ${addresses[1]}:22.* npx lab doctor`),
@@ -246,7 +285,8 @@ describe("an environment on hosts behind a jump host, one key of which is in an 
     assert.equal(await etcdctl(2, "get --print-value-only kept"), "yes");
   }
 
-  it("keeps its cluster and its keys when a host gets another address", () => moves(21, false)).timeout(600_000);
+  it("keeps its cluster and its keys when a host gets another address", () =>
+    moves(21, false)).timeout(600_000);
 
   it("keeps its overlay when a host gets another address while it gossips at the old one", () =>
     moves(22, true)).timeout(600_000);

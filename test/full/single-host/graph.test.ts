@@ -15,8 +15,10 @@ describe("lab graph", function () {
   let environment: Environment;
   const name = (base: string) => `dockernet-${environment.name}-${base}`;
   const look = async () => liveModel(environment.name, await environment.outputs());
-  const find = (model: Model, id: string) => [...model.nodes, ...model.links].find((part) => part.id === id);
-  const cable = (base: string, network: string) => `veth:container:${name(base)}->network:${network}`;
+  const find = (model: Model, id: string) =>
+    [...model.nodes, ...model.links].find((part) => part.id === id);
+  const cable = (base: string, network: string) =>
+    `veth:container:${name(base)}->network:${network}`;
 
   beforeEach(async () => {
     environment = await sharedEnvironment();
@@ -30,10 +32,18 @@ describe("lab graph", function () {
       [],
     );
     const [containers, networks] = [await here().containers(), await here().networks()];
-    const { live } = find(model, cable("peer5", name("bridge-net"))) ?? { live: {} as Record<string, string> };
+    const { live } = find(model, cable("peer5", name("bridge-net"))) ?? {
+      live: {} as Record<string, string>,
+    };
     assert.equal(live.fromAddress, containers.get(name("peer5"))?.addresses[name("bridge-net")]);
     assert.ok(live.fromAddress);
-    const ports = await run("ip", ["-o", "link", "show", "master", networks.get(name("bridge-net"))?.bridge ?? ""]);
+    const ports = await run("ip", [
+      "-o",
+      "link",
+      "show",
+      "master",
+      networks.get(name("bridge-net"))?.bridge ?? "",
+    ]);
     assert.match(ports, new RegExp(`: ${live.toInterface}@`));
     assert.match(live.rxPackets ?? "", /^\d+$/);
     assert.equal(find(model, "network:bridge")?.live.gateway, networks.get("bridge")?.gateway);
@@ -42,12 +52,28 @@ describe("lab graph", function () {
 
   it("shows stopped, missing and unexpected objects, and the route on which a ping fails", async () => {
     const [network, stranger] = [name("ports-net"), name("stranger")];
-    const labels = Object.entries({ "dockernet.project": "dockernet", "dockernet.stack": environment.name });
+    const labels = Object.entries({
+      "dockernet.project": "dockernet",
+      "dockernet.stack": environment.name,
+    });
     const flags = labels.flatMap(([key, value]) => ["--label", `${key}=${value}`]);
-    const image = (await run("docker", ["inspect", "--format", "{{.Image}}", name("test5")])).trim();
+    const image = (
+      await run("docker", ["inspect", "--format", "{{.Image}}", name("test5")])
+    ).trim();
     await run("docker", ["stop", "--time", "0", name("peer6")]);
     await run("docker", ["rm", "--force", name("web")]);
-    await run("docker", ["run", "--detach", "--name", stranger, "--network", network, ...flags, image, "sleep", "600"]);
+    await run("docker", [
+      "run",
+      "--detach",
+      "--name",
+      stranger,
+      "--network",
+      network,
+      ...flags,
+      image,
+      "sleep",
+      "600",
+    ]);
     try {
       const model = await look();
       assert.equal(find(model, `container:${name("peer6")}`)?.state, "down");
@@ -55,15 +81,18 @@ describe("lab graph", function () {
       assert.equal(find(model, `container:${name("web")}`)?.state, "missing");
       const port = model.nodes.find(({ kind }) => kind === "port");
       assert.equal(port?.state, "down");
-      assert.ok(find(model, `publish:${port?.id}->container:${name("web")}`)?.failed.includes("6.2-http"));
+      assert.ok(
+        find(model, `publish:${port?.id}->container:${name("web")}`)?.failed.includes("6.2-http"),
+      );
       assert.equal(find(model, `container:${stranger}`)?.state, "unexpected");
       assert.equal(find(model, cable("stranger", network))?.state, "unexpected");
       assert.equal(find(model, `container:${name("peer5")}`)?.state, "up");
       // The checks have sent packets before.
       assert.ok(Number(find(model, cable("peer5", name("bridge-net")))?.live.txPackets) > 0);
       const args = ["graph", environment.name, "--live", "--lab", "ports", "--format", "dot"];
-      await assert.rejects(run("lab", args, { cwd: PROJECT, env: environment.env }), (error: { stdout?: string }) =>
-        /failed: 6\.2-published/.test(String(error.stdout)),
+      await assert.rejects(
+        run("lab", args, { cwd: PROJECT, env: environment.env }),
+        (error: { stdout?: string }) => /failed: 6\.2-published/.test(String(error.stdout)),
       );
     } finally {
       await run("docker", ["rm", "--force", stranger]);
@@ -74,7 +103,17 @@ describe("lab graph", function () {
   it("marks somebody's container and a link made by hand as undeclared, and destroy names that container", async () => {
     const [network, visitor] = [name("ports-net"), name("visitor")];
     const image = await run("docker", ["inspect", "--format", "{{.Image}}", name("test5")]);
-    await run("docker", ["run", "--detach", "--name", visitor, "--network", network, image, "sleep", "600"]);
+    await run("docker", [
+      "run",
+      "--detach",
+      "--name",
+      visitor,
+      "--network",
+      network,
+      image,
+      "sleep",
+      "600",
+    ]);
     await run("docker", ["network", "connect", network, name("peer5")]);
     try {
       const { nodes, links } = await look();
@@ -86,16 +125,17 @@ describe("lab graph", function () {
         [`container:${visitor}`, cable("peer5", network), cable("visitor", network)],
       );
       const { code, stdout } = await labCommand(environment, "inspect", "--json");
-      const found = JSON.parse(stdout)[0].undeclared.map(({ container, isForeign }: UndeclaredAttachment) => [
-        container,
-        isForeign,
-      ]);
+      const found = JSON.parse(stdout)[0].undeclared.map(
+        ({ container, isForeign }: UndeclaredAttachment) => [container, isForeign],
+      );
       assert.deepEqual([code, ...found.sort()], [1, [name("peer5"), false], [visitor, true]]);
 
       const before = await environment.objects();
       const destroy = ["pulumi", "destroy", "--stack", environment.name, "--yes", "--skip-preview"];
-      await assert.rejects(run("npx", destroy, { cwd: PROJECT, env: environment.env }), ({ stderr }) =>
-        naming(`docker network disconnect ${network} ${visitor}`)({ message: stderr }),
+      await assert.rejects(
+        run("npx", destroy, { cwd: PROJECT, env: environment.env }),
+        ({ stderr }) =>
+          naming(`docker network disconnect ${network} ${visitor}`)({ message: stderr }),
       );
       assert.deepEqual(await environment.objects(), before);
     } finally {
@@ -106,8 +146,12 @@ describe("lab graph", function () {
 
   it("draws from the state alone if no engine runs", async () => {
     const env = { ...environment.env, DOCKER_HOST: "unix:///nowhere" };
-    const drawn = await run("lab", ["graph", environment.name, "--format", "mermaid"], { cwd: PROJECT, env });
+    const drawn = await run("lab", ["graph", environment.name, "--format", "mermaid"], {
+      cwd: PROJECT,
+      env,
+    });
     assert.match(drawn, /^flowchart LR\n/);
-    for (const base of ["test5", "web", "ports-net"]) assert.ok(drawn.includes(`<b>${name(base)}</b>`), base);
+    for (const base of ["test5", "web", "ports-net"])
+      assert.ok(drawn.includes(`<b>${name(base)}</b>`), base);
   });
 });

@@ -18,7 +18,10 @@ const OURS = [
   "veth ends of containers are removed from docker0",
   "veth ends of containers are removed from user-defined bridges",
 ];
-const RULES = ["packets to the outside keep their private source address", "one bridge lets the other's containers in"];
+const RULES = [
+  "packets to the outside keep their private source address",
+  "one bridge lets the other's containers in",
+];
 /** Faults caused by objects or rules of another owner, and two of the environment's own. */
 const FOREIGN = [
   ...RULES,
@@ -26,7 +29,9 @@ const FOREIGN = [
   "the outside host is stopped",
   "containers are moved from their network to another one",
 ];
-/** Containers of another owner in place of the lab's, and all faults that are in neither list above. */
+/**
+ * Containers of another owner in place of the lab's, and all faults that are in neither list above.
+ */
 const REPLACED = [
   "containers of the user-defined bridge are on a second network",
   "an end of the veth pair is set down, and the host has interfaces of these names",
@@ -42,16 +47,26 @@ describe("lab recover: an environment that was broken by hand", function () {
   const named = (base: string) => `dockernet-${lab.name}-${base}`;
   const recover = (...args: string[]) => labCommand(lab, "recover", ...args);
   const breakBy = async (names: readonly string[]) => {
-    for (const name of names) await (mutations.find(({ what }) => what === name) ?? assert.fail(name)).apply();
+    for (const name of names)
+      await (mutations.find(({ what }) => what === name) ?? assert.fail(name)).apply();
   };
   const visit = async () => {
     const url = (await lab.outputs()).urls.counter ?? assert.fail("no counter");
-    const [, hits] = /seen (\d+) times/.exec(await (await fetch(url)).text()) ?? assert.fail("no hits");
+    const [, hits] =
+      /seen (\d+) times/.exec(await (await fetch(url)).text()) ?? assert.fail("no hits");
     return Number(hits);
   };
-  /** A container that `up` connects again also keeps the connection that was made by hand. The restart gives it eth0 back. */
+  /**
+   * A container that `up` connects again also keeps the connection that was made by hand. The
+   * restart gives it eth0 back.
+   */
   const removeScratch = async () => {
-    const attached = await run("docker", ["ps", "--quiet", "--filter", `network=${named("scratch")}`]);
+    const attached = await run("docker", [
+      "ps",
+      "--quiet",
+      "--filter",
+      `network=${named("scratch")}`,
+    ]);
     for (const id of attached.split("\n").filter(Boolean)) {
       await run("docker", ["network", "disconnect", named("scratch"), id]);
       await run("docker", ["restart", id]);
@@ -59,7 +74,11 @@ describe("lab recover: an environment that was broken by hand", function () {
     await run("docker", ["network", "rm", named("scratch")]);
   };
   const wasGreen = (outcome: Outcome) =>
-    assert.match(outcome.stdout, / recovered: \d+ passed, 0 failed/, outcome.stdout + outcome.stderr);
+    assert.match(
+      outcome.stdout,
+      / recovered: \d+ passed, 0 failed/,
+      outcome.stdout + outcome.stderr,
+    );
 
   beforeEach(async () => {
     lab = await sharedEnvironment();
@@ -118,7 +137,8 @@ describe("lab recover: an environment that was broken by hand", function () {
       ]);
       const tried = await recover("--yes");
       assert.equal(tried.code, 1, tried.stdout + tried.stderr);
-      for (const base of ["test10", "test11"]) assert.ok(tried.stdout.includes(`docker rm --force ${named(base)}`));
+      for (const base of ["test10", "test11"])
+        assert.ok(tried.stdout.includes(`docker rm --force ${named(base)}`));
     } finally {
       for (const command of commands) await run("sh", ["-c", command]);
     }
@@ -129,7 +149,9 @@ describe("lab recover: an environment that was broken by hand", function () {
 
   it("has a repair for every mutation", async () => {
     assert.deepEqual(
-      mutations.map(({ what }) => what).filter((what) => ![...OURS, ...FOREIGN, ...REPLACED].includes(what)),
+      mutations
+        .map(({ what }) => what)
+        .filter((what) => ![...OURS, ...FOREIGN, ...REPLACED].includes(what)),
       [],
     );
     await breakBy(REPLACED);

@@ -13,7 +13,11 @@ import { keysAt } from "../../../stacks/settings/schema.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { naming } from "../../support/assertions.ts";
 import { makeClone } from "../../support/clone.ts";
-import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
+import {
+  type Environment,
+  failures,
+  makeEnvironment,
+} from "../../support/environment/environment.ts";
 import { LABS, sharedEnvironment } from "../../support/environment/singleHost.ts";
 import { conclusive, unchanged } from "../../support/stacks/previews.ts";
 
@@ -33,7 +37,9 @@ describe("two environments with all single-host labs, and a third that conflicts
   });
   after(() => two.remove());
   const ports = async () => {
-    const links = JSON.parse(await run("ip", ["-j", "link", "show", "master", "docker0"])) as { ifname: string }[];
+    const links = JSON.parse(await run("ip", ["-j", "link", "show", "master", "docker0"])) as {
+      ifname: string;
+    }[];
     return links.map(({ ifname }) => ifname);
   };
 
@@ -57,7 +63,8 @@ describe("two environments with all single-host labs, and a third that conflicts
 
   it("lab explain describes its objects, and the results of ping and TCP connections to them", async () => {
     const outputs = await one.outputs();
-    const tell = async (object: string, port?: number) => (await explain(one.name, outputs, object, port)).text;
+    const tell = async (object: string, port?: number) =>
+      (await explain(one.name, outputs, object, port)).text;
     const web = await tell("web-unpublished");
     assert.match(web, / veth\w+ .* br-\w+\n/);
     assert.match(web, /^TCP 80: +open .*\nPing: +reply /m);
@@ -65,9 +72,14 @@ describe("two environments with all single-host labs, and a third that conflicts
     assert.match(await tell("web"), /^Published: +127\.0\.0\.1:\d+->80\/tcp$/m);
     assert.match(await tell("test10"), /loopback .*no traffic/);
     assert.match(await tell("test11"), /has the network of this host itself/);
-    assert.match(await tell("test1"), /^Interface: +veth-test1 up 192\.168\.1\.1\/24\b.* veth-test2 .*-test2$/m);
+    assert.match(
+      await tell("test1"),
+      /^Interface: +veth-test1 up 192\.168\.1\.1\/24\b.* veth-test2 .*-test2$/m,
+    );
     const address =
-      Object.values((await here().containers()).get(`dockernet-${one.name}-test5`)?.addresses ?? {})[0] ?? "";
+      Object.values(
+        (await here().containers()).get(`dockernet-${one.name}-test5`)?.addresses ?? {},
+      )[0] ?? "";
     assert.match(await tell(address), /^Owner: .*-test5 .* bridge$/m);
     assert.match(await tell("127.0.0.1"), /^127\.0\.0\.1 is a loopback address/);
     // Found first: an address without an owner would be probed, outside of this machine.
@@ -85,7 +97,8 @@ describe("two environments with all single-host labs, and a third that conflicts
   it("the second comes up beside it, and neither affects the other", async () => {
     const before = await one.objects();
     await two.stack.up();
-    // A change makes the reservation check again; the environment's own containers do not conflict, published or not.
+    // A change makes the reservation check again; the environment's own containers do not conflict,
+    // published or not.
     two.settle({ ...ALL, links: { subnet: "10.127.255.0/24" } });
     await two.stack.up();
     for (const each of [two, one]) assert.deepEqual(failures(await each.verify()), []);
@@ -101,7 +114,10 @@ describe("two environments with all single-host labs, and a third that conflicts
       "{{range .IPAM.Config}}{{.Subnet}}{{end}}",
       `dockernet-${one.name}-links-net`,
     ]);
-    const third = await makeEnvironment({ labs: ["bridge"], bridge: { outside: subnet.replace("/24", "/30") } });
+    const third = await makeEnvironment({
+      labs: ["bridge"],
+      bridge: { outside: subnet.replace("/24", "/30") },
+    });
     try {
       const holder = [`dockernet-${one.name}-links-net`, subnet, `dockernet/${one.name}`];
       await assert.rejects(third.stack.up(), naming(subnet.replace("/24", "/30"), ...holder));
@@ -129,7 +145,10 @@ describe("two environments with all single-host labs, and a third that conflicts
     assert.deepEqual(failures(await one.verify()), []);
   });
 
-  /** Another value for each setting of the single-host labs except their hosts, which overlay/placed.test.ts changes. */
+  /**
+   * Another value for each setting of the single-host labs except their hosts, which
+   * overlay/placed.test.ts changes.
+   */
   const others = () => {
     const identity = { project: "dockernet", stack: one.name };
     const network = (share: number) => {
@@ -158,7 +177,10 @@ describe("two environments with all single-host labs, and a third that conflicts
       assert.deepEqual(failures(await one.verify()), []);
       await twiceUnchanged(one);
     };
-    const some = fc.tuple(fc.subarray(changes, { minLength: 1 }), fc.constantFrom("127.0.0.1", "0.0.0.0"));
+    const some = fc.tuple(
+      fc.subarray(changes, { minLength: 1 }),
+      fc.constantFrom("127.0.0.1", "0.0.0.0"),
+    );
     const changed = fc.asyncProperty(some, ([chosen, publishAddress]) =>
       green({ ...Object.fromEntries(chosen), publishAddress }),
     );

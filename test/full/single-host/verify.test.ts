@@ -21,7 +21,9 @@ describe("lab verify on a running environment", function () {
     });
   const verify = async (...args: string[]) => {
     const child = verifying(...args);
-    const [out, error] = [child.stdout, child.stderr].map(async (stream) => (await stream.toArray()).join(""));
+    const [out, error] = [child.stdout, child.stderr].map(async (stream) =>
+      (await stream.toArray()).join(""),
+    );
     const [code] = await once(child, "close");
     return { code: code as number, out: (await out) ?? "", error: (await error) ?? "" };
   };
@@ -42,7 +44,11 @@ describe("lab verify on a running environment", function () {
     const parser = new Parser({ strict: true });
     parser.on("pass", (point) => parsed.push(point));
     parser.end(tap.out);
-    assert.ok(parser.ok && parsed.length === 4 && parsed.every(({ name }) => name.startsWith("4.1-attached-")));
+    assert.ok(
+      parser.ok &&
+        parsed.length === 4 &&
+        parsed.every(({ name }) => name.startsWith("4.1-attached-")),
+    );
   });
 
   it("exits with 2 if nothing matches the selection", async () => {
@@ -58,22 +64,49 @@ describe("lab verify on a running environment", function () {
     const wrong = pairs.filter((pair) => !isAsExpected(pair));
     assert.deepEqual(wrong, []);
     const tried = pairs.filter(({ actual }) => actual !== undefined);
-    for (const expected of [true, false]) assert.ok(tried.filter((pair) => pair.expected === expected).length > 10);
+    for (const expected of [true, false])
+      assert.ok(tried.filter((pair) => pair.expected === expected).length > 10);
   });
 
   it("--matrix detects a bridge that accepts another one's containers, and a stopped container", async () => {
-    const rule = ["DOCKER-USER", "-p", "icmp", "-s", await addressOf(named("test5")), "-j", "ACCEPT"];
+    const rule = [
+      "DOCKER-USER",
+      "-p",
+      "icmp",
+      "-s",
+      await addressOf(named("test5")),
+      "-j",
+      "ACCEPT",
+    ];
     await run("iptables", ["--wait", "--insert", ...rule]);
-    const back = ["DOCKER-USER", "-p", "icmp", "-d", await addressOf(named("test5")), "-j", "ACCEPT"];
+    const back = [
+      "DOCKER-USER",
+      "-p",
+      "icmp",
+      "-d",
+      await addressOf(named("test5")),
+      "-j",
+      "ACCEPT",
+    ];
     await run("iptables", ["--wait", "--insert", ...back]);
     await run("docker", ["stop", "--time", "1", named("test6")]);
     try {
       const { code, out } = await verify("--matrix", "--json", "--only", "bridge");
       const found = (JSON.parse(out) as Pair[])
         .filter((pair) => !isAsExpected(pair))
-        .map(({ from, to, actual }) => `${short(from)} ${actual ? "reaches" : "misses"} ${short(to)}`);
-      const misses = ["host:", "test5"].flatMap((other) => [`test6 misses ${other}`, `${other} misses test6`]);
-      const expected = ["test5 reaches peer5", "test5 reaches peer6", "peer5 reaches test5", "peer6 reaches test5"];
+        .map(
+          ({ from, to, actual }) => `${short(from)} ${actual ? "reaches" : "misses"} ${short(to)}`,
+        );
+      const misses = ["host:", "test5"].flatMap((other) => [
+        `test6 misses ${other}`,
+        `${other} misses test6`,
+      ]);
+      const expected = [
+        "test5 reaches peer5",
+        "test5 reaches peer6",
+        "peer5 reaches test5",
+        "peer6 reaches test5",
+      ];
       assert.deepEqual(found.sort(), [...misses, "test6 misses outside", ...expected].sort());
       assert.equal(code, 1);
     } finally {
@@ -87,12 +120,14 @@ describe("lab verify on a running environment", function () {
     const child = verifying("--watch", "1", "--only", "7.2-socket", "7.2-stack");
     const lines: string[] = [];
     child.stdout.on("data", (data) => lines.push(...String(data).trim().split("\n")));
-    const until = (pattern: RegExp) => eventually(() => assert.match(lines.join("\n"), new RegExp(pattern, "m")));
+    const until = (pattern: RegExp) =>
+      eventually(() => assert.match(lines.join("\n"), new RegExp(pattern, "m")));
     await until(/^\d\d:\d\d:\d\d {2}2 checks: 2 passed, 0 failed$/);
     await run("docker", ["stop", "--time", "1", named("test11")]);
     await until(/^\d\d:\d\d:\d\d {2}FAILED {2}7\.2-(socket|stack): .*(refused|is not running)$/);
     await run("docker", ["start", named("test11")]);
-    for (const id of ["stack", "socket"]) await until(new RegExp(`^[\\d:]{8}  passed  7.2-${id}: `));
+    for (const id of ["stack", "socket"])
+      await until(new RegExp(`^[\\d:]{8}  passed  7.2-${id}: `));
     child.kill("SIGINT");
     const [code] = await once(child, "exit");
     assert.equal(code, 0, lines.join("\n"));
@@ -102,4 +137,9 @@ describe("lab verify on a running environment", function () {
 });
 
 const addressOf = (container: string): Promise<string> =>
-  run("docker", ["inspect", "--format", "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}", container]);
+  run("docker", [
+    "inspect",
+    "--format",
+    "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}",
+    container,
+  ]);

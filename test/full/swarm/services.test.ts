@@ -13,7 +13,8 @@ const SECRET = "hush-5f1c";
 describe("services on the swarm lab", function () {
   this.timeout(400_000);
   let lab: Environment;
-  const pulumi = (...args: string[]) => run("pulumi", [...args, "--stack", lab.name], { cwd: PROJECT, env: lab.env });
+  const pulumi = (...args: string[]) =>
+    run("pulumi", [...args, "--stack", lab.name], { cwd: PROJECT, env: lab.env });
   /** Asserts that the hit counter loses no hit of 200 clients while something happens to it. */
   const countsAll = async (disturb: () => Promise<unknown>) =>
     assertCounted(await underLoad(await counterOf(lab), disturb));
@@ -32,8 +33,12 @@ describe("services on the swarm lab", function () {
 
   it("fails an up of a service whose tasks end soon, with their output, and takes an update back to it", async () => {
     const own = await serviceStack("short");
-    const ends = { command: ["sh", "-c", "sleep 2; echo no database >&2; exit 1"], healthTimeoutSec: 30 };
-    const services = () => runOn(lab, 1, "docker", "service", "ls", "--quiet", "--filter", "name=short");
+    const ends = {
+      command: ["sh", "-c", "sleep 2; echo no database >&2; exit 1"],
+      healthTimeoutSec: 30,
+    };
+    const services = () =>
+      runOn(lab, 1, "docker", "service", "ls", "--quiet", "--filter", "name=short");
     try {
       await assert.rejects(own.up(ends), /^no database$/m);
       assert.equal(await services(), "");
@@ -44,9 +49,21 @@ describe("services on the swarm lab", function () {
         await runOn(lab, 1, "docker", "service", "inspect", "--format", command, "short"),
         "[sleep 2147483647]",
       );
-      await assert.rejects(own.up({ job: true, command: ["sh", "-c", "echo no table; exit 1"] }), /^no table$/m);
+      await assert.rejects(
+        own.up({ job: true, command: ["sh", "-c", "echo no table; exit 1"] }),
+        /^no table$/m,
+      );
       await own.up({ job: true, command: ["sleep", "1"] });
-      const done = await runOn(lab, 1, "docker", "service", "ps", "--format", "{{.CurrentState}}", "short");
+      const done = await runOn(
+        lab,
+        1,
+        "docker",
+        "service",
+        "ps",
+        "--format",
+        "{{.CurrentState}}",
+        "short",
+      );
       assert.match(done, /^Complete /);
     } finally {
       await own.remove();
@@ -65,7 +82,9 @@ describe("services on the swarm lab", function () {
         `docker exec $(docker ps -q --filter label=com.docker.swarm.service.name=files) ${command}`,
       );
     const read = () =>
-      inTask("sh -c 'cat /run/secrets/password /etc/site.conf; stat -c %a:%u:%g /run/secrets/password'");
+      inTask(
+        "sh -c 'cat /run/secrets/password /etc/site.conf; stat -c %a:%u:%g /run/secrets/password'",
+      );
     const up = (password: string) =>
       files.up({
         secrets: [{ name: "password", content: password, mode: "0440", uid: 65534 }],
@@ -83,7 +102,8 @@ describe("services on the swarm lab", function () {
       assert.notEqual(secrets, said[2], "another content has another name");
       const shown = `${said[0]}${said[3]}${await files.state()}`;
       for (const content of ["first-one", "second-one"]) {
-        for (const each of [content, Buffer.from(`${content}\n`).toString("base64")]) assert.ok(!shown.includes(each));
+        for (const each of [content, Buffer.from(`${content}\n`).toString("base64")])
+          assert.ok(!shown.includes(each));
       }
     } finally {
       await files.remove();
@@ -94,7 +114,14 @@ describe("services on the swarm lab", function () {
   it("answers the clients of a load balancer while web is updated, and counts every hit", () =>
     countsAll(async () => {
       lab.settle({ labs: ["swarm"], swarm: { environment: { RELEASE: "2" } } });
-      await pulumi("config", "set", "--secret", "--path", "dockernet:swarm.environment.TOKEN", SECRET);
+      await pulumi(
+        "config",
+        "set",
+        "--secret",
+        "--path",
+        "dockernet:swarm.environment.TOKEN",
+        SECRET,
+      );
       const { stdout } = await lab.stack.up();
       assert.match(stdout, /~ 1 updated/);
       assert.ok(!stdout.includes(SECRET));
@@ -102,11 +129,13 @@ describe("services on the swarm lab", function () {
 
   it("gives tasks a secret variable, which like the swarm's token is in no file of the backend and in no preview", async () => {
     const token = await runOn(lab, 1, "docker", "swarm", "join-token", "--quiet", "worker");
-    const variables = "docker exec $(docker ps -q --filter label=com.docker.swarm.service.name=web) env";
+    const variables =
+      "docker exec $(docker ps -q --filter label=com.docker.swarm.service.name=web) env";
     assert.match(await runOn(lab, 1, "sh", "-c", variables), new RegExp(`^TOKEN=${SECRET}$`, "m"));
     const folder = (lab.env.PULUMI_BACKEND_URL ?? "").replace("file://", "");
     const files = await run("sh", ["-c", 'find "$0" -type f -exec cat {} +', folder]);
-    const release = (to: string) => pulumi("config", "set", "--path", "dockernet:swarm.environment.RELEASE", to);
+    const release = (to: string) =>
+      pulumi("config", "set", "--path", "dockernet:swarm.environment.RELEASE", to);
     await release("3");
     const preview = await pulumi("preview", "--json");
     await release("2");

@@ -15,7 +15,9 @@ describe("the swarm lab, changed by hand", function () {
   this.timeout(400_000);
   let lab: Environment;
   const hits = async () =>
-    Number(/seen (\d+) times/.exec(await runOn(lab, 1, "curl", "-s", "http://127.0.0.1:5000/"))?.[1]);
+    Number(
+      /seen (\d+) times/.exec(await runOn(lab, 1, "curl", "-s", "http://127.0.0.1:5000/"))?.[1],
+    );
 
   beforeEach(async () => {
     lab = await sharedEnvironment();
@@ -23,7 +25,13 @@ describe("the swarm lab, changed by hand", function () {
 
   it("detects an outsider on the network, and a second test12, which it does not remove", async () => {
     await runOn(lab, 1, "docker", "network", "connect", "demo", "outsider");
-    await runOn(lab, 2, "sh", "-c", "docker run --detach --name test12 $(docker inspect --format '{{.Image}}' test13)");
+    await runOn(
+      lab,
+      2,
+      "sh",
+      "-c",
+      "docker run --detach --name test12 $(docker inspect --format '{{.Image}}' test13)",
+    );
     const failed = failures(await lab.verify());
     await runOn(lab, 1, "docker", "network", "disconnect", "demo", "outsider");
     await runOn(lab, 2, "docker", "rm", "--force", "test12");
@@ -32,7 +40,8 @@ describe("the swarm lab, changed by hand", function () {
 
   it("has a check that fails for each container that is cut off", () => noticesEachCutOff(lab));
 
-  it("keeps a container that gets the name which a check is about to try", () => keepsLatecomer(lab, "namesake"));
+  it("keeps a container that gets the name which a check is about to try", () =>
+    keepsLatecomer(lab, "namesake"));
 
   it("explains a service that was scaled and a node that was drained by hand, and one up repairs both", async () => {
     await runOn(lab, 1, "docker", "service", "scale", "--detach", "web=1");
@@ -52,7 +61,13 @@ describe("the swarm lab, changed by hand", function () {
     await runOn(lab, 1, "sh", "-c", "docker rm --force test12; docker service rm web redis");
     // An engine has it for a while after the managers have not.
     const gone = "docker network rm demo; ! docker network inspect demo";
-    await runOn(lab, 1, "sh", "-c", `for i in $(seq 80); do if ${gone}; then exit; fi; sleep 0.5; done 2>&1; exit 1`);
+    await runOn(
+      lab,
+      1,
+      "sh",
+      "-c",
+      `for i in $(seq 80); do if ${gone}; then exit; fi; sleep 0.5; done 2>&1; exit 1`,
+    );
     await explains(lab, "11.4-web", "service-missing web");
     await repairedByUp(lab, ["demo", "redis", "web"], { refresh: true });
     assert.ok((await hits()) > before);
@@ -60,7 +75,10 @@ describe("the swarm lab, changed by hand", function () {
 
   it("recovers a worker that has lost a service's image, and one that has left", async () => {
     await runOn(lab, 2, "sh", "-c", losingImageOf("web"));
-    await eventually(async () => assert.ok((await planned(lab)).includes("image-missing")), 120_000);
+    await eventually(
+      async () => assert.ok((await planned(lab)).includes("image-missing")),
+      120_000,
+    );
     await runOn(lab, 2, "docker", "swarm", "leave");
     await recovered(lab, "node-left");
   });

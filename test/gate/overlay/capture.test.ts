@@ -47,13 +47,24 @@ describe("lab capture, here and on practice nodes", function () {
       pings[0]?.hops.flatMap(({ tunnel }) => tunnel?.destination ?? []),
       [far, far],
     );
-    assert.equal((await run("sh", ["-c", 'tcpdump -nr - <"$0"', file])).match(/ICMP echo/g)?.length, 12);
+    assert.equal(
+      (await run("sh", ["-c", 'tcpdump -nr - <"$0"', file])).match(/ICMP echo/g)?.length,
+      12,
+    );
     const { stdout } = await labCommand(lab, "graph", "--capture", file);
     assert.equal(stdout.match(/"packet":/g)?.length, packets.flatMap(({ hops }) => hops).length);
   });
 
   it("shows the address before and after NAT, and where isolation ends a packet", async () => {
-    const [request, ...more] = await captured("test5", "outside", "--ping", "--filter", "icmp", "--count", "1");
+    const [request, ...more] = await captured(
+      "test5",
+      "outside",
+      "--ping",
+      "--filter",
+      "icmp",
+      "--count",
+      "1",
+    );
     assert.deepEqual([request?.hops.map(({ nat }) => nat), more], [[false, false, true], []]);
     const dropped = await captured("test5", "peer5", "--ping", "--filter", "icmp");
     assert.deepEqual(
@@ -93,8 +104,9 @@ describe("lab capture, here and on practice nodes", function () {
   for (const signal of ["SIGINT", "SIGKILL"] as const) {
     it(`leaves no process after ${signal}`, async () => {
       const running = () =>
-        processes().filter(({ program, command }) => program === "tcpdump" && /port (4789|9)\)/.test(command.join()))
-          .length;
+        processes().filter(
+          ({ program, command }) => program === "tcpdump" && /port (4789|9)\)/.test(command.join()),
+        ).length;
       const args = ["lab/lab.ts", "capture", lab.name, "test12", "test13", "--filter", "port 9"];
       const child = spawn(process.execPath, args, { env: { ...process.env, ...lab.env } });
       await once(child.stderr, "data");

@@ -38,10 +38,21 @@ describe("an environment with the overlay lab, on practice nodes", function () {
   it("has CA certificates on its nodes, although their base image has none", async () => {
     const listing = ["find", "/etc", "-path", CA_BUNDLE, "-size", "+0"];
     assert.equal(await runOn(lab, 1, ...listing), CA_BUNDLE);
-    assert.equal(await run("docker", ["run", "--rm", "--network", "none", debianImage(imagesFrom()), ...listing]), "");
+    assert.equal(
+      await run("docker", [
+        "run",
+        "--rm",
+        "--network",
+        "none",
+        debianImage(imagesFrom()),
+        ...listing,
+      ]),
+      "",
+    );
   });
 
-  it("keeps a container that gets the name which a check is about to try", () => keepsLatecomer(lab, "duplicate"));
+  it("keeps a container that gets the name which a check is about to try", () =>
+    keepsLatecomer(lab, "duplicate"));
 
   it("has no problem for lab doctor, except that two members tolerate no failure", async () => {
     const findings = await runDoctor(lab.name, lab.env);
@@ -57,7 +68,9 @@ describe("an environment with the overlay lab, on practice nodes", function () {
   it("is shown by lab inspect: hosts, members, networks, containers, and endpoints on the overlay", async () => {
     const found = await inspect(lab.name, await lab.outputs());
     const label = `label=dockernet.stack=${lab.name}`;
-    const here = (await run("docker", ["ps", "--format", "{{.Names}}", "--filter", label])).split("\n").sort();
+    const here = (await run("docker", ["ps", "--format", "{{.Names}}", "--filter", label]))
+      .split("\n")
+      .sort();
     assert.ok(here.includes(containerOf(lab, 1)) && here.includes(containerOf(lab, 2)));
     assert.deepEqual(
       found.map(({ host, containers }) => [host, containers.map(({ name }) => name)]),
@@ -117,9 +130,19 @@ describe("an environment with the overlay lab, on practice nodes", function () {
   it("tells its backup, and the plan to restore it, as JSON", async () => {
     const file = join(scratchFolder(), "etcd.tar");
     const taken = JSON.parse((await labCommand(lab, "backup", file, "--json")).stdout);
-    assert.deepEqual([taken.file, taken.bytes, Object.keys(taken.members)], [file, statSync(file).size, NODES]);
+    assert.deepEqual(
+      [taken.file, taken.bytes, Object.keys(taken.members)],
+      [file, statSync(file).size, NODES],
+    );
     const plan = JSON.parse((await labCommand(lab, "restore", file, "--json", "--dry-run")).stdout);
-    assert.deepEqual(Object.keys(plan), ["environment", "file", "manifest", "members", "risks", "steps"]);
+    assert.deepEqual(Object.keys(plan), [
+      "environment",
+      "file",
+      "manifest",
+      "members",
+      "risks",
+      "steps",
+    ]);
     assert.deepEqual(plan.manifest.keys, taken.keys);
   });
 

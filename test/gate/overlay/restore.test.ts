@@ -10,7 +10,8 @@ import { scratchFolder } from "../../support/workshop.ts";
 describe("the overlay lab's etcd", function () {
   this.timeout(400_000);
   let lab: Environment;
-  const networkId = () => runOn(lab, 1, "docker", "network", "inspect", "--format", "{{.Id}}", "demo");
+  const networkId = () =>
+    runOn(lab, 1, "docker", "network", "inspect", "--format", "{{.Id}}", "demo");
   beforeEach(async () => {
     lab = await sharedEnvironment();
   });
@@ -40,7 +41,10 @@ describe("the overlay lab's etcd", function () {
     await Promise.all([lose(1), lose(2)]);
     const { code, stdout, stderr } = await labCommand(lab, "restore", file, "--yes");
     assert.equal(code, 0, stdout + stderr);
-    assert.match(stdout, new RegExp(` restored: ${(await lab.outputs()).checks.length} passed, 0 failed`));
+    assert.match(
+      stdout,
+      new RegExp(` restored: ${(await lab.outputs()).checks.length} passed, 0 failed`),
+    );
     assert.equal(await networkId(), before);
     await unchanged(lab, { refresh: true });
   });

@@ -20,11 +20,15 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
   const settled = async () => {
     const filters = ["starting", "unhealthy"].flatMap((health) => ["--filter", `health=${health}`]);
     const named = ["--filter", `name=dockernet-${lab.name}-`];
-    await eventually(async () => assert.equal(await run("docker", ["ps", "--quiet", ...named, ...filters]), ""));
+    await eventually(async () =>
+      assert.equal(await run("docker", ["ps", "--quiet", ...named, ...filters]), ""),
+    );
   };
   const tell = (objects: string) => {
     const [from = "", to] = objects.split(" ");
-    return to === undefined ? explain(lab.name, outputs, from) : explainWay(lab.name, outputs, from, to);
+    return to === undefined
+      ? explain(lab.name, outputs, from)
+      : explainWay(lab.name, outputs, from, to);
   };
   const names = async (objects: string, cause: string) => {
     const told = await tell(objects);
@@ -42,7 +46,15 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
   it("all checks pass before", async () => assert.deepEqual(failures(await lab.verify()), []));
 
   it("lab explain reports no fault before", async () => {
-    for (const object of ["test1", "test5", "test8", "redis", "bridge-net", "4.2-apart", "flask-redis redis"]) {
+    for (const object of [
+      "test1",
+      "test5",
+      "test8",
+      "redis",
+      "bridge-net",
+      "4.2-apart",
+      "flask-redis redis",
+    ]) {
       assert.equal((await tell(object)).code, 0, object);
     }
   });
@@ -68,12 +80,16 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
         await undo();
         await settled();
         const checks = outputs.checks.filter(({ id }) => fails.includes(id));
-        await eventually(async () => assert.deepEqual(failures(await verify({ ...outputs, checks })), []));
+        await eventually(async () =>
+          assert.deepEqual(failures(await verify({ ...outputs, checks })), []),
+        );
       });
 
       it(`fails ${fails.length} checks, and no others`, async () => {
         const results = await lab.verify();
-        const found = results.filter(({ passed }) => !passed).map((each) => `${each.check.id}: ${each.actual}`);
+        const found = results
+          .filter(({ passed }) => !passed)
+          .map((each) => `${each.check.id}: ${each.actual}`);
         assert.deepEqual(failures(results).sort(), [...fails].sort(), found.join("\n"));
       });
 
@@ -86,9 +102,12 @@ describe("the single-host labs, with each check broken on purpose: lab verify an
         ]);
         const named = broken.flatMap(namesIn);
         for (const { id, what: title } of accused) {
-          const isOfHost = id === "firewall-rule" || (id === "interface-extra" && title.includes("veth-test"));
+          const isOfHost =
+            id === "firewall-rule" || (id === "interface-extra" && title.includes("veth-test"));
           const isTrue =
-            isOfHost || answers.some((each) => each.what === title) || named.some((name) => title.includes(name));
+            isOfHost ||
+            answers.some((each) => each.what === title) ||
+            named.some((name) => title.includes(name));
           assert.ok(isTrue, `${what}, and this has no part in it: ${title}`);
         }
       });

@@ -26,14 +26,21 @@ describe("an environment with the swarm lab, on practice nodes of Debian 13", fu
   });
 
   it("passes a check from a task when no other is selected", async () => {
-    const { code, stdout, stderr } = await labCommand(lab, "verify", "--only", `11.5-http-${NODES[0]}`);
+    const { code, stdout, stderr } = await labCommand(
+      lab,
+      "verify",
+      "--only",
+      `11.5-http-${NODES[0]}`,
+    );
     assert.equal(code, 0, stdout + stderr);
   });
 
   it("has no problem for lab doctor, which says what the kernel has not", async () => {
     const findings = await runDoctor(lab.name, lab.env);
     assert.deepEqual(
-      findings.filter(({ level }) => level !== "ok").map(({ on: where, what }) => `${where}: ${what}`),
+      findings
+        .filter(({ level }) => level !== "ok")
+        .map(({ on: where, what }) => `${where}: ${what}`),
       [],
     );
     assert.ok(findings.some(({ id, what }) => id === "kernel-feature" && /ip_vs/.test(what)));

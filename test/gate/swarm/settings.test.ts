@@ -16,7 +16,9 @@ describe("a running environment keeps its data", function () {
   let settings: Buffer;
   let objects: string[];
   const problems = async () =>
-    (await runDoctor(lab.name, lab.env)).filter(({ level }) => level === "problem").map(({ id }) => id);
+    (await runDoctor(lab.name, lab.env))
+      .filter(({ level }) => level === "problem")
+      .map(({ id }) => id);
 
   beforeEach(async () => {
     lab = await sharedEnvironment();
@@ -46,7 +48,10 @@ describe("a running environment keeps its data", function () {
     });
   }
 
-  for (const [what, create] of Object.entries({ missing: () => {}, empty: () => writeFileSync(file, "") })) {
+  for (const [what, create] of Object.entries({
+    missing: () => {},
+    empty: () => writeFileSync(file, ""),
+  })) {
     it(`if its settings file is ${what}, with a plain Pulumi CLI`, async () => {
       create();
       await assert.rejects(lab.stack.up(), /dockernet:labs.* swarm\b/);
@@ -63,15 +68,27 @@ describe("a running environment keeps its data", function () {
   });
 
   it("if the lab counter would take the place of its hit counter", async () => {
-    lab.settle({ labs: ["swarm", "counter"], counter: { host: "docker-node1", redisHost: "docker-node2" } });
+    lab.settle({
+      labs: ["swarm", "counter"],
+      counter: { host: "docker-node1", redisHost: "docker-node2" },
+    });
     await assert.rejects(lab.stack.up(), /swarm\.services: false/);
     assert.deepEqual(await problems(), ["settings"]);
   });
 
   it("if the user at a terminal declines an update that would delete it", async () => {
     lab.settle({ labs: ["swarm"], swarm: { services: false, pool: "10.21.0.0/16" } });
-    const atTerminal = ["--quiet", "--return", "--command", `npm start -- ${lab.name}`, "/dev/null"];
+    const atTerminal = [
+      "--quiet",
+      "--return",
+      "--command",
+      `npm start -- ${lab.name}`,
+      "/dev/null",
+    ];
     const start = run("script", atTerminal, { cwd: PROJECT, env: lab.env, input: "n\n" });
-    await assert.rejects(start, { code: 1, stdout: /docker-node1.*docker-node2.* hits\b.*\[y\/N\]/s });
+    await assert.rejects(start, {
+      code: 1,
+      stdout: /docker-node1.*docker-node2.* hits\b.*\[y\/N\]/s,
+    });
   });
 });

@@ -16,9 +16,12 @@ describe("the overlay lab on two hosts of Debian 13 with an MTU of 1460, over th
   this.timeout(1_200_000);
   const pair = freshPair("trixie", 1460);
   const { hosts, lab } = pair;
-  // The programs of etcd's archive are linked in /usr/local/bin, which sudo's PATH lacks on these hosts.
-  const settle = (overlay?: object) => pair.settle(["overlay"], { archive: pair.etcd(), ...overlay });
-  const inProject = (program: string, ...args: string[]) => run(program, args, { cwd: PROJECT, env: lab().env });
+  // The programs of etcd's archive are linked in /usr/local/bin, which sudo's PATH lacks on these
+  // hosts.
+  const settle = (overlay?: object) =>
+    pair.settle(["overlay"], { archive: pair.etcd(), ...overlay });
+  const inProject = (program: string, ...args: string[]) =>
+    run(program, args, { cwd: PROJECT, env: lab().env });
   const start = () => inProject(process.execPath, "lab/start.ts", lab().name);
   const npxPulumi = (...args: string[]) =>
     inProject("npx", "pulumi", ...args, "--yes", "--skip-preview", "-s", lab().name);
@@ -54,7 +57,8 @@ describe("the overlay lab on two hosts of Debian 13 with an MTU of 1460, over th
   it("takes the MTU of the settings, and fails the same checks each time if that is too large", async () => {
     settle({ mtu: 1500 });
     await lab().stack.up();
-    for (const _ of [1, 2]) assert.deepEqual(failures(await lab().verify()), ["9.8-full-test12", "9.8-full-test13"]);
+    for (const _ of [1, 2])
+      assert.deepEqual(failures(await lab().verify()), ["9.8-full-test12", "9.8-full-test13"]);
     settle();
     await lab().stack.up();
     assert.equal(await mtu(), "1410");
@@ -62,7 +66,10 @@ describe("the overlay lab on two hosts of Debian 13 with an MTU of 1460, over th
 
   it("names the host that is off, and does not call the other one slow", async () => {
     await hosts().stop("h2");
-    const [problems, recovered] = [await pair.problems(), await labCommand(lab(), "recover", "--yes")];
+    const [problems, recovered] = [
+      await pair.problems(),
+      await labCommand(lab(), "recover", "--yes"),
+    ];
     await hosts().start("h2");
     assert.deepEqual(
       problems.map(({ on, id }) => `${on} ${id}`),
@@ -101,11 +108,16 @@ describe("the overlay lab on two hosts of Debian 13 with an MTU of 1460, over th
       recover: (await labCommand(lab(), "recover", "--yes")).stdout,
       up: await messageOf(lab().stack.up()),
     };
-    for (const [who, text] of Object.entries(told)) assert.ok(text.includes(command), `${who}: ${text}`);
+    for (const [who, text] of Object.entries(told))
+      assert.ok(text.includes(command), `${who}: ${text}`);
     assert.equal(await hosts().on("h2", "pidof etcd || :"), "");
 
     const continued = await labCommand(lab(), "recover", "--from", "h1", "--yes");
-    assert.match(continued.stdout, / recovered: 21 passed, 0 failed/, continued.stdout + continued.stderr);
+    assert.match(
+      continued.stdout,
+      / recovered: 21 passed, 0 failed/,
+      continued.stdout + continued.stderr,
+    );
     assert.ok(existsSync(backupsFolder(lab().name)));
     assert.equal(await hosts().on("h2", etcdctl("h2", "get --print-value-only kept")), "yes");
     await unchanged(lab());

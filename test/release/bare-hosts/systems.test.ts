@@ -21,7 +21,8 @@ describe("two hosts with only systemd, sshd and sudo", function () {
     it("restores a backup", () => pair.restoresBackup());
 
     it("names the rule for a sudo that asks for a password", async () => {
-      const allow = (what: string) => pair.hosts().on("h2", `echo 'admin ALL=(ALL) ${what}' >/etc/sudoers.d/admin`);
+      const allow = (what: string) =>
+        pair.hosts().on("h2", `echo 'admin ALL=(ALL) ${what}' >/etc/sudoers.d/admin`);
       await allow("ALL");
       const problems = await pair.problems().finally(() => allow("NOPASSWD: ALL"));
       assert.match(problems.find(({ id }) => id === "sudo")?.fix ?? "", /NOPASSWD/);
@@ -37,13 +38,17 @@ describe("two hosts with only systemd, sshd and sudo", function () {
 
     describe("with their own engines, of which h2 has containerd's image store", () => {
       const { hosts, lab } = pair;
-      const onBoth = (script: string) => Promise.all(["h1", "h2"].map((name) => hosts().on(name, script)));
-      const settle = (hostImages: object) => lab().settle({ labs: ["swarm"], hosts: hosts().settings, hostImages });
+      const onBoth = (script: string) =>
+        Promise.all(["h1", "h2"].map((name) => hosts().on(name, script)));
+      const settle = (hostImages: object) =>
+        lab().settle({ labs: ["swarm"], hosts: hosts().settings, hostImages });
       const comesUpWithTwoIds = async () => {
         await lab().stack.up();
         await recovers(lab(), 60_000);
         await unchanged(lab());
-        const [one, other] = await onBoth("docker inspect --format {{.Image}} $(docker ps --quiet --filter name=web)");
+        const [one, other] = await onBoth(
+          "docker inspect --format {{.Image}} $(docker ps --quiet --filter name=web)",
+        );
         assert.notEqual(one, other);
       };
 
@@ -54,7 +59,12 @@ describe("two hosts with only systemd, sshd and sudo", function () {
 
       itSharesImages(() => {
         const { address, user, hostKey, keyFile } = hosts().settings[1] ?? assert.fail();
-        const connection = { host: address, user, hostKey, privateKey: readFileSync(keyFile, "utf8") };
+        const connection = {
+          host: address,
+          user,
+          hostKey,
+          privateKey: readFileSync(keyFile, "utf8"),
+        };
         return {
           host: { kind: "ssh", connection },
           on: (script) => hosts().on("h2", script),

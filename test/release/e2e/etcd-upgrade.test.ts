@@ -58,7 +58,8 @@ describe("upgrades of a running etcd cluster", function () {
   let clients: { readonly plain: EtcdClient; readonly store: EtcdClient };
   let writers: { readonly plain: Writer; readonly store: Writer };
 
-  const hosts = () => nodes.hostKeys.map((hostKey, index) => sshHost(addresses[index] ?? "", hostKey, keyFile));
+  const hosts = () =>
+    nodes.hostKeys.map((hostKey, index) => sshHost(addresses[index] ?? "", hostKey, keyFile));
   const program =
     ({ plain, store }: Options): PulumiFn =>
     async () => {
@@ -69,7 +70,11 @@ describe("upgrades of a running etcd cluster", function () {
           address: addresses[index] ?? "",
           ...ports,
         }));
-      const cluster = new EtcdCluster("plain", { members: members("plain-", PORTS), enableV2: false, ...plain });
+      const cluster = new EtcdCluster("plain", {
+        members: members("plain-", PORTS),
+        enableV2: false,
+        ...plain,
+      });
       new EtcdCluster("store", { members: members(""), tls: false, ...store });
       const { caCertificate: ca, clientCertificate: cert, clientKey: key } = cluster;
       return { ca, cert, key };
@@ -77,7 +82,8 @@ describe("upgrades of a running etcd cluster", function () {
   const up = async (options: Options) => (await stack.up({ program: program(options) })).stdout;
   const isUnchanged = (options: Options) => unchanged({ stack }, { program: program(options) });
   const failure = (options: Options) => messageOf(up(options));
-  const versions = (which: "plain" | "store") => Promise.all(urls[which].map((url) => versionsOf(clients[which], url)));
+  const versions = (which: "plain" | "store") =>
+    Promise.all(urls[which].map((url) => versionsOf(clients[which], url)));
   const processes = () => nodes.onEach("pgrep -a etcd | sort -n");
 
   before(async () => {
@@ -145,7 +151,11 @@ describe("upgrades of a running etcd cluster", function () {
     for (const each of await processes()) {
       const lines = each.split("\n");
       assert.equal(lines.filter((line) => / --enable-v2( |$)/.test(line)).length, 1, each);
-      assert.equal(lines.filter((line) => line.includes(`/usr/local/etcd-v${v35.version}-`)).length, 2, each);
+      assert.equal(
+        lines.filter((line) => line.includes(`/usr/local/etcd-v${v35.version}-`)).length,
+        2,
+        each,
+      );
     }
     await isUnchanged(options);
   });
@@ -172,7 +182,11 @@ describe("upgrades of a running etcd cluster", function () {
       const { acknowledged } = await writers[which].stop();
       const there = await written(clients[which], urls[which][0] ?? "");
       const lost = acknowledged.filter((each) => !there.has(each));
-      assert.deepEqual(lost, [], `${lost.length} of ${acknowledged.length} acknowledged writes are lost`);
+      assert.deepEqual(
+        lost,
+        [],
+        `${lost.length} of ${acknowledged.length} acknowledged writes are lost`,
+      );
       assert.ok(acknowledged.length > 100, `only ${acknowledged.length} writes were acknowledged`);
     }
   });
@@ -198,7 +212,9 @@ describe("Debian 13's etcd", function () {
   });
 
   it("goes to 3.6 by a later patch release only, and keeps its keys", async () => {
-    const packed = await Promise.all((["3.5", "3.6"] as const).map((minor) => packEtcd(minor, work)));
+    const packed = await Promise.all(
+      (["3.5", "3.6"] as const).map((minor) => packEtcd(minor, work)),
+    );
     archives = await serveArchives(packed, hostAddress(subnet, 1));
     const [v35, v36] = packed.map(archives.sourceOf) as [EtcdArchive, EtcdArchive];
     const up = (source: EtcdPackage | EtcdArchive) => {
@@ -212,10 +228,16 @@ describe("Debian 13's etcd", function () {
     const etcdctl = (command: string) => node.onEach(`etcdctl ${command}`);
     await up(PACKAGE);
     await etcdctl("put /kept yes");
-    assert.match(await messageOf(up(v36)), /member node1: .* http:\S+ .* 3\.5\.(?:1\d|2[0-5])\b.* 3\.5\.26 .* 3\.6\./);
+    assert.match(
+      await messageOf(up(v36)),
+      /member node1: .* http:\S+ .* 3\.5\.(?:1\d|2[0-5])\b.* 3\.5\.26 .* 3\.6\./,
+    );
     await up(v35);
     await up(v36);
-    assert.equal(await versionsOf(plainClient("v3"), `http://${address}:2379`), `${v36.version} 3.6.0`);
+    assert.equal(
+      await versionsOf(plainClient("v3"), `http://${address}:2379`),
+      `${v36.version} 3.6.0`,
+    );
     assert.deepEqual(await etcdctl("get --print-value-only /kept"), ["yes"]);
   });
 });

@@ -34,9 +34,17 @@ describe("a virtual machine as a practice node", function () {
   after(() => stack.destroy());
 
   const program: PulumiFn = async () => {
-    const network = new BridgeNetwork("lan", { networkName: name, subnet, labels: { "dockernet.test": name } });
+    const network = new BridgeNetwork("lan", {
+      networkName: name,
+      subnet,
+      labels: { "dockernet.test": name },
+    });
     const node = new ServiceImage("node", { source: imageSource("node", "debian") });
-    const image = new ServiceImage("vm", { source: imageSource("vm", "debian") }, { dependsOn: node }).imageId;
+    const image = new ServiceImage(
+      "vm",
+      { source: imageSource("vm", "debian") },
+      { dependsOn: node },
+    ).imageId;
     const { folder: disk, acceleration } = new VmDisk("vm-disk", { image });
     const userKey = new SshKey("user-key", { file: keyFile });
     const vm = new PracticeVm("vm", {
@@ -56,18 +64,40 @@ describe("a virtual machine as a practice node", function () {
   };
   const onVm = async (...command: string[]) => {
     const { hostKey } = await stack.outputs();
-    const options = ["-F", "/dev/null", "-i", keyFile, "-o", "BatchMode=yes", "-o", "UserKnownHostsFile=/dev/null"];
+    const options = [
+      "-F",
+      "/dev/null",
+      "-i",
+      keyFile,
+      "-o",
+      "BatchMode=yes",
+      "-o",
+      "UserKnownHostsFile=/dev/null",
+    ];
     const pinned = `KnownHostsCommand=/usr/bin/env echo %H ${hostKey?.value}`;
-    return run("ssh", [...options, "-o", pinned, "-o", "ConnectTimeout=20", `root@${address}`, ...command]);
+    return run("ssh", [
+      ...options,
+      "-o",
+      pinned,
+      "-o",
+      "ConnectTimeout=20",
+      `root@${address}`,
+      ...command,
+    ]);
   };
   /** Its processes on this host: the supervisor and QEMU. */
-  const processes = async () => (await runOrUndefined("pgrep", ["-af", folder]))?.split("\n").filter(Boolean) ?? [];
-  const qemu = async () => (await runOrUndefined("pgrep", ["-f", `^qemu-system-x86_64 -name ${name} `]))?.trim();
+  const processes = async () =>
+    (await runOrUndefined("pgrep", ["-af", folder]))?.split("\n").filter(Boolean) ?? [];
+  const qemu = async () =>
+    (await runOrUndefined("pgrep", ["-f", `^qemu-system-x86_64 -name ${name} `]))?.trim();
 
   it("boots with systemd, sshd and its own engine, and runs a script as a user with sudo", async () => {
     await stack.up({ program });
     const { engineVersion } = await stack.outputs();
-    assert.equal(await onVm("docker", "version", "--format", "'{{.Server.Version}}'"), engineVersion?.value);
+    assert.equal(
+      await onVm("docker", "version", "--format", "'{{.Server.Version}}'"),
+      engineVersion?.value,
+    );
     assert.equal(await onVm("cat", "/root/made"), "by lab");
     assert.equal(await onVm("hostname"), "docker-node1");
     assert.notEqual(await onVm("uname", "-r"), await run("uname", ["-r"]));
@@ -102,7 +132,8 @@ describe("a virtual machine as a practice node", function () {
     await onVm("sync");
     const before = await qemu();
     await run("kill", ["-KILL", before ?? "none"]);
-    const runsAgain = async () => assert.ok(![undefined, before].includes(await qemu()), "QEMU is not started again");
+    const runsAgain = async () =>
+      assert.ok(![undefined, before].includes(await qemu()), "QEMU is not started again");
     await eventually(runsAgain, 10_000);
     // Waits for the machine, whose resources are unchanged.
     await stack.up({ program, replace: ["**:Command::vm-ready"] });

@@ -6,9 +6,18 @@ import { run } from "../../../components/lib/util/run.ts";
 import { build, goProgramNamed } from "../../../offline/build.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { eventually } from "../../support/assertions.ts";
-import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
+import {
+  type Environment,
+  failures,
+  makeEnvironment,
+} from "../../support/environment/environment.ts";
 import { firewall, on } from "../../support/environment/onNode.ts";
-import { type Operation, readLocally, startClients, takesPart } from "../../support/etcd/historyClients.ts";
+import {
+  type Operation,
+  readLocally,
+  startClients,
+  takesPart,
+} from "../../support/etcd/historyClients.ts";
 
 const MEMBERS = [1, 2, 3] as const;
 /** Several election timeouts. */
@@ -31,8 +40,12 @@ describe("what clients of an etcd cluster see while its members are lost, cut of
     lab = await makeEnvironment({ labs: ["overlay"], overlay: { nodes: MEMBERS.length } });
     await lab.stack.up();
     const { checks } = await lab.outputs();
-    const [known = {}] = checks.flatMap((check) => (check.kind === "quorum" ? [check.members] : []));
-    urls = MEMBERS.map((number) => known[`docker-node${number}`] ?? assert.fail(`no member ${number}`));
+    const [known = {}] = checks.flatMap((check) =>
+      check.kind === "quorum" ? [check.members] : [],
+    );
+    urls = MEMBERS.map(
+      (number) => known[`docker-node${number}`] ?? assert.fail(`no member ${number}`),
+    );
   });
   after(() => lab.remove());
 
@@ -55,13 +68,21 @@ describe("what clients of an etcd cluster see while its members are lost, cut of
     },
     "another member is killed, and starts again later": async () => {
       const number = await another();
-      await on(lab, number, `systemctl kill --signal KILL ${unit(number)}; systemctl stop ${unit(number)}`);
+      await on(
+        lab,
+        number,
+        `systemctl kill --signal KILL ${unit(number)}; systemctl stop ${unit(number)}`,
+      );
       await setTimeout(HOLD_MS);
       await on(lab, number, `systemctl start ${unit(number)}`);
     },
     "the leader is cut off": async () => {
       const number = await leader();
-      const heal = await firewall(lab, number, ...["INPUT", "OUTPUT"].map((chain) => `${chain} ${PEERS} --jump DROP`));
+      const heal = await firewall(
+        lab,
+        number,
+        ...["INPUT", "OUTPUT"].map((chain) => `${chain} ${PEERS} --jump DROP`),
+      );
       try {
         await setTimeout(HOLD_MS);
         // Still cut off, it answers with what it has. The number is none of the clients'.
@@ -78,7 +99,9 @@ describe("what clients of an etcd cluster see while its members are lost, cut of
     },
     "the leader is replaced": async () => {
       const host = `docker-node${await leader()}`;
-      await lab.stack.up({ replace: [`**EtcdMember$command:remote:Command::etcd-${host}@${host}`] });
+      await lab.stack.up({
+        replace: [`**EtcdMember$command:remote:Command::etcd-${host}@${host}`],
+      });
     },
   };
 
@@ -96,9 +119,13 @@ describe("what clients of an etcd cluster see while its members are lost, cut of
       for (const [what, disturb] of Object.entries(DISTURBANCES)) {
         const before = operations.length;
         await disturb();
-        const allTakePart = async () => assert.ok((await Promise.all(urls.map(takesPart))).every(Boolean), what);
+        const allTakePart = async () =>
+          assert.ok((await Promise.all(urls.map(takesPart))).every(Boolean), what);
         await eventually(allTakePart, SETTLING_MS);
-        assert.ok(operations.length - before > 100, `${what}: ${operations.length - before} operations`);
+        assert.ok(
+          operations.length - before > 100,
+          `${what}: ${operations.length - before} operations`,
+        );
       }
     } finally {
       await clients.stop();
@@ -106,7 +133,8 @@ describe("what clients of an etcd cluster see while its members are lost, cut of
     assert.deepEqual(failures(await lab.verify()), []);
   });
 
-  it("is linearizable", async () => assert.equal(await judge("history", operations), "linearizable"));
+  it("is linearizable", async () =>
+    assert.equal(await judge("history", operations), "linearizable"));
 
   it("is not, if what a member read while it was cut off had been the cluster's answer", async () => {
     assert.ok(stale.length > 0);

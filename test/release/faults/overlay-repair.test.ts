@@ -20,7 +20,10 @@ import { unchanged } from "../../support/stacks/previews.ts";
 /** Time for all checks to pass again. */
 const RECOVERY_MS = 90_000;
 
-/** Runs `pulumi up`, and sends it a signal as soon as a member of the cluster is being created. Asserts that it got no quorum. */
+/**
+ * Runs `pulumi up`, and sends it a signal as soon as a member of the cluster is being created.
+ * Asserts that it got no quorum.
+ */
 async function interrupt(lab: Environment, signal: NodeJS.Signals): Promise<void> {
   const up = beginPulumi(lab, "up");
   await up.began("creating", /:Command::etcd-docker-node2@/);
@@ -32,11 +35,17 @@ async function interrupt(lab: Environment, signal: NodeJS.Signals): Promise<void
 describe("an environment with the overlay lab that breaks", function () {
   this.timeout(400_000);
   let lab: Environment;
-  const networkId = () => runOn(lab, 1, "docker", "network", "inspect", "--format", "{{.Id}}", "demo");
+  const networkId = () =>
+    runOn(lab, 1, "docker", "network", "inspect", "--format", "{{.Id}}", "demo");
 
-  const etcdctl = (node: number, ...args: string[]) => runOn(lab, node, "env", "ETCDCTL_API=3", "etcdctl", ...args);
+  const etcdctl = (node: number, ...args: string[]) =>
+    runOn(lab, node, "env", "ETCDCTL_API=3", "etcdctl", ...args);
   const start = () =>
-    run(process.execPath, ["lab/start.ts", lab.name], { cwd: PROJECT, env: lab.env, timeoutMs: 300_000 });
+    run(process.execPath, ["lab/start.ts", lab.name], {
+      cwd: PROJECT,
+      env: lab.env,
+      timeoutMs: 300_000,
+    });
 
   /** Checks that failed in some test. */
   const broken = new Set<string>();
@@ -60,7 +69,10 @@ describe("an environment with the overlay lab that breaks", function () {
     const before = await networkId();
     await run("docker", ["kill", containerOf(lab, 2)]);
     const failed = noted(await lab.verify());
-    assert.ok(failed.includes("9.3-health-docker-node1") && failed.includes("9.8-name-test13"), failed.join());
+    assert.ok(
+      failed.includes("9.3-health-docker-node1") && failed.includes("9.8-name-test13"),
+      failed.join(),
+    );
     await explains(lab, "9.8-name-test13", "ssh docker-node2");
     await run("docker", ["start", containerOf(lab, 2)]);
     await recovers(lab, RECOVERY_MS);
@@ -76,7 +88,8 @@ describe("an environment with the overlay lab that breaks", function () {
     await run("docker", ["start", containerOf(lab, 1), containerOf(lab, 2)]);
     await recovers(lab, RECOVERY_MS);
     assert.equal(await networkId(), before);
-    for (const node of [1, 2]) assert.equal(await etcdctl(node, "get", "--print-value-only", "kept"), "yes");
+    for (const node of [1, 2])
+      assert.equal(await etcdctl(node, "get", "--print-value-only", "kept"), "yes");
     await unchanged(lab);
   });
 
@@ -97,7 +110,10 @@ describe("an environment with the overlay lab that breaks", function () {
     await run("docker", ["rm", "--force", "--volumes", containerOf(lab, 1), containerOf(lab, 2)]);
     await start();
     assert.equal(await networkId(), before);
-    assert.equal(await runOn(lab, 2, "docker", "inspect", "--format", "{{.Id}}", "test13"), container);
+    assert.equal(
+      await runOn(lab, 2, "docker", "inspect", "--format", "{{.Id}}", "test13"),
+      container,
+    );
     assert.equal(await etcdctl(1, "get", "--print-value-only", "kept"), "yes");
     await unchanged(lab, { refresh: true });
   });
@@ -125,7 +141,10 @@ describe("an environment with the overlay lab that breaks", function () {
     const script = `${TAKE_ENDPOINT}; ${stop}; ${PUT_ENDPOINT_BACK}; systemctl start docker.service`;
     await runOn(lab, 2, "sh", "-c", script);
     await recovers(lab, RECOVERY_MS);
-    assert.match(await runOn(lab, 2, "journalctl", "-u", "docker", since), /endpoint with name test13 already exists/);
+    assert.match(
+      await runOn(lab, 2, "journalctl", "-u", "docker", since),
+      /endpoint with name test13 already exists/,
+    );
   });
 
   it("reports the lost quorum when a member stops, while containers still reach each other, and only starts it", async () => {
@@ -160,7 +179,12 @@ describe("an environment with the overlay lab that breaks", function () {
     await runOn(lab, 2, "sh", "-c", `mv ${dropIn} /root/; ${restart}`);
     try {
       const failed = noted(await lab.verify());
-      for (const id of ["9.4-store-docker-node2", "9.5-shared", "9.6-stored-docker-node2", "9.7-duplicate"]) {
+      for (const id of [
+        "9.4-store-docker-node2",
+        "9.5-shared",
+        "9.6-stored-docker-node2",
+        "9.7-duplicate",
+      ]) {
         assert.ok(failed.includes(id), `${id} among ${failed.join()}`);
         await explains(lab, id, "engine-store docker-node2");
       }
@@ -194,9 +218,16 @@ describe("an environment with the overlay lab that breaks", function () {
 
   it("recreates a container beside a user's own, which got the first free addresses while it was gone", async () => {
     const image = await runOn(lab, 2, "docker", "inspect", "--format", "{{.Image}}", "test13");
-    const joins = (name: string) => `docker run --detach --name ${name} --network demo ${image} sleep 1000`;
+    const joins = (name: string) =>
+      `docker run --detach --name ${name} --network demo ${image} sleep 1000`;
     try {
-      await runOn(lab, 2, "sh", "-euc", `${joins("mine")}; docker rm --force test13; ${joins("also-mine")}`);
+      await runOn(
+        lab,
+        2,
+        "sh",
+        "-euc",
+        `${joins("mine")}; docker rm --force test13; ${joins("also-mine")}`,
+      );
       await start();
     } finally {
       await runOn(lab, 2, "docker", "rm", "--force", "mine", "also-mine");
@@ -206,7 +237,10 @@ describe("an environment with the overlay lab that breaks", function () {
   it("recreates a container that was removed by hand, once the engine has no thread in its network namespace", async () => {
     await runOn(lab, 1, "docker", "rm", "--force", "test12");
     const failed = noted(await lab.verify());
-    assert.ok(failed.includes("9.7-duplicate") && failed.includes("9.8-name-test12"), failed.join());
+    assert.ok(
+      failed.includes("9.7-duplicate") && failed.includes("9.8-name-test12"),
+      failed.join(),
+    );
     await explains(lab, "9.8-name-test12", "container-missing test12");
     assert.equal((await planned(lab))[0], "engine-gossip");
     await recovered(lab);
@@ -226,7 +260,10 @@ describe("an environment with the overlay lab that breaks", function () {
   });
 
   it("refuses another LAN, on which the nodes would be empty", async () => {
-    lab.settle({ labs: ["overlay"], overlay: { subnet: defaultSubnet({ project: "dockernet", stack: lab.name }, 9) } });
+    lab.settle({
+      labs: ["overlay"],
+      overlay: { subnet: defaultSubnet({ project: "dockernet", stack: lab.name }, 9) },
+    });
     await assert.rejects(lab.stack.up(), /docker-node1 would be replaced and lose its data/);
     lab.settle({ labs: ["overlay"] });
     await unchanged(lab, { refresh: true });

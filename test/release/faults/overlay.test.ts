@@ -6,7 +6,10 @@ import { on } from "../../support/environment/onNode.ts";
 import { PUT_ENDPOINT_BACK, TAKE_ENDPOINT } from "../../support/environment/storedEndpoint.ts";
 import { survives } from "../../support/environment/survives.ts";
 
-const SMALL_DISK = readFileSync(new URL("../../support/hosts/small-disk.sh", import.meta.url), "utf8");
+const SMALL_DISK = readFileSync(
+  new URL("../../support/hosts/small-disk.sh", import.meta.url),
+  "utf8",
+);
 const SETTINGS = { labs: ["overlay"], overlay: { nodes: 3, slowness: 2 } };
 
 const unit = (number: number) => `dockernet-etcd-docker-node${number}`;
@@ -15,7 +18,11 @@ const health = (number: number) => `9.3-health-docker-node${number}`;
 
 /** Changes the data of a member while it is stopped. */
 const changed = (lab: Environment, number: number, script: string) =>
-  on(lab, number, `systemctl stop ${unit(number)}; ${script}; systemctl start --no-block ${unit(number)}`);
+  on(
+    lab,
+    number,
+    `systemctl stop ${unit(number)}; ${script}; systemctl start --no-block ${unit(number)}`,
+  );
 
 /** Variables of a member's unit until it is removed. */
 const DROP_IN = (number: number) => `/run/systemd/system/${unit(number)}.service.d`;
@@ -25,7 +32,8 @@ survives(
   {
     settings: SETTINGS,
     fill: (lab) => on(lab, 1, "ETCDCTL_API=3 etcdctl put kept yes"),
-    kept: (lab) => on(lab, 1, "docker network inspect --format '{{.Id}}' demo; ETCDCTL_API=3 etcdctl get kept"),
+    kept: (lab) =>
+      on(lab, 1, "docker network inspect --format '{{.Id}}' demo; ETCDCTL_API=3 etcdctl get kept"),
   },
   [
     {
@@ -51,7 +59,9 @@ survives(
         const containers = () => on(lab, 1, "docker ps --quiet");
         const moved = (from: string, to: string) =>
           Promise.all(
-            [2, 3].map((each) => on(lab, each, `systemctl stop ${unit(each)}; cd ${data(each)}; mv ${from} ${to}`)),
+            [2, 3].map((each) =>
+              on(lab, each, `systemctl stop ${unit(each)}; cd ${data(each)}; mv ${from} ${to}`),
+            ),
           );
         const before = await containers();
         await moved("member", "away");
@@ -81,7 +91,11 @@ survives(
           for _ in $(seq 40); do etcdctl put fill </tmp/value >/dev/null 2>&1 || exit 0; done; exit 1`;
         await on(lab, 1, write);
         return () =>
-          Promise.all(all.map((number) => on(lab, number, `rm -r ${DROP_IN(number)}; systemctl daemon-reload`)));
+          Promise.all(
+            all.map((number) =>
+              on(lab, number, `rm -r ${DROP_IN(number)}; systemctl daemon-reload`),
+            ),
+          );
       },
       finds: [health(1), "etcd-compact"],
       repair: "lab recover",
@@ -89,7 +103,11 @@ survives(
     {
       title: "a crash has left the endpoint of a stopped container in the cluster store",
       cause: (lab) =>
-        on(lab, 2, `${TAKE_ENDPOINT}; docker stop --time 1 test13; ${PUT_ENDPOINT_BACK}; ! docker start test13`),
+        on(
+          lab,
+          2,
+          `${TAKE_ENDPOINT}; docker stop --time 1 test13; ${PUT_ENDPOINT_BACK}; ! docker start test13`,
+        ),
       repair: "lab recover",
     },
   ],

@@ -33,18 +33,26 @@ lyhz6O5/PZohmpXIXmSME57j8UOhRANCAAREYJKtLmuCq4bQ/bthEirOAoUaGeea
 KU0m2pfVnIyDEEJH0AKOKa4D+oJSXWobX3J/+BKPLVFigpsqIufP0xXW
 -----END PRIVATE KEY-----`,
 };
-/** Time in which the managers notice a loss. A new leader may call the lost node unknown for longer, and not down. */
+/**
+ * Time in which the managers notice a loss. A new leader may call the lost node unknown for longer,
+ * and not down.
+ */
 const NOTICE_MS = 120_000;
 const CERTIFICATES = "/var/lib/docker/swarm/certificates";
 
-/** How engines elect, and what they keep without a majority, no mock knows: so these are real engines, with nothing on them. */
+/**
+ * How engines elect, and what they keep without a majority, no mock knows: so these are real
+ * engines, with nothing on them.
+ */
 describe("the managers of a swarm on three practice nodes", function () {
   this.timeout(400_000);
   let lab: Environment;
   let kept: string[];
   const container = (node: Node) => `dockernet-${lab.name}-docker-node${node}`;
-  const on = (node: Node, ...command: string[]) => run("docker", ["exec", container(node), ...command]);
-  const settle = (managers: number) => lab.settle({ labs: ["swarm"], swarm: { nodes: 3, managers, services: false } });
+  const on = (node: Node, ...command: string[]) =>
+    run("docker", ["exec", container(node), ...command]);
+  const settle = (managers: number) =>
+    lab.settle({ labs: ["swarm"], swarm: { nodes: 3, managers, services: false } });
   const green = async () => assert.deepEqual(failures(await lab.verify()), []);
   /** Removes hosts with all their data. */
   const lose = async (...nodes: Node[]) => {
@@ -52,7 +60,14 @@ describe("the managers of a swarm on three practice nodes", function () {
     await run("docker", ["volume", "rm", ...nodes.map((node) => `${container(node)}-docker`)]);
   };
   const nodesFrom = async (node: Node) => {
-    const listed = await on(node, "docker", "node", "ls", "--format", "{{.Hostname}} {{.Status}} {{.ManagerStatus}}");
+    const listed = await on(
+      node,
+      "docker",
+      "node",
+      "ls",
+      "--format",
+      "{{.Hostname}} {{.Status}} {{.ManagerStatus}}",
+    );
     return listed.replaceAll("Leader", "Reachable").split("\n").sort();
   };
   const ALL = NODES.map((node) => `docker-node${node} Ready Reachable`);
@@ -102,7 +117,8 @@ describe("the managers of a swarm on three practice nodes", function () {
   it("two are lost with their data: the last one goes on alone, and they join it again", async () => {
     await lose(2, 3);
     await explains(lab, "11.1-nodes", "swarm-managers docker-node1", NOTICE_MS);
-    const copies = () => on(1, "sh", "-c", "ls -d /var/lib/docker/dockernet-swarm/before-*/raft 2>/dev/null || :");
+    const copies = () =>
+      on(1, "sh", "-c", "ls -d /var/lib/docker/dockernet-swarm/before-*/raft 2>/dev/null || :");
     assert.ok((await planned(lab)).includes("majority-lost"));
     assert.equal(await copies(), "");
     await recovered(lab);
@@ -115,7 +131,9 @@ describe("the managers of a swarm on three practice nodes", function () {
     settle(1);
     const { stdout } = await lab.stack.up();
     for (const node of [2, 3] as const) {
-      const { subject } = new X509Certificate(await on(node, "cat", `${CERTIFICATES}/swarm-node.crt`));
+      const { subject } = new X509Certificate(
+        await on(node, "cat", `${CERTIFICATES}/swarm-node.crt`),
+      );
       assert.match(subject, /^OU=swarm-worker$/m);
     }
     assert.match(stdout, ONLY_UPDATED);
@@ -128,24 +146,43 @@ describe("the managers of a swarm on three practice nodes", function () {
     const restart = (change: string) =>
       on(1, "sh", "-c", `systemctl stop docker docker.socket; ${change}; systemctl start docker`);
     const held = () =>
-      on(1, "sh", "-c", "docker network inspect --format '{{.Id}}' demo; docker node ls --quiet | sort");
+      on(
+        1,
+        "sh",
+        "-c",
+        "docker network inspect --format '{{.Id}}' demo; docker node ls --quiet | sort",
+      );
     const before = await held();
-    const old = Object.entries(OLD).map(([kind, text]) => `echo '${text}' >${CERTIFICATES}/swarm-node.${kind}`);
+    const old = Object.entries(OLD).map(
+      ([kind, text]) => `echo '${text}' >${CERTIFICATES}/swarm-node.${kind}`,
+    );
     await restart(`cp -a ${CERTIFICATES} /root/valid; ${old.join("; ")}`);
     assert.equal(await on(1, "docker", "info", "--format", "{{.Swarm.LocalNodeState}}"), "error");
     settle(2);
     await assert.rejects(lab.stack.up(), /docker swarm ca --rotate/);
     const harmful = ["majority-lost", "first-manager-left", "swarm-lost", "node-excluded"];
     const steps = await planned(lab);
-    assert.deepEqual([steps.filter((id) => harmful.includes(id)), steps.at(-1)], [[], "swarm-held"]);
+    assert.deepEqual(
+      [steps.filter((id) => harmful.includes(id)), steps.at(-1)],
+      [[], "swarm-held"],
+    );
     const since = Number(await on(1, "date", "+%s"));
     await restart(`cp -a /root/valid/. ${CERTIFICATES}/`);
     // At first the manager still lists what it knew before.
     const states = `docker node inspect --format '{{.Status.State}} {{ge .UpdatedAt.Unix ${since}}}' $(docker node ls --quiet) 2>&1 | sort -u`;
-    await eventually(async () => assert.equal(await on(1, "sh", "-c", states), "ready true"), NOTICE_MS, 1_000);
-    // An engine that fails to attach a container at its start leaves the network later, and fails a start that comes in between.
+    await eventually(
+      async () => assert.equal(await on(1, "sh", "-c", states), "ready true"),
+      NOTICE_MS,
+      1_000,
+    );
+    // An engine that fails to attach a container at its start leaves the network later, and fails a
+    // start that comes in between.
     const attached = `docker inspect --format '{{.State.Running}}' test12; docker network inspect --format '{{len .Peers}}' demo`;
-    await eventually(async () => assert.match(await on(1, "sh", "-c", attached), /^true|\n0$/), NOTICE_MS, 1_000);
+    await eventually(
+      async () => assert.match(await on(1, "sh", "-c", attached), /^true|\n0$/),
+      NOTICE_MS,
+      1_000,
+    );
     settle(1);
     await lab.stack.up({ refresh: true });
     // The other engines look for one that was away once a minute.

@@ -7,10 +7,14 @@ import { containerOf, firewall, on } from "../../support/environment/onNode.ts";
 import { type Fault, survives } from "../../support/environment/survives.ts";
 import { losingImageOf } from "../../support/swarm/lostImage.ts";
 
-const SMALL_DISK = readFileSync(new URL("../../support/hosts/small-disk.sh", import.meta.url), "utf8");
+const SMALL_DISK = readFileSync(
+  new URL("../../support/hosts/small-disk.sh", import.meta.url),
+  "utf8",
+);
 /** Where an engine keeps what makes it a node of a swarm, and what it writes for each container. */
 const [DATA, CONTAINERS] = ["/var/lib/docker/swarm", "/var/lib/docker/containers"];
-const taskOf = (service: string) => `$(docker ps --quiet --filter label=com.docker.swarm.service.name=${service})`;
+const taskOf = (service: string) =>
+  `$(docker ps --quiet --filter label=com.docker.swarm.service.name=${service})`;
 const STATE = "docker info --format '{{.Swarm.LocalNodeState}}'";
 /** What a manager says as long as there is no majority. */
 const NO_LEADER = "does not have a leader|deadline exceeded";
@@ -19,13 +23,28 @@ const PAGE = "curl -fsS -m 5 http://127.0.0.1:5000/ >/dev/null";
 /** Waits until a command on a node prints this. */
 const prints = (lab: Environment, node: number, command: string, pattern: string) => {
   const wait = 'until sh -c "$0" 2>&1 | grep -Eq -e "$1"; do sleep 0.5; done';
-  return run("docker", ["exec", containerOf(lab, node), "timeout", "120", "sh", "-c", wait, command, pattern]);
+  return run("docker", [
+    "exec",
+    containerOf(lab, node),
+    "timeout",
+    "120",
+    "sh",
+    "-c",
+    wait,
+    command,
+    pattern,
+  ]);
 };
 /** A new leader may call a lost node unknown for long. */
 const STATES = { ready: "ready", down: "down|unknown" };
 /** Waits until a manager says that a node is `ready` or `down`. */
 const says = (lab: Environment, manager: number, node: number, state: "ready" | "down") =>
-  prints(lab, manager, `docker node inspect --format '{{.Status.State}}' docker-node${node}`, STATES[state]);
+  prints(
+    lab,
+    manager,
+    `docker node inspect --format '{{.Status.State}}' docker-node${node}`,
+    STATES[state],
+  );
 
 const ENGINE = "docker.socket docker";
 /** Changes the data of a node's engine while it is stopped. */
@@ -52,7 +71,9 @@ const closed =
   async (lab) => {
     const rules = ports.flatMap(([protocol, port]) =>
       ["INPUT", "OUTPUT"].flatMap((chain) =>
-        ["--dport", "--sport"].map((side) => `${chain} --protocol ${protocol} ${side} ${port} --jump DROP`),
+        ["--dport", "--sport"].map(
+          (side) => `${chain} --protocol ${protocol} ${side} ${port} --jump DROP`,
+        ),
       ),
     );
     const open = await firewall(lab, 4, ...rules);
@@ -60,7 +81,10 @@ const closed =
     return open;
   };
 
-/** Waits until a container on a manager has an address that the managers gave it, and not one that its engine picked. */
+/**
+ * Waits until a container on a manager has an address that the managers gave it, and not one that
+ * its engine picked.
+ */
 const hasManagedAddress = (lab: Environment, node: number, container: string) =>
   prints(
     lab,
@@ -115,7 +139,8 @@ survives(
         await says(lab, 1, 3, "down");
         await on(lab, 1, `${PAGE}; docker service update --detach --env-add X=1 mine`);
         return async () => {
-          // A busy engine can miss a peer's answer as it joins the network, and then waits longer than its container does.
+          // A busy engine can miss a peer's answer as it joins the network, and then waits longer
+          // than its container does.
           const { hosts } = await lab.outputs();
           const answers = `OUTPUT -d ${hosts["docker-node3"]?.address} --protocol tcp --dport 7946`;
           const open = await firewall(lab, 1, `${answers} --jump DROP`);
@@ -197,7 +222,8 @@ survives(
         };
       },
       finds: ["11.4-web", "engine"],
-      // An engine tries only once to start a container that is no task, and its host retries only a failed attachment.
+      // An engine tries only once to start a container that is no task, and its host retries only a
+      // failed attachment.
       repair: "lab recover",
     },
     {
@@ -206,7 +232,10 @@ survives(
       cause: async (lab) => {
         const { hosts } = await lab.outputs();
         const others = [2, 3].map((node) => hosts[`docker-node${node}`]?.address);
-        const rules = others.flatMap((address) => [`INPUT -s ${address} -j DROP`, `OUTPUT -d ${address} -j DROP`]);
+        const rules = others.flatMap((address) => [
+          `INPUT -s ${address} -j DROP`,
+          `OUTPUT -d ${address} -j DROP`,
+        ]);
         const end = await firewall(lab, 1, ...rules);
         await says(lab, 2, 1, "down");
         return end;
@@ -233,7 +262,8 @@ survives(
       title: "a manager leaves while a container of it is on the network",
       cause: async (lab) => {
         const endTask = await stoppingTask(lab, 2);
-        // An engine waits 15 s for a busy task, and then only stops its node. A second request has nothing to wait for.
+        // An engine waits 15 s for a busy task, and then only stops its node. A second request has
+        // nothing to wait for.
         await assert.rejects(on(lab, 2, "docker swarm leave --force"), /context deadline exceeded/);
         await on(lab, 2, "docker swarm leave --force");
         await endTask();
@@ -248,7 +278,12 @@ survives(
         await changed(lab, 4, `${SMALL_DISK}\nshrink ${CONTAINERS} 4096`);
         await prints(lab, 4, `echo ${taskOf("web")}`, "^[0-9a-f]{12}$");
         await on(lab, 4, `${SMALL_DISK}\nfill ${CONTAINERS}; docker kill ${taskOf("web")}`);
-        await prints(lab, 1, "docker service ps --no-trunc --format '{{.Error}}' web", "no space left on device");
+        await prints(
+          lab,
+          1,
+          "docker service ps --no-trunc --format '{{.Error}}' web",
+          "no space left on device",
+        );
         await on(lab, 1, PAGE);
         return () => changed(lab, 4, `${SMALL_DISK}\nenlarge ${CONTAINERS}`);
       },
@@ -258,7 +293,12 @@ survives(
       title: "the image of a service is removed on the worker",
       cause: async (lab) => {
         await on(lab, 4, losingImageOf("web"));
-        await prints(lab, 1, "docker service ps --no-trunc --format '{{.Error}}' web", "No such image");
+        await prints(
+          lab,
+          1,
+          "docker service ps --no-trunc --format '{{.Error}}' web",
+          "No such image",
+        );
       },
       finds: ["11.4-web", "service-image"],
       repair: "pulumi up",
@@ -267,14 +307,24 @@ survives(
       title: "the label that places a service is removed",
       cause: async (lab) => {
         await on(lab, 1, "docker node update --label-rm store docker-node1");
-        await prints(lab, 1, "docker service ps --no-trunc --format '{{.Error}}' redis", "no suitable node");
+        await prints(
+          lab,
+          1,
+          "docker service ps --no-trunc --format '{{.Error}}' redis",
+          "no suitable node",
+        );
       },
       finds: ["11.4-redis", "swarm-label"],
       repair: "pulumi up",
     },
     {
       title: "the managers' port is closed for the worker",
-      cause: closed([["tcp", 2377]], 1, "docker node inspect --format '{{.Status.State}}' docker-node4", "down"),
+      cause: closed(
+        [["tcp", 2377]],
+        1,
+        "docker node inspect --format '{{.Status.State}}' docker-node4",
+        "down",
+      ),
       finds: [NODES, "firewall-rule"],
     },
     {
@@ -293,7 +343,12 @@ survives(
     },
     {
       title: "the port of the containers' packets is closed for the worker",
-      cause: closed([["udp", 4789]], 4, "docker exec test15 ping -c 1 -W 1 test12", "100% packet loss"),
+      cause: closed(
+        [["udp", 4789]],
+        4,
+        "docker exec test15 ping -c 1 -W 1 test12",
+        "100% packet loss",
+      ),
       finds: ["11.5-http-docker-node4", "firewall-rule"],
     },
   ],

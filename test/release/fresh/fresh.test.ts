@@ -4,7 +4,10 @@ import { type FreshMachine, freshMachine } from "./machine.ts";
 const MINUTE = 60_000;
 const USER = "learner";
 
-/** README's commands on a fresh machine: first as root, who may install packages, then as an ordinary user. */
+/**
+ * README's commands on a fresh machine: first as root, who may install packages, then as an
+ * ordinary user.
+ */
 describe("a fresh machine", function () {
   this.timeout(30 * MINUTE);
   let host: FreshMachine;
@@ -14,7 +17,8 @@ describe("a fresh machine", function () {
   });
   after(() => host?.remove());
 
-  const inClone = (user: string, commands: string) => host.shell(user, `cd dockernet && ${commands}`, 25 * MINUTE);
+  const inClone = (user: string, commands: string) =>
+    host.shell(user, `cd dockernet && ${commands}`, 25 * MINUTE);
 
   /** Expected output of `npm start`: every check passed, and no row of the table says otherwise. */
   const startsGreen = async (user: string) => {
@@ -23,14 +27,20 @@ describe("a fresh machine", function () {
     assert.match(printed, /^ {4}\+ \d+ created$/m);
   };
   const isClean = async (user: string) =>
-    assert.equal(await inClone(user, "git status --porcelain"), "", "what the commands changed in the checkout");
+    assert.equal(
+      await inClone(user, "git status --porcelain"),
+      "",
+      "what the commands changed in the checkout",
+    );
   const isGone = async (user: string) => {
     await inClone(user, "npx pulumi destroy --yes --stack practice");
     assert.equal(await host.shell("root", "docker ps --all --quiet; docker volume ls --quiet"), "");
   };
 
   it("has no engine and no Pulumi", async () => {
-    await assert.rejects(host.shell("root", "command -v docker || command -v dockerd || command -v pulumi"));
+    await assert.rejects(
+      host.shell("root", "command -v docker || command -v dockerd || command -v pulumi"),
+    );
   });
 
   it("npm start sets it up for root and passes all checks, on an engine that starts for the first time", async () => {

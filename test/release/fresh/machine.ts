@@ -20,11 +20,20 @@ import { uniqueName } from "../../support/workshop.ts";
 /** Path of the project on the machine, for its users to clone. */
 const ORIGIN = "/srv/dockernet";
 
-/** A container like a newly installed machine: systemd, git, Node.js and npm, and no engine or Pulumi. */
+/**
+ * A container like a newly installed machine: systemd, git, Node.js and npm, and no engine or
+ * Pulumi.
+ */
 export interface FreshMachine {
-  /** Runs a command line in the user's login shell and returns its output; errors contain its last lines. */
+  /**
+   * Runs a command line in the user's login shell and returns its output; errors contain its last
+   * lines.
+   */
   readonly shell: (user: string, commands: string, timeoutMs?: number) => Promise<string>;
-  /** Gives a user a clone of the project in `~/dockernet`, and the CLI and providers of this machine. */
+  /**
+   * Gives a user a clone of the project in `~/dockernet`, and the CLI and providers of this
+   * machine.
+   */
   readonly cloneFor: (user: string, umask?: string) => Promise<void>;
   readonly remove: () => Promise<void>;
 }
@@ -32,11 +41,23 @@ export interface FreshMachine {
 export async function freshMachine(): Promise<FreshMachine> {
   const name = uniqueName("dockernet-fresh");
   const image = await buildImage();
-  await run("docker", ["run", "--detach", "--tty", "--name", name, "--hostname", "fresh", ...OPTIONS, image]);
+  await run("docker", [
+    "run",
+    "--detach",
+    "--tty",
+    "--name",
+    name,
+    "--hostname",
+    "fresh",
+    ...OPTIONS,
+    image,
+  ]);
   const remove = async () => void (await run("docker", ["rm", "--force", "--volumes", name]));
   try {
     await eventually(async () =>
-      assert.ok(await runOrUndefined("docker", ["exec", name, "systemctl", "is-system-running", "--wait"])),
+      assert.ok(
+        await runOrUndefined("docker", ["exec", name, "systemctl", "is-system-running", "--wait"]),
+      ),
     );
     await handIn(name);
   } catch (error) {
@@ -44,7 +65,9 @@ export async function freshMachine(): Promise<FreshMachine> {
     throw error;
   }
   const shell: FreshMachine["shell"] = (user, commands, timeoutMs = 60_000) =>
-    run("docker", ["exec", name, "su", "--login", user, "--command", commands], { timeoutMs }).catch((cause) => {
+    run("docker", ["exec", name, "su", "--login", user, "--command", commands], {
+      timeoutMs,
+    }).catch((cause) => {
       throw new Error(`${commands}, as ${user}`, { cause });
     });
   return {
@@ -85,7 +108,8 @@ const OPTIONS = [
 /** Node.js and npm of the machine that runs the tests, without the project's own Node.js. */
 function programs(): [string, string][] {
   const [node, npm] = [which("node", isPackageFolder), which("npm", isPackageFolder)];
-  if (!node || !npm) throw new Error("node or npm is missing on PATH, apart from the project's own");
+  if (!node || !npm)
+    throw new Error("node or npm is missing on PATH, apart from the project's own");
   return [
     [realpathSync(node), "/usr/local/bin/node"],
     [dirname(dirname(realpathSync(npm))), "/usr/local/lib/node_modules/npm"],
@@ -94,20 +118,25 @@ function programs(): [string, string][] {
 }
 
 async function buildImage(): Promise<string> {
-  const [here, node] = ["test/support/images/machine", "images/node"].map((folder) => join(PROJECT, folder));
+  const [here, node] = ["test/support/images/machine", "images/node"].map((folder) =>
+    join(PROJECT, folder),
+  );
   const base = debianImage(await imageOrigin());
-  const script = 'tar -c -C "$1" Dockerfile -C "$2" entrypoint.sh | docker build --quiet --build-arg "BASE=$3" -';
+  const script =
+    'tar -c -C "$1" Dockerfile -C "$2" entrypoint.sh | docker build --quiet --build-arg "BASE=$3" -';
   return run("sh", ["-c", script, "sh", here ?? "", node ?? "", base]);
 }
 
 /**
- * The CLI and the providers of this machine, official or built from source, each with its place in a home. They are copied so that a
- * run takes minutes; test/gate/online.test.ts tests their download.
+ * The CLI and the providers of this machine, official or built from source, each with its place in
+ * a home. They are copied so that a run takes minutes; test/gate/online.test.ts tests their
+ * download.
  */
 async function toolchainFiles(): Promise<(readonly [from: string, to: string])[]> {
   const cli = (await presentCli()) ?? assert.fail("there is no CLI");
   const { home, built } = pulumiHome() ?? assert.fail("there are no providers");
-  const cached = (path: string) => [path, join(".cache", "dockernet", relative(cacheFolder(), path))] as const;
+  const cached = (path: string) =>
+    [path, join(".cache", "dockernet", relative(cacheFolder(), path))] as const;
   const builds = (...names: string[]) =>
     names.map((name) => cached(isBuilt(goProgramNamed(name)) ?? assert.fail(name)));
   const downloaded = (file: string) =>
@@ -121,11 +150,15 @@ async function toolchainFiles(): Promise<(readonly [from: string, to: string])[]
       ? [...builds("cli", "language-nodejs"), ...programs.map(cached)]
       : programs.map(downloaded)),
     ...(built ? builds("docker", "command") : []),
-    ...plugins.map((each) => (built ? cached(join(home, each)) : ([join(home, each), join(".pulumi", each)] as const))),
+    ...plugins.map((each) =>
+      built ? cached(join(home, each)) : ([join(home, each), join(".pulumi", each)] as const),
+    ),
   ];
 }
 
-/** Copies the project from this checkout, as a repository to clone, and what each user's home gets. */
+/**
+ * Copies the project from this checkout, as a repository to clone, and what each user's home gets.
+ */
 async function handIn(name: string): Promise<void> {
   const registry = (await run("npm", ["config", "get", "registry"])).trim();
   const script = `${PACK} | docker exec -i "$2" sh -c 'mkdir -p ${ORIGIN} && tar -x --no-same-owner -C ${ORIGIN}'`;

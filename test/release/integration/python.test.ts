@@ -1,6 +1,13 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { copyFileSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
@@ -35,21 +42,36 @@ describe("a Python program that uses the provider of the npm package, with the l
       string,
     ];
     for (const each of [folder, state]) mkdirSync(each);
-    const [toolchain, { unpacked }] = await Promise.all([pythonToolchain(console.log), installPackage(scratch)]);
+    const [toolchain, { unpacked }] = await Promise.all([
+      pythonToolchain(console.log),
+      installPackage(scratch),
+    ]);
     const released = join(scratch, "released.json");
     writeFileSync(
       released,
-      await run("git", ["show", `${NEWEST.commit}:components/provider/schema.json`], { cwd: PROJECT }),
+      await run("git", ["show", `${NEWEST.commit}:components/provider/schema.json`], {
+        cwd: PROJECT,
+      }),
     );
     await installPythonSdk(toolchain, released, sdk);
-    await installPythonSdk(toolchain, join(unpacked, "dist", "provider", "schema.json"), join(scratch, "current"));
+    await installPythonSdk(
+      toolchain,
+      join(unpacked, "dist", "provider", "schema.json"),
+      join(scratch, "current"),
+    );
     // As npm links the programs of a package.
     const bin = join(scratch, "bin");
     mkdirSync(bin);
-    symlinkSync(join(unpacked, "dist", "provider", "main.js"), join(bin, "pulumi-resource-dockernet"));
+    symlinkSync(
+      join(unpacked, "dist", "provider", "main.js"),
+      join(bin, "pulumi-resource-dockernet"),
+    );
     copyFileSync(PROGRAM, join(folder, "__main__.py"));
     const plugins = { providers: [{ name: "dockernet", path: bin }] };
-    writeFileSync(join(folder, "Pulumi.yaml"), JSON.stringify({ name: "python", runtime: "python", plugins }));
+    writeFileSync(
+      join(folder, "Pulumi.yaml"),
+      JSON.stringify({ name: "python", runtime: "python", plugins }),
+    );
     const envVars = {
       PULUMI_BACKEND_URL: `file://${state}`,
       PULUMI_CONFIG_PASSPHRASE: "test",
@@ -65,7 +87,9 @@ describe("a Python program that uses the provider of the npm package, with the l
       KEY: join(scratch, "id_ed25519"),
       IMAGES: JSON.stringify({ nginx: await sourceHere("nginx"), node: await sourceHere("node") }),
     };
-    stack = testStack(await LocalWorkspace.createStack({ stackName: name, workDir: folder }, { envVars }));
+    stack = testStack(
+      await LocalWorkspace.createStack({ stackName: name, workDir: folder }, { envVars }),
+    );
   });
   after(async () => {
     await stack?.destroy();
@@ -100,13 +124,15 @@ describe("a Python program that uses the provider of the npm package, with the l
     const page = await run("curl", ["-fsS", "--noproxy", "*", `http://127.0.0.1:${port}/`]);
     assert.match(page, /Welcome to nginx!/);
     const { clients, key, certkey, ...others } = await stack.outputs();
-    const identity = Object.entries({ cacert: others.cacert, cert: others.cert, key: certkey }).flatMap(
-      ([option, output]) => {
-        const file = join(scratch, `${option}.pem`);
-        writeFileSync(file, output?.value, { mode: 0o600 });
-        return [`--${option}`, file];
-      },
-    );
+    const identity = Object.entries({
+      cacert: others.cacert,
+      cert: others.cert,
+      key: certkey,
+    }).flatMap(([option, output]) => {
+      const file = join(scratch, `${option}.pem`);
+      writeFileSync(file, output?.value, { mode: 0o600 });
+      return [`--${option}`, file];
+    });
     assert.equal(certkey?.secret, true);
     const urls = Object.entries<string>(clients?.value);
     assert.deepEqual(
@@ -131,9 +157,16 @@ describe("a Python program that uses the provider of the npm package, with the l
   });
 
   it("passes a secret label to the engine, and its state has it only encrypted, as that of the private key", async () => {
-    assert.equal(await run("docker", ["network", "inspect", "--format", "{{.Labels.token}}", name]), token);
-    const state = readFileSync(join(scratch, "state", ".pulumi", "stacks", "python", `${name}.json`), "utf8");
+    assert.equal(
+      await run("docker", ["network", "inspect", "--format", "{{.Labels.token}}", name]),
+      token,
+    );
+    const state = readFileSync(
+      join(scratch, "state", ".pulumi", "stacks", "python", `${name}.json`),
+      "utf8",
+    );
     assert.ok(state.includes('"ciphertext"'));
-    for (const secret of [token, "PRIVATE KEY"]) assert.equal(state.includes(secret), false, secret);
+    for (const secret of [token, "PRIVATE KEY"])
+      assert.equal(state.includes(secret), false, secret);
   });
 });

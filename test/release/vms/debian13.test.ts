@@ -3,12 +3,23 @@ import { EMULATED_SLOWNESS } from "../../../components/practice-vm/defaults.ts";
 import { runOverSsh } from "../../../lab/hosts/overSsh.ts";
 import { runDoctor } from "../../../lab/operate/doctor/doctor.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
-import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
-import { makePracticeVms, type PracticeVmHost, type PracticeVms } from "../../support/hosts/practiceVms.ts";
+import {
+  type Environment,
+  failures,
+  makeEnvironment,
+} from "../../support/environment/environment.ts";
+import {
+  makePracticeVms,
+  type PracticeVmHost,
+  type PracticeVms,
+} from "../../support/hosts/practiceVms.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import { workshop } from "../../support/workshop.ts";
 
-/** What a container shares with its host and a machine has of its own: kernel modules that this host's kernel may lack. */
+/**
+ * What a container shares with its host and a machine has of its own: kernel modules that this
+ * host's kernel may lack.
+ */
 const MODULES = ["ip_vs", "ipvlan", "wireguard", "sch_netem", "dummy"];
 const TRACES =
   "ip netns list; ip -o link show | cut -d : -f 2; ls -d /run/dockernet* /var/lib/dockernet* 2>/dev/null || :";
@@ -34,14 +45,18 @@ describe("a virtual machine of Debian 13 as a host of the user's", function () {
     lab.settle({ hosts: [{ name: "guest", address, hostKey, ...access }], ...settings });
   };
   const problems = async () =>
-    (await runDoctor(lab.name, lab.env)).filter(({ level }) => level === "problem").map(({ what }) => what);
+    (await runDoctor(lab.name, lab.env))
+      .filter(({ level }) => level === "problem")
+      .map(({ what }) => what);
 
   before(async () => {
     machines = await makePracticeVms(shop, { guest: "trixie" });
     guest = machines.hosts[0] ?? assert.fail("no machine");
     lab = await makeEnvironment();
     // Before the traces are taken, since dummy makes an interface.
-    loaded = await onGuest(`for module in ${MODULES.join(" ")}; do modprobe "$module" && echo "$module"; done`);
+    loaded = await onGuest(
+      `for module in ${MODULES.join(" ")}; do modprobe "$module" && echo "$module"; done`,
+    );
     clean = await onGuest(TRACES);
   });
   after(async () => {
@@ -58,7 +73,10 @@ describe("a virtual machine of Debian 13 as a host of the user's", function () {
 
   it("is refused for the overlay lab by lab doctor, since its engine has no cluster store", async () => {
     settle({ labs: ["overlay"] });
-    assert.match((await problems()).join("\n"), /version 26\.1\.\S+, and Docker dropped cluster stores/);
+    assert.match(
+      (await problems()).join("\n"),
+      /version 26\.1\.\S+, and Docker dropped cluster stores/,
+    );
   });
 
   it("passes lab doctor and the checks of the namespaces lab as a user with sudo, and a preview shows no change", async () => {

@@ -6,7 +6,11 @@ import { runOverSsh } from "../../../lab/hosts/overSsh.ts";
 import { identityOf } from "../../../lab/verify/declared/ours.ts";
 import { vmInterface, vmName } from "../../../stacks/environment/unlabelled.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
-import { type Environment, failures, makeEnvironment } from "../../support/environment/environment.ts";
+import {
+  type Environment,
+  failures,
+  makeEnvironment,
+} from "../../support/environment/environment.ts";
 import { labCommand, planned } from "../../support/environment/labCommand.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 
@@ -34,7 +38,9 @@ describe("an environment with the overlay lab, on two virtual machines", functio
   it("comes up, and passes its checks", async () => {
     await lab.stack.up();
     const all = await lab.verify();
-    const wrong = all.filter(({ passed }) => !passed).map(({ check, actual }) => `${check.id}: ${actual}`);
+    const wrong = all
+      .filter(({ passed }) => !passed)
+      .map(({ check, actual }) => `${check.id}: ${actual}`);
     assert.deepEqual(wrong, []);
     assert.equal(all.length, 19);
   });
@@ -42,7 +48,9 @@ describe("an environment with the overlay lab, on two virtual machines", functio
   it("is on machines with kernels and ids of their own, which know each other's names", async () => {
     const script =
       "cat /proc/sys/kernel/random/boot_id /etc/machine-id; getent hosts docker-node1 docker-node2 | wc -l";
-    const [one, two] = await Promise.all(["docker-node1", "docker-node2"].map((name) => onNode(name, script)));
+    const [one, two] = await Promise.all(
+      ["docker-node1", "docker-node2"].map((name) => onNode(name, script)),
+    );
     const [first, second] = [one, two].map((text = "") => text.trim().split("\n"));
     for (const part of [0, 1]) assert.notEqual(first?.[part], second?.[part]);
     assert.deepEqual([first?.[2], second?.[2]], ["2", "2"]);
@@ -75,11 +83,22 @@ describe("an environment with the overlay lab, on two virtual machines", functio
       await run("kill", ["-KILL", pid]);
     }
     const inspected = await labCommand(lab, "inspect");
-    assert.match(inspected.stdout, /docker-node2 .* stopped +none of its processes is running/, inspected.stderr);
+    assert.match(
+      inspected.stdout,
+      /docker-node2 .* stopped +none of its processes is running/,
+      inspected.stderr,
+    );
     assert.equal((await planned(lab))[0], "machine-stopped");
     const recovered = await labCommand(lab, "recover", "--yes");
-    assert.match(recovered.stdout, / recovered: 19 passed, 0 failed/, recovered.stdout + recovered.stderr);
-    assert.equal(await onNode("docker-node2", "ETCDCTL_API=3 etcdctl get kept --print-value-only"), "yes");
+    assert.match(
+      recovered.stdout,
+      / recovered: 19 passed, 0 failed/,
+      recovered.stdout + recovered.stderr,
+    );
+    assert.equal(
+      await onNode("docker-node2", "ETCDCTL_API=3 etcdctl get kept --print-value-only"),
+      "yes",
+    );
     await unchanged(lab);
   });
 

@@ -12,7 +12,11 @@ import { SwarmNetwork } from "../../../components/swarm-network/SwarmNetwork.ts"
 import { SwarmService } from "../../../components/swarm-service/SwarmService.ts";
 import { runOverSsh } from "../../../lab/hosts/overSsh.ts";
 import { imageSource } from "../../../stacks/environment/images.ts";
-import { makePracticeVms, type PracticeVmHost, type PracticeVms } from "../../support/hosts/practiceVms.ts";
+import {
+  makePracticeVms,
+  type PracticeVmHost,
+  type PracticeVms,
+} from "../../support/hosts/practiceVms.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
@@ -34,7 +38,8 @@ describe("Swarm mode on kernels with ip_vs and ESP, on two virtual machines of D
   let stack: TestStack;
   let image: string;
 
-  const machine = (index: 0 | 1): PracticeVmHost => machines.hosts[index] ?? assert.fail("no machine");
+  const machine = (index: 0 | 1): PracticeVmHost =>
+    machines.hosts[index] ?? assert.fail("no machine");
   const atIndex = (index: 0 | 1, script: string): Promise<string> => {
     const { address, hostKey } = machine(index);
     const access = { address, hostKey, port: 22, user: "lab", keyFile, sudo: true };
@@ -44,15 +49,31 @@ describe("Swarm mode on kernels with ip_vs and ESP, on two virtual machines of D
   const inside = (index: 0 | 1, script: string): Promise<string> =>
     atIndex(index, `docker run --rm --network sealed ${image} sh -c '${script}'`);
   const hostOf = ({ name: host, address, hostKey }: PracticeVmHost): SshHost => {
-    const connection = { host: address, user: "lab", hostKey, privateKey: readFileSync(keyFile, "utf8") };
-    return { kind: "ssh", name: host, connection, keyFile, sudo: true, slowness: EMULATED_SLOWNESS };
+    const connection = {
+      host: address,
+      user: "lab",
+      hostKey,
+      privateKey: readFileSync(keyFile, "utf8"),
+    };
+    return {
+      kind: "ssh",
+      name: host,
+      connection,
+      keyFile,
+      sudo: true,
+      slowness: EMULATED_SLOWNESS,
+    };
   };
 
   const program: PulumiFn = async () => {
     const tiny = new ServiceImage("tiny", { source: imageSource("tiny", "debian") }).imageId;
     const hosts = machines.hosts.map((each) => {
       const host = hostOf(each);
-      return { ...each, host, copy: new ImageCopy(`tiny-${each.name}`, { image: tiny, host }).imageId };
+      return {
+        ...each,
+        host,
+        copy: new ImageCopy(`tiny-${each.name}`, { image: tiny, host }).imageId,
+      };
     });
     const [first, second] = hosts;
     if (!first || !second) throw new Error("expected two machines");
@@ -81,7 +102,11 @@ describe("Swarm mode on kernels with ip_vs and ESP, on two virtual machines of D
     };
     const published = (port: number) => [{ port, containerPort: 8000, mode: "ingress" as const }];
     const both = { serviceName: "web", replicas: 2, maxPerNode: 1, publish: published(WEB_PORT) };
-    const alone = { serviceName: "single", constraints: ["node.role==manager"], publish: published(SINGLE_PORT) };
+    const alone = {
+      serviceName: "single",
+      constraints: ["node.role==manager"],
+      publish: published(SINGLE_PORT),
+    };
     new SwarmService("web", { ...common, ...both });
     new SwarmService("single", { ...common, ...alone, replicas: 1 });
     return { image: first.copy };
@@ -113,19 +138,29 @@ describe("Swarm mode on kernels with ip_vs and ESP, on two virtual machines of D
     const addresses = (text: string) => text.match(/^Address: *(\d+\.){3}\d+$/gm)?.length;
     assert.equal(addresses(await inside(1, "nslookup -type=a web")), 1);
     assert.equal(addresses(await inside(1, "nslookup -type=a tasks.web")), 2);
-    const text = await inside(1, `for i in $(seq ${REQUESTS}); do wget -q -O - http://web:8000/; done`);
+    const text = await inside(
+      1,
+      `for i in $(seq ${REQUESTS}); do wget -q -O - http://web:8000/; done`,
+    );
     assert.equal(new Set(text.split("\n")).size, 2);
   });
 
   it("every node answers for every task on a published port", async () => {
-    for (const { address } of machines.hosts) assert.equal(await answers(() => fetched(address, WEB_PORT)), 2);
-    assert.equal(await fetched(machine(1).address, SINGLE_PORT), await fetched(machine(0).address, SINGLE_PORT));
+    for (const { address } of machines.hosts)
+      assert.equal(await answers(() => fetched(address, WEB_PORT)), 2);
+    assert.equal(
+      await fetched(machine(1).address, SINGLE_PORT),
+      await fetched(machine(0).address, SINGLE_PORT),
+    );
   });
 
   it("packets of an encrypted network are ESP between the hosts", async () => {
     const sent = async () => {
       const states = await atIndex(0, `ip -s xfrm state list dst ${machine(1).address}`);
-      return [...states.matchAll(/(\d+)\(bytes\)/g)].reduce((sum, [, bytes]) => sum + Number(bytes), 0);
+      return [...states.matchAll(/(\d+)\(bytes\)/g)].reduce(
+        (sum, [, bytes]) => sum + Number(bytes),
+        0,
+      );
     };
     await atIndex(1, `docker run -d --name target --network sealed ${image}`);
     const before = await sent();

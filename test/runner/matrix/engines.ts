@@ -9,7 +9,8 @@ import { PROJECT } from "../../../toolchain/environment.ts";
 import { SetupError } from "../../../toolchain/step.ts";
 
 /**
- * A generation of the engine, and the environment variables with which world.sh runs it; none for this machine's own.
+ * A generation of the engine, and the environment variables with which world.sh runs it; none for
+ * this machine's own.
  */
 export interface Engine {
   /** Its source, for the table. */
@@ -17,17 +18,25 @@ export interface Engine {
   readonly prepare: (log: (line: string) => void) => Promise<NodeJS.ProcessEnv>;
 }
 
-/** Variables for such a system's engine and nft in a world: this machine's nft may be too old to list newer rules. */
+/**
+ * Variables for such a system's engine and nft in a world: this machine's nft may be too old to
+ * list newer rules.
+ */
 async function systemOf(suite: string, log: (line: string) => void): Promise<NodeJS.ProcessEnv> {
   const system = await debian(suite, log);
   const commands = cacheFolder("engines", `${suite}-commands`);
   mkdirSync(commands, { recursive: true });
-  writeFileSync(join(commands, "nft"), `#!/bin/sh\nexec chroot ${quote(system)} nft "$@"\n`, { mode: 0o755 });
+  writeFileSync(join(commands, "nft"), `#!/bin/sh\nexec chroot ${quote(system)} nft "$@"\n`, {
+    mode: 0o755,
+  });
   return { ENGINE: DOCKERD, SYSTEM: system, PATH: [commands, process.env.PATH].join(delimiter) };
 }
 
 const DOCKERD = join(PROJECT, "test", "runner", "matrix", "dockerd.sh");
-/** Newest version of the engine on the Go module proxy, and its two programs, which are from one module. */
+/**
+ * Newest version of the engine on the Go module proxy, and its two programs, which are from one
+ * module.
+ */
 const VERSION_29 = "29.1.3";
 const PROGRAMS_29: readonly GoProgram[] = ["dockerd", "docker-proxy"].map((binary) => ({
   name: `engine29-${binary}`,
@@ -74,7 +83,13 @@ async function debian(suite: string, log: (line: string) => void): Promise<strin
   try {
     // A snapshot mirror serves expired lists of testing; their signatures are still verified.
     const options = ["--quiet", "--variant=minbase", '--aptopt=Acquire::Check-Valid-Until "false"'];
-    await run("mmdebstrap", [...options, `--include=${PACKAGES.join()}`, "--format=directory", suite, scratch]);
+    await run("mmdebstrap", [
+      ...options,
+      `--include=${PACKAGES.join()}`,
+      "--format=directory",
+      suite,
+      scratch,
+    ]);
     renameSync(scratch, folder);
   } catch (error) {
     rmSync(scratch, { recursive: true, force: true });

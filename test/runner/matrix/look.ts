@@ -32,28 +32,41 @@ export const Each = z.object({
 });
 
 async function self(): Promise<z.infer<typeof Self>> {
-  const { ServerVersion, Driver, DriverStatus } = JSON.parse(await run("docker", ["info", "--format", "{{json .}}"]));
+  const { ServerVersion, Driver, DriverStatus } = JSON.parse(
+    await run("docker", ["info", "--format", "{{json .}}"]),
+  );
   const isContainerd = String(DriverStatus).includes("io.containerd.snapshotter");
   return { version: ServerVersion, store: isContainerd ? `containerd (${Driver})` : Driver };
 }
 
-/** Every lab in one environment, like `practice`: up, checks, a second preview, explanations, destroy. */
+/**
+ * Every lab in one environment, like `practice`: up, checks, a second preview, explanations,
+ * destroy.
+ */
 async function whole(): Promise<z.infer<typeof Whole>> {
   const environment = await makeEnvironment(PRESETS.practice);
   const wrong: string[] = [];
   let passed = 0;
   try {
     const findings = await runDoctor(environment.name, environment.env);
-    wrong.push(...findings.filter(({ level }) => level === "problem").map(({ what }) => `doctor: ${what}`));
+    wrong.push(
+      ...findings.filter(({ level }) => level === "problem").map(({ what }) => `doctor: ${what}`),
+    );
     await environment.stack.up();
     const results = await environment.verify();
     passed = results.filter((each) => each.passed).length;
-    wrong.push(...results.filter((each) => !each.passed).map(({ check, actual }) => `${check.id}: ${actual}`));
+    wrong.push(
+      ...results
+        .filter((each) => !each.passed)
+        .map(({ check, actual }) => `${check.id}: ${actual}`),
+    );
     const { changeSummary } = await conclusive(() => environment.stack.preview({ refresh: true }));
     const changes = Object.keys(changeSummary).filter((each) => each !== "same");
     if (changes.length > 0) wrong.push(`a second preview: ${changes.join()}`);
     wrong.push(
-      ...(await accusations(environment.name, await environment.outputs())).map(({ what }) => `explain: ${what}`),
+      ...(await accusations(environment.name, await environment.outputs())).map(
+        ({ what }) => `explain: ${what}`,
+      ),
     );
   } catch (error) {
     wrong.push(...errorsOf(error as Error));
@@ -90,10 +103,14 @@ async function problemsOf({ stack, verify }: Environment): Promise<string[]> {
   } catch (error) {
     return errorsOf(error as Error); // the engine refuses a container
   }
-  return (await verify()).filter(({ passed }) => !passed).map(({ check, actual }) => `${check.id}: ${actual}`);
+  return (await verify())
+    .filter(({ passed }) => !passed)
+    .map(({ check, actual }) => `${check.id}: ${actual}`);
 }
 
-/** Tests the current engine in the mode of its first argument, and writes the result to the second. */
+/**
+ * Tests the current engine in the mode of its first argument, and writes the result to the second.
+ */
 if (import.meta.main) {
   await main(async () => {
     const [way, file = ""] = process.argv.slice(2);

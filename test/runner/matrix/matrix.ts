@@ -18,11 +18,15 @@ const ROWS = [...FIT, ...UNFIT];
 const LOOK = join(PROJECT, "test", "runner", "matrix", "look.ts");
 const LIMIT_MS = 15 * 60_000;
 
-/** Runs the labs on engines of every generation, each in its own world, and writes docs/reference/engines.md. */
+/**
+ * Runs the labs on engines of every generation, each in its own world, and writes
+ * docs/reference/engines.md.
+ */
 await main(async () => {
   const { rows, list, docs } = readArguments();
   if (list) {
-    for (const { id, engine, settings } of ROWS) console.log(id, ENGINES[engine].from, JSON.stringify(settings));
+    for (const { id, engine, settings } of ROWS)
+      console.log(id, ENGINES[engine].from, JSON.stringify(settings));
     return 0;
   }
   if (docs) {
@@ -30,7 +34,8 @@ await main(async () => {
     return 0;
   }
   await setUp(["mmdebstrap"]);
-  if (!canMakeWorld()) throw new SetupError("the matrix needs root, and the default engine of this machine");
+  if (!canMakeWorld())
+    throw new SetupError("the matrix needs root, and the default engine of this machine");
   // All that a row makes is in its world, which goes with this process.
   interruption().addEventListener("abort", () => process.exit(INTERRUPTED));
   let passed = 0;
@@ -50,7 +55,10 @@ interface Arguments {
 
 function readArguments(): Arguments {
   const { values, positionals } = parseArgs({
-    options: { list: { type: "boolean", default: false }, docs: { type: "boolean", default: false } },
+    options: {
+      list: { type: "boolean", default: false },
+      docs: { type: "boolean", default: false },
+    },
     allowPositionals: true,
   });
   const unknown = positionals.filter((id) => !ROWS.some((row) => row.id === id));
@@ -59,7 +67,10 @@ function readArguments(): Arguments {
       `no such row: ${unknown.join(", ")}; the rows are ${ROWS.map(({ id }) => id).join(", ")}\n${USAGE}`,
     );
   }
-  return { ...values, rows: positionals.length === 0 ? ROWS : ROWS.filter(({ id }) => positionals.includes(id)) };
+  return {
+    ...values,
+    rows: positionals.length === 0 ? ROWS : ROWS.filter(({ id }) => positionals.includes(id)),
+  };
 }
 
 /** Whether a row has the expected result. */
@@ -70,10 +81,14 @@ async function ran(row: Row): Promise<boolean> {
     const result = { ...row, at: new Date().toISOString(), ...(await verifyRow(row)) };
     keep(result);
     const seconds = ((performance.now() - began) / 1000).toFixed(0);
-    console.log(`${isRight(result) ? "passed" : "FAILED"} in ${seconds} s, engine ${result.look.self.version}`);
+    console.log(
+      `${isRight(result) ? "passed" : "FAILED"} in ${seconds} s, engine ${result.look.self.version}`,
+    );
     if (!isRight(result)) {
       if ("said" in result.look)
-        console.log(`  the doctor says ${result.look.said.join()}, and these fail: ${result.look.seen.join()}`);
+        console.log(
+          `  the doctor says ${result.look.said.join()}, and these fail: ${result.look.seen.join()}`,
+        );
       for (const line of result.look.wrong) console.log(`  ${line}`);
     }
     return isRight(result);
@@ -93,8 +108,17 @@ async function verifyRow({ engine, settings, id }: Row) {
   const world = await makeWorld({ ...env, ENGINE_SETTINGS: daemon });
   try {
     const isFit = FIT.some((row) => row.id === id);
-    const [program = "", ...rest] = [...world.inside, process.execPath, LOOK, isFit ? "whole" : "each", seen];
-    await run(program, rest, { timeoutMs: LIMIT_MS, ...(env.PATH !== undefined && { env: { PATH: env.PATH } }) });
+    const [program = "", ...rest] = [
+      ...world.inside,
+      process.execPath,
+      LOOK,
+      isFit ? "whole" : "each",
+      seen,
+    ];
+    await run(program, rest, {
+      timeoutMs: LIMIT_MS,
+      ...(env.PATH !== undefined && { env: { PATH: env.PATH } }),
+    });
     const printed = JSON.parse(readFileSync(seen, "utf8"));
     return { look: isFit ? Whole.parse(printed) : Each.parse(printed) };
   } finally {

@@ -19,7 +19,10 @@ const kept = (): Result[] => (existsSync(KEPT) ? JSON.parse(readFileSync(KEPT, "
 
 /** Stores a result in place of the row's last one. */
 export const keep = (result: Result): void =>
-  writeFileSync(KEPT, JSON.stringify([...kept().filter(({ id }) => id !== result.id), result], undefined, 2));
+  writeFileSync(
+    KEPT,
+    JSON.stringify([...kept().filter(({ id }) => id !== result.id), result], undefined, 2),
+  );
 
 /** Whether all checks pass on an engine, or exactly the labs that the doctor names fail. */
 export const isRight = ({ look }: Result): boolean =>
@@ -28,8 +31,12 @@ export const isRight = ({ look }: Result): boolean =>
 /** Writes docs/reference/engines.md from the last result of every row. */
 export function writeDocs(): void {
   const results = new Map(kept().map((result) => [result.id, result]));
-  const days = [...new Set([...results.values()].map(({ at }) => at.slice(0, 10)))].sort().join(", ");
-  const [fit, unfit] = [FIT, UNFIT].map((rows) => rows.map((row) => rowOf(row, results.get(row.id))).join("\n"));
+  const days = [...new Set([...results.values()].map(({ at }) => at.slice(0, 10)))]
+    .sort()
+    .join(", ");
+  const [fit, unfit] = [FIT, UNFIT].map((rows) =>
+    rows.map((row) => rowOf(row, results.get(row.id))).join("\n"),
+  );
   writeFileSync(
     DOCS,
     `# Engines that the labs run on

@@ -14,12 +14,28 @@ const NFTABLES = { "firewall-backend": "nftables" };
 /** Rows on which all labs pass. */
 export const FIT: readonly Row[] = [
   { id: "20", engine: "own", settings: {} },
-  { id: "20-ipv6", engine: "own", settings: { ...IPV6, "userland-proxy": false, "live-restore": true } },
+  {
+    id: "20-ipv6",
+    engine: "own",
+    settings: { ...IPV6, "userland-proxy": false, "live-restore": true },
+  },
   { id: "26", engine: "trixie", settings: {} },
-  { id: "26-ipv6", engine: "trixie", settings: { ...IPV6, "userland-proxy": false, "live-restore": true } },
+  {
+    id: "26-ipv6",
+    engine: "trixie",
+    settings: { ...IPV6, "userland-proxy": false, "live-restore": true },
+  },
   { id: "28", engine: "forky", settings: {} },
-  { id: "28-containerd", engine: "forky", settings: { features: { "containerd-snapshotter": true } } },
-  { id: "28-ipv6", engine: "forky", settings: { ...IPV6, "userland-proxy": false, "live-restore": true } },
+  {
+    id: "28-containerd",
+    engine: "forky",
+    settings: { features: { "containerd-snapshotter": true } },
+  },
+  {
+    id: "28-ipv6",
+    engine: "forky",
+    settings: { ...IPV6, "userland-proxy": false, "live-restore": true },
+  },
   { id: "29", engine: "built29", settings: {} },
   { id: "29-overlay2", engine: "built29", settings: PLAIN_STORE },
   { id: "29-nftables", engine: "built29", settings: NFTABLES },

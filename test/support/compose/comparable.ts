@@ -1,9 +1,11 @@
 import { run } from "../../../components/lib/util/run.ts";
 
-// What `docker inspect` says of a project, without the differences that docs/guides/from-compose.md lists.
+// What `docker inspect` says of a project, without the differences that docs/guides/from-compose.md
+// lists.
 
 const lines = (text: string): string[] => text.split("\n").filter((line) => line !== "");
-const sorted = (list: readonly unknown[] | null) => (list ?? []).map((each) => JSON.stringify(each)).sort();
+const sorted = (list: readonly unknown[] | null) =>
+  (list ?? []).map((each) => JSON.stringify(each)).sort();
 const without = (map: object | null, pattern: RegExp) =>
   Object.fromEntries(Object.entries(map ?? {}).filter(([key]) => !pattern.test(key)));
 
@@ -23,26 +25,46 @@ const WRITTEN = /^\/run\/secrets\/|^\/etc\/page$/;
 /** The containers of a project, by name. */
 export async function comparableContainers(project: string): Promise<Record<string, unknown>> {
   const ids = lines(
-    await run("docker", ["ps", "--all", "--quiet", "--filter", `label=com.docker.compose.project=${project}`]),
+    await run("docker", [
+      "ps",
+      "--all",
+      "--quiet",
+      "--filter",
+      `label=com.docker.compose.project=${project}`,
+    ]),
   );
   let json = await run("docker", ["inspect", ...ids]);
   for (const { Id, Name } of JSON.parse(json))
     json = json.replaceAll(Id, `id of ${Name}`).replaceAll(Id.slice(0, 12), "short id");
-  return Object.fromEntries(JSON.parse(json).map((found: Inspected) => [found.Name, comparable(found)]));
+  return Object.fromEntries(
+    JSON.parse(json).map((found: Inspected) => [found.Name, comparable(found)]),
+  );
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: every field is compared, also those that no type lists
 type Inspected = Record<string, any>;
 
-function comparable({ Name, Path, Args, State, Config, HostConfig, Mounts, NetworkSettings }: Inspected): unknown {
+function comparable({
+  Name,
+  Path,
+  Args,
+  State,
+  Config,
+  HostConfig,
+  Mounts,
+  NetworkSettings,
+}: Inspected): unknown {
   // The mounts are compared as the engine has resolved them, and so is the command line.
-  const { Image, Cmd, Entrypoint, Volumes, AttachStdout, AttachStderr, ExposedPorts, ...config } = Config;
+  const { Image, Cmd, Entrypoint, Volumes, AttachStdout, AttachStderr, ExposedPorts, ...config } =
+    Config;
   const { Binds, Mounts: requested, Links, ...host } = HostConfig;
   const isOnOwnNetworks = !/^(none|host|container:.*)$/.test(host.NetworkMode);
   const tmpfsPaths = (requested ?? [])
     .filter(({ Type }: Inspected) => Type === "tmpfs")
     .map(({ Target }: Inspected) => Target);
-  const resolved = Mounts.filter(({ Type, Destination }: Inspected) => Type !== "tmpfs" && !WRITTEN.test(Destination));
+  const resolved = Mounts.filter(
+    ({ Type, Destination }: Inspected) => Type !== "tmpfs" && !WRITTEN.test(Destination),
+  );
   return withoutBlanks({
     process: [Path, ...Args],
     state: { status: State.Status, exitCode: State.ExitCode, health: State.Health?.Status },
@@ -84,7 +106,9 @@ function comparable({ Name, Path, Args, State, Config, HostConfig, Mounts, Netwo
 const capability = (name: string): string => name.toUpperCase().replace(/^CAP_/, "");
 
 const bindings = ([port, bound]: [string, unknown]) =>
-  (bound as Inspected[]).map(({ HostIp, HostPort }) => `${HostIp || "127.0.0.1"}:${Number(HostPort)}:${port}`);
+  (bound as Inspected[]).map(
+    ({ HostIp, HostPort }) => `${HostIp || "127.0.0.1"}:${Number(HostPort)}:${port}`,
+  );
 
 /** The networks with these names. */
 export async function comparableNetworks(names: readonly string[]): Promise<unknown[]> {

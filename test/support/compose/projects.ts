@@ -21,7 +21,10 @@ export function compose(file: string, ...words: string[]): Promise<string> {
 }
 
 /** Writes files into a folder. An object is written as YAML. */
-export function writeFiles(folder: string, files: Readonly<Record<string, string | Buffer | object>>): void {
+export function writeFiles(
+  folder: string,
+  files: Readonly<Record<string, string | Buffer | object>>,
+): void {
   for (const [path, content] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     const isText = typeof content === "string" || Buffer.isBuffer(content);
@@ -40,13 +43,24 @@ export function writeProject(
   return join(folder, "compose.yaml");
 }
 
-export const readFile = (file: string, more = {}) => readProject({ files: [file], ...more }, composeCommand(), "/");
+export const readFile = (file: string, more = {}) =>
+  readProject({ files: [file], ...more }, composeCommand(), "/");
 
-/** A copy of the project with every supported key, in a folder of this name. Returns the path of its Compose file. */
-export function everything(name: string, variables: { IMAGE: string; SUBNET: string; PORT: number }): string {
+/**
+ * A copy of the project with every supported key, in a folder of this name. Returns the path of its
+ * Compose file.
+ */
+export function everything(
+  name: string,
+  variables: { IMAGE: string; SUBNET: string; PORT: number },
+): string {
   const folder = join(scratchFolder(), name);
   cpSync(join(import.meta.dirname, "everything"), folder, { recursive: true });
-  const all = { ...variables, FROM_DOTENV: "a-value-of-dotenv", PASSWORD: "'the-$password-of-dotenv'" };
+  const all = {
+    ...variables,
+    FROM_DOTENV: "a-value-of-dotenv",
+    PASSWORD: "'the-$password-of-dotenv'",
+  };
   writeFiles(folder, {
     ".env": Object.entries(all)
       .map(([key, value]) => `${key}=${value}\n`)

@@ -7,9 +7,10 @@ import { IMAGES, makeRig, type Program, type Rig } from "./rig.ts";
 import { adding, retained } from "./steps.ts";
 import { SHARED, VALUES } from "./values.ts";
 
-// Draws what users do to a program with one container, does it on a real engine, and checks four things after each step: the data is
-// there, the engine has seen only what the preview listed, the container still runs unless its own step was listed, and a finished update
-// leaves what a first update would.
+// Draws what users do to a program with one container, does it on a real engine, and checks four
+// things after each step: the data is there, the engine has seen only what the preview listed, the
+// container still runs unless its own step was listed, and a finished update leaves what a first
+// update would.
 
 const WAYS = [
   "up",
@@ -37,7 +38,9 @@ const STEP = fc.record({
   value: fc.nat(),
   /** Number of steps before Ctrl-C. */
   after: fc.integer({ min: 1, max: 3 }),
-  /** True if the user forgets the alias at first, or excludes only the container and not its steps. */
+  /**
+   * True if the user forgets the alias at first, or excludes only the container and not its steps.
+   */
   isCareless: fc.boolean(),
 });
 type Step = typeof STEP extends fc.Arbitrary<infer Drawn> ? Drawn : never;
@@ -46,7 +49,9 @@ type Settings = Partial<ContainerArgs> & { readonly internal?: boolean };
 function edited(settings: Settings, { removes, argument, value }: Step): Settings {
   const present = Object.keys(settings);
   if (removes && present.length > 3) {
-    return Object.fromEntries(Object.entries(settings).filter((_, index) => index !== argument % present.length));
+    return Object.fromEntries(
+      Object.entries(settings).filter((_, index) => index !== argument % present.length),
+    );
   }
   const choices = Object.entries(VALUES);
   const [key = "", values = []] = choices[argument % choices.length] ?? [];
@@ -72,7 +77,8 @@ export async function onlyAsListed(
   isComplete = true,
 ): Promise<void> {
   const now = () => (Date.now() / 1000).toFixed(3);
-  const running = () => rig.docker("ps", "--quiet", "--filter", `name=^${rig.name}$`, "--filter", "status=running");
+  const running = () =>
+    rig.docker("ps", "--quiet", "--filter", `name=^${rig.name}$`, "--filter", "status=running");
   const runningBefore = await running();
   const since = now();
   await work();
@@ -84,11 +90,17 @@ export async function onlyAsListed(
   if (steps.includes("replace it") && isComplete) assert.match(events, /container create/);
   for (const event of events.split("\n")) {
     const cause = CAUSES.find(([pattern]) => pattern.test(event))?.[1];
-    assert.ok(!cause || steps.some((step) => cause.test(step)), `${event}, but the preview has: ${steps}`);
+    assert.ok(
+      !cause || steps.some((step) => cause.test(step)),
+      `${event}, but the preview has: ${steps}`,
+    );
   }
 }
 
-/** What does not depend on a container's identity. `docker stop` gets a new time limit only with a new container. */
+/**
+ * What does not depend on a container's identity. `docker stop` gets a new time limit only with a
+ * new container.
+ */
 async function shapeOf({ inspect, name }: Rig): Promise<unknown> {
   const id = await inspect("{{.Id}}");
   const printed = (await inspect("{{json .}}"))
@@ -115,9 +127,17 @@ async function shapeOf({ inspect, name }: Rig): Promise<unknown> {
 }
 
 /** Takes one step. Returns whether it has ended with a complete update. */
-async function take(rig: Rig, { way, after, isCareless }: Step, before: Program, program: Program): Promise<boolean> {
-  const up = async (each: Program, options = {}, work: () => Promise<unknown> = () => rig.up(each, options)) =>
-    onlyAsListed(rig, (await rig.preview(each, options)).steps, work, way !== "Ctrl-C");
+async function take(
+  rig: Rig,
+  { way, after, isCareless }: Step,
+  before: Program,
+  program: Program,
+): Promise<boolean> {
+  const up = async (
+    each: Program,
+    options = {},
+    work: () => Promise<unknown> = () => rig.up(each, options),
+  ) => onlyAsListed(rig, (await rig.preview(each, options)).steps, work, way !== "Ctrl-C");
   switch (way) {
     case "failed start": {
       const broken: Program = {
@@ -145,7 +165,9 @@ async function take(rig: Rig, { way, after, isCareless }: Step, before: Program,
     case "protect":
       await up({ ...before, opts: { protect: true } });
       await rig.untouched(() =>
-        rig.up({ ...program, opts: { protect: true } }).catch(({ message }) => assert.match(message, /protect/)),
+        rig
+          .up({ ...program, opts: { protect: true } })
+          .catch(({ message }) => assert.match(message, /protect/)),
       );
       await up(before);
       break;
@@ -153,35 +175,48 @@ async function take(rig: Rig, { way, after, isCareless }: Step, before: Program,
       await up(before);
       const renamed = { ...before, resource: "renamed" };
       if (isCareless) await onlyAsListed(rig, [], () => assert.rejects(rig.up(renamed), /aliases/));
-      await onlyAsListed(rig, [], () => rig.up({ ...renamed, opts: { aliases: [{ name: "it" }] } }));
+      await onlyAsListed(rig, [], () =>
+        rig.up({ ...renamed, opts: { aliases: [{ name: "it" }] } }),
+      );
       await up({ ...program, opts: { aliases: [{ name: "renamed" }] } });
       break;
     }
     case "retain": {
       await up({ ...before, opts: { transforms: [retained] } });
-      await onlyAsListed(rig, [], () => rig.up({ network: before.network, instead: () => undefined }));
+      await onlyAsListed(rig, [], () =>
+        rig.up({ network: before.network, instead: () => undefined }),
+      );
       const imported = adding(CONTAINER_TYPE, { import: await rig.inspect("{{.Id}}") });
-      await onlyAsListed(rig, [], () => rig.up({ ...before, opts: { transformations: [imported] } }));
+      await onlyAsListed(rig, [], () =>
+        rig.up({ ...before, opts: { transformations: [imported] } }),
+      );
       await up(before);
       break;
     }
     case "exclude": {
       await up(before);
       const exclude = isCareless ? ["**/container:Container::it"] : ["**::it", "**::it-*"];
-      await onlyAsListed(rig, [], () => rig.up({ ...program, network: before.network }, { exclude }));
+      await onlyAsListed(rig, [], () =>
+        rig.up({ ...program, network: before.network }, { exclude }),
+      );
       return false;
     }
     case "continue on error": {
       await up(before);
       const dependency = () => new local.Command("failing", { create: "echo no luck >&2; false" });
       const failing = { ...program, network: before.network, dependency };
-      await onlyAsListed(rig, [], () => assert.rejects(rig.up(failing, { continueOnError: true }), /no luck/));
+      await onlyAsListed(rig, [], () =>
+        assert.rejects(rig.up(failing, { continueOnError: true }), /no luck/),
+      );
       return false;
     }
     case "stop":
     case "disconnect":
       await up(before);
-      await rig.docker(...(way === "stop" ? ["stop"] : ["network", "disconnect", rig.name]), rig.name);
+      await rig.docker(
+        ...(way === "stop" ? ["stop"] : ["network", "disconnect", rig.name]),
+        rig.name,
+      );
       await rig.refresh();
       break;
   }
@@ -195,7 +230,8 @@ export function describeModel(seeds: readonly number[], length: number): void {
     let [rig, reference] = [] as unknown as [Rig, Rig];
     beforeEach(async () => {
       [rig, reference] = [await makeRig("local"), await makeRig("local")];
-      for (const name of [reference.name, SHARED]) await reference.docker("network", "create", name);
+      for (const name of [reference.name, SHARED])
+        await reference.docker("network", "create", name);
     });
     afterEach(async () => {
       await rig.remove();
@@ -206,11 +242,16 @@ export function describeModel(seeds: readonly number[], length: number): void {
 
     for (const seed of seeds) {
       it(`keeps its data, and does what the preview says, for ${length} steps of seed ${seed}`, async () => {
-        const programOf = ({ internal, ...args }: Settings): Program => ({ args, network: { internal } });
+        const programOf = ({ internal, ...args }: Settings): Program => ({
+          args,
+          network: { internal },
+        });
         let settings: Settings = {};
         await rig.begin(programOf(settings));
         const volume = await rig.inspect("{{range .Mounts}}{{.Name}}{{end}}");
-        for (const [index, drawn] of fc.sample(STEP, { seed, numRuns: length, unbiased: true }).entries()) {
+        for (const [index, drawn] of fc
+          .sample(STEP, { seed, numRuns: length, unbiased: true })
+          .entries()) {
           const step = index === length - 1 ? { ...drawn, way: "up" as const } : drawn;
           const before = programOf(settings);
           settings = edited(settings, step);
@@ -227,7 +268,15 @@ export function describeModel(seeds: readonly number[], length: number): void {
             );
             await reference.stack.destroy();
           } else {
-            const reader = ["run", "--rm", "--network", "none", "--volume", `${volume}:/data`, IMAGES[0]];
+            const reader = [
+              "run",
+              "--rm",
+              "--network",
+              "none",
+              "--volume",
+              `${volume}:/data`,
+              IMAGES[0],
+            ];
             assert.equal(await rig.docker(...reader, "cat", "/data/file"), rig.name);
           }
         }

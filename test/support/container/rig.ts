@@ -31,18 +31,26 @@ export interface Program {
   /** Declares a resource that `it` depends on. */
   readonly dependency?: () => pulumi.Resource;
   /** Declares other resources in place of `it`. */
-  readonly instead?: (defaults: current.ContainerArgs, opts: pulumi.ComponentResourceOptions) => void;
+  readonly instead?: (
+    defaults: current.ContainerArgs,
+    opts: pulumi.ComponentResourceOptions,
+  ) => void;
   readonly beside?: (it: current.Container, opts: pulumi.ComponentResourceOptions) => void;
 }
 
 /** The components of a release. */
 export async function released(commit: string): Promise<Components> {
   const folder = scratchFolder();
-  await run("sh", ["-euc", 'git archive "$1" | tar -x -C "$2"', "sh", commit, folder], { cwd: PROJECT });
+  await run("sh", ["-euc", 'git archive "$1" | tar -x -C "$2"', "sh", commit, folder], {
+    cwd: PROJECT,
+  });
   symlinkSync(join(PROJECT, "node_modules"), join(folder, "node_modules"));
   const load = (name: string) => import(join(folder, "components", `${name}.ts`));
   if (commit !== "81c5658") return load("index");
-  const [network, { PublishedService }] = await Promise.all([load("BridgeNetwork"), load("PublishedService")]);
+  const [network, { PublishedService }] = await Promise.all([
+    load("BridgeNetwork"),
+    load("PublishedService"),
+  ]);
   return { ...network, Container: PublishedService };
 }
 
@@ -96,8 +104,10 @@ export async function makeRig(place: EngineKind) {
     stack.workspace.program = async () => {
       const there = host ? new components.RemoteEngine("engine", { host }).options : {};
       const joined =
-        network && new components.BridgeNetwork("net", { networkName: name, ...network }, there).networkName;
-      const parent = joined && new pulumi.ComponentResource("test:index:App", "app", { network: joined });
+        network &&
+        new components.BridgeNetwork("net", { networkName: name, ...network }, there).networkName;
+      const parent =
+        joined && new pulumi.ComponentResource("test:index:App", "app", { network: joined });
       const defaults = { containerName: name, image, network: joined ?? "bridge", stayUpSec: 0 };
       new pulumi.ComponentResource("test:index:Other", "other");
       if (instead) return instead(defaults, there);
@@ -107,7 +117,15 @@ export async function makeRig(place: EngineKind) {
     };
   };
   const noteVolumes = async () => {
-    const mounts = await docker("ps", "--all", "--no-trunc", "--filter", `name=${name}`, "--format", "{{.Mounts}}");
+    const mounts = await docker(
+      "ps",
+      "--all",
+      "--no-trunc",
+      "--filter",
+      `name=${name}`,
+      "--format",
+      "{{.Mounts}}",
+    );
     for (const volume of mounts.match(/[0-9a-f]{64}/g) ?? []) volumes.add(volume);
   };
   const up = (program: Program, options?: UpOptions) => {
@@ -118,7 +136,9 @@ export async function makeRig(place: EngineKind) {
   const withClient = async (line: string, work: () => Promise<unknown>) => {
     const program = node ? "ssh" : "docker";
     const file = join(programs, program);
-    writeFileSync(file, `#!/bin/sh\n${line}\nPATH=\${PATH#*${programs}:} exec ${program} "$@"\n`, { mode: 0o755 });
+    writeFileSync(file, `#!/bin/sh\n${line}\nPATH=\${PATH#*${programs}:} exec ${program} "$@"\n`, {
+      mode: 0o755,
+    });
     await work().finally(() => rmSync(file));
   };
 
@@ -130,12 +150,16 @@ export async function makeRig(place: EngineKind) {
     inspect,
     up,
     /** Its output, and its steps as `create it-ready`, without those of components. */
-    async preview(program: Program, options?: Pick<UpOptions, "target" | "exclude" | "refresh" | "plan">) {
+    async preview(
+      program: Program,
+      options?: Pick<UpOptions, "target" | "exclude" | "refresh" | "plan">,
+    ) {
       select(program);
       const steps: string[] = [];
       const onEvent = ({ resourcePreEvent }: EngineEvent) => {
         const { op = "same", urn = "", provider } = resourcePreEvent?.metadata ?? {};
-        if (provider && /^(create|update|replace|delete)$/.test(op)) steps.push(`${op} ${nameIn(urn)}`);
+        if (provider && /^(create|update|replace|delete)$/.test(op))
+          steps.push(`${op} ${nameIn(urn)}`);
       };
       const { stdout } = await stack.preview({ ...options, onEvent });
       return { steps, message: stdout };
@@ -153,10 +177,16 @@ export async function makeRig(place: EngineKind) {
       const pressed = new AbortController();
       let ended = 0;
       const onEvent = ({ resOutputsEvent }: EngineEvent) => {
-        if (resOutputsEvent?.metadata.provider && resOutputsEvent.metadata.op !== "same" && ++ended === after)
+        if (
+          resOutputsEvent?.metadata.provider &&
+          resOutputsEvent.metadata.op !== "same" &&
+          ++ended === after
+        )
           pressed.abort();
       };
-      await up(program, { signal: pressed.signal, onEvent }).catch((error) => assert.ok(pressed.signal.aborted, error));
+      await up(program, { signal: pressed.signal, onEvent }).catch((error) =>
+        assert.ok(pressed.signal.aborted, error),
+      );
     },
     /** Starts from an empty stack, and writes the data. */
     async begin(program: Program) {
@@ -167,7 +197,8 @@ export async function makeRig(place: EngineKind) {
     hasData: async () => assert.equal(await docker("exec", name, "cat", "/data/file"), name),
     /** Asserts that the container is neither replaced, stopped nor connected meanwhile. */
     async untouched(work: () => Promise<unknown>) {
-      const look = () => inspect("{{.Id}} {{.State.Status}} {{.State.StartedAt}} {{len .NetworkSettings.Networks}}");
+      const look = () =>
+        inspect("{{.Id}} {{.State.Status}} {{.State.StartedAt}} {{len .NetworkSettings.Networks}}");
       const before = await look();
       await work();
       assert.equal(await look(), before);
@@ -176,8 +207,13 @@ export async function makeRig(place: EngineKind) {
     /** Runs a line of shell code before each docker command on the engine's host. */
     async withDocker(line: string, work: () => Promise<unknown>) {
       if (!node) return withClient(line, work);
-      const [file, input] = ["/usr/local/bin/docker", `#!/bin/sh\n${line}\nexec /usr/bin/docker "$@"\n`];
-      await run("docker", ["exec", "-i", node, "sh", "-c", `cat >${file} && chmod 755 ${file}`], { input });
+      const [file, input] = [
+        "/usr/local/bin/docker",
+        `#!/bin/sh\n${line}\nexec /usr/bin/docker "$@"\n`,
+      ];
+      await run("docker", ["exec", "-i", node, "sh", "-c", `cat >${file} && chmod 755 ${file}`], {
+        input,
+      });
       await work().finally(() => run("docker", ["exec", node, "rm", file]));
     },
     async remove() {

@@ -25,7 +25,8 @@ export const adding =
 /** A transform that keeps containers on the engine when they leave the program. */
 export const retained = adding(CONTAINER_TYPE, { retainOnDelete: true });
 
-export const FAILING_INSPECT = 'case "$*" in *container*inspect*) echo "engine is busy" >&2; exit 1 ;; esac';
+export const FAILING_INSPECT =
+  'case "$*" in *container*inspect*) echo "engine is busy" >&2; exit 1 ;; esac';
 
 /** Tests that a container keeps its data, and changes only in the steps of a preview. */
 export function describeSteps(place: EngineKind): void {
@@ -40,30 +41,42 @@ export function describeSteps(place: EngineKind): void {
     const publishing = (...offsets: number[]): Program => ({
       args: { ports: offsets.map((each) => ({ port: port(each), containerPort: 80 + each })) },
     });
-    const published = () => rig.inspect("{{range .HostConfig.PortBindings}}{{(index . 0).HostPort}} {{end}}");
+    const published = () =>
+      rig.inspect("{{range .HostConfig.PortBindings}}{{(index . 0).HostPort}} {{end}}");
 
     it("follow a saved plan, also for an image that is given by name", async () => {
       const [program, plan] = [{ args: { image: IMAGES[1] } }, join(scratchFolder(), "plan.json")];
       const { steps } = await rig.preview(program, { plan });
-      assert.deepEqual(steps, ["create it-image", "create it-volumes", "create it", "create it-ready"]);
+      assert.deepEqual(steps, [
+        "create it-image",
+        "create it-volumes",
+        "create it",
+        "create it-ready",
+      ]);
       await rig.up(program, { plan });
       await rig.unchanged(program);
     });
 
     describe("keep its data", () => {
       before(() => rig.begin({}));
-      const keeps = (title: string, work: () => Promise<unknown>) => it(title, () => work().then(rig.hasData));
+      const keeps = (title: string, work: () => Promise<unknown>) =>
+        it(title, () => work().then(rig.hasData));
 
       keeps("beside a component that has a resource as an output", async () => {
         class Store extends pulumi.ComponentResource {
           constructor(opts: pulumi.ComponentResourceOptions) {
             super("test:index:Store", "store", {}, { provider: opts.provider });
             this.registerOutputs({
-              image: new docker.RemoteImage("kept", { name: IMAGES[0], keepLocally: true }, { parent: this }),
+              image: new docker.RemoteImage(
+                "kept",
+                { name: IMAGES[0], keepLocally: true },
+                { parent: this },
+              ),
             });
           }
         }
-        for (const number of [1, 2]) await rig.up(version(number, { beside: (_, opts) => new Store(opts) }));
+        for (const number of [1, 2])
+          await rig.up(version(number, { beside: (_, opts) => new Store(opts) }));
         assert.equal(await rig.docker("exec", rig.name, "cat", "/data/saved"), "saved\nsaved");
       });
 
@@ -75,7 +88,10 @@ export function describeSteps(place: EngineKind): void {
           stayUpSec: 500,
           healthTimeoutSec: 600,
         } as const;
-        await assert.rejects(rig.up({ args: { ...failing, command: [...failing.command] } }), /no luck/);
+        await assert.rejects(
+          rig.up({ args: { ...failing, command: [...failing.command] } }),
+          /no luck/,
+        );
         await assert.rejects(rig.up({ args: { memory: 1 } }), /memory/i);
         await rig.refresh();
         await rig.up({});
@@ -89,27 +105,41 @@ export function describeSteps(place: EngineKind): void {
       keeps("if only the workspace names the engine", async () => {
         const { DOCKER_HOST } = process.env;
         rig.stack.workspace.envVars.DOCKER_HOST = DOCKER_HOST ?? "";
-        const beside = () => Object.assign(process.env, { DOCKER_HOST: `unix://${scratchFolder()}/none.sock` });
+        const beside = () =>
+          Object.assign(process.env, { DOCKER_HOST: `unix://${scratchFolder()}/none.sock` });
         const restore = () =>
-          DOCKER_HOST ? Object.assign(process.env, { DOCKER_HOST }) : delete process.env.DOCKER_HOST;
+          DOCKER_HOST
+            ? Object.assign(process.env, { DOCKER_HOST })
+            : delete process.env.DOCKER_HOST;
         await rig
           .preview(version(3, { args: { stayUpSec: 1 }, beside }))
           .then(() => rig.stack.up())
           .finally(restore);
       });
 
-      keeps("if docker inspect fails", () => rig.withDocker(FAILING_INSPECT, () => rig.up(version(4))));
+      keeps("if docker inspect fails", () =>
+        rig.withDocker(FAILING_INSPECT, () => rig.up(version(4))),
+      );
 
-      keeps("if the container was removed, and ssh adds a line to the engine's answer", async () => {
-        await rig.docker("rm", "--force", "--volumes", rig.name);
-        await rig.withClient('echo "ControlSocket /x already exists, disabling multiplexing" >&2', async () => {
-          assert.doesNotMatch((await rig.up(version(5))).stdout, /warning/);
-        });
-      });
+      keeps(
+        "if the container was removed, and ssh adds a line to the engine's answer",
+        async () => {
+          await rig.docker("rm", "--force", "--volumes", rig.name);
+          await rig.withClient(
+            'echo "ControlSocket /x already exists, disabling multiplexing" >&2',
+            async () => {
+              assert.doesNotMatch((await rig.up(version(5))).stdout, /warning/);
+            },
+          );
+        },
+      );
 
       keeps("while another mount covers it, of which the preview warns", async () => {
         const covered: Program = { args: { mounts: [{ type: "tmpfs", target: "/data/" }] } };
-        naming("warning", await rig.inspect("{{range .Mounts}}{{.Name}}{{end}}"))(await rig.preview(covered));
+        naming(
+          "warning",
+          await rig.inspect("{{range .Mounts}}{{.Name}}{{end}}"),
+        )(await rig.preview(covered));
         await rig.up(covered);
         await rig.up({});
       });
@@ -118,7 +148,10 @@ export function describeSteps(place: EngineKind): void {
         rig.untouched(async () => {
           await assert.rejects(rig.up({ args: { image: "NO SUCH IMAGE" } }), /NO SUCH IMAGE/);
           await assert.rejects(rig.preview({ args: { command: ["echo", ""] } }), /entrypoint/);
-          await assert.rejects(rig.up({ args: { command: ["echo", Promise.resolve("")] } }), /entrypoint/);
+          await assert.rejects(
+            rig.up({ args: { command: ["echo", Promise.resolve("")] } }),
+            /entrypoint/,
+          );
         }),
       );
 
@@ -136,7 +169,10 @@ export function describeSteps(place: EngineKind): void {
 
       it("keep its data when the network is replaced, also by the removal of an argument", async () => {
         await rig.up({ network: {} });
-        assert.equal(await rig.docker("network", "inspect", "--format", "{{.Internal}}", rig.name), "false");
+        assert.equal(
+          await rig.docker("network", "inspect", "--format", "{{.Internal}}", rig.name),
+          "false",
+        );
         await rig.up(program);
         await rig.hasData();
       });
@@ -191,7 +227,9 @@ export function describeSteps(place: EngineKind): void {
       it("that a transformation makes to every resource", async () => {
         await rig.up({
           args: { image: IMAGES[0] },
-          opts: { transformations: [({ props, opts }) => ({ props: { ...props, shmSize: 1 }, opts })] },
+          opts: {
+            transformations: [({ props, opts }) => ({ props: { ...props, shmSize: 1 }, opts })],
+          },
         });
         assert.equal(await rig.inspect("{{.HostConfig.ShmSize}}"), `${2 ** 20}`);
       });
@@ -201,7 +239,10 @@ export function describeSteps(place: EngineKind): void {
         await rig.up(version(1, { args }));
         await rig.up({ args });
         assert.doesNotMatch(await rig.inspect("{{.Config.Env}}"), /VERSION/);
-        assert.deepEqual(JSON.parse(await rig.inspect("{{json .Config.Entrypoint}}")), args.entrypoint);
+        assert.deepEqual(
+          JSON.parse(await rig.inspect("{{json .Config.Entrypoint}}")),
+          args.entrypoint,
+        );
         await rig.unchanged({ args });
       });
     });
@@ -221,7 +262,8 @@ export function describeSteps(place: EngineKind): void {
           stayUpSec: 0,
           removeVolumes: true,
         };
-        const beside: Program["beside"] = (it, opts) => new Container("next", next, { ...opts, dependsOn: it });
+        const beside: Program["beside"] = (it, opts) =>
+          new Container("next", next, { ...opts, dependsOn: it });
         await rig.up({ args: { command: fromStart(6), stayUpSec: 3 }, beside });
         assert.equal(await rig.inspect("{{.RestartCount}} {{.State.Status}}"), "5 running");
         const created = await rig.docker("inspect", "--format", "{{.Created}}", next.containerName);
@@ -240,7 +282,11 @@ export function describeSteps(place: EngineKind): void {
     it("fail after its removal until a refresh recreates it, and keep one that uses its name", async () => {
       const beside: Program["beside"] = ({ containerName }, opts) => {
         const args = { image: IMAGES[0], network: "none", stayUpSec: 0, removeVolumes: true };
-        new Container("user", { ...args, containerName: `${rig.name}-user`, environment: { DB: containerName } }, opts);
+        new Container(
+          "user",
+          { ...args, containerName: `${rig.name}-user`, environment: { DB: containerName } },
+          opts,
+        );
       };
       const id = () => rig.docker("inspect", "--format", "{{.Id}}", `${rig.name}-user`);
       await rig.begin({ beside });
@@ -257,7 +303,16 @@ export function describeSteps(place: EngineKind): void {
     it("leave a container that someone else starts under its name meanwhile", async () => {
       await rig.stack.destroy();
       const theirs = async () => {
-        await rig.docker("run", "--name", rig.name, "--network", "none", IMAGES[0], "touch", "/data/theirs");
+        await rig.docker(
+          "run",
+          "--name",
+          rig.name,
+          "--network",
+          "none",
+          IMAGES[0],
+          "touch",
+          "/data/theirs",
+        );
         return "late";
       };
       const args = {
@@ -268,14 +323,34 @@ export function describeSteps(place: EngineKind): void {
       };
       await assert.rejects(rig.up({ args }), /already in use/);
       await rig.stack.destroy();
-      await rig.docker("run", "--rm", "--network", "none", "--volumes-from", rig.name, IMAGES[0], "ls", "/data/theirs");
+      await rig.docker(
+        "run",
+        "--rm",
+        "--network",
+        "none",
+        "--volumes-from",
+        rig.name,
+        IMAGES[0],
+        "ls",
+        "/data/theirs",
+      );
       await rig.docker("rm", rig.name);
     });
 
     it("leave a volume of someone else, whose name a component wants", async () => {
       const beside: Program["beside"] = (_, opts) => {
-        const store = new pulumi.ComponentResource("test:index:Store", "store", {}, { provider: opts.provider });
-        dataVolume(store, "data", { volumeName: rig.name, containerName: rig.name, labels: {} }, opts);
+        const store = new pulumi.ComponentResource(
+          "test:index:Store",
+          "store",
+          {},
+          { provider: opts.provider },
+        );
+        dataVolume(
+          store,
+          "data",
+          { volumeName: rig.name, containerName: rig.name, labels: {} },
+          opts,
+        );
       };
       await rig.docker("volume", "create", rig.name);
       await assert.rejects(rig.up({ beside }), naming(`docker volume rm ${rig.name}`));

@@ -29,7 +29,10 @@ function newNetwork() {
 }
 
 /** Tests with containers that the code of a release has made. */
-export function describeUpgrades(place: EngineKind, commits = RELEASES.map(({ commit }) => commit)): void {
+export function describeUpgrades(
+  place: EngineKind,
+  commits = RELEASES.map(({ commit }) => commit),
+): void {
   describe(`a container of a release on a ${place} engine`, function () {
     this.timeout(300_000);
     let rig: Rig;
@@ -37,7 +40,8 @@ export function describeUpgrades(place: EngineKind, commits = RELEASES.map(({ co
       rig = await makeRig(place);
     });
     after(() => rig.remove());
-    const refused = (run: Promise<unknown>) => assert.rejects(run, naming(rig.name, "docs/guides/upgrading.md"));
+    const refused = (run: Promise<unknown>) =>
+      assert.rejects(run, naming(rig.name, "docs/guides/upgrading.md"));
 
     for (const commit of commits) {
       it(`of ${commit} is kept by the upgrade, and its data by the next replacement`, async () => {
@@ -51,7 +55,9 @@ export function describeUpgrades(place: EngineKind, commits = RELEASES.map(({ co
           await rig.refresh();
           if (!RECORDS_VOLUMES.includes(commit)) {
             await refused(rig.up(version(1, moved)));
-            await rig.withDocker(FAILING_INSPECT, () => assert.rejects(rig.up(version(2, program)), /engine is busy/));
+            await rig.withDocker(FAILING_INSPECT, () =>
+              assert.rejects(rig.up(version(2, program)), /engine is busy/),
+            );
           }
           await rig.up(version(1, program));
         });
@@ -65,7 +71,8 @@ export function describeUpgrades(place: EngineKind, commits = RELEASES.map(({ co
       const program = { network: newNetwork(), opts: { transforms: [retained] } };
       const storedDeletion = async () => {
         const { deployment } = await rig.stack.exportStack();
-        return deployment.resources.find(({ urn }: { urn: string }) => urn.endsWith("::it-ready")).outputs.delete;
+        return deployment.resources.find(({ urn }: { urn: string }) => urn.endsWith("::it-ready"))
+          .outputs.delete;
       };
       await rig.begin({ ...program, components: await released("c1602aba") });
       assert.ok(await storedDeletion());
@@ -82,7 +89,10 @@ export function describeUpgrades(place: EngineKind, commits = RELEASES.map(({ co
       const [components, network] = [await released("c1602aba"), newNetwork()];
       await rig.begin({ network, components });
       await rig.untouched(async () => {
-        await assert.rejects(rig.up({ network, components, resource: "renamed" }), /already in use/);
+        await assert.rejects(
+          rig.up({ network, components, resource: "renamed" }),
+          /already in use/,
+        );
         await rig.up({ network, resource: "renamed", opts: { aliases: [{ name: "it" }] } });
       });
     });
@@ -95,7 +105,10 @@ export function describeUpgrades(place: EngineKind, commits = RELEASES.map(({ co
         await rig.up(version(2, program), { target: ["**::other"] });
         await refused(rig.preview(version(2)));
         await refused(rig.up(version(2)));
-        naming("warning", "KILL")({ message: (await rig.up(version(1, { args: program.args }))).stdout });
+        naming(
+          "warning",
+          "KILL",
+        )({ message: (await rig.up(version(1, { args: program.args }))).stdout });
       });
     });
 
@@ -113,7 +126,10 @@ export function describeUpgrades(place: EngineKind, commits = RELEASES.map(({ co
         await rig.docker("exec", containerName, "touch", "/data/own");
         await rig.up(version(1, { beside }), { target: ["**::it", "**::it-*"] });
         await rig.untouched(() =>
-          assert.rejects(rig.up(version(2, { beside })), naming(containerName, "docs/guides/upgrading.md")),
+          assert.rejects(
+            rig.up(version(2, { beside })),
+            naming(containerName, "docs/guides/upgrading.md"),
+          ),
         );
         for (const number of [1, 2]) await rig.up(version(number, { beside }));
         assert.match(await rig.docker("exec", containerName, "ls", "/data"), /^own$/m);
@@ -132,7 +148,12 @@ export function describeUpgrades(place: EngineKind, commits = RELEASES.map(({ co
     it("of 42bc41b is kept with every kind of argument, whose removal is noticed during and after the upgrade", async () => {
       await rig.begin({ args: MISREAD, components: await released("42bc41b") });
       const replacedWithout = async (key: keyof ContainerArgs) =>
-        assert.ok((await rig.preview({ args: { ...MISREAD, [key]: undefined } })).steps.includes("replace it"), key);
+        assert.ok(
+          (await rig.preview({ args: { ...MISREAD, [key]: undefined } })).steps.includes(
+            "replace it",
+          ),
+          key,
+        );
       for (const key of ["ports", "healthcheck"] as const) await replacedWithout(key);
       await rig.untouched(() => rig.up({ args: MISREAD }));
       await rig.unchanged({ args: MISREAD }, true);
@@ -150,7 +171,8 @@ export function describeUpgrades(place: EngineKind, commits = RELEASES.map(({ co
       const components = await released("42bc41b");
       await rig.begin({ components });
       const volume = await rig.inspect("{{range .Mounts}}{{.Name}}{{end}}");
-      const users = () => rig.docker("ps", "--all", "--format", "{{.Names}}", "--filter", `volume=${volume}`);
+      const users = () =>
+        rig.docker("ps", "--all", "--format", "{{.Names}}", "--filter", `volume=${volume}`);
       await assert.rejects(rig.up({ components, args: { image: "NO SUCH IMAGE" } }));
       assert.match(await users(), /^dockernet-volumes-/);
       await rig.refresh();

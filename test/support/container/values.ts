@@ -11,11 +11,19 @@ const port = (containerPort: number) => ({ port: 0, containerPort });
 /** The name of a network and of a volume that the model's two containers share. */
 export const SHARED = uniqueName("shared");
 
-/** The two containers cannot share these, or they give up the data or the running process. They have a fixed sequence instead. */
+/**
+ * The two containers cannot share these, or they give up the data or the running process. They have
+ * a fixed sequence instead.
+ */
 type Fixed = "containerName" | "network" | "address" | "removeVolumes" | "job" | "imageHealthcheck";
-/** These depend on another argument, or not every engine and provider can apply them. The tests of `ComposeProject` cover them. */
+/**
+ * These depend on another argument, or not every engine and provider can apply them. The tests of
+ * `ComposeProject` cover them.
+ */
 type OfCompose = "likeCompose" | "restartRetries" | "privileged" | "runtime" | "memoryReservation";
-type Values = { readonly [Key in Exclude<keyof ContainerArgs, Fixed | OfCompose>]: readonly ContainerArgs[Key][] };
+type Values = {
+  readonly [Key in Exclude<keyof ContainerArgs, Fixed | OfCompose>]: readonly ContainerArgs[Key][];
+};
 
 /** What the model draws from. `internal` replaces the network. */
 export const VALUES: Values & { readonly internal: readonly boolean[] } = {
@@ -28,7 +36,10 @@ export const VALUES: Values & { readonly internal: readonly boolean[] } = {
   cpus: [1, 0.55],
   cpuSet: ["0"],
   cpuShares: [256, 512],
-  devices: [[{ source: "/dev/null", target: "/dev/nothing" }], [{ source: "/dev/zero", permissions: "r" }]],
+  devices: [
+    [{ source: "/dev/null", target: "/dev/nothing" }],
+    [{ source: "/dev/zero", permissions: "r" }],
+  ],
   dnsOptions: [["ndots:2"]],
   dnsSearch: [["a.test"], ["b.test"]],
   domainname: ["example.test"],
@@ -57,7 +68,11 @@ export const VALUES: Values & { readonly internal: readonly boolean[] } = {
   init: [false, true],
   internal: [true],
   labels: [{ a: "1" }, { a: "1", b: "2" }],
-  logging: [{ driver: "local" }, { driver: "json-file", options: { "max-size": "1m" } }, { driver: "json-file" }],
+  logging: [
+    { driver: "local" },
+    { driver: "json-file", options: { "max-size": "1m" } },
+    { driver: "json-file" },
+  ],
   memory: [64, 128],
   mounts: [
     [{ target: "/cache" }],

@@ -2,7 +2,11 @@ import pMap from "p-map";
 import { hostOf } from "../../../components/lib/util/nodeId.ts";
 import { distinct, type Finding } from "../../../lab/hosts/finding.ts";
 import type { Outputs } from "../../../lab/verify/declared/outputs.ts";
-import { contextOf, type EnvironmentContext, environmentHost } from "../../../lab/verify/findings/context.ts";
+import {
+  contextOf,
+  type EnvironmentContext,
+  environmentHost,
+} from "../../../lab/verify/findings/context.ts";
 import { causesOf } from "../../../lab/verify/findings/failedCheck.ts";
 import { memberFaults } from "../../../lab/verify/findings/host.ts";
 import { objectFaults } from "../../../lab/verify/findings/object.ts";
@@ -14,8 +18,8 @@ import type { TopologyNode } from "../../../stacks/topology/topology.ts";
 const AT_ONCE = 4;
 
 /**
- * All faults that `lab explain` reports, each once: for every object of an environment, and as the cause of these
- * checks, whether they fail or not.
+ * All faults that `lab explain` reports, each once: for every object of an environment, and as the
+ * cause of these checks, whether they fail or not.
  */
 export async function accusations(
   environment: string,
@@ -23,13 +27,18 @@ export async function accusations(
   checks: readonly Check[] = oneOfEachKind(outputs.checks),
 ): Promise<Finding[]> {
   const context = contextOf(environment, outputs);
-  const nodes = outputs.topology.nodes.filter(({ kind, in: within }) => kind === "host" || within !== undefined);
+  const nodes = outputs.topology.nodes.filter(
+    ({ kind, in: within }) => kind === "host" || within !== undefined,
+  );
   const faults = await pMap(nodes, (node) => faultsOf(context, node), { concurrency: AT_ONCE });
   const causes = await pMap(checks, (check) => causesOf(context, check), { concurrency: AT_ONCE });
   return distinct([...faults.flat(), ...causes.flat()]);
 }
 
-function faultsOf(context: EnvironmentContext, { id, kind, name, facts }: TopologyNode): Promise<Finding[]> {
+function faultsOf(
+  context: EnvironmentContext,
+  { id, kind, name, facts }: TopologyNode,
+): Promise<Finding[]> {
   const on = hostOf(id);
   if (kind === "port") return portFaults(context, environmentHost(context, on), Number(facts.port));
   return kind === "member"
@@ -46,7 +55,10 @@ const oneOfEachKind = (checks: readonly Check[]): Check[] => [
 export function namesIn(check: Check): string[] {
   const names: string[] = [];
   JSON.stringify(check, (field, value) => {
-    if (["container", "namespace", "network", "of", "gateway"].includes(field) && typeof value === "string")
+    if (
+      ["container", "namespace", "network", "of", "gateway"].includes(field) &&
+      typeof value === "string"
+    )
       names.push(value);
     return value;
   });

@@ -15,7 +15,10 @@ export const NPX_PULUMI = join(PROJECT, "toolchain", "commands", "pulumi.sh");
 /** A command that runs in a session of its own. */
 export interface Running {
   readonly pid: number;
-  /** Waits until the state says that it has begun, or finished, an operation on a resource whose URN matches. */
+  /**
+   * Waits until the state says that it has begun, or finished, an operation on a resource whose URN
+   * matches.
+   */
   readonly began: (operation: "creating" | "deleting", urn: RegExp) => Promise<void>;
   /** Whether the state has a resource whose URN matches. */
   readonly has: (urn: RegExp) => boolean;
@@ -25,7 +28,10 @@ export interface Running {
 
 interface State {
   readonly resources: readonly { readonly urn: string }[];
-  readonly pending_operations: readonly { readonly type: string; readonly resource: { readonly urn: string } }[];
+  readonly pending_operations: readonly {
+    readonly type: string;
+    readonly resource: { readonly urn: string };
+  }[];
 }
 
 const EMPTY: State = { resources: [], pending_operations: [] };
@@ -39,10 +45,18 @@ function readState(file: string): State | undefined {
   }
 }
 
-export function begin({ name, env }: Environment, program: string, ...args: readonly string[]): Running {
+export function begin(
+  { name, env }: Environment,
+  program: string,
+  ...args: readonly string[]
+): Running {
   const read = () => readState(stateFile(fileURLToPath(env.PULUMI_BACKEND_URL ?? ""), name));
   const before = read() ?? EMPTY;
-  const child = spawn(program, args, { cwd: PROJECT, env: { ...process.env, ...env }, detached: true });
+  const child = spawn(program, args, {
+    cwd: PROJECT,
+    env: { ...process.env, ...env },
+    detached: true,
+  });
   let text = "";
   const outputs = [child.stdout, child.stderr];
   for (const output of outputs) output.on("data", (part) => (text += part));
@@ -57,8 +71,9 @@ export function begin({ name, env }: Environment, program: string, ...args: read
     began: async (operation, pattern) => {
       const known = (state: State) => state.resources.filter(({ urn }) => pattern.test(urn)).length;
       const hasBegun = (state: State) =>
-        state.pending_operations.some(({ type, resource }) => type === operation && pattern.test(resource.urn)) ||
-        known(state) !== known(before);
+        state.pending_operations.some(
+          ({ type, resource }) => type === operation && pattern.test(resource.urn),
+        ) || known(state) !== known(before);
       for (; !hasBegun(read() ?? before); await setTimeout(50)) {
         assert.ok(
           child.exitCode === null && child.signalCode === null,
@@ -70,5 +85,19 @@ export function begin({ name, env }: Environment, program: string, ...args: read
 }
 
 /** Runs `pulumi COMMAND` on an environment. */
-export const beginPulumi = (lab: Environment, command: "up" | "destroy", ...options: readonly string[]): Running =>
-  begin(lab, "pulumi", command, "--yes", "--skip-preview", "--non-interactive", "--stack", lab.name, ...options);
+export const beginPulumi = (
+  lab: Environment,
+  command: "up" | "destroy",
+  ...options: readonly string[]
+): Running =>
+  begin(
+    lab,
+    "pulumi",
+    command,
+    "--yes",
+    "--skip-preview",
+    "--non-interactive",
+    "--stack",
+    lab.name,
+    ...options,
+  );

@@ -5,25 +5,49 @@ import { environmentNamespaceGraph } from "../../../lab/verify/findings/inventor
 import { eventually } from "../assertions.ts";
 import { contextIn, type Environment, failures, recovers } from "./environment.ts";
 
-/** Drops what each container receives, one after the other, and asserts that a check of packets notices it. */
+/**
+ * Drops what each container receives, one after the other, and asserts that a check of packets
+ * notices it.
+ */
 export async function noticesEachCutOff(lab: Environment): Promise<void> {
   const outputs = await lab.outputs();
   const { nodes } = outputs.topology;
   const unnoticed: string[] = [];
   // Every check on a practice node goes through its SSH port.
-  const containers = nodes.filter(({ id, kind }) => kind === "container" && !nodes.some((each) => each.in === id));
+  const containers = nodes.filter(
+    ({ id, kind }) => kind === "container" && !nodes.some((each) => each.in === id),
+  );
   assert.notEqual(containers.length, 0);
   for (const node of containers) {
     const kept = nodes.find(({ facts }) => facts.keeper === node.name);
-    const { netns } = await endAt(environmentNamespaceGraph(await contextIn(lab)), (kept ?? node).id);
+    const { netns } = await endAt(
+      environmentNamespaceGraph(await contextIn(lab)),
+      (kept ?? node).id,
+    );
     const external = netns.interfaces.length > 1 ? ["!", "-i", "lo"] : [];
-    const match = netns.kind === "host" ? ["-p", "tcp", "--dport", node.facts.listens?.split("/")[0] ?? ""] : external;
+    const match =
+      netns.kind === "host"
+        ? ["-p", "tcp", "--dport", node.facts.listens?.split("/")[0] ?? ""]
+        : external;
     const rule = (verb: string) =>
-      netns.host.session.run([...netns.enter, "iptables", "--wait", verb, "INPUT", ...match, "-j", "DROP"]);
+      netns.host.session.run([
+        ...netns.enter,
+        "iptables",
+        "--wait",
+        verb,
+        "INPUT",
+        ...match,
+        "-j",
+        "DROP",
+      ]);
     const checks = outputs.checks.filter(
       (check) => check.lab === node.lab && ["ping", "tcp", "http"].includes(check.kind),
     );
-    await eventually(async () => assert.deepEqual(failures(await verify({ ...outputs, checks })), []), 120_000, 1_000);
+    await eventually(
+      async () => assert.deepEqual(failures(await verify({ ...outputs, checks })), []),
+      120_000,
+      1_000,
+    );
     await rule("-I");
     const results = await verify({ ...outputs, checks }).finally(() => rule("-D"));
     if (failures(results).length === 0) unnoticed.push(node.id);

@@ -9,11 +9,16 @@ import type { TestStack } from "../stacks/stack.ts";
 /** What a preview shows, by the names of resources without their hosts. */
 export async function previewed(stack: TestStack, options: PreviewOptions = {}) {
   const events: EngineEvent[] = [];
-  const { stdout, changeSummary } = await stack.preview({ ...options, onEvent: (event) => events.push(event) });
+  const { stdout, changeSummary } = await stack.preview({
+    ...options,
+    onEvent: (event) => events.push(event),
+  });
   const short = (urn = "") => nameIn(urn).replace(/@.*/, "");
   const steps = events.flatMap(({ resourcePreEvent }) => resourcePreEvent?.metadata ?? []);
   const warned = (beginning: RegExp) =>
-    events.flatMap(({ diagnosticEvent: each }) => (each && beginning.test(each.message) ? [short(each.urn)] : []));
+    events.flatMap(({ diagnosticEvent: each }) =>
+      each && beginning.test(each.message) ? [short(each.urn)] : [],
+    );
   return {
     stdout,
     operations: Object.keys(changeSummary),
@@ -25,13 +30,18 @@ export async function previewed(stack: TestStack, options: PreviewOptions = {}) 
     removed: steps
       .filter(({ op }) => /delete|replace/.test(op))
       .map(({ urn }) => short(urn))
-      .filter((name) => !steps.some(({ op, urn }) => op === "create" && `${short(urn)}-ready` === name)),
+      .filter(
+        (name) => !steps.some(({ op, urn }) => op === "create" && `${short(urn)}-ready` === name),
+      ),
     drifted: warned(/drift: \S/),
     unknown: warned(/left unchanged: \S/),
   };
 }
 
-/** Asserts that a preview has an update with a reason for each of these resources, that it removes nothing, and that one `up` ends it. */
+/**
+ * Asserts that a preview has an update with a reason for each of these resources, that it removes
+ * nothing, and that one `up` ends it.
+ */
 export async function repairedByUp(
   { stack }: { readonly stack: TestStack },
   names: readonly string[],
@@ -78,7 +88,15 @@ export const DRIFTS: readonly Drift[] = [
     cause: `ip netns delete "$P"test1; docker stop "$P"test8; docker network disconnect "$P"links-net "$P"peer8
       on 2 'docker network disconnect demo test13'
       for node in 1 2; do on $node "systemctl stop dockernet-etcd-docker-node$node"; done`,
-    names: ["test1", "veth-test", "test8", "peer8", "test13", "etcd-docker-node1", "etcd-docker-node2"],
+    names: [
+      "test1",
+      "veth-test",
+      "test8",
+      "peer8",
+      "test13",
+      "etcd-docker-node1",
+      "etcd-docker-node2",
+    ],
   },
   {
     what: "an address, a loopback, a link's network, a key file and a member's unit are lost",
@@ -123,7 +141,10 @@ const WHOLE = `on 2 '[ "$(ETCDCTL_API=3 etcdctl get --print-value-only kept)" = 
     ping -c 1 -W 2 "$(docker inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' "$P"peer7)"
   test -s "$KEY_FILE"`;
 
-/** After an outage of its store, an engine learns the names of other hosts' containers at its next heartbeat, within 20 s. */
+/**
+ * After an outage of its store, an engine learns the names of other hosts' containers at its next
+ * heartbeat, within 20 s.
+ */
 const becomesWhole = (fixture: Fixture, withinMs: number): Promise<void> =>
   eventually(() => shell(fixture, WHOLE), withinMs, 1000);
 
@@ -144,7 +165,10 @@ export function itRepairs(fixture: () => Fixture, drifts: readonly Drift[], time
 export function itLeavesSilentHost(fixture: () => Fixture): void {
   it("reports the lost quorum while a host does not answer, and changes nothing there", async () => {
     const { stack } = fixture();
-    await shell(fixture(), `${FILL}; on 2 'iptables --insert INPUT ! --in-interface lo --jump DROP'`);
+    await shell(
+      fixture(),
+      `${FILL}; on 2 'iptables --insert INPUT ! --in-interface lo --jump DROP'`,
+    );
     try {
       const { stdout, updated, removed, unknown } = await previewed(stack);
       assert.deepEqual([updated, removed], [["etcd-docker-node1", "etcd-quorum"], []], stdout);

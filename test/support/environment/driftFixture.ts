@@ -4,7 +4,10 @@ import type { Fixture } from "./drift.ts";
 import { type Environment, recovers } from "./environment.ts";
 import { sharedEnvironment } from "./overlay.ts";
 
-/** The shared overlay environment for the drift tests of a `describe`. All its checks must pass after each. */
+/**
+ * The shared overlay environment for the drift tests of a `describe`. All its checks must pass
+ * after each.
+ */
 export function sharedFixture(): () => Fixture & Environment {
   let lab: Environment;
   beforeEach(async () => {

@@ -11,9 +11,13 @@ import { labCommand } from "./labCommand.ts";
 import { sharedEnvironment } from "./overlay.ts";
 
 /** One on this host, one on a node's firewall, one on the overlay. */
-export const isInGate = ({ name }: Drill): boolean => ["invisible", "wall", "cut-off"].includes(name);
+export const isInGate = ({ name }: Drill): boolean =>
+  ["invisible", "wall", "cut-off"].includes(name);
 
-/** What drills change on a host, of the environment $0: rules, links, addresses, routes, ARP entries, files, processes. */
+/**
+ * What drills change on a host, of the environment $0: rules, links, addresses, routes, ARP
+ * entries, files, processes.
+ */
 const SNAPSHOT = `iptables -S; iptables -t nat -S
   look() { "$@" ip -o link | sed 's/ state [A-Z]*//; s/NO-CARRIER,//'; "$@" ip -4 -o address; "$@" ip route; "$@" ip neigh show nud permanent; }
   look
@@ -32,14 +36,21 @@ export async function says(lab: Environment, expected: number, verb: string, ...
 }
 
 /** Ends the drill that a failed test has left running. */
-export const stopDrill = (lab: Environment) => readJournal(lab.name) && says(lab, 0, "drill", "--stop");
+export const stopDrill = (lab: Environment) =>
+  readJournal(lab.name) && says(lab, 0, "drill", "--stop");
 
 /** Starts a drill, and explains the first check of its lab that fails. */
 type Diagnosis = (lab: Environment, drill: Drill) => Promise<Explanation>;
 
 export const byCommands: Diagnosis = async (lab, drill) => {
   await says(lab, 0, "drill", "--start", drill.name);
-  const results: { id: string; passed: boolean }[] = await says(lab, 1, "verify", "--only", drill.lab);
+  const results: { id: string; passed: boolean }[] = await says(
+    lab,
+    1,
+    "verify",
+    "--only",
+    drill.lab,
+  );
   const { id } = results.find(({ passed }) => !passed) ?? assert.fail("no check fails");
   return JSON.parse((await labCommand(lab, "explain", id, "--json")).stdout);
 };
@@ -87,10 +98,19 @@ export function describeDrills(title: string, drills: readonly Drill[], diagnose
   });
 }
 
-/** Asserts that a command of the project undoes a running drill, and that an earlier one has kept it. */
-export async function undoesDrill(lab: Environment, command: string, earlier?: string): Promise<void> {
-  const npx = (line: string) => run("sh", ["-c", `node_modules/.bin/${line} ${lab.name}`], { env: lab.env });
-  const isBroken = async () => (await run("iptables", ["-S", "OUTPUT"])).includes("-p icmp -j DROP");
+/**
+ * Asserts that a command of the project undoes a running drill, and that an earlier one has kept
+ * it.
+ */
+export async function undoesDrill(
+  lab: Environment,
+  command: string,
+  earlier?: string,
+): Promise<void> {
+  const npx = (line: string) =>
+    run("sh", ["-c", `node_modules/.bin/${line} ${lab.name}`], { env: lab.env });
+  const isBroken = async () =>
+    (await run("iptables", ["-S", "OUTPUT"])).includes("-p icmp -j DROP");
   await says(lab, 0, "drill", "--start", "invisible");
   if (earlier) await npx(earlier);
   assert.ok(await isBroken());

@@ -18,7 +18,10 @@ import { shared } from "../shared.ts";
 import { type TestStack, testStack } from "../stacks/stack.ts";
 import { uniqueName } from "../workshop.ts";
 
-/** An environment of this project on the real engine, with its own name and its state in a temporary folder. */
+/**
+ * An environment of this project on the real engine, with its own name and its state in a temporary
+ * folder.
+ */
 export interface Environment {
   readonly name: string;
   readonly stack: TestStack;
@@ -48,14 +51,19 @@ export async function makeEnvironment(
   // A backend at the same path as a checkout's, so that copies of its states are kept.
   const backend = join(scratch, ".dockernet", "state");
   mkdirSync(backend, { recursive: true });
-  const envVars = { PULUMI_BACKEND_URL: `file://${backend}`, PULUMI_CONFIG_PASSPHRASE: "a passphrase of the tests" };
+  const envVars = {
+    PULUMI_BACKEND_URL: `file://${backend}`,
+    PULUMI_CONFIG_PASSPHRASE: "a passphrase of the tests",
+  };
   const file = join(PROJECT, "stacks", `Pulumi.${name}.yaml`);
   const settle: Environment["settle"] = (all) => {
     const keyed = Object.entries(all).map(([key, value]) => [`dockernet:${key}`, value]);
     writeFileSync(file, JSON.stringify({ config: Object.fromEntries(keyed) }));
   };
   settle(settings);
-  const stack = testStack(await LocalWorkspace.createStack({ stackName: name, workDir: PROJECT }, { envVars }));
+  const stack = testStack(
+    await LocalWorkspace.createStack({ stackName: name, workDir: PROJECT }, { envVars }),
+  );
 
   const objects = () => listObjects(name);
   const forget = () => {
@@ -90,7 +98,8 @@ export function shareEnvironment(
 ): () => Promise<Environment> {
   const make = async () => {
     const environment = await makeEnvironment(settings);
-    // Not awaited here, so that one which fails to come up is still removed, after its logs are saved.
+    // Not awaited here, so that one which fails to come up is still removed, after its logs are
+    // saved.
     return { environment, up: environment.stack.up().then(() => fill?.(environment)) };
   };
   const current = shared(make, ({ environment }) => environment.remove());
@@ -103,10 +112,14 @@ export function shareEnvironment(
 
 async function listObjects(name: string): Promise<string[]> {
   const labels = { "dockernet.project": "dockernet", "dockernet.stack": name };
-  const list = (kind: string) => run("docker", [kind, "ls", "--format", "{{.Name}}", ...labelFilters(labels)]);
+  const list = (kind: string) =>
+    run("docker", [kind, "ls", "--format", "{{.Name}}", ...labelFilters(labels)]);
   const others = await Promise.all([list("network"), list("volume")]);
   const containers = labelled(await here().containers(), labels).map((container) => container.name);
-  return [...containers, ...others.flatMap((text) => text.split("\n").filter((each) => each !== ""))].sort();
+  return [
+    ...containers,
+    ...others.flatMap((text) => text.split("\n").filter((each) => each !== "")),
+  ].sort();
 }
 
 /** The environment as `lab` sees it now. */
@@ -126,12 +139,21 @@ export async function recovers(environment: Environment, withinMs: number): Prom
 export function faultIn({ faults, text }: Explanation, fault: string) {
   const [id, ...names] = fault.split(" ");
   return faults.find(
-    ({ id: own, what }) => own === id && text.includes(what) && names.every((name) => what.includes(name)),
+    ({ id: own, what }) =>
+      own === id && text.includes(what) && names.every((name) => what.includes(name)),
   );
 }
 
-/** Asserts that `lab explain` shows such a fault. With `withinMs` it asks until the hosts have noticed. */
-export async function explains(environment: Environment, object: string, fault: string, withinMs = 0): Promise<void> {
+/**
+ * Asserts that `lab explain` shows such a fault. With `withinMs` it asks until the hosts have
+ * noticed.
+ */
+export async function explains(
+  environment: Environment,
+  object: string,
+  fault: string,
+  withinMs = 0,
+): Promise<void> {
   const shows = async () => {
     const told = await explain(environment.name, await environment.outputs(), object);
     assert.ok(faultIn(told, fault), `no ${fault}:\n${told.text}`);

@@ -13,7 +13,11 @@ export interface Outcome {
 }
 
 /** Runs `lab COMMAND ENVIRONMENT ARGUMENTS` as a user does, without a TTY. */
-export async function labCommand({ name, env }: Environment, command: string, ...args: string[]): Promise<Outcome> {
+export async function labCommand(
+  { name, env }: Environment,
+  command: string,
+  ...args: string[]
+): Promise<Outcome> {
   const child = spawn(process.execPath, [join(PROJECT, "lab", "main.js"), command, name, ...args], {
     stdio: ["ignore", "pipe", "pipe"],
     env: { ...process.env, ...env },
@@ -23,7 +27,10 @@ export async function labCommand({ name, env }: Environment, command: string, ..
   return { code, stdout, stderr };
 }
 
-/** Runs `lab recover`, after which every check must pass. Its plan must have these steps, in this order. */
+/**
+ * Runs `lab recover`, after which every check must pass. Its plan must have these steps, in this
+ * order.
+ */
 export async function recovered(lab: Environment, ...steps: string[]): Promise<void> {
   const plan = steps.length > 0 ? await planned(lab) : [];
   assert.deepEqual(

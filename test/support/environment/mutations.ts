@@ -27,14 +27,15 @@ export interface Mutation {
 const OUTSIDE = ["sh", "-c", 'exec nsenter --net="/proc/$(pidof -s socat)/ns/net" "$0" "$@"'];
 
 /**
- * The ways in which an environment with all single-host labs is broken. They look up the environment when they are
- * applied, so that they can be listed before it exists.
+ * The ways in which an environment with all single-host labs is broken. They look up the
+ * environment when they are applied, so that they can be listed before it exists.
  */
 export function mutationsOf(lab: () => Environment): readonly Mutation[] {
   const named = (base: string) => `dockernet-${lab().name}-${base}`;
   const docker = (...args: string[]) => run("docker", args);
   const ip = (...args: string[]) => run("ip", args);
-  const inspect = (base: string, format: string) => docker("inspect", "--format", format, named(base));
+  const inspect = (base: string, format: string) =>
+    docker("inspect", "--format", format, named(base));
   const all = async (bases: readonly string[], act: (base: string) => Promise<unknown>) => {
     for (const base of bases) await act(base);
   };
@@ -68,7 +69,10 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
       await docker("network", "rm", named("scratch"));
     },
   });
-  /** Containers on a scratch network instead of their own. A restart gives the interface its old name. */
+  /**
+   * Containers on a scratch network instead of their own. A restart gives the interface its old
+   * name.
+   */
   const moved = (...pairs: readonly (readonly [network: string, base: string])[]) => {
     const move = async (base: string, from: string, to: string) => {
       await docker("network", "disconnect", named(from), named(base));
@@ -89,7 +93,10 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
   /** A container that loses the name by which others on its network resolve it. */
   const nameless = (network: string, base: string) => {
     const again = (alias: string[]) => async () => {
-      const address = await inspect(base, "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}");
+      const address = await inspect(
+        base,
+        "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}",
+      );
       await docker("network", "disconnect", named(network), named(base));
       await docker("network", "connect", "--ip", address, ...alias, named(network), named(base));
       await docker("restart", named(base));
@@ -97,7 +104,11 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
     return { apply: again([]), undo: again(["--alias", base]) };
   };
   /** Replaces a lab's container with another one of its name; undo lets Pulumi recreate it. */
-  const instead = (base: string, options: () => readonly string[], command: readonly string[] = []) => ({
+  const instead = (
+    base: string,
+    options: () => readonly string[],
+    command: readonly string[] = [],
+  ) => ({
     apply: async () => {
       const image = await inspect(base, "{{.Image}}");
       await docker("rm", "--force", named(base));
@@ -170,7 +181,10 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
     {
       what: "one bridge lets the other's containers in",
       ...by(
-        rule("bridge-net", ({ subnet }) => `filter DOCKER-USER -p icmp -m conntrack --ctorigdst ${subnet} -j ACCEPT`),
+        rule(
+          "bridge-net",
+          ({ subnet }) => `filter DOCKER-USER -p icmp -m conntrack --ctorigdst ${subnet} -j ACCEPT`,
+        ),
       ),
       causes: {
         "4.2-apart": "firewall-rule DOCKER-USER --ctorigdst",
@@ -197,7 +211,10 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
       what: "containers of the user-defined bridge are on a second network",
       ...alsoOn("peer5", "peer6"),
       causes: { "4.1-attached-peer5": "container-network peer5 scratch bridge-net" },
-      fails: ["peer5", "peer6"].flatMap((base) => [`3.1-interfaces-${base}`, `4.1-attached-${base}`]),
+      fails: ["peer5", "peer6"].flatMap((base) => [
+        `3.1-interfaces-${base}`,
+        `4.1-attached-${base}`,
+      ]),
     },
     {
       what: "veth ends of containers are removed from docker0",
@@ -295,7 +312,12 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
       what: "a container has a public address",
       apply: async () => {
         await docker("network", "create", "--subnet", "203.0.113.0/24", named("public"));
-        await instead("peer5", () => ["--network", named("public"), "--network-alias", "peer5"]).apply();
+        await instead("peer5", () => [
+          "--network",
+          named("public"),
+          "--network-alias",
+          "peer5",
+        ]).apply();
       },
       undo: async () => {
         await instead("peer5", () => []).undo();
@@ -314,7 +336,10 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
         await docker("rm", "--force", named("test10"));
         await instead("test11", () => []).undo();
       },
-      causes: { "7.1-silence": "container-network test10 bridge none", "7.2-published": "port-extra test11 80/tcp" },
+      causes: {
+        "7.1-silence": "container-network test10 bridge none",
+        "7.2-published": "port-extra test11 80/tcp",
+      },
       fails: [
         "1.1-none",
         "7.1-attached",
@@ -332,21 +357,33 @@ export function mutationsOf(lab: () => Environment): readonly Mutation[] {
     {
       what: "a back end is published and a front end is not",
       apply: async () => {
-        const network = (base: string, alias: string) => ["--network", named(base), "--network-alias", alias];
-        await instead("redis", () => ["--publish", "127.0.0.1::6379", ...network("counter-net", "redis")], [
-          "redis-server",
-          "--bind",
-          "*",
-          "--protected-mode",
-          "no",
+        const network = (base: string, alias: string) => [
+          "--network",
+          named(base),
+          "--network-alias",
+          alias,
+        ];
+        await instead(
+          "redis",
+          () => ["--publish", "127.0.0.1::6379", ...network("counter-net", "redis")],
+          ["redis-server", "--bind", "*", "--protected-mode", "no"],
+        ).apply();
+        await instead("web-unpublished", () => [
+          "--publish",
+          "127.0.0.1::80",
+          ...network("ports-net", "x"),
         ]).apply();
-        await instead("web-unpublished", () => ["--publish", "127.0.0.1::80", ...network("ports-net", "x")]).apply();
         await instead("web", () => network("ports-net", "web")).apply();
         const options = () => ["--env", "REDIS_HOST=redis.", ...network("counter-net", "web")];
         await instead("flask-redis", options).apply();
       },
       undo: async () => {
-        await docker("rm", "--force", "--volumes", ...["redis", "web-unpublished", "web"].map(named));
+        await docker(
+          "rm",
+          "--force",
+          "--volumes",
+          ...["redis", "web-unpublished", "web"].map(named),
+        );
         await instead("flask-redis", () => []).undo();
       },
       causes: {

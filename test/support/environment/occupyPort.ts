@@ -8,12 +8,15 @@ export interface OccupiedPort {
 }
 
 /**
- * Occupies a port of 127.0.0.1 with an outgoing connection. Nothing listens there, so the check of addresses passes, and an update
- * fails only when the engine publishes the port.
+ * Occupies a port of 127.0.0.1 with an outgoing connection. Nothing listens there, so the check of
+ * addresses passes, and an update fails only when the engine publishes the port.
  */
 export async function occupyPort(): Promise<OccupiedPort> {
   // The server's side of the connection reports the reset in `release` as an error.
-  const server = createServer((socket) => socket.on("error", () => undefined)).listen(0, "127.0.0.1");
+  const server = createServer((socket) => socket.on("error", () => undefined)).listen(
+    0,
+    "127.0.0.1",
+  );
   await once(server, "listening");
   const client = connect((server.address() as AddressInfo).port, "127.0.0.1");
   await once(client, "connect");

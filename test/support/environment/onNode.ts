@@ -7,7 +7,8 @@ import type { Environment } from "./environment.ts";
 export const NODES = ["docker-node1", "docker-node2"] as const;
 
 /** The container of a practice node. */
-export const containerOf = ({ name }: Environment, node: number): string => `dockernet-${name}-docker-node${node}`;
+export const containerOf = ({ name }: Environment, node: number): string =>
+  `dockernet-${name}-docker-node${node}`;
 
 /** Runs a command on a practice node, as root. */
 export const runOn = (lab: Environment, node: number, ...command: string[]): Promise<string> =>
@@ -17,9 +18,13 @@ export const runOn = (lab: Environment, node: number, ...command: string[]): Pro
 export const on = (lab: Environment, node: number, script: string): Promise<string> =>
   runOn(lab, node, "sh", "-euc", script);
 
-/** Inserts rules of iptables(8) on a node, each without `--insert`; returns a function that deletes them. */
+/**
+ * Inserts rules of iptables(8) on a node, each without `--insert`; returns a function that deletes
+ * them.
+ */
 export async function firewall(lab: Environment, node: number, ...rules: readonly string[]) {
-  const all = (verb: string) => on(lab, node, rules.map((rule) => `iptables ${verb} ${rule}`).join("; "));
+  const all = (verb: string) =>
+    on(lab, node, rules.map((rule) => `iptables ${verb} ${rule}`).join("; "));
   await all("--insert");
   return () => all("--delete");
 }

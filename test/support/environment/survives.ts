@@ -4,16 +4,24 @@ import { unchanged } from "../stacks/previews.ts";
 import { type Environment, explains, recovers, shareEnvironment } from "./environment.ts";
 import { labCommand } from "./labCommand.ts";
 
-/** Something that goes wrong in an environment, which must be whole again afterwards, with its data. */
+/**
+ * Something that goes wrong in an environment, which must be whole again afterwards, with its data.
+ */
 export interface Fault {
   readonly title: string;
-  /** Causes it. A function that it returns ends the cause, which is not part of the repair: a host is on again. */
+  /**
+   * Causes it. A function that it returns ends the cause, which is not part of the repair: a host
+   * is on again.
+   */
   readonly cause: (lab: Environment) => Promise<unknown>;
   /** An object or check, and the id of the finding that `lab explain` must have for it. */
   readonly finds?: readonly [object: string, id: string];
   /** The command that repairs it. @default - none: it recovers by itself */
   readonly repair?: keyof typeof REPAIRS;
-  /** A node that was cut off gossips that the others have failed, so checks that have passed can fail once more. */
+  /**
+   * A node that was cut off gossips that the others have failed, so checks that have passed can
+   * fail once more.
+   */
   readonly cutsGossip?: true;
   /** Rejects unless something that no check sees is true as soon as it is repaired. */
   readonly holds?: (lab: Environment) => Promise<unknown>;
@@ -41,8 +49,15 @@ const NOTICE_MS = 60_000;
 /** How long an environment may need to recover by itself. */
 const RECOVERY_MS = 180_000;
 
-/** Causes faults one after the other in one environment, or in a new one after one that it did not survive. */
-export function survives(title: string, { settings, fill, kept }: World, faults: readonly Fault[]): void {
+/**
+ * Causes faults one after the other in one environment, or in a new one after one that it did not
+ * survive.
+ */
+export function survives(
+  title: string,
+  { settings, fill, kept }: World,
+  faults: readonly Fault[],
+): void {
   describe(title, function () {
     this.timeout(900_000);
     const whole = shareEnvironment(settings, fill);

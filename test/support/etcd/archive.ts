@@ -12,7 +12,10 @@ export interface PackedEtcd {
   readonly sha256: { readonly [arch in "amd64" | "arm64"]?: string };
 }
 
-/** The minor versions of etcd whose latest releases the Go module proxy serves, each pinned by the go.mod of a folder. */
+/**
+ * The minor versions of etcd whose latest releases the Go module proxy serves, each pinned by the
+ * go.mod of a folder.
+ */
 export type Minor = "3.5" | "3.6";
 
 const PACKAGES = {
@@ -34,14 +37,20 @@ export async function packEtcd(minor: Minor, folder: string): Promise<PackedEtcd
   const all = programs(minor);
   const [first] = all as [GoProgram];
   const [, version = ""] =
-    /^\s*go\.etcd\.io\/etcd\/server\/v3 v([\d.]+)/m.exec(readFileSync(join(goFolder(first), "go.mod"), "utf8")) ?? [];
+    /^\s*go\.etcd\.io\/etcd\/server\/v3 v([\d.]+)/m.exec(
+      readFileSync(join(goFolder(first), "go.mod"), "utf8"),
+    ) ?? [];
   const arch = process.arch === "arm64" ? ("arm64" as const) : ("amd64" as const);
   const name = `etcd-v${version}-linux-${arch}`;
   mkdirSync(join(folder, name));
   for (const each of all) cpSync(await build(each), join(folder, name, each.binary));
   const file = join(folder, `${name}.tar.gz`);
   await run("tar", ["--create", "--gzip", "--file", file, "--directory", folder, name]);
-  return { file, version, sha256: { [arch]: createHash("sha256").update(readFileSync(file)).digest("hex") } };
+  return {
+    file,
+    version,
+    sha256: { [arch]: createHash("sha256").update(readFileSync(file)).digest("hex") },
+  };
 }
 
 /** Serves archives at an address by their file names. */

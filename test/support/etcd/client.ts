@@ -19,7 +19,10 @@ export interface EtcdClient {
 }
 
 /** A client with the certificate of a cluster's clients. */
-export const tlsClient = (credentials: { ca: string; cert: string; key: string }, api: "v2" | "v3"): EtcdClient => ({
+export const tlsClient = (
+  credentials: { ca: string; cert: string; key: string },
+  api: "v2" | "v3",
+): EtcdClient => ({
   agent: new TlsAgent(credentials),
   api,
 });
@@ -28,7 +31,9 @@ export const tlsClient = (credentials: { ca: string; cert: string; key: string }
 export const plainClient = (api: "v2" | "v3"): EtcdClient => ({ agent: new Agent(), api });
 
 const Members = z.object({
-  members: z.array(z.object({ name: z.string().default("unstarted"), isLearner: z.boolean().default(false) })),
+  members: z.array(
+    z.object({ name: z.string().default("unstarted"), isLearner: z.boolean().default(false) }),
+  ),
 });
 const Versions = z.object({ etcdserver: z.string(), etcdcluster: z.string() });
 const V2 = z.object({ node: z.object({ nodes: z.array(z.object({ value: z.string() })) }) });
@@ -60,7 +65,8 @@ export async function written(client: EtcdClient, url: string): Promise<Set<numb
 }
 
 function write(client: EtcdClient, url: string, number: number): Promise<Answer> {
-  if (client.api === "v2") return send(client, "PUT", `${url}/v2/keys/written/${number}`, `value=${number}`);
+  if (client.api === "v2")
+    return send(client, "PUT", `${url}/v2/keys/written/${number}`, `value=${number}`);
   const pair = { key: base64(`written/${number}`), value: base64(String(number)) };
   return send(client, "POST", `${url}/v3/kv/put`, JSON.stringify(pair));
 }
@@ -70,14 +76,24 @@ interface Answer {
   readonly text: string;
 }
 
-async function ask<T extends z.ZodType>(client: EtcdClient, method: string, url: string, body: string, as: T) {
+async function ask<T extends z.ZodType>(
+  client: EtcdClient,
+  method: string,
+  url: string,
+  body: string,
+  as: T,
+) {
   const { text } = await send(client, method, url, body);
   const answer = as.safeParse(parsed(text));
   if (!answer.success) throw new Error(`${url} answered ${text}`);
   return answer.data;
 }
 
-type Request = (url: string, options: RequestOptions, take: (answer: IncomingMessage) => void) => ClientRequest;
+type Request = (
+  url: string,
+  options: RequestOptions,
+  take: (answer: IncomingMessage) => void,
+) => ClientRequest;
 
 /** A request, which takes at most a second. */
 function send({ agent }: EtcdClient, method: string, url: string, body = ""): Promise<Answer> {
@@ -99,11 +115,20 @@ function send({ agent }: EtcdClient, method: string, url: string, body = ""): Pr
 }
 
 export interface Writer {
-  /** Stops it; returns the numbers that the cluster acknowledged, and the longest time between two of them. */
-  readonly stop: () => Promise<{ readonly acknowledged: readonly number[]; readonly longestMs: number }>;
+  /**
+   * Stops it; returns the numbers that the cluster acknowledged, and the longest time between two
+   * of them.
+   */
+  readonly stop: () => Promise<{
+    readonly acknowledged: readonly number[];
+    readonly longestMs: number;
+  }>;
 }
 
-/** Writes numbers until stopped, as a client does that knows all members: each by the first one that answers. */
+/**
+ * Writes numbers until stopped, as a client does that knows all members: each by the first one that
+ * answers.
+ */
 export function startWriter(client: EtcdClient, urls: readonly string[]): Writer {
   const acknowledged: number[] = [];
   let writing = true;
@@ -111,7 +136,9 @@ export function startWriter(client: EtcdClient, urls: readonly string[]): Writer
   let last = performance.now();
   const done = (async () => {
     for (let n = 1, at = 0; writing; n += 1) {
-      const { ok } = await write(client, urls[at % urls.length] ?? "", n).catch(() => ({ ok: false }));
+      const { ok } = await write(client, urls[at % urls.length] ?? "", n).catch(() => ({
+        ok: false,
+      }));
       if (ok) {
         acknowledged.push(n);
         longestMs = Math.max(longestMs, Math.round(performance.now() - last));

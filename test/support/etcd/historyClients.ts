@@ -1,15 +1,23 @@
 import { setTimeout } from "node:timers/promises";
 import * as z from "zod";
 
-/** What a client asked etcd for, and the answer that it got, as test/support/etcd/linearizable reads it. */
+/**
+ * What a client asked etcd for, and the answer that it got, as test/support/etcd/linearizable reads
+ * it.
+ */
 export interface Operation extends Request, Partial<Answer> {
   readonly client: number;
-  /** Time of the call, and of the answer, in nanoseconds. Without an answer it may have happened at any time, or never. */
+  /**
+   * Time of the call, and of the answer, in nanoseconds. Without an answer it may have happened at
+   * any time, or never.
+   */
   readonly call: number;
   readonly return?: number;
 }
 
-/** A write, a read, or a write on condition that the key has the expected value (compare and swap). */
+/**
+ * A write, a read, or a write on condition that the key has the expected value (compare and swap).
+ */
 export interface Request {
   readonly kind: "put" | "get" | "cas";
   readonly key: string;
@@ -41,10 +49,17 @@ const Txn = z.object({
 const valueIn = ({ kvs: [first] }: z.infer<typeof Range>): string =>
   first ? Buffer.from(first.value, "base64").toString() : "";
 
-/** Sends a request to a member, through the gateway of its v3 API. Throws without an answer of the cluster. */
+/**
+ * Sends a request to a member, through the gateway of its v3 API. Throws without an answer of the
+ * cluster.
+ */
 async function send(url: string, path: string, body: object): Promise<unknown> {
   const signal = AbortSignal.timeout(ANSWER_MS);
-  const response = await fetch(`${url}/v3/kv/${path}`, { method: "POST", body: JSON.stringify(body), signal });
+  const response = await fetch(`${url}/v3/kv/${path}`, {
+    method: "POST",
+    body: JSON.stringify(body),
+    signal,
+  });
   const text = await response.text();
   if (!response.ok) throw new Error(text);
   return JSON.parse(text);
@@ -55,7 +70,10 @@ async function read(url: string, name: string, serializable = false): Promise<st
   return valueIn(Range.parse(await send(url, "range", { key: base64(name), serializable })));
 }
 
-async function ask(url: string, { kind, key: name, value = "", expected = "" }: Request): Promise<Partial<Answer>> {
+async function ask(
+  url: string,
+  { kind, key: name, value = "", expected = "" }: Request,
+): Promise<Partial<Answer>> {
   const key = base64(name);
   const put = { key, value: base64(value) };
   if (kind === "get") return { found: await read(url, name) };
@@ -70,19 +88,31 @@ async function ask(url: string, { kind, key: name, value = "", expected = "" }: 
       failure: [{ request_range: { key } }],
     }),
   );
-  return succeeded ? { swapped: true } : { swapped: false, found: valueIn(Range.parse(responses[0]?.response_range)) };
+  return succeeded
+    ? { swapped: true }
+    : { swapped: false, found: valueIn(Range.parse(responses[0]?.response_range)) };
 }
 
 /** Errors before a request is sent: it has had no effect. */
 const UNSENT = new Set(["ECONNREFUSED", "EHOSTUNREACH", "ENETUNREACH", "UND_ERR_CONNECT_TIMEOUT"]);
 
 const isSent = (error: unknown): boolean =>
-  !(error instanceof TypeError && UNSENT.has((error.cause as { code?: string } | undefined)?.code ?? ""));
+  !(
+    error instanceof TypeError &&
+    UNSENT.has((error.cause as { code?: string } | undefined)?.code ?? "")
+  );
 
 const now = (): number => Math.round(performance.now() * 1e6);
 
-/** Carries a request out, and returns it with its answer; undefined if nothing was asked, or a read has no answer. */
-async function operate(client: number, url: string, request: Request): Promise<Operation | undefined> {
+/**
+ * Carries a request out, and returns it with its answer; undefined if nothing was asked, or a read
+ * has no answer.
+ */
+async function operate(
+  client: number,
+  url: string,
+  request: Request,
+): Promise<Operation | undefined> {
   const call = now();
   try {
     const answer = await ask(url, request);
@@ -133,7 +163,10 @@ export function startClients(urls: readonly string[]): Clients {
   };
 }
 
-/** Reads all keys as a member itself has them, which may be stale, and records that as if it had been the cluster's answer. */
+/**
+ * Reads all keys as a member itself has them, which may be stale, and records that as if it had
+ * been the cluster's answer.
+ */
 export async function readLocally(client: number, url: string): Promise<Operation[]> {
   const operations: Operation[] = [];
   for (const key of KEYS) {

@@ -1,28 +1,31 @@
 # shellcheck shell=sh
-# The script that wrote the rosters in released states. Tests compare components/etcd-cluster/rosterRules.ts with it.
+# The script that wrote the rosters in released states. Tests compare
+# components/etcd-cluster/rosterRules.ts with it.
 #
-# The current and former members of an etcd cluster, kept in the state: a new member asks all of them for the running
-# cluster. Prints `exists yes` if the cluster may be alive, `exists no` if it is the first one, `exists lost` if all of
-# its data is lost; `alone`, a member and the reason in one word, if so many hosts were replaced that only that member can continue,
-# without the others; a line of name, client URL, peer URL, host and kind for each member in the settings and, after the
-# word `former`, for each former one. Variables: MEMBERS, the lines of the settings, where the kind is `made` if Pulumi
-# creates the host (a host with another id has another, empty disk) or `own`; TOKEN of the cluster; CONTINUE_FROM, a member that is to go
-# on alone, may be empty: the line `asked` records it, so that this happens once;
-# PULUMI_COMMAND_STDOUT, the previous output of up.
+# The current and former members of an etcd cluster, kept in the state: a new member asks all of
+# them for the running cluster. Prints `exists yes` if the cluster may be alive, `exists no` if it
+# is the first one, `exists lost` if all of its data is lost; `alone`, a member and the reason in
+# one word, if so many hosts were replaced that only that member can continue, without the others; a
+# line of name, client URL, peer URL, host and kind for each member in the settings and, after the
+# word `former`, for each former one. Variables: MEMBERS, the lines of the settings, where the kind
+# is `made` if Pulumi creates the host (a host with another id has another, empty disk) or `own`;
+# TOKEN of the cluster; CONTINUE_FROM, a member that is to go on alone, may be empty: the line
+# `asked` records it, so that this happens once; PULUMI_COMMAND_STDOUT, the previous output of up.
 
 check() { :; }
 
 # Maximum number of former members.
 MOST_FORMER=20
 
-# sides LAST: prints the members in the settings, each after the word `now`, then those of the previous output, after
-# `old`.
+# sides LAST: prints the members in the settings, each after the word `now`, then those of the
+# previous output, after `old`.
 sides() {
   printf '%s\n' "${MEMBERS:?}" | sed 's/^/now /'
   printf '%s\n' "$1" | sed -n 's/^member /old /p'
 }
 
-# Prints the former members: every line of the previous output whose client URL is not in the settings.
+# Prints the former members: every line of the previous output whose client URL is not in the
+# settings.
 former() {
   {
     sides "$1"
@@ -30,8 +33,8 @@ former() {
   } | awk '$1 == "now" { seen[$3] = 1; next } !seen[$3]++ { sub(/^old /, ""); print "former " $0 }' | head -n "$MOST_FORMER"
 }
 
-# Whether a member of the previous output may still have its data: its host is not created by Pulumi, or still exists.
-# Members whose address and host are both gone are asked once nevertheless.
+# Whether a member of the previous output may still have its data: its host is not created by
+# Pulumi, or still exists. Members whose address and host are both gone are asked once nevertheless.
 survives() {
   sides "$1" | awk '
     $1 == "now" { host[$3] = $5; there[$5] = 1; next }
@@ -39,8 +42,8 @@ survives() {
     END { exit !kept }'
 }
 
-# Prints the first member that has its data, if too few have theirs for a quorum. The word names the lost hosts, so that
-# it happens only once.
+# Prints the first member that has its data, if too few have theirs for a quorum. The word names the
+# lost hosts, so that it happens only once.
 survivor() {
   sides "$1" | awk '
     $1 == "now" { host[$3] = $5; next }

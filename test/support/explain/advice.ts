@@ -7,7 +7,10 @@ const NO_NETWORK_OF_THEIR_OWN = "docker rm -f one two; docker network rm one-two
 export const VPN = `inside one sh -ec 'ip tuntap add tun0 mode tun; ip address add 10.8.0.2/24 dev tun0; ip link set tun0 up
   ip route add 0.0.0.0/1 dev tun0; ip route add 128.0.0.0/1 dev tun0'`;
 
-/** Faults for which an obvious fix does not answer the question that was asked. Each has a real client. */
+/**
+ * Faults for which an obvious fix does not answer the question that was asked. Each has a real
+ * client.
+ */
 export const WITH_CHECKED_ADVICE: readonly Cause[] = [
   {
     what: "enable_icc=false, and a target that is given by its address",
@@ -38,14 +41,16 @@ export const WITH_CHECKED_ADVICE: readonly Cause[] = [
   },
   {
     what: "the target's address on a network that the two do not share",
-    breaks: "start one front -; start two back 80 --ip 172.30.2.20; docker network connect front two",
+    breaks:
+      "start one front -; start two back 80 --ip 172.30.2.20; docker network connect front two",
     ask: "one 172.30.2.20:80",
     finds: "address-unshared",
     names: ["back", "front"],
   },
   {
     what: "the same, and the two share only the default bridge",
-    breaks: "start one bridge -; start two back 80 --ip 172.30.2.20; docker network connect bridge two",
+    breaks:
+      "start one bridge -; start two back 80 --ip 172.30.2.20; docker network connect bridge two",
     ask: "one 172.30.2.20:80",
     finds: "address-unshared",
   },
@@ -74,7 +79,8 @@ export const WITH_CHECKED_ADVICE: readonly Cause[] = [
     ask: "host 127.0.0.1:8084",
     finds: "listener-missing",
     follows: [/(--publish \S+)/, "start two front 8443 $1"],
-    client: 'docker run --rm --network host "$IMAGE" wget -SO /dev/null http://127.0.0.1:8084/ 2>&1 | grep -q HTTP/',
+    client:
+      'docker run --rm --network host "$IMAGE" wget -SO /dev/null http://127.0.0.1:8084/ 2>&1 | grep -q HTTP/',
   },
   {
     what: "nothing serves a port of the host, and some container listens on that port",
@@ -113,7 +119,8 @@ export const WITH_CHECKED_ADVICE: readonly Cause[] = [
   },
   {
     what: "a third container has the target's MAC address",
-    // The bridge delivers to the container that has spoken last. So the third container keeps talking, and no ARP request wakes the target.
+    // The bridge delivers to the container that has spoken last. So the third container keeps
+    // talking, and no ARP request wakes the target.
     breaks: `start one front -; with_mac two front 80 --mac-address ${MAC}; with_mac three front - --mac-address ${MAC}
       inside one ip neigh replace "$(address_of two)" lladdr ${MAC} dev eth0 nud noarp
       docker exec --detach three ping -i 0.02 172.30.1.1`,

@@ -5,12 +5,16 @@ export interface Cause {
   readonly ask: string;
   readonly finds: string;
   /**
-   * Only its owner knows how a container or a service is started, so these fixes name a setting. The pattern takes it from the fix, and
-   * the script uses it as $1. `connect to X` changes the question; any other fix is pasted.
+   * Only its owner knows how a container or a service is started, so these fixes name a setting.
+   * The pattern takes it from the fix, and the script uses it as $1. `connect to X` changes the
+   * question; any other fix is pasted.
    */
   readonly follows?: readonly [RegExp, string];
   readonly tidies?: string;
-  /** A real client, which fails before the fix and succeeds after it. `$1` and `$2` are the words of the question. */
+  /**
+   * A real client, which fails before the fix and succeeds after it. `$1` and `$2` are the words of
+   * the question.
+   */
   readonly client?: string;
   /** A client that must still fail after the fix. */
   readonly blocked?: string;
@@ -32,7 +36,12 @@ export const NO_TABLE = "nft delete table inet mine";
 export const CAUSES: readonly Cause[] = [
   { what: "localhost is the container itself", ask: "app localhost:5432", finds: "localhost" },
   { what: "localhost is meant for the host", ask: "app 127.0.0.1:7000", finds: "localhost" },
-  { what: "no shared network", breaks: "start one back -", ask: "one db:5432", finds: "network-unshared" },
+  {
+    what: "no shared network",
+    breaks: "start one back -",
+    ask: "one db:5432",
+    finds: "network-unshared",
+  },
   {
     what: "no shared network, by address",
     breaks: "start one back -",
@@ -86,7 +95,11 @@ export const CAUSES: readonly Cause[] = [
     finds: "listener-missing",
     follows: [/port (\d+)/, "docker exec one httpd -p $1"],
   },
-  { what: "the host's port is used between containers", ask: "app db:15432", finds: "listener-missing" },
+  {
+    what: "the host's port is used between containers",
+    ask: "app db:15432",
+    finds: "listener-missing",
+  },
   {
     what: "a port is not published",
     breaks: "start one front 8081",
@@ -117,7 +130,8 @@ export const CAUSES: readonly Cause[] = [
   },
   {
     what: "one of several rules rejects containers",
-    breaks: "iptables -A INPUT -m mark --mark 7 -j DROP; iptables -A INPUT -i front0 -p tcp -j REJECT",
+    breaks:
+      "iptables -A INPUT -m mark --mark 7 -j DROP; iptables -A INPUT -i front0 -p tcp -j REJECT",
     ask: "app host:7000",
     finds: "firewall-rule",
     tidies: "iptables -F INPUT",
@@ -193,8 +207,18 @@ export const CAUSES: readonly Cause[] = [
     finds: "route-wrong",
     tidies: "ip route del 172.30.1.0/25; ip route del 172.30.1.11",
   },
-  { what: "MTU 1000 on a veth", breaks: 'ip link set "$(veth_of db)" mtu 1000', ask: "app db:5432", finds: "mtu" },
-  { what: "MTU 1000 in the sender", breaks: "inside app ip link set eth0 mtu 1000", ask: "app db", finds: "mtu" },
+  {
+    what: "MTU 1000 on a veth",
+    breaks: 'ip link set "$(veth_of db)" mtu 1000',
+    ask: "app db:5432",
+    finds: "mtu",
+  },
+  {
+    what: "MTU 1000 in the sender",
+    breaks: "inside app ip link set eth0 mtu 1000",
+    ask: "app db",
+    finds: "mtu",
+  },
   {
     what: "an uplink with a small MTU, and no ICMP to say so",
     breaks:

@@ -1,13 +1,15 @@
 # shellcheck shell=sh
-# Somebody else's containers and namespaces, in a world of their own (world.sh). Its default route ends at the namespace wan, so that no
-# probe leaves this machine. Variable: IMAGE, which has BusyBox.
+# Somebody else's containers and namespaces, in a world of their own (world.sh). Its default route
+# ends at the namespace wan, so that no probe leaves this machine. Variable: IMAGE, which has
+# BusyBox.
 #
-#   app, db --- front 172.30.1.0/24 --- host --- 192.0.2.0/24 --- wan          left --- router --- right
+#   app, db --- front 172.30.1.0/24 --- host --- 192.0.2.0/24 --- wan left --- router --- right
 
 # shellcheck source=test/support/explain/server.sh
 . test/support/explain/server.sh
 
-# start NAME NETWORK LISTEN [OPTION...]: a container, in place of any with that name. LISTEN is [ADDRESS:]PORT, or - for no server.
+# start NAME NETWORK LISTEN [OPTION...]: a container, in place of any with that name. LISTEN is
+# [ADDRESS:]PORT, or - for no server.
 start() {
   name=$1 network=$2 program="httpd -p $3; exec sleep 9999"
   [ "$3" != - ] || program="exec sleep 9999"
@@ -19,8 +21,8 @@ start() {
   docker run --detach --name "$name" --network "$network" "$@" "${IMAGE:?}" sh -c "$program" >/dev/null
 }
 
-# with_mac: the same as start, for the option --mac-address. A CLI of Docker 25 or newer refuses that option for an older engine,
-# so the CLI of the engine's package comes first.
+# with_mac: the same as start, for the option --mac-address. A CLI of Docker 25 or newer refuses
+# that option for an older engine, so the CLI of the engine's package comes first.
 with_mac() (
   PATH=/usr/bin:$PATH
   start "$@"
@@ -51,7 +53,8 @@ serve() {
   until inside "$1" ss -Hlntu "sport = $3" | grep -q .; do sleep 0.1; done
 }
 
-# connects FROM NAME:PORT: a real client in a container, on the host, or at an address of the namespace wan.
+# connects FROM NAME:PORT: a real client in a container, on the host, or at an address of the
+# namespace wan.
 connects() {
   case $1 in
   host) node test/support/explain/peer.ts connect "$2" ;;
@@ -60,7 +63,8 @@ connects() {
   esac
 }
 
-# narrow_uplink: the uplink carries 1400 bytes, and wan does not tell the server 198.51.100.34 behind it.
+# narrow_uplink: the uplink carries 1400 bytes, and wan does not tell the server 198.51.100.34
+# behind it.
 narrow_uplink() {
   ip link set uplink mtu 1400
   ip -n wan link set eth0 mtu 1400
@@ -85,7 +89,8 @@ veth_of() {
 
 address_of() { docker inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' "$1"; }
 
-# routed NAMESPACE NUMBER: joins it to the router. Both have the same interface indexes as other pairs may have.
+# routed NAMESPACE NUMBER: joins it to the router. Both have the same interface indexes as other
+# pairs may have.
 routed() {
   ip netns add "$1"
   ip -n "$1" link add eth0 type veth peer name "to-$1" netns router

@@ -28,7 +28,8 @@ export function fixtureIn(
   command = "node lab/main.js",
 ) {
   const prelude = `. test/support/explain/fixture.sh; lab() { ${command} "$@"; }`;
-  const sh = (script: string) => run(program, [...args, "sh", "-euc", `${prelude}\n${script}`], { cwd: PROJECT, env });
+  const sh = (script: string) =>
+    run(program, [...args, "sh", "-euc", `${prelude}\n${script}`], { cwd: PROJECT, env });
   const explain = async (words: string, prefix = ""): Promise<Told> => {
     const { stdout, stderr, code } = await sh(`${prefix} ${command} explain ${words} --json`).then(
       (stdout) => ({ stdout, code: 0 }),
@@ -56,6 +57,7 @@ export function fixtureIn(
       return untested?.join("; ") ?? "";
     },
     /** The fix of the only finding. */
-    names: async (words: string, id: string) => (await finds(words, id)).fix ?? assert.fail(`${id} has no fix`),
+    names: async (words: string, id: string) =>
+      (await finds(words, id)).fix ?? assert.fail(`${id} has no fix`),
   };
 }

@@ -41,13 +41,17 @@ export function itMends(fixtureOf: () => Fixture, cause: Cause): void {
   });
 }
 
-function assertTold({ id, title, fix = "", caution }: Fault, { isDeliberate, isGuess, names = [] }: Cause): void {
+function assertTold(
+  { id, title, fix = "", caution }: Fault,
+  { isDeliberate, isGuess, names = [] }: Cause,
+): void {
   assert.notEqual(fix, "");
   // An alias that is connected again exposes nothing.
   const isExposing = EXPOSING.test(fix) && id !== "container-name";
   if (isDeliberate || isExposing) assert.ok(caution, `${fix} has no caution`);
   if (isGuess) assert.match(caution ?? "", /guess/);
-  for (const name of names) assert.ok(title.split(/[\s,;]+/).includes(name), `${title} does not name ${name}`);
+  for (const name of names)
+    assert.ok(title.split(/[\s,;]+/).includes(name), `${title} does not name ${name}`);
 }
 
 /** Does what the answer says, and returns the question to ask afterwards. */

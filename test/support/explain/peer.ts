@@ -6,9 +6,14 @@ import { connect, createServer } from "node:net";
 
 const [kind, where = "", localAddress] = process.argv.slice(2);
 
-if (kind === "download") createHttpServer((_, response) => response.end(Buffer.alloc(100_000))).listen(Number(where));
+if (kind === "download")
+  createHttpServer((_, response) => response.end(Buffer.alloc(100_000))).listen(Number(where));
 if (kind === "ipv6-only")
-  createServer((socket) => socket.destroy()).listen({ port: Number(where), host: "::", ipv6Only: true });
+  createServer((socket) => socket.destroy()).listen({
+    port: Number(where),
+    host: "::",
+    ipv6Only: true,
+  });
 if (kind === "udp") {
   const echo = createSocket("udp4", (bytes, { port, address }) => echo.send(bytes, port, address));
   echo.bind(Number(where));

@@ -4,7 +4,10 @@ export const WIDE_UPLINK = "ip link set uplink mtu 1500; ip -n wan link set eth0
 export const DOWNLOAD = "docker exec one timeout 4 wget -qO /dev/null http://198.51.100.34/";
 const STRANGER = "connects 203.0.113.9 192.0.2.1:15432";
 
-/** Faults as they are on servers: behind firewalls that must stay, and with clients that have settings. Each has a real client. */
+/**
+ * Faults as they are on servers: behind firewalls that must stay, and with clients that have
+ * settings. Each has a real client.
+ */
 export const ON_REAL_HOSTS: readonly Cause[] = [
   {
     what: "a list of allowed clients drops replies",
@@ -40,7 +43,8 @@ export const ON_REAL_HOSTS: readonly Cause[] = [
   },
   {
     what: "a kill switch",
-    breaks: "start one front -; inside one iptables -A OUTPUT -o lo -j ACCEPT; inside one iptables -P OUTPUT DROP",
+    breaks:
+      "start one front -; inside one iptables -A OUTPUT -o lo -j ACCEPT; inside one iptables -P OUTPUT DROP",
     ask: "one db:5432",
     finds: "firewall-port",
     isDeliberate: true,
@@ -49,7 +53,8 @@ export const ON_REAL_HOSTS: readonly Cause[] = [
   },
   {
     what: "one of three replicas is dead",
-    breaks: "service shop web one front 80; service shop web two front -; service shop web three front 80",
+    breaks:
+      "service shop web one front 80; service shop web two front -; service shop web three front 80",
     ask: "app web:80",
     finds: "listener-missing",
     follows: [/--follow (\S+)/, "docker exec $1 httpd -p 80"],
@@ -58,7 +63,8 @@ export const ON_REAL_HOSTS: readonly Cause[] = [
   },
   {
     what: "two projects have a service of the same name",
-    breaks: "service shop cache one front 80; service blog cache two front -; service shop web three front -",
+    breaks:
+      "service shop cache one front 80; service blog cache two front -; service shop web three front -",
     ask: "three cache:80",
     finds: "name-ambiguous",
     client: `for each in $(docker exec three nslookup -type=a "$(echo $2 | cut -d: -f1)" | grep -o '172[0-9.]*'); do connects three $each:80; done`,
@@ -93,10 +99,14 @@ export const ON_REAL_HOSTS: readonly Cause[] = [
   },
   {
     what: "a proxy gets the requests for a container",
-    breaks: "start two front -; serve two download 80; start one front - -e http_proxy=http://192.0.2.2:3128",
+    breaks:
+      "start two front -; serve two download 80; start one front - -e http_proxy=http://192.0.2.2:3128",
     ask: "one http://two/",
     finds: "proxy-detour",
-    follows: [/with (\S+) in no_proxy/, "start one front - -e http_proxy=http://192.0.2.2:3128 -e no_proxy=$1"],
+    follows: [
+      /with (\S+) in no_proxy/,
+      "start one front - -e http_proxy=http://192.0.2.2:3128 -e no_proxy=$1",
+    ],
     client:
       'docker run --rm --network container:one $(docker exec one env | sed -n "/_proxy/s/^/-e /p") "$BOX" curl -fso /dev/null $2',
   },
@@ -139,7 +149,8 @@ export const ON_REAL_HOSTS: readonly Cause[] = [
   },
   {
     what: "a subnet hides a machine behind the default route",
-    breaks: "ip -n wan address add 172.30.9.9/32 dev lo; docker network create --subnet 172.30.9.0/24 clash",
+    breaks:
+      "ip -n wan address add 172.30.9.9/32 dev lo; docker network create --subnet 172.30.9.0/24 clash",
     ask: "host 172.30.9.9:80",
     finds: "neighbour-missing",
     follows: [/give (\S+)/, "docker network rm $1"],

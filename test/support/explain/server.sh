@@ -1,6 +1,7 @@
 # shellcheck shell=sh
-# Makes the world of fixture.sh more like a server: its engine can restart, and it has its own name server, a real firewalld and a real ufw.
-# All of this lives in the world's own mounts. Variable: FIREWALLS, the image that has both managers.
+# Makes the world of fixture.sh more like a server: its engine can restart, and it has its own name
+# server, a real firewalld and a real ufw. All of this lives in the world's own mounts. Variable:
+# FIREWALLS, the image that has both managers.
 
 PROGRAMS=/run/server/bin
 MANAGERS=/var/lib/docker/firewall-managers
@@ -13,7 +14,8 @@ program() {
   chmod +x "$PROGRAMS/$1"
 }
 
-# restart_engine [VARIABLE=VALUE...]: starts dockerd again, with its command line and these variables.
+# restart_engine [VARIABLE=VALUE...]: starts dockerd again, with its command line and these
+# variables.
 restart_engine() {
   engine=$(cat /var/run/docker.pid)
   command=$(tr '\0' ' ' <"/proc/$engine/cmdline")
@@ -24,7 +26,8 @@ restart_engine() {
   until docker version >/dev/null 2>&1; do sleep 0.2; done
 }
 
-# imitate_systemd: the engine looks like a unit, and systemctl restart docker really restarts the engine.
+# imitate_systemd: the engine looks like a unit, and systemctl restart docker really restarts the
+# engine.
 imitate_systemd() {
   mkdir -p /run/systemd/system
   program systemctl "[ \"\$*\" != 'restart docker' ] || { . '$PWD/test/support/explain/server.sh'; restart_engine; }"
@@ -42,7 +45,8 @@ use_name_server() {
   echo "nameserver $1" >/run/server/resolv.conf
 }
 
-# start_with_hosts_servers NAME NETWORK: a container without --dns, which fixture.sh gives to all others.
+# start_with_hosts_servers NAME NETWORK: a container without --dns, which fixture.sh gives to all
+# others.
 start_with_hosts_servers() {
   docker ps --all --quiet --filter "name=^/$1\$" | xargs -r docker rm --force >/dev/null
   docker run --detach --name "$1" --network "$2" --stop-timeout 0 "${IMAGE:?}" sleep 9999 >/dev/null

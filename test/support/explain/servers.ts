@@ -49,7 +49,8 @@ export const ON_A_SERVER: readonly Cause[] = [
 export const SERVER = `imitate_systemd; install_managers; use_name_server 192.0.2.2; serve_in_wan download 3128
   restart_engine HTTP_PROXY=${ENGINES_PROXY} HTTPS_PROXY=${ENGINES_PROXY}; docker start app db on-host`;
 
-const TO_A_CONTAINER = "start one front 80 --ip 172.30.1.20; ip -n wan route replace 172.30.1.0/24 via 192.0.2.1";
+const TO_A_CONTAINER =
+  "start one front 80 --ip 172.30.1.20; ip -n wan route replace 172.30.1.0/24 via 192.0.2.1";
 const NO_WAY_TO_CONTAINERS = "ip -n wan route del 172.30.1.0/24";
 
 /** Faults under a real ufw. */
@@ -67,9 +68,13 @@ export const UNDER_UFW: readonly Cause[] = [
 ];
 
 /** The engine writes its rules again a moment after the reload. */
-const RELOAD = "firewall-cmd --reload; until iptables -t nat -S | grep -q 'dport 15432'; do sleep 0.2; done";
+const RELOAD =
+  "firewall-cmd --reload; until iptables -t nat -S | grep -q 'dport 15432'; do sleep 0.2; done";
 
-/** Faults under a real firewalld, which has started after the engine. Each fault needs the fixes of those before it. */
+/**
+ * Faults under a real firewalld, which has started after the engine. Each fault needs the fixes of
+ * those before it.
+ */
 export const UNDER_FIREWALLD: readonly Cause[] = [
   {
     what: "firewalld has started after the engine",

@@ -20,7 +20,8 @@ export const SURPRISES: readonly Surprise[] = [
   },
   {
     what: "a router ignores ARP",
-    breaks: "ip netns exec router sysctl -w net.ipv4.conf.to-left.arp_ignore=8; ip -n left neigh flush all",
+    breaks:
+      "ip netns exec router sysctl -w net.ipv4.conf.to-left.arp_ignore=8; ip -n left neigh flush all",
     undo: "ip netns exec router sysctl -w net.ipv4.conf.to-left.arp_ignore=0",
     ask: "left right",
     last: "router to-left",
@@ -63,7 +64,8 @@ export const SURPRISES: readonly Surprise[] = [
   },
   {
     what: "replies are not tracked",
-    breaks: "nft 'table ip mine { chain c { type filter hook prerouting priority -300; iifname uplink notrack; }; }'",
+    breaks:
+      "nft 'table ip mine { chain c { type filter hook prerouting priority -300; iifname uplink notrack; }; }'",
     undo: "nft delete table ip mine",
     ask: "app 203.0.113.9",
     last: "this host uplink",

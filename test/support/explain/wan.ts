@@ -2,7 +2,8 @@ import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
 import { decode, encode, RECURSION_AVAILABLE } from "dns-packet";
 
-// The internet of fixture.sh: a name server that knows example.test, that site, and a second name server that knows nothing.
+// The internet of fixture.sh: a name server that knows example.test, that site, and a second name
+// server that knows nothing.
 
 const RECORDS = [
   [/^example\.test$/, "A", "203.0.113.9"],
@@ -17,7 +18,9 @@ function nameServer(records: readonly (typeof RECORDS)[number][]) {
     const { id, questions = [] } = decode(bytes);
     const { name = "", type: wanted } = questions[0] ?? {};
     const known = records.filter(([pattern]) => pattern.test(name));
-    const answers = known.flatMap(([, type, data]) => (type === wanted ? { type, name, data } : []));
+    const answers = known.flatMap(([, type, data]) =>
+      type === wanted ? { type, name, data } : [],
+    );
     const flags = RECURSION_AVAILABLE | (known.length > 0 ? 0 : NO_SUCH_NAME);
     socket.send(encode({ type: "response", id, flags, questions, answers }), port, address);
   });
@@ -25,4 +28,6 @@ function nameServer(records: readonly (typeof RECORDS)[number][]) {
 }
 
 nameServer([]).bind(53, "192.0.2.3");
-nameServer(RECORDS).bind(53, "192.0.2.2", () => createServer((socket) => socket.destroy()).listen(80));
+nameServer(RECORDS).bind(53, "192.0.2.2", () =>
+  createServer((socket) => socket.destroy()).listen(80),
+);

@@ -25,7 +25,8 @@ export async function visit(url: string | undefined): Promise<number> {
   return Number(/seen (\d+) times/.exec(page)?.[1] ?? assert.fail(page));
 }
 
-const urlIn = (printed: string, service: string) => new RegExp(`^${service} +(http\\S+)$`, "m").exec(printed)?.[1];
+const urlIn = (printed: string, service: string) =>
+  new RegExp(`^${service} +(http\\S+)$`, "m").exec(printed)?.[1];
 
 const BOTH = ["h1", "h2"];
 
@@ -40,11 +41,20 @@ export async function makeUser(name: string, team: Team, hosts: BareHosts): Prom
 export const readmeSettings = (hosts: BareHosts) => ({
   ...settingsOn("README.md"),
   hostImages: hosts.registry.hostImages,
-  hosts: hosts.settings.map(({ keyFile: _, ...host }, index) => ({ ...host, name: `node${index + 1}` })),
+  hosts: hosts.settings.map(({ keyFile: _, ...host }, index) => ({
+    ...host,
+    name: `node${index + 1}`,
+  })),
 });
 
-/** Brings a new environment up with one command, and visits both printed URLs. Returns the counter's URL; its count is 2. */
-export async function startAndVisit(user: Colleague, environment: string): Promise<string | undefined> {
+/**
+ * Brings a new environment up with one command, and visits both printed URLs. Returns the counter's
+ * URL; its count is 2.
+ */
+export async function startAndVisit(
+  user: Colleague,
+  environment: string,
+): Promise<string | undefined> {
   const printed = await user.runs(`npm start -- ${environment}`);
   // The only warning is about the two members of etcd.
   assert.equal(printed.match(/^warning |warning: /gm)?.length, 1, printed);
@@ -55,13 +65,20 @@ export async function startAndVisit(user: Colleague, environment: string): Promi
   return url;
 }
 
-export async function rebootAndVerify(hosts: BareHosts, user: Colleague, environment: string): Promise<void> {
+export async function rebootAndVerify(
+  hosts: BareHosts,
+  user: Colleague,
+  environment: string,
+): Promise<void> {
   await Promise.all(BOTH.map(hosts.stop));
   await Promise.all(BOTH.map(hosts.start));
   await eventually(() => user.runs(`npx lab verify ${environment}`), 600_000, 2_000);
 }
 
-/** The README's example on two bare hosts, by two users. `changes` replace settings of the README. It leaves the hosts bare. */
+/**
+ * The README's example on two bare hosts, by two users. `changes` replace settings of the README.
+ * It leaves the hosts bare.
+ */
 export function itRunsTheReadme(hosts: () => BareHosts, changes: object = {}): void {
   const name = uniqueName("readme");
   let first: Colleague;
@@ -86,7 +103,9 @@ export function itRunsTheReadme(hosts: () => BareHosts, changes: object = {}): v
   it("comes up with one command, and counts visits at the printed URL", async () => {
     first.settle(name, settings());
     url = await startAndVisit(first, name);
-    const volumes = await Promise.all(BOTH.map((host) => hosts().on(host, "docker volume ls --quiet")));
+    const volumes = await Promise.all(
+      BOTH.map((host) => hosts().on(host, "docker volume ls --quiet")),
+    );
     assert.deepEqual(volumes, ["", `dockernet-${name}-redis-hits`]);
   });
 
@@ -107,7 +126,10 @@ export function itRunsTheReadme(hosts: () => BareHosts, changes: object = {}): v
       ["inspect", "sweep", "graph --live"].map((verb) => `npx lab ${verb} ${name}`).join("\n"),
     );
     assert.doesNotMatch(printed, /no answer/);
-    assert.match(await second.runs(`npx lab explain ${name} flask-redis redis`), /demo@node2 vxlan0/);
+    assert.match(
+      await second.runs(`npx lab explain ${name} flask-redis redis`),
+      /demo@node2 vxlan0/,
+    );
   });
 
   it("refuses to move redis", async () => {
@@ -122,7 +144,10 @@ export function itRunsTheReadme(hosts: () => BareHosts, changes: object = {}): v
   it("gets another port from the second user, and keeps the count", async () => {
     second.settle(name, { ...swapped(), counter: { ...settings().counter, port: 8080 } });
     const moved = urlIn(await second.runs(`npm start -- ${name}`), "counter");
-    assert.deepEqual([moved, await visit(moved)], [`http://${hosts().settings[0]?.address}:8080/`, 4]);
+    assert.deepEqual(
+      [moved, await visit(moved)],
+      [`http://${hosts().settings[0]?.address}:8080/`, 4],
+    );
   });
 
   it("is destroyed by the second user, which leaves the hosts as they were", async () => {

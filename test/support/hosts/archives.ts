@@ -6,23 +6,39 @@ import { bringImages } from "../images/bring.ts";
 import { serveFiles } from "../serveFiles.ts";
 import { scratchFolder } from "../workshop.ts";
 
-const DOCKER = "containerd containerd-shim-runc-v2 ctr docker docker-init docker-proxy dockerd runc";
+const DOCKER =
+  "containerd containerd-shim-runc-v2 ctr docker docker-init docker-proxy dockerd runc";
 
 /** Packs programs of Debian 12 into an archive with one top folder, and returns its checksums. */
 async function pack(image: string, programs: string, file: string) {
   const script = `mkdir /tmp/top; for each in ${programs}; do cp -L "$(command -v $each)" /tmp/top; done
     tar --create --directory /tmp top | gzip -1`;
-  await run("sh", ["-c", 'docker run --rm --network none "$0" sh -ec "$1" >"$2"', image, script, file]);
+  await run("sh", [
+    "-c",
+    'docker run --rm --network none "$0" sh -ec "$1" >"$2"',
+    image,
+    script,
+    file,
+  ]);
   const sum = createHash("sha256").update(readFileSync(file)).digest("hex");
   return { amd64: sum, arm64: sum };
 }
 
-/** Serves archives like those of Docker 20.10.24 and etcd 3.4.23. `engine` and `etcd` are the settings for them. */
+/**
+ * Serves archives like those of Docker 20.10.24 and etcd 3.4.23. `engine` and `etcd` are the
+ * settings for them.
+ */
 export async function serveDebianArchives(address: string) {
   const [image = ""] = await bringImages(["node"]);
   const folder = scratchFolder();
-  const [docker, etcd] = [join(folder, `docker-${await run("uname", ["-m"])}.tgz`), join(folder, "etcd.tgz")];
-  const [dockerSums, etcdSums] = await Promise.all([pack(image, DOCKER, docker), pack(image, "etcd etcdctl", etcd)]);
+  const [docker, etcd] = [
+    join(folder, `docker-${await run("uname", ["-m"])}.tgz`),
+    join(folder, "etcd.tgz"),
+  ];
+  const [dockerSums, etcdSums] = await Promise.all([
+    pack(image, DOCKER, docker),
+    pack(image, "etcd etcdctl", etcd),
+  ]);
   const { url, close } = await serveFiles([docker, etcd], address);
   return {
     engine: { url: `${url}/docker-{arch}.tgz`, sha256: dockerSums },

@@ -11,10 +11,16 @@ import { imagesFrom } from "../images/origin.ts";
 import { type HostRegistry, serveImages } from "../online/hostRegistry.ts";
 import { scratchFolder, workshop } from "../workshop.ts";
 
-/** Debian 12; 13, with the shell and sudo's PATH of Rocky Linux; testing, with uutils and sudo-rs (imitate.sh of the image). */
+/**
+ * Debian 12; 13, with the shell and sudo's PATH of Rocky Linux; testing, with uutils and sudo-rs
+ * (imitate.sh of the image).
+ */
 export type Release = "bookworm" | "trixie" | "testing";
 
-/** Packages, units, users and files of a host, without logs and the records of apt, dpkg, sudo and systemd. */
+/**
+ * Packages, units, users and files of a host, without logs and the records of apt, dpkg, sudo and
+ * systemd.
+ */
 const CONTENTS = `dpkg-query -W -f '\${Package} \${db:Status-Status}\\n' | grep -v ' not-installed$'
   systemctl list-unit-files --no-legend --state=enabled,disabled,masked,masked-runtime | awk '{ print $1, $2 }'
   cat /etc/passwd /etc/group; ls /sys/class/net
@@ -23,10 +29,16 @@ const CONTENTS = `dpkg-query -W -f '\${Package} \${db:Status-Status}\\n' | grep 
 async function bareImage(release: Release): Promise<string> {
   const context = scratchFolder();
   cpSync(join(PROJECT, "test/support/images/bare"), context, { recursive: true });
-  for (const file of ["entrypoint.sh", "sshd.conf"]) cpSync(join(PROJECT, "images/node", file), join(context, file));
-  const args = [`BASE=${debianImage(imagesFrom())}`, `RELEASE=${release}`].flatMap((each) => ["--build-arg", each]);
+  for (const file of ["entrypoint.sh", "sshd.conf"])
+    cpSync(join(PROJECT, "images/node", file), join(context, file));
+  const args = [`BASE=${debianImage(imagesFrom())}`, `RELEASE=${release}`].flatMap((each) => [
+    "--build-arg",
+    each,
+  ]);
   const tag = `dockernet-test/bare:${release}`;
-  await run("docker", ["build", "--quiet", "--tag", tag, ...args, context], { env: { BUILDX_BUILDER: "default" } });
+  await run("docker", ["build", "--quiet", "--tag", tag, ...args, context], {
+    env: { BUILDX_BUILDER: "default" },
+  });
   return tag;
 }
 
@@ -58,10 +70,13 @@ export async function makeBareHosts(release: Release, mtu = 1500) {
       hostKey: "",
     };
   });
-  const settingsOf = (name: string) => settings.find((each) => each.name === name) ?? assert.fail(name);
+  const settingsOf = (name: string) =>
+    settings.find((each) => each.name === name) ?? assert.fail(name);
   const container = (name: string) => `${lan}-${name}`;
-  const on = (name: string, script: string) => run("docker", ["exec", container(name), "sh", "-euc", script]);
-  const booted = (name: string) => eventually(() => on(name, "systemctl is-active ssh"), 120_000, 500);
+  const on = (name: string, script: string) =>
+    run("docker", ["exec", container(name), "sh", "-euc", script]);
+  const booted = (name: string) =>
+    eventually(() => on(name, "systemctl is-active ssh"), 120_000, 500);
 
   /** Gives a host a new host key, and the user's present key. */
   const installKeys = async (name: string) => {
@@ -105,7 +120,15 @@ export async function makeBareHosts(release: Release, mtu = 1500) {
   };
   const discard = (name: string) => run("docker", ["rm", "--force", "--volumes", container(name)]);
 
-  await run("docker", ["network", "create", "--subnet", subnet, "--opt", `com.docker.network.driver.mtu=${mtu}`, lan]);
+  await run("docker", [
+    "network",
+    "create",
+    "--subnet",
+    subnet,
+    "--opt",
+    `com.docker.network.driver.mtu=${mtu}`,
+    lan,
+  ]);
   const remove = async () => {
     registry?.close();
     for (const { name } of settings) await discard(name);
@@ -129,7 +152,10 @@ export async function makeBareHosts(release: Release, mtu = 1500) {
     start,
     stop: (name: string) => run("docker", ["stop", container(name)]),
     cutPower: (name: string) => run("docker", ["kill", container(name)]),
-    /** Gives a host's interface these addresses until its next start; connections come from the first. A bare host has no `ip`. */
+    /**
+     * Gives a host's interface these addresses until its next start; connections come from the
+     * first. A bare host has no `ip`.
+     */
     async setAddresses(name: string, addresses: readonly string[]) {
       const pid = await run("docker", ["inspect", "--format", "{{.State.Pid}}", container(name)]);
       const commands = [
@@ -137,7 +163,9 @@ export async function makeBareHosts(release: Release, mtu = 1500) {
         ...addresses.map((address) => `address add ${address}/24 dev eth0`),
         `route add default via ${gateway}`,
       ];
-      await run("nsenter", ["--target", pid, "--net", "ip", "-batch", "-"], { input: `${commands.join("\n")}\n` });
+      await run("nsenter", ["--target", pid, "--net", "ip", "-batch", "-"], {
+        input: `${commands.join("\n")}\n`,
+      });
     },
     /** Replaces a host with one that has an empty disk and another host key. */
     async rebuild(name: string) {
@@ -151,7 +179,10 @@ export async function makeBareHosts(release: Release, mtu = 1500) {
       Object.assign(own, { port: own.port + 1000, keyFile: join(work, `id_${name}_${own.port}`) });
       await makeKey(own.keyFile);
       await installKeys(name);
-      await on(name, `echo Port ${own.port} >/etc/ssh/sshd_config.d/port.conf; systemctl restart ssh`);
+      await on(
+        name,
+        `echo Port ${own.port} >/etc/ssh/sshd_config.d/port.conf; systemctl restart ssh`,
+      );
     },
     contents: (name: string) => on(name, CONTENTS).then((text) => text.split("\n")),
     remove,
@@ -159,13 +190,18 @@ export async function makeBareHosts(release: Release, mtu = 1500) {
 }
 
 /** Asserts that a host has the contents that it had. */
-export async function isAsItWas(hosts: BareHosts, name: string, before: readonly string[]): Promise<void> {
+export async function isAsItWas(
+  hosts: BareHosts,
+  name: string,
+  before: readonly string[],
+): Promise<void> {
   assertSameContents(await hosts.contents(name), before);
 }
 
 /** Asserts that two lists have the same lines, and shows only the differences. */
 export function assertSameContents(now: readonly string[], before: readonly string[]): void {
   const [was, is] = [new Set(before), new Set(now)];
-  const only = (some: Set<string>, others: Set<string>) => [...some].filter((line) => !others.has(line));
+  const only = (some: Set<string>, others: Set<string>) =>
+    [...some].filter((line) => !others.has(line));
   assert.deepEqual({ added: only(is, was), removed: only(was, is) }, { added: [], removed: [] });
 }

@@ -1,7 +1,8 @@
 #!/bin/sh
-# colleague.sh FOLDER UID GROUP COMMAND...: runs a command as a colleague (colleague.ts). Needs root and a mount namespace of its own,
-# so that the machine gets no account and keeps its programs. Variables: PACKAGES, a folder node_modules; CLI, the folder of the
-# Pulumi CLI; MISSING, the programs that the colleague does not have.
+# colleague.sh FOLDER UID GROUP COMMAND...: runs a command as a colleague (colleague.ts). Needs root
+# and a mount namespace of its own, so that the machine gets no account and keeps its programs.
+# Variables: PACKAGES, a folder node_modules; CLI, the folder of the Pulumi CLI; MISSING, the
+# programs that the colleague does not have.
 set -eu
 folder=$1 uid=$2 group=$3
 shift 3

@@ -2,7 +2,15 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
-import { chmodSync, chownSync, cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  chownSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import { parse, stringify } from "yaml";
 import { quote } from "../../../components/lib/util/quote.ts";
@@ -25,14 +33,20 @@ export interface Team {
   readonly env: Variables;
 }
 
-/** A user without root and Docker, with a home, a clone that is not set up yet, a key, and an SSH agent that has the key. */
+/**
+ * A user without root and Docker, with a home, a clone that is not set up yet, a key, and an SSH
+ * agent that has the key.
+ */
 export interface Colleague {
   readonly home: string;
   readonly clone: string;
   /** The private key is `~/.ssh/id_ed25519`. */
   readonly publicKey: string;
   /** Runs shell commands in the clone, up to the first that fails. `printed` has both streams. */
-  readonly tries: (commands: string, env?: Variables) => Promise<{ code: number | null; printed: string }>;
+  readonly tries: (
+    commands: string,
+    env?: Variables,
+  ) => Promise<{ code: number | null; printed: string }>;
   /** Like `tries`, but asserts that they succeed. */
   readonly runs: (commands: string, env?: Variables) => Promise<string>;
   /** Writes the settings of an environment, and keeps its salt. */
@@ -52,21 +66,37 @@ export function makeTeam(): Team {
   const [backend, group] = [scratchFolder(), unusedId()];
   chownSync(backend, 0, group);
   chmodSync(backend, 0o2770);
-  return { group, env: { PULUMI_BACKEND_URL: `file://${backend}`, PULUMI_CONFIG_PASSPHRASE: "the team's passphrase" } };
+  return {
+    group,
+    env: {
+      PULUMI_BACKEND_URL: `file://${backend}`,
+      PULUMI_CONFIG_PASSPHRASE: "the team's passphrase",
+    },
+  };
 }
 
 /** A script for root on a host of the tests, which lets these colleagues log in. */
 export const admitting = (...colleagues: readonly Colleague[]): string =>
   `printf '\\n%s\\n' ${colleagues.map(({ publicKey }) => quote(publicKey)).join(" ")} >>/etc/ssh/authorized_keys`;
 
-/** The colleague has the Pulumi CLI, the providers and the npm packages of this checkout, and lacks the `missing` programs. */
-export async function makeColleague(name: string, team: Team, missing: readonly string[] = []): Promise<Colleague> {
+/**
+ * The colleague has the Pulumi CLI, the providers and the npm packages of this checkout, and lacks
+ * the `missing` programs.
+ */
+export async function makeColleague(
+  name: string,
+  team: Team,
+  missing: readonly string[] = [],
+): Promise<Colleague> {
   const [folder, uid] = [scratchFolder(), unusedId()];
   const home = join(folder, name);
   const clone = join(home, `clone-of-${name}`);
   await furnish(home, clone);
   mkdirSync(join(folder, "cli"));
-  writeFileSync(join(folder, "passwd"), `root:x:0:0::/root:/bin/sh\n${name}:x:${uid}:${uid}::${home}:/bin/sh\n`);
+  writeFileSync(
+    join(folder, "passwd"),
+    `root:x:0:0::/root:/bin/sh\n${name}:x:${uid}:${uid}::${home}:/bin/sh\n`,
+  );
   await run("chown", ["-R", `${uid}:${uid}`, folder]);
 
   const cli = (await presentCli()) ?? assert.fail("this checkout has no Pulumi CLI");
@@ -78,7 +108,12 @@ export async function makeColleague(name: string, team: Team, missing: readonly 
   const own = {
     HOME: home,
     USER: name,
-    PATH: [join(folder, "cli"), dirname(which("npm") ?? assert.fail("no npm")), "/usr/bin", "/bin"].join(":"),
+    PATH: [
+      join(folder, "cli"),
+      dirname(which("npm") ?? assert.fail("no npm")),
+      "/usr/bin",
+      "/bin",
+    ].join(":"),
     SSH_AUTH_SOCK: join(home, "agent"),
     DOCKERNET_IMAGES: imagesFrom(),
     npm_config_update_notifier: "false",
@@ -87,11 +122,15 @@ export async function makeColleague(name: string, team: Team, missing: readonly 
   const start = (commands: string, env: Variables = {}) => {
     const variables = Object.entries({ ...own, ...env }).map(([key, value]) => `${key}=${value}`);
     const shell = ["env", "-i", ...variables, "sh", "-ec", `exec 2>&1\n${commands}`];
-    return spawn("unshare", ["--mount", "sh", SCRIPT, folder, `${uid}`, `${team.group}`, ...shell], {
-      cwd: clone,
-      env: { ...process.env, ...mounts },
-      stdio: ["ignore", "pipe", "inherit"],
-    });
+    return spawn(
+      "unshare",
+      ["--mount", "sh", SCRIPT, folder, `${uid}`, `${team.group}`, ...shell],
+      {
+        cwd: clone,
+        env: { ...process.env, ...mounts },
+        stdio: ["ignore", "pipe", "inherit"],
+      },
+    );
   };
   const tries: Colleague["tries"] = async (commands, env) => {
     const child = start(commands, env);
@@ -120,21 +159,39 @@ export async function makeColleague(name: string, team: Team, missing: readonly 
     settle(environment, settings) {
       const file = settingsIn(clone, environment);
       const last = existsSync(file) ? parse(readFileSync(file, "utf8")) : {};
-      const config = Object.fromEntries(Object.entries(settings).map(([key, value]) => [`dockernet:${key}`, value]));
+      const config = Object.fromEntries(
+        Object.entries(settings).map(([key, value]) => [`dockernet:${key}`, value]),
+      );
       writeSettings(environment, stringify({ ...last, config }, { aliasDuplicateObjects: false }));
     },
-    pull: (from, environment) => writeSettings(environment, readFileSync(settingsIn(from.clone, environment), "utf8")),
+    pull: (from, environment) =>
+      writeSettings(environment, readFileSync(settingsIn(from.clone, environment), "utf8")),
     remove: () => agent.kill(),
   };
 }
 
-const settingsIn = (clone: string, environment: string): string => join(clone, "stacks", `Pulumi.${environment}.yaml`);
+const settingsIn = (clone: string, environment: string): string =>
+  join(clone, "stacks", `Pulumi.${environment}.yaml`);
 
 async function furnish(home: string, clone: string): Promise<void> {
-  for (const folder of [join(clone, "node_modules"), join(home, ".ssh")]) mkdirSync(folder, { recursive: true });
+  for (const folder of [join(clone, "node_modules"), join(home, ".ssh")])
+    mkdirSync(folder, { recursive: true });
   await copyCheckout(clone);
-  await run("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-C", "", "-f", join(home, ".ssh", "id_ed25519")]);
+  await run("ssh-keygen", [
+    "-q",
+    "-t",
+    "ed25519",
+    "-N",
+    "",
+    "-C",
+    "",
+    "-f",
+    join(home, ".ssh", "id_ed25519"),
+  ]);
   // A copy, because only its owner can read a provider that the CLI has installed.
   const providers = pulumiHome() ?? assert.fail("this checkout has no providers");
-  cpSync(join(providers.home, "plugins"), join(home, ".pulumi", "plugins"), { recursive: true, dereference: true });
+  cpSync(join(providers.home, "plugins"), join(home, ".pulumi", "plugins"), {
+    recursive: true,
+    dereference: true,
+  });
 }

@@ -17,7 +17,10 @@ const UPGRADE_DOCKER = `echo 'deb http://deb.debian.org/debian trixie main' >/et
 
 const ENGINE_PROGRAMS = "command -v dockerd || command -v docker || :";
 
-/** During the suite that calls this, each host sees SSH logins come from this address, behind its router. */
+/**
+ * During the suite that calls this, each host sees SSH logins come from this address, behind its
+ * router.
+ */
 export function logInFrom({ hosts }: FreshPair, sources: Readonly<Record<string, string>>): void {
   const translate = (verb: string) => async () => {
     for (const { name, address } of hosts().settings) {
@@ -45,7 +48,8 @@ export function itRemovesUnusedEngines({ hosts, lab }: FreshPair): void {
   });
 
   it("only drops the store of an engine that another lab uses", async () => {
-    const containers = () => hosts().on("h1", "docker ps --quiet --filter label=dockernet.lab=ports | grep .");
+    const containers = () =>
+      hosts().on("h1", "docker ps --quiet --filter label=dockernet.lab=ports | grep .");
     await changeTo(["overlay", "ports"]);
     const before = await containers();
     await changeTo(["ports"]);
@@ -56,7 +60,10 @@ export function itRemovesUnusedEngines({ hosts, lab }: FreshPair): void {
   });
 }
 
-/** The last tests of a running overlay lab on Debian 12. The endpoints of h2 are still in the store when h1 removes the network. */
+/**
+ * The last tests of a running overlay lab on Debian 12. The endpoints of h2 are still in the store
+ * when h1 removes the network.
+ */
 export function itOutlivesUpgrade(pair: FreshPair): void {
   const { hosts, lab } = pair;
 
@@ -66,7 +73,8 @@ export function itOutlivesUpgrade(pair: FreshPair): void {
     const told = [
       (await lab().stack.preview()).stdout,
       await messageOf(lab().stack.up()),
-      (await pair.problems()).find(({ id, on }) => id === "overlay-engine" && on === "h2")?.what ?? "",
+      (await pair.problems()).find(({ id, on }) => id === "overlay-engine" && on === "h2")?.what ??
+        "",
     ];
     for (const text of told) assert.match(text, /26\.1\.\d.* 20\.10/);
   });

@@ -1,7 +1,12 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { runDoctor } from "../../../lab/operate/doctor/doctor.ts";
-import { type Environment, failures, makeEnvironment, recovers } from "../environment/environment.ts";
+import {
+  type Environment,
+  failures,
+  makeEnvironment,
+  recovers,
+} from "../environment/environment.ts";
 import { labCommand } from "../environment/labCommand.ts";
 import { unchanged } from "../stacks/previews.ts";
 import { scratchFolder } from "../workshop.ts";
@@ -13,8 +18,8 @@ export const etcdctl = (host: string, words: string) =>
   `cd /etc/dockernet-etcd-${host}/now; etcdctl --cacert ca.pem --cert cert.pem --key key.pem --endpoints https://127.0.0.1:2379 ${words}`;
 
 /**
- * Bare hosts and an environment on them, which exist during the tests of the suite that calls this. The hosts pull all images from
- * their registry, unless the settings have `hostImages`.
+ * Bare hosts and an environment on them, which exist during the tests of the suite that calls this.
+ * The hosts pull all images from their registry, unless the settings have `hostImages`.
  */
 export function freshPair(release: Release, mtu?: number) {
   let hosts: BareHosts;
@@ -26,7 +31,10 @@ export function freshPair(release: Release, mtu?: number) {
     hosts = await makeBareHosts(release, mtu);
     archive = await serveDebianArchives(hosts.gateway);
     const made = await makeEnvironment();
-    lab = { ...made, settle: (settings) => made.settle({ hostImages: hosts.registry.hostImages, ...settings }) };
+    lab = {
+      ...made,
+      settle: (settings) => made.settle({ hostImages: hosts.registry.hostImages, ...settings }),
+    };
     bare = await hosts.contents("h1");
   });
   after(async () => {

@@ -7,8 +7,15 @@ import { labCommand } from "../environment/labCommand.ts";
 import { unchanged } from "../stacks/previews.ts";
 import { etcdctl, type FreshPair } from "./freshPair.ts";
 
-/** The last tests of a running overlay lab, one of whose hosts is gone for good. It continues with `settings`. */
-export function itOutlives(pair: FreshPair, lost: "h1" | "h2", settings: object = { labs: ["overlay"] }): void {
+/**
+ * The last tests of a running overlay lab, one of whose hosts is gone for good. It continues with
+ * `settings`.
+ */
+export function itOutlives(
+  pair: FreshPair,
+  lost: "h1" | "h2",
+  settings: object = { labs: ["overlay"] },
+): void {
   const { hosts, lab } = pair;
   const kept = lost === "h1" ? "h2" : "h1";
   after(() => rmSync(backupsFolder(lab().name), { recursive: true, force: true }));
@@ -26,7 +33,10 @@ export function itOutlives(pair: FreshPair, lost: "h1" | "h2", settings: object 
     assert.notEqual(await begin(lab(), NPX_PULUMI, "up", "--stack", lab().name).ended, 0);
     assert.equal(await recorded(), before, "an update that nobody confirmed has changed the state");
 
-    assert.match((await labCommand(lab(), "recover", "--yes")).stdout, new RegExp(`--from ${kept}`));
+    assert.match(
+      (await labCommand(lab(), "recover", "--yes")).stdout,
+      new RegExp(`--from ${kept}`),
+    );
     const { code, stdout, stderr } = await labCommand(lab(), "recover", "--from", kept, "--yes");
     assert.equal(code, 0, stdout + stderr);
     assert.equal(await hosts().on(kept, etcdctl(kept, "get --print-value-only kept")), "yes");
@@ -43,7 +53,11 @@ export function itOutlives(pair: FreshPair, lost: "h1" | "h2", settings: object 
 export function itContinuesWithoutFirst({ hosts, lab, engine, isBare }: FreshPair): void {
   it("keeps the network and all keys on the other host", async () => {
     await hosts().on("h1", etcdctl("h1", "put kept yes"));
-    lab().settle({ labs: ["overlay"], overlay: { engine: engine() }, hosts: hosts().settings.slice(1) });
+    lab().settle({
+      labs: ["overlay"],
+      overlay: { engine: engine() },
+      hosts: hosts().settings.slice(1),
+    });
     await lab().stack.up();
     assert.deepEqual(failures(await lab().verify()), []);
     assert.equal(await hosts().on("h2", etcdctl("h2", "get --print-value-only kept")), "yes");

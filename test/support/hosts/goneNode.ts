@@ -16,8 +16,8 @@ export function itOutlivesNodes(pair: FreshPair): void {
     });
   /** It fails if a check does. */
   const start = () =>
-    run(process.execPath, ["lab/start.ts", lab().name], { cwd: PROJECT, env: lab().env }).catch(({ stdout, stderr }) =>
-      assert.fail(stdout + stderr),
+    run(process.execPath, ["lab/start.ts", lab().name], { cwd: PROJECT, env: lab().env }).catch(
+      ({ stdout, stderr }) => assert.fail(stdout + stderr),
     );
   const nodes = (on: string) => hosts().on(on, "docker node ls --format '{{.Hostname}}'");
   const swarmId = (on: string) => hosts().on(on, "docker info --format '{{.Swarm.Cluster.ID}}'");
@@ -50,7 +50,10 @@ export function itOutlivesNodes(pair: FreshPair): void {
 
   it("leaves redis on its new host when the first one is rebuilt", async () => {
     assert.equal(
-      await hosts().on("h2", `docker volume ls --quiet --filter label=dockernet.stack=${lab().name}`),
+      await hosts().on(
+        "h2",
+        `docker volume ls --quiet --filter label=dockernet.stack=${lab().name}`,
+      ),
       "hits",
     );
     await redis("h2", "set kept yes");

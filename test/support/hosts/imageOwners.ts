@@ -38,7 +38,10 @@ export function itSharesImages(fixture: () => Fixture): void {
     program: async () => {
       const common = { host: fixture().host, advice: "the-advice" };
       const made = Object.entries(sources).map(([repository, source]) => {
-        return [repository, new HostImage(repository, { ...common, repository, ...source }).imageId];
+        return [
+          repository,
+          new HostImage(repository, { ...common, repository, ...source }).imageId,
+        ];
       });
       return Object.fromEntries(made);
     },
@@ -62,7 +65,10 @@ export function itSharesImages(fixture: () => Fixture): void {
 
     await on("docker image prune --all --force");
     await stack.up(changed);
-    assert.deepEqual([await runIn("built", "cat /said"), await runIn("plain", "echo runs")], [word, "runs"]);
+    assert.deepEqual(
+      [await runIn("built", "cat /said"), await runIn("plain", "echo runs")],
+      [word, "runs"],
+    );
     await unchanged({ stack }, changed);
     await stack.destroy();
     assert.equal(await on(ALL_IMAGES), "");
@@ -70,8 +76,14 @@ export function itSharesImages(fixture: () => Fixture): void {
 
   it("says why a pull or a build failed, and leaves no image", async () => {
     const absent = `${fixture().registry.hostImages.tiny}:absent`;
-    await assert.rejects(stack.up(having({ plain: { pulled: absent } })), naming(absent, "the-advice"));
-    await assert.rejects(stack.up(having({ built: saying("") })), naming("test -s /word", "the-advice"));
+    await assert.rejects(
+      stack.up(having({ plain: { pulled: absent } })),
+      naming(absent, "the-advice"),
+    );
+    await assert.rejects(
+      stack.up(having({ built: saying("") })),
+      naming("test -s /word", "the-advice"),
+    );
     assert.equal(await on(ALL_IMAGES), "");
   });
 
@@ -81,8 +93,12 @@ export function itSharesImages(fixture: () => Fixture): void {
       [tagged, pulled],
       [pulled, tagged],
     ]) {
-      const id = await on(`docker pull --quiet ${theirs} >/dev/null; docker inspect --format {{.Id}} ${theirs}`);
-      await stack.up(having({ plain: { pulled: ours }, built: { ...saying("one"), pulled: ours } }));
+      const id = await on(
+        `docker pull --quiet ${theirs} >/dev/null; docker inspect --format {{.Id}} ${theirs}`,
+      );
+      await stack.up(
+        having({ plain: { pulled: ours }, built: { ...saying("one"), pulled: ours } }),
+      );
       await stack.destroy();
       assert.equal(await on(`docker inspect --format {{.Id}} ${theirs}`), id);
       assert.equal(await on("docker images --all --quiet --no-trunc | sort -u"), id);

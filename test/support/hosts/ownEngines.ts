@@ -14,7 +14,10 @@ export const INSTALL_DOCKER_26 = `apt-get -qq update
   usermod --append --groups docker admin
   systemctl start docker`;
 
-/** Docker 28 from Debian 14 on Debian 13. That release's list is removed again, so that etcd has the same version on both hosts. */
+/**
+ * Docker 28 from Debian 14 on Debian 13. That release's list is removed again, so that etcd has the
+ * same version on both hosts.
+ */
 const INSTALL_DOCKER_28 = `apt-get -qq update
   ${INSTALL} curl iproute2
   echo 'deb [check-valid-until=no] http://deb.debian.org/debian forky main' >/etc/apt/sources.list.d/forky.list
@@ -24,7 +27,10 @@ const INSTALL_DOCKER_28 = `apt-get -qq update
   usermod --append --groups docker admin
   systemctl start docker`;
 
-/** The engine's objects, its swarm state and its firewall rules, without the DNS rules that a host has because it is a container. */
+/**
+ * The engine's objects, its swarm state and its firewall rules, without the DNS rules that a host
+ * has because it is a container.
+ */
 const ENGINE_CONTENTS = `docker ps --all --format '{{.ID}} {{.Names}} {{.State}}'
   docker images --all --digests --format '{{.ID}} {{.Repository}} {{.Tag}}' | sort
   docker network ls --format '{{.Name}} {{.Driver}}'
@@ -38,10 +44,14 @@ const RUNNING_SINCE = "pidof dockerd; docker inspect --format '{{.State.StartedA
 /** Files that an engine rewrites in ordinary use. */
 const ENGINE_DATA = /^\/var\/lib\/(docker|containerd)\//;
 
-/** The README's example on two hosts of Debian 13 that get Docker 26 and 28 first, each with somebody's container. */
+/**
+ * The README's example on two hosts of Debian 13 that get Docker 26 and 28 first, each with
+ * somebody's container.
+ */
 export function itRunsBesideOwnEngines(hosts: () => BareHosts): void {
   const name = uniqueName("beside");
-  const onBoth = (script: string) => Promise.all(["h1", "h2"].map((host) => hosts().on(host, script)));
+  const onBoth = (script: string) =>
+    Promise.all(["h1", "h2"].map((host) => hosts().on(host, script)));
   const contentsOf = async (host: string) => {
     const files = (await hosts().contents(host)).filter((line) => !ENGINE_DATA.test(line));
     // Each start of a container gives its veth a new name.
@@ -53,7 +63,8 @@ export function itRunsBesideOwnEngines(hosts: () => BareHosts): void {
   let url: string | undefined;
 
   before(async () => {
-    // The previous suite's engine has left the chain DOCKER-USER in the kernel. The rules are compared across a reboot, which drops that chain.
+    // The previous suite's engine has left the chain DOCKER-USER in the kernel. The rules are
+    // compared across a reboot, which drops that chain.
     await Promise.all(["h1", "h2"].map(hosts().stop));
     await Promise.all(["h1", "h2"].map(hosts().start));
     await Promise.all([hosts().on("h1", INSTALL_DOCKER_26), hosts().on("h2", INSTALL_DOCKER_28)]);
@@ -104,7 +115,10 @@ export function itRunsBesideOwnEngines(hosts: () => BareHosts): void {
   });
 
   it("captures a ping from flask to redis as VXLAN on the other host", async () => {
-    assert.match(await user.runs(`npx lab capture ${name} flask-redis redis --ping`), /node2 eth0 .* VXLAN/);
+    assert.match(
+      await user.runs(`npx lab capture ${name} flask-redis redis --ping`),
+      /node2 eth0 .* VXLAN/,
+    );
   });
 
   it("keeps the count when both hosts reboot", async () => {

@@ -28,7 +28,9 @@ export interface PracticeNodes {
   readonly remove: () => Promise<void>;
 }
 
-/** Creates practice nodes that stand in for a user's hosts. Their containers are `NAME-1` and so on. */
+/**
+ * Creates practice nodes that stand in for a user's hosts. Their containers are `NAME-1` and so on.
+ */
 export async function makePracticeNodes(
   { name, subnet, keyFile }: Workshop,
   args: PracticeNodesArgs,
@@ -60,7 +62,9 @@ export async function makePracticeNodes(
       );
       nodes.push(node);
     }
-    return Object.fromEntries(nodes.map(({ host }, index) => [names[index], host.connection.hostKey]));
+    return Object.fromEntries(
+      nodes.map(({ host }, index) => [names[index], host.connection.hostKey]),
+    );
   };
   const stack = await inlineStack("hosts", "hosts", scratchFolder());
   await stack.up({ program }).catch(async (error) => {
@@ -72,7 +76,11 @@ export async function makePracticeNodes(
     addresses,
     hostKeys: names.map((each) => outputs[each]?.value),
     onEach: (script) =>
-      Promise.all(names.map((_, index) => run("docker", ["exec", containerOf(name, index + 1), "sh", "-c", script]))),
+      Promise.all(
+        names.map((_, index) =>
+          run("docker", ["exec", containerOf(name, index + 1), "sh", "-c", script]),
+        ),
+      ),
     remove: async () => void (await stack.destroy()),
   };
 }

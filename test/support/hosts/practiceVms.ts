@@ -10,7 +10,10 @@ import { imagesFrom } from "../images/origin.ts";
 import { inlineStack } from "../stacks/inlineStack.ts";
 import type { Workshop } from "../workshop.ts";
 
-/** The releases of Debian that machines can be of, and the images that they and their disks are made of. */
+/**
+ * The releases of Debian that machines can be of, and the images that they and their disks are made
+ * of.
+ */
 const IMAGES = { bookworm: ["node", "vm"], trixie: ["node13", "vm13"] } as const;
 type Release = keyof typeof IMAGES;
 
@@ -28,7 +31,10 @@ export interface PracticeVms {
   readonly remove: () => Promise<void>;
 }
 
-/** Creates virtual machines that stand in for a user's: by hostname, the release of each. `name` has 13 bytes at most. */
+/**
+ * Creates virtual machines that stand in for a user's: by hostname, the release of each. `name` has
+ * 13 bytes at most.
+ */
 export async function makePracticeVms(
   { name, subnet, work, keyFile }: Workshop,
   releases: Readonly<Record<string, Release>>,
@@ -36,13 +42,21 @@ export async function makePracticeVms(
   const origin = imagesFrom();
   const names = Object.keys(releases);
   const program: PulumiFn = async () => {
-    const network = new BridgeNetwork("lan", { networkName: name, subnet, labels: { "dockernet.test": name } });
+    const network = new BridgeNetwork("lan", {
+      networkName: name,
+      subnet,
+      labels: { "dockernet.test": name },
+    });
     const userKey = new SshKey("user-key", { file: keyFile });
     const disks = new Map(
       [...new Set(Object.values(releases))].map((release) => {
         const [node, vm] = IMAGES[release];
         const below = new ServiceImage(node, { source: imageSource(node, origin) });
-        const { imageId: image } = new ServiceImage(vm, { source: imageSource(vm, origin) }, { dependsOn: below });
+        const { imageId: image } = new ServiceImage(
+          vm,
+          { source: imageSource(vm, origin) },
+          { dependsOn: below },
+        );
         return [release, new VmDisk(`disk-${release}`, { image })] as const;
       }),
     );

@@ -4,7 +4,10 @@ import { join } from "node:path";
 import { scratchFolder } from "../workshop.ts";
 
 /** Runs a function while an SSH agent has these keys. */
-export const withAgent = async <T>(keys: readonly string[], act: () => T | Promise<T>): Promise<T> => {
+export const withAgent = async <T>(
+  keys: readonly string[],
+  act: () => T | Promise<T>,
+): Promise<T> => {
   const socket = join(scratchFolder(), "agent");
   const agent = spawn("ssh-agent", ["-D", "-a", socket], { stdio: ["ignore", "pipe", "ignore"] });
   try {

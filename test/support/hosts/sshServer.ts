@@ -27,12 +27,23 @@ export interface SshServer {
 }
 
 /** A container with OpenSSH and its own keys. */
-export async function startSshServer(container: string, work: string, password: string): Promise<SshServer> {
+export async function startSshServer(
+  container: string,
+  work: string,
+  password: string,
+): Promise<SshServer> {
   const image = await buildTestImage("sshd");
 
   const agent = join(work, "agent");
   mkdirSync(agent, { mode: 0o700 });
-  const options = ["--name", container, "--publish", "127.0.0.1::22", "--volume", `${agent}:/agent`];
+  const options = [
+    "--name",
+    container,
+    "--publish",
+    "127.0.0.1::22",
+    "--volume",
+    `${agent}:/agent`,
+  ];
   const variables = ["--env", "ROOT_PASSWORD", "--env", `AGENT_UID=${process.getuid?.() ?? 0}`];
   await run("docker", ["run", "--detach", "--rm", ...options, ...variables, image], {
     env: { ROOT_PASSWORD: password },
@@ -43,7 +54,10 @@ export async function startSshServer(container: string, work: string, password: 
   await eventually(async () => assert.match(await log(), /Server listening/));
 
   const port = Number((await run("docker", ["port", container, "22/tcp"])).split(":").at(-1));
-  const [privateKey, hostKey] = [await read("/keys/user"), await read("/etc/ssh/ssh_host_ed25519_key.pub")];
+  const [privateKey, hostKey] = [
+    await read("/keys/user"),
+    await read("/etc/ssh/ssh_host_ed25519_key.pub"),
+  ];
   return {
     connection: { host: "127.0.0.1", port, privateKey, hostKey },
     rsaHostKey: await read("/etc/ssh/ssh_host_rsa_key.pub"),

@@ -1,7 +1,10 @@
 const NEW = "-A ufw-user-input -p tcp -m tcp --dport 22 -m conntrack --ctstate NEW -m recent";
 const BY_SOURCE = "--name DEFAULT --mask 255.255.255.255 --rsource";
 
-/** The rules of `ufw limit ssh` on Debian 12, as iptables-save prints them, without ufw's other chains. */
+/**
+ * The rules of `ufw limit ssh` on Debian 12, as iptables-save prints them, without ufw's other
+ * chains.
+ */
 export const UFW_LIMIT: readonly string[] = [
   "*filter",
   ":INPUT ACCEPT [0:0]",

@@ -6,14 +6,27 @@ import { scratchFolder } from "../workshop.ts";
 
 const LEARNERS_OWN = /\/(Pulumi\.[^/]+\.yaml|\.keys)$/;
 
-/** Pulumi writes a stack's settings and keys beside its program, so tests run a copy and leave a learner's files alone. */
+/**
+ * Pulumi writes a stack's settings and keys beside its program, so tests run a copy and leave a
+ * learner's files alone.
+ */
 export function copyOfExamples(): string {
   const checkout = scratchFolder();
-  for (const name of ["components", "images", "node_modules", "package.json", "stacks", "toolchain"]) {
+  for (const name of [
+    "components",
+    "images",
+    "node_modules",
+    "package.json",
+    "stacks",
+    "toolchain",
+  ]) {
     symlinkSync(join(PROJECT, name), join(checkout, name));
   }
   const copy = join(checkout, "examples");
-  cpSync(join(PROJECT, "examples"), copy, { recursive: true, filter: (path) => !LEARNERS_OWN.test(path) });
+  cpSync(join(PROJECT, "examples"), copy, {
+    recursive: true,
+    filter: (path) => !LEARNERS_OWN.test(path),
+  });
   return copy;
 }
 
@@ -21,5 +34,6 @@ export function copyOfExamples(): string {
 export async function destroyExamples(copy: string, env: NodeJS.ProcessEnv): Promise<void> {
   const pulumi = (...args: string[]) => run("pulumi", args, { cwd: copy, env });
   const stacks: { name: string }[] = JSON.parse(await pulumi("stack", "ls", "--json"));
-  for (const { name } of stacks) await pulumi("destroy", "--yes", "--skip-preview", "--remove", "--stack", name);
+  for (const { name } of stacks)
+    await pulumi("destroy", "--yes", "--skip-preview", "--remove", "--stack", name);
 }

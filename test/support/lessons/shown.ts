@@ -1,7 +1,12 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { defaultPort, defaultSubnet, type Identity, objectName } from "../../../components/lib/util/identity.ts";
+import {
+  defaultPort,
+  defaultSubnet,
+  type Identity,
+  objectName,
+} from "../../../components/lib/util/identity.ts";
 import { quote } from "../../../components/lib/util/quote.ts";
 import { type LESSONS, retell } from "../../../docgen/lessons.ts";
 import { withTerminal } from "../../../docgen/terminal.ts";
@@ -12,7 +17,14 @@ import type { Environment } from "../environment/environment.ts";
 import { scratchFolder } from "../workshop.ts";
 import { copyOfExamples, destroyExamples } from "./examples.ts";
 import { watchHandMade } from "./handMade.ts";
-import { difference, inbound, type Journey, type LessonEnvironment, outbound, prefixOf } from "./translate.ts";
+import {
+  difference,
+  inbound,
+  type Journey,
+  type LessonEnvironment,
+  outbound,
+  prefixOf,
+} from "./translate.ts";
 
 /** Prefix of the addresses on docker0 in the pages. */
 const DOCKER0 = "172.17.0.";
@@ -31,10 +43,14 @@ const STACKS: Partial<Record<Page, string>> = {
 };
 
 /**
- * Asserts that each command of a lesson prints in this environment what its page shows. `later` are the tutorial's names of
- * objects that the lesson creates.
+ * Asserts that each command of a lesson prints in this environment what its page shows. `later` are
+ * the tutorial's names of objects that the lesson creates.
  */
-export async function shownAsPrinted(lesson: Page, lab: Environment, later: readonly string[] = []): Promise<void> {
+export async function shownAsPrinted(
+  lesson: Page,
+  lab: Environment,
+  later: readonly string[] = [],
+): Promise<void> {
   const page = readFileSync(join(PROJECT, "docs/course", `${lesson}.md`), "utf8");
   const gateway = (await here().networks()).get("bridge")?.gateway;
   assert.ok(gateway, "docker0 has an address");
@@ -50,22 +66,33 @@ export async function shownAsPrinted(lesson: Page, lab: Environment, later: read
   // A learner may have files of these names in the checkout.
   const saved = join(scratchFolder(), "ping.");
   const translated = (line: string) =>
-    outbound(line, journey, bases).replace("-C examples", examples).replaceAll(".dockernet/ping.", quote(saved));
+    outbound(line, journey, bases)
+      .replace("-C examples", examples)
+      .replaceAll(".dockernet/ping.", quote(saved));
   const removeHandMade = await watchHandMade();
   const now = await withTerminal(lab.stack.workspace.envVars, (terminal) =>
     retell(page, async (code) => inbound(await terminal(code.replace(/.+/g, translated)), journey)),
   ).catch(async (error: Error) => {
     // The page has not come to its own clean-up.
     const removals = await Promise.allSettled([removeHandMade(), destroyExamples(copy, lab.env)]);
-    throw Object.assign(error, { cause: removals.find((each) => each.status === "rejected")?.reason });
+    throw Object.assign(error, {
+      cause: removals.find((each) => each.status === "rejected")?.reason,
+    });
   });
   const found = difference(page, now);
-  if (found !== undefined) assert.fail(`npm run transcripts -- docs/course/${lesson}.md updates the page:\n${found}`);
+  if (found !== undefined)
+    assert.fail(`npm run transcripts -- docs/course/${lesson}.md updates the page:\n${found}`);
 }
 
 const placeOf = (identity: Identity): LessonEnvironment => ({
   identity,
-  published: identity.stack === "practice" ? [80, 5000] : [defaultPort(identity, 0), defaultPort(identity, 1)],
+  published:
+    identity.stack === "practice"
+      ? [80, 5000]
+      : [defaultPort(identity, 0), defaultPort(identity, 1)],
   docker0: DOCKER0,
-  lan: identity.stack === "practice" ? PRACTICE_LAN : prefixOf(defaultSubnet(identity, LAB_NAMES.indexOf("overlay"))),
+  lan:
+    identity.stack === "practice"
+      ? PRACTICE_LAN
+      : prefixOf(defaultSubnet(identity, LAB_NAMES.indexOf("overlay"))),
 });

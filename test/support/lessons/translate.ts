@@ -1,4 +1,9 @@
-import { defaultPort, defaultSubnet, type Identity, objectName } from "../../../components/lib/util/identity.ts";
+import {
+  defaultPort,
+  defaultSubnet,
+  type Identity,
+  objectName,
+} from "../../../components/lib/util/identity.ts";
 import { hostInterfaces } from "../../../stacks/environment/unlabelled.ts";
 
 /** Properties of an environment on a host that the lessons' commands and their output depend on. */
@@ -24,7 +29,8 @@ const SHARES = Array.from({ length: 16 }, (_, lab) => lab);
 const INSIDE = /(?<=docker exec \S+ )[^|)$]+/g;
 
 /**
- * A command of a page, translated for this environment. `bases` are the tutorial's names of the environment's objects.
+ * A command of a page, translated for this environment. `bases` are the tutorial's names of the
+ * environment's objects.
  */
 export function outbound(command: string, { from, to }: Journey, bases: readonly string[]): string {
   const insides = command.match(INSIDE) ?? [];
@@ -40,18 +46,27 @@ export function outbound(command: string, { from, to }: Journey, bases: readonly
   });
   const joined = outside.map((part, index) => part + (insides[index] ?? "")).join("");
   // `swarm` is also a command of docker and the name of an example.
-  const environment = new RegExp(`(?<=npx lab \\w+ |npm start -- |dockernet-)${from.identity.stack}\\b`, "g");
+  const environment = new RegExp(
+    `(?<=npx lab \\w+ |npm start -- |dockernet-)${from.identity.stack}\\b`,
+    "g",
+  );
   return translate(joined, from, to).replace(environment, to.identity.stack);
 }
 
 /** Output of a command, translated back to the page's environment. */
 export function inbound(output: string, { from, to }: Journey): string {
   const named = output.replaceAll(objectName(to.identity, ""), objectName(from.identity, ""));
-  const ported = to.published.reduce((sum, port, index) => replace(sum, `${port}`, `${from.published[index]}`), named);
+  const ported = to.published.reduce(
+    (sum, port, index) => replace(sum, `${port}`, `${from.published[index]}`),
+    named,
+  );
   return replace(translate(ported, to, from), to.identity.stack, from.identity.stack);
 }
 
-/** Replaces values that always differ between the two: subnets, ports, an interface, the settings file. */
+/**
+ * Replaces values that always differ between the two: subnets, ports, an interface, the settings
+ * file.
+ */
 function translate(text: string, from: LessonEnvironment, to: LessonEnvironment): string {
   const others = wordsOf(to);
   return wordsOf(from).reduce((sum, word, index) => replace(sum, word, others[index] ?? ""), text);
@@ -71,12 +86,16 @@ const wordsOf = ({ identity, docker0, lan }: LessonEnvironment): string[] => [
 /** Matches only whole words; a prefix of an address ends with its dot. */
 const replace = (text: string, word: string, other: string): string =>
   text.replace(
-    new RegExp(`(?<![\\w.])${word.replaceAll(".", "\\.")}${word.endsWith(".") ? "" : "(?!\\w)"}`, "g"),
+    new RegExp(
+      `(?<![\\w.])${word.replaceAll(".", "\\.")}${word.endsWith(".") ? "" : "(?!\\w)"}`,
+      "g",
+    ),
     other,
   );
 
 /**
- * Values that differ in each run, and their replacement; `true` numbers distinct values, so that equal ones stay equal.
+ * Values that differ in each run, and their replacement; `true` numbers distinct values, so that
+ * equal ones stay equal.
  */
 const PASSING: readonly (readonly [pattern: RegExp, stand: string | true])[] = [
   [/\b[0-9a-f]{64}\b|\b[0-9a-f]{12}\b/g, "ID"],
@@ -102,11 +121,16 @@ const PASSING: readonly (readonly [pattern: RegExp, stand: string | true])[] = [
   [/(?<= )(\S+)(?: \1)+$/g, "$1"],
 ];
 
-/** The first line in which two texts of a page differ, ignoring values that differ in each run; undefined if none. */
+/**
+ * The first line in which two texts of a page differ, ignoring values that differ in each run;
+ * undefined if none.
+ */
 export function difference(page: string, now: string): string | undefined {
   const [written, found] = [page.split("\n"), now.split("\n")];
   const [a, b] = [comparable(written), comparable(found)];
-  const index = Array.from({ length: Math.max(a.length, b.length) }, (_, i) => i).find((i) => a[i] !== b[i]);
+  const index = Array.from({ length: Math.max(a.length, b.length) }, (_, i) => i).find(
+    (i) => a[i] !== b[i],
+  );
   return index === undefined
     ? undefined
     : `on the page: ${written[index] ?? "nothing"}\nnow:         ${found[index] ?? "nothing"}`;

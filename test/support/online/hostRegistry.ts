@@ -14,10 +14,15 @@ const ON_HOST = "127.0.0.1:5999";
 
 export type HostRegistry = Awaited<ReturnType<typeof serveImages>>;
 
-/** Serves this machine's images to hosts that reach it at `address`. Each is saved only once a host asks for it. */
+/**
+ * Serves this machine's images to hosts that reach it at `address`. Each is saved only once a host
+ * asks for it.
+ */
 export async function serveImages(address: string) {
   const ids = await bringImages(SERVICES);
-  const images = new Map<string, string | undefined>(SERVICES.map((service, index) => [service, ids[index]]));
+  const images = new Map<string, string | undefined>(
+    SERVICES.map((service, index) => [service, ids[index]]),
+  );
   images.set("debian", debianImage(imagesFrom()));
 
   const blobs = scratchFolder();
@@ -37,7 +42,10 @@ export async function serveImages(address: string) {
 
   const referenceOf = (name: string) => `${ON_HOST}/${name}`;
   return {
-    /** The setting `hostImages` with which hosts pull everything. Without `tiny`, `box` or `web` they build that image. */
+    /**
+     * The setting `hostImages` with which hosts pull everything. Without `tiny`, `box` or `web`
+     * they build that image.
+     */
     hostImages: Object.fromEntries([...images.keys()].map((name) => [name, referenceOf(name)])),
     /** The reference of an image with a tag and a digest, like those of the official images. */
     pinned: async (name: string) => `${referenceOf(name)}:latest@${await digestOf(name)}`,

@@ -1,12 +1,23 @@
 import { createHash } from "node:crypto";
-import { createReadStream, existsSync, mkdirSync, mkdtempSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import {
+  createReadStream,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import type { RequestListener } from "node:http";
 import { join } from "node:path";
 import { run } from "../../../components/lib/util/run.ts";
 
 const MANIFEST = "application/vnd.docker.distribution.manifest.v2+json";
 
-/** Saves an image of the engine as files named by their digests, and returns the digest of its manifest. */
+/**
+ * Saves an image of the engine as files named by their digests, and returns the digest of its
+ * manifest.
+ */
 export async function publish(image: string, blobs: string): Promise<string> {
   mkdirSync(blobs, { recursive: true });
   const saved = mkdtempSync(join(blobs, "saved-"));
@@ -24,7 +35,9 @@ export async function publish(image: string, blobs: string): Promise<string> {
     mediaType: MANIFEST,
     config: blob("application/vnd.docker.container.image.v1+json", read(Config)),
     // An engine finds out by itself that a layer is not compressed.
-    layers: Layers.map((layer: string) => blob("application/vnd.docker.image.rootfs.diff.tar.gzip", read(layer))),
+    layers: Layers.map((layer: string) =>
+      blob("application/vnd.docker.image.rootfs.diff.tar.gzip", read(layer)),
+    ),
   };
   return blob(MANIFEST, Buffer.from(JSON.stringify(manifest))).digest;
 }
@@ -33,7 +46,8 @@ export async function publish(image: string, blobs: string): Promise<string> {
 export const registry =
   (blobs: string): RequestListener =>
   ({ url = "", method }, response) => {
-    const [, kind, digest] = /^\/v2\/.+\/(manifests|blobs)\/(sha256:[0-9a-f]{64})(\?|$)/.exec(url) ?? [];
+    const [, kind, digest] =
+      /^\/v2\/.+\/(manifests|blobs)\/(sha256:[0-9a-f]{64})(\?|$)/.exec(url) ?? [];
     const file = join(blobs, digest ?? "none");
     if (!existsSync(file)) return void response.writeHead(url === "/v2/" ? 200 : 404).end();
     response.writeHead(200, {

@@ -9,7 +9,10 @@ export const PORTS = { registry: 5001, proxy: 3128 };
 /** No name server knows it: only the proxy leads there. */
 export const SITE = "downloads.invalid";
 
-/** Serves the images in FOLDER/blobs and the files in FOLDER/site until the standard input ends; FOLDER/requests lists the paths. */
+/**
+ * Serves the images in FOLDER/blobs and the files in FOLDER/site until the standard input ends;
+ * FOLDER/requests lists the paths.
+ */
 async function serve(folder: string): Promise<void> {
   const logged = (listener: RequestListener) =>
     createServer((request, response) => {
@@ -18,12 +21,14 @@ async function serve(folder: string): Promise<void> {
     });
   const site = logged(({ url = "" }, response) => {
     const file = join(folder, "site", url);
-    if (existsSync(file)) createReadStream(file).pipe(response.setHeader("Content-Length", statSync(file).size));
+    if (existsSync(file))
+      createReadStream(file).pipe(response.setHeader("Content-Length", statSync(file).size));
     else response.writeHead(404).end();
   });
   const proxy = createServer((request, response) => {
     const { hostname, pathname } = new URL(request.url ?? "");
-    if (hostname === SITE) site.emit("request", Object.assign(request, { url: pathname }), response);
+    if (hostname === SITE)
+      site.emit("request", Object.assign(request, { url: pathname }), response);
     else response.writeHead(403).end();
   }).on("connect", ({ url }, socket) => {
     socket.on("error", () => {});

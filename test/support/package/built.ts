@@ -16,13 +16,14 @@ export interface Installed {
 }
 
 /**
- * Builds and packs the package, and unpacks the tarball as npm would. The other packages are links to this project's,
- * so that nothing is downloaded.
+ * Builds and packs the package, and unpacks the tarball as npm would. The other packages are links
+ * to this project's, so that nothing is downloaded.
  */
 export async function installPackage(scratch: string): Promise<Installed> {
   const program = join(scratch, "program");
   const unpacked = join(program, "node_modules", "dockernet");
   const tarball = await buildPackage(unpacked);
-  for (const name of BESIDE) symlinkSync(join(PROJECT, "node_modules", name), join(program, "node_modules", name));
+  for (const name of BESIDE)
+    symlinkSync(join(PROJECT, "node_modules", name), join(program, "node_modules", name));
   return { tarball, unpacked, program };
 }

@@ -26,7 +26,9 @@ export function packageFixture(): () => Fixture {
       KEY_FILE: keyFile,
       SOURCES: JSON.stringify({ node: await sourceHere("node"), tiny: await sourceHere("tiny") }),
     };
-    const stack = testStack(await LocalWorkspace.createStack({ stackName: name, workDir }, { envVars }));
+    const stack = testStack(
+      await LocalWorkspace.createStack({ stackName: name, workDir }, { envVars }),
+    );
     fixture = { stack, prefix: envVars.PREFIX, keyFile };
     await stack.up();
   });

@@ -2,12 +2,15 @@
 import * as dockernet from "dockernet";
 
 const { PREFIX, SUBNET, LINKS_SUBNET, KEY_FILE, SOURCES } = process.env;
-const image = (name) => new dockernet.ServiceImage(name, { source: JSON.parse(SOURCES)[name] }).imageId;
+const image = (name) =>
+  new dockernet.ServiceImage(name, { source: JSON.parse(SOURCES)[name] }).imageId;
 const [node, tiny] = [image("node"), image("tiny")];
 const pinging = { capabilities: ["NET_RAW"], stayUpSec: 0 };
 
 const ends = [1, 2].map((number) => ({
-  namespace: new dockernet.NetworkNamespace(`test${number}`, { namespace: `${PREFIX}test${number}` }).namespace,
+  namespace: new dockernet.NetworkNamespace(`test${number}`, {
+    namespace: `${PREFIX}test${number}`,
+  }).namespace,
   interface: `veth-test${number}`,
   address: `10.63.255.${number}/24`,
 }));
@@ -20,11 +23,22 @@ const container = (name, args, options) =>
     options,
   );
 const { containerId: target } = container("test7", { network: "bridge" });
-new dockernet.LinkedContainer("test8", { containerName: `${PREFIX}test8`, image: tiny, target, alias: "test7" });
-const links = new dockernet.BridgeNetwork("links", { networkName: `${PREFIX}links-net`, subnet: LINKS_SUBNET });
+new dockernet.LinkedContainer("test8", {
+  containerName: `${PREFIX}test8`,
+  image: tiny,
+  target,
+  alias: "test7",
+});
+const links = new dockernet.BridgeNetwork("links", {
+  networkName: `${PREFIX}links-net`,
+  subnet: LINKS_SUBNET,
+});
 for (const name of ["peer7", "peer8"]) container(name, { network: links.networkName });
 
-const { networkName: lan } = new dockernet.BridgeNetwork("lan", { networkName: `${PREFIX}lan`, subnet: SUBNET });
+const { networkName: lan } = new dockernet.BridgeNetwork("lan", {
+  networkName: `${PREFIX}lan`,
+  subnet: SUBNET,
+});
 const userKey = new dockernet.SshKey("user-key", { file: KEY_FILE });
 const hosts = [1, 2].map((number) => {
   const [name, address] = [`docker-node${number}`, SUBNET.replace("0/24", `14${number}`)];
@@ -32,7 +46,10 @@ const hosts = [1, 2].map((number) => {
   return { name, address, host: new dockernet.PracticeNode(name, args).host };
 });
 const members = hosts.map(({ name, address, host }) => ({ memberName: name, address, host }));
-const { clientUrls, token: clusterToken } = new dockernet.EtcdCluster("etcd", { members, tls: false });
+const { clientUrls, token: clusterToken } = new dockernet.EtcdCluster("etcd", {
+  members,
+  tls: false,
+});
 const engines = hosts.map(({ name, address, host }) => {
   const endpoint = clientUrls.apply((urls) => urls[name]);
   return {
@@ -53,7 +70,12 @@ for (const [index, { name, host }] of hosts.entries()) {
   const own = `test${12 + index}`;
   container(
     own,
-    { containerName: own, image: imageId, network: demo.networkName, address: `10.10.0.${250 + index}` },
+    {
+      containerName: own,
+      image: imageId,
+      network: demo.networkName,
+      address: `10.10.0.${250 + index}`,
+    },
     options,
   );
 }

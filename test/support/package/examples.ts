@@ -1,13 +1,21 @@
 import assert from "node:assert/strict";
 import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { defaultPort, defaultSubnet, type Identity, interfaceName } from "../../../components/lib/util/identity.ts";
+import {
+  defaultPort,
+  defaultSubnet,
+  type Identity,
+  interfaceName,
+} from "../../../components/lib/util/identity.ts";
 import { componentsOf, publicApi } from "../../../docgen/api.ts";
 import { imageSource, type ServiceName } from "../../../stacks/environment/images.ts";
 import { imageOrigin } from "../../../toolchain/baseImage.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 
-/** Components whose examples need another host. The tests in test/full create them on hosts that they make. */
+/**
+ * Components whose examples need another host. The tests in test/full create them on hosts that
+ * they make.
+ */
 const ELSEWHERE = [
   "ClusterStoreEngine",
   "DockerEngine",
@@ -20,7 +28,8 @@ const ELSEWHERE = [
   "SwarmService",
 ];
 /** Names of objects on the engine and of namespaces. */
-const NAMES = /"(my-net|my-web|many|hits|hits-redis|hits-web|lan|server|client|outside|node1|test1|test2)"/g;
+const NAMES =
+  /"(my-net|my-web|many|hits|hits-redis|hits-web|lan|server|client|outside|node1|test1|test2)"/g;
 const BLOCKS = ["172.30.5.", "172.30.6.", "172.30.7.", "192.168.174.", "192.168.1.", "10.201.7."];
 const PORTS = ["port: 8080", "port: 5000"];
 /** What the example of HostScript runs. */
@@ -54,16 +63,29 @@ export interface ExampleProgram {
 }
 
 /**
- * Writes the examples of an installed package as one program, each a module of its own. Only what would collide on a
- * machine is another in each: names, blocks, ports and interfaces; images are those of this machine.
+ * Writes the examples of an installed package as one program, each a module of its own. Only what
+ * would collide on a machine is another in each: names, blocks, ports and interfaces; images are
+ * those of this machine.
  */
-export async function writeExamples(folder: string, unpacked: string, identity: Identity): Promise<ExampleProgram> {
-  const [made, parent] = [interfaceName(identity, "veth-outside"), interfaceName(identity, "parent")];
-  const [nginx, redis, node, tiny] = await Promise.all((["nginx", "redis", "node", "tiny"] as const).map(sourceHere));
-  const base = node && "base" in node ? node.base : assert.fail("the image of a practice node is built");
+export async function writeExamples(
+  folder: string,
+  unpacked: string,
+  identity: Identity,
+): Promise<ExampleProgram> {
+  const [made, parent] = [
+    interfaceName(identity, "veth-outside"),
+    interfaceName(identity, "parent"),
+  ];
+  const [nginx, redis, node, tiny] = await Promise.all(
+    (["nginx", "redis", "node", "tiny"] as const).map(sourceHere),
+  );
+  const base =
+    node && "base" in node ? node.base : assert.fail("the image of a practice node is built");
   const [web, hits] = PORTS.map((_, index) => defaultPort(identity, index)) as [number, number];
   const others = [
-    ...BLOCKS.map((block, index) => [block, defaultSubnet(identity, index + 1).replace(/0\/24$/, "")] as const),
+    ...BLOCKS.map(
+      (block, index) => [block, defaultSubnet(identity, index + 1).replace(/0\/24$/, "")] as const,
+    ),
     ["port: 8080", `port: ${web}`],
     ["port: 5000", `port: ${hits}`],
     ['"veth-outside"', `"${made}"`],
@@ -77,12 +99,17 @@ export async function writeExamples(folder: string, unpacked: string, identity: 
     ]),
   ] as const;
 
-  const examples = componentsOf(publicApi(unpacked)).filter(({ name }) => !ELSEWHERE.includes(name));
+  const examples = componentsOf(publicApi(unpacked)).filter(
+    ({ name }) => !ELSEWHERE.includes(name),
+  );
   const all = examples.map(({ example }) => example).join("\n");
   for (const [from = ""] of others) assert.ok(all.includes(from), `no example has ${from}`);
   mkdirSync(folder);
   for (const [index, { name, example }] of examples.entries()) {
-    const replaced = others.reduce((text, [from = "", to = ""]) => text.replaceAll(from, to), example);
+    const replaced = others.reduce(
+      (text, [from = "", to = ""]) => text.replaceAll(from, to),
+      example,
+    );
     const text = replaced
       .replaceAll(NAMES, `"${identity.stack}-${index}-$1"`)
       .replaceAll(".keys/", `.keys/${name}-`)
@@ -91,8 +118,13 @@ export async function writeExamples(folder: string, unpacked: string, identity: 
   }
   copyFileSync(FORWARD, join(folder, "forward.sh"));
   const build =
-    tiny && "context" in tiny ? { context: tiny.context, args: { BASE: base } } : assert.fail("tiny is built");
-  const composeFile = { name: `${identity.stack}-compose`, services: { sleeper: { build, init: true } } };
+    tiny && "context" in tiny
+      ? { context: tiny.context, args: { BASE: base } }
+      : assert.fail("tiny is built");
+  const composeFile = {
+    name: `${identity.stack}-compose`,
+    services: { sleeper: { build, init: true } },
+  };
   writeFileSync(join(folder, "compose.yaml"), JSON.stringify(composeFile));
   writeFileSync(join(folder, "store.yaml"), JSON.stringify(storeOf(identity, build)));
   const components = examples.map(({ name }) => name);

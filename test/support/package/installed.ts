@@ -28,9 +28,21 @@ export async function moduleFromGit(folder: string): Promise<void> {
   await install(folder, `git+file://${repository}`);
 }
 
-/** Makes a folder a project of the template, CommonJS in TypeScript, that has the package from its tarball. */
+/**
+ * Makes a folder a project of the template, CommonJS in TypeScript, that has the package from its
+ * tarball.
+ */
 export async function templateFromTarball(folder: string, name: string): Promise<void> {
-  await run("pulumi", ["new", join(PROJECT, "template"), "--generate-only", "--yes", "--name", name, "--dir", folder]);
+  await run("pulumi", [
+    "new",
+    join(PROJECT, "template"),
+    "--generate-only",
+    "--yes",
+    "--name",
+    name,
+    "--dir",
+    folder,
+  ]);
   await install(folder, (await buildPackage(join(`${folder}-built`, "dockernet"))).path);
 }
 

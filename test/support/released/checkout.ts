@@ -9,9 +9,14 @@ import { copyCheckout } from "../clone.ts";
 
 const MINUTE = 60_000;
 
-/** A user's clone of the project, in which an environment is made with a released commit and goes on with this checkout. */
+/**
+ * A user's clone of the project, in which an environment is made with a released commit and goes on
+ * with this checkout.
+ */
 export interface Checkout {
-  /** The clone's folder, which is called `dockernet`; beside it is room for programs that use it. */
+  /**
+   * The clone's folder, which is called `dockernet`; beside it is room for programs that use it.
+   */
   readonly folder: string;
   /** Writes the settings file of an environment. */
   readonly settle: (environment: string, settings: Readonly<Record<string, unknown>>) => void;
@@ -25,9 +30,12 @@ export interface Checkout {
 export async function checkOut(commit: string): Promise<Checkout> {
   const scratch = mkdtempSync(join(tmpdir(), `dockernet-${commit}-`));
   const folder = join(scratch, "dockernet");
-  // Neither the commands nor the state of this checkout. Its Node.js stays: with npm 9 and 10 a release does not find its own.
+  // Neither the commands nor the state of this checkout. Its Node.js stays: with npm 9 and 10 a
+  // release does not find its own.
   const foreign = Object.keys(process.env).filter((name) => /^(PULUMI|DOCKERNET|npm)_/.test(name));
-  const path = (process.env.PATH ?? "").split(":").filter((each) => !each.endsWith("node_modules/.bin"));
+  const path = (process.env.PATH ?? "")
+    .split(":")
+    .filter((each) => !each.endsWith("node_modules/.bin"));
   const env: NodeJS.ProcessEnv = {
     ...Object.fromEntries(foreign.map((name) => [name, undefined])),
     PATH: path.join(":"),
@@ -36,7 +44,11 @@ export async function checkOut(commit: string): Promise<Checkout> {
   };
   const shell: Checkout["shell"] = (commands) =>
     run("sh", ["-euc", commands], { cwd: folder, env, timeoutMs: 15 * MINUTE }).catch((error) => {
-      const said = [error.stdout ?? "", errorTail(error, 40)].join("\n").split("\n").slice(-60).join("\n");
+      const said = [error.stdout ?? "", errorTail(error, 40)]
+        .join("\n")
+        .split("\n")
+        .slice(-60)
+        .join("\n");
       throw new Error(`${commands}, at ${commit}:\n${said}`);
     });
   await run("git", ["clone", "--quiet", "--shared", "--no-checkout", PROJECT, folder]);
@@ -45,12 +57,15 @@ export async function checkOut(commit: string): Promise<Checkout> {
     folder,
     shell,
     settle: (environment, settings) => {
-      const config = Object.fromEntries(Object.entries(settings).map(([key, value]) => [`dockernet:${key}`, value]));
+      const config = Object.fromEntries(
+        Object.entries(settings).map(([key, value]) => [`dockernet:${key}`, value]),
+      );
       const file = join(folder, "stacks", `Pulumi.${environment}.yaml`);
       writeFileSync(file, JSON.stringify({ config }));
     },
     pull: async () => {
-      // It continues on the providers of this run, also if they are official ones in another home than the usual.
+      // It continues on the providers of this run, also if they are official ones in another home
+      // than the usual.
       const providers = pulumiHome();
       if (providers?.built === false) env.PULUMI_HOME = providers.home;
       await run("git", ["-C", folder, "rm", "-r", "--quiet", "."]);

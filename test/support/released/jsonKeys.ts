@@ -25,7 +25,10 @@ export async function jsonKeys({ shell }: Checkout, environment: string): Promis
     }
   };
   for (const command of COMMANDS) {
-    collect(command.replace(/ .*/, ""), JSON.parse(await shell(`npx lab ${command.replace("ENV", environment)} || :`)));
+    collect(
+      command.replace(/ .*/, ""),
+      JSON.parse(await shell(`npx lab ${command.replace("ENV", environment)} || :`)),
+    );
   }
   return [...keys].sort();
 }

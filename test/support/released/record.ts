@@ -4,10 +4,14 @@ import { checkOut } from "./checkout.ts";
 import { LABS } from "./releases.ts";
 import { writeStored } from "./stored.ts";
 
-/** Brings an environment up with a released commit, and keeps its state for test/gate/released.test.ts. */
+/**
+ * Brings an environment up with a released commit, and keeps its state for
+ * test/gate/released.test.ts.
+ */
 await main(async () => {
   const [commit, ...rest] = process.argv.slice(2);
-  if (commit === undefined || rest.length > 0) throw new SetupError("usage: npm run record -- COMMIT");
+  if (commit === undefined || rest.length > 0)
+    throw new SetupError("usage: npm run record -- COMMIT");
   const environment = `test-${commit}`;
   const clone = await checkOut(commit);
   try {
@@ -21,6 +25,8 @@ await main(async () => {
     });
     return 0;
   } finally {
-    await clone.shell(`npx pulumi destroy --yes --skip-preview -s ${environment}`).finally(clone.remove);
+    await clone
+      .shell(`npx pulumi destroy --yes --skip-preview -s ${environment}`)
+      .finally(clone.remove);
   }
 });

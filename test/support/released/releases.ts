@@ -2,8 +2,8 @@
 export interface Release {
   readonly commit: string;
   /**
-   * Containers that an upgrade replaces only for a new image, or never if they are practice nodes: a regular expression for their
-   * names. Replaced containers come back with their data.
+   * Containers that an upgrade replaces only for a new image, or never if they are practice nodes:
+   * a regular expression for their names. Replaced containers come back with their data.
    */
   readonly keeps: string;
   /** Whether it has `lab backup`. */
@@ -18,7 +18,14 @@ export interface Release {
 
 /** Every released commit, the newest last. */
 export const RELEASES: readonly Release[] = [
-  { commit: "81c5658", keeps: "docker-node", backs: false, swarms: false, hasEtcdOnVolume: false, builds: ":" },
+  {
+    commit: "81c5658",
+    keeps: "docker-node",
+    backs: false,
+    swarms: false,
+    hasEtcdOnVolume: false,
+    builds: ":",
+  },
   {
     commit: "5f900d0",
     keeps: "web|docker-node",

@@ -24,13 +24,24 @@ interface KeptContainer {
 
 const SETTINGS = { labs: LABS };
 
-/** Tests a live upgrade: environments and a program that are made with a release go on with this checkout. */
-export function describeUpgrade({ commit, keeps, backs, swarms, hasEtcdOnVolume, builds }: Release): void {
+/**
+ * Tests a live upgrade: environments and a program that are made with a release go on with this
+ * checkout.
+ */
+export function describeUpgrade({
+  commit,
+  keeps,
+  backs,
+  swarms,
+  hasEtcdOnVolume,
+  builds,
+}: Release): void {
   describe(`what was made at ${commit}, continued with this checkout`, function () {
     this.timeout(20 * 60_000);
     const name = `old-${randomBytes(3).toString("hex")}`;
     const node = (number: number) => `dockernet-${name}-docker-node${number}`;
-    const labelled = (kind: string) => `docker ${kind} --quiet --filter label=dockernet.stack=${name}`;
+    const labelled = (kind: string) =>
+      `docker ${kind} --quiet --filter label=dockernet.stack=${name}`;
     const keptContainers = async (): Promise<KeptContainer[]> =>
       JSON.parse(await clone.shell(`docker inspect $(${labelled("ps")} --filter 'name=${keeps}')`));
     const hits = `curl -fsS "$(npx pulumi stack output urls --json -s ${name} | sed -n 's/.*"counter": "\\(.*\\)".*/\\1/p')" |
@@ -39,12 +50,15 @@ export function describeUpgrade({ commit, keeps, backs, swarms, hasEtcdOnVolume,
     const volume = (command: string) =>
       `docker exec ${node(1)} sh -euc 'cd "$(docker volume inspect --format "{{.Mountpoint}}" kept)"; ${command}'`;
     const port = defaultPort({ project: "program", stack: name }, 0);
-    const program = (command: string) => `npx pulumi ${command} -C ../program -s ${name} --non-interactive`;
+    const program = (command: string) =>
+      `npx pulumi ${command} -C ../program -s ${name} --non-interactive`;
     const welcome = `curl -fsS http://127.0.0.1:${port}/`;
     const swarm = `${name}-swarm`;
-    const onManager = (script: string) => `docker exec dockernet-${swarm}-docker-node1 sh -euc '${script}'`;
+    const onManager = (script: string) =>
+      `docker exec dockernet-${swarm}-docker-node1 sh -euc '${script}'`;
     /** The swarm, its nodes, its network, and a secret of a user's own. */
-    const held = onManager(`docker info --format {{.Swarm.Cluster.ID}}; docker node ls --quiet | sort
+    const held =
+      onManager(`docker info --format {{.Swarm.Cluster.ID}}; docker node ls --quiet | sort
       docker network inspect --format {{.Id}} demo; docker secret ls --quiet --filter name=mine`);
     const visit = onManager("curl -fsS http://127.0.0.1:5000/");
     let clone: Checkout;
@@ -65,13 +79,19 @@ export function describeUpgrade({ commit, keeps, backs, swarms, hasEtcdOnVolume,
       );
       const block = defaultSubnet({ project: "program", stack: name }, 0).replace(/\.0\/24$/, "");
       writeProgram(clone, { name, block, port, image: `${name}:1` });
-      await clone.shell(`${program("stack init")}; ${program("up --yes --skip-preview")}; ${welcome}`);
+      await clone.shell(
+        `${program("stack init")}; ${program("up --yes --skip-preview")}; ${welcome}`,
+      );
       keys = await jsonKeys(clone, name);
       earlier = { hits: Number(await clone.shell(hits)), containers: await keptContainers() };
       if (swarms) {
         clone.settle(swarm, { labs: ["swarm"] });
-        await clone.shell(`npm start -- ${swarm}; ${onManager("echo 3 | docker secret create mine -")}`);
-        await clone.shell(onManager("docker exec $(docker ps --quiet --filter name=redis) redis-cli set hits 7000"));
+        await clone.shell(
+          `npm start -- ${swarm}; ${onManager("echo 3 | docker secret create mine -")}`,
+        );
+        await clone.shell(
+          onManager("docker exec $(docker ps --quiet --filter name=redis) redis-cli set hits 7000"),
+        );
         swarmHeld = await clone.shell(held);
       }
       await clone.pull();
@@ -97,7 +117,10 @@ export function describeUpgrade({ commit, keeps, backs, swarms, hasEtcdOnVolume,
       else await assert.rejects(verify, new RegExp(`error: .* npm start -- ${name} `));
     });
 
-    /** Runs `npm start`, which must make the replacements that a preview has announced, and no others. */
+    /**
+     * Runs `npm start`, which must make the replacements that a preview has announced, and no
+     * others.
+     */
     const startsAsPreviewed = async (environment: string) => {
       await clone.shell("npm run setup");
       const { steps }: { steps: Step[] } = JSON.parse(
@@ -108,9 +131,13 @@ export function describeUpgrade({ commit, keeps, backs, swarms, hasEtcdOnVolume,
       assert.match(printed, /^[1-9]\d* passed, 0 failed$/m);
       const made = [...printed.matchAll(/^ \+- \S+:(\w+ \S+) replaced/gm)].map(([, each]) => each);
       const label = ({ urn }: Step) => `${/(\w+)::[^:]+$/.exec(urn)?.[1]} ${nameIn(urn)}`;
-      // Only the build tells whether an image with other sources gets another id. The step ready follows its container.
+      // Only the build tells whether an image with other sources gets another id. The step ready
+      // follows its container.
       const forNewImage = announced.filter(({ replaceReasons }) => isForNewImage(replaceReasons));
-      const uncertain = forNewImage.flatMap((step) => [label(step), `Command ${nameIn(step.urn)}-ready`]);
+      const uncertain = forNewImage.flatMap((step) => [
+        label(step),
+        `Command ${nameIn(step.urn)}-ready`,
+      ]);
       const certain = announced.filter((step) => !uncertain.includes(label(step)));
       assert.deepEqual(
         {
@@ -139,7 +166,9 @@ export function describeUpgrade({ commit, keeps, backs, swarms, hasEtcdOnVolume,
       const containers = await keptContainers();
       assert.equal(containers.length, earlier.containers.length);
       for (const old of earlier.containers) {
-        const now = containers.find(({ Name }) => Name === old.Name) ?? assert.fail(`${old.Name} does not run`);
+        const now =
+          containers.find(({ Name }) => Name === old.Name) ??
+          assert.fail(`${old.Name} does not run`);
         const mustStay = old.Name.includes("docker-node") || now.Image === old.Image;
         if (mustStay) assert.equal(now.Id, old.Id, old.Name);
       }
@@ -192,7 +221,8 @@ export function describeUpgrade({ commit, keeps, backs, swarms, hasEtcdOnVolume,
       await clone.shell(program("destroy --yes --skip-preview"));
     });
 
-    // Each release's backup was restored above; the number of members does not depend on who wrote it.
+    // Each release's backup was restored above; the number of members does not depend on who wrote
+    // it.
     if (commit === NEWEST.commit) {
       it("restores that backup into a new environment with more members", async () => {
         await clone.shell(`npx pulumi destroy --yes -s ${name}`);

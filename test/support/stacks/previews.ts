@@ -2,13 +2,17 @@ import assert from "node:assert/strict";
 import type { PreviewOptions } from "@pulumi/pulumi/automation/index.js";
 import type { TestStack } from "./stack.ts";
 
-/** The warning for a resource whose probe has no answer. Pulumi counts it as unchanged, whatever its state. */
+/**
+ * The warning for a resource whose probe has no answer. Pulumi counts it as unchanged, whatever its
+ * state.
+ */
 const UNCHECKED = /warning: left unchanged: .*/g;
 const LATE = /no answer|timed out/;
 
 /**
- * Runs a preview, and asserts that it has checked every resource. On a busy machine a probe may be too late, which proves nothing
- * either way: such a preview is repeated, with a line in the output. Whatever `preview` throws is final.
+ * Runs a preview, and asserts that it has checked every resource. On a busy machine a probe may be
+ * too late, which proves nothing either way: such a preview is repeated, with a line in the output.
+ * Whatever `preview` throws is final.
  */
 export async function conclusive<T extends string | { readonly stdout: string }>(
   preview: () => Promise<T>,

@@ -3,7 +3,10 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import type { SshHost } from "../../../components/host-script/HostScript.ts";
-import { SwarmService, type SwarmServiceArgs } from "../../../components/swarm-service/SwarmService.ts";
+import {
+  SwarmService,
+  type SwarmServiceArgs,
+} from "../../../components/swarm-service/SwarmService.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { inlineStack } from "./inlineStack.ts";
@@ -30,7 +33,11 @@ export async function makeServiceStack(
 ): Promise<ServiceStack> {
   const work = await mkdtemp(join(tmpdir(), "dockernet-service-"));
   const stack = await inlineStack("service", "test", work);
-  const sleeps = { command: ["sleep", "2147483647"], replicas: 1, constraints: ["node.role==manager"] };
+  const sleeps = {
+    command: ["sleep", "2147483647"],
+    replicas: 1,
+    constraints: ["node.role==manager"],
+  };
   return {
     up: async (args) => {
       const program = async () => {

@@ -14,8 +14,8 @@ interface Printed {
 }
 
 /**
- * A stack whose runs start the CLI once. The Automation API starts it up to three more times after each run, for
- * outputs and a summary; tests that need those call `outputs` and `info`.
+ * A stack whose runs start the CLI once. The Automation API starts it up to three more times after
+ * each run, for outputs and a summary; tests that need those call `outputs` and `info`.
  */
 export type TestStack = Omit<Stack, "up" | "destroy" | "refresh"> & {
   up(options?: UpOptions): Promise<Printed>;

@@ -8,7 +8,8 @@ import type { CounterService } from "./load.ts";
 /** The hit counter of the lab `swarm`. */
 export async function counterOf(lab: Environment): Promise<CounterService> {
   const { hosts } = await lab.outputs();
-  const redis = "docker exec $(docker ps -q --filter label=com.docker.swarm.service.name=redis) redis-cli get hits";
+  const redis =
+    "docker exec $(docker ps -q --filter label=com.docker.swarm.service.name=redis) redis-cli get hits";
   return {
     urls: NODES.map((name) => `http://${hosts[name]?.address}:5000/`),
     hits: async () => Number(await runOn(lab, 1, "sh", "-c", redis)),
@@ -17,9 +18,12 @@ export async function counterOf(lab: Environment): Promise<CounterService> {
 
 /** Kills the worker's engine, and waits until its task is replaced and answers. */
 export async function killEngine(lab: Environment): Promise<void> {
-  const running = () => runOn(lab, 1, "docker", "service", "ps", "--quiet", "--filter", "desired-state=running", "web");
+  const running = () =>
+    runOn(lab, 1, "docker", "service", "ps", "--quiet", "--filter", "desired-state=running", "web");
   const { checks, hosts } = await lab.outputs();
-  const own = checks.filter(({ kind, id }) => kind.startsWith("swarm") || id.startsWith("11.6-published"));
+  const own = checks.filter(
+    ({ kind, id }) => kind.startsWith("swarm") || id.startsWith("11.6-published"),
+  );
   const before = await running();
   await runOn(lab, 2, "sh", "-c", "kill -9 $(pidof dockerd)");
   const answerAgain = async () => {
@@ -27,6 +31,7 @@ export async function killEngine(lab: Environment): Promise<void> {
     assert.deepEqual(failures(await verify({ checks: own, hosts })), []);
   };
   await eventually(answerAgain, 120_000, 500);
-  // The engine stopped it when it came back, and takes that for the will of a user (unless-stopped).
+  // The engine stopped it when it came back, and takes that for the will of a user
+  // (unless-stopped).
   await runOn(lab, 2, "docker", "start", "test13");
 }

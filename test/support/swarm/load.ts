@@ -33,7 +33,13 @@ const groupsOf = (urls: readonly string[]): ClientGroup[] => [
     avoidMs: 10_000,
     connectMs: 60_000,
   },
-  { name: "load balancer that tries every host", clients: 70, urls, keepAlive: true, connectMs: 5_000 },
+  {
+    name: "load balancer that tries every host",
+    clients: 70,
+    urls,
+    keepAlive: true,
+    connectMs: 5_000,
+  },
   ...urls.map((url, index) => ({
     name: `clients of host ${index + 1} only`,
     clients: Math.floor(60 / urls.length),
@@ -44,7 +50,10 @@ const groupsOf = (urls: readonly string[]): ClientGroup[] => [
 ];
 
 /** Runs `disturb`, which ends when the service is whole again, while 200 clients ask. */
-export async function underLoad({ urls, hits }: CounterService, disturb: () => Promise<unknown>): Promise<Round> {
+export async function underLoad(
+  { urls, hits }: CounterService,
+  disturb: () => Promise<unknown>,
+): Promise<Round> {
   const before = await hits();
   const load = startLoad(groupsOf(urls));
   let wholeMs = 0;
@@ -58,17 +67,25 @@ export async function underLoad({ urls, hits }: CounterService, disturb: () => P
   } finally {
     groups = await load.stop();
   }
-  const seen = groups.flatMap(({ answers }) => answers.map((text) => Number(/seen (\d+) times/.exec(text)?.[1])));
+  const seen = groups.flatMap(({ answers }) =>
+    answers.map((text) => Number(/seen (\d+) times/.exec(text)?.[1])),
+  );
   return { groups, counted: (await hits()) - before, seen, wholeMs };
 }
 
 /** Asserts that every hit that a client was told of is counted, once. */
 export function assertCounted({ groups, counted, seen }: Round): void {
-  const attempts = groups.flatMap((each) => Object.values(each.attempts)).reduce((sum, each) => sum + each, 0);
-  for (const { group, answers } of groups) assert.ok(answers.length > 0, `${group.name}: no answer`);
+  const attempts = groups
+    .flatMap((each) => Object.values(each.attempts))
+    .reduce((sum, each) => sum + each, 0);
+  for (const { group, answers } of groups)
+    assert.ok(answers.length > 0, `${group.name}: no answer`);
   assert.ok(seen.every(Number.isInteger), "an answer with status 200 shows no number");
   assert.equal(new Set(seen).size, seen.length, "two answers show the same number");
   assert.ok(counted >= seen.length, `${seen.length} answers, and ${counted} hits are counted`);
   // A request may have been counted although its answer did not arrive.
-  assert.ok(counted <= seen.length + attempts, `${counted} hits for ${seen.length} answers and ${attempts} failures`);
+  assert.ok(
+    counted <= seen.length + attempts,
+    `${counted} hits for ${seen.length} answers and ${attempts} failures`,
+  );
 }

@@ -6,12 +6,16 @@ import { setTimeout as sleep } from "node:timers/promises";
 export interface ClientGroup {
   readonly name: string;
   readonly clients: number;
-  /** Where they ask, in turn. A request that fails at one is sent to the next, as a load balancer does. */
+  /**
+   * Where they ask, in turn. A request that fails at one is sent to the next, as a load balancer
+   * does.
+   */
   readonly urls: readonly string[];
   /** Whether a connection serves more than one request. */
   readonly keepAlive: boolean;
   /**
-   * Time for which a host that failed is not asked, even if there is no other one left: nginx's `fail_timeout`.
+   * Time for which a host that failed is not asked, even if there is no other one left: nginx's
+   * `fail_timeout`.
    * @default 0
    */
   readonly avoidMs?: number;
@@ -39,7 +43,10 @@ export interface Load {
   readonly stop: () => Promise<GroupReport[]>;
 }
 
-/** Time between two requests of a client; 200 clients without one leave no processor for what is measured. */
+/**
+ * Time between two requests of a client; 200 clients without one leave no processor for what is
+ * measured.
+ */
 const PAUSE_MS = 100;
 /** nginx's limit. A late answer is no failure: 200 clients on a busy machine wait for seconds. */
 const ANSWER_MS = 60_000;
@@ -97,7 +104,8 @@ async function firstAnswer(
   failedAt: (url: string, cause: string) => void,
 ): Promise<string | undefined> {
   for (const url of urls) {
-    // A server may close a kept connection just when a request is sent. Browsers send it again, on a new connection.
+    // A server may close a kept connection just when a request is sent. Browsers send it again, on
+    // a new connection.
     for (const by of [agent, false] as const) {
       try {
         return await ask(url, by, connectMs);
@@ -113,10 +121,14 @@ async function firstAnswer(
 
 const KEPT = " of a kept connection";
 
-/** The text of an answer with status 200; rejects with the error code of the connection, or the status, as the message. */
+/**
+ * The text of an answer with status 200; rejects with the error code of the connection, or the
+ * status, as the message.
+ */
 function ask(url: string, agent: Agent | false, connectMs: number): Promise<string> {
   return new Promise((resolve, reject) => {
-    const fail = (cause: string) => reject(new Error(asking.reusedSocket ? `${cause}${KEPT}` : cause));
+    const fail = (cause: string) =>
+      reject(new Error(asking.reusedSocket ? `${cause}${KEPT}` : cause));
     const asking = request(url, { agent, timeout: ANSWER_MS }, (response) => {
       let text = "";
       response.setEncoding("utf8").on("data", (part: string) => {

@@ -1,4 +1,7 @@
-/** A script that takes a service's image from a node. It repeats, because the swarm starts a new task, which holds the image again. */
+/**
+ * A script that takes a service's image from a node. It repeats, because the swarm starts a new
+ * task, which holds the image again.
+ */
 export const losingImageOf = (service: string): string => `
   tasks() { docker ps --quiet --filter label=com.docker.swarm.service.name=${service}; }
   image=$(docker inspect --format '{{.Image}}' "$(tasks | head -n 1)") || exit

@@ -11,7 +11,11 @@ describe("the report of a benchmark", () => {
   it("compares the first subject with each other, where both have a task", () => {
     const of = (subject: string, task: string, ...all: number[]) =>
       all.map((seconds) => ({ subject, size: 10, task, seconds, MiB: 1 }));
-    const timings = [...of("own", "up", 5, 6, 7), ...of("own", "preview", 1), ...of("other", "up", 4)];
+    const timings = [
+      ...of("own", "up", 5, 6, 7),
+      ...of("own", "preview", 1),
+      ...of("other", "up", 4),
+    ];
     assert.deepEqual(report("N things", timings).split("\n").slice(2), [
       "| N | task | own | other | own / other |",
       "| --- | --- | --- | --- | --- |",
@@ -56,6 +60,9 @@ describe("the services of the benchmark as a stack's file", () => {
     const { Parallelism, Order, FailureAction } = spec.UpdateConfig;
     const { parallelism, order, failure_action } = deploy.update_config;
     assert.deepEqual([Parallelism, Order, FailureAction], [parallelism, order, failure_action]);
-    assert.deepEqual([spec.EndpointSpec.Mode, spec.Mode.Replicated.Replicas], [deploy.endpoint_mode, deploy.replicas]);
+    assert.deepEqual(
+      [spec.EndpointSpec.Mode, spec.Mode.Replicated.Replicas],
+      [deploy.endpoint_mode, deploy.replicas],
+    );
   });
 });

@@ -4,7 +4,10 @@ import { shellScript } from "../../../lab/hosts/facts.ts";
 import { naming } from "../../support/assertions.ts";
 import { fakePrograms } from "../fakes.ts";
 
-const RESERVATION = new URL("../../../components/address-reservation/reservation.sh", import.meta.url);
+const RESERVATION = new URL(
+  "../../../components/address-reservation/reservation.sh",
+  import.meta.url,
+);
 /** Output of an engine and a host without conflicts. */
 const ENGINE = [
   "172.17.0.0/16 docker0 / bridge",
@@ -21,14 +24,22 @@ const ROUTES = [
   "local 10.2.0.1 dev br-ba9876543210 table local proto kernel scope host src 10.2.0.1 ",
   "broadcast 10.2.0.255 dev br-ba9876543210 table local proto kernel scope link src 10.2.0.1 ",
 ];
-const RULES = ["0:\tfrom all lookup local", "32766:\tfrom all lookup main", "32767:\tfrom all lookup default"];
+const RULES = [
+  "0:\tfrom all lookup local",
+  "32766:\tfrom all lookup main",
+  "32767:\tfrom all lookup default",
+];
 
 describe("the check for conflicting addresses", () => {
   const { program, sh } = fakePrograms();
   const print = (lines: readonly string[]) => `cat <<'END'\n${lines.join("\n")}\nEND`;
 
   const run = (variables: Record<string, string>) => {
-    const part = { script: RESERVATION, variables: { OWNER: "dockernet/mine", ...variables }, call: "obstacles" };
+    const part = {
+      script: RESERVATION,
+      variables: { OWNER: "dockernet/mine", ...variables },
+      call: "obstacles",
+    };
     const { status, stdout, stderr } = sh(shellScript([part]));
     assert.equal(status, 0, stderr);
     return stdout.split("\n").slice(0, -1);
@@ -43,7 +54,10 @@ describe("the check for conflicting addresses", () => {
     engine = `case $2 in ls) echo id ;; inspect) ${print(ENGINE)}\n;; esac`,
   ) => {
     program("docker", engine);
-    program("ip", `case $* in *rule*) ${print([...RULES, ...rules])}\n;; *) ${print([...ROUTES, ...routes])}\n;; esac`);
+    program(
+      "ip",
+      `case $* in *rule*) ${print([...RULES, ...rules])}\n;; *) ${print([...ROUTES, ...routes])}\n;; esac`,
+    );
     return run({ INTERFACES: interfaces, SUBNETS: subnets, PORTS: "" });
   };
   const occupied = (lines: readonly string[]) => lines.map((line) => line.split(" ")[0]);
@@ -53,8 +67,13 @@ describe("the check for conflicting addresses", () => {
     program("ip", print(ROUTES));
     const variables = { OWNER: "dockernet/mine", SUBNETS: "10.2.0.0/24", PORTS: "", NAMES: "" };
     for (const code of [1, 124]) {
-      program("docker", `[ "$2" != inspect ] || { echo 10.9.0.0/24 br-1 / one; exit ${code}; }; echo id`);
-      const { status, stdout } = sh(shellScript([{ script: RESERVATION, variables, call: "obstacles" }]));
+      program(
+        "docker",
+        `[ "$2" != inspect ] || { echo 10.9.0.0/24 br-1 / one; exit ${code}; }; echo id`,
+      );
+      const { status, stdout } = sh(
+        shellScript([{ script: RESERVATION, variables, call: "obstacles" }]),
+      );
       assert.deepEqual([status, stdout], [3, ""]);
     }
   });
@@ -66,7 +85,9 @@ describe("the check for conflicting addresses", () => {
       *) echo kept; [ -e "$0.gone" ] || echo removed ;; esac`,
     );
     const { stdout } = sh(
-      shellScript([{ script: RESERVATION, variables: { OWNER: "dockernet/mine" }, call: "engine_blocks" }]),
+      shellScript([
+        { script: RESERVATION, variables: { OWNER: "dockernet/mine" }, call: "engine_blocks" },
+      ]),
     );
     assert.equal(stdout, "10.9.0.0/24 br-1 / one\n");
   });
@@ -75,19 +96,35 @@ describe("the check for conflicting addresses", () => {
     for (const failing of ["ip", "ss"]) {
       for (const name of ["docker", "ip", "ss"]) program(name, name === failing ? "exit 1" : "");
       const variables = { OWNER: "dockernet/mine", SUBNETS: SUBNET, PORTS: "0.0.0.0:80" };
-      assert.equal(sh(shellScript([{ script: RESERVATION, variables, call: "check" }])).status, 1, failing);
+      assert.equal(
+        sh(shellScript([{ script: RESERVATION, variables, call: "check" }])).status,
+        1,
+        failing,
+      );
     }
   });
 
   const KERNEL = "proto kernel scope link src 10.77.7.1";
   const NEXT = ["nexthop via 192.168.5.7 dev eth0 weight 1", "nexthop via 192.168.5.8"];
   /** A route that is named as ip prints it. */
-  const route = (line: string, end = "") => [{ routes: [`${line} ${end}`] }, "route", line] as const;
+  const route = (line: string, end = "") =>
+    [{ routes: [`${line} ${end}`] }, "route", line] as const;
   const rule = (line: string) => [{ rules: [`100:\t${line}`] }, "rule", line] as const;
-  const held: readonly [what: string, host: Parameters<typeof obstacles>[1], kind: string, named: string][] = [
+  const held: readonly [
+    what: string,
+    host: Parameters<typeof obstacles>[1],
+    kind: string,
+    named: string,
+  ][] = [
     ["a bridge that is named like one of Docker's", ...route(`10.77.7.0/24 dev br-lan ${KERNEL}`)],
-    ["a bridge without a network of the engine", ...route(`10.77.7.0/24 dev docker9 ${KERNEL}`, "linkdown ")],
-    ["a route behind a bridge of the engine", ...route("10.77.7.0/24 via 10.1.0.9 dev br-0123456789ab")],
+    [
+      "a bridge without a network of the engine",
+      ...route(`10.77.7.0/24 dev docker9 ${KERNEL}`, "linkdown "),
+    ],
+    [
+      "a route behind a bridge of the engine",
+      ...route("10.77.7.0/24 via 10.1.0.9 dev br-0123456789ab"),
+    ],
     ["another table", ...route("10.64.0.0/10 via 192.168.5.7 dev wg0 table 51820")],
     [
       "a route with two ways",
@@ -132,7 +169,12 @@ describe("the check for conflicting addresses", () => {
     ],
     [
       "a rule for all other addresses",
-      { rules: ["9:\tnot from all to 10.77.7.0/24 lookup 51820", "8:\tfrom 10.77.7.0/24 lookup 100"] },
+      {
+        rules: [
+          "9:\tnot from all to 10.77.7.0/24 lookup 51820",
+          "8:\tfrom 10.77.7.0/24 lookup 100",
+        ],
+      },
     ],
     [
       "the owner's own interface",
@@ -181,7 +223,13 @@ describe("the check for conflicting addresses", () => {
 
   it("finds names of objects that do not have the owner's labels, also next to one that has them", () => {
     const found = names(existing);
-    assert.deepEqual(occupied(found), ["container/web", "interface/lo", "network/lan", "service/web", "volume/hits"]);
+    assert.deepEqual(occupied(found), [
+      "container/web",
+      "interface/lo",
+      "network/lan",
+      "service/web",
+      "volume/hits",
+    ]);
     assert.match(found[2] ?? "", /dockernet\/other/);
   });
 
@@ -199,28 +247,37 @@ describe("the check for conflicting addresses", () => {
     names(existing);
     assert.match(refusal({ NAMES }), /^environment p\/s: container web .*remove/);
     obstacles(SUBNET);
-    assert.match(refusal({ SUBNETS: "10.1.0.0/24" }), /^environment p\/s: 10\.1\.0\.0\/24 .*theirs.*settings/);
+    assert.match(
+      refusal({ SUBNETS: "10.1.0.0/24" }),
+      /^environment p\/s: 10\.1\.0\.0\/24 .*theirs.*settings/,
+    );
   });
 
   it("fails if the engine does not list all names, since they may be taken", () => {
     assert.throws(() => names([...existing.slice(0, 2), "volume) exit 1 ;;"]));
-    const managers = (said: string) => () => names([...existing.slice(0, 3), `service) echo "${said}" >&2; exit 1 ;;`]);
+    const managers = (said: string) => () =>
+      names([...existing.slice(0, 3), `service) echo "${said}" >&2; exit 1 ;;`]);
     assert.throws(managers("The swarm does not have a leader."));
     assert.equal(managers("This node is not a swarm manager.")().length, 4);
   });
 
   it("refuses values that another setting has used until now, and nothing else", () => {
-    const before = "ports.subnet 10.61.1.0/24\ncounter.subnet 10.61.2.0/24\nports.port 80\ncounter.port 5000";
+    const before =
+      "ports.subnet 10.61.1.0/24\ncounter.subnet 10.61.2.0/24\nports.port 80\ncounter.port 5000";
     const check = (SETTINGS: string, PULUMI_COMMAND_STDOUT = before) =>
-      sh(`set -eu\n${readScript(RESERVATION)}\ncheck`, { env: { OWNER: "p/s", SETTINGS, PULUMI_COMMAND_STDOUT } })
-        .stderr;
+      sh(`set -eu\n${readScript(RESERVATION)}\ncheck`, {
+        env: { OWNER: "p/s", SETTINGS, PULUMI_COMMAND_STDOUT },
+      }).stderr;
     for (const name of ["docker", "ip"]) program(name, "");
     assert.match(
       check("ports.subnet 10.61.2.128/25\ncounter.subnet 10.61.5.0/24"),
       /^.* ports\.subnet .*10\.61\.2\.128\/25.* counter\.subnet .*\n$/,
     );
     assert.match(check("counter.port 80"), /^.* counter\.port .*80.* ports\.port .*\n$/);
-    assert.equal(check("ports.subnet 10.61.1.0/25\ncounter.subnet 10.61.3.0/24\ncounter.port 800"), "");
+    assert.equal(
+      check("ports.subnet 10.61.1.0/25\ncounter.subnet 10.61.3.0/24\ncounter.port 800"),
+      "",
+    );
     assert.equal(check("counter.port 80", ""), "");
   });
 

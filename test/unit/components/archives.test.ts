@@ -24,7 +24,10 @@ describe("an archive that a host downloads", () => {
     if (url !== "/docker.tgz") return response.writeHead(404).end();
     const [start, size] = [Number(/\d+/.exec(headers.range ?? "0")), archive.length];
     starts.push(start);
-    const range = { "content-range": `bytes ${start}-${size - 1}/${size}`, "content-length": size - start };
+    const range = {
+      "content-range": `bytes ${start}-${size - 1}/${size}`,
+      "content-length": size - start,
+    };
     response.writeHead(start === 0 ? 200 : 206, { ...range, connection: "close" });
     return response.end(archive.subarray(start, isCutOff ? start + 10 : size));
   });
@@ -32,7 +35,9 @@ describe("an archive that a host downloads", () => {
   before(async () => {
     const folder = scratchFolder();
     mkdirSync(join(folder, "docker"));
-    writeFileSync(join(folder, "docker/dockerd"), "#!/bin/sh\necho Docker version 1.2.3, build x", { mode: 0o755 });
+    writeFileSync(join(folder, "docker/dockerd"), "#!/bin/sh\necho Docker version 1.2.3, build x", {
+      mode: 0o755,
+    });
     archive = execFileSync("tar", ["-czC", folder, "docker"]);
     await once(mirror.listen(0, "127.0.0.1"), "listening");
     address = `127.0.0.1:${(mirror.address() as AddressInfo).port}`;
@@ -66,7 +71,13 @@ describe("an archive that a host downloads", () => {
     return { program, folder, downloads, install };
   }
 
-  const isDiscreet = ({ stdout, stderr }: { readonly stdout: string; readonly stderr: string }): boolean => {
+  const isDiscreet = ({
+    stdout,
+    stderr,
+  }: {
+    readonly stdout: string;
+    readonly stderr: string;
+  }): boolean => {
     assert.match(stderr, /http:\/\//);
     assert.doesNotMatch(stdout + stderr, /hunter2/);
     return true;
@@ -76,14 +87,17 @@ describe("an archive that a host downloads", () => {
     const { install, folder, downloads } = host();
     assert.equal(await install(), "");
     assert.deepEqual([existsSync(join(folder, "dockerd")), readdirSync(downloads)], [true, []]);
-    for (const file of ["arguments", "unit"]) assert.doesNotMatch(readFileSync(join(folder, file), "utf8"), /hunter2/);
+    for (const file of ["arguments", "unit"])
+      assert.doesNotMatch(readFileSync(join(folder, file), "utf8"), /hunter2/);
   });
 
   it("stays in a private folder if it is cut off, and the next run continues it", async () => {
     const { install, downloads } = host();
     isCutOff = true;
     await assert.rejects(install(), isDiscreet);
-    const modes = readdirSync(downloads).map((name) => statSync(join(downloads, name)).mode & 0o777);
+    const modes = readdirSync(downloads).map(
+      (name) => statSync(join(downloads, name)).mode & 0o777,
+    );
     assert.deepEqual(modes, [0o700]);
     isCutOff = false;
     await install();
@@ -109,6 +123,9 @@ describe("an archive that a host downloads", () => {
     const { install, program } = host();
     program("curl", "echo 'curl: (6) Could not resolve host: hunter2' >&2; exit 6");
     for (const mark of "/?#@")
-      await assert.rejects(install({ URL: `http://ann:a@hunter2${mark}hunter2@${address}/docker.tgz` }), isDiscreet);
+      await assert.rejects(
+        install({ URL: `http://ann:a@hunter2${mark}hunter2@${address}/docker.tgz` }),
+        isDiscreet,
+      );
   });
 });

@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { bareScript } from "../../../components/host-script/scriptText.ts";
 import { fakeProgramsHere } from "../fakes.ts";
 
-const LATE = "attaching to network failed, make sure your network options are correct: context deadline exceeded";
+const LATE =
+  "attaching to network failed, make sure your network options are correct: context deadline exceeded";
 
 describe("the start of a container that was connected again", () => {
   const { folder, program } = fakeProgramsHere();
@@ -15,9 +16,15 @@ describe("the start of a container that was connected again", () => {
     const log = join(folder, "log");
     writeFileSync(log, "");
     const said = `Error response from daemon: ${cause}\\nError: failed to start containers: web\\n`;
-    program("docker", `printf x >>${log}; [ $(wc -c <${log}) -gt ${failures} ] || { printf '${said}' >&2; exit 1; }`);
+    program(
+      "docker",
+      `printf x >>${log}; [ $(wc -c <${log}) -gt ${failures} ] || { printf '${said}' >&2; exit 1; }`,
+    );
     const script = bareScript(new URL("../../../components/container/repair.sh", import.meta.url));
-    const { status, stderr } = spawnSync("sh", { input: `${script}attach start web`, encoding: "utf8" });
+    const { status, stderr } = spawnSync("sh", {
+      input: `${script}attach start web`,
+      encoding: "utf8",
+    });
     const error = status === 0 ? undefined : /daemon: (.*)/.exec(stderr)?.[1];
     return [readFileSync(log, "utf8").length, error];
   }

@@ -11,7 +11,11 @@ import {
 import { BACKDATED_SEC, nowSec } from "../../../components/etcd-cluster/clocks.ts";
 import { unframed } from "../../../components/host-script/frame.ts";
 import { assignments, readScript, withVerbs } from "../../../components/host-script/scriptText.ts";
-import { certificatesOf, type HostCertificate, judgeCertificates } from "../../../lab/hosts/etcd/certificates.ts";
+import {
+  certificatesOf,
+  type HostCertificate,
+  judgeCertificates,
+} from "../../../lab/hosts/etcd/certificates.ts";
 import { readFacts } from "../../../lab/hosts/facts.ts";
 import { shiftedDate } from "../../support/hosts/wrongClock.ts";
 import { fakePrograms } from "../fakes.ts";
@@ -21,8 +25,17 @@ const DAY_MS = 86_400_000;
 const BOTH = "node1 10.0.0.1\nnode2 10.0.0.2";
 
 /** Runs the script, after it had printed something the last time. */
-function issue(variables: Readonly<Record<string, string>> = {}, last = ""): SpawnSyncReturns<string> {
-  const all = { MEMBERS: BOTH, ROTATION: "", DAYS: "365", TOKEN: "etcd-cluster-0123456789ab", ...variables };
+function issue(
+  variables: Readonly<Record<string, string>> = {},
+  last = "",
+): SpawnSyncReturns<string> {
+  const all = {
+    MEMBERS: BOTH,
+    ROTATION: "",
+    DAYS: "365",
+    TOKEN: "etcd-cluster-0123456789ab",
+    ...variables,
+  };
   return spawnSync("sh", ["-s", "--", "up"], {
     input: `${assignments(all)}\n${withVerbs(readScript(SCRIPT))}`,
     env: { ...process.env, PULUMI_COMMAND_STDOUT: last },
@@ -39,7 +52,10 @@ describe("the certificates of an etcd cluster", () => {
 
   it("belong to their keys and to one CA, and a member's is for its addresses", () => {
     for (const { certificate: own, key } of [made.client, ...Object.values(made.members)]) {
-      assert.equal(credentialsProblem({ caCertificate: made.ca, certificate: own, key }), undefined);
+      assert.equal(
+        credentialsProblem({ caCertificate: made.ca, certificate: own, key }),
+        undefined,
+      );
     }
     const one = certificate("node1");
     assert.equal(one.subjectAltName, "IP Address:10.0.0.1, IP Address:127.0.0.1");
@@ -64,7 +80,9 @@ describe("the certificates of an etcd cluster", () => {
     const rotated = readCertificates(printed({ ROTATION: "2027" }, first));
     const trusts = (ca: string, own: string) =>
       certificatesIn(ca)?.some((each) => new X509Certificate(own).verify(each.publicKey));
-    assert.ok(trusts(made.ca, rotated.client.certificate) && trusts(rotated.ca, made.client.certificate));
+    assert.ok(
+      trusts(made.ca, rotated.client.certificate) && trusts(rotated.ca, made.client.certificate),
+    );
     assert.notEqual(rotated.client.certificate, made.client.certificate);
     assert.equal(new Set([...(subjects(made.ca) ?? []), ...(subjects(rotated.ca) ?? [])]).size, 3);
     const again = printed({ ROTATION: "2028" }, printed({ ROTATION: "2027" }, first));
@@ -88,7 +106,9 @@ describe("the certificates of an etcd cluster", () => {
     const P256 = Buffer.from("06082a8648ce3d030107", "hex");
     const named = (text: string) => [
       ...new Set(
-        text.match(/\S{200,}/g)?.map((pem) => Buffer.from(atob(pem).replaceAll(/-.*-/g, ""), "base64").includes(P256)),
+        text
+          .match(/\S{200,}/g)
+          ?.map((pem) => Buffer.from(atob(pem).replaceAll(/-.*-/g, ""), "base64").includes(P256)),
       ),
     ];
 
@@ -101,7 +121,10 @@ describe("the certificates of an etcd cluster", () => {
       assert.deepEqual([named(rejected), named(printed({}, rejected))], [[false], [true]]);
       const three = { MEMBERS: `${BOTH}\nnode3 10.0.0.3` };
       const mended = printed(three, madeWith("ecparam", "-param_enc explicit", three, first));
-      assert.deepEqual([named(mended), mended.startsWith(`${first}\nmember node3 `)], [[true], true]);
+      assert.deepEqual(
+        [named(mended), mended.startsWith(`${first}\nmember node3 `)],
+        [[true], true],
+      );
     });
   });
 
@@ -118,7 +141,10 @@ describe("the certificates of an etcd cluster", () => {
 
     it("are valid for a host whose clock is behind by as much as the refusal allows", () => {
       const { client } = readCertificates(printed());
-      assert.ok(Number(new X509Certificate(client.certificate).validFromDate) / 1_000 <= nowSec() - BACKDATED_SEC);
+      assert.ok(
+        Number(new X509Certificate(client.certificate).validFromDate) / 1_000 <=
+          nowSec() - BACKDATED_SEC,
+      );
     });
 
     it("are refused for a host that is more than an hour behind, or ahead by their whole validity", () => {
@@ -166,7 +192,9 @@ describe("the certificates of an etcd cluster", () => {
 
     it("are a problem on a host if only their CA is not valid yet", () => {
       const { ca, client } = readCertificates(printed({ ROTATION: "2027" }, issuedAhead()));
-      const [finding] = judgeCertificates([{ whose: "engine", certificate: client.certificate, ca }]);
+      const [finding] = judgeCertificates([
+        { whose: "engine", certificate: client.certificate, ca },
+      ]);
       assert.equal(finding?.level, "problem");
       assert.match(finding?.fix ?? "", /timedatectl/);
     });
@@ -207,7 +235,10 @@ describe("the certificates of an etcd cluster", () => {
 
     it("are read from the facts of a host, with the days that are left", () => {
       const facts = readFacts(`certificate etcd ${btoa(own().certificate)} ${btoa(made.ca)}`);
-      assert.match(judgeCertificates(certificatesOf(facts), undefined, later(340))[0]?.what ?? "", /\b24 days/);
+      assert.match(
+        judgeCertificates(certificatesOf(facts), undefined, later(340))[0]?.what ?? "",
+        /\b24 days/,
+      );
     });
 
     it("are a problem if they are of another CA, for another address, or damaged; none are none", () => {

@@ -28,9 +28,16 @@ describe("components", () => {
   const made = () => seen.map(({ type, name }) => `${type} ${name}`);
 
   it("BridgeNetwork creates one bridge, and gives it the first address of its subnet", async () => {
-    const lab = new BridgeNetwork("lab", { networkName: "lab-net", subnet: "172.30.5.0/24", labels: LABELS });
+    const lab = new BridgeNetwork("lab", {
+      networkName: "lab-net",
+      subnet: "172.30.5.0/24",
+      labels: LABELS,
+    });
     assert.equal(await resolved(lab.networkName), "lab-net");
-    assert.deepEqual(made(), ["dockernet:index:BridgeNetwork lab", "docker:index/network:Network lab"]);
+    assert.deepEqual(made(), [
+      "dockernet:index:BridgeNetwork lab",
+      "docker:index/network:Network lab",
+    ]);
     assert.deepEqual(inputsOf(seen, "docker:index/network:Network", "lab"), {
       name: "lab-net",
       driver: "bridge",
@@ -68,7 +75,11 @@ describe("components", () => {
   });
 
   it("MacvlanNetwork creates one network on its parent, in mode bridge, with the first address as the router's", async () => {
-    const lan = new MacvlanNetwork("lan", { networkName: "lan-net", parent: "eth1", subnet: "172.30.5.0/24" });
+    const lan = new MacvlanNetwork("lan", {
+      networkName: "lan-net",
+      parent: "eth1",
+      subnet: "172.30.5.0/24",
+    });
     assert.equal(await resolved(lan.gateway), "172.30.5.1");
     assert.deepEqual(inputsOf(seen, NETWORK, "lan"), {
       name: "lan-net",
@@ -77,22 +88,33 @@ describe("components", () => {
       ipamConfigs: [{ subnet: "172.30.5.0/24", gateway: "172.30.5.1" }],
     });
     const range = { gateway: "172.30.5.254", ipRange: "172.30.5.64/26", mode: "private" } as const;
-    const other = new MacvlanNetwork("other", { networkName: "n", parent: "eth1", subnet: "172.30.5.0/24", ...range });
+    const other = new MacvlanNetwork("other", {
+      networkName: "n",
+      parent: "eth1",
+      subnet: "172.30.5.0/24",
+      ...range,
+    });
     await resolved(other.networkId);
     const { options, ipamConfigs } = inputsOf(seen, NETWORK, "other");
     assert.deepEqual(options, { parent: "eth1", macvlan_mode: "private" });
-    assert.deepEqual(ipamConfigs, [{ subnet: "172.30.5.0/24", gateway: range.gateway, ipRange: range.ipRange }]);
+    assert.deepEqual(ipamConfigs, [
+      { subnet: "172.30.5.0/24", gateway: range.gateway, ipRange: range.ipRange },
+    ]);
   });
 
   it("ServiceImage pulls a reference and keeps it when the stack is destroyed", async () => {
     const image = new ServiceImage("redis", { source: { reference: "redis:7@sha256:abc" } });
     assert.equal(await resolved(image.imageId), "sha256:redis");
-    assert.deepEqual(inputsOf(seen, IMAGE, "redis"), { name: "redis:7@sha256:abc", keepLocally: true });
+    assert.deepEqual(inputsOf(seen, IMAGE, "redis"), {
+      name: "redis:7@sha256:abc",
+      keepLocally: true,
+    });
   });
 
   it("ServiceImage builds a folder, and its name and triggers follow the content and the base", async () => {
     const context = fileURLToPath(new URL("../../../images/web", import.meta.url));
-    const build = (base: string) => new ServiceImage(base, { source: { repository: "dockernet/web", context, base } });
+    const build = (base: string) =>
+      new ServiceImage(base, { source: { repository: "dockernet/web", context, base } });
     await Promise.all([build("one"), build("two")].map(({ imageId }) => resolved(imageId)));
     const [one, two] = [inputsOf(seen, IMAGE, "one"), inputsOf(seen, IMAGE, "two")];
     const hash = (one.triggers as { context: string }).context;
@@ -115,9 +137,18 @@ describe("components", () => {
   };
 
   it("Container runs one hardened container that waits for its health check", async () => {
-    const service = new Container("web", { ...nginx, capabilities: ["CHOWN"], environment: { B: "2", A: "1" } });
+    const service = new Container("web", {
+      ...nginx,
+      capabilities: ["CHOWN"],
+      environment: { B: "2", A: "1" },
+    });
     const outputs = [service.containerId, service.containerName, service.hostname, service.address];
-    assert.deepEqual(await Promise.all(outputs.map(resolved)), ["web-id", "web", "nginx", "172.30.5.2"]);
+    assert.deepEqual(await Promise.all(outputs.map(resolved)), [
+      "web-id",
+      "web",
+      "nginx",
+      "172.30.5.2",
+    ]);
     assert.deepEqual(inputsOf(seen, CONTAINER, "web"), {
       name: "web",
       hostname: "nginx",
@@ -147,7 +178,10 @@ describe("components", () => {
 
   it("Container publishes on the loopback address by default", async () => {
     const local = new Container("local", { ...nginx, publish: { port: 8080, containerPort: 80 } });
-    const open = new Container("open", { ...nginx, publish: { port: 8080, containerPort: 80, address: "0.0.0.0" } });
+    const open = new Container("open", {
+      ...nginx,
+      publish: { port: 8080, containerPort: 80, address: "0.0.0.0" },
+    });
     await Promise.all([local, open].map(({ containerName }) => resolved(containerName)));
     const port = { internal: 80, external: 8080, protocol: "tcp" };
     assert.deepEqual(inputsOf(seen, CONTAINER, "local").ports, [{ ...port, ip: "127.0.0.1" }]);
@@ -174,7 +208,10 @@ describe("components", () => {
       { port: 8001, containerPort: 81, lastPort: 8002 },
       { port: 5300, containerPort: 53, protocol: "udp" },
     ] as const;
-    await resolved(new Container("it", { ...nginx, publish: { port: 8080, containerPort: 80 }, ports }).containerId);
+    await resolved(
+      new Container("it", { ...nginx, publish: { port: 8080, containerPort: 80 }, ports })
+        .containerId,
+    );
     const published = inputsOf(seen, CONTAINER, "it").ports as {
       internal: number;
       external: number;
@@ -193,7 +230,8 @@ describe("components", () => {
     ] as const;
     const networks = [{ name: "back", address: "172.30.6.9" }];
     await resolved(
-      new Container("it", { ...nginx, volume: { name: "data", path: "/data" }, mounts, networks }).containerId,
+      new Container("it", { ...nginx, volume: { name: "data", path: "/data" }, mounts, networks })
+        .containerId,
     );
     const { volumes, tmpfs, networksAdvanced } = inputsOf(seen, CONTAINER, "it");
     assert.deepEqual(volumes, [
@@ -209,7 +247,8 @@ describe("components", () => {
 
   it("Container drops the listed capabilities, with or without the prefix of their names", async () => {
     const drop = (dropCapabilities: string[], capabilities: string[] = []) =>
-      new Container(`drop-${dropCapabilities.length}`, { ...nginx, dropCapabilities, capabilities }).containerId;
+      new Container(`drop-${dropCapabilities.length}`, { ...nginx, dropCapabilities, capabilities })
+        .containerId;
     await Promise.all([drop([]), drop(["NET_RAW"], ["CAP_SYS_TIME"])].map(resolved));
     assert.equal(inputsOf(seen, CONTAINER, "drop-0").capabilities, undefined);
     const { capabilities } = inputsOf(seen, CONTAINER, "drop-1");
@@ -225,13 +264,20 @@ describe("components", () => {
       labels: LABELS,
     });
     assert.deepEqual(
-      await Promise.all([counter.redis, counter.web].map(({ containerName }) => resolved(containerName))),
+      await Promise.all(
+        [counter.redis, counter.web].map(({ containerName }) => resolved(containerName)),
+      ),
       ["redis", "flask-redis"],
     );
-    const [redis, web] = [inputsOf(seen, CONTAINER, "hits-redis"), inputsOf(seen, CONTAINER, "hits")];
+    const [redis, web] = [
+      inputsOf(seen, CONTAINER, "hits-redis"),
+      inputsOf(seen, CONTAINER, "hits"),
+    ];
     assert.equal(redis.ports, undefined);
     assert.deepEqual(redis.volumes, [{ volumeName: "redis-hits", containerPath: "/data" }]);
-    assert.deepEqual(web.ports, [{ internal: 5000, external: 5000, ip: "127.0.0.1", protocol: "tcp" }]);
+    assert.deepEqual(web.ports, [
+      { internal: 5000, external: 5000, ip: "127.0.0.1", protocol: "tcp" },
+    ]);
     assert.deepEqual(web.envs, ["REDIS_HOST=redis"]);
     assert.deepEqual(inputsOf(seen, "docker:index/volume:Volume", "hits-hits").name, "redis-hits");
   });
@@ -240,10 +286,19 @@ describe("components", () => {
 
   it("HostScript sends variables, script and verbs by stdin, and keeps the command short", async () => {
     const variables = { B: "it's", A: pulumi.output("$(1)") };
-    const made = new HostScript("thing", { host: LOCAL, script, variables, identity: ["A"], timeoutSec: 9 });
+    const made = new HostScript("thing", {
+      host: LOCAL,
+      script,
+      variables,
+      identity: ["A"],
+      timeoutSec: 9,
+    });
     await resolved(made.stdout);
     const { stdin, interpreter: _, ...rest } = inputsOf(seen, COMMAND, "thing");
-    assert.match(String(stdin), /^A='\$\(1\)'\nB='it'\\''s'\nSTEP='\w{16}'\n\S.*^up\(\) \{.*^case "\$\{1:-\}" in$/ms);
+    assert.match(
+      String(stdin),
+      /^A='\$\(1\)'\nB='it'\\''s'\nSTEP='\w{16}'\n\S.*^up\(\) \{.*^case "\$\{1:-\}" in$/ms,
+    );
     assert.deepEqual(rest, {
       create: "timeout -k 30 9 sh -s -- up",
       update: "timeout -k 30 9 sh -s -- update",
@@ -258,14 +313,25 @@ describe("components", () => {
     const names = ["team/web", "team-web", "team web", `long-${"n".repeat(300)}`];
     const steps = names.map(async (name) => {
       await resolved(new HostScript(name, { host: LOCAL, script }).stdout);
-      return /^STEP='(\w{1,64})'$/m.exec(String(inputsOf(seen, COMMAND, name).stdin))?.[1] ?? assert.fail(name);
+      return (
+        /^STEP='(\w{1,64})'$/m.exec(String(inputsOf(seen, COMMAND, name).stdin))?.[1] ??
+        assert.fail(name)
+      );
     });
     assert.equal(new Set(await Promise.all(steps)).size, names.length);
   });
 
   it("HostScript over SSH pins the host key, and replaces for another address", async () => {
-    const connection = { host: "10.0.0.1", privateKey: pulumi.secret("key"), hostKey: "ssh-ed25519 AAAA" };
-    const made = new HostScript("far", { host: { kind: "ssh", connection }, script, variables: {} });
+    const connection = {
+      host: "10.0.0.1",
+      privateKey: pulumi.secret("key"),
+      hostKey: "ssh-ed25519 AAAA",
+    };
+    const made = new HostScript("far", {
+      host: { kind: "ssh", connection },
+      script,
+      variables: {},
+    });
     await resolved(made.stdout);
     const inputs = inputsOf(seen, "command:remote:Command", "far");
     assert.deepEqual(inputs.triggers, ["10.0.0.1"]);
@@ -273,7 +339,11 @@ describe("components", () => {
   });
 
   it("NetworkNamespace and VethPair create one script each, identified by what it creates", async () => {
-    const namespace = new NetworkNamespace("test1", { host: LOCAL, namespace: "test1", owner: "dockernet/practice" });
+    const namespace = new NetworkNamespace("test1", {
+      host: LOCAL,
+      namespace: "test1",
+      owner: "dockernet/practice",
+    });
     const ends = [
       { namespace: namespace.namespace, interface: "veth-test1", address: "192.168.1.1/24" },
       { namespace: "test2", interface: "veth-test2", address: "192.168.1.2/24" },
@@ -281,8 +351,16 @@ describe("components", () => {
     const pair = new VethPair("veth-test", { host: LOCAL, ends });
     assert.deepEqual(await resolved(pair.addresses), ["192.168.1.1", "192.168.1.2"]);
     assert.deepEqual(inputsOf(seen, COMMAND, "test1").triggers, ["test1", "dockernet/practice"]);
-    assert.deepEqual(inputsOf(seen, COMMAND, "veth-test").triggers, ["test1", "veth-test1", "test2", "veth-test2"]);
-    assert.match(String(inputsOf(seen, COMMAND, "veth-test").stdin), /^NETWORK='192\.168\.1\.0\/24'$/m);
+    assert.deepEqual(inputsOf(seen, COMMAND, "veth-test").triggers, [
+      "test1",
+      "veth-test1",
+      "test2",
+      "veth-test2",
+    ]);
+    assert.match(
+      String(inputsOf(seen, COMMAND, "veth-test").stdin),
+      /^NETWORK='192\.168\.1\.0\/24'$/m,
+    );
   });
 
   it("VethPair gives both ends one MTU, the usual one by default", async () => {
@@ -304,7 +382,10 @@ describe("components", () => {
     new EndpointRelease("release", { host: LOCAL, network, label: "lab=1", containers: [] });
     await settled(seen);
     const { stdin, delete: down } = inputsOf(seen, "command:local:Command", "release");
-    assert.match(String(stdin), /^LABEL='lab=1'\nNETWORK='lab-net'\n[\s\S]*docker network disconnect --force/);
+    assert.match(
+      String(stdin),
+      /^LABEL='lab=1'\nNETWORK='lab-net'\n[\s\S]*docker network disconnect --force/,
+    );
     assert.equal(down, "timeout -k 30 300 sh -s -- down");
   });
 });

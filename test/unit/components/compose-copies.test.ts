@@ -1,13 +1,24 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, symlinkSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+} from "node:fs";
 import { join, relative } from "node:path";
 import { assignments, readScript, withVerbs } from "../../../components/host-script/scriptText.ts";
 import { writeFiles } from "../../support/compose/projects.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 import { fakePrograms } from "../fakes.ts";
 
-const SCRIPT = withVerbs(readScript(new URL("../../../components/compose/copies.sh", import.meta.url)));
+const SCRIPT = withVerbs(
+  readScript(new URL("../../../components/compose/copies.sh", import.meta.url)),
+);
 type Files = Record<string, string>;
 
 describe("the copies of a Compose project's files on a host", function () {
@@ -46,9 +57,13 @@ describe("the copies of a Compose project's files on a host", function () {
   }
 
   function onHost(): Files {
-    const files = readdirSync(copies, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+    const files = readdirSync(copies, { recursive: true, withFileTypes: true }).filter((entry) =>
+      entry.isFile(),
+    );
     const paths = files.map(({ parentPath, name }) => join(parentPath, name));
-    return Object.fromEntries(paths.map((path) => [relative(copies, path), readFileSync(path, "utf8")]));
+    return Object.fromEntries(
+      paths.map((path) => [relative(copies, path), readFileSync(path, "utf8")]),
+    );
   }
 
   const FILES = {
@@ -63,7 +78,10 @@ describe("the copies of a Compose project's files on a host", function () {
     succeeds("up", FILES);
     assert.deepEqual(onHost(), FILES);
     const modeOf = (path: string) => statSync(join(copies, path)).mode & 0o777;
-    assert.deepEqual([modeOf("app.conf"), modeOf("data/bin/run.sh"), modeOf("..")], [0o644, 0o755, 0o700]);
+    assert.deepEqual(
+      [modeOf("app.conf"), modeOf("data/bin/run.sh"), modeOf("..")],
+      [0o644, 0o755, 0o700],
+    );
   });
 
   it("follow a local change and a local deletion, and keep their id", () => {
@@ -153,7 +171,10 @@ describe("the copies of a Compose project's files on a host", function () {
   });
 
   it("refuse a user whose folder differs from the folder that the containers mount", () => {
-    fakes.program("docker", "case $1 in ps) echo abc ;; *) echo /var/lib/dockernet/compose/shop/files/data ;; esac");
+    fakes.program(
+      "docker",
+      "case $1 in ps) echo abc ;; *) echo /var/lib/dockernet/compose/shop/files/data ;; esac",
+    );
     const { status, stderr } = run("update", FILES);
     assert.deepEqual(
       [status, stderr.includes("/var/lib/dockernet/compose/shop/files/data"), existsSync(copies)],

@@ -4,27 +4,46 @@ import { readFileSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { ComposeError, composeConfig, findCompose } from "../../../components/compose/command.ts";
 import { SUPPORTED, type SupportedKeys } from "../../../components/compose/keys.ts";
-import { MOST_COPIED_FILES, MOST_COPIED_MIB, readMountedFiles } from "../../../components/compose/mountedFiles.ts";
+import {
+  MOST_COPIED_FILES,
+  MOST_COPIED_MIB,
+  readMountedFiles,
+} from "../../../components/compose/mountedFiles.ts";
 import { readProject } from "../../../components/compose/readProject.ts";
 import { ComposeProject, RemoteEngine } from "../../../components/index.ts";
 import { naming } from "../../support/assertions.ts";
-import { composeCommand, everything, readFile, writeProject } from "../../support/compose/projects.ts";
+import {
+  composeCommand,
+  everything,
+  readFile,
+  writeProject,
+} from "../../support/compose/projects.ts";
 import { fakeProgramsHere } from "../fakes.ts";
 import { inputsOf, recordResources, resolved, settled, textOf } from "../mocks.ts";
 
 const CONTAINER = "docker:index/container:Container";
 const image = "example/web";
-const withWeb = (web: object, more: object = {}) => ({ services: { web: { image, ...web } }, ...more });
+const withWeb = (web: object, more: object = {}) => ({
+  services: { web: { image, ...web } },
+  ...more,
+});
 const fixture = () => everything("shop", { IMAGE: image, SUBNET: "10.64.1", PORT: 8080 });
 
 describe("ComposeProject", function () {
   this.timeout(30_000);
 
   describe("refuses before any change", () => {
-    const waitsForJob = { image, depends_on: { job: { condition: "service_completed_successfully" } } };
+    const waitsForJob = {
+      image,
+      depends_on: { job: { condition: "service_completed_successfully" } },
+    };
     const withJob = (job: object) => ({ services: { web: waitsForJob, job: { image, ...job } } });
     const REFUSALS: Record<string, [model: object | string, ...named: string[]]> = {
-      "a broken file, in Compose's words": ["services:\n  web: {image: a, portz: []}\n", "services.web", "portz"],
+      "a broken file, in Compose's words": [
+        "services:\n  web: {image: a, portz: []}\n",
+        "services.web",
+        "portz",
+      ],
       "a file that is no YAML": ["services: [\n", "yaml"],
       "unsupported keys, all at once": [
         withWeb({ pids_limit: 5, oom_score_adj: 1 }),
@@ -53,7 +72,10 @@ describe("ComposeProject", function () {
         "services.web.environment.KEY",
         "DOCKERNET_UNSET",
       ],
-      "a port that lacks its variable": [withWeb({ ports: ["80:8$DOCKERNET_UNSET"] }), "DOCKERNET_UNSET"],
+      "a port that lacks its variable": [
+        withWeb({ ports: ["80:8$DOCKERNET_UNSET"] }),
+        "DOCKERNET_UNSET",
+      ],
       "a secret whose variable is not set": [
         withWeb({ secrets: ["key"] }, { secrets: { key: { environment: "DOCKERNET_UNSET" } } }),
         "services.web.secrets.key",
@@ -69,18 +91,49 @@ describe("ComposeProject", function () {
       ],
       "501 containers": [withWeb({ scale: 501 }), "500", "501"],
       "a billion containers": [withWeb({ scale: 1e9 }), "500"],
-      "a WebAssembly platform": [withWeb({ platform: "wasi/wasm" }), "services.web.platform", "wasi/wasm"],
+      "a WebAssembly platform": [
+        withWeb({ platform: "wasi/wasm" }),
+        "services.web.platform",
+        "wasi/wasm",
+      ],
       "a pull at each start": [withWeb({ pull_policy: "always" }), "services.web.pull_policy"],
-      "a build from a URL": [withWeb({ build: "https://example.test/a.git" }), "services.web.build.context"],
-      "a build without its folder": [withWeb({ build: "missing" }), "services.web.build.context", "missing"],
+      "a build from a URL": [
+        withWeb({ build: "https://example.test/a.git" }),
+        "services.web.build.context",
+      ],
+      "a build without its folder": [
+        withWeb({ build: "missing" }),
+        "services.web.build.context",
+        "missing",
+      ],
       "a build without its Dockerfile": [withWeb({ build: "." }), "services.web.build.dockerfile"],
-      "an empty entrypoint without a command": [withWeb({ entrypoint: [] }), "services.web.entrypoint"],
-      "a seccomp profile": [withWeb({ security_opt: ["seccomp=profile.json"] }), "services.web.security_opt"],
+      "an empty entrypoint without a command": [
+        withWeb({ entrypoint: [] }),
+        "services.web.entrypoint",
+      ],
+      "a seccomp profile": [
+        withWeb({ security_opt: ["seccomp=profile.json"] }),
+        "services.web.security_opt",
+      ],
       "a job that is restarted": [withJob({ restart: "always" }), "services.job.restart"],
-      "a job with a health check": [withJob({ healthcheck: { test: "true" } }), "services.job.healthcheck"],
-      "a health check without a test": [withWeb({ healthcheck: { interval: "1s" } }), "services.web.healthcheck.test"],
-      "a range of host ports for one port": [withWeb({ ports: ["9000-9005:80"] }), "services.web.ports", "9000-9005"],
-      "replicas with one host port": [withWeb({ scale: 2, ports: ["8080:80"] }), "services.web.ports", "8080"],
+      "a job with a health check": [
+        withJob({ healthcheck: { test: "true" } }),
+        "services.job.healthcheck",
+      ],
+      "a health check without a test": [
+        withWeb({ healthcheck: { interval: "1s" } }),
+        "services.web.healthcheck.test",
+      ],
+      "a range of host ports for one port": [
+        withWeb({ ports: ["9000-9005:80"] }),
+        "services.web.ports",
+        "9000-9005",
+      ],
+      "replicas with one host port": [
+        withWeb({ scale: 2, ports: ["8080:80"] }),
+        "services.web.ports",
+        "8080",
+      ],
       "a link with an alias": [
         { services: { web: { image, links: ["db:store"] }, db: { image } } },
         "services.web.links",
@@ -90,7 +143,11 @@ describe("ComposeProject", function () {
         withWeb({ extra_hosts: ["a=127.0.0.2", "a=127.0.0.3"] }),
         "services.web.extra_hosts",
       ],
-      "a memory limit that is no whole MiB": [withWeb({ mem_limit: 100_000_000 }), "services.web.mem_limit", "96m"],
+      "a memory limit that is no whole MiB": [
+        withWeb({ mem_limit: 100_000_000 }),
+        "services.web.mem_limit",
+        "96m",
+      ],
       "a network of another driver": [
         withWeb({}, { networks: { default: { driver: "macvlan" } } }),
         "networks.default.driver",
@@ -117,7 +174,10 @@ describe("ComposeProject", function () {
       const pipe = join(dirname(writeProject({})), "pipe");
       execFileSync("mkfifo", [pipe]);
       for (const files of [[], ["/missing.yaml"], [pipe]]) {
-        assert.throws(() => readProject({ files }, composeCommand(), "/"), naming("files", ...files));
+        assert.throws(
+          () => readProject({ files }, composeCommand(), "/"),
+          naming("files", ...files),
+        );
       }
     });
   });
@@ -143,14 +203,23 @@ describe("ComposeProject", function () {
 
     it("$PWD as the project's folder", () => {
       const file = writeProject(withWeb({ volumes: ["$PWD/data:/data"] }));
-      assert.equal(readFile(file).model.services.web?.volumes?.[0]?.source, join(dirname(file), "data"));
+      assert.equal(
+        readFile(file).model.services.web?.volumes?.[0]?.source,
+        join(dirname(file), "data"),
+      );
     });
 
     it("an unset variable and an unsupported key in a service of an inactive profile", () => {
-      const debug = { image, profiles: ["debug"], uts: "host", environment: { KEY: "$DOCKERNET_UNSET" } };
-      assert.deepEqual(Object.keys(readFile(writeProject({ services: { web: { image }, debug } })).model.services), [
-        "web",
-      ]);
+      const debug = {
+        image,
+        profiles: ["debug"],
+        uts: "host",
+        environment: { KEY: "$DOCKERNET_UNSET" },
+      };
+      assert.deepEqual(
+        Object.keys(readFile(writeProject({ services: { web: { image }, debug } })).model.services),
+        ["web"],
+      );
     });
 
     it("a project with an unlisted override file, and warns of that file", () => {
@@ -166,7 +235,13 @@ describe("ComposeProject", function () {
 
   describe("the search for Compose", () => {
     const { program } = fakeProgramsHere();
-    const VERSIONS = { "1.29.2": false, "2.0.0": true, "v2.24.6-desktop.1": true, dev: true, "": false };
+    const VERSIONS = {
+      "1.29.2": false,
+      "2.0.0": true,
+      "v2.24.6-desktop.1": true,
+      dev: true,
+      "": false,
+    };
     for (const [version, isTaken] of Object.entries(VERSIONS)) {
       it(`${isTaken ? "takes" : "passes over"} a program that prints the version "${version}"`, () => {
         program("docker", "exit 1");
@@ -178,14 +253,28 @@ describe("ComposeProject", function () {
 
   it("has every supported key in a fixture", () => {
     const file = fixture();
-    const options = ["--file", file, "--file", join(dirname(file), "mocked.yaml"), "--profile", "debug"];
-    const model = JSON.parse(composeConfig({ command: composeCommand(), options, folder: dirname(file) }).json);
+    const options = [
+      "--file",
+      file,
+      "--file",
+      join(dirname(file), "mocked.yaml"),
+      "--profile",
+      "debug",
+    ];
+    const model = JSON.parse(
+      composeConfig({ command: composeCommand(), options, folder: dirname(file) }).json,
+    );
     const unused = (keys: SupportedKeys, values: readonly unknown[], path: string): string[] =>
       Object.entries(keys).flatMap(([key, inner]) => {
         const maps = values
           .flat()
-          .filter((value): value is Record<string, unknown> => typeof value === "object" && value !== null);
-        const found = maps.flatMap((map) => (key === "*" ? Object.values(map) : key in map ? [map[key]] : []));
+          .filter(
+            (value): value is Record<string, unknown> =>
+              typeof value === "object" && value !== null,
+          );
+        const found = maps.flatMap((map) =>
+          key === "*" ? Object.values(map) : key in map ? [map[key]] : [],
+        );
         if (found.length === 0) return `${path}${key}`;
         return inner === true ? [] : unused(inner, found, `${path}${key}.`);
       });
@@ -217,27 +306,47 @@ describe("ComposeProject", function () {
     it("publishes a port without an address on publishAddress, by default on the loopback", async () => {
       const file = writeProject(withWeb({ ports: ["80:80", "127.0.0.2:81:81"] }));
       const addresses = async (more: object) =>
-        ((await declared(file, more)).container("web").ports as { ip: string }[]).map(({ ip }) => ip);
+        ((await declared(file, more)).container("web").ports as { ip: string }[]).map(
+          ({ ip }) => ip,
+        );
       assert.deepEqual(await addresses({}), ["127.0.0.1", "127.0.0.2"]);
       assert.deepEqual(await addresses({ publishAddress: "0.0.0.0" }), ["0.0.0.0", "127.0.0.2"]);
     });
 
     it("declares one image for all services that name it, also if a service builds that image", async () => {
-      const services = { a: { image }, b: { image }, built: { image: "own:1", build: "." }, user: { image: "own:1" } };
-      const { seen, container } = await declared(writeProject({ services }, { Dockerfile: "FROM scratch\n" }));
+      const services = {
+        a: { image },
+        b: { image },
+        built: { image: "own:1", build: "." },
+        user: { image: "own:1" },
+      };
+      const { seen, container } = await declared(
+        writeProject({ services }, { Dockerfile: "FROM scratch\n" }),
+      );
       assert.equal(seen.filter(({ type }) => type.endsWith(":RemoteImage")).length, 2);
       assert.equal(container("user").image, container("built").image);
     });
 
     it("runs the command as the entrypoint if the file empties the entrypoint", async () => {
-      const { container } = await declared(writeProject(withWeb({ entrypoint: [], command: ["serve", "-v"] })));
-      assert.deepEqual([container("web").entrypoints, container("web").command], [["serve", "-v"], undefined]);
+      const { container } = await declared(
+        writeProject(withWeb({ entrypoint: [], command: ["serve", "-v"] })),
+      );
+      assert.deepEqual(
+        [container("web").entrypoints, container("web").command],
+        [["serve", "-v"], undefined],
+      );
     });
 
     it("mounts a secret that is binary or under a mount, and writes any other secret", async () => {
-      const web = { secrets: ["text", "binary", { source: "text", target: "/data/key" }], volumes: ["/data"] };
+      const web = {
+        secrets: ["text", "binary", { source: "text", target: "/data/key" }],
+        volumes: ["/data"],
+      };
       const secrets = { text: { file: "text" }, binary: { file: "binary" } };
-      const file = writeProject(withWeb(web, { secrets }), { text: "a", binary: Buffer.from([255]) });
+      const file = writeProject(withWeb(web, { secrets }), {
+        text: "a",
+        binary: Buffer.from([255]),
+      });
       const inputs = (await declared(file)).container("web");
       assert.match(JSON.stringify(inputs.uploads), /^(?!.*(binary|\/data)).*\/run\/secrets\/text/);
       const binds = (inputs.volumes as { hostPath?: string; containerPath: string }[]).filter(
@@ -250,9 +359,16 @@ describe("ComposeProject", function () {
     });
 
     it("copies the paths of the project's folder to a RemoteEngine, and leaves other paths to that host", async () => {
-      const volumes = ["./site:/site", "/var/run/docker.sock:/var/run/docker.sock", "../shop-data:/data"];
+      const volumes = [
+        "./site:/site",
+        "/var/run/docker.sock:/var/run/docker.sock",
+        "../shop-data:/data",
+      ];
       const file = writeProject(withWeb({ volumes }), { "site/index.html": "hello" });
-      const connection = { host: "10.0.8.1", hostKey: `ssh-ed25519 ${"AAAAC3NzaC1lZDI1NTE5AAAAI".padEnd(68, "B")}` };
+      const connection = {
+        host: "10.0.8.1",
+        hostKey: `ssh-ed25519 ${"AAAAC3NzaC1lZDI1NTE5AAAAI".padEnd(68, "B")}`,
+      };
       const { seen, container } = await declared(
         file,
         {},
@@ -260,7 +376,9 @@ describe("ComposeProject", function () {
       );
       const script = textOf(inputsOf(seen, "command:remote:Command", "shop-files").stdin);
       assert.match(script, /^MOUNTS='site'$/m);
-      const [site, ...others] = (container("web").volumes as { hostPath: string }[]).map(({ hostPath }) => hostPath);
+      const [site, ...others] = (container("web").volumes as { hostPath: string }[]).map(
+        ({ hostPath }) => hostPath,
+      );
       assert.ok(!site?.startsWith(dirname(file)) && site?.endsWith("/site"));
       assert.deepEqual(others, ["/var/run/docker.sock", `${dirname(file)}-data`]);
     });
@@ -268,7 +386,10 @@ describe("ComposeProject", function () {
 
   describe("the files for a host", () => {
     const read = (files: Parameters<typeof writeProject>[1], prepare = (_folder: string) => {}) => {
-      const file = writeProject(withWeb({ volumes: ["./site:/site", "./missing:/missing"] }), files);
+      const file = writeProject(
+        withWeb({ volumes: ["./site:/site", "./missing:/missing"] }),
+        files,
+      );
       prepare(dirname(file));
       return readMountedFiles(readFile(file), ["web"]);
     };
@@ -286,8 +407,13 @@ describe("ComposeProject", function () {
 
     it("are refused if a secret that must be mounted is outside of the project's folder", () => {
       const secrets = { key: { file: "../key" } };
-      const file = writeProject(withWeb({ read_only: true, secrets: ["key"] }, { secrets }), { "../key": "a" });
-      assert.throws(() => readMountedFiles(readFile(file), ["web"]), naming("services.web", "/run/secrets/key"));
+      const file = writeProject(withWeb({ read_only: true, secrets: ["key"] }, { secrets }), {
+        "../key": "a",
+      });
+      assert.throws(
+        () => readMountedFiles(readFile(file), ["web"]),
+        naming("services.web", "/run/secrets/key"),
+      );
     });
 
     it("are refused past the limits of size and number", () => {
@@ -296,7 +422,10 @@ describe("ComposeProject", function () {
         () => read({ "site/a": Buffer.alloc(MOST_COPIED_MIB * 2 ** 20 + 1) }),
         naming("services.web.volumes", "site", "MiB"),
       );
-      const many = Array.from({ length: MOST_COPIED_FILES + 1 }, (_, index) => [`site/${index}`, ""]);
+      const many = Array.from({ length: MOST_COPIED_FILES + 1 }, (_, index) => [
+        `site/${index}`,
+        "",
+      ]);
       assert.throws(() => read(Object.fromEntries(many)), naming(`${MOST_COPIED_FILES}`));
     });
 
@@ -306,7 +435,8 @@ describe("ComposeProject", function () {
         naming("site/link"),
       );
       assert.throws(
-        () => read({ "site/a": "" }, (folder) => execFileSync("mkfifo", [join(folder, "site/pipe")])),
+        () =>
+          read({ "site/a": "" }, (folder) => execFileSync("mkfifo", [join(folder, "site/pipe")])),
         naming("site/pipe"),
       );
       assert.throws(() => read({ "site/a\nb": "" }), naming("site/a\\nb"));

@@ -35,13 +35,22 @@ describe("the arguments of a Container", () => {
   });
 
   it("wait for all retries of a health check", async () => {
-    const healthcheck = { tests: ["CMD", "true"], interval: "1m30s", retries: 2, startPeriod: "500ms" };
+    const healthcheck = {
+      tests: ["CMD", "true"],
+      interval: "1m30s",
+      retries: 2,
+      startPeriod: "500ms",
+    };
     assert.equal(await timeLimitSec({ healthcheck }), 60 + 181);
     assert.equal(await timeLimitSec({ healthcheck, healthTimeoutSec: 7 }), 7);
   });
 
   it("resolve the paths of binds on this host", async () => {
-    const mounts = ["~/a", ".", "./b/c"].map((source) => ({ type: "bind" as const, source, target: "/x" }));
+    const mounts = ["~/a", ".", "./b/c"].map((source) => ({
+      type: "bind" as const,
+      source,
+      target: "/x",
+    }));
     const { volumes } = await inputsFor({ mounts });
     const paths = (volumes as { hostPath: string }[]).map(({ hostPath }) => hostPath);
     assert.deepEqual(paths, [join(homedir(), "a"), resolve(), resolve("b/c")]);
@@ -61,7 +70,8 @@ describe("the arguments of a Container", () => {
       [{ envFiles: ["missing.env"] }, "missing.env"],
       [{ network: "container:db", networks: [{ name: "back" }] }, "container:db"],
     ];
-    for (const [args, value] of wrong) naming(value)({ message: refusalOf(seen, () => make(args)) });
+    for (const [args, value] of wrong)
+      naming(value)({ message: refusalOf(seen, () => make(args)) });
   });
 
   it("have the working directory as the engine stores it", async () => {
@@ -106,10 +116,25 @@ describe("an anonymous volume", () => {
     ["of the image is mounted", true, {}, true],
     ["of the program is mounted", false, { volumes: [{ containerPath: "/data/" }] }, true],
     ["is left when the program removes its mount", false, {}, false],
-    ["is left for a named one", true, { volumes: [{ containerPath: "/data", volumeName: "named" }] }, false],
-    ["is left for a bind", true, { volumes: [{ containerPath: "/data", hostPath: "/srv" }] }, false],
+    [
+      "is left for a named one",
+      true,
+      { volumes: [{ containerPath: "/data", volumeName: "named" }] },
+      false,
+    ],
+    [
+      "is left for a bind",
+      true,
+      { volumes: [{ containerPath: "/data", hostPath: "/srv" }] },
+      false,
+    ],
     ["is left for memory", true, { tmpfs: { "/data": "" } }, false],
-    ["is left for the mount of a transformation", true, { mounts: [{ type: "bind", target: "/data" }] }, false],
+    [
+      "is left for the mount of a transformation",
+      true,
+      { mounts: [{ type: "bind", target: "/data" }] },
+      false,
+    ],
   ] as const;
   for (const [title, ofImage, wanted, isMounted] of cases) {
     it(title, () => {
@@ -120,7 +145,8 @@ describe("an anonymous volume", () => {
 });
 
 describe("the report of a failed start", () => {
-  const NO_SHELL = 'OCI runtime exec failed: exec: "sh": executable file not found in $PATH: unknown';
+  const NO_SHELL =
+    'OCI runtime exec failed: exec: "sh": executable file not found in $PATH: unknown';
   const cases = [
     { named: "init: false", output: "s6-overlay-suexec: fatal: can only run as pid 1", code: 100 },
     { named: "capabilities", output: "chown: /data: Operation not permitted", code: 1 },

@@ -7,9 +7,12 @@ import { assignments, readScript } from "../../../components/host-script/scriptT
 import { scratchFolder } from "../../support/workshop.ts";
 import { fakePrograms } from "../fakes.ts";
 
-const script = (path: string) => readScript(new URL(`../../../components/${path}`, import.meta.url));
+const script = (path: string) =>
+  readScript(new URL(`../../../components/${path}`, import.meta.url));
 const ENGINE = script("docker-engine/engine.sh");
-const SPIES = ["install", "start", "remove"].map((verb) => `${verb}_engine() { echo ${verb}; }`).join("; ");
+const SPIES = ["install", "start", "remove"]
+  .map((verb) => `${verb}_engine() { echo ${verb}; }`)
+  .join("; ");
 
 /** A host whose programs are these; all calls of apt-get are in its log. */
 function host(programs: Readonly<Record<string, string>> = {}) {
@@ -27,8 +30,13 @@ function host(programs: Readonly<Record<string, string>> = {}) {
     },
     aptCalls: () => (existsSync(log) ? readFileSync(log, "utf8").trim().split("\n") : []),
     run: (verb: string, clusterStore = false) => {
-      const variables = assignments({ OWNER: "dockernet/mine", ...engineVariables({ clusterStore }) });
-      return sh(`set -eu\n${variables}\n${ENGINE}\nSTATE=${state} LEDGER=${state}/ledger ${paths}\n${verb}`);
+      const variables = assignments({
+        OWNER: "dockernet/mine",
+        ...engineVariables({ clusterStore }),
+      });
+      return sh(
+        `set -eu\n${variables}\n${ENGINE}\nSTATE=${state} LEDGER=${state}/ledger ${paths}\n${verb}`,
+      );
     },
   };
 }
@@ -51,7 +59,9 @@ describe("a missing Docker engine", () => {
   });
 
   it("waits for cloud-init before it calls apt", () => {
-    const { run, aptCalls } = host({ "cloud-init": 'echo "cloud-init $*" >>"$(dirname "$0")/apt-get.log"; exit 2' });
+    const { run, aptCalls } = host({
+      "cloud-init": 'echo "cloud-init $*" >>"$(dirname "$0")/apt-get.log"; exit 2',
+    });
     assert.equal(run("fetch_lists").status, 0);
     assert.deepEqual(aptCalls(), ["cloud-init status --wait", "-qq update"]);
   });
@@ -66,7 +76,9 @@ describe("a missing Docker engine", () => {
       program("apt-get", "");
       program("uname", "echo 6.12.0-el10");
       program("zcat", `echo '${config}'`);
-      return sh(`set -eu\n${assignments(engineVariables({}))}\n${text}\nhas_engine() { false; }; check_install`);
+      return sh(
+        `set -eu\n${assignments(engineVariables({}))}\n${text}\nhas_engine() { false; }; check_install`,
+      );
     };
     const option = "CONFIG_NETFILTER_XT_MATCH_ADDRTYPE";
     const refused = check(`# ${option} is not set`);
@@ -75,16 +87,23 @@ describe("a missing Docker engine", () => {
   });
 
   it("needs a checksum of an unknown version, and 20.10 for a cluster store", () => {
-    for (const clusterStore of [true, false]) assert.equal(engineSourceProblem({ clusterStore }), undefined);
+    for (const clusterStore of [true, false])
+      assert.equal(engineSourceProblem({ clusterStore }), undefined);
     assert.match(engineSourceProblem({ archive: { version: "27.0.1" } }) ?? "", /SHA-256/);
-    assert.match(engineSourceProblem({ clusterStore: true, archive: { version: "28.5.2" } }) ?? "", /20\.10/);
+    assert.match(
+      engineSourceProblem({ clusterStore: true, archive: { version: "28.5.2" } }) ?? "",
+      /20\.10/,
+    );
   });
 });
 
 describe("a Docker engine that this stack has not installed", () => {
   it("is neither changed nor removed, whatever its version or owner", () => {
     for (const owner of [undefined, "dockernet/other"]) {
-      const { run, state, aptCalls } = host({ dockerd: "echo Docker version 26.1.5, build x", systemctl: "exit 1" });
+      const { run, state, aptCalls } = host({
+        dockerd: "echo Docker version 26.1.5, build x",
+        systemctl: "exit 1",
+      });
       if (owner) writeFileSync(join(state, "owner"), owner);
       assert.deepEqual(run("check; up; down", true), { status: 0, stdout: "26.1.5\n", stderr: "" });
       assert.deepEqual([aptCalls(), existsSync(state)], [[], true]);
@@ -108,9 +127,14 @@ describe("a Docker engine that this stack has installed", () => {
   it("is outside lib, unless an earlier release has left its folder, link or unit", () => {
     const home = (left: string) => {
       const { sh, folder } = fakePrograms();
-      const text = ENGINE.replaceAll(/(?<=[=" ])(?=\/usr\/local\/|\/usr\/bin\/docker|\/etc\/systemd)/g, folder);
+      const text = ENGINE.replaceAll(
+        /(?<=[=" ])(?=\/usr\/local\/|\/usr\/bin\/docker|\/etc\/systemd)/g,
+        folder,
+      );
       const prepare = `cd ${folder}; mkdir -p usr/bin etc/systemd/system; old=$PWD/usr/local/lib/dockernet-engine`;
-      return sh(`set -eu; ${prepare}; ${left}\n${text}\necho "$ARCHIVE_HOME"`).stdout.trim().replace(folder, "");
+      return sh(`set -eu; ${prepare}; ${left}\n${text}\necho "$ARCHIVE_HOME"`)
+        .stdout.trim()
+        .replace(folder, "");
     };
     assert.equal(home(":"), "/usr/local/dockernet-engine");
     for (const left of [
@@ -129,7 +153,11 @@ describe("a Docker engine that this stack has installed", () => {
   });
 
   it("stays if it does not say what it holds", () => {
-    const { run, state, begin, aptCalls } = host({ dockerd: "", docker: "exit 1", "dpkg-query": "echo installed" });
+    const { run, state, begin, aptCalls } = host({
+      dockerd: "",
+      docker: "exit 1",
+      "dpkg-query": "echo installed",
+    });
     begin("package");
     run('mkdir "$LEDGER"; add_to installed docker.io');
     writeFileSync(join(state, "complete"), "");
@@ -141,7 +169,10 @@ describe("a Docker engine that this stack has installed", () => {
 describe("the launcher of an engine with a cluster store", () => {
   const launched = (version: string, path?: string) => {
     const { program, sh, folder } = fakePrograms();
-    program("dockerd", `[ "$1" != --version ] || set -- "Docker version ${version}, build x"; printf '%s\\n' "$@"`);
+    program(
+      "dockerd",
+      `[ "$1" != --version ] || set -- "Docker version ${version}, build x"; printf '%s\\n' "$@"`,
+    );
     const command = `env A=b ${path ?? `${folder}/dockerd`} --cluster-store=x '--label=a b' --cluster-store-opt=y`;
     return sh(`set -- ${command}\n${script("cluster-store-engine/launch.sh")}`)
       .stdout.trim()
@@ -150,7 +181,11 @@ describe("the launcher of an engine with a cluster store", () => {
 
   it("passes all options unless the version is known to lack stores", () => {
     for (const version of ["20.10.24+dfsg1", "dev"])
-      assert.deepEqual(launched(version), ["--cluster-store=x", "--label=a b", "--cluster-store-opt=y"]);
+      assert.deepEqual(launched(version), [
+        "--cluster-store=x",
+        "--label=a b",
+        "--cluster-store-opt=y",
+      ]);
   });
 
   it("leaves out the store after an upgrade, which may have moved the program", () => {
@@ -164,7 +199,9 @@ describe("the source of etcd by default", () => {
     const choice = script("etcd-cluster/install.sh").replace("[ -x /usr/bin/etcd ]", "false");
     const source = (hasApt: boolean) => {
       const text = choice.replace(/^has_apt\(\).*/m, `has_apt() { ${hasApt}; }`);
-      return fakePrograms().sh(`${assignments(sourceVariables(undefined))}\n${text}\necho "$SOURCE $VERSION"`).stdout;
+      return fakePrograms().sh(
+        `${assignments(sourceVariables(undefined))}\n${text}\necho "$SOURCE $VERSION"`,
+      ).stdout;
     };
     assert.deepEqual([source(true), source(false)], ["package 3.5.21\n", "archive 3.5.21\n"]);
   });

@@ -20,8 +20,8 @@ describe("endpoints in a cluster store", () => {
   const { folder, program, sh } = fakePrograms();
 
   /**
-   * What the engine is asked to do if the store has these endpoints, `running` are on the network, those and `later` at the
-   * second look, and `stopped` exist.
+   * What the engine is asked to do if the store has these endpoints, `running` are on the network,
+   * those and `later` at the second look, and `stopped` exist.
    */
   function asked(
     endpoints: readonly Endpoint[],
@@ -51,7 +51,8 @@ describe("endpoints in a cluster store", () => {
       esac`,
     );
     const values = endpoints.map(
-      (endpoint, index) => `"get /docker/network/v1.0/endpoint/n1/${index}") echo '${JSON.stringify(endpoint)}' ;;`,
+      (endpoint, index) =>
+        `"get /docker/network/v1.0/endpoint/n1/${index}") echo '${JSON.stringify(endpoint)}' ;;`,
     );
     const keys = endpoints.map((_, index) => `/docker/network/v1.0/endpoint/n1/${index}`);
     program(
@@ -61,7 +62,9 @@ describe("endpoints in a cluster store", () => {
       set*) echo "$4 $5" >>${log} ;; *) exit 1 ;; esac`,
     );
     const variables = { STORE: `etcd://${HERE}:2379`, ADDRESS: HERE, ADDRESSES: addresses };
-    const { status, stderr } = sh(`set -eu\n${assignments(variables)}\n${readScript(SCRIPT)}\nrelease_endpoints n1\n`);
+    const { status, stderr } = sh(
+      `set -eu\n${assignments(variables)}\n${readScript(SCRIPT)}\nrelease_endpoints n1\n`,
+    );
     assert.deepEqual([status, stderr !== ""], [0, warns], stderr);
     return readFileSync(log, "utf8").trim().split("\n").filter(Boolean);
   }
@@ -108,9 +111,14 @@ describe("an engine that sends packets to a host's old address", () => {
   it("starts the containers that it has stopped, also if its restart fails", () => {
     const { folder, program, sh } = fakePrograms();
     program("docker", 'if [ "$1" = ps ]; then echo web; else echo "$*" >>"$0.log"; fi');
-    const script = readScript(new URL("../../../components/overlay-network/moved.sh", import.meta.url));
+    const script = readScript(
+      new URL("../../../components/overlay-network/moved.sh", import.meta.url),
+    );
     const failing = "forwards_to_lost() { :; }; restart() { return 1; }";
-    assert.equal(sh(`set -eu\nNAME=demo ADDRESSES=${HERE}\n${script}\n${failing}\nfollow_moves n1`).status, 1);
+    assert.equal(
+      sh(`set -eu\nNAME=demo ADDRESSES=${HERE}\n${script}\n${failing}\nfollow_moves n1`).status,
+      1,
+    );
     assert.equal(readFileSync(join(folder, "docker.log"), "utf8"), "stop web\nstart web\n");
   });
 });

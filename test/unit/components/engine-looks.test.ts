@@ -6,7 +6,8 @@ import { assignments, readScript, withVerbs } from "../../../components/host-scr
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { fakePrograms } from "../fakes.ts";
 
-const SILENT = "Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?";
+const SILENT =
+  "Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the docker daemon running?";
 const MINE = "dockernet/practice";
 /** Commands that change something on an engine. */
 const CHANGES = /\b(rm|disconnect|leave|init|join(?!-)|create|rename|run|update)\b/;
@@ -22,8 +23,16 @@ describe("a script that asks an engine", () => {
     program("ip", "echo '1: eth0 inet 10.0.0.11/24 brd 10.0.0.255'");
   });
 
-  /** Runs a verb of a script with these programs; returns its exit code, its output and what it changed. */
-  function run(file: string, verb: string, variables: Record<string, string>, { docker = "", curl = "exit 7" }) {
+  /**
+   * Runs a verb of a script with these programs; returns its exit code, its output and what it
+   * changed.
+   */
+  function run(
+    file: string,
+    verb: string,
+    variables: Record<string, string>,
+    { docker = "", curl = "exit 7" },
+  ) {
     writeFileSync(log, "");
     program("docker", `echo "$*" >>${log}\n${docker}`);
     program("curl", curl);
@@ -55,7 +64,9 @@ describe("a script that asks an engine", () => {
     esac`;
   for (const [file, variables] of FORGETS) {
     it(`forgets nothing if the engine does not answer: ${file}`, () => {
-      const { status, stderr, changed } = run(file, "down", variables, { docker: `echo '${SILENT}' >&2; exit 1` });
+      const { status, stderr, changed } = run(file, "down", variables, {
+        docker: `echo '${SILENT}' >&2; exit 1`,
+      });
       assert.notEqual(status, 0, stderr);
       assert.deepEqual(changed, []);
       for (const words of ["No such $1: $name", "$1 $name not found", "get $name: no such $1"]) {
@@ -88,11 +99,23 @@ describe("a script that asks an engine", () => {
 
   describe("of a swarm's node", () => {
     const OTHER = "10.0.0.12";
-    const node = { ADDRESS: "10.0.0.11", DATA_ADDRESS: "10.0.0.11", OWNER: MINE, DATA_PORT: "4789", OTHERS: OTHER };
+    const node = {
+      ADDRESS: "10.0.0.11",
+      DATA_ADDRESS: "10.0.0.11",
+      OWNER: MINE,
+      DATA_PORT: "4789",
+      OTHERS: OTHER,
+    };
     const refused = `echo "* connect to ${OTHER} port 2377 failed: Connection refused"; exit 7`;
     const changes = (
       state: string,
-      { verb = "update", owner = MINE, curl = refused, variables = {} as Record<string, string>, raft = true } = {},
+      {
+        verb = "update",
+        owner = MINE,
+        curl = refused,
+        variables = {} as Record<string, string>,
+        raft = true,
+      } = {},
     ) => {
       rmSync(data, { recursive: true, force: true });
       mkdirSync(join(data, "dockernet-swarm"), { recursive: true });
@@ -102,8 +125,16 @@ describe("a script that asks an engine", () => {
         *DockerRootDir*) echo ${data} ;; *LiveRestore*) echo false ;; *ClusterStore*) ;;
         *LocalNodeState*) if [ -e ${data}/left ]; then echo inactive; else echo '${state}'; fi ;;
         *"swarm leave"*) touch ${data}/left ;; *Cluster*) echo c1 ;; *) echo x ;; esac`;
-      const { status, changed } = run("swarm-cluster/node.sh", verb, { ...node, ...variables }, { docker, curl });
-      return { ok: status === 0, changed: changed.map((line) => line.split(" ").slice(0, 2).join(" ")) };
+      const { status, changed } = run(
+        "swarm-cluster/node.sh",
+        verb,
+        { ...node, ...variables },
+        { docker, curl },
+      );
+      return {
+        ok: status === 0,
+        changed: changed.map((line) => line.split(" ").slice(0, 2).join(" ")),
+      };
     };
 
     it("leaves a swarm, and creates one, only if the engine says that it is in none", () => {
@@ -132,7 +163,9 @@ describe("a script that asks an engine", () => {
     });
 
     it("starts only containers with a restart policy that the engine could not attach", () => {
-      const script = readScript(pathToFileURL(join(PROJECT, "components/swarm-cluster/reattach.sh")));
+      const script = readScript(
+        pathToFileURL(join(PROJECT, "components/swarm-cluster/reattach.sh")),
+      );
       const commands = (state: string, code = 0) => {
         writeFileSync(log, "");
         program(
@@ -142,10 +175,17 @@ describe("a script that asks an engine", () => {
         sh(script);
         return readFileSync(log, "utf8").split("\n").filter(Boolean);
       };
-      assert.deepEqual(commands("exited unless-stopped attaching to network failed"), ["start", "restart"]);
+      assert.deepEqual(commands("exited unless-stopped attaching to network failed"), [
+        "start",
+        "restart",
+      ]);
       assert.deepEqual(commands("exited always Could not attach to network demo"), ["start"]);
       assert.equal(commands("exited always Could not attach to network demo", 1).length, 20);
-      for (const state of ["no attaching to network failed", "unless-stopped ", "always port is already allocated"]) {
+      for (const state of [
+        "no attaching to network failed",
+        "unless-stopped ",
+        "always port is already allocated",
+      ]) {
         assert.deepEqual(commands(`exited ${state}`), [], state);
       }
     });
@@ -161,20 +201,37 @@ describe("a script that asks an engine", () => {
       assert.deepEqual(changes("inactive", { curl }), { ok: false, changed: [] });
       assert.deepEqual(changes("inactive", { curl: "exit 28" }), { ok: false, changed: [] });
       assert.deepEqual(changes("inactive", { curl: "exit 0" }), { ok: false, changed: [] });
-      assert.deepEqual(changes("inactive", { curl, verb: "up" }), { ok: true, changed: ["swarm init"] });
+      assert.deepEqual(changes("inactive", { curl, verb: "up" }), {
+        ok: true,
+        changed: ["swarm init"],
+      });
     });
 
     it("keeps the swarm of another environment, and of a manager that is to join another one", () => {
       assert.deepEqual(changes("active", { owner: "dockernet/other" }), { ok: false, changed: [] });
-      assert.deepEqual(changes("active", { owner: "dockernet/other", verb: "down" }), { ok: true, changed: [] });
+      assert.deepEqual(changes("active", { owner: "dockernet/other", verb: "down" }), {
+        ok: true,
+        changed: [],
+      });
       const joins = { JOIN: OTHER, TOKEN: "t", CLUSTER: "c1" };
       assert.deepEqual(changes("active", { variables: joins }), { ok: true, changed: [] });
-      assert.deepEqual(changes("active", { variables: { ...joins, CLUSTER: "c2" } }), { ok: false, changed: [] });
+      assert.deepEqual(changes("active", { variables: { ...joins, CLUSTER: "c2" } }), {
+        ok: false,
+        changed: [],
+      });
     });
   });
 
   it("keeps a service that the state does not know yet, if the first up fails", () => {
-    const variables = { NAME: "web", OWNER: MINE, CLUSTER: "c1", SPEC: "{}", WITHIN: "1", STAY: "1", DELAY: "0" };
+    const variables = {
+      NAME: "web",
+      OWNER: MINE,
+      CLUSTER: "c1",
+      SPEC: "{}",
+      WITHIN: "1",
+      STAY: "1",
+      DELAY: "0",
+    };
     const programs = { docker: `echo 1 id ${MINE}`, curl: "echo '[]'" };
     const { status, changed } = run("swarm-service/service.sh", "up", variables, programs);
     assert.deepEqual([status, changed], [1, []]);
@@ -202,8 +259,12 @@ describe("a script that asks an engine", () => {
   it("starts only containers again that the engine stopped in its start, and none if that time is not known", () => {
     const ago = (seconds: number) => new Date(Date.now() - seconds * 1000);
     const exited = { now: ago(5), long: ago(500) };
-    const lines = Object.entries(exited).map(([id, time]) => `${id} unless-stopped ${time.toISOString()}`);
-    const script = readScript(pathToFileURL(join(PROJECT, "components/cluster-store-engine/started.sh")));
+    const lines = Object.entries(exited).map(
+      ([id, time]) => `${id} unless-stopped ${time.toISOString()}`,
+    );
+    const script = readScript(
+      pathToFileURL(join(PROJECT, "components/cluster-store-engine/started.sh")),
+    );
     const started = (journal: string) => {
       writeFileSync(log, "");
       program("journalctl", `case "$*" in *short-unix*) printf '${journal}' ;; esac`);
@@ -230,7 +291,10 @@ describe("a script that asks an engine", () => {
       return sh(input).status;
     };
     assert.deepEqual([check(MINE, "", "/none"), check("dockernet/other", "", "/none")], [1, 0]);
-    assert.deepEqual([check("dockernet/other", "ours", data), check("dockernet/other", "theirs", data)], [1, 0]);
+    assert.deepEqual(
+      [check("dockernet/other", "ours", data), check("dockernet/other", "theirs", data)],
+      [1, 0],
+    );
   });
 
   it("removes a docker_gwbridge that came with it, also if that was in use in a replacement, and no older one", () => {

@@ -6,7 +6,8 @@ import { fakePrograms } from "../fakes.ts";
 
 const ENGINE = readScript(new URL("../../../components/docker-engine/engine.sh", import.meta.url));
 
-const hex = (address: string) => Buffer.from(address.split(".").map(Number)).reverse().toString("hex").toUpperCase();
+const hex = (address: string) =>
+  Buffer.from(address.split(".").map(Number)).reverse().toString("hex").toUpperCase();
 const route = (base: string, mask: string, gateway = "0.0.0.0", device = "eth0") =>
   [device, hex(base), hex(gateway), 1, 0, 0, 0, hex(mask)].join("\t");
 
@@ -14,10 +15,16 @@ const route = (base: string, mask: string, gateway = "0.0.0.0", device = "eth0")
 function host(client: string, ...routes: readonly string[]) {
   const { sh, folder } = fakePrograms();
   const config = join(folder, "config.json");
-  writeFileSync(join(folder, "routes"), ["Iface", route("0.0.0.0", "0.0.0.0", "10.0.0.1"), ...routes].join("\n"));
+  writeFileSync(
+    join(folder, "routes"),
+    ["Iface", route("0.0.0.0", "0.0.0.0", "10.0.0.1"), ...routes].join("\n"),
+  );
   const variables = `ROUTES=${folder}/routes STATE=${folder} LEDGER=${folder}/none CONFIG=${config} NEWEST=999`;
   const env = { SSH_CONNECTION: `${client} 50000 10.0.0.11 22` };
-  return { config, run: (call: string) => sh(`set -eu\n${ENGINE}\n${variables}\n${call}`, { env }) };
+  return {
+    config,
+    run: (call: string) => sh(`set -eu\n${ENGINE}\n${variables}\n${call}`, { env }),
+  };
 }
 
 describe("the subnets of an engine", () => {
@@ -26,8 +33,10 @@ describe("the subnets of an engine", () => {
       host(...of)
         .run("endangered_address")
         .stdout.trim();
-    for (const address of ["172.17.0.2", "172.18.255.254"]) assert.equal(endangered(address), address);
-    for (const address of ["10.1.2.3", "172.16.0.9", "192.168.1.5"]) assert.equal(endangered(address), "");
+    for (const address of ["172.17.0.2", "172.18.255.254"])
+      assert.equal(endangered(address), address);
+    for (const address of ["10.1.2.3", "172.16.0.9", "192.168.1.5"])
+      assert.equal(endangered(address), "");
     assert.equal(endangered("172.17.5.5", route("172.17.9.0", "255.255.255.0")), "");
     assert.equal(endangered("172.17.5.5", route("128.0.0.0", "128.0.0.0")), "172.17.5.5");
     assert.equal(endangered("192.168.1.5", route("172.16.0.0", "255.240.0.0")), "192.168.1.5");
@@ -49,7 +58,10 @@ describe("the subnets of an engine", () => {
     ] as const) {
       const { run, config } = host("172.17.5.5");
       writeFileSync(config, text);
-      assert.deepEqual([run("remove_pools; write_pools").status, readFileSync(config, "utf8")], [status, text]);
+      assert.deepEqual(
+        [run("remove_pools; write_pools").status, readFileSync(config, "utf8")],
+        [status, text],
+      );
     }
   });
 

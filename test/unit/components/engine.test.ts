@@ -10,11 +10,16 @@ import { recordResources } from "../mocks.ts";
 
 describe("the engine of a provider", () => {
   const { program } = fakeProgramsHere();
-  async function engineWith(script: string, settings: docker.ProviderArgs = { host: "unix:///none.sock" }) {
+  async function engineWith(
+    script: string,
+    settings: docker.ProviderArgs = { host: "unix:///none.sock" },
+  ) {
     await recordResources();
     program("docker", script);
     const providers = [new docker.Provider("other", settings)];
-    const shell = await engineShellOf(new pulumi.ComponentResource("test:index:It", "it", {}, { providers }));
+    const shell = await engineShellOf(
+      new pulumi.ComponentResource("test:index:It", "it", {}, { providers }),
+    );
     return new Engine(shell ?? assert.fail(), process.env);
   }
 
@@ -35,7 +40,9 @@ describe("the engine of a provider", () => {
     await recordResources();
     program("ssh", "exec sleep 5");
     const connection = { host: "127.0.0.1", hostKey: "ssh-ed25519 AAAA" };
-    const { provider } = new RemoteEngine("other", { host: { kind: "ssh", connection, slowness: 0.001 } });
+    const { provider } = new RemoteEngine("other", {
+      host: { kind: "ssh", connection, slowness: 0.001 },
+    });
     const shell = await engineShellOf(
       new pulumi.ComponentResource("test:index:It", "it", {}, { providers: [provider] }),
     );
@@ -43,12 +50,20 @@ describe("the engine of a provider", () => {
   });
 
   it("has the provider's certificates in files while it is asked", async () => {
-    const settings = { host: "tcp://127.0.0.1:1", caMaterial: "A", certMaterial: "B", keyMaterial: "C" };
+    const settings = {
+      host: "tcp://127.0.0.1:1",
+      caMaterial: "A",
+      certMaterial: "B",
+      keyMaterial: "C",
+    };
     const engine = await engineWith(
       'cd "$DOCKER_CERT_PATH"; pwd; echo "$DOCKER_TLS_VERIFY"; cat ca.pem cert.pem key.pem',
       settings,
     );
     const [folder = "", ...rest] = (await engine.logs("it", 1)).split("\n");
-    assert.deepEqual([rest, existsSync(folder), engine.shell.isSecret], [["1", "A", "B", "C"], false, true]);
+    assert.deepEqual(
+      [rest, existsSync(folder), engine.shell.isSecret],
+      [["1", "A", "B", "C"], false, true],
+    );
   });
 });

@@ -6,12 +6,16 @@ import { naming } from "../../support/assertions.ts";
 import { fakePrograms } from "../fakes.ts";
 
 const QUORUM = new URL("../../../components/etcd-cluster/quorum.sh", import.meta.url);
-const PEERS = [1, 2, 3].map((each) => `node${each} https://10.0.0.${each}:2379 https://10.0.0.${each}:2380`).join("\n");
+const PEERS = [1, 2, 3]
+  .map((each) => `node${each} https://10.0.0.${each}:2379 https://10.0.0.${each}:2380`)
+  .join("\n");
 
-const ELECTION = "raft2026/12/30 18:42:11 INFO: 8e9e05c52164694d is starting a new election at term 9";
+const ELECTION =
+  "raft2026/12/30 18:42:11 INFO: 8e9e05c52164694d is starting a new election at term 9";
 const REJECTED =
   'rejected connection from "10.0.0.2:47282" (error "remote error: tls: bad certificate", ServerName "")';
-const peerError = (error: string) => `health check for peer be91ddec1fb3 could not connect: ${error}`;
+const peerError = (error: string) =>
+  `health check for peer be91ddec1fb3 could not connect: ${error}`;
 const outsideValidity = (side: string) =>
   peerError(
     `x509: certificate has expired or is not yet valid: current time 2026-12-30T18:42:11Z is ${side} 2026-12-30T19:39:26Z`,
@@ -19,8 +23,15 @@ const outsideValidity = (side: string) =>
 const REFUSED = peerError("dial tcp 10.0.0.3:2380: connect: connection refused");
 const WRONG_SOURCE = "x509: certificate is valid for 10.0.0.2, 127.0.0.1, not 10.0.0.22";
 
-/** The error of a cluster without a quorum, whose member node1 has logged `earlier`, and logs `lines` while the script watches. */
-function failure(lines: readonly string[], earlier: readonly string[] = [], supervisor = "nohup"): string {
+/**
+ * The error of a cluster without a quorum, whose member node1 has logged `earlier`, and logs
+ * `lines` while the script watches.
+ */
+function failure(
+  lines: readonly string[],
+  earlier: readonly string[] = [],
+  supervisor = "nohup",
+): string {
   const { folder, program, sh } = fakePrograms();
   const log = join(folder, "log");
   writeFileSync(log, earlier.map((line) => `${line}\n`).join(""));
@@ -28,7 +39,13 @@ function failure(lines: readonly string[], earlier: readonly string[] = [], supe
   program("sleep", `cat ${folder}/lines >>${log}`);
   program("journalctl", "exit 1");
   const noQuorum = `LOG=${log}; silent() { echo node1; }; healthy() { :; }; await_all`;
-  const variables = { NAME: "node1", PEERS, SUPERVISOR: supervisor, TIMEOUT: "0", OWNER: "dockernet/vms" };
+  const variables = {
+    NAME: "node1",
+    PEERS,
+    SUPERVISOR: supervisor,
+    TIMEOUT: "0",
+    OWNER: "dockernet/vms",
+  };
   const { status, stderr } = sh(etcdText(QUORUM, noQuorum, variables));
   assert.equal(status, 1, stderr);
   return stderr;
@@ -40,7 +57,12 @@ describe("the error of an etcd cluster without a quorum", () => {
     ["an expired certificate", outsideValidity("after"), ["rotation"], false],
     ["another CA", peerError("x509: certificate signed by unknown authority"), ["rotation"], false],
     ["a peer that does not run", REFUSED, ["node3", "2380"], true],
-    ["a peer that does not answer", peerError("dial tcp 10.0.0.2:2380: i/o timeout"), ["node2", "2380"], true],
+    [
+      "a peer that does not answer",
+      peerError("dial tcp 10.0.0.2:2380: i/o timeout"),
+      ["node2", "2380"],
+      true,
+    ],
     [
       "a wrong source address",
       `rejected connection from "10.0.0.22:40100" (error "${WRONG_SOURCE}", ServerName "")`,

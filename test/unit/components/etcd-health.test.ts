@@ -15,7 +15,11 @@ describe("a member of etcd", () => {
       `${URL_1} is unhealthy: failed to commit proposal: Active Alarm(s): NOSPACE `,
       true,
     ],
-    ["has none", `${URL_1} is unhealthy: failed to commit proposal: context deadline exceeded`, false],
+    [
+      "has none",
+      `${URL_1} is unhealthy: failed to commit proposal: context deadline exceeded`,
+      false,
+    ],
     [
       "does not tell of its alarms",
       `${URL_1} is unhealthy: failed to commit proposal: Unable to fetch the alarm list`,
@@ -23,7 +27,10 @@ describe("a member of etcd", () => {
     ],
   ] as const) {
     it(`${has ? "has" : "is not known to have"} a quorum if it ${what}`, async () =>
-      assert.equal(await run("sh", ["-c", '. "$0"; echo "$1" | quorate', SCRIPT.pathname, said]), has ? URL_1 : ""));
+      assert.equal(
+        await run("sh", ["-c", '. "$0"; echo "$1" | quorate', SCRIPT.pathname, said]),
+        has ? URL_1 : "",
+      ));
   }
 
   const row = "8e9e05c52164694d, started, a, http://10.0.0.1:2380, http://10.0.0.1:2379";
@@ -46,10 +53,15 @@ describe("a member of etcd", () => {
 
   it("passes its check only if its alarms can be read", async () => {
     const members = { a: URL_1 };
-    const check = { kind: "quorum", id: "9.3", title: "", row: "9.3", lab: "overlay", on: "a", members } as Extract<
-      Check,
-      { kind: "quorum" }
-    >;
+    const check = {
+      kind: "quorum",
+      id: "9.3",
+      title: "",
+      row: "9.3",
+      lab: "overlay",
+      on: "a",
+      members,
+    } as Extract<Check, { kind: "quorum" }>;
     const answers: readonly (readonly [end: string, answer: object])[] = [
       ["/v2/keys/?quorum=true", { action: "get" }],
       ["/v2/members", { members: [{ name: "a", clientURLs: [URL_1] }] }],

@@ -31,7 +31,12 @@ type Files = Readonly<Record<string, string>>;
 function host(files: Files) {
   const { folder, program, sh } = fakePrograms();
   const path = (name: string): string => join(folder, name);
-  const all = { active: "inactive", enabled: "disabled", "dockernet-etcd-a/bootstrap": "", ...files };
+  const all = {
+    active: "inactive",
+    enabled: "disabled",
+    "dockernet-etcd-a/bootstrap": "",
+    ...files,
+  };
   for (const [name, text] of Object.entries(all)) {
     mkdirSync(dirname(path(name)), { recursive: true });
     writeFileSync(path(name), `${text}\n`);
@@ -56,25 +61,49 @@ describe("the unit of etcd's package", () => {
   const cases: readonly (readonly [string, Files, string, string])[] = [
     ["unused", {}, "masked inactive", "disabled inactive"],
     ["only stopped", { enabled: "enabled" }, "masked inactive", "enabled inactive"],
-    ["started by an update of a package that was installed here", stray, "masked inactive", "disabled inactive"],
+    [
+      "started by an update of a package that was installed here",
+      stray,
+      "masked inactive",
+      "disabled inactive",
+    ],
     ["started by the host's owner", running, "enabled active", "enabled active"],
     ["configured by the host's owner", { ...stray, settings }, "enabled active", "enabled active"],
-    ["configured, and stopped for now", { enabled: "enabled", settings }, "enabled inactive", "enabled inactive"],
-    ["replaced by the host's owner", { override: "[Unit]" }, "disabled inactive", "disabled inactive"],
+    [
+      "configured, and stopped for now",
+      { enabled: "enabled", settings },
+      "enabled inactive",
+      "enabled inactive",
+    ],
+    [
+      "replaced by the host's owner",
+      { override: "[Unit]" },
+      "disabled inactive",
+      "disabled inactive",
+    ],
   ];
   for (const [what, files, beside, after] of cases) {
     it(`is ${beside} beside a member and ${after} afterwards, if it was ${what}`, () => {
       const { unitAfter } = host(files);
-      assert.deepEqual([unitAfter("keep_packaged_off"), unitAfter("unmask_packaged")], [beside, after]);
+      assert.deepEqual(
+        [unitAfter("keep_packaged_off"), unitAfter("unmask_packaged")],
+        [beside, after],
+      );
     });
   }
 
   it("keeps a mask of the host's owner", () => {
-    assert.equal(host({}).unitAfter("systemctl mask; keep_packaged_off; unmask_packaged"), "masked inactive");
+    assert.equal(
+      host({}).unitAfter("systemctl mask; keep_packaged_off; unmask_packaged"),
+      "masked inactive",
+    );
   });
 
   it("is left alone by a member on other ports", () => {
-    assert.equal(host(stray).unitAfter("CLIENT_PORT=12379 PEER_PORT=12380; keep_packaged_off"), "enabled active");
+    assert.equal(
+      host(stray).unitAfter("CLIENT_PORT=12379 PEER_PORT=12380; keep_packaged_off"),
+      "enabled active",
+    );
   });
 
   it("loses its data only if that is newer than the member, and has never had a key", () => {
@@ -95,14 +124,19 @@ describe("the unit of etcd's package", () => {
 
   it("is masked during an installation, and no longer once a failed one is undone", () => {
     const { run, unitAfter } = host({ unfinished: "" });
-    assert.equal(run("need_programs() { packaged_state; exit 1; }; install_package").stdout, "masked\n");
+    assert.equal(
+      run("need_programs() { packaged_state; exit 1; }; install_package").stdout,
+      "masked\n",
+    );
     assert.equal(unitAfter("unmask_packaged"), "disabled inactive");
   });
 
   it("needs no systemctl", () => {
     const without = "has_program() { false; }; systemctl() { return 127; }; need_programs() { :; }";
     assert.equal(
-      host({ unfinished: "" }).run(`${without}; keep_packaged_off; install_package; unmask_packaged`).status,
+      host({ unfinished: "" }).run(
+        `${without}; keep_packaged_off; install_package; unmask_packaged`,
+      ).status,
       0,
     );
   });
@@ -111,8 +145,9 @@ describe("the unit of etcd's package", () => {
 describe("an etcd member", () => {
   it("runs while it waits for a quorum, but not in a crash loop", () => {
     const runs = (pid: string): boolean =>
-      host({ active: "activating" }).run(`next=7; sleep() { next=8; }; main_pid() { echo ${pid}; }; running`).status ===
-      0;
+      host({ active: "activating" }).run(
+        `next=7; sleep() { next=8; }; main_pid() { echo ${pid}; }; running`,
+      ).status === 0;
     assert.deepEqual(["7", "0", "$next"].map(runs), [true, false, false]);
   });
 
@@ -135,7 +170,10 @@ describe("an etcd member", () => {
   });
 
   it("shares a host with a member on other ports, and may get another owner", () => {
-    for (const files of [other("b", 23790), { ...other("a", 2379), "dockernet-etcd-a/token": "t" }]) {
+    for (const files of [
+      other("b", 23790),
+      { ...other("a", 2379), "dockernet-etcd-a/token": "t" },
+    ]) {
       assert.equal(host(files).run("check_owner").status, 0);
     }
   });
@@ -144,15 +182,23 @@ describe("an etcd member", () => {
 describe("an installation of etcd's package that did not finish", () => {
   /** What is installed when the next run asks only for programs that the host has. */
   function installedNext(files: Files): string {
-    const fakeApt = 'dpkg() { :; }; fetch_lists() { :; }; apt_get() { :; }; install_packages() { echo "$*"; }';
-    const { run } = host({ unfinished: "etcd-server etcd-client", "needs.engine": "docker.io", ...files });
+    const fakeApt =
+      'dpkg() { :; }; fetch_lists() { :; }; apt_get() { :; }; install_packages() { echo "$*"; }';
+    const { run } = host({
+      unfinished: "etcd-server etcd-client",
+      "needs.engine": "docker.io",
+      ...files,
+    });
     const { status, stdout, stderr } = run(`${fakeApt}; need_programs etcd sh:dash`);
     assert.equal(status, 0, stderr);
     return stdout.trim();
   }
 
   it("is continued if the run was cut off, and the unit is still masked", () => {
-    assert.equal(installedNext({ "needs.etcd": "etcd-server\netcd-client" }), "etcd-server etcd-client");
+    assert.equal(
+      installedNext({ "needs.etcd": "etcd-server\netcd-client" }),
+      "etcd-server etcd-client",
+    );
   });
 
   it("is not continued if the run failed and was undone, because the unmasked unit would take the member's port", () => {

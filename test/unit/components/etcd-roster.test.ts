@@ -13,7 +13,11 @@ import {
 
 const RELEASED = new URL("../../support/etcd/releasedRoster.sh", import.meta.url);
 
-const member = (number: number, hostId: string, { address = `10.0.0.${number}`, made = true } = {}): RosterMember => ({
+const member = (
+  number: number,
+  hostId: string,
+  { address = `10.0.0.${number}`, made = true } = {},
+): RosterMember => ({
   memberName: `node${number}`,
   address,
   clientPort: 2379,
@@ -24,8 +28,12 @@ const member = (number: number, hostId: string, { address = `10.0.0.${number}`, 
 });
 
 /** The stored text for these members, after the text `last`. */
-const roster = (members: readonly RosterMember[], last = "", token = "t", continueFrom = ""): string =>
-  rosterText(nextRoster(readRoster(last), { members, token, continueFrom }, new Date()));
+const roster = (
+  members: readonly RosterMember[],
+  last = "",
+  token = "t",
+  continueFrom = "",
+): string => rosterText(nextRoster(readRoster(last), { members, token, continueFrom }, new Date()));
 
 function decisions(text: string) {
   const { exists, alone, former } = readRoster(text);
@@ -53,7 +61,8 @@ describe("the roster of an etcd cluster", () => {
     const next = (last: string, from = "") => roster(both, last, "t", from);
     const asked = next(next(""), "node2").replace(/^(alone node2) .+/m, "$1 earlier");
     assert.equal(readRoster(asked).alone, "node2 earlier");
-    for (const from of ["node2", ""]) assert.equal(readRoster(next(asked, from)).alone, "node2 earlier");
+    for (const from of ["node2", ""])
+      assert.equal(readRoster(next(asked, from)).alone, "node2 earlier");
     assert.match(readRoster(next(next(asked), "node2")).alone, /^node2 \d{4}-/);
   });
 
@@ -63,7 +72,10 @@ describe("the roster of an etcd cluster", () => {
     assert.equal(readRoster(roster([member(1, "x"), ...three.slice(1)], before)).alone, "");
     assert.equal(readRoster(roster(three.slice(0, 1), before)).alone, "");
     const own = [member(1, "a", { made: false }), member(2, "b", { made: false })];
-    assert.equal(readRoster(roster([member(1, "x", { made: false }), ...own.slice(1)], roster(own))).alone, "");
+    assert.equal(
+      readRoster(roster([member(1, "x", { made: false }), ...own.slice(1)], roster(own))).alone,
+      "",
+    );
   });
 
   it("says that a cluster is gone if the hosts of all members were replaced, with their addresses or without", () => {
@@ -73,7 +85,10 @@ describe("the roster of an etcd cluster", () => {
       alone: "",
       former: [],
     });
-    const moved = [member(1, "x", { address: "10.0.1.1" }), member(2, "y", { address: "10.0.1.2" })];
+    const moved = [
+      member(1, "x", { address: "10.0.1.1" }),
+      member(2, "y", { address: "10.0.1.2" }),
+    ];
     assert.equal(readRoster(roster(moved, before)).exists, "lost");
   });
 
@@ -84,22 +99,32 @@ describe("the roster of an etcd cluster", () => {
   });
 
   it("knows no member of a cluster with another token", () => {
-    assert.deepEqual(decisions(roster([member(1, "a")], roster(both), "u")), { exists: "no", alone: "", former: [] });
+    assert.deepEqual(decisions(roster([member(1, "a")], roster(both), "u")), {
+      exists: "no",
+      alone: "",
+      former: [],
+    });
   });
 
   it("remembers former members by their addresses, in the form that states have", () => {
     const line = (at: number, host: string) =>
       `node${at} http://10.0.0.${at}:2379 http://10.0.0.${at}:2380 ${host} made`;
     const moved = roster([member(1, "a"), member(3, "c")], roster(both, "", "t"), "t");
-    assert.equal(moved, `exists yes\ntoken t\nmember ${line(1, "a")}\nmember ${line(3, "c")}\nformer ${line(2, "b")}`);
+    assert.equal(
+      moved,
+      `exists yes\ntoken t\nmember ${line(1, "a")}\nmember ${line(3, "c")}\nformer ${line(2, "b")}`,
+    );
     const former = member(2, "b");
     assert.deepEqual(decisions(moved).former, [former]);
-    assert.deepEqual(decisions(moved.replaceAll("http:", "https:")).former, [{ ...former, tls: true }]);
+    assert.deepEqual(decisions(moved.replaceAll("http:", "https:")).former, [
+      { ...former, tls: true },
+    ]);
   });
 
   it("remembers the latest 20 former members", () => {
     let text = "";
-    for (let number = 2; number <= 30; number += 1) text = roster([member(1, "a"), member(number, "b")], text);
+    for (let number = 2; number <= 30; number += 1)
+      text = roster([member(1, "a"), member(number, "b")], text);
     const names = readRoster(text).former.map(({ memberName }) => memberName);
     assert.deepEqual([names.length, names[0], names.at(-1)], [20, "node29", "node10"]);
   });
@@ -112,14 +137,22 @@ describe("the roster of an etcd cluster", () => {
 describe("a roster and the script of earlier releases", () => {
   /** Mostly the first value, so that settings resemble the previous ones. */
   const usually = <T>(usual: T, ...others: T[]): fc.Arbitrary<T> =>
-    fc.oneof({ weight: 4, arbitrary: fc.constant(usual) }, { weight: 1, arbitrary: fc.constantFrom(...others) });
+    fc.oneof(
+      { weight: 4, arbitrary: fc.constant(usual) },
+      { weight: 1, arbitrary: fc.constantFrom(...others) },
+    );
   const anyMember = (number: number): fc.Arbitrary<RosterMember> =>
     fc.record({
       memberName: usually(`node${number}`, `other${number}`),
       address: usually(`10.0.0.${number}`, `10.0.1.${number}`),
       clientPort: usually(2379, 2379, 12379),
       peerPort: usually(2380, 12380),
-      hostId: fc.constantFrom(`disk${number}`, `disk${number}`, `disk${number}-with-a-long-id`, "disk1"),
+      hostId: fc.constantFrom(
+        `disk${number}`,
+        `disk${number}`,
+        `disk${number}-with-a-long-id`,
+        "disk1",
+      ),
       made: usually(true, false),
     });
   const anySettings: fc.Arbitrary<RosterSettings> = fc.record({
@@ -131,7 +164,11 @@ describe("a roster and the script of earlier releases", () => {
   });
 
   function released(last: string, { members, token, continueFrom }: RosterSettings, time: string) {
-    const variables = { MEMBERS: members.map(rosterLine).join("\n"), TOKEN: token, CONTINUE_FROM: continueFrom };
+    const variables = {
+      MEMBERS: members.map(rosterLine).join("\n"),
+      TOKEN: token,
+      CONTINUE_FROM: continueFrom,
+    };
     const script = `date() { echo ${time}; }; . "$0"; up`;
     const { stdout, stderr } = spawnSync("sh", ["-euc", script, RELEASED.pathname], {
       env: { PATH: process.env.PATH, ...variables, PULUMI_COMMAND_STDOUT: last },
@@ -154,7 +191,10 @@ describe("a roster and the script of earlier releases", () => {
         texts.push(text);
       }
     };
-    fc.assert(fc.property(fc.array(anySettings, { minLength: 4, maxLength: 8 }), agree), { seed: 1, numRuns: 25 });
+    fc.assert(fc.property(fc.array(anySettings, { minLength: 4, maxLength: 8 }), agree), {
+      seed: 1,
+      numRuns: 25,
+    });
     for (const outcome of [/^exists lost/m, /^alone \S+ lost-/m, /^alone \S+ 1970/m, /^former /m]) {
       assert.match(texts.join("\n"), outcome);
     }

@@ -43,7 +43,8 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
     console.warn = warn;
   });
   const scriptOf = (name: string) => textOf(inputsOf(seen, REMOTE, name).stdin);
-  const cluster = (args: Partial<EtcdClusterArgs> = {}) => new EtcdCluster("etcd", { members: members(2), ...args });
+  const cluster = (args: Partial<EtcdClusterArgs> = {}) =>
+    new EtcdCluster("etcd", { members: members(2), ...args });
 
   it("a cluster of n members tolerates the loss of a minority, and an even size causes a warning", () => {
     assert.deepEqual([1, 2, 3, 4, 5, 6, 7].map(failureTolerance), [0, 0, 1, 1, 2, 2, 3]);
@@ -60,13 +61,22 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
       return /^FLAGS='(.*)'$/m.exec(scriptOf("etcd-docker-node1"))?.[1];
     };
     assert.equal(await flagsOf({ members: [first, second] }), "");
-    assert.equal(await flagsOf({ members: [first, slow] }), "--election-timeout=6000 --heartbeat-interval=600");
+    assert.equal(
+      await flagsOf({ members: [first, slow] }),
+      "--election-timeout=6000 --heartbeat-interval=600",
+    );
     const flags = { "election-timeout": "9000" };
-    assert.equal(await flagsOf({ members: [first, slow], flags }), "--election-timeout=9000 --heartbeat-interval=600");
+    assert.equal(
+      await flagsOf({ members: [first, slow], flags }),
+      "--election-timeout=9000 --heartbeat-interval=600",
+    );
   });
 
   it("a cluster without the v2 API runs etcd 3.6", async () => {
-    cluster({ source: { kind: "archive", version: "3.6.0", sha256: { amd64: SHA256 } }, enableV2: false });
+    cluster({
+      source: { kind: "archive", version: "3.6.0", sha256: { amd64: SHA256 } },
+      enableV2: false,
+    });
     await settled(seen);
     assert.match(scriptOf("etcd-docker-node1"), /^V2='no'\nVERSION='3\.6\.0'$/m);
   });
@@ -79,9 +89,13 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
   });
 
   it("EtcdCluster starts its members with one token, and checks the quorum on the first one", async () => {
-    cluster({ flags: { b: "2", a: "1" }, source: { kind: "archive", version: "3.5.21", sha256: { arm64: SHA256 } } });
+    cluster({
+      flags: { b: "2", a: "1" },
+      source: { kind: "archive", version: "3.5.21", sha256: { arm64: SHA256 } },
+    });
     await settled(seen);
-    const initial = "docker-node1=https://192.168.174.141:2380,docker-node2=https://192.168.174.142:2380";
+    const initial =
+      "docker-node1=https://192.168.174.141:2380,docker-node2=https://192.168.174.142:2380";
     assert.deepEqual(inputsOf(seen, LOCAL, "etcd-creation").triggers, ["etcd-cluster"]);
     assert.deepEqual(inputsOf(seen, REMOTE, "etcd-docker-node2").triggers, [
       "192.168.174.142",
@@ -108,16 +122,26 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
     const plain = new EtcdCluster("plain", { members: members(2), tls: false });
     await settled(seen);
     const second = scriptOf("etcd-docker-node2");
-    for (const [variable, text] of Object.entries({ CA: "CERT", CERTIFICATE: "CERT", KEY: "PRIVATE KEY" })) {
+    for (const [variable, text] of Object.entries({
+      CA: "CERT",
+      CERTIFICATE: "CERT",
+      KEY: "PRIVATE KEY",
+    })) {
       assert.match(second, new RegExp(`^${variable}='-----BEGIN ${text}`, "m"));
       assert.match(scriptOf("plain-docker-node2"), new RegExp(`^${variable}=''$`, "m"));
     }
-    assert.equal(await resolved(own.clientUrls.apply((urls) => urls["docker-node1"])), "https://192.168.174.141:2379");
-    assert.equal(await resolved(plain.peerUrls.apply((urls) => urls["docker-node1"])), "http://192.168.174.141:2380");
-    assert.deepEqual(await Promise.all([own.caCertificate, own.clientKey].map((each) => pulumi.isSecret(each))), [
-      false,
-      true,
-    ]);
+    assert.equal(
+      await resolved(own.clientUrls.apply((urls) => urls["docker-node1"])),
+      "https://192.168.174.141:2379",
+    );
+    assert.equal(
+      await resolved(plain.peerUrls.apply((urls) => urls["docker-node1"])),
+      "http://192.168.174.141:2380",
+    );
+    assert.deepEqual(
+      await Promise.all([own.caCertificate, own.clientKey].map((each) => pulumi.isSecret(each))),
+      [false, true],
+    );
     assert.equal(await resolved(plain.clientCertificate), "");
     assert.deepEqual(
       seen.filter(({ name }) => name.includes("certificates")).map(({ name }) => name),
@@ -138,9 +162,15 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
     const gone = { ...first, host: { ...first.host, gone: true } as Host };
     const { quorum } = cluster({ members: [gone, ...others] });
     await settled(seen);
-    assert.equal(await resolved(quorum), "2 members (docker-node2, docker-node3): quorum 2, tolerates 0 failures");
+    assert.equal(
+      await resolved(quorum),
+      "2 members (docker-node2, docker-node3): quorum 2, tolerates 0 failures",
+    );
     assert.match(scriptOf("etcd-quorum"), /^NAME='docker-node2'$/m);
-    assert.match(scriptOf("etcd-docker-node3"), /^MEMBERS='docker-node2=[^,]*,docker-node3=[^,]*'$/m);
+    assert.match(
+      scriptOf("etcd-docker-node3"),
+      /^MEMBERS='docker-node2=[^,]*,docker-node3=[^,]*'$/m,
+    );
     assert.match(scriptOf("etcd-docker-node3"), /^PEERS='docker-node3 .*\ndocker-node1 /m);
   });
 
@@ -177,23 +207,45 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
     engine();
     await settled(seen);
     assert.match(scriptOf("engine"), /^LISTEN=''\nOWNER='[^']+\/[^']+'\nPORT='2375'$/m);
-    assert.deepEqual(inputsOf(seen, REMOTE, "engine").triggers, ["192.168.174.141", "etcd-cluster-1"]);
+    assert.deepEqual(inputsOf(seen, REMOTE, "engine").triggers, [
+      "192.168.174.141",
+      "etcd-cluster-1",
+    ]);
   });
 
   it("ClusterStoreEngine warns of a socket that gives root to its clients", async () => {
     engine({ listen: ["tcp://0.0.0.0:2375", "unix:///run/other.sock"] });
     await settled(seen);
-    assert.match(scriptOf("engine"), /^LISTEN='tcp:\/\/0\.0\.0\.0:2375 unix:\/\/\/run\/other\.sock'$/m);
+    assert.match(
+      scriptOf("engine"),
+      /^LISTEN='tcp:\/\/0\.0\.0\.0:2375 unix:\/\/\/run\/other\.sock'$/m,
+    );
     assert.deepEqual(warnings.join().match(/\w+:\/\/\S+/g), ["tcp://0.0.0.0:2375"]);
   });
 
   it("OverlayNetwork is created on the first engine and looked up on every other one", async () => {
-    const engines = members(3).map(({ host, address }) => ({ host, address, store: `etcd://${address}:2379` }));
+    const engines = members(3).map(({ host, address }) => ({
+      host,
+      address,
+      store: `etcd://${address}:2379`,
+    }));
     const labels = { "dockernet.stack": "practice", "dockernet.lab": "overlay" };
-    new OverlayNetwork("demo", { networkName: "demo", subnet: "10.10.0.0/24", engines, clusterToken: "t", labels });
+    new OverlayNetwork("demo", {
+      networkName: "demo",
+      subnet: "10.10.0.0/24",
+      engines,
+      clusterToken: "t",
+      labels,
+    });
     await settled(seen);
     const scripts = seen.filter(({ type }) => type === REMOTE).map(({ name }) => name);
-    assert.deepEqual(scripts.sort(), ["demo", "demo-engine-2", "demo-engine-3", "demo-mtu-1", "demo-mtu-2"]);
+    assert.deepEqual(scripts.sort(), [
+      "demo",
+      "demo-engine-2",
+      "demo-engine-3",
+      "demo-mtu-1",
+      "demo-mtu-2",
+    ]);
     assert.match(scriptOf("demo"), /^LABELS='dockernet\.lab=overlay\ndockernet\.stack=practice'$/m);
     assert.match(
       scriptOf("demo-engine-3"),

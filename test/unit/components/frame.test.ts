@@ -7,7 +7,10 @@ import { withVerbs } from "../../../components/host-script/scriptText.ts";
 import { quote } from "../../../components/lib/util/quote.ts";
 
 /** Runs a verb of a script with these commands as its `up`, like HostScript. */
-function runVerb(up: string, { verb = "up", before = "", after = "", expected = "", previous = "" } = {}) {
+function runVerb(
+  up: string,
+  { verb = "up", before = "", after = "", expected = "", previous = "" } = {},
+) {
   const script = [
     `STEP=frame-test EXPECTED=${quote(expected)}`,
     "check() { :; }",
@@ -25,22 +28,40 @@ function runVerb(up: string, { verb = "up", before = "", after = "", expected = 
 
 describe("the output of a script", () => {
   it("is what it printed, whatever its login shell prints before and after it", () => {
-    for (const before of ["", "echo Welcome to the host; ", "printf Welcome; ", "echo hi >&2; echo; "])
+    for (const before of [
+      "",
+      "echo Welcome to the host; ",
+      "printf Welcome; ",
+      "echo hi >&2; echo; ",
+    ])
       for (const after of ["", "; echo bye", "; printf bye"])
-        assert.equal(runVerb("echo one; echo; printf two", { before, after }).text, "one\n\ntwo", before + after);
+        assert.equal(
+          runVerb("echo one; echo; printf two", { before, after }).text,
+          "one\n\ntwo",
+          before + after,
+        );
   });
   it("is passed to its next run as it was printed, with long lines joined, and unchanged without marks", () => {
     const tell = 'printf "%s\\n" "$PULUMI_COMMAND_STDOUT"';
     const long = 'awk \'BEGIN { while (i++ < 20000) printf "x"; print "\\nend" }\'';
     for (const before of ["", "echo Welcome; "]) {
       const previous = runVerb(long, { before }).stdout;
-      assert.equal(runVerb(tell, { previous, verb: "update" }).text, `${"x".repeat(20_000)}\nend`, before);
+      assert.equal(
+        runVerb(tell, { previous, verb: "update" }).text,
+        `${"x".repeat(20_000)}\nend`,
+        before,
+      );
     }
     assert.equal(runVerb(tell, { previous: "one two" }).text, "one two");
     assert.equal(runVerb(tell).text, "");
   });
   it("is undefined if the shell never ran it", () => {
-    for (const printed of [undefined, "", "Please log in as the user debian", "<dockernet:1>\nhalf of it"])
+    for (const printed of [
+      undefined,
+      "",
+      "Please log in as the user debian",
+      "<dockernet:1>\nhalf of it",
+    ])
       assert.equal(unframed(printed), undefined);
   });
   it("is complete, in lines that the command provider can read, on both streams", () => {
@@ -79,7 +100,10 @@ describe("the output of a script", () => {
 describe("bytes in a frame", () => {
   it("arrive unchanged, also if they look like marks", () => {
     const frame = "noise\n<dockernet:1>\nsize é\n</dockernet:1>\n";
-    const bytes = Buffer.concat([Buffer.from([0, 255, 128]), Buffer.from(`${frame}<dockernet:fold>\n`)]);
+    const bytes = Buffer.concat([
+      Buffer.from([0, 255, 128]),
+      Buffer.from(`${frame}<dockernet:fold>\n`),
+    ]);
     const printed = spawnSync(
       "sh",
       ["-c", `echo noise; . components/host-script/frame.sh; (run_framed cat); echo bye`],

@@ -6,7 +6,10 @@ import { run } from "../../../components/lib/util/run.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
 const SCRIPT = new URL("../../../components/image-copy/send.sh", import.meta.url);
-/** An engine that knows images by file names, and another one behind ssh, whose `docker load` prints LOADS. */
+/**
+ * An engine that knows images by file names, and another one behind ssh, whose `docker load` prints
+ * LOADS.
+ */
 const DOCKER = `#!/bin/sh
 echo "$1" >>"$JOURNAL"
 case $1 in
@@ -20,7 +23,9 @@ load)
 esac
 `;
 const SSH = '#!/bin/sh\nfor command; do :; done\nexec sh -c "$command"\n';
-const [manifest = "", config = "", other = "", loaded = ""] = ["a", "b", "c", "d"].map((digit) => digit.repeat(64));
+const [manifest = "", config = "", other = "", loaded = ""] = ["a", "b", "c", "d"].map((digit) =>
+  digit.repeat(64),
+);
 
 describe("an image that is sent to another engine", () => {
   let scratch: string;
@@ -35,7 +40,8 @@ describe("an image that is sent to another engine", () => {
 
   const archive = (images: readonly object[]) =>
     writeFileSync(join(scratch, "archive", "manifest.json"), JSON.stringify(images));
-  const there = (digest: string) => writeFileSync(join(scratch, "store", `sha256:${digest}`), `sha256:${digest}\n`);
+  const there = (digest: string) =>
+    writeFileSync(join(scratch, "store", `sha256:${digest}`), `sha256:${digest}\n`);
   const send = (loads = `Loaded image ID: sha256:${loaded}`) =>
     run("sh", ["-euc", `${readScript(SCRIPT)}\nup`], {
       env: {
@@ -81,6 +87,8 @@ describe("an image that is sent to another engine", () => {
 
   it("is refused with the engine's message if it did not load it", async () => {
     const reason = /docker-node1: .* sha256:a+: no space left on device/;
-    await assert.rejects(send("no space left on device"), ({ stderr }: { stderr: string }) => reason.test(stderr));
+    await assert.rejects(send("no space left on device"), ({ stderr }: { stderr: string }) =>
+      reason.test(stderr),
+    );
   });
 });

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { inspectObjects } from "../../../components/lib/util/inspectObjects.ts";
 
-const failing = (stderr: string) => () => Promise.reject(Object.assign(new Error(stderr), { stdout: "[]\n", stderr }));
+const failing = (stderr: string) => () =>
+  Promise.reject(Object.assign(new Error(stderr), { stdout: "[]\n", stderr }));
 
 describe("the inspection of a volume", () => {
   const ABSENT = {
@@ -17,7 +18,11 @@ describe("the inspection of a volume", () => {
 
   it("fails if the engine cannot tell", async () => {
     await assert.rejects(
-      inspectObjects(failing("Error response from daemon: The swarm does not have a leader"), "volume", ["data"]),
+      inspectObjects(
+        failing("Error response from daemon: The swarm does not have a leader"),
+        "volume",
+        ["data"],
+      ),
     );
   });
 });

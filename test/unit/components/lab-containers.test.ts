@@ -25,11 +25,23 @@ describe("components of the single-host labs", () => {
     const made = [
       new Container("a", { ...common, containerName: "a", hostname: "a", network: own }),
       new Container("b", { ...common, containerName: "b", hostname: "b", network: "none" }),
-      new Container("c", { ...common, containerName: "c", network: "host", capabilities: ["NET_ADMIN"] }),
+      new Container("c", {
+        ...common,
+        containerName: "c",
+        network: "host",
+        capabilities: ["NET_ADMIN"],
+      }),
     ];
-    assert.deepEqual(await Promise.all(made.map((each) => resolved(each.containerName))), ["a", "b", "c"]);
+    assert.deepEqual(await Promise.all(made.map((each) => resolved(each.containerName))), [
+      "a",
+      "b",
+      "c",
+    ]);
     const [a, b, c] = ["a", "b", "c"].map((name) => inputsOf(seen, CONTAINER, name));
-    assert.deepEqual([a?.networkMode, a?.networksAdvanced], ["bridge", [{ name: "lab-net", aliases: ["a"] }]]);
+    assert.deepEqual(
+      [a?.networkMode, a?.networksAdvanced],
+      ["bridge", [{ name: "lab-net", aliases: ["a"] }]],
+    );
     assert.deepEqual([b?.networkMode, b?.networksAdvanced, b?.hostname], ["none", undefined, "b"]);
     assert.deepEqual([c?.networkMode, c?.hostname], ["host", undefined]);
     assert.deepEqual(b?.capabilities, { drops: ["ALL"], adds: [] });
@@ -37,7 +49,12 @@ describe("components of the single-host labs", () => {
   });
 
   it("OutsideHost uses the first two addresses of its block", async () => {
-    const args = { containerName: "outside", image: "sha256:box", subnet: "10.9.0.0/30", labels: LABELS };
+    const args = {
+      containerName: "outside",
+      image: "sha256:box",
+      subnet: "10.9.0.0/30",
+      labels: LABELS,
+    };
     const outside = new OutsideHost("outside", { ...args, interface: "veth-outside" });
     assert.equal(await resolved(outside.address), "10.9.0.2");
     const { command, networkMode, healthcheck } = inputsOf(seen, CONTAINER, "outside");
@@ -101,18 +118,33 @@ describe("components of the single-host labs", () => {
 
 describe("names and addresses of the single-host labs", () => {
   it("an interface has the tutorial's name in practice, and elsewhere a unique one that fits", () => {
-    const name = (stack: string, base = "veth-outside") => interfaceName({ project: "dockernet", stack }, base);
+    const name = (stack: string, base = "veth-outside") =>
+      interfaceName({ project: "dockernet", stack }, base);
     assert.equal(name("practice"), "veth-outside");
     assert.match(name("basics"), /^veth-out-[0-9a-f]{6}$/);
     assert.equal(new Set([name("basics"), name("basics2"), name("basics", "veth-outer")]).size, 3);
   });
 
   it("distinguishes private addresses from public ones, including the edges of the ranges", () => {
-    const ranges = { "10.0.0.0/8": ["10.0.0.0", "10.255.255.255"], "172.16.0.0/12": ["172.16.0.0", "172.31.255.255"] };
-    for (const [range, addresses] of Object.entries({ ...ranges, "192.168.0.0/16": ["192.168.174.141"] })) {
+    const ranges = {
+      "10.0.0.0/8": ["10.0.0.0", "10.255.255.255"],
+      "172.16.0.0/12": ["172.16.0.0", "172.31.255.255"],
+    };
+    for (const [range, addresses] of Object.entries({
+      ...ranges,
+      "192.168.0.0/16": ["192.168.174.141"],
+    })) {
       for (const address of addresses) assert.equal(privateRange(address), range, address);
     }
-    for (const address of ["9.255.255.255", "11.0.0.0", "172.15.255.255", "172.32.0.0", "192.169.0.0", "::1", "x"]) {
+    for (const address of [
+      "9.255.255.255",
+      "11.0.0.0",
+      "172.15.255.255",
+      "172.32.0.0",
+      "192.169.0.0",
+      "::1",
+      "x",
+    ]) {
       assert.equal(privateRange(address), undefined, address);
     }
   });

@@ -15,17 +15,38 @@ import {
   subBlock,
 } from "../../../components/lib/cidr.ts";
 import { labelList } from "../../../components/lib/pulumi/labels.ts";
-import { defaultPort, defaultSubnet, objectName, ownerLabels } from "../../../components/lib/util/identity.ts";
-import { interfaceNameProblem, namespaceNameProblem } from "../../../components/lib/util/kernelNames.ts";
+import {
+  defaultPort,
+  defaultSubnet,
+  objectName,
+  ownerLabels,
+} from "../../../components/lib/util/identity.ts";
+import {
+  interfaceNameProblem,
+  namespaceNameProblem,
+} from "../../../components/lib/util/kernelNames.ts";
 import { quote } from "../../../components/lib/util/quote.ts";
 import { contentHash } from "../../../components/service-image/contentHash.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
 describe("cidr", () => {
   it("refuses values that are not IPv4 blocks", () => {
-    const wrong = ["", "10.0.0.0", "10.0.0.0/33", "10.0.0.0/-1", "10.0.0/24", "10.0.0.256/32", "010.0.0.0/8", "::/0"];
+    const wrong = [
+      "",
+      "10.0.0.0",
+      "10.0.0.0/33",
+      "10.0.0.0/-1",
+      "10.0.0/24",
+      "10.0.0.256/32",
+      "010.0.0.0/8",
+      "::/0",
+    ];
     for (const each of [...wrong, "10.0.0.0/24/24", " 10.0.0.0/24", "10.0.0.0/8x"]) {
-      assert.throws(() => parseCidr(each), /expected an IPv4 subnet such as 172\.20\.8\.0\/24, got/, each);
+      assert.throws(
+        () => parseCidr(each),
+        /expected an IPv4 subnet such as 172\.20\.8\.0\/24, got/,
+        each,
+      );
     }
   });
 
@@ -54,20 +75,28 @@ describe("cidr", () => {
   });
 
   it("finds the block of an address", () => {
-    assert.deepEqual(["192.168.1.1/24", "192.168.1.129/25", "255.255.255.255/32", "10.9.8.7/0"].map(networkOf), [
-      "192.168.1.0/24",
-      "192.168.1.128/25",
-      "255.255.255.255/32",
-      "0.0.0.0/0",
-    ]);
-    for (const wrong of ["192.168.1.1", "192.168.1/24", "192.168.1.1/33", "192.168.1.1/24/24", "::1/64", ""]) {
+    assert.deepEqual(
+      ["192.168.1.1/24", "192.168.1.129/25", "255.255.255.255/32", "10.9.8.7/0"].map(networkOf),
+      ["192.168.1.0/24", "192.168.1.128/25", "255.255.255.255/32", "0.0.0.0/0"],
+    );
+    for (const wrong of [
+      "192.168.1.1",
+      "192.168.1/24",
+      "192.168.1.1/33",
+      "192.168.1.1/24/24",
+      "::1/64",
+      "",
+    ]) {
       assert.throws(() => networkOf(wrong), /IPv4 .*prefix length/, wrong);
     }
   });
 
   it("accepts two hosts of one block for a veth pair, and nothing else", () => {
     assert.equal(cableProblem(["10.0.0.1/30", "10.0.0.2/30"]), undefined);
-    assert.match(cableProblem(["10.0.0.1/31", "10.0.0.0/31"]) ?? "", /expected a host address in 10\.0\.0\.0\/31/);
+    assert.match(
+      cableProblem(["10.0.0.1/31", "10.0.0.0/31"]) ?? "",
+      /expected a host address in 10\.0\.0\.0\/31/,
+    );
   });
 
   it("detects an overlap from either side", () => {
@@ -89,11 +118,17 @@ describe("cidr", () => {
 });
 
 describe("identity", () => {
-  const identity = fc.record({ project: fc.string({ minLength: 1 }), stack: fc.string({ minLength: 1 }) });
+  const identity = fc.record({
+    project: fc.string({ minLength: 1 }),
+    stack: fc.string({ minLength: 1 }),
+  });
 
   it("uses the tutorial's names for practice and unique ones for every other environment", () => {
     assert.equal(objectName({ project: "dockernet", stack: "practice" }, "web"), "web");
-    assert.equal(objectName({ project: "dockernet", stack: "basics" }, "web"), "dockernet-basics-web");
+    assert.equal(
+      objectName({ project: "dockernet", stack: "basics" }, "web"),
+      "dockernet-basics-web",
+    );
   });
 
   it("gives the labs of one environment subnets and ports that never collide", () => {
@@ -101,7 +136,11 @@ describe("identity", () => {
       fc.property(identity, (id) => {
         const labs = Array.from({ length: 16 }, (_, lab) => lab);
         const subnets = labs.map((lab) => defaultSubnet(id, lab));
-        assert.ok(subnets.every((subnet, i) => subnets.slice(i + 1).every((other) => !overlap(subnet, other))));
+        assert.ok(
+          subnets.every((subnet, i) =>
+            subnets.slice(i + 1).every((other) => !overlap(subnet, other)),
+          ),
+        );
         assert.ok(subnets.every((subnet) => overlap("10.128.0.0/9", subnet)));
         const ports = labs.map((lab) => defaultPort(id, lab));
         assert.equal(new Set(ports).size, 16);
@@ -111,7 +150,8 @@ describe("identity", () => {
   });
 
   it("gives an environment the subnet and port that its state has", () => {
-    const first = (stack: string) => [defaultSubnet, defaultPort].map((of) => of({ project: "dockernet", stack }, 0));
+    const first = (stack: string) =>
+      [defaultSubnet, defaultPort].map((of) => of({ project: "dockernet", stack }, 0));
     assert.deepEqual(first("basics"), ["10.230.112.0/24", 27824]);
     assert.deepEqual(first("basics2"), ["10.163.240.0/24", 23824]);
   });
@@ -178,7 +218,10 @@ describe("contentHash", () => {
   it("leaves out what .dockerignore excludes, except the Dockerfile", () => {
     const context = scratchFolder();
     mkdirSync(join(context, "cache", "deep"), { recursive: true });
-    writeFileSync(join(context, ".dockerignore"), "cache\n!cache/deep/kept\n**/*.log\nDockerfile\n");
+    writeFileSync(
+      join(context, ".dockerignore"),
+      "cache\n!cache/deep/kept\n**/*.log\nDockerfile\n",
+    );
     const counts = (file: string) => {
       const before = contentHash(context);
       writeFileSync(join(context, file), "new");

@@ -46,8 +46,14 @@ describe("the reason of a probe", () => {
   });
 
   it("has no value that the program has changed or removed since", async () => {
-    const last = { urn: "", stdin: `${assignments({ A: "old", B: "gone", C: "same" })}\nup() { :; }\nD='text'\n` };
-    assert.deepEqual(await secretsOf(last, { A: pulumi.secret("new"), C: "same" }, false), ["old", "gone"]);
+    const last = {
+      urn: "",
+      stdin: `${assignments({ A: "old", B: "gone", C: "same" })}\nup() { :; }\nD='text'\n`,
+    };
+    assert.deepEqual(await secretsOf(last, { A: pulumi.secret("new"), C: "same" }, false), [
+      "old",
+      "gone",
+    ]);
   });
 
   it("has no part of secrets that overlap, and not the login of a URL that the script has filled in", () => {

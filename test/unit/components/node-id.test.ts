@@ -1,10 +1,18 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { interfaceNameProblem, namespaceNameProblem } from "../../../components/lib/util/kernelNames.ts";
+import {
+  interfaceNameProblem,
+  namespaceNameProblem,
+} from "../../../components/lib/util/kernelNames.ts";
 import { hostId, hostOf, nodeId, parseNodeId } from "../../../components/lib/util/nodeId.ts";
 
 describe("the id of a node", () => {
-  const cases: readonly (readonly [id: string, kind: string, name: string, on: string | undefined])[] = [
+  const cases: readonly (readonly [
+    id: string,
+    kind: string,
+    name: string,
+    on: string | undefined,
+  ])[] = [
     ["container:web", "container", "web", undefined],
     ["container:web@docker-node1", "container", "web", "docker-node1"],
     ["port:127.0.0.1:80", "port", "127.0.0.1:80", undefined],
@@ -32,16 +40,17 @@ describe("the id of a node", () => {
   });
 
   it("supports a name with an @, which the kernel allows", () => {
-    assert.deepEqual([namespaceNameProblem("a@b"), interfaceNameProblem("a@b")], [undefined, undefined]);
+    assert.deepEqual(
+      [namespaceNameProblem("a@b"), interfaceNameProblem("a@b")],
+      [undefined, undefined],
+    );
     assert.notEqual(nodeId("namespace", "a@b", undefined), nodeId("namespace", "a", "b"));
   });
 
   it("returns the host that a node is, or is on", () => {
-    assert.deepEqual([hostId(undefined), hostId("vm"), nodeId("member", "a", "vm"), "container:web"].map(hostOf), [
-      undefined,
-      "vm",
-      "vm",
-      undefined,
-    ]);
+    assert.deepEqual(
+      [hostId(undefined), hostId("vm"), nodeId("member", "a", "vm"), "container:web"].map(hostOf),
+      [undefined, "vm", "vm", undefined],
+    );
   });
 });

@@ -27,7 +27,10 @@ describe("older versions of Pulumi", () => {
   const engine = (address: pulumi.Input<string>) =>
     new RemoteEngine("far", { host: { kind: "ssh", connection }, address });
 
-  /** The triggers that a program sends in a preview. Unlike the mocks, a real CLI accepts outputs with their dependencies. */
+  /**
+   * The triggers that a program sends in a preview. Unlike the mocks, a real CLI accepts outputs
+   * with their dependencies.
+   */
   async function previewedTriggers(program: () => unknown): Promise<unknown[]> {
     const store = require("@pulumi/pulumi/runtime/state").getStore();
     mock.property(store, "supportsOutputValues", true);
@@ -49,7 +52,9 @@ describe("older versions of Pulumi", () => {
 
   it("get the bare value as the trigger of a container", async () => {
     const args = { containerName: "web", image: "sha256:1", network: "bridge" };
-    const triggers = await previewedTriggers(() => new Container("web", args, { replacementTrigger: connection.host }));
+    const triggers = await previewedTriggers(
+      () => new Container("web", args, { replacementTrigger: connection.host }),
+    );
     assert.deepEqual(triggers, ["10.0.0.9"]);
   });
 
@@ -59,7 +64,9 @@ describe("older versions of Pulumi", () => {
   });
 
   it("get an unknown trigger as unknown", async () => {
-    const triggers = await previewedTriggers(() => engine(pulumi.output<string>(require("@pulumi/pulumi").unknown)));
+    const triggers = await previewedTriggers(() =>
+      engine(pulumi.output<string>(require("@pulumi/pulumi").unknown)),
+    );
     assert.deepEqual(triggers, [pulumi.runtime.unknownValue]);
   });
 
@@ -78,7 +85,10 @@ describe("older versions of Pulumi", () => {
     writeFileSync(join(context, "Dockerfile"), "FROM scratch\n");
     new ServiceImage("web", { source: { repository: "web", context } });
     await settled(seen);
-    assert.deepEqual(inputsOf(seen, "docker:index/remoteImage:RemoteImage", "web").build, { context, buildArgs: {} });
+    assert.deepEqual(inputsOf(seen, "docker:index/remoteImage:RemoteImage", "web").build, {
+      context,
+      buildArgs: {},
+    });
     assert.match(warnings.join(), /5\.1\.0/);
   });
 });

@@ -10,12 +10,23 @@ import { LinkedContainer } from "../../../components/linked-container/LinkedCont
 import { NetworkNamespace } from "../../../components/network-namespace/NetworkNamespace.ts";
 import { RemoteEngine } from "../../../components/RemoteEngine.ts";
 import { VethPair } from "../../../components/veth-pair/VethPair.ts";
-import { type Registered, type Request, recordRequests, recordResources, resolved, settled } from "../mocks.ts";
+import {
+  type Registered,
+  type Request,
+  recordRequests,
+  recordResources,
+  resolved,
+  settled,
+} from "../mocks.ts";
 
 const LABELS = { "dockernet.stack": "practice" };
 const SCRIPT = new URL("../../support/hosts/file.sh", import.meta.url);
 
-const CHILDREN = ["docker:index/network:Network", "docker:index/volume:Volume", "docker:index/container:Container"];
+const CHILDREN = [
+  "docker:index/network:Network",
+  "docker:index/volume:Volume",
+  "docker:index/container:Container",
+];
 const COMMAND = "command:local:Command";
 
 describe("options of a component", () => {
@@ -26,7 +37,8 @@ describe("options of a component", () => {
     requests = recordRequests();
   });
   const request = (type: string, name: string) =>
-    requests.find((each) => each.getType().includes(type) && each.getName() === name) ?? assert.fail(`${type} ${name}`);
+    requests.find((each) => each.getType().includes(type) && each.getName() === name) ??
+    assert.fail(`${type} ${name}`);
   const names = (urns: readonly string[]) => urns.map((urn) => urn.split("::").at(-1));
 
   it("order its children, not the component itself", async () => {
@@ -34,9 +46,15 @@ describe("options of a component", () => {
     const network = { networkName: "net", subnet: "172.30.5.0/24", labels: LABELS };
     new BridgeNetwork("net", network, { dependsOn: [first] });
     const host = { kind: "local" } as const;
-    new HostScript("script", { host, script: SCRIPT, variables: { FILE: "f" } }, { dependsOn: first });
+    new HostScript(
+      "script",
+      { host, script: SCRIPT, variables: { FILE: "f" } },
+      { dependsOn: first },
+    );
     await settled(seen);
-    assert.deepEqual(names(request("docker:index/network", "net").getDependenciesList()), ["first"]);
+    assert.deepEqual(names(request("docker:index/network", "net").getDependenciesList()), [
+      "first",
+    ]);
     assert.deepEqual(names(request("command:local", "script").getDependenciesList()), ["first"]);
     assert.deepEqual(request("BridgeNetwork", "net").getDependenciesList(), []);
   });
@@ -52,7 +70,11 @@ describe("options of a component", () => {
     new HitCounter("hits", args, { dependsOn: first, deletedWith: first });
     await settled(seen);
     const web = request("docker:index/container", "hits");
-    assert.deepEqual(names(web.getDependenciesList()).sort(), ["first", "hits-redis", "hits-redis-ready"]);
+    assert.deepEqual(names(web.getDependenciesList()).sort(), [
+      "first",
+      "hits-redis",
+      "hits-redis-ready",
+    ]);
     assert.deepEqual(names([web.getDeletedwith()]), ["first"]);
     assert.equal(request("HitCounter", "hits").getDeletedwith(), "");
   });
@@ -61,31 +83,58 @@ describe("options of a component", () => {
     this.timeout(10_000);
     const parent = new pulumi.ComponentResource("test:index:App", "app");
     new docker.Volume("first", {}, { parent });
-    const args = { containerName: "it", image: "nginx", network: "none", labels: { owner: parent.urn } };
+    const args = {
+      containerName: "it",
+      image: "nginx",
+      network: "none",
+      labels: { owner: parent.urn },
+    };
     await resolved(new Container("it", args, { parent, dependsOn: parent }).containerId);
-    assert.ok(names(request("docker:index/container", "it").getDependenciesList()).includes("first"));
+    assert.ok(
+      names(request("docker:index/container", "it").getDependenciesList()).includes("first"),
+    );
   });
 
   it("for an engine place a component's children on it, and delete them with its host", async () => {
     const resource = new docker.Container("host", { image: "sha256:1" });
     const storage = new docker.Volume("storage", {});
     const connection = { host: "10.0.0.9", hostKey: "ssh-ed25519 AAAA", privateKey: "k" };
-    const { options } = new RemoteEngine("far", { host: { kind: "ssh", connection, resource, storage } });
-    new BridgeNetwork("net", { networkName: "net", subnet: "172.30.5.0/24", labels: LABELS }, options);
+    const { options } = new RemoteEngine("far", {
+      host: { kind: "ssh", connection, resource, storage },
+    });
+    new BridgeNetwork(
+      "net",
+      { networkName: "net", subnet: "172.30.5.0/24", labels: LABELS },
+      options,
+    );
     await settled(seen);
     const network = request("docker:index/network", "net");
     assert.match(network.getProvider(), /providers:docker::far/);
-    assert.deepEqual(names([network.getDeletedwith(), ...network.getReplaceWithList()]), ["host", "storage"]);
+    assert.deepEqual(names([network.getDeletedwith(), ...network.getReplaceWithList()]), [
+      "host",
+      "storage",
+    ]);
     assert.deepEqual(request("BridgeNetwork", "net").getReplaceWithList(), []);
   });
 
-  /** Creates three components with these options; returns the requests for them and for their children. */
+  /**
+   * Creates three components with these options; returns the requests for them and for their
+   * children.
+   */
   async function made(opts: pulumi.ComponentResourceOptions) {
     const end = (namespace: string, address: string) => ({ namespace, interface: "veth", address });
-    new BridgeNetwork("net", { networkName: "my-net", subnet: "172.30.5.0/24", labels: { a: "b" } }, opts);
+    new BridgeNetwork(
+      "net",
+      { networkName: "my-net", subnet: "172.30.5.0/24", labels: { a: "b" } },
+      opts,
+    );
     new VethPair("pair", { ends: [end("a", "10.0.0.1/30"), end("b", "10.0.0.2/30")] }, opts);
     const images = { redis: "sha256:redis", web: "sha256:web" };
-    new HitCounter("hits", { network: "my-net", images, names: { redis: "redis", web: "web", volume: "hits" } }, opts);
+    new HitCounter(
+      "hits",
+      { network: "my-net", images, names: { redis: "redis", web: "web", volume: "hits" } },
+      opts,
+    );
     await settled(seen);
     const isOurs = (request: Request) => request.getType().startsWith("dockernet:");
     const top = requests.filter((request) => isOurs(request) && request.getParent() === "");
@@ -103,9 +152,13 @@ describe("options of a component", () => {
   it("providers and provider reach the children of that provider, and no others", async () => {
     for (const given of ["provider", "providers"]) {
       const provider = new docker.Provider(given, { host: "ssh://root@10.0.0.9" });
-      const { children } = await made(given === "provider" ? { provider } : { providers: [provider] });
+      const { children } = await made(
+        given === "provider" ? { provider } : { providers: [provider] },
+      );
       for (const request of children) {
-        const expected = CHILDREN.includes(request.getType()) ? new RegExp(`::${given}::${given}-id$`) : /^$/;
+        const expected = CHILDREN.includes(request.getType())
+          ? new RegExp(`::${given}::${given}-id$`)
+          : /^$/;
         assert.match(request.getProvider(), expected, request.getName());
       }
       requests.length = 0;
@@ -119,7 +172,9 @@ describe("options of a component", () => {
       assert.equal(alias?.getSpec()?.getName(), "old");
     }
     for (const request of children) {
-      const parent = top.find((each) => request.getParent().split("::")[2]?.startsWith(each.getType()));
+      const parent = top.find((each) =>
+        request.getParent().split("::")[2]?.startsWith(each.getType()),
+      );
       assert.ok(request.getName().startsWith(parent?.getName() ?? "nothing"), request.getName());
     }
   });
@@ -129,7 +184,13 @@ describe("options of a component", () => {
       transformations: [
         ({ type, props, opts }) =>
           type === COMMAND || CHILDREN.includes(type)
-            ? { props, opts: pulumi.mergeOptions(opts, { ignoreChanges: ["mine"], replaceOnChanges: ["mine"] }) }
+            ? {
+                props,
+                opts: pulumi.mergeOptions(opts, {
+                  ignoreChanges: ["mine"],
+                  replaceOnChanges: ["mine"],
+                }),
+              }
             : undefined,
       ],
     });
@@ -151,7 +212,8 @@ describe("options of a component", () => {
   it("ignoreChanges stays on the component, as for every component of Pulumi", async () => {
     const { top, children } = await made({ ignoreChanges: ["mine"] });
     for (const request of top) assert.deepEqual(request.getIgnorechangesList(), ["mine"]);
-    for (const request of children) assert.ok(!request.getIgnorechangesList().includes("mine"), request.getName());
+    for (const request of children)
+      assert.ok(!request.getIgnorechangesList().includes("mine"), request.getName());
   });
 });
 
@@ -159,7 +221,12 @@ describe("arguments that are left out", () => {
   it("are this program's owner mark, this host, and the container's name as hostname", async () => {
     const seen = await recordResources();
     new NetworkNamespace("test1", { namespace: "test1" });
-    new LinkedContainer("a", { containerName: "client", image: "sha256:box", target: "c0ffee", alias: "server" });
+    new LinkedContainer("a", {
+      containerName: "client",
+      image: "sha256:box",
+      target: "c0ffee",
+      alias: "server",
+    });
     await settled(seen);
     const text = (name: string) =>
       String(seen.find((each) => each.type === COMMAND && each.name === name)?.inputs.stdin);

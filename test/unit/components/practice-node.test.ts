@@ -54,13 +54,20 @@ describe("practice nodes, and similar hosts", () => {
     await settled(seen);
     const container = inputsOf(seen, "docker:index/container:Container", "node1");
     assert.equal("privileged" in container, false);
-    assert.deepEqual(container.capabilities, { adds: ["CAP_NET_ADMIN", "CAP_SYS_ADMIN", "CAP_SYS_PTRACE"] });
+    assert.deepEqual(container.capabilities, {
+      adds: ["CAP_NET_ADMIN", "CAP_SYS_ADMIN", "CAP_SYS_PTRACE"],
+    });
     assert.deepEqual(container.networksAdvanced, [
       { name: "lan", ipv4Address: "10.0.0.11", aliases: ["docker-node1"] },
     ]);
-    assert.deepEqual(container.volumes, [{ volumeName: "docker-node1-docker", containerPath: "/var/lib/docker" }]);
+    assert.deepEqual(container.volumes, [
+      { volumeName: "docker-node1-docker", containerPath: "/var/lib/docker" },
+    ]);
     const { kind, resource, sudo } = made.host;
-    assert.deepEqual([kind, resource instanceof pulumi.CustomResource, sudo], ["ssh", true, undefined]);
+    assert.deepEqual(
+      [kind, resource instanceof pulumi.CustomResource, sudo],
+      ["ssh", true, undefined],
+    );
     assert.deepEqual([made.userHost.connection.user, made.userHost.sudo], ["lab", true]);
   });
 
@@ -69,7 +76,9 @@ describe("practice nodes, and similar hosts", () => {
     node();
     await settled(seen);
     const ignored = (type: string) =>
-      requests.find((each) => each.getType() === type && each.getName() === "node1")?.getIgnorechangesList();
+      requests
+        .find((each) => each.getType() === type && each.getName() === "node1")
+        ?.getIgnorechangesList();
     assert.ok(ignored("docker:index/container:Container")?.includes("image"));
     assert.deepEqual(ignored("docker:index/volume:Volume"), ["labels"]);
   });
@@ -95,7 +104,9 @@ describe("practice nodes, and similar hosts", () => {
 
   it("SshKey refuses a file that it has not written, and removes its own with the folders made for it", () => {
     const work = scratchFolder();
-    const text = withVerbs(readScript(new URL("../../../components/ssh-key/file.sh", import.meta.url)));
+    const text = withVerbs(
+      readScript(new URL("../../../components/ssh-key/file.sh", import.meta.url)),
+    );
     const run = (verb: string, FILE: string, KEY: string, PULUMI_COMMAND_STDOUT = "") => {
       const input = `${assignments({ FILE, KEY })}\n${text}`;
       return spawnSync("sh", ["-s", "--", verb], {
@@ -118,7 +129,11 @@ describe("practice nodes, and similar hosts", () => {
 
   const script = (host: Host) =>
     new HostScript("s", { host, script: SCRIPT, variables: { FILE: "f" }, identity: ["FILE"] });
-  const ssh = (more: Partial<SshHost> = {}): SshHost => ({ kind: "ssh", connection: CONNECTION, ...more });
+  const ssh = (more: Partial<SshHost> = {}): SshHost => ({
+    kind: "ssh",
+    connection: CONNECTION,
+    ...more,
+  });
 
   it("HostScript runs sudo with timeout inside, which could not kill root's process from outside", async () => {
     script(ssh({ sudo: true }));
@@ -133,21 +148,27 @@ describe("practice nodes, and similar hosts", () => {
   it("HostScript stops connecting after a few attempts, unless given more time", async () => {
     script(ssh());
     await settled(seen);
-    const { dialErrorLimit, perDialTimeout } = (inputsOf(seen, REMOTE, "s") as { connection: Secret }).connection.value;
+    const { dialErrorLimit, perDialTimeout } = (
+      inputsOf(seen, REMOTE, "s") as { connection: Secret }
+    ).connection.value;
     assert.deepEqual([dialErrorLimit, perDialTimeout], [4, 3]);
   });
 
   it("HostScript connects through a jump host with its key pinned and separate limits, and has none by default", async () => {
     script(ssh({ jump: JUMP, bootSec: 60 }));
     await settled(seen);
-    const { proxy, ...connection } = (inputsOf(seen, REMOTE, "s") as { connection: Secret }).connection.value;
+    const { proxy, ...connection } = (inputsOf(seen, REMOTE, "s") as { connection: Secret })
+      .connection.value;
     const { address: host, keyFile: _, ...rest } = JUMP;
     assert.deepEqual(proxy, { dialErrorLimit: 4, perDialTimeout: 3, host, ...rest });
     assert.ok(Number(connection.dialErrorLimit) > 4);
     seen = await recordResources();
     script(ssh());
     await settled(seen);
-    assert.equal("proxy" in (inputsOf(seen, REMOTE, "s") as { connection: Secret }).connection.value, false);
+    assert.equal(
+      "proxy" in (inputsOf(seen, REMOTE, "s") as { connection: Secret }).connection.value,
+      false,
+    );
   });
 
   it("HostScript uses the SSH agent if there is no key, and keeps nothing of it in the state", async () => {
@@ -179,7 +200,9 @@ describe("practice nodes, and similar hosts", () => {
     await settled(seen);
     const { sshOpts, host } = inputsOf(seen, "pulumi:providers:docker", "engine");
     assert.equal(host, "ssh://root@10.0.0.9:22");
-    const command = (JSON.parse(String(sshOpts)) as string[]).find((each) => each.startsWith("ProxyCommand=")) ?? "";
+    const command =
+      (JSON.parse(String(sshOpts)) as string[]).find((each) => each.startsWith("ProxyCommand=")) ??
+      "";
     assert.match(
       command,
       /^ProxyCommand='ssh' '-W' '\[%h\]:%p' .*'-i' '\/keys\/jump' .*'-l' 'ann' '-p' '2222' '--' 'bastion'$/,
@@ -191,20 +214,24 @@ describe("practice nodes, and similar hosts", () => {
   it("RemoteEngine trusts the pinned key and none of the user's, with a socket that depends on the key", async () => {
     const engine = (name: string, hostKey: string) =>
       new RemoteEngine(name, {
-        host: { kind: "ssh", connection: { ...CONNECTION, port: 2222, hostKey }, keyFile: "/keys/id" },
+        host: {
+          kind: "ssh",
+          connection: { ...CONNECTION, port: 2222, hostKey },
+          keyFile: "/keys/id",
+        },
       });
     engine("one", CONNECTION.hostKey);
     engine("two", "ssh-ed25519 AAAAother");
     await settled(seen);
-    const [one, two] = ["one", "two"].map((name) => inputsOf(seen, "pulumi:providers:docker", name)) as [
-      Inputs,
-      Inputs,
-    ];
+    const [one, two] = ["one", "two"].map((name) =>
+      inputsOf(seen, "pulumi:providers:docker", name),
+    ) as [Inputs, Inputs];
     assert.equal(one.host, "ssh://root@10.0.0.9:2222");
     const options = JSON.parse(String(one.sshOpts)) as string[];
     assert.deepEqual(options.slice(0, 4), ["-F", "/dev/null", "-i", "/keys/id"]);
     assert.ok(options.includes("KnownHostsCommand=/usr/bin/env echo %H ssh-ed25519 AAAAhost"));
-    const socket = (each: Inputs) => /ControlPath=[^"]*/.exec(JSON.stringify(each.sshOpts))?.[0] ?? "";
+    const socket = (each: Inputs) =>
+      /ControlPath=[^"]*/.exec(JSON.stringify(each.sshOpts))?.[0] ?? "";
     assert.match(socket(one), /^ControlPath=~\/\.dockernet-[0-9a-f]{12}/);
     assert.notEqual(socket(one), socket(two));
   });
@@ -212,8 +239,15 @@ describe("practice nodes, and similar hosts", () => {
   it("gives up an SSH login that neither ends nor fails, as when the host vanishes", () => {
     const { program, PATH } = fakePrograms();
     program("ssh", "exec sleep 20");
-    const script = readScript(new URL("../../../components/practice-node/answers.sh", import.meta.url));
-    const access = { NODE: "node1", ADDRESS: "10.0.0.11", HOST_KEY: "ssh-ed25519 AAAA", KEY_FILE: "/keys/id" };
+    const script = readScript(
+      new URL("../../../components/practice-node/answers.sh", import.meta.url),
+    );
+    const access = {
+      NODE: "node1",
+      ADDRESS: "10.0.0.11",
+      HOST_KEY: "ssh-ed25519 AAAA",
+      KEY_FILE: "/keys/id",
+    };
     const { status, stderr } = spawnSync("sh", ["-s"], {
       input: `${assignments(access)}\n${script}\nended() { false; }; last_lines() { :; }; await_engine 1 20\n`,
       encoding: "utf8",

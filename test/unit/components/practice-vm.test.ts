@@ -56,7 +56,12 @@ describe("practice nodes that are virtual machines", () => {
 
   it("PracticeVm is a new machine if its disk or address changes, and the same with more memory", async () => {
     const triggers = [];
-    for (const more of [{}, { memoryMiB: 2048, cpus: 2 }, { address: "10.0.0.12" }, { disk: "/cache/vm/2" }]) {
+    for (const more of [
+      {},
+      { memoryMiB: 2048, cpus: 2 },
+      { address: "10.0.0.12" },
+      { disk: "/cache/vm/2" },
+    ]) {
       const all = await recordResources();
       vm(more);
       await settled(all);

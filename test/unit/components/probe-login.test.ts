@@ -22,7 +22,10 @@ describe("the copies of private keys for a probe", function () {
     it(`are removed after ${signal ?? "the probe"}`, async () => {
       const TMPDIR = scratchFolder();
       const env = { PATH: process.env.PATH, TMPDIR };
-      const program = spawn(process.execPath, ["--input-type=module", "-e", PROGRAM], { env, detached: true });
+      const program = spawn(process.execPath, ["--input-type=module", "-e", PROGRAM], {
+        env,
+        detached: true,
+      });
       await once(program.stdout, "data");
       const keys = globSync("*/*key", { cwd: TMPDIR });
       // Pulumi sends its signals to the whole process group.

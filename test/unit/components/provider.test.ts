@@ -34,16 +34,34 @@ const ENDS = ["a", "b"].map((each, index) => ({
   address: `192.168.1.${index + 1}/24`,
 }));
 
-/** Inputs of each component; `key` and `node` stand for an SshKey and a PracticeNode that were created before. */
+/**
+ * Inputs of each component; `key` and `node` stand for an SshKey and a PracticeNode that were
+ * created before.
+ */
 const INPUTS: Readonly<Record<string, object>> = {
   SshKey: { file: ".keys/id" },
   PracticeNode: { ...NODE, userKey: "key" },
   BridgeNetwork: { networkName: "net", subnet: "172.30.5.0/24", labels: { a: "b" } },
-  ClusterStoreEngine: { host: SSH, endpoint: "http://10.0.0.11:2379", clusterToken: "t", address: "10.0.0.11" },
-  ComposeProject: { files: [writeProject({ services: { web: { image: "example/web" } } })], profiles: ["debug"] },
-  Container: { containerName: "web", image: "sha256:0", network: "net", publish: { port: 8080, containerPort: 80 } },
+  ClusterStoreEngine: {
+    host: SSH,
+    endpoint: "http://10.0.0.11:2379",
+    clusterToken: "t",
+    address: "10.0.0.11",
+  },
+  ComposeProject: {
+    files: [writeProject({ services: { web: { image: "example/web" } } })],
+    profiles: ["debug"],
+  },
+  Container: {
+    containerName: "web",
+    image: "sha256:0",
+    network: "net",
+    publish: { port: 8080, containerPort: 80 },
+  },
   DockerEngine: { host: SSH },
-  EtcdCluster: { members: [{ memberName: "node1", address: "10.0.0.11", host: { kind: "ssh", node: "node" } }] },
+  EtcdCluster: {
+    members: [{ memberName: "node1", address: "10.0.0.11", host: { kind: "ssh", node: "node" } }],
+  },
   HitCounter: {
     network: "net",
     images: { redis: "sha256:0", web: "sha256:1" },
@@ -51,9 +69,19 @@ const INPUTS: Readonly<Record<string, object>> = {
   },
   ImageCopy: { image: "sha256:0", host: SSH },
   LinkedContainer: { containerName: "c", image: "sha256:0", target: "t", alias: "t" },
-  MacvlanNetwork: { networkName: "net", parent: "eth0", subnet: "192.168.7.0/24", gateway: "192.168.7.1" },
+  MacvlanNetwork: {
+    networkName: "net",
+    parent: "eth0",
+    subnet: "192.168.7.0/24",
+    gateway: "192.168.7.1",
+  },
   NetworkNamespace: { namespace: "ns", host: { kind: "local" } },
-  OutsideHost: { containerName: "c", image: "sha256:0", interface: "out", subnet: "192.168.9.0/30" },
+  OutsideHost: {
+    containerName: "c",
+    image: "sha256:0",
+    interface: "out",
+    subnet: "192.168.9.0/30",
+  },
   Reachability: { from: "a", to: "b", port: 80, expect: "blocked", image: "sha256:0" },
   OverlayNetwork: {
     networkName: "demo",
@@ -63,7 +91,14 @@ const INPUTS: Readonly<Record<string, object>> = {
   },
   ServiceImage: { source: { packaged: "web" } },
   SwarmCluster: {
-    nodes: [{ nodeName: "node1", address: "10.0.0.11", role: "manager", host: { kind: "ssh", node: "node" } }],
+    nodes: [
+      {
+        nodeName: "node1",
+        address: "10.0.0.11",
+        role: "manager",
+        host: { kind: "ssh", node: "node" },
+      },
+    ],
   },
   SwarmNetwork: { networkName: "demo", manager: SSH, clusterId: "c" },
   SwarmService: {
@@ -90,21 +125,34 @@ describe("the provider for other languages", () => {
   });
 
   const make = async (component: string, inputs: object, name = "it", options = {}) => {
-    const { urn, state } = await provider.construct(name, `dockernet:index:${component}`, inputs, options);
+    const { urn, state } = await provider.construct(
+      name,
+      `dockernet:index:${component}`,
+      inputs,
+      options,
+    );
     await settled(seen);
     return { urn: urn as string, state };
   };
-  /** The inputs with the URNs of what was created before, as the engine sends references to resources. */
+  /**
+   * The inputs with the URNs of what was created before, as the engine sends references to
+   * resources.
+   */
   const referring = (inputs: object): object =>
     JSON.parse(JSON.stringify(inputs), (_, value) => references[value] ?? value);
   const prepare = async () => {
     references.key = (await make("SshKey", { file: ".keys/id" }, "key")).urn;
-    references.node = (await make("PracticeNode", { ...NODE, userKey: references.key }, "node1")).urn;
+    references.node = (
+      await make("PracticeNode", { ...NODE, userKey: references.key }, "node1")
+    ).urn;
   };
   const refusal = async (component: string, inputs: object, ...named: string[]) => {
     const before = seen.length;
     await assert.rejects(make(component, inputs), (error: Error) => {
-      assert.ok(pulumi.RunError.isInstance(error) || pulumi.ResourceError.isInstance(error), String(error));
+      assert.ok(
+        pulumi.RunError.isInstance(error) || pulumi.ResourceError.isInstance(error),
+        String(error),
+      );
       assert.doesNotMatch(error.message, /\n|swordfish/);
       return naming(...named)(error);
     });
@@ -117,20 +165,36 @@ describe("the provider for other languages", () => {
   it("takes a health check as a command or as an object, and no other value", async () => {
     const healthcheck = { tests: ["CMD", "true"], retries: 2 };
     await make("Container", { ...INPUTS.Container, healthcheck });
-    assert.deepEqual(inputsOf(seen, "docker:index/container:Container", "it").healthcheck, healthcheck);
+    assert.deepEqual(
+      inputsOf(seen, "docker:index/container:Container", "it").healthcheck,
+      healthcheck,
+    );
     await refusal("Container", { ...INPUTS.Container, healthcheck: 5 }, "healthcheck", "5");
-    await refusal("Container", { ...INPUTS.Container, healthcheck: { test: [] } }, "healthcheck.test", "tests");
+    await refusal(
+      "Container",
+      { ...INPUTS.Container, healthcheck: { test: [] } },
+      "healthcheck.test",
+      "tests",
+    );
   });
 
   it("creates every component of its schema, with its outputs", async () => {
-    assert.deepEqual(Object.keys(JSON.parse(SCHEMA_TEXT).resources).sort(), tokens(Object.keys(INPUTS)).sort());
+    assert.deepEqual(
+      Object.keys(JSON.parse(SCHEMA_TEXT).resources).sort(),
+      tokens(Object.keys(INPUTS)).sort(),
+    );
     await prepare();
     for (const [component, inputs] of Object.entries(INPUTS)) {
       const { state } = await make(component, referring(inputs), component.toLowerCase());
       const outputs = Object.keys(componentOf(`dockernet:index:${component}`)?.properties ?? {});
       assert.deepEqual(Object.keys(state).sort(), outputs.sort());
-      for (const output of outputs) assert.notEqual(state[output], undefined, `${component}.${output}`);
-      assert.ok(seen.some(({ type, name }) => type.endsWith(`:${component}`) && name === component.toLowerCase()));
+      for (const output of outputs)
+        assert.notEqual(state[output], undefined, `${component}.${output}`);
+      assert.ok(
+        seen.some(
+          ({ type, name }) => type.endsWith(`:${component}`) && name === component.toLowerCase(),
+        ),
+      );
     }
   });
 
@@ -139,35 +203,55 @@ describe("the provider for other languages", () => {
     const { state } = await make("PracticeNode", { ...NODE, userKey: references.key }, "node2");
     assert.deepEqual(Object.keys(state.host).sort(), ["kind", "name", "node"]);
     assert.equal(state.userHost.sudo, true);
-    await make("NetworkNamespace", { namespace: "ns", host: pulumi.output(state.userHost) }, "inside");
+    await make(
+      "NetworkNamespace",
+      { namespace: "ns", host: pulumi.output(state.userHost) },
+      "inside",
+    );
     const { connection, create } = inputsOf(seen, "command:remote:Command", "inside@node2") as {
       readonly connection: { readonly value: { readonly user: string } };
       readonly create: string;
     };
     assert.equal(connection.value.user, "lab");
     assert.match(create, /^sudo /);
-    await make("NetworkNamespace", { namespace: "ns", host: { kind: "ssh", node: references.node } }, "other");
+    await make(
+      "NetworkNamespace",
+      { namespace: "ns", host: { kind: "ssh", node: references.node } },
+      "other",
+    );
     assert.ok(inputsOf(seen, "command:remote:Command", "other@node1"));
   });
 
   it("passes options to the class", async () => {
     const protect = true;
-    await make("BridgeNetwork", INPUTS.BridgeNetwork ?? {}, "net", { protect, aliases: [{ name: "old" }] });
+    await make("BridgeNetwork", INPUTS.BridgeNetwork ?? {}, "net", {
+      protect,
+      aliases: [{ name: "old" }],
+    });
     const component = requests.find((each) => each.getType() === "dockernet:index:BridgeNetwork");
     assert.equal(component?.getProtect(), true);
     assert.deepEqual(
       component?.getAliasesList().map((each) => each.getSpec()?.getName()),
       ["old"],
     );
-    assert.equal(requests.find((each) => each.getType() === "docker:index/network:Network")?.getProtect(), true);
+    assert.equal(
+      requests.find((each) => each.getType() === "docker:index/network:Network")?.getProtect(),
+      true,
+    );
   });
 
   it("keeps a secret secret, also one that the program did not mark", async () => {
     const connection = { ...SSH.connection, privateKey: "swordfish" };
-    await make("NetworkNamespace", { namespace: pulumi.secret("ns"), host: { kind: "ssh", connection } });
+    await make("NetworkNamespace", {
+      namespace: pulumi.secret("ns"),
+      host: { kind: "ssh", connection },
+    });
     const { connection: passed, stdin } = inputsOf(seen, "command:remote:Command", "it");
     for (const value of [passed, stdin]) {
-      assert.equal((value as Record<string, unknown>)[pulumi.runtime.specialSigKey], pulumi.runtime.specialSecretSig);
+      assert.equal(
+        (value as Record<string, unknown>)[pulumi.runtime.specialSigKey],
+        pulumi.runtime.specialSecretSig,
+      );
     }
     const { state } = await make("SshKey", {}, "key");
     assert.equal(await pulumi.isSecret(state.privateKey), true);
@@ -192,20 +276,63 @@ describe("the provider for other languages", () => {
     ["BridgeNetwork", { networkName: "a", subnt: "b" }, "subnt:", "networkName, subnet"],
     ["BridgeNetwork", { networkName: "a", subnet: "10.0.0.1/24" }, "10.0.0.0/24"],
     ["BridgeNetwork", { ...INPUTS.BridgeNetwork, labels: ["a"] }, "labels:", "object", '["a"]'],
-    ["Container", { ...INPUTS.Container, publish: { port: 1 } }, "publish.containerPort:", "missing"],
+    [
+      "Container",
+      { ...INPUTS.Container, publish: { port: 1 } },
+      "publish.containerPort:",
+      "missing",
+    ],
     ["Container", { ...INPUTS.Container, command: "sh" }, "command:", "list", '"sh"'],
-    ["EtcdCluster", { members: [{ memberName: "a", address: "b" }] }, "members[0].host:", "missing"],
-    ["EtcdCluster", { members: [], supervisor: "init" }, "supervisor:", "systemd", "nohup", '"init"'],
-    ["EtcdCluster", { members: [], source: { kind: "archive" } }, "source.version:", "missing", "archive"],
+    [
+      "EtcdCluster",
+      { members: [{ memberName: "a", address: "b" }] },
+      "members[0].host:",
+      "missing",
+    ],
+    [
+      "EtcdCluster",
+      { members: [], supervisor: "init" },
+      "supervisor:",
+      "systemd",
+      "nohup",
+      '"init"',
+    ],
+    [
+      "EtcdCluster",
+      { members: [], source: { kind: "archive" } },
+      "source.version:",
+      "missing",
+      "archive",
+    ],
     [...on({ kind: "ssh" }), "host.connection:", "missing", "ssh"],
     [...on({ kind: "local", sudo: true }), "host.sudo:", "ssh"],
     [...on({ kind: "ssh", node: "urn:b" }), "host.node:"],
     [...on({ ...SSH, name: pulumi.secret("swordfish") }), "host.name:", "secret"],
-    [...on({ kind: "ssh", connection: wrongKey }), "host.connection.privateKey:", "string", "secret"],
+    [
+      ...on({ kind: "ssh", connection: wrongKey }),
+      "host.connection.privateKey:",
+      "string",
+      "secret",
+    ],
     [...on(pulumi.output(unknown)), "host:", "preview"],
     ["PracticeNode", { ...NODE, userKey: "urn:b" }, "userKey:", "SshKey"],
-    ["ServiceImage", { source: { repository: "a" } }, "source.context:", "missing", "reference", "packaged"],
-    ["ServiceImage", { source: { packaged: "vm" } }, "source.packaged:", "web", "box", "node", '"vm"'],
+    [
+      "ServiceImage",
+      { source: { repository: "a" } },
+      "source.context:",
+      "missing",
+      "reference",
+      "packaged",
+    ],
+    [
+      "ServiceImage",
+      { source: { packaged: "vm" } },
+      "source.packaged:",
+      "web",
+      "box",
+      "node",
+      '"vm"',
+    ],
     ["VethPair", { ends: ENDS.slice(1) }, "ends:", "2", "1"],
   ] as const) {
     it(`refuses in one line, without a secret: ${component}, ${named.join(" ")}`, () =>
@@ -219,7 +346,10 @@ describe("the provider for other languages", () => {
 
 const RUN_PLUGIN = fileURLToPath(import.meta.resolve("@pulumi/pulumi/cmd/run-plugin/index.js"));
 
-/** What Pulumi's language host runs for a folder with PulumiPlugin.yaml: by itself, and with the project's commands. */
+/**
+ * What Pulumi's language host runs for a folder with PulumiPlugin.yaml: by itself, and with the
+ * project's commands.
+ */
 const STARTS = {
   "Pulumi's SDK": [RUN_PLUGIN],
   "a Node.js without TypeScript": ["--no-experimental-strip-types", RUN_PLUGIN],
@@ -230,7 +360,10 @@ describe("the project's folder as a package for pulumi package add", () => {
   for (const [who, start] of Object.entries(STARTS)) {
     it(`is a provider that ${who} can start, also for a program with a tsconfig of its own`, async () => {
       const cwd = scratchFolder();
-      writeFileSync(join(cwd, "tsconfig.json"), '{ "compilerOptions": { "module": "commonjs" }, "files": [] }');
+      writeFileSync(
+        join(cwd, "tsconfig.json"),
+        '{ "compilerOptions": { "module": "commonjs" }, "files": [] }',
+      );
       // The engine's address is for creations only.
       const plugin = spawn(process.execPath, [...start, PROJECT, "none"], {
         cwd,
@@ -238,7 +371,10 @@ describe("the project's folder as a package for pulumi package add", () => {
       });
       try {
         const [port] = await once(createInterface(plugin.stdout), "line");
-        const client = new service.ResourceProviderClient(`127.0.0.1:${port}`, grpc.credentials.createInsecure());
+        const client = new service.ResourceProviderClient(
+          `127.0.0.1:${port}`,
+          grpc.credentials.createInsecure(),
+        );
         const schema = await new Promise((resolve, reject) => {
           client.getSchema(new messages.GetSchemaRequest(), (error, answer) =>
             error ? reject(error) : resolve(answer.getSchema()),

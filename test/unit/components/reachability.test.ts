@@ -2,7 +2,12 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { run } from "../../../components/lib/util/run.ts";
-import { connectCommand, type Endpoint, outcomeIn, ProbeFailure } from "../../../components/reachability/connect.ts";
+import {
+  connectCommand,
+  type Endpoint,
+  outcomeIn,
+  ProbeFailure,
+} from "../../../components/reachability/connect.ts";
 import {
   type ExpectedReachability,
   ownEndpoints,
@@ -23,9 +28,15 @@ const publishing = (address: string, inside = 5432) => ({
   ...QUESTION,
   to: { ...QUESTION.to, published: [{ address, port: 15_432, inside }] },
 });
-const ON_BOTH = { ...QUESTION, from: { ...QUESTION.from, addresses: { front: "172.30.1.2", back: "172.30.2.3" } } };
+const ON_BOTH = {
+  ...QUESTION,
+  from: { ...QUESTION.from, addresses: { front: "172.30.1.2", back: "172.30.2.3" } },
+};
 
-/** The ids of the breaches, if the sender reaches the addresses `open`, and the target listens on the addresses `listening`. */
+/**
+ * The ids of the breaches, if the sender reaches the addresses `open`, and the target listens on
+ * the addresses `listening`.
+ */
 function judged(
   question: ReachabilityQuestion,
   expected: ExpectedReachability,
@@ -37,7 +48,10 @@ function judged(
       ({ address, port }) =>
         `<dockernet:tcp> ${label} ${address} ${port} ${answering.includes(address) ? "open" : "silent"}`,
     );
-  const printed = [...lines("target", ownEndpoints(question), listening), ...lines("sender", routesOf(question), open)];
+  const printed = [
+    ...lines("target", ownEndpoints(question), listening),
+    ...lines("sender", routesOf(question), open),
+  ];
   return violationsOf(question, expected, printed.join("\n")).map(({ id }) => id);
 }
 
@@ -55,7 +69,10 @@ describe("an expectation between two containers", () => {
   it("reports a shared network, a route and a published port as separate leaks", () => {
     const both = ["172.30.2.2", "172.30.1.1"];
     assert.deepEqual(judged(ON_BOTH, "blocked", ["172.30.2.2"]), ["leak-network"]);
-    assert.deepEqual(judged(publishing("0.0.0.0"), "blocked", both), ["leak-route", "leak-published"]);
+    assert.deepEqual(judged(publishing("0.0.0.0"), "blocked", both), [
+      "leak-route",
+      "leak-published",
+    ]);
   });
 
   it("does not count a port as blocked if the target does not listen there", () => {
@@ -64,15 +81,21 @@ describe("an expectation between two containers", () => {
   });
 
   it("tries no address that may be a stranger's", () => {
-    const addresses = (question: ReachabilityQuestion) => routesOf(question).map(({ address }) => address);
+    const addresses = (question: ReachabilityQuestion) =>
+      routesOf(question).map(({ address }) => address);
     assert.deepEqual(addresses({ ...QUESTION, visibleNetworks: [] }), []);
     assert.deepEqual(addresses(publishing("127.0.0.1")), ["172.30.2.2"]);
     assert.deepEqual(addresses(publishing("0.0.0.0", 80)), ["172.30.2.2"]);
-    assert.deepEqual(addresses({ ...publishing("127.0.0.1"), isOnHost: true }), ["172.30.2.2", "127.0.0.1"]);
+    assert.deepEqual(addresses({ ...publishing("127.0.0.1"), isOnHost: true }), [
+      "172.30.2.2",
+      "127.0.0.1",
+    ]);
   });
 
   it("has no verdict if a probe has not run", () => {
-    const onlyTarget = ownEndpoints(QUESTION).map(({ address }) => `<dockernet:tcp> target ${address} 5432 open`);
+    const onlyTarget = ownEndpoints(QUESTION).map(
+      ({ address }) => `<dockernet:tcp> target ${address} 5432 open`,
+    );
     for (const printed of ["", "docker: no such image", onlyTarget.join("\n")]) {
       assert.throws(() => violationsOf(QUESTION, "blocked", printed), ProbeFailure);
     }
@@ -87,10 +110,16 @@ describe("the TCP probe", () => {
   };
 
   it("tells an open port from a port that refuses", async () => {
-    const server = createServer((socket) => socket.on("error", () => undefined).end()).listen(0, "127.0.0.1");
+    const server = createServer((socket) => socket.on("error", () => undefined).end()).listen(
+      0,
+      "127.0.0.1",
+    );
     await once(server, "listening");
     try {
-      const endpoints = [(server.address() as AddressInfo).port, 1].map((port) => ({ address: "127.0.0.1", port }));
+      const endpoints = [(server.address() as AddressInfo).port, 1].map((port) => ({
+        address: "127.0.0.1",
+        port,
+      }));
       assert.deepEqual(await outcomesOf(endpoints), ["open", "refused"]);
     } finally {
       server.close();
@@ -98,5 +127,8 @@ describe("the TCP probe", () => {
   });
 
   it("has no outcome where its programs are missing", () =>
-    assert.rejects(outcomesOf([{ address: "127.0.0.1", port: 1 }], { PATH: "/nowhere" }), ProbeFailure));
+    assert.rejects(
+      outcomesOf([{ address: "127.0.0.1", port: 1 }], { PATH: "/nowhere" }),
+      ProbeFailure,
+    ));
 });

@@ -3,8 +3,16 @@ import { readCertificates } from "../../../components/etcd-cluster/certificateTe
 import * as components from "../../../components/index.ts";
 import { issuedCertificates, recordResources, settled } from "../mocks.ts";
 
-const host = { kind: "ssh", connection: { host: "10.0.0.1", privateKey: "k", hostKey: "ssh-ed25519 AAAA" } };
-const member = (at: number, more = {}) => ({ host, address: `10.0.0.${at}`, memberName: `m${at}`, ...more });
+const host = {
+  kind: "ssh",
+  connection: { host: "10.0.0.1", privateKey: "k", hostKey: "ssh-ed25519 AAAA" },
+};
+const member = (at: number, more = {}) => ({
+  host,
+  address: `10.0.0.${at}`,
+  memberName: `m${at}`,
+  ...more,
+});
 const node = (at: number, more = {}) => ({
   host,
   address: `10.0.0.${at}`,
@@ -19,13 +27,21 @@ const archive = (version: string, more = {}) => ({
   sha256: { amd64: "0".repeat(64) },
   ...more,
 });
-const end = (address: string, name = "veth") => ({ namespace: `n${address.at(-4)}`, interface: name, address });
+const end = (address: string, name = "veth") => ({
+  namespace: `n${address.at(-4)}`,
+  interface: name,
+  address,
+});
 const first = end("192.168.1.1/24");
 const secret = { name: "token", content: "b" };
 const network = { networkName: "n", subnet: "172.30.5.0/24" };
 const inSwarm = { manager: host, clusterId: "c1" };
 const { ca, client, members: issued } = readCertificates(issuedCertificates());
-const credentials = { caCertificate: ca, clientCertificate: client.certificate, clientKey: client.key };
+const credentials = {
+  caCertificate: ca,
+  clientCertificate: client.certificate,
+  clientKey: client.key,
+};
 const LONG = "sixteen-bytes-ab";
 
 /** Arguments that are wrong, and what the refusal must name. */
@@ -101,12 +117,18 @@ const REFUSALS: Record<string, readonly [object, ...Row[]]> = {
     { ends: [first, end("192.168.1.2/24")] },
     [{ ends: [end("240.0.0.1/24"), end("240.0.0.2/24")] }, "240.0.0.0/4"],
     [{ ends: [first, end("192.168.1.2/24", LONG)] }, LONG],
-    ...["192.168.2.2/24", "192.168.1.2"].map((address): Row => [{ ends: [first, end(address)] }, address]),
+    ...["192.168.2.2/24", "192.168.1.2"].map(
+      (address): Row => [{ ends: [first, end(address)] }, address],
+    ),
     ...[67, 65_536, 1500.5].map((mtu): Row => [{ mtu }, String(mtu)]),
   ],
   EtcdCluster: [
     {
-      members: [member(1), member(2), member(3, { address: "10.0.0.1", clientPort: 2381, peerPort: 2382 })],
+      members: [
+        member(1),
+        member(2),
+        member(3, { address: "10.0.0.1", clientPort: 2381, peerPort: 2382 }),
+      ],
       flags: { "snapshot-count": "5000" },
     },
     [{ members: [] }, "0"],
@@ -124,19 +146,32 @@ const REFUSALS: Record<string, readonly [object, ...Row[]]> = {
       (flag): Row => [{ flags: { [flag]: "x" } }, flag],
     ),
     [{ flags: { debug: "$(reboot)" } }, "$(reboot)"],
-    ...["3.6.0", "3.2.32", "4.0.0", "3.4", "latest"].map((version): Row => [{ source: archive(version) }, version]),
-    ...["3.7.0", "3.2.31"].map((version): Row => [{ source: archive(version), enableV2: false }, version]),
+    ...["3.6.0", "3.2.32", "4.0.0", "3.4", "latest"].map(
+      (version): Row => [{ source: archive(version) }, version],
+    ),
+    ...["3.7.0", "3.2.31"].map(
+      (version): Row => [{ source: archive(version), enableV2: false }, version],
+    ),
     [{ source: archive("3.5.21", { sha256: { amd64: "abc" } }) }, "abc"],
     [{ source: archive("3.5.21", { sha256: {} }) }, "amd64"],
     [{ source: archive("3.4.27", { sha256: undefined }) }, "arm64"],
     [{ source: archive("3.5.21", { url: "ftp://a/b" }) }, "ftp://a/b"],
   ],
   ClusterStoreEngine: [
-    { host, endpoint: "https://10.0.0.1:2379", clusterToken: "t", address: "10.0.0.1", ...credentials },
+    {
+      host,
+      endpoint: "https://10.0.0.1:2379",
+      clusterToken: "t",
+      address: "10.0.0.1",
+      ...credentials,
+    },
     [{ address: "eth0" }, "eth0"],
     [{ listen: ["0.0.0.0:2375"] }, "0.0.0.0:2375"],
     [{ endpoint: "http://10.0.0.1:2379" }, "https"],
-    [{ caCertificate: undefined, clientCertificate: undefined, clientKey: undefined }, "caCertificate"],
+    [
+      { caCertificate: undefined, clientCertificate: undefined, clientKey: undefined },
+      "caCertificate",
+    ],
     [{ clientKey: "" }, "key"],
     [{ clientKey: issued.NAME?.key }, "etcd-client"],
     [{ clientKey: "hush" }, "PEM"],
@@ -186,7 +221,11 @@ describe("wrong arguments", () => {
       for (const [wrong, named] of rows) {
         const isRefusal = ({ name, message }: Error) =>
           name === "Error" && message.includes(named) && !message.includes("hush");
-        assert.throws(() => new Component("wrong", { ...right, ...wrong }), isRefusal, JSON.stringify(wrong));
+        assert.throws(
+          () => new Component("wrong", { ...right, ...wrong }),
+          isRefusal,
+          JSON.stringify(wrong),
+        );
       }
       await settled(seen);
       assert.equal(seen.filter(({ custom }) => custom).length, 0);

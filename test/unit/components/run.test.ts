@@ -26,7 +26,9 @@ describe("which", () => {
   });
 
   it("finds the first program on PATH that can be run, without the folders to pass over", () => {
-    const [folder = "", plain = "", one = "", other = ""] = ["a", "b", "c", "d"].map((name) => join(scratch, name));
+    const [folder = "", plain = "", one = "", other = ""] = ["a", "b", "c", "d"].map((name) =>
+      join(scratch, name),
+    );
     mkdirSync(join(folder, "tool"), { recursive: true });
     for (const each of [plain, one, other]) mkdirSync(each);
     writeFileSync(join(plain, "tool"), "", { mode: 0o644 });

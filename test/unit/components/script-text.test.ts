@@ -1,6 +1,14 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { existsSync, lstatSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  lstatSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { assignments, readScript, withVerbs } from "../../../components/host-script/scriptText.ts";
@@ -8,20 +16,27 @@ import { shellScript } from "../../../lab/hosts/facts.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { fakePrograms } from "../fakes.ts";
 
-const SHARED = ["prelude", "look", "owned", "engineObjects"].map((name) => `components/host-script/${name}.sh`);
+const SHARED = ["prelude", "look", "owned", "engineObjects"].map(
+  (name) => `components/host-script/${name}.sh`,
+);
 const urlOf = (file: string) => pathToFileURL(join(PROJECT, file));
 const textOf = (file: string) => readFileSync(join(PROJECT, file), "utf8");
-const functionsOf = (text: string) => [...text.matchAll(/^([a-z_]+)\(\)/gm)].map(([, name = ""]) => name);
+const functionsOf = (text: string) =>
+  [...text.matchAll(/^([a-z_]+)\(\)/gm)].map(([, name = ""]) => name);
 const VERBS = "components/host-script/verbs.sh";
 /** The first line of each text. */
 const ECHO = `echo() { printf '%s\\n' "$*"; }\n`;
 /** The scripts of components and the lab command, without those that others include. */
 const scripts = ["components", "lab"]
   .flatMap((folder) =>
-    readdirSync(join(PROJECT, folder), { recursive: true, encoding: "utf8" }).map((file) => join(folder, file)),
+    readdirSync(join(PROJECT, folder), { recursive: true, encoding: "utf8" }).map((file) =>
+      join(folder, file),
+    ),
   )
   .filter((file) => file.endsWith(".sh"))
-  .filter((file, _, all) => !all.some((each) => textOf(each).includes(`# shellcheck source=${file}\n`)))
+  .filter(
+    (file, _, all) => !all.some((each) => textOf(each).includes(`# shellcheck source=${file}\n`)),
+  )
   .filter((file) => file !== VERBS);
 
 describe("the text of a script", () => {
@@ -35,7 +50,10 @@ describe("the text of a script", () => {
 
   it("has each included file in the place of its line, relative to the including one, without directives", () => {
     file("inner.sh", "# shellcheck shell=sh\ninner() { :; }\n\n");
-    file("outer.sh", "# shellcheck shell=sh\n# shellcheck source=any/inner.sh\n. ./inner.sh\nouter() { :; }\n");
+    file(
+      "outer.sh",
+      "# shellcheck shell=sh\n# shellcheck source=any/inner.sh\n. ./inner.sh\nouter() { :; }\n",
+    );
     const script = file(
       "script.sh",
       '# shellcheck shell=sh\n# Head.\n. ./outer.sh\n\n. "$root/other.sh"\n. /etc/os-release\n',
@@ -48,7 +66,10 @@ describe("the text of a script", () => {
 
   it("has an echo that prints any value unchanged", () => {
     const value = '-n \\.\\c\\n"';
-    assert.equal(run(file("echo.sh", ""), 'echo "$VALUE" "$VALUE"', { VALUE: value }).stdout, `${value} ${value}\n`);
+    assert.equal(
+      run(file("echo.sh", ""), 'echo "$VALUE" "$VALUE"', { VALUE: value }).stdout,
+      `${value} ${value}\n`,
+    );
   });
 
   it("fails for a file that does not exist", () => {
@@ -64,10 +85,15 @@ describe("the text of a script", () => {
     const shared = SHARED.flatMap((each) => functionsOf(textOf(each)));
     for (const each of scripts) {
       const text = readScript(urlOf(each));
-      const { status, stderr } = spawnSync("sh", ["-n"], { input: withVerbs(text), encoding: "utf8" });
+      const { status, stderr } = spawnSync("sh", ["-n"], {
+        input: withVerbs(text),
+        encoding: "utf8",
+      });
       assert.equal(status, 0, `${each}: ${stderr}`);
       const code = text.replaceAll(/^\s*#.*$/gm, "");
-      const called = shared.filter((name) => new RegExp(`(^|[;|&(] *|{ +|\\$\\()${name}\\b(?![(=])`, "m").test(code));
+      const called = shared.filter((name) =>
+        new RegExp(`(^|[;|&(] *|{ +|\\$\\()${name}\\b(?![(=])`, "m").test(code),
+      );
       assert.deepEqual(
         called.filter((name) => !functionsOf(text).includes(name)),
         [],
@@ -78,7 +104,10 @@ describe("the text of a script", () => {
 
   it("is sent without comments and empty lines, and is the same program", () => {
     const minified = (input: string) => {
-      const { status, stdout, stderr } = spawnSync("shfmt", ["-ln", "posix", "-mn"], { input, encoding: "utf8" });
+      const { status, stdout, stderr } = spawnSync("shfmt", ["-ln", "posix", "-mn"], {
+        input,
+        encoding: "utf8",
+      });
       assert.equal(status, 0, stderr);
       return stdout.replaceAll(/[\s;]+/g, ""); // shfmt breaks a line where a comment was
     };
@@ -86,7 +115,10 @@ describe("the text of a script", () => {
       const text = readScript(urlOf(each));
       const sent = withVerbs(text);
       assert.ok(sent.length < 0.9 * (text.length + textOf(VERBS).length), each);
-      assert.ok(minified(sent) === minified(`${text}\n${readScript(urlOf(VERBS)).slice(ECHO.length)}`), each);
+      assert.ok(
+        minified(sent) === minified(`${text}\n${readScript(urlOf(VERBS)).slice(ECHO.length)}`),
+        each,
+      );
     }
   });
 
@@ -118,13 +150,20 @@ describe("the text of a script", () => {
   });
 
   it("takes settings for the same that differ in comments only", () => {
-    const [one = "", two = "", three = ""] = ["# Owner: a\nx", "# Owner: b\nx", "# Owner: a\ny"].map((text, index) => {
+    const [one = "", two = "", three = ""] = [
+      "# Owner: a\nx",
+      "# Owner: b\nx",
+      "# Owner: a\ny",
+    ].map((text, index) => {
       file(`settings-${index}`, `${text}\n`);
       return join(folder, `settings-${index}`);
     });
     const prelude = urlOf("components/host-script/prelude.sh");
     const same = (a: string, b: string) => run(prelude, `same_settings ${a} ${b}`).status === 0;
-    assert.deepEqual([same(one, two), same(one, three), same(one, join(folder, "absent"))], [true, false, false]);
+    assert.deepEqual(
+      [same(one, two), same(one, three), same(one, join(folder, "absent"))],
+      [true, false, false],
+    );
   });
 
   it("looks by its checks, and tells what passed, what failed and what is unknown", () => {
@@ -159,11 +198,17 @@ check_unknown() { echo "no lists" >&2; exit 3; }
         "docker",
         `if [ "$1" = version ]; then echo ${version}; else [ "$*" = "system dial-stdio" ] && grep -q "GET /info" && printf '%s' '${answer}'; fi`,
       );
-      const { status, stdout } = run(urlOf("components/cluster-store-engine/shown.sh"), "shown_store");
+      const { status, stdout } = run(
+        urlOf("components/cluster-store-engine/shown.sh"),
+        "shown_store",
+      );
       return status === 0 ? stdout : undefined;
     };
     const store = '"ClusterStore":"etcd://a:1","ClusterAdvertise":"b:2",';
-    assert.equal(shown(`HTTP/1.0 200 OK\r\n\r\n{"ServerVersion":"20.10.24",${store}"Labels":[]}`), "etcd://a:1 b:2\n");
+    assert.equal(
+      shown(`HTTP/1.0 200 OK\r\n\r\n{"ServerVersion":"20.10.24",${store}"Labels":[]}`),
+      "etcd://a:1 b:2\n",
+    );
     assert.equal(shown('{"ServerVersion":"20.10.24","Labels":["\\"ClusterStore\\":"]}'), "");
     assert.equal(shown('{"message":"it is shutting down"}'), undefined);
     assert.equal(shown('{"message":"context canceled"}', "26.1.5+dfsg1"), "");
@@ -196,13 +241,18 @@ check_unknown() { echo "no lists" >&2; exit 3; }
     const own = { NAME: "veth-a", OWNER: "dockernet/mine" };
     program("ip", `cat <<'END'\n${line("veth-a", "dockernet/mine")}\nEND`);
     assert.equal(run(urlOf("lab/operate/orphans/interface.sh"), "ours", own).status, 0);
-    assert.equal(run(urlOf("lab/operate/orphans/interface.sh"), "ours", { ...own, OWNER: "dockernet/min" }).status, 1);
+    assert.equal(
+      run(urlOf("lab/operate/orphans/interface.sh"), "ours", { ...own, OWNER: "dockernet/min" })
+        .status,
+      1,
+    );
   });
 
   it("prints no single owner for an object whose parts have different marks", () => {
     const owned = urlOf("components/host-script/owned.sh");
     assert.equal(
-      run(owned, "found kind name \"$(printf 'b\\na\\nb\\n' | agreed)\"; found kind other ''").stdout,
+      run(owned, "found kind name \"$(printf 'b\\na\\nb\\n' | agreed)\"; found kind other ''")
+        .stdout,
       "kind\tname\ta,b\n",
     );
     const unit = join(folder, "unit");
@@ -215,7 +265,10 @@ check_unknown() { echo "no lists" >&2; exit 3; }
 
   it("waits for another apt process, as on a host that has just started", () => {
     const lock = "E: Could not get lock /var/lib/apt/lists/lock. It is held by process 9 (apt-get)";
-    program("apt-get", `[ -e ${folder}/waited ] || { touch ${folder}/waited; echo '${lock}' >&2; exit 100; }`);
+    program(
+      "apt-get",
+      `[ -e ${folder}/waited ] || { touch ${folder}/waited; echo '${lock}' >&2; exit 100; }`,
+    );
     const { status, stderr } = run(urlOf("components/etcd-cluster/install.sh"), "apt_get update");
     rmSync(join(folder, "apt-get"));
     assert.equal(status, 0);
@@ -231,13 +284,19 @@ check_unknown() { echo "no lists" >&2; exit 3; }
     ]) {
       const ofThreads = `for each in ${threads}; do echo "net:[$each]"; done`;
       const host = `stat() { case $4 in /proc/*) ${ofThreads} ;; *) echo 'net:[2]' ;; esac; }`;
-      assert.equal(run(urlOf("components/cluster-store-engine/strays.sh"), `${host}; strays 1`).stdout, `${count}\n`);
+      assert.equal(
+        run(urlOf("components/cluster-store-engine/strays.sh"), `${host}; strays 1`).stdout,
+        `${count}\n`,
+      );
     }
   });
 
   it("counts no thread as stray on an engine that has run no container, where stat fails", () => {
     program("stat", 'readlink "/proc/$PPID/ns/net"; exit 1');
-    const strays = run(urlOf("components/cluster-store-engine/strays.sh"), 'set -e; found=$(strays $$); echo "$found"');
+    const strays = run(
+      urlOf("components/cluster-store-engine/strays.sh"),
+      'set -e; found=$(strays $$); echo "$found"',
+    );
     rmSync(join(folder, "stat"));
     assert.deepEqual([strays.status, strays.stdout], [0, "0\n"]);
   });
@@ -246,9 +305,15 @@ check_unknown() { echo "no lists" >&2; exit 3; }
     const restart = urlOf("components/cluster-store-engine/restart.sh");
 
     it("waits while another one uses the engine", () => {
-      const { stdout: inUse } = run(urlOf("components/host-script/engineInUse.sh"), 'echo "$ENGINE_IN_USE"');
+      const { stdout: inUse } = run(
+        urlOf("components/host-script/engineInUse.sh"),
+        'echo "$ENGINE_IN_USE"',
+      );
       const load = `{ ${inUse}\necho; sleep 0.3; echo loaded >&2; }`;
-      const { stderr } = run(restart, `${load} | { read -r _; await_unused 2>/dev/null; echo restarted >&2; }`);
+      const { stderr } = run(
+        restart,
+        `${load} | { read -r _; await_unused 2>/dev/null; echo restarted >&2; }`,
+      );
       assert.equal(stderr, "loaded\nrestarted\n");
     });
 
@@ -263,9 +328,17 @@ check_unknown() { echo "no lists" >&2; exit 3; }
     it("adds live-restore to the settings, and loses none of them", () => {
       for (const empty of [undefined, "", " \n", "{ }\n"])
         assert.deepEqual(settings(empty), { "live-restore": true }, empty);
-      const own = { "log-opts": { tag: '{{.Name}} "é" \\' }, dns: ["10.0.0.1"], debug: false, mtu: 1400 };
+      const own = {
+        "log-opts": { tag: '{{.Name}} "é" \\' },
+        dns: ["10.0.0.1"],
+        debug: false,
+        mtu: 1400,
+      };
       assert.deepEqual(settings(JSON.stringify(own)), { ...own, "live-restore": true });
-      assert.deepEqual(settings(JSON.stringify(own, null, 4), "false"), { ...own, "live-restore": false });
+      assert.deepEqual(settings(JSON.stringify(own, null, 4), "false"), {
+        ...own,
+        "live-restore": false,
+      });
       const nested = { labels: ['"live-restore": true'], features: { "live-restore": true } };
       assert.deepEqual(settings(JSON.stringify(nested)), { ...nested, "live-restore": true });
     });
@@ -280,7 +353,10 @@ check_unknown() { echo "no lists" >&2; exit 3; }
           symlinkSync(path, link);
         }
         const engine = `info() { echo etcd://store; }; systemctl() { :; }; CONFIG=${link}`;
-        const { stdout } = run(restart, `${engine}; lend_live_restore; cat "$CONFIG"; put_config_back`);
+        const { stdout } = run(
+          restart,
+          `${engine}; lend_live_restore; cat "$CONFIG"; put_config_back`,
+        );
         assert.deepEqual(JSON.parse(stdout), { ...JSON.parse(text ?? "{}"), "live-restore": true });
         assert.equal(existsSync(`${link}.dockernet`), false);
         assert.equal(existsSync(link) ? readFileSync(link, "utf8") : undefined, text);
@@ -295,7 +371,13 @@ check_unknown() { echo "no lists" >&2; exit 3; }
     });
 
     it("leaves settings alone that set it themselves, or that it cannot read", () => {
-      for (const text of ['{"live-restore":false}', '{"live-restore":true}', '{"debug":true,}', "[]", '"live-restore"'])
+      for (const text of [
+        '{"live-restore":false}',
+        '{"live-restore":true}',
+        '{"debug":true,}',
+        "[]",
+        '"live-restore"',
+      ])
         assert.equal(settings(text), undefined, text);
     });
   });

@@ -27,7 +27,12 @@ describe("the SDK's internals", function () {
     const parent = component("App", "shop", { aliases: [{ name: "store", type: "t:i:Old" }] });
     const child = component("Db", "shop-db", { parent, aliases: [{ name: "sql" }] });
     const urns = (await sdk.possibleUrns(child)).map((urn) => urn.replace(/.*?t:i:/, ""));
-    assert.deepEqual(urns, ["App$t:i:Db::shop-db", "App$t:i:Db::sql", "Old$t:i:Db::store-db", "Old$t:i:Db::sql"]);
+    assert.deepEqual(urns, [
+      "App$t:i:Db::shop-db",
+      "App$t:i:Db::sql",
+      "Old$t:i:Db::store-db",
+      "Old$t:i:Db::sql",
+    ]);
   });
 
   it("tell an unknown value, and mocks", async () => {

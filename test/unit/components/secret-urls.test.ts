@@ -23,7 +23,11 @@ const secrecy = (seen: readonly Registered[]): boolean[] =>
 
 describe("the URL of an archive", () => {
   it("is a secret if it is given as one, or has a login or a query", async () => {
-    for (const url of [pulumi.secret("https://mirror/hush"), "https://me:hush@mirror/a", "https://mirror/a?key=hush"]) {
+    for (const url of [
+      pulumi.secret("https://mirror/hush"),
+      "https://me:hush@mirror/a",
+      "https://mirror/a?key=hush",
+    ]) {
       const seen = await recordResources();
       const engine = new DockerEngine("engine", { host, archive: { url } });
       const members = [{ memberName: "one", address: "10.0.0.1", host }];
@@ -38,7 +42,8 @@ describe("the URL of an archive", () => {
   });
 
   it("is refused without its password", async () => {
-    const make = () => new DockerEngine("engine", { host, archive: { url: "ftp://me:hush@mirror/a" } });
+    const make = () =>
+      new DockerEngine("engine", { host, archive: { url: "ftp://me:hush@mirror/a" } });
     assert.doesNotMatch(refusalOf(await recordResources(), make), /hush/);
   });
 
@@ -47,8 +52,15 @@ describe("the URL of an archive", () => {
       "engine: { url: { secure: AAAB } }",
       "archive: { version: 3.5.21, url: { secure: AAAB } }",
     ];
-    for (const [lab, own] of Object.entries({ overlay: `${engine}, ${archive}`, swarm: engine, etcd: archive })) {
-      const { values, problems } = parseSettingsFile("", Buffer.from(`config: { labs: [${lab}], ${lab}: { ${own} } }`));
+    for (const [lab, own] of Object.entries({
+      overlay: `${engine}, ${archive}`,
+      swarm: engine,
+      etcd: archive,
+    })) {
+      const { values, problems } = parseSettingsFile(
+        "",
+        Buffer.from(`config: { labs: [${lab}], ${lab}: { ${own} } }`),
+      );
       assert.deepEqual([problems, Object.keys(checkSettings("mine", values))], [[], ["config"]]);
     }
   });
@@ -62,10 +74,17 @@ describe("the URL of an archive", () => {
       labs: '["overlay"]',
       overlay: JSON.stringify({ tls: false, engine: { url }, archive: { version: "3.5.21", url } }),
       hosts: JSON.stringify(
-        [1, 2].map((n) => ({ name: `h${n}`, address: `10.0.0.${n}`, hostKey: "ssh-ed25519 AAAA", keyFile })),
+        [1, 2].map((n) => ({
+          name: `h${n}`,
+          address: `10.0.0.${n}`,
+          hostKey: "ssh-ed25519 AAAA",
+          keyFile,
+        })),
       ),
     };
-    const outputs = pulumi.output(buildLabs({ ...parseConfig(IDENTITY, raw, "debian"), secret: true }));
+    const outputs = pulumi.output(
+      buildLabs({ ...parseConfig(IDENTITY, raw, "debian"), secret: true }),
+    );
     assert.doesNotMatch(JSON.stringify(await resolved(outputs)), /hush/);
     await settled(seen);
     assert.deepEqual(secrecy(seen), [true, true, true, true]);

@@ -2,17 +2,28 @@ import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { jumpCommand, loginProblem, sshOptions } from "../../../components/host-script/sshOptions.ts";
+import {
+  jumpCommand,
+  loginProblem,
+  sshOptions,
+} from "../../../components/host-script/sshOptions.ts";
 import { which } from "../../../toolchain/run.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
 const TARGET = { address: "10.0.0.9", hostKey: "ssh-ed25519 AAAAtarget a comment" };
-const JUMP = { address: "192.0.2.7", user: "ann", port: 2222, hostKey: "ssh-ed25519 AAAAjump", keyFile: "/keys/jump" };
+const JUMP = {
+  address: "192.0.2.7",
+  user: "ann",
+  port: 2222,
+  hostKey: "ssh-ed25519 AAAAjump",
+  keyFile: "/keys/jump",
+};
 
 describe("sshOptions", () => {
   const work = scratchFolder();
 
-  const socket = (options: readonly string[]) => options.find((each) => each.startsWith("ControlPath="));
+  const socket = (options: readonly string[]) =>
+    options.find((each) => each.startsWith("ControlPath="));
   /** The options as parsed by ssh. */
   const read = (options: readonly string[]) =>
     String(execFileSync("ssh", ["-G", ...options, "10.0.0.9"], { stdio: "pipe" }));
@@ -53,15 +64,19 @@ describe("sshOptions", () => {
       { address: "fe80::1%eth0" },
       { port: 1 },
     ];
-    for (const login of accepted) assert.equal(loginProblem({ ...TARGET, ...login }), undefined, JSON.stringify(login));
+    for (const login of accepted)
+      assert.equal(loginProblem({ ...TARGET, ...login }), undefined, JSON.stringify(login));
     const refused = [
-      ...["-V", "-oProxyCommand=id", "", "a b", "a;b", "$(id)", "a\n", "a'", "a\\"].map((user) => ({ user })),
+      ...["-V", "-oProxyCommand=id", "", "a b", "a;b", "$(id)", "a\n", "a'", "a\\"].map((user) => ({
+        user,
+      })),
       ...["-V", "", "a b", "a/b", "root@a"].map((address) => ({ address })),
       ...[0, 65_536, 1.5].map((port) => ({ port })),
       ...["ssh-rsa AAAA", "ssh-ed25519", "ssh-ed25519 %h"].map((hostKey) => ({ hostKey })),
       { keyFile: "a\n-oProxyCommand=id" },
     ];
-    for (const login of refused) assert.ok(loginProblem({ ...TARGET, ...login }), JSON.stringify(login));
+    for (const login of refused)
+      assert.ok(loginProblem({ ...TARGET, ...login }), JSON.stringify(login));
   });
 
   it("use the agent without a key file, and none of the user's own files", () => {
@@ -86,7 +101,13 @@ describe("sshOptions", () => {
     writeFileSync(keyFile, "");
     const command = jumpCommand({ ...JUMP, keyFile }, "10.0.0.9:22");
     const printed = String(execFileSync("ssh", ["-G", ...command.slice(1)]));
-    for (const line of ["user ann", "port 2222", "hostname 192.0.2.7", `identityfile ${keyFile}`, "identitiesonly yes"])
+    for (const line of [
+      "user ann",
+      "port 2222",
+      "hostname 192.0.2.7",
+      `identityfile ${keyFile}`,
+      "identitiesonly yes",
+    ])
       assert.match(printed, new RegExp(`^${line}$`, "m"));
     assert.match(printed, /^stricthostkeychecking (true|yes)$/m);
     assert.match(printed, /^userknownhostsfile \/dev\/null$/m);
@@ -103,17 +124,25 @@ describe("sshOptions", () => {
       const bin = join(work, `bin-${shell}`);
       mkdirSync(bin);
       const printed = join(work, `printed-${shell}`);
-      writeFileSync(join(bin, "ssh"), `#!/bin/sh\nprintf '%s\\n' "$@" >"${printed}"\n`, { mode: 0o755 });
+      writeFileSync(join(bin, "ssh"), `#!/bin/sh\nprintf '%s\\n' "$@" >"${printed}"\n`, {
+        mode: 0o755,
+      });
       const options = sshOptions({ ...TARGET, keyFile: "/keys/id", jump: { ...JUMP, keyFile } });
       const ssh = which("ssh") ?? assert.fail("no ssh");
       const env = { ...process.env, SHELL: path, PATH: [bin, process.env.PATH].join(delimiter) };
       const first = ["-o", "ControlPath=none"];
-      const { stderr } = spawnSync(ssh, [...first, ...options, "-p", "2200", "root@10.0.0.9", "true"], { env });
+      const { stderr } = spawnSync(
+        ssh,
+        [...first, ...options, "-p", "2200", "root@10.0.0.9", "true"],
+        { env },
+      );
       assert.match(String(stderr), /closed|Connection/);
       const given = readFileSync(printed, "utf8").trimEnd().split("\n");
       assert.deepEqual(given.slice(0, 2), ["-W", "[10.0.0.9]:2200"]);
       assert.deepEqual(given.slice(-2), ["--", "192.0.2.7"]);
-      const identity = String(execFileSync(ssh, ["-G", ...given])).match(/^identityfile (.*)$/m)?.[1];
+      const identity = String(execFileSync(ssh, ["-G", ...given])).match(
+        /^identityfile (.*)$/m,
+      )?.[1];
       assert.equal(identity, keyFile.replaceAll("%", "%%"));
       assert.ok(given.includes("KnownHostsCommand=/usr/bin/env echo %H ssh-ed25519 AAAAjump"));
     });

@@ -1,8 +1,23 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { filesProblem, type KnownFile, nameInSwarm } from "../../../components/swarm-service/files.ts";
-import { SwarmService, type SwarmServiceArgs } from "../../../components/swarm-service/SwarmService.ts";
-import { inputsOf, type Registered, recordResources, refusalOf, resolved, settled, textOf } from "../mocks.ts";
+import {
+  filesProblem,
+  type KnownFile,
+  nameInSwarm,
+} from "../../../components/swarm-service/files.ts";
+import {
+  SwarmService,
+  type SwarmServiceArgs,
+} from "../../../components/swarm-service/SwarmService.ts";
+import {
+  inputsOf,
+  type Registered,
+  recordResources,
+  refusalOf,
+  resolved,
+  settled,
+  textOf,
+} from "../mocks.ts";
 
 const REMOTE = "command:remote:Command";
 const PASSWORD = "correct horse";
@@ -25,11 +40,16 @@ describe("secrets and configs of SwarmService", () => {
     const made = service(args);
     await settled(seen);
     const { stdin } = inputsOf(seen, REMOTE, "web");
-    const value = (name: string) => new RegExp(`^${name}='([^']*)'$`, "m").exec(textOf(stdin))?.[1] ?? "";
+    const value = (name: string) =>
+      new RegExp(`^${name}='([^']*)'$`, "m").exec(textOf(stdin))?.[1] ?? "";
     const files = value("FILES").split("\n");
     return { made, stdin, files, container: JSON.parse(value("SPEC")).TaskTemplate.ContainerSpec };
   };
-  const known = (content: string, more: Partial<KnownFile> = {}): KnownFile => ({ name: "password", content, ...more });
+  const known = (content: string, more: Partial<KnownFile> = {}): KnownFile => ({
+    name: "password",
+    content,
+    ...more,
+  });
   const holder = { serviceName: "web", clusterId: "c1", labels: {} };
 
   it("are encrypted in the state with all of the script, and the service's id is not", async () => {
@@ -45,7 +65,14 @@ describe("secrets and configs of SwarmService", () => {
   it("are created under a name with a hash of their content, and referred to by it", async () => {
     const { files, container } = await sent({
       secrets: [{ name: "password", content: PASSWORD, mode: "0400", uid: 65534 }],
-      configs: [{ name: "site.conf", content: pulumi.output("listen 80;\n"), target: "/etc/site.conf", gid: 33 }],
+      configs: [
+        {
+          name: "site.conf",
+          content: pulumi.output("listen 80;\n"),
+          target: "/etc/site.conf",
+          gid: 33,
+        },
+      ],
       labels: { a: "b" },
     });
     const [secret, config] = files.map((line) => line.split(" "));
@@ -78,15 +105,23 @@ describe("secrets and configs of SwarmService", () => {
   });
 
   it("are not created if the swarm has them already", async () => {
-    const { files, container } = await sent({ secrets: [{ name: "key", existing: pulumi.output("by-hand") }] });
+    const { files, container } = await sent({
+      secrets: [{ name: "key", existing: pulumi.output("by-hand") }],
+    });
     assert.deepEqual(files, ["secret by-hand -"]);
     assert.equal(container.Secrets[0].SecretName, "by-hand");
     assert.equal(container.Secrets[0].File.Name, "key");
   });
 
   it("have another name for another content, swarm or service, and one that the engine takes", () => {
-    const name = (content: string, other = {}) => nameInSwarm("secret", known(content), { ...holder, ...other });
-    const names = [name("a"), name("b"), name("a", { clusterId: "c2" }), nameInSwarm("config", known("a"), holder)];
+    const name = (content: string, other = {}) =>
+      nameInSwarm("secret", known(content), { ...holder, ...other });
+    const names = [
+      name("a"),
+      name("b"),
+      name("a", { clusterId: "c2" }),
+      nameInSwarm("config", known("a"), holder),
+    ];
     assert.equal(new Set(names).size, names.length);
     assert.equal(name("a"), name("a"));
     assert.match(name("a", { serviceName: "s".repeat(63) }), /^s{51}\.[0-9a-f]{12}$/);
@@ -101,11 +136,23 @@ describe("secrets and configs of SwarmService", () => {
 
   for (const [what, file, message] of [
     ["a name with a slash", { name: "a/b", content: "x" }, /secret a\/b: .*name .* 64 /],
-    ["neither content nor another one", { name: "a" }, /secret a: expected either content or existing/],
+    [
+      "neither content nor another one",
+      { name: "a" },
+      /secret a: expected either content or existing/,
+    ],
     ["both", { name: "a", content: "x", existing: "b" }, /expected either content or existing/],
     ["an empty content", { name: "a", content: "" }, /expected 1 to 511999 bytes, got 0/],
-    ["one that is too large", { name: "a", content: "ä".repeat(256_000) }, /expected 1 to 511999 bytes, got 512000/],
-    ["wrong permissions", { name: "a", content: "x", mode: "rw" }, /expected permissions such as 0440, got "rw"/],
+    [
+      "one that is too large",
+      { name: "a", content: "ä".repeat(256_000) },
+      /expected 1 to 511999 bytes, got 512000/,
+    ],
+    [
+      "wrong permissions",
+      { name: "a", content: "x", mode: "rw" },
+      /expected permissions such as 0440, got "rw"/,
+    ],
     ["a user by name", { name: "a", content: "x", uid: -1 }, /user .* -1/],
     ["a folder", { name: "a", content: "x", target: "/etc/" }, /path .*"\/etc\/"/],
   ] as const) {
@@ -121,7 +168,10 @@ describe("secrets and configs of SwarmService", () => {
     const two = [known("x"), known("y", { name: "other", target: "password" })];
     assert.match(filesProblem("secret", two) ?? "", /two secrets .* password/);
     assert.match(filesProblem("secret", [known("x"), known("x")]) ?? "", /cannot both be password/);
-    assert.match(filesProblem("config", [known("x", { target: "etc/a" })]) ?? "", /config password: .*got "etc\/a"/);
+    assert.match(
+      filesProblem("config", [known("x", { target: "etc/a" })]) ?? "",
+      /config password: .*got "etc\/a"/,
+    );
     assert.equal(filesProblem("config", [known("x".repeat(600_000))]), undefined);
     assert.equal(filesProblem("secret", [known("x", { target: "/etc/a" })]), undefined);
   });

@@ -7,8 +7,15 @@ import { run } from "../../../components/lib/util/run.ts";
 import { SwarmCluster, type SwarmNode } from "../../../components/swarm-cluster/SwarmCluster.ts";
 import { managersWarning, nodeLine } from "../../../components/swarm-cluster/settings.ts";
 import { SwarmNetwork } from "../../../components/swarm-network/SwarmNetwork.ts";
-import { SwarmService, type SwarmServiceArgs } from "../../../components/swarm-service/SwarmService.ts";
-import { type ServiceShape, serviceParts, updateDelaySec } from "../../../components/swarm-service/spec.ts";
+import {
+  SwarmService,
+  type SwarmServiceArgs,
+} from "../../../components/swarm-service/SwarmService.ts";
+import {
+  type ServiceShape,
+  serviceParts,
+  updateDelaySec,
+} from "../../../components/swarm-service/spec.ts";
 import { buildLabs } from "../../../stacks/environment/buildLabs.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
 import { publicAddresses } from "../../../stacks/settings/publicAddresses.ts";
@@ -36,16 +43,25 @@ describe("the components of Swarm mode", () => {
   const scriptOf = (name: string): string => textOf(inputsOf(seen, REMOTE, name).stdin);
 
   it("SwarmCluster lets every node join the first manager with a token that is secret", async () => {
-    const cluster = new SwarmCluster("swarm", { nodes: [manager(1), node(2, { labels: { disk: "ssd" } })] });
+    const cluster = new SwarmCluster("swarm", {
+      nodes: [manager(1), node(2, { labels: { disk: "ssd" } })],
+    });
     await settled(seen);
     assert.doesNotMatch(scriptOf("swarm-node1"), /^(JOIN|TOKEN)=/m);
     assert.match(
       scriptOf("swarm-node2"),
       /^CLUSTER='c1'$[\s\S]*^JOIN='10\.0\.0\.11'$[\s\S]*^TOKEN='SWMTKN-1-abc-def'$/m,
     );
-    assert.equal(typeof inputsOf(seen, REMOTE, "swarm-node2").stdin, "object", "a text with the token is secret");
+    assert.equal(
+      typeof inputsOf(seen, REMOTE, "swarm-node2").stdin,
+      "object",
+      "a text with the token is secret",
+    );
     assert.equal(inputsOf(seen, REMOTE, "swarm-node1").logging, "none");
-    assert.match(scriptOf("swarm-roles"), /^NODES='n1 node1 manager active\nn1 node2 worker active disk=ssd'$/m);
+    assert.match(
+      scriptOf("swarm-roles"),
+      /^NODES='n1 node1 manager active\nn1 node2 worker active disk=ssd'$/m,
+    );
     assert.doesNotMatch(scriptOf("swarm-roles"), /SWMTKN-1-abc/);
     assert.equal(await resolved(cluster.clusterId), "c1");
   });
@@ -63,7 +79,13 @@ describe("the components of Swarm mode", () => {
   it("a node is a line of a script, with its labels sorted", () => {
     assert.equal(nodeLine("x", { nodeName: "a", address: "10.0.0.1" }), "x a worker active");
     const labels = { z: "1", a: "2" };
-    const drained = { nodeName: "a", address: "10.0.0.1", role: "manager", availability: "drain", labels } as const;
+    const drained = {
+      nodeName: "a",
+      address: "10.0.0.1",
+      role: "manager",
+      availability: "drain",
+      labels,
+    } as const;
     assert.equal(nodeLine("x", drained), "x a manager drain a=2 z=1");
   });
 
@@ -72,12 +94,17 @@ describe("the components of Swarm mode", () => {
     new SwarmNetwork("demo", { ...args, users: [{ host: host("10.0.0.12"), image: "sha256:0" }] });
     await settled(seen);
     assert.match(scriptOf("demo"), /^ATTACHABLE='true'\nCLUSTER='c1'\nENCRYPTED='false'$/m);
-    assert.match(scriptOf("demo"), /^LABELS='dockernet\.project=dockernet\ndockernet\.stack=practice'\nMTU='1400'$/m);
+    assert.match(
+      scriptOf("demo"),
+      /^LABELS='dockernet\.project=dockernet\ndockernet\.stack=practice'\nMTU='1400'$/m,
+    );
     assert.match(scriptOf("demo-user-1"), /^IMAGE='sha256:0'$/m);
   });
 
   it("an encrypted SwarmNetwork is refused on a kernel that has no ESP", async () => {
-    const script = readScript(new URL("../../../components/swarm-network/encryption.sh", import.meta.url));
+    const script = readScript(
+      new URL("../../../components/swarm-network/encryption.sh", import.meta.url),
+    );
     const says = (encrypted: boolean, state: string) =>
       run("sh", [
         "-c",
@@ -106,10 +133,17 @@ describe("the components of Swarm mode", () => {
     await settled(seen);
     assert.match(scriptOf("web"), /^OWNER='dockernet\/practice'$/m);
     const spec = JSON.parse(/^SPEC='(.*)'$/m.exec(scriptOf("web"))?.[1] ?? "");
-    assert.deepEqual(spec.Labels, { a: "b", "dockernet.project": "dockernet", "dockernet.stack": "practice" });
+    assert.deepEqual(spec.Labels, {
+      a: "b",
+      "dockernet.project": "dockernet",
+      "dockernet.stack": "practice",
+    });
     assert.deepEqual(spec.Mode, { Replicated: { Replicas: 2 } });
     // Pulumi keeps the arguments of before if an update fails, and so does the engine.
-    assert.deepEqual([spec.UpdateConfig.FailureAction, spec.RollbackConfig.FailureAction], ["rollback", "pause"]);
+    assert.deepEqual(
+      [spec.UpdateConfig.FailureAction, spec.RollbackConfig.FailureAction],
+      ["rollback", "pause"],
+    );
   });
 
   it("a service of an earlier release stays byte for byte what its engine has, or all its tasks would be replaced", () => {
@@ -150,7 +184,12 @@ describe("the components of Swarm mode", () => {
         RestartPolicy: { Condition: "any", Delay: 1_000_000_000 },
       },
       Mode: { Global: {} },
-      UpdateConfig: { Parallelism: 2, Delay: 3_000_000_000, FailureAction: "rollback", Order: "start-first" },
+      UpdateConfig: {
+        Parallelism: 2,
+        Delay: 3_000_000_000,
+        FailureAction: "rollback",
+        Order: "start-first",
+      },
       RollbackConfig: { Parallelism: 1, Delay: 0, FailureAction: "pause", Order: "stop-first" },
       EndpointSpec: {
         Mode: "vip",
@@ -159,7 +198,10 @@ describe("the components of Swarm mode", () => {
     };
     assert.equal(serviceParts(shape, "c1").spec, JSON.stringify(stored));
     const { ContainerSpec: container } = specOf({ healthcheck: "true" }).TaskTemplate;
-    assert.deepEqual([container.Healthcheck.Interval, container.Healthcheck.Retries], [1_000_000_000, 10]);
+    assert.deepEqual(
+      [container.Healthcheck.Interval, container.Healthcheck.Retries],
+      [1_000_000_000, 10],
+    );
   });
 
   /** The specification of a service with these arguments. */
@@ -195,7 +237,10 @@ describe("the components of Swarm mode", () => {
       { Type: "bind", Source: "/etc", Target: "/e", ReadOnly: true },
       { Type: "tmpfs", Target: "/t" },
     ]);
-    assert.deepEqual([container.CapabilityAdd, container.CapabilityDrop], [["CAP_NET_RAW", "CAP_NET_ADMIN"], []]);
+    assert.deepEqual(
+      [container.CapabilityAdd, container.CapabilityDrop],
+      [["CAP_NET_RAW", "CAP_NET_ADMIN"], []],
+    );
     assert.deepEqual(container.Hosts, ["10.0.0.1 one"]);
     assert.deepEqual(task.Resources, {
       Limits: { MemoryBytes: 67_108_864, NanoCPUs: 500_000_000 },
@@ -210,7 +255,10 @@ describe("the components of Swarm mode", () => {
     await settled(seen);
     const [spec = ""] = (inputsOf(seen, REMOTE, "web").triggers as string[]).slice(-1);
     const { Mode: mode, TaskTemplate: task } = JSON.parse(spec);
-    assert.deepEqual([mode, task.RestartPolicy.Condition], [{ Replicated: { Replicas: 1 } }, "none"]);
+    assert.deepEqual(
+      [mode, task.RestartPolicy.Condition],
+      [{ Replicated: { Replicas: 1 } }, "none"],
+    );
   });
 
   it("an update of several tasks leaves a load balancer time to find each host again", () => {
@@ -230,9 +278,17 @@ describe("the lab swarm on hosts of the user's", () => {
 
   it("needs free names there, and publishes its port, which is open to all, only if publishAddress is", async () => {
     spawnSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", keyFile]);
-    const hosts = [1, 2].map((at) => ({ name: `h${at}`, address: `10.0.0.${at}`, hostKey: "ssh-ed25519 A", keyFile }));
+    const hosts = [1, 2].map((at) => ({
+      name: `h${at}`,
+      address: `10.0.0.${at}`,
+      hostKey: "ssh-ed25519 A",
+      keyFile,
+    }));
     const config = (publishAddress: string) =>
-      parseConfig({ project: "p", stack: "s" }, { labs: '["swarm"]', hosts: JSON.stringify(hosts), publishAddress });
+      parseConfig(
+        { project: "p", stack: "s" },
+        { labs: '["swarm"]', hosts: JSON.stringify(hosts), publishAddress },
+      );
     for (const [publishAddress, ports, warnings] of [
       ["127.0.0.1", 0, 1],
       ["0.0.0.0", 1, 0],

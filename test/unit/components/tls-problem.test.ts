@@ -6,18 +6,27 @@ import { fakePrograms } from "../fakes.ts";
 
 const SCRIPT = new URL("../../../components/etcd-cluster/etcdctl.sh", import.meta.url);
 const REFUSED = "error #0: remote error: tls: bad certificate";
-const RESET = "error #0: write tcp 127.0.0.1:50712->127.0.0.1:2379: write: connection reset by peer";
+const RESET =
+  "error #0: write tcp 127.0.0.1:50712->127.0.0.1:2379: write: connection reset by peer";
 const DOWN = "error #0: dial tcp 127.0.0.1:2379: connect: connection refused";
 
 describe("why a member of etcd with TLS does not answer", () => {
   const { folder, program, sh } = fakePrograms();
 
-  /** Runs tls_problem with an etcdctl that fails with these texts, one a call; returns what it says and the number of calls. */
+  /**
+   * Runs tls_problem with an etcdctl that fails with these texts, one a call; returns what it says
+   * and the number of calls.
+   */
   const told = (...texts: string[]) => {
     const lines = texts.map((text, index) => `${index}) echo '${text}' ;;`).join("\n");
-    program("etcdctl", `n=$(cat ${folder}/n)\necho $((n + 1)) >${folder}/n\ncase $n in\n${lines}\nesac\nexit 1`);
+    program(
+      "etcdctl",
+      `n=$(cat ${folder}/n)\necho $((n + 1)) >${folder}/n\ncase $n in\n${lines}\nesac\nexit 1`,
+    );
     writeFileSync(join(folder, "n"), "0\n");
-    const { status, stdout } = sh(`${readScript(SCRIPT)}\ntls_problem etcdctl https://127.0.0.1:2379`);
+    const { status, stdout } = sh(
+      `${readScript(SCRIPT)}\ntls_problem etcdctl https://127.0.0.1:2379`,
+    );
     assert.equal(status, 0);
     return { said: stdout, calls: Number(readFileSync(join(folder, "n"), "utf8")) };
   };

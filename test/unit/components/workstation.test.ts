@@ -44,10 +44,22 @@ describe("a workstation without GNU's programs", function () {
     const roster = { TEXT: "token t\nmember one a b c own" };
     const scripts: readonly (readonly [HostScriptArgs, RegExp])[] = [
       [KEY, /^ssh-ed25519 /m],
-      [{ script: scriptOf("ssh-key/file.sh"), variables: { FILE: join(fakes.folder, "key"), KEY: "k" } }, /^\d+ 1\b/],
+      [
+        {
+          script: scriptOf("ssh-key/file.sh"),
+          variables: { FILE: join(fakes.folder, "key"), KEY: "k" },
+        },
+        /^\d+ 1\b/,
+      ],
       [CERTIFICATES, /^member one 10.0.0.1 \S+ \S+$/m],
-      [{ script: scriptOf("etcd-cluster/creation.sh"), variables: { PREFIX: "p" } }, /^p-[0-9a-f]{12}$/],
-      [{ script: scriptOf("etcd-cluster/record.sh"), variables: roster }, /^member one a b c own$/m],
+      [
+        { script: scriptOf("etcd-cluster/creation.sh"), variables: { PREFIX: "p" } },
+        /^p-[0-9a-f]{12}$/,
+      ],
+      [
+        { script: scriptOf("etcd-cluster/record.sh"), variables: roster },
+        /^member one a b c own$/m,
+      ],
     ];
     for (const [args, expected] of scripts) {
       const { status, stdout, stderr } = await created(args);
@@ -59,19 +71,29 @@ describe("a workstation without GNU's programs", function () {
   it("asks its engine", async () => {
     fakes.program("docker", "echo own/dev");
     const free = (OWNER: string) =>
-      created({ script: scriptOf("data-volume/free.sh"), variables: { NAME: "data", CONTAINER: "db", OWNER } });
+      created({
+        script: scriptOf("data-volume/free.sh"),
+        variables: { NAME: "data", CONTAINER: "db", OWNER },
+      });
     assert.deepEqual([(await free("own/dev")).status, (await free("own/other")).status], [0, 1]);
   });
 
   it("finds drift", async () => {
-    const { answer } = ask({ script: withVerbs("holds() { drifted gone; }"), place: { slowness: 1 } });
+    const { answer } = ask({
+      script: withVerbs("holds() { drifted gone; }"),
+      place: { slowness: 1 },
+    });
     assert.deepEqual(await answer, { kind: "drifted", reason: "gone" });
   });
 
   it("undoes a creation at its time limit", async () => {
     const [file, FILE] = [join(fakes.folder, "slow.sh"), join(fakes.folder, "undone")];
     writeFileSync(file, 'check() { :; }\nup() { sleep 60; }\ndown() { : >"$FILE"; }\n');
-    const { status } = await created({ script: pathToFileURL(file), variables: { FILE }, timeoutSec: 1 });
+    const { status } = await created({
+      script: pathToFileURL(file),
+      variables: { FILE },
+      timeoutSec: 1,
+    });
     assert.deepEqual([status, existsSync(FILE)], [124, true]);
   });
 

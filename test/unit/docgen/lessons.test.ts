@@ -22,19 +22,24 @@ describe("the pages of the lessons", () => {
         read(lesson)
           .split("```")
           .findLast((block) => /^(console|sh)\n/.test(block)) ?? "";
-      assert.match(end, /grep -c FAILED\n0\n$|until npx lab verify .*\n$|drill \w+ --check\nResult: +solved/);
+      assert.match(
+        end,
+        /grep -c FAILED\n0\n$|until npx lab verify .*\n$|drill \w+ --check\nResult: +solved/,
+      );
     });
   }
 
   it("are linked from the course and from the tutorial's rows", () => {
     for (const page of ["README", "../reference/tutorial-coverage"]) {
-      for (const lesson of LESSONS) assert.ok(read(page).includes(`${lesson}.md)`), `${page}: ${lesson}`);
+      for (const lesson of LESSONS)
+        assert.ok(read(page).includes(`${lesson}.md)`), `${page}: ${lesson}`);
     }
   });
 });
 
 describe("running a page", () => {
-  const block = (language: string, ...lines: string[]) => [`\`\`\`${language}`, ...lines, "```\n"].join("\n");
+  const block = (language: string, ...lines: string[]) =>
+    [`\`\`\`${language}`, ...lines, "```\n"].join("\n");
   const run = (page: string) => withTerminal({}, (terminal) => retell(page, terminal));
 
   it("keeps variables between blocks, and replaces the output of commands, also of those that fail", async () => {
@@ -67,7 +72,11 @@ describe("comparing a lesson with new output", () => {
     ["another network's address", "from 10.170.224.2", "from 10.170.225.2"],
     ["docker0 instead of a lab's network", "from 172.17.0.2", "from 10.170.225.2"],
     ["another port", "10.170.224.2:80 open", "10.170.224.2:81 open"],
-    ["a loss instead of a reply", "1 received, 0% packet loss, time 0ms", "0 received, 100% packet loss, time 0ms"],
+    [
+      "a loss instead of a reply",
+      "1 received, 0% packet loss, time 0ms",
+      "0 received, 100% packet loss, time 0ms",
+    ],
     ["a namespace that is no longer the host's", "net:[1]\nnet:[1]", "net:[5]\nnet:[4]"],
     ["a namespace that is the host's", "net:[1]\nnet:[2]", "net:[5]\nnet:[5]"],
     [

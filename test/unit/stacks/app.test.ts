@@ -38,7 +38,13 @@ describe("the lab app", function () {
   const keyFile = join(scratchFolder(), "key");
   before(() => execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", keyFile]));
 
-  const host = (n: number, more = {}) => ({ name: `node${n}`, address: `10.0.8.${n}`, hostKey, keyFile, ...more });
+  const host = (n: number, more = {}) => ({
+    name: `node${n}`,
+    address: `10.0.8.${n}`,
+    hostKey,
+    keyFile,
+    ...more,
+  });
   function raw(app: object, model: object = SHOP, others: object = {}) {
     const settings = {
       labs: ["swarm", "app"],
@@ -47,7 +53,10 @@ describe("the lab app", function () {
       ...others,
     };
     return Object.fromEntries(
-      Object.entries(settings).map(([key, value]) => [key, typeof value === "string" ? value : JSON.stringify(value)]),
+      Object.entries(settings).map(([key, value]) => [
+        key,
+        typeof value === "string" ? value : JSON.stringify(value),
+      ]),
     );
   }
   const fitted = (settings: Record<string, string>, state: readonly ExistingResource[] = []) =>
@@ -59,20 +68,41 @@ describe("the lab app", function () {
     const project = "urn:pulumi:vms::dockernet::dockernet:index:ComposeProject";
     return requests.map((request) => {
       const [type, name] = [request.getType(), request.getName()];
-      const container = request.getParent().includes("dockernet:index:Container::") ? "$dockernet:index:Container" : "";
-      const urn = type.endsWith(":ComposeProject") ? `${project}::${name}` : `${project}${container}$${type}::${name}`;
-      return { type, urn, outputs: seen.find((each) => each.type === type && each.name === name)?.inputs };
+      const container = request.getParent().includes("dockernet:index:Container::")
+        ? "$dockernet:index:Container"
+        : "";
+      const urn = type.endsWith(":ComposeProject")
+        ? `${project}::${name}`
+        : `${project}${container}$${type}::${name}`;
+      return {
+        type,
+        urn,
+        outputs: seen.find((each) => each.type === type && each.name === name)?.inputs,
+      };
     });
   }
 
   describe("refuses", () => {
-    const sharing = (web: object, db: object) => shopWith({ web: { image, ...web }, db: { image, ...db } });
+    const sharing = (web: object, db: object) =>
+      shopWith({ web: { image, ...web }, db: { image, ...db } });
     const REFUSALS: Record<string, [settings: () => Record<string, string>, ...named: string[]]> = {
       "no file": [() => raw({ files: [] }), "app.files"],
       "a file that is missing": [() => raw({ files: ["missing.yaml"] }), "missing.yaml"],
-      "a placement without a host": [() => raw({ placement: { db: "node2" } }), "app.placement", "app.host"],
-      "an unknown host": [() => raw({ host: "node1", placement: { db: "node3" } }), "app.placement.db", "node3"],
-      "an unknown service": [() => raw({ host: "node1", placement: { bd: "node2" } }), "placement.bd", "db"],
+      "a placement without a host": [
+        () => raw({ placement: { db: "node2" } }),
+        "app.placement",
+        "app.host",
+      ],
+      "an unknown host": [
+        () => raw({ host: "node1", placement: { db: "node3" } }),
+        "app.placement.db",
+        "node3",
+      ],
+      "an unknown service": [
+        () => raw({ host: "node1", placement: { bd: "node2" } }),
+        "placement.bd",
+        "db",
+      ],
       "a host that is gone beside a host that runs": [
         () => raw(ACROSS, SHOP, { hosts: [host(1), host(2, { gone: true })] }),
         "app.placement.db",
@@ -84,7 +114,11 @@ describe("the lab app", function () {
         "swarm",
       ],
       "driver options of a network across hosts": [
-        () => raw(ACROSS, shopWith({}, { networks: { front: null, back: { driver_opts: { a: "b" } } } })),
+        () =>
+          raw(
+            ACROSS,
+            shopWith({}, { networks: { front: null, back: { driver_opts: { a: "b" } } } }),
+          ),
         "networks.back",
         "driver_opts",
       ],
@@ -130,15 +164,27 @@ describe("the lab app", function () {
         "web",
       ],
       "a target without a port": [expecting({ from: "web", reaches: "db" }), "reaches", "db:5432"],
-      "a port that does not exist": [expecting({ from: "web", reaches: "db:65536" }), "reaches", "65535"],
+      "a port that does not exist": [
+        expecting({ from: "web", reaches: "db:65536" }),
+        "reaches",
+        "65535",
+      ],
       "an expectation without a target": [expecting({ from: "web" }), "reaches", "blocked"],
       "an expectation with two targets": [
         expecting({ from: "web", reaches: "db:1", blocked: "db:2" }),
         "reaches",
         "blocked",
       ],
-      "a blocked DNS name": [expecting({ from: "web", blocked: "db.example:1" }), "expect[0].blocked", "db.example"],
-      "a broken address": [expecting({ from: "web", reaches: "10.0.8:1" }), "expect[0].reaches", "10.0.8"],
+      "a blocked DNS name": [
+        expecting({ from: "web", blocked: "db.example:1" }),
+        "expect[0].blocked",
+        "db.example",
+      ],
+      "a broken address": [
+        expecting({ from: "web", reaches: "10.0.8:1" }),
+        "expect[0].reaches",
+        "10.0.8",
+      ],
       "a target on the host's network": [
         expecting({ from: "web", blocked: "db:1" }, { db: { image, network_mode: "host" } }),
         "db",
@@ -149,8 +195,16 @@ describe("the lab app", function () {
         "expect[0].from",
         "web",
       ],
-      "two expectations of one connection": [() => raw({ expect: twice }), "expect[1]", "expect[0]"],
-      "more than 200 checks": [expecting({ from: "web", reaches: "db:1" }, { web: many, db: many }), "225", "200"],
+      "two expectations of one connection": [
+        () => raw({ expect: twice }),
+        "expect[1]",
+        "expect[0]",
+      ],
+      "more than 200 checks": [
+        expecting({ from: "web", reaches: "db:1" }, { web: many, db: many }),
+        "225",
+        "200",
+      ],
     });
     for (const [what, [settings, ...named]] of Object.entries(REFUSALS)) {
       it(what, () => assert.throws(() => fitted(settings()), naming(...named)));
@@ -161,8 +215,14 @@ describe("the lab app", function () {
     const { seen, topology } = await built("vms", raw(ACROSS));
     const script = textOf(inputsOf(seen, "command:remote:Command", "app-back@node1").stdin);
     assert.match(script, /^INTERNAL='true'$[\s\S]*^NAME='shop_back-overlay'$/m);
-    assert.equal(inputsOf(seen, "docker:index/network:Network", "app-front-node1").name, "shop_front");
-    assert.deepEqual(expectedOf(topology, "shop-web-1", "node1")?.networks, ["shop_back-overlay", "shop_front"]);
+    assert.equal(
+      inputsOf(seen, "docker:index/network:Network", "app-front-node1").name,
+      "shop_front",
+    );
+    assert.deepEqual(expectedOf(topology, "shop-web-1", "node1")?.networks, [
+      "shop_back-overlay",
+      "shop_front",
+    ]);
     assert.deepEqual(expectedOf(topology, "shop-db-1", "node2")?.networks, ["shop_back-overlay"]);
   });
 
@@ -173,11 +233,17 @@ describe("the lab app", function () {
 
   it("turns the swarm's hit counter off, unless swarm.services asks for it", () => {
     assert.equal(fitted(raw(ACROSS)).settings.swarm.services, false);
-    assert.equal(fitted(raw(ACROSS, SHOP, { swarm: { services: true } })).settings.swarm.services, true);
+    assert.equal(
+      fitted(raw(ACROSS, SHOP, { swarm: { services: true } })).settings.swarm.services,
+      true,
+    );
   });
 
   it("checks each container and each published TCP port, and gives the URLs of pages", async () => {
-    const { checks, urls, notes, topology } = await built("vms", raw(ACROSS, SHOP, { publishAddress: "0.0.0.0" }));
+    const { checks, urls, notes, topology } = await built(
+      "vms",
+      raw(ACROSS, SHOP, { publishAddress: "0.0.0.0" }),
+    );
     const own = checks.filter(({ lab }) => lab === "app").map((check) => Check.parse(check).id);
     assert.deepEqual(own, [
       ...["db", "proxy", "web"].map((service) => `12.1-ready-shop-${service}-1`),
@@ -202,7 +268,9 @@ describe("the lab app", function () {
       sidecar: { image, network_mode: "service:web" },
     });
     const { checks, seen } = await built("vms", raw({ ...ACROSS, expect }, model));
-    const reaches = checks.map((check) => Check.parse(check)).filter((check) => check.kind === "reach");
+    const reaches = checks
+      .map((check) => Check.parse(check))
+      .filter((check) => check.kind === "reach");
     assert.deepEqual(
       reaches.map(({ id, from, targetHost }) => [id, from.owner?.container, targetHost]),
       [
@@ -211,7 +279,9 @@ describe("the lab app", function () {
         ["12.4-blocked-shop-sidecar-1-192.0.2.1-80", "shop-web-1", undefined],
       ],
     );
-    const images = seen.filter(({ type, name }) => type.endsWith(":HostImage") && name.startsWith("tiny-"));
+    const images = seen.filter(
+      ({ type, name }) => type.endsWith(":HostImage") && name.startsWith("tiny-"),
+    );
     assert.deepEqual(images.map(({ name }) => name).sort(), ["tiny-node1", "tiny-node2"]);
   });
 
@@ -222,9 +292,15 @@ describe("the lab app", function () {
     );
     const id = (service: string) =>
       service.includes(":") ? service : nodeId("container", `shop-${service}-1`, "node1");
-    const reaches = (from: string, to: string) => pathBetween(topology, id(from), id(to)).blocked === undefined;
+    const reaches = (from: string, to: string) =>
+      pathBetween(topology, id(from), id(to)).blocked === undefined;
     assert.deepEqual(
-      [reaches("web", "db"), reaches("sidecar", "db"), reaches("web", "host:node2"), reaches("db", "host:node1")],
+      [
+        reaches("web", "db"),
+        reaches("sidecar", "db"),
+        reaches("web", "host:node2"),
+        reaches("db", "host:node1"),
+      ],
       [true, true, true, true],
     );
     assert.deepEqual(
@@ -239,17 +315,27 @@ describe("the lab app", function () {
       db: { image },
       migration: { image, depends_on: ["db"] },
       seed: { image },
-      web: { image, ports: ["80"], depends_on: { migration: { condition: "service_completed_successfully" } } },
+      web: {
+        image,
+        ports: ["80"],
+        depends_on: { migration: { condition: "service_completed_successfully" } },
+      },
       worker: { image, restart: "always" },
     };
     const { checks } = await built("vms", raw({}, { services }));
-    const oneOffs = checks.flatMap((check) => (check.kind === "ready" && check.isOneOff ? check.container : []));
+    const oneOffs = checks.flatMap((check) =>
+      check.kind === "ready" && check.isOneOff ? check.container : [],
+    );
     assert.deepEqual(oneOffs, ["shop-migration-1", "shop-seed-1"]);
   });
 
   it("copies images from the local engine to practice nodes", async () => {
     const { seen } = await built("vms", raw({ host: "docker-node1" }, SHOP, { hosts: [] }));
-    assert.equal(seen.filter(({ type, name }) => type.endsWith(":ImageCopy") && name.startsWith("app-")).length, 1);
+    assert.equal(
+      seen.filter(({ type, name }) => type.endsWith(":ImageCopy") && name.startsWith("app-"))
+        .length,
+      1,
+    );
   });
 
   it("does not announce the deletion of a volume that a project keeps", () => {
@@ -271,7 +357,10 @@ describe("the lab app", function () {
       it(`refuses to move a service that mounts ${mount}`, async () => {
         const model = shopWith({ db: { image, volumes: [mount] } });
         const state = await stateAfter(raw(ON_ONE, model));
-        assert.throws(() => fitted(raw(moving("db"), model), state), naming("services.db", "node1", "node2", named));
+        assert.throws(
+          () => fitted(raw(moving("db"), model), state),
+          naming("services.db", "node1", "node2", named),
+        );
       });
     }
 
@@ -286,8 +375,14 @@ describe("the lab app", function () {
 
     it("lets a service move once its mount is :ro, or after an up without the service", async () => {
       const mounting = (mount: string) => shopWith({ db: { image, volumes: [mount] } });
-      fitted(raw(moving("db"), mounting("./a:/a:ro")), await stateAfter(raw(ON_ONE, mounting("./a:/a"))));
-      fitted(raw(moving("db")), await stateAfter(raw(ON_ONE, shopWith({ db: { ...SHOP.services.db, scale: 0 } }))));
+      fitted(
+        raw(moving("db"), mounting("./a:/a:ro")),
+        await stateAfter(raw(ON_ONE, mounting("./a:/a"))),
+      );
+      fitted(
+        raw(moving("db")),
+        await stateAfter(raw(ON_ONE, shopWith({ db: { ...SHOP.services.db, scale: 0 } }))),
+      );
     });
 
     it("refuses another project name, unless projectName gives it", async () => {
@@ -303,7 +398,9 @@ describe("the lab app", function () {
       const state = await stateAfter(raw(ON_ONE));
       for (const RECORD of ["{", "null", '{"projectName":"shop","services":{"db":{}}}']) {
         const damaged = state.map((each) =>
-          each.urn.endsWith("::app-record") ? { ...each, outputs: { environment: { RECORD } } } : each,
+          each.urn.endsWith("::app-record")
+            ? { ...each, outputs: { environment: { RECORD } } }
+            : each,
         );
         assert.throws(() => fitted(raw(ON_ONE), damaged), naming("stack import"));
       }

@@ -22,19 +22,30 @@ describe("parseConfig", () => {
       subnets.map(({ setting }) => setting),
       ["ports.subnet", "counter.subnet", "bridge.subnet", "bridge.outside", "links.subnet"],
     );
-    assert.equal(new Set(subnets.map(({ value }) => value.replace(/\.\d+\/\d+$/, ""))).size, subnets.length);
+    assert.equal(
+      new Set(subnets.map(({ value }) => value.replace(/\.\d+\/\d+$/, ""))).size,
+      subnets.length,
+    );
     assert.equal(new Set(ports.map(({ value }) => value)).size, 3);
   });
 
   it("takes a number or boolean in quotes as one, and leaves texts alone", () => {
-    const quoted = { ports: '{"port":"8080"}', swarm: '{"debian":"12","services":"false","environment":{"N":"1"}}' };
-    const plain = { ports: '{"port":8080}', swarm: '{"debian":12,"services":false,"environment":{"N":"1"}}' };
+    const quoted = {
+      ports: '{"port":"8080"}',
+      swarm: '{"debian":"12","services":"false","environment":{"N":"1"}}',
+    };
+    const plain = {
+      ports: '{"port":8080}',
+      swarm: '{"debian":12,"services":false,"environment":{"N":"1"}}',
+    };
     assert.deepEqual(parse(quoted), parse(plain));
     assert.throws(() => parse({ ports: '{"port":"70000"}' }), /ports\.port: .* 65535/);
   });
 
   it("names sshConfig for a host's address that is a DNS name", () => {
-    const hosts = JSON.stringify([{ name: "a", address: "vm1.example.org", hostKey: "ssh-ed25519 A" }]);
+    const hosts = JSON.stringify([
+      { name: "a", address: "vm1.example.org", hostKey: "ssh-ed25519 A" },
+    ]);
     assert.throws(() => parse({ hosts }), /hosts\.0\.address: .*sshConfig/);
   });
 
@@ -44,7 +55,10 @@ describe("parseConfig", () => {
   });
 
   it("uses the stack's settings", () => {
-    const raw = { labs: '["counter"]', counter: '{"subnet":"172.20.8.0/24","gateway":"172.20.8.254","port":5000}' };
+    const raw = {
+      labs: '["counter"]',
+      counter: '{"subnet":"172.20.8.0/24","gateway":"172.20.8.254","port":5000}',
+    };
     const config = parse({ ...raw, publishAddress: "0.0.0.0" });
     assert.deepEqual(config.settings.counter, {
       subnet: "172.20.8.0/24",
@@ -56,16 +70,22 @@ describe("parseConfig", () => {
     assert.deepEqual(reservationsOn(config, undefined), {
       subnets: [{ setting: "counter.subnet", value: "172.20.8.0/24" }],
       ports: [{ setting: "counter.port", value: 5000 }],
-      names: ["container/redis", "container/flask-redis", "network/counter-net", "volume/redis-hits"].map((name) =>
-        name.replace("/", "/dockernet-basics-"),
-      ),
+      names: [
+        "container/redis",
+        "container/flask-redis",
+        "network/counter-net",
+        "volume/redis-hits",
+      ].map((name) => name.replace("/", "/dockernet-basics-")),
     });
     assert.equal(config.publishAddress, "0.0.0.0");
   });
 
   it("builds the lab that needs root only if a stack lists it, with the tutorial's addresses or others", () => {
     assert.deepEqual(parse({}).settings.namespaces.addresses, ["192.168.1.1/24", "192.168.1.2/24"]);
-    const config = parse({ labs: '["namespaces"]', namespaces: '{"addresses":["10.9.0.1/30","10.9.0.2/30"]}' });
+    const config = parse({
+      labs: '["namespaces"]',
+      namespaces: '{"addresses":["10.9.0.1/30","10.9.0.2/30"]}',
+    });
     assert.deepEqual(config.labs, ["namespaces"]);
     assert.deepEqual(config.settings.namespaces.addresses, ["10.9.0.1/30", "10.9.0.2/30"]);
   });
@@ -81,29 +101,62 @@ describe("parseConfig", () => {
       publicAddresses(parse({ labs: '["ports","bridge","namespaces","overlay"]', ...raw })).map(
         (each) => / is public,/.test(each) && each.split(" is public")[0],
       );
-    const block = (lab: string, key: string, value: string) => ({ [lab]: JSON.stringify({ [key]: value }) });
+    const block = (lab: string, key: string, value: string) => ({
+      [lab]: JSON.stringify({ [key]: value }),
+    });
     assert.deepEqual(warnings({}), []);
-    for (const fine of ["10.9.0.0/16", "172.31.0.0/24", "192.168.9.0/24", "100.100.0.0/24", "198.19.0.0/24"]) {
+    for (const fine of [
+      "10.9.0.0/16",
+      "172.31.0.0/24",
+      "192.168.9.0/24",
+      "100.100.0.0/24",
+      "198.19.0.0/24",
+    ]) {
       assert.deepEqual(warnings(block("ports", "subnet", fine)), [], fine);
     }
     assert.deepEqual(warnings({ publishAddress: "0.0.0.0" }), []);
     for (const open of ["8.8.8.0/24", "172.0.0.0/8", "172.32.0.0/16", "100.128.0.0/16"]) {
       assert.deepEqual(warnings(block("ports", "subnet", open)), [`ports.subnet: ${open}`]);
     }
-    assert.deepEqual(warnings(block("bridge", "outside", "8.8.8.0/30")), ["bridge.outside: 8.8.8.0/30"]);
-    assert.deepEqual(warnings(block("overlay", "subnet", "8.8.8.0/24")), ["overlay.subnet: 8.8.8.0/24"]);
-    assert.deepEqual(warnings(block("overlay", "network", "8.8.8.0/24")), ["overlay.network: 8.8.8.0/24"]);
+    assert.deepEqual(warnings(block("bridge", "outside", "8.8.8.0/30")), [
+      "bridge.outside: 8.8.8.0/30",
+    ]);
+    assert.deepEqual(warnings(block("overlay", "subnet", "8.8.8.0/24")), [
+      "overlay.subnet: 8.8.8.0/24",
+    ]);
+    assert.deepEqual(warnings(block("overlay", "network", "8.8.8.0/24")), [
+      "overlay.network: 8.8.8.0/24",
+    ]);
     assert.deepEqual(warnings({ publishAddress: "8.8.8.8" }), ["publishAddress: 8.8.8.8"]);
     assert.deepEqual(warnings({ namespaces: '{"addresses":["8.8.8.8/24","8.8.8.9/24"]}' }), [
       "namespaces.addresses: 8.8.8.8",
       "namespaces.addresses: 8.8.8.9",
     ]);
-    assert.deepEqual(warnings({ labs: '["counter"]', ...block("ports", "subnet", "8.8.8.0/24") }), []);
+    assert.deepEqual(
+      warnings({ labs: '["counter"]', ...block("ports", "subnet", "8.8.8.0/24") }),
+      [],
+    );
   });
 
   it("says what is expected for a value of any wrong type at any place, without schema jargon", () => {
     const host = { name: "a", address: "10.0.0.1", hostKey: "ssh-ed25519 A" };
-    const wrong = [null, true, 7, -1, 0.5, 1e300, "", "word", [], [null], [7], {}, { x: 1 }, [[]], "x".repeat(999)];
+    const wrong = [
+      null,
+      true,
+      7,
+      -1,
+      0.5,
+      1e300,
+      "",
+      "word",
+      [],
+      [null],
+      [7],
+      {},
+      { x: 1 },
+      [[]],
+      "x".repeat(999),
+    ];
     /** Settings with a value at a path, which goes through the first host of a list. */
     const settings = (path: readonly string[], value: unknown): unknown => {
       const [key = "", ...rest] = path;
@@ -154,11 +207,16 @@ describe("parseConfig", () => {
   });
 
   it("allows a lab that is not built to overlap one that is", () => {
-    assert.doesNotThrow(() => parse({ labs: '["ports"]', ports: '{"port":80}', counter: '{"port":80}' }));
+    assert.doesNotThrow(() =>
+      parse({ labs: '["ports"]', ports: '{"port":80}', counter: '{"port":80}' }),
+    );
   });
 
   it("refuses an unknown image origin", () => {
-    assert.throws(() => parseConfig(BASICS, {}, "docker"), /DOCKERNET_IMAGES: expected official or debian, got docker/);
+    assert.throws(
+      () => parseConfig(BASICS, {}, "docker"),
+      /DOCKERNET_IMAGES: expected official or debian, got docker/,
+    );
   });
 });
 
@@ -184,10 +242,15 @@ describe("a built-in environment", () => {
   });
 
   it("is not a file that Pulumi writes into and Git tracks", () => {
-    const files = execFileSync("git", ["ls-files", "stacks"], { cwd: PROJECT, encoding: "utf8" }).split("\n");
+    const files = execFileSync("git", ["ls-files", "stacks"], {
+      cwd: PROJECT,
+      encoding: "utf8",
+    }).split("\n");
     for (const name of Object.keys(PRESETS)) {
       assert.ok(!files.includes(`stacks/Pulumi.${name}.yaml`), name);
-      execFileSync("git", ["check-ignore", "--quiet", `stacks/Pulumi.${name}.yaml`], { cwd: PROJECT });
+      execFileSync("git", ["check-ignore", "--quiet", `stacks/Pulumi.${name}.yaml`], {
+        cwd: PROJECT,
+      });
     }
   });
 });

@@ -13,13 +13,24 @@ import { built } from "../built.ts";
 describe("the images of the user's hosts", () => {
   const keyFile = join(scratchFolder(), "key");
   const hostKey = `ssh-ed25519 ${"AAAAC3NzaC1lZDI1NTE5AAAAI".padEnd(68, "B")}`;
-  const hosts = [1, 2].map((number) => ({ name: `node${number}`, address: `10.0.0.${number}`, hostKey, keyFile }));
+  const hosts = [1, 2].map((number) => ({
+    name: `node${number}`,
+    address: `10.0.0.${number}`,
+    hostKey,
+    keyFile,
+  }));
   const raw = (settings: object) =>
-    Object.fromEntries(Object.entries({ hosts, ...settings }).map(([key, value]) => [key, JSON.stringify(value)]));
+    Object.fromEntries(
+      Object.entries({ hosts, ...settings }).map(([key, value]) => [key, JSON.stringify(value)]),
+    );
 
   before(() => execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", keyFile]));
 
-  const cases: readonly (readonly [settings: object, state: readonly string[], isLocal: boolean])[] = [
+  const cases: readonly (readonly [
+    settings: object,
+    state: readonly string[],
+    isLocal: boolean,
+  ])[] = [
     [{}, [], false],
     [{}, ["HostImage"], false],
     [{}, ["ImageCopy"], true],
@@ -32,8 +43,14 @@ describe("the images of the user's hosts", () => {
   ];
   for (const [settings, components, isLocal] of cases) {
     it(`need ${isLocal ? "a" : "no"} local engine with ${JSON.stringify(settings)} and the state [${components}]`, () => {
-      const config = parseConfig({ project: "dockernet", stack: "vms" }, raw({ labs: ["overlay"], ...settings }));
-      const state = components.map((component) => ({ urn: "", type: `dockernet:index:${component}` }));
+      const config = parseConfig(
+        { project: "dockernet", stack: "vms" },
+        raw({ labs: ["overlay"], ...settings }),
+      );
+      const state = components.map((component) => ({
+        urn: "",
+        type: `dockernet:index:${component}`,
+      }));
       assert.equal(usesLocalEngine(withRecordedImages(config, state)), isLocal);
     });
   }

@@ -14,7 +14,14 @@ import { naming } from "../../support/assertions.ts";
 import { withAgent } from "../../support/hosts/sshAgent.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
-const SETTINGS = { name: "a", address: "10.0.0.1", hostKey: "ssh-ed25519 AAAA", sudo: false, slowness: 1, gone: false };
+const SETTINGS = {
+  name: "a",
+  address: "10.0.0.1",
+  hostKey: "ssh-ed25519 AAAA",
+  sudo: false,
+  slowness: 1,
+  gone: false,
+};
 
 describe("ownHost", () => {
   const folder = scratchFolder();
@@ -54,21 +61,30 @@ describe("ownHost", () => {
     ["PKCS#8", ["-t", "ecdsa", "-m", "PKCS8"]],
   ] as const) {
     it(`reads a key in ${what}, and refuses one with a passphrase by the name of its file`, () => {
-      assert.match(host(makeKey(`${options.at(-1)}-open`, ...options, "-N", "")).privateKey ?? "", /PRIVATE KEY/);
+      assert.match(
+        host(makeKey(`${options.at(-1)}-open`, ...options, "-N", "")).privateKey ?? "",
+        /PRIVATE KEY/,
+      );
       const locked = makeKey(`${options.at(-1)}-locked`, ...options, "-N", "a passphrase");
-      assert.throws(() => host(locked), naming(`keyFile: ${locked}`, "passphrase", `ssh-add ${locked}`));
+      assert.throws(
+        () => host(locked),
+        naming(`keyFile: ${locked}`, "passphrase", `ssh-add ${locked}`),
+      );
     });
   }
 
   it("refuses connections and keys that the provider does not support, each by name", () => {
     const key = openKey("configured");
     const file = `IdentityFile ${key}`;
-    assert.deepEqual(configured(file, "HostName 10.0.0.2", "User ann", "Port 2222", "ProxyCommand none").ssh, {
-      address: "10.0.0.2",
-      user: "ann",
-      port: 2222,
-      keyFile: key,
-    });
+    assert.deepEqual(
+      configured(file, "HostName 10.0.0.2", "User ann", "Port 2222", "ProxyCommand none").ssh,
+      {
+        address: "10.0.0.2",
+        user: "ann",
+        port: 2222,
+        keyFile: key,
+      },
+    );
     for (const way of ["ProxyCommand nc %h %p", "BindAddress 10.9.9.9", "BindInterface eth7"]) {
       assert.throws(() => configured(file, way), naming("sshConfig: a ", way));
     }
@@ -93,7 +109,10 @@ describe("ownHost", () => {
     const file = openKey("others");
     chmodSync(file, 0o644);
     assert.throws(() => host(file), naming(`keyFile: ${file}`, "0644", `chmod 600 ${file}`));
-    assert.throws(() => configured(`IdentityFile ${file}`), naming(`keyFile: ${file}`, "0644", `chmod 600 ${file}`));
+    assert.throws(
+      () => configured(`IdentityFile ${file}`),
+      naming(`keyFile: ${file}`, "0644", `chmod 600 ${file}`),
+    );
   });
 
   describe("with an SSH agent", () => {
@@ -112,7 +131,11 @@ describe("ownHost", () => {
         ];
         for (const { ssh, ...rest } of all) {
           assert.equal("keyFile" in ssh || "privateKey" in rest, false);
-          assert.equal(JSON.stringify([ssh, rest]).includes("agent"), false, "the socket differs at each login");
+          assert.equal(
+            JSON.stringify([ssh, rest]).includes("agent"),
+            false,
+            "the socket differs at each login",
+          );
         }
         assert.throws(() => host(locked), /^Error: keyFile: \S+ is protected by a passphrase/);
       });
@@ -122,14 +145,19 @@ describe("ownHost", () => {
       const file = openKey("agent-file");
       await withAgent([file], () => {
         const locked = lockedKey("agent-second");
-        assert.equal(configured(`IdentityFile ${locked}`, `IdentityFile ${file}`).ssh.keyFile, file);
+        assert.equal(
+          configured(`IdentityFile ${locked}`, `IdentityFile ${file}`).ssh.keyFile,
+          file,
+        );
       });
     });
 
     it("names both options if there is no agent, or one without a key", async () => {
       const ways = (...said: string[]) => naming("keyFile:", "ssh-add FILE", ...said);
       assert.throws(() => ownHost(SETTINGS), none);
-      await withAgent([], () => assert.throws(() => ownHost(SETTINGS), ways("The agent has no identities")));
+      await withAgent([], () =>
+        assert.throws(() => ownHost(SETTINGS), ways("The agent has no identities")),
+      );
       process.env.SSH_AUTH_SOCK = join(folder, "nobody");
       assert.throws(() => ownHost(SETTINGS), ways("Error connecting to agent"));
       delete process.env.SSH_AUTH_SOCK;
@@ -162,12 +190,17 @@ describe("ownHost", () => {
     let known: string;
     before(() => {
       key = openKey("jump-user");
-      const lineOf = (file: string) => readFileSync(`${file}.pub`, "utf8").split(" ").slice(0, 2).join(" ");
+      const lineOf = (file: string) =>
+        readFileSync(`${file}.pub`, "utf8").split(" ").slice(0, 2).join(" ");
       [hostKey = "", other = ""] = [openKey("jump-host"), openKey("jump-other")].map(lineOf);
       known = join(folder, "known hosts");
     });
     /** A host whose sshConfig has these lines, with this entry for the jump host. */
-    const behind = (proxyJump: string, entry: readonly string[] = [], settings: Partial<HostSettings> = {}) =>
+    const behind = (
+      proxyJump: string,
+      entry: readonly string[] = [],
+      settings: Partial<HostSettings> = {},
+    ) =>
       ownHost({
         ...SETTINGS,
         sshConfig: configFile(
@@ -181,7 +214,11 @@ describe("ownHost", () => {
 
     it("reads everything from an sshConfig, like ssh", () => {
       const own = openKey("jump-own");
-      knows(`bastion.example.org,10.0.0.9 ${hostKey}`, `[bastion.example.org]:2222 ${other} a comment`, "# a remark");
+      knows(
+        `bastion.example.org,10.0.0.9 ${hostKey}`,
+        `[bastion.example.org]:2222 ${other} a comment`,
+        "# a remark",
+      );
       const entry = ["HostName bastion.example.org", "User ann", `IdentityFile ${own}`];
       const address = "bastion.example.org";
       const { jump } = behind("bastion", entry);
@@ -225,7 +262,10 @@ describe("ownHost", () => {
       assert.deepEqual(behind("one,two", [], { jump }).jump, all);
       knows();
       const partly = behind("bastion", ["User ben"], { jump: { hostKey, port: 24 } }).jump;
-      assert.deepEqual([partly?.address, partly?.user, partly?.port, partly?.hostKey], ["bastion", "ben", 24, hostKey]);
+      assert.deepEqual(
+        [partly?.address, partly?.user, partly?.port, partly?.hostKey],
+        ["bastion", "ben", 24, hostKey],
+      );
     });
 
     it("passes the connection to the lab command, without a private key", () => {
@@ -243,7 +283,10 @@ describe("ownHost", () => {
       assert.equal(behind("bastion:2222", ["HostKeyAlias alias"]).jump?.hostKey, other);
       knows(`[fd00::9]:2222 ${hostKey}`);
       const { jump } = behind("ann@[fd00::9]:2222");
-      assert.deepEqual([jump?.address, jump?.user, jump?.port, jump?.hostKey], ["fd00::9", "ann", 2222, hostKey]);
+      assert.deepEqual(
+        [jump?.address, jump?.user, jump?.port, jump?.hostKey],
+        ["fd00::9", "ann", 2222, hostKey],
+      );
     });
 
     it("reads known_hosts with any spacing, and skips damaged keys", () => {
@@ -261,19 +304,30 @@ describe("ownHost", () => {
           assert.equal(behind("bastion").jump?.hostKey, hostKey, lines.join("\n"));
         }
         assert.ok(isHostKey(spaced(hostKey)));
-        assert.equal(ownHost({ ...SETTINGS, keyFile: key, hostKey: spaced(hostKey) }).hostKey, hostKey);
+        assert.equal(
+          ownHost({ ...SETTINGS, keyFile: key, hostKey: spaced(hostKey) }).hostKey,
+          hostKey,
+        );
       }
     });
 
     it("finds the hashed entry of a name with capitals", () => {
       knows(`bastion ${hostKey}`);
       execFileSync("ssh-keygen", ["-q", "-H", "-f", known], { stdio: "ignore" });
-      assert.equal(knownHostKey({ userknownhostsfile: [known] }, "Bastion", 22, "hostKey"), hostKey);
+      assert.equal(
+        knownHostKey({ userknownhostsfile: [known] }, "Bastion", 22, "hostKey"),
+        hostKey,
+      );
     });
 
     it("is refused without its host key, in a sentence that says how to get it", () => {
       const refusal = (got: number) =>
-        naming("jump.hostKey:", "[bastion]:2222", `got ${got}`, "ssh-keyscan -t ed25519 -p 2222 bastion");
+        naming(
+          "jump.hostKey:",
+          "[bastion]:2222",
+          `got ${got}`,
+          "ssh-keyscan -t ed25519 -p 2222 bastion",
+        );
       const named = "[bastion]:2222";
       for (const [lines, got] of [
         [[], 0],
@@ -297,7 +351,10 @@ describe("ownHost", () => {
         () => ownHost({ ...SETTINGS, keyFile: key, jump: { hostKey } }),
         naming("jump.address:", "ProxyJump"),
       );
-      assert.throws(() => behind("none", [], { jump: { hostKey } }), naming("jump.address:", "ProxyJump"));
+      assert.throws(
+        () => behind("none", [], { jump: { hostKey } }),
+        naming("jump.address:", "ProxyJump"),
+      );
     });
 
     it("is refused in a chain, and with connections that Pulumi does not support", () => {
@@ -394,12 +451,17 @@ describe("nodesProblem", () => {
 
   it("knows the nodes of older states, which the first release calls machines", () => {
     for (const id of ["host:docker-node1", "machine:docker-node1"]) {
-      const inferred = (...nodes: object[]) => InferredHostRecord.parse({ hosts: {}, topology: { nodes } });
+      const inferred = (...nodes: object[]) =>
+        InferredHostRecord.parse({ hosts: {}, topology: { nodes } });
       const container = { id: "container:c", lab: "overlay", facts: {} };
-      const at = (address: string) => inferred({ id, in: container.id, facts: { address } }, container);
+      const at = (address: string) =>
+        inferred({ id, in: container.id, facts: { address } }, container);
       assert.equal(nodesProblem(now, at("10.0.0.141")), undefined);
       assert.notEqual(nodesProblem(now, at("10.0.1.141")), undefined);
-      assert.notEqual(nodesProblem(now, inferred({ id, facts: { address: "10.0.0.141", machine: "vm1" } })), undefined);
+      assert.notEqual(
+        nodesProblem(now, inferred({ id, facts: { address: "10.0.0.141", machine: "vm1" } })),
+        undefined,
+      );
     }
   });
   it("refuses settings that replace a practice node, and no others", () => {

@@ -7,7 +7,11 @@ import { problem } from "../../../lab/hosts/finding.ts";
 import { explainRefusal } from "../../../lab/operate/doctor/loginSettings.ts";
 import type { HostSettings } from "../../../stacks/settings/fields.ts";
 import { ownHost } from "../../../stacks/settings/hosts.ts";
-import { hostLoginAdvice, jumpLoginAdvice, type LoginStep } from "../../../stacks/settings/loginAdvice.ts";
+import {
+  hostLoginAdvice,
+  jumpLoginAdvice,
+  type LoginStep,
+} from "../../../stacks/settings/loginAdvice.ts";
 import { naming } from "../../support/assertions.ts";
 import { withAgent } from "../../support/hosts/sshAgent.ts";
 import { scratchFolder } from "../../support/workshop.ts";
@@ -18,7 +22,15 @@ describe("advice for a failed login", () => {
   const keyFile = join(home, "key");
   const address = "10.0.0.1";
   const hostKey = "ssh-ed25519 AAAA";
-  const base: HostSettings = { name: "a", address, hostKey, keyFile, sudo: false, slowness: 1, gone: false };
+  const base: HostSettings = {
+    name: "a",
+    address,
+    hostKey,
+    keyFile,
+    sudo: false,
+    slowness: 1,
+    gone: false,
+  };
   const { HOME } = process.env;
 
   before(() => {
@@ -83,7 +95,12 @@ describe("advice for a failed login", () => {
   it("leads to an entry under the host's name if sshConfig has one for its address, or none", () => {
     const settings = { ...base, sshConfig: file };
     configure(`Host ${address}`, "User admin7", "Port 2222");
-    assert.deepEqual(followed(settings, "connection").ssh, { address, user: "admin7", port: 2222, keyFile });
+    assert.deepEqual(followed(settings, "connection").ssh, {
+      address,
+      user: "admin7",
+      port: 2222,
+      keyFile,
+    });
     configure("Host other", "Port 2222");
     assert.equal(followed(settings, "connection").ssh.address, address);
   });
@@ -106,23 +123,39 @@ describe("advice for a failed login", () => {
 
   it("does not ask for a keyFile that the agent has", async () => {
     configure(`Host ${address}`, `IdentityFile ${keyFile}`);
-    const advice = await withAgent([keyFile], () => hostLoginAdvice({ ...base, keyFile: undefined }, "authentication"));
+    const advice = await withAgent([keyFile], () =>
+      hostLoginAdvice({ ...base, keyFile: undefined }, "authentication"),
+    );
     assert.equal(advice, undefined);
   });
 
   it("is part of the errors for an unknown host key and a missing key", async () => {
     configure(`Host ${address}`, "Port 2222", `IdentityFile ${keyFile}`);
-    assert.throws(() => ownHost({ ...base, hostKey: undefined }), naming("hostKey:", "{port: 2222}"));
+    assert.throws(
+      () => ownHost({ ...base, hostKey: undefined }),
+      naming("hostKey:", "{port: 2222}"),
+    );
     await withAgent([], () => {
-      assert.throws(() => ownHost({ ...base, keyFile: undefined }), naming("keyFile:", `{keyFile: ${keyFile}}`));
+      assert.throws(
+        () => ownHost({ ...base, keyFile: undefined }),
+        naming("keyFile:", `{keyFile: ${keyFile}}`),
+      );
     });
   });
 
   it("names the setting user before ssh-copy-id if root is only the default", () => {
     configure();
     const refused = problem("ssh-key", "rejected", "ssh-copy-id");
-    const failure = { isJump: false, user: "root", step: "authentication", rejectsAllKeys: true } as const;
-    assert.match(explainRefusal({ refused, failure }, base).fix ?? "", /\buser\b.*dockernet:hosts.*ssh-copy-id/);
+    const failure = {
+      isJump: false,
+      user: "root",
+      step: "authentication",
+      rejectsAllKeys: true,
+    } as const;
+    assert.match(
+      explainRefusal({ refused, failure }, base).fix ?? "",
+      /\buser\b.*dockernet:hosts.*ssh-copy-id/,
+    );
     assert.deepEqual(explainRefusal({ refused, failure }, { ...base, user: "root" }), refused);
   });
 });

@@ -7,7 +7,8 @@ import { withPreset } from "../../../stacks/settings/presets.ts";
 import { RELEASES } from "../../support/released/releases.ts";
 import { readStored } from "../../support/released/stored.ts";
 
-const stateOf = (commit: string): ExistingResource[] => JSON.parse(readStored(commit).state).deployment.resources;
+const stateOf = (commit: string): ExistingResource[] =>
+  JSON.parse(readStored(commit).state).deployment.resources;
 
 function problemOf(stack: string, own: Record<string, string>, state: readonly ExistingResource[]) {
   const config = parseConfig({ project: "dockernet", stack }, withPreset(stack, own));
@@ -40,7 +41,10 @@ describe("default settings", () => {
 
   it("apply to a new environment, and to one that they have built", () => {
     assert.equal(problemOf("mine", {}, []), undefined);
-    assert.equal(problemOf("swarm", {}, [...practiceNodes(1, 2), swarmNode("docker-node1")]), undefined);
+    assert.equal(
+      problemOf("swarm", {}, [...practiceNodes(1, 2), swarmNode("docker-node1")]),
+      undefined,
+    );
   });
 
   it("do not displace a preset's further nodes", () => {
@@ -70,12 +74,16 @@ describe("the data that an update deletes", () => {
       for (const op of ["delete", "replace"]) {
         assert.deepEqual(names(op, stateOf(commit)), [...nodes, ...nodes, "hit-counter-hits"]);
       }
-      for (const op of ["same", "update", "create"]) assert.deepEqual(names(op, stateOf(commit)), []);
+      for (const op of ["same", "update", "create"])
+        assert.deepEqual(names(op, stateOf(commit)), []);
     });
   }
 
   it("includes the disk of a virtual machine", () => {
-    const script = (name: string) => resource("dockernet:index:PracticeVm$command:local:Command", name);
-    assert.deepEqual(names("delete", [script("docker-node1"), script("docker-node2-ready")]), ["docker-node1"]);
+    const script = (name: string) =>
+      resource("dockernet:index:PracticeVm$command:local:Command", name);
+    assert.deepEqual(names("delete", [script("docker-node1"), script("docker-node2-ready")]), [
+      "docker-node1",
+    ]);
   });
 });

@@ -58,12 +58,19 @@ describe("the page on virtual machines of the user's", () => {
           .replaceAll("ssh-ed25519 AAAA…", HOST_KEY)
           .replaceAll(/~\/\.lima\/(\S+)\/ssh\.config/g, `${folder}/$1`)
           .replaceAll("vagrant.ssh", `${folder}/vagrant.ssh`);
-        const settings = Object.entries(parse(text).config as Record<string, unknown>).map(([name, value]) => [
-          name.replace(/^dockernet:/, ""),
-          JSON.stringify(value),
+        const settings = Object.entries(parse(text).config as Record<string, unknown>).map(
+          ([name, value]) => [name.replace(/^dockernet:/, ""), JSON.stringify(value)],
+        );
+        const { hosts } = parseConfig(
+          { project: "dockernet", stack: "vms" },
+          Object.fromEntries(settings),
+          "debian",
+        );
+        return hosts.map(({ address, ssh, sudo }) => [
+          address,
+          `${ssh.user}@${ssh.address}:${ssh.port}`,
+          sudo,
         ]);
-        const { hosts } = parseConfig({ project: "dockernet", stack: "vms" }, Object.fromEntries(settings), "debian");
-        return hosts.map(({ address, ssh, sudo }) => [address, `${ssh.user}@${ssh.address}:${ssh.port}`, sudo]);
       });
     assert.deepEqual(await withAgent([key], hostsOfPage), [
       [["10.83.12.11", "ubuntu@10.83.12.11:22", true]],

@@ -33,7 +33,13 @@ describe("labs on hosts", () => {
   const keyFile = join(scratchFolder(), "key");
   before(() => execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", keyFile]));
 
-  const host = (n: number, more = {}) => ({ name: `node${n}`, address: `10.0.8.${n}`, hostKey, keyFile, ...more });
+  const host = (n: number, more = {}) => ({
+    name: `node${n}`,
+    address: `10.0.8.${n}`,
+    hostKey,
+    keyFile,
+    ...more,
+  });
   const raw = (settings: object) =>
     Object.fromEntries(
       Object.entries({ hosts: [host(1), host(2)], ...settings }).map(([key, value]) => [
@@ -41,18 +47,26 @@ describe("labs on hosts", () => {
         typeof value === "string" ? value : JSON.stringify(value),
       ]),
     );
-  const configOf = (settings: object) => parseConfig({ project: "dockernet", stack: "vms" }, raw(settings));
+  const configOf = (settings: object) =>
+    parseConfig({ project: "dockernet", stack: "vms" }, raw(settings));
   const ACROSS = { labs: ["overlay", "counter"], counter: { host: "node1", redisHost: "node2" } };
   const ON_SWARM = { ...ACROSS, labs: ["etcd", "swarm", "counter"] };
 
-  /** The state that an `up` with these settings leaves, as far as the guards against data loss read it. */
+  /**
+   * The state that an `up` with these settings leaves, as far as the guards against data loss read
+   * it.
+   */
   const stateAfter = async (settings: object) => {
     const { seen, requests } = await built("vms", raw(settings));
     const typeOf = (parent: string) => parent.split("::")[2] ?? "";
     return requests.map((request) => {
       const [type, name] = [request.getType(), request.getName()];
       const urn = `urn:pulumi:vms::dockernet::${typeOf(request.getParent())}$${type}::${name}`;
-      return { type, urn, outputs: seen.find((each) => each.type === type && each.name === name)?.inputs };
+      return {
+        type,
+        urn,
+        outputs: seen.find((each) => each.type === type && each.name === name)?.inputs,
+      };
     });
   };
 
@@ -64,7 +78,11 @@ describe("labs on hosts", () => {
       return needsNoEngineHere(name);
     };
     try {
-      assert.deepEqual([["overlay"], ["overlay", "ports"], ["unknown"]].map(withLabs), [true, false, false]);
+      assert.deepEqual([["overlay"], ["overlay", "ports"], ["unknown"]].map(withLabs), [
+        true,
+        false,
+        false,
+      ]);
     } finally {
       rmSync(settingsOf(name));
     }
@@ -72,9 +90,13 @@ describe("labs on hosts", () => {
 
   for (const lab of ["namespaces", "bridge", "links", "ports", "isolation", "counter", "macvlan"]) {
     it(`has all resources, checks and objects of ${lab} on its host`, async () => {
-      const { requests, checks, topology, hosts } = await built("vms", raw({ labs: [lab], [lab]: { host: "node2" } }));
+      const { requests, checks, topology, hosts } = await built(
+        "vms",
+        raw({ labs: [lab], [lab]: { host: "node2" } }),
+      );
       const ofType = (type: string) => requests.filter((each) => each.getType().startsWith(type));
-      for (const each of ofType("docker:")) assert.match(each.getProvider(), /::node2::/, each.getName());
+      for (const each of ofType("docker:"))
+        assert.match(each.getProvider(), /::node2::/, each.getName());
       for (const each of ofType("command:remote")) assert.match(each.getName(), /@node2$/);
       assert.equal(ofType("dockernet:index:DockerEngine").length, lab === "namespaces" ? 0 : 1);
       assert.equal(ofType("dockernet:index:EngineIdentity").length, 0);
@@ -103,7 +125,11 @@ describe("labs on hosts", () => {
 
   it("allows a port once on each host", () => {
     const on = (host: string) =>
-      configOf({ labs: ["ports", "counter"], ports: { host, port: 80 }, counter: { host: "node1", port: 80 } });
+      configOf({
+        labs: ["ports", "counter"],
+        ports: { host, port: 80 },
+        counter: { host: "node1", port: 80 },
+      });
     assert.doesNotThrow(() => on("node2"));
     assert.throws(() => on("node1"), naming("counter.port", "ports.port"));
   });
@@ -111,7 +137,11 @@ describe("labs on hosts", () => {
   it("warns of a lab that stays here although there are hosts", () => {
     const levels = (settings: object) =>
       judgePlacement(configOf({ labs: ["ports"], ...settings })).map(({ level }) => level);
-    assert.deepEqual([{}, { hosts: [] }, { ports: { host: "node1" } }].flatMap(levels), ["warning", "ok", "ok"]);
+    assert.deepEqual([{}, { hosts: [] }, { ports: { host: "node1" } }].flatMap(levels), [
+      "warning",
+      "ok",
+      "ok",
+    ]);
   });
 
   it("gives a URL at the host's address, or a tunnel", () => {
@@ -119,7 +149,10 @@ describe("labs on hosts", () => {
     assert.deepEqual(to({ publishAddress: "0.0.0.0" }), { urls: { web: "http://10.0.8.1:80/" } });
     assert.deepEqual(to({}).urls, {});
     assert.match(String(to({}).notes), /ssh -N -L 8080:127.0.0.1:80 root@10.0.8.1 /);
-    const behind = to({ publishAddress: "0.0.0.0", hosts: [host(1, { jump: { address: "10.0.9.1", hostKey } })] });
+    const behind = to({
+      publishAddress: "0.0.0.0",
+      hosts: [host(1, { jump: { address: "10.0.9.1", hostKey } })],
+    });
     assert.match(String(behind.notes), /-J root@10.0.9.1:22 root@10.0.8.1 /);
   });
 
@@ -128,19 +161,30 @@ describe("labs on hosts", () => {
       const type = "docker:index/volume:Volume";
       const outputs = inputsOf((await built("vms", raw(settings))).seen, type, "hit-counter-hits");
       const volume = { type, urn: `urn:pulumi:vms::dockernet::${type}::hit-counter-hits`, outputs };
-      return (...next: object[]) => next.map((each) => redisMoveProblem(configOf(each), [volume]) !== undefined);
+      return (...next: object[]) =>
+        next.map((each) => redisMoveProblem(configOf(each), [volume]) !== undefined);
     };
     const local = { labs: ["counter"] };
     assert.deepEqual((await refusalsAfter(local))(local, ACROSS), [false, true]);
     const refused = await refusalsAfter(ACROSS);
-    assert.deepEqual(refused(local, { ...ACROSS, hosts: [host(1), host(3, { name: "node2" })] }), [true, true]);
-    assert.deepEqual(refused({ ...local, counter: { host: "node2" } }, { labs: ["overlay"] }), [false, false]);
+    assert.deepEqual(refused(local, { ...ACROSS, hosts: [host(1), host(3, { name: "node2" })] }), [
+      true,
+      true,
+    ]);
+    assert.deepEqual(refused({ ...local, counter: { host: "node2" } }, { labs: ["overlay"] }), [
+      false,
+      false,
+    ]);
   });
 
   for (const settings of [ACROSS, ON_SWARM]) {
     it(`has one hit counter on the network of ${settings.labs}, whose containers leave it one by one`, async () => {
-      const { seen, requests, urls } = await built("vms", raw({ ...settings, publishAddress: "0.0.0.0" }));
-      const named = (type: string) => seen.filter((each) => each.type === type).map(({ name }) => name);
+      const { seen, requests, urls } = await built(
+        "vms",
+        raw({ ...settings, publishAddress: "0.0.0.0" }),
+      );
+      const named = (type: string) =>
+        seen.filter((each) => each.type === type).map(({ name }) => name);
       assert.deepEqual(named("dockernet:index:SwarmService"), []);
       assert.deepEqual(named("docker:index/volume:Volume"), ["hit-counter-hits"]);
       assert.match(urls.counter ?? "", /^http:\/\/10\.0\.8\.1:/);
@@ -148,10 +192,14 @@ describe("labs on hosts", () => {
       const followedBy = (type: string, name: string) => {
         const request = requests.find((each) => each.getType() === type && each.getName() === name);
         const dependencies = request?.getDependenciesList() ?? assert.fail(name);
-        return dependencies.flatMap((urn) => /container:Container::(test\d+)$/.exec(urn)?.[1] ?? []);
+        return dependencies.flatMap(
+          (urn) => /container:Container::(test\d+)$/.exec(urn)?.[1] ?? [],
+        );
       };
       assert.deepEqual(followedBy("docker:index/container:Container", "hit-counter"), ["test12"]);
-      assert.deepEqual(followedBy("docker:index/container:Container", "hit-counter-redis"), ["test13"]);
+      assert.deepEqual(followedBy("docker:index/container:Container", "hit-counter-redis"), [
+        "test13",
+      ]);
       assert.deepEqual(followedBy("docker:index/volume:Volume", "hit-counter-hits"), []);
     });
   }
@@ -164,7 +212,10 @@ describe("labs on hosts", () => {
 
   it("deletes a swarm's running counter only with swarm.services: false", async () => {
     const withOwnCounter = await stateAfter({ labs: ["swarm"] });
-    assert.throws(() => fitToState(configOf(ON_SWARM), withOwnCounter), naming("hits", "swarm.services: false"));
+    assert.throws(
+      () => fitToState(configOf(ON_SWARM), withOwnCounter),
+      naming("hits", "swarm.services: false"),
+    );
     fitToState(configOf({ ...ON_SWARM, swarm: { services: false } }), withOwnCounter);
     fitToState(configOf(ON_SWARM), await stateAfter(ON_SWARM));
   });
@@ -192,7 +243,9 @@ describe("labs on hosts", () => {
 
   it("warns of the settings of a lab that is not built, but not of those that practice nodes use", () => {
     const unused = (settings: object) =>
-      unusedSettings({ ...configOf(settings), given: Object.keys(settings) }).map((warning) => warning.split(" ")[0]);
+      unusedSettings({ ...configOf(settings), given: Object.keys(settings) }).map(
+        (warning) => warning.split(" ")[0],
+      );
     assert.deepEqual(unused({ ...ON_SWARM, labs: ["etcd", "swarm"], ports: {} }), [
       "dockernet:ports",
       "dockernet:counter",
@@ -214,7 +267,9 @@ describe("labs on hosts", () => {
       ];
       assert.deepEqual(essence(inferred), essence(last));
       const numbered = (...all: number[]) =>
-        inRecordedOrder(configOf(settings(...all)).hosts, last).map(({ name, number }) => `${name} ${number}`);
+        inRecordedOrder(configOf(settings(...all)).hosts, last).map(
+          ({ name, number }) => `${name} ${number}`,
+        );
       assert.deepEqual(numbered(3, 1, 2), ["node1 0", "node2 1", "node3 2"]);
       assert.deepEqual(numbered(4, 3, 1), ["node1 0", "node3 2", "node4 1"]);
       assert.equal(firstHostProblem(configOf(settings(3, 1)), last), undefined);
@@ -234,13 +289,18 @@ describe("labs on hosts", () => {
       () => fitTo({ ...older, hostRecord: { hosts: [{ name: "a", number: "0" }] } }),
       naming("hosts.0.number"),
     );
-    assert.throws(() => fitTo({ ...older, topology: { nodes: [{}] } }), naming("topology.nodes.0.id"));
+    assert.throws(
+      () => fitTo({ ...older, topology: { nodes: [{}] } }),
+      naming("topology.nodes.0.id"),
+    );
   });
 
   it("infers the hosts from the stored state of every release", () => {
     for (const { commit } of RELEASES) {
       const { resources } = JSON.parse(readStored(commit).state).deployment;
-      const nodes = readHostRecord("vms", resources).hosts.filter(({ practiceNode }) => practiceNode);
+      const nodes = readHostRecord("vms", resources).hosts.filter(
+        ({ practiceNode }) => practiceNode,
+      );
       assert.deepEqual(
         nodes.map(({ name, number }) => `${name} ${number}`),
         ["docker-node1 0", "docker-node2 1"],

@@ -18,7 +18,9 @@ const SWARM = { project: "dockernet", stack: "swarm" };
 const TUTORIAL_PORTS = { ports: '{"port":80}', counter: '{"port":5000}' };
 
 const namesOf = (seen: readonly Registered[]) =>
-  seen.filter(({ type, inputs }) => type.startsWith("docker:") && inputs.labels).map(({ inputs }) => inputs.name);
+  seen
+    .filter(({ type, inputs }) => type.startsWith("docker:") && inputs.labels)
+    .map(({ inputs }) => inputs.name);
 
 describe("the program", () => {
   for (const origin of ["official", "debian"]) {
@@ -45,7 +47,9 @@ describe("the program", () => {
       images.filter(({ inputs }) => inputs.build).map(({ name }) => name),
       ["box", "web"],
     );
-    assert.ok(pulled.every(({ inputs }) => /^[a-z]+:[\w.-]+@sha256:[0-9a-f]{64}$/.test(inputs.name)));
+    assert.ok(
+      pulled.every(({ inputs }) => /^[a-z]+:[\w.-]+@sha256:[0-9a-f]{64}$/.test(inputs.name)),
+    );
   });
 
   // The images of the lab app are the user's.
@@ -100,20 +104,27 @@ describe("the program", () => {
   ]) {
     it(`reserves the name of everything that it creates on this host and its engine, with ${JSON.stringify(settings)}`, async () => {
       const { seen, requests, config } = await built("basics", settings);
-      const local = requests.filter((each) => each.getType().startsWith("docker:") && each.getProvider() === "");
+      const local = requests.filter(
+        (each) => each.getType().startsWith("docker:") && each.getProvider() === "",
+      );
       const here = new Set(local.map((each) => each.getName()));
       const created = seen.flatMap(({ type, name, inputs }) => {
         const [, kind] = /^docker:index\/(container|network|volume):/.exec(type) ?? [];
-        const [, linked] = /^NAME='(.*)'$/m.exec(name === "test8" ? textOf(inputs.stdin) : "") ?? [];
+        const [, linked] =
+          /^NAME='(.*)'$/m.exec(name === "test8" ? textOf(inputs.stdin) : "") ?? [];
         if (linked !== undefined) return [`container/${linked}`];
         const [, tap] = /^TAP='(.*)'$/m.exec(textOf(inputs.stdin)) ?? [];
         const [, namespace] = /^NAME='(.*test[12])'$/m.exec(textOf(inputs.stdin)) ?? [];
         const cable =
-          (inputs.command as string[] | undefined)?.[0] === "outside.sh" ? (inputs.command as string[])[1] : tap;
+          (inputs.command as string[] | undefined)?.[0] === "outside.sh"
+            ? (inputs.command as string[])[1]
+            : tap;
         return [
           ...(kind !== undefined && here.has(name) ? [`${kind}/${inputs.name}`] : []),
           ...(cable === undefined ? [] : [`interface/${cable}`]),
-          ...(namespace === undefined || type !== "command:local:Command" ? [] : [`namespace/${namespace}`]),
+          ...(namespace === undefined || type !== "command:local:Command"
+            ? []
+            : [`namespace/${namespace}`]),
         ];
       });
       assert.deepEqual([...reservationsOn(config, undefined).names].sort(), created.sort());
@@ -153,10 +164,14 @@ describe("the program", () => {
       }),
     });
     for (const { checks } of [outputs, swarm, app]) {
-      for (const check of checks) assert.deepEqual(Check.parse(JSON.parse(JSON.stringify(check))), check);
+      for (const check of checks)
+        assert.deepEqual(Check.parse(JSON.parse(JSON.stringify(check))), check);
       assert.equal(new Set(checks.map(({ id }) => id)).size, checks.length);
     }
-    const tutorial = readFileSync(new URL("../../../docs/reference/tutorial-coverage.md", import.meta.url), "utf8");
+    const tutorial = readFileSync(
+      new URL("../../../docs/reference/tutorial-coverage.md", import.meta.url),
+      "utf8",
+    );
     const rows = [...tutorial.matchAll(/^\| (\d+\.\d+) \|/gm)].map(([, row = ""]) => row);
     assert.ok(rows.length > 20);
     const rowsOf = (checks: readonly Check[]) => [...new Set(checks.map(({ row }) => row))];
@@ -188,7 +203,8 @@ describe("the program", () => {
     );
     assert.match(JSON.stringify(seen), /A_NAMESPACE='dockernet-basics-test1'/);
     assert.match(JSON.stringify((await built("practice", labs)).seen), /A_NAMESPACE='test1'/);
-    for (const check of outputs.checks) assert.deepEqual(Check.parse(JSON.parse(JSON.stringify(check))), check);
+    for (const check of outputs.checks)
+      assert.deepEqual(Check.parse(JSON.parse(JSON.stringify(check))), check);
     assert.deepEqual(
       outputs.checks.map(({ row }) => row),
       ["3.2", "3.2", "3.3", "3.3", "3.4", "3.4", "3.5", "3.5"],
@@ -196,7 +212,10 @@ describe("the program", () => {
   });
 
   it("puts the containers of the lab macvlan on the parent that the lab creates, after it, with addresses of the upper half", async () => {
-    const { seen, ...outputs } = await built("basics", { labs: '["macvlan"]', macvlan: '{"subnet":"10.1.2.0/24"}' });
+    const { seen, ...outputs } = await built("basics", {
+      labs: '["macvlan"]',
+      macvlan: '{"subnet":"10.1.2.0/24"}',
+    });
     const inputsOf = (type: string, name: string) =>
       seen.find((each) => each.type === `docker:index/${type}` && each.name === name)?.inputs;
     const network = inputsOf("network:Network", "macvlan");
@@ -207,8 +226,12 @@ describe("the program", () => {
       "10.1.2.1/24",
       "10.1.2.2/24",
     ]);
-    assert.deepEqual(network?.ipamConfigs, [{ subnet: "10.1.2.0/24", gateway: "10.1.2.2", ipRange: "10.1.2.128/25" }]);
-    const advanced = ["mac1", "mac2"].map((base) => inputsOf("container:Container", base)?.networksAdvanced[0]);
+    assert.deepEqual(network?.ipamConfigs, [
+      { subnet: "10.1.2.0/24", gateway: "10.1.2.2", ipRange: "10.1.2.128/25" },
+    ]);
+    const advanced = ["mac1", "mac2"].map(
+      (base) => inputsOf("container:Container", base)?.networksAdvanced[0],
+    );
     assert.deepEqual(
       advanced.map(({ name, aliases, ipv4Address }) => [name, aliases, ipv4Address]),
       [
@@ -217,14 +240,18 @@ describe("the program", () => {
       ],
     );
     assert.match(
-      String(seen.find(({ type, name }) => type === "command:local:Command" && name === "addresses")?.inputs.stdin),
+      String(
+        seen.find(({ type, name }) => type === "command:local:Command" && name === "addresses")
+          ?.inputs.stdin,
+      ),
       /^INTERFACES='veth-out-[0-9a-f]{6} veth-lan-[0-9a-f]{6}'$/m,
     );
     assert.equal(outputs.checks.length, 20);
   });
 
   it("creates resources on an engine after its identity, and needs none for namespaces of this host", async () => {
-    const stdin = (seen: readonly Registered[]) => seen.find(({ name, inputs }) => name === "engine" && inputs.stdin);
+    const stdin = (seen: readonly Registered[]) =>
+      seen.find(({ name, inputs }) => name === "engine" && inputs.stdin);
     const elsewhere = await recordResources(BASICS);
     buildLabs(parseConfig(BASICS, {}, "debian", "tcp://10.1.2.3:2375"));
     await settled(elsewhere);
@@ -234,7 +261,9 @@ describe("the program", () => {
     );
     assert.equal(stdin(elsewhere)?.inputs.addPreviousOutputInEnv, true);
     const { seen } = await built("practice", ALL_LABS);
-    const made = seen.filter(({ type }) => /^(docker|command):/.test(type) && !type.endsWith(":RemoteImage"));
+    const made = seen.filter(
+      ({ type }) => /^(docker|command):/.test(type) && !type.endsWith(":RemoteImage"),
+    );
     assert.deepEqual(
       made.slice(0, 2).map(({ name }) => name),
       ["engine", "addresses"],
@@ -245,28 +274,46 @@ describe("the program", () => {
 
   it("does not contain the checkout's path, so that another clone shows no change", async () => {
     const { seen, ...outputs } = await built("practice", ALL_LABS);
-    const hosts = await Promise.all(Object.values(outputs.hosts).map((host) => resolved(output(host))));
+    const hosts = await Promise.all(
+      Object.values(outputs.hosts).map((host) => resolved(output(host))),
+    );
     assert.equal(hosts.length, 2);
     const text = JSON.stringify([seen.map(({ inputs }) => inputs), hosts]);
-    assert.equal(text.includes(PROJECT), false, text.slice(text.indexOf(PROJECT) - 100).slice(0, 300));
+    assert.equal(
+      text.includes(PROJECT),
+      false,
+      text.slice(text.indexOf(PROJECT) - 100).slice(0, 300),
+    );
   });
 
   it("replaces a container for changes that no engine makes in place, not for its engine's own settings, and resources on a node's engine with its volume", async () => {
     const { requests } = await built("practice", ALL_LABS);
-    const containers = requests.filter((request) => request.getType() === "docker:index/container:Container");
+    const containers = requests.filter(
+      (request) => request.getType() === "docker:index/container:Container",
+    );
     assert.ok(containers.length > 15);
     for (const request of containers) {
       for (const name of ["healthcheck", "init", "tmpfs"]) {
         assert.ok(request.getReplaceonchangesList().includes(name), request.getName());
       }
-      for (const name of ["logOpts", "ulimits"]) assert.ok(request.getIgnorechangesList().includes(name));
+      for (const name of ["logOpts", "ulimits"])
+        assert.ok(request.getIgnorechangesList().includes(name));
     }
-    const images = requests.filter((request) => request.getType() === "docker:index/remoteImage:RemoteImage");
-    assert.ok(images.length > 0 && images.every((request) => request.getIgnorechangesList().includes("build")));
+    const images = requests.filter(
+      (request) => request.getType() === "docker:index/remoteImage:RemoteImage",
+    );
+    assert.ok(
+      images.length > 0 &&
+        images.every((request) => request.getIgnorechangesList().includes("build")),
+    );
     const withVolume = containers.filter((request) =>
       /Volume::docker-node[12]$/.test(request.getReplaceWithList().join()),
     );
-    assert.deepEqual(withVolume.map((request) => request.getName()).sort(), ["outsider", "test12", "test13"]);
+    assert.deepEqual(withVolume.map((request) => request.getName()).sort(), [
+      "outsider",
+      "test12",
+      "test13",
+    ]);
   });
 
   it("creates each lab below one component of its name, and shared resources beside the labs", async () => {
@@ -274,14 +321,18 @@ describe("the program", () => {
     const top = requests
       .filter((request) => request.getParent() === "")
       .map((each) => [each.getType(), each.getName()]);
-    const named = (type: string) => top.filter((each) => each[0] === `dockernet:index:${type}`).map(([, name]) => name);
+    const named = (type: string) =>
+      top.filter((each) => each[0] === `dockernet:index:${type}`).map(([, name]) => name);
     assert.deepEqual(named("Lab").sort(), [...TOGETHER].sort());
     assert.deepEqual(["AddressReservation", "EngineIdentity", "PracticeNodes"].flatMap(named), [
       "addresses",
       "engine",
       "practice-nodes",
     ]);
-    assert.equal(top.length, TOGETHER.length + 3 + ["ServiceImage", "ImageCopy"].flatMap(named).length);
+    assert.equal(
+      top.length,
+      TOGETHER.length + 3 + ["ServiceImage", "ImageCopy"].flatMap(named).length,
+    );
   });
 
   it("makes practice nodes as virtual machines by one setting, each with the LAN's address that a container has", async () => {
@@ -292,7 +343,10 @@ describe("the program", () => {
     assert.equal(types.filter((type) => type === "dockernet:index:VmDisk").length, 1);
     assert.equal(types.includes("dockernet:index:PracticeNode"), false);
     const images = seen.filter(({ type }) => type.endsWith(":RemoteImage")).map(({ name }) => name);
-    assert.deepEqual(images.sort(), imagesOf(parseConfig(BASICS, vms, "debian"), "overlay").toSorted());
+    assert.deepEqual(
+      images.sort(),
+      imagesOf(parseConfig(BASICS, vms, "debian"), "overlay").toSorted(),
+    );
     const hosts = await resolved(output(outputs.hosts));
     assert.deepEqual(
       Object.values(hosts).map(({ address, slowness }) => [address, slowness]),
@@ -305,12 +359,18 @@ describe("the program", () => {
 
   it("gives practice nodes the slowness of their lab, and the time to start for it", async () => {
     for (const lab of ["overlay", "swarm"]) {
-      const { seen, hosts } = await built("basics", { labs: `["${lab}"]`, [lab]: '{"slowness":2.5}' });
+      const { seen, hosts } = await built("basics", {
+        labs: `["${lab}"]`,
+        [lab]: '{"slowness":2.5}',
+      });
       assert.deepEqual(
         Object.values(await resolved(output(hosts))).map(({ slowness }) => slowness),
         [2.5, 2.5],
       );
-      assert.match(JSON.stringify(seen.filter(({ name }) => name === "docker-node1")), /WITHIN='?150\b/);
+      assert.match(
+        JSON.stringify(seen.filter(({ name }) => name === "docker-node1")),
+        /WITHIN='?150\b/,
+      );
     }
   });
 
@@ -349,7 +409,9 @@ describe("the program", () => {
     const files = readdirSync(folder, { recursive: true, encoding: "utf8" });
     // A script on a host is one resource, a command of the provider's.
     const others = ["HostScript.ts", "AddressClaim.ts", "LabContainer.ts", "PublishedService.ts"]; // the last three are former names
-    const classes = files.filter((file) => /^[A-Z]\w+\.ts$/.test(basename(file)) && !others.includes(basename(file)));
+    const classes = files.filter(
+      (file) => /^[A-Z]\w+\.ts$/.test(basename(file)) && !others.includes(basename(file)),
+    );
     assert.equal(classes.length, 29);
     for (const file of classes) {
       const name = basename(file, ".ts");

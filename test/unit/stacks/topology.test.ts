@@ -22,7 +22,9 @@ const made = (seen: readonly Registered[], kind: string) =>
   seen
     .filter(
       ({ type, provider }) =>
-        type.startsWith("docker:") && type.endsWith(`:${kind}`) && !provider?.includes("::docker-node"),
+        type.startsWith("docker:") &&
+        type.endsWith(`:${kind}`) &&
+        !provider?.includes("::docker-node"),
     )
     .map(({ inputs }) => inputs.name);
 
@@ -54,7 +56,10 @@ describe("the topology", () => {
     );
     const drawn = topology.links
       .filter(({ kind }) => kind === "publish")
-      .map(({ from, to, facts }) => [`${from.replace("port:", "")}->${facts.port}`, to.replace("container:", "")]);
+      .map(({ from, to, facts }) => [
+        `${from.replace("port:", "")}->${facts.port}`,
+        to.replace("container:", ""),
+      ]);
     assert.equal(drawn.length, 2);
     assert.deepEqual(drawn.sort(), expected.sort());
   });
@@ -63,9 +68,14 @@ describe("the topology", () => {
     const { seen, topology: all } = await everything();
     const topology = { ...all, nodes: all.nodes.filter((node) => node.in === "host:") };
     const linked = "dockernet-basics-test8"; // created by a script, because the provider has no links
-    assert.deepEqual(namesOf(topology, "container").sort(), [...made(seen, "Container"), linked].sort());
+    assert.deepEqual(
+      namesOf(topology, "container").sort(),
+      [...made(seen, "Container"), linked].sort(),
+    );
     const engines = ["bridge", "none", "host"];
-    const networks = [...new Set(namesOf(topology, "network"))].filter((name) => !engines.includes(name));
+    const networks = [...new Set(namesOf(topology, "network"))].filter(
+      (name) => !engines.includes(name),
+    );
     assert.deepEqual(networks.sort(), made(seen, "Network").sort());
   });
 
@@ -86,7 +96,9 @@ describe("the topology", () => {
     const node = topology.nodes.find(({ id }) => id === "host:docker-node1");
     assert.equal(node?.in, "container:dockernet-basics-docker-node1");
     assert.equal(topology.nodes.find(({ id }) => id === node?.in)?.in, "host:");
-    const hosts = [{ name: "vm", address: "10.9.9.9", hostKey: "ssh-ed25519 AAAA", keyFile: "x", gone: true }];
+    const hosts = [
+      { name: "vm", address: "10.9.9.9", hostKey: "ssh-ed25519 AAAA", keyFile: "x", gone: true },
+    ];
     const own = await built("basics", { labs: '["overlay"]', hosts: JSON.stringify(hosts) });
     assert.equal(own.topology.nodes.find(({ id }) => id === "host:vm")?.in, undefined);
   });
@@ -94,12 +106,19 @@ describe("the topology", () => {
   it("refuses a duplicate id, and a link to an unknown node", () => {
     const node = { id: "host:", kind: "host", name: "this host", facts: {} };
     const lost = { kind: "veth", from: "host:", to: "container:x", facts: {} };
-    assert.match(String(Topology.safeParse({ nodes: [node, node], links: [] }).error), /expected each id once/);
-    assert.match(String(Topology.safeParse({ nodes: [node], links: [lost] }).error), /there is no node container:x/);
+    assert.match(
+      String(Topology.safeParse({ nodes: [node, node], links: [] }).error),
+      /expected each id once/,
+    );
+    assert.match(
+      String(Topology.safeParse({ nodes: [node], links: [lost] }).error),
+      /there is no node container:x/,
+    );
   });
 
   it("grows with the hosts: each pair of members and of bridges is linked once", async () => {
     const { topology } = await built("basics", { labs: '["overlay"]', overlay: '{"nodes":4}' });
-    for (const kind of ["peer", "vxlan"]) assert.equal(topology.links.filter((link) => link.kind === kind).length, 6);
+    for (const kind of ["peer", "vxlan"])
+      assert.equal(topology.links.filter((link) => link.kind === kind).length, 6);
   });
 });

@@ -16,7 +16,10 @@ import { scratchFolder } from "../../support/workshop.ts";
 
 describe("the order of the tests", () => {
   it("has the files of an environment in one process, and the one that destroys it last", () => {
-    const suites = suitesOf(namesOf(["test/{gate,full}/overlay/*.test.ts", "./test/gate/labs.test.ts"]), () => 1);
+    const suites = suitesOf(
+      namesOf(["test/{gate,full}/overlay/*.test.ts", "./test/gate/labs.test.ts"]),
+      () => 1,
+    );
     assert.deepEqual(suites.map(({ name }) => name).sort(), ["overlay", "test/gate/labs.test.ts"]);
     const { files } = suites.find(({ name }) => name === "overlay") ?? assert.fail();
     assert.ok(files.some((file) => file.startsWith("test/full/")));
@@ -33,7 +36,8 @@ describe("the order of the tests", () => {
   });
 
   it("divides the unit tests evenly, and leaves no process without a file", () => {
-    const divided = (...seconds: string[]) => sharesOf(seconds, 2, Number).map(({ files }) => files);
+    const divided = (...seconds: string[]) =>
+      sharesOf(seconds, 2, Number).map(({ files }) => files);
     assert.deepEqual(divided("1", "2", "3", "6"), [["6"], ["1", "2", "3"]]);
     assert.deepEqual(divided("0"), [["0"]]);
   });
@@ -65,8 +69,10 @@ describe("the order of the tests", () => {
 
 describe("the results of earlier runs", () => {
   let folder: string;
-  const opened = (mode: Mode, source = "one", toolchain = "official") => resultsIn(folder, { source, toolchain }, mode);
-  const due = (...args: Parameters<typeof opened>) => ["green", "red", "new"].filter(opened(...args).isDue);
+  const opened = (mode: Mode, source = "one", toolchain = "official") =>
+    resultsIn(folder, { source, toolchain }, mode);
+  const due = (...args: Parameters<typeof opened>) =>
+    ["green", "red", "new"].filter(opened(...args).isDue);
   const passing = (name: string) => ({ name, seconds: 7, passed: 1, failures: [] });
 
   beforeEach(() => {
@@ -78,7 +84,8 @@ describe("the results of earlier runs", () => {
   it("are kept by --resume, failures too, but only for their source and toolchain", () => {
     assert.deepEqual(due("resume"), ["new"]);
     assert.equal(opened("resume").kept("red")?.failures.length, 1);
-    for (const all of [due("whole"), due("resume", "two"), due("resume", "one", "built")]) assert.equal(all.length, 3);
+    for (const all of [due("whole"), due("resume", "two"), due("resume", "one", "built")])
+      assert.equal(all.length, 3);
   });
 
   it("tell --failed what to run, also after a change", () => {
@@ -88,8 +95,15 @@ describe("the results of earlier runs", () => {
 
   it("mark a rerun in every later summary of its source", () => {
     const rerun = opened("failed").record(passing("red"));
-    for (const result of [rerun, opened("resume").kept("red"), opened("whole").record(passing("red"))]) {
-      assert.match(summary([result ?? assert.fail()], 1, 0), /^rerun: red .*\n.*\n1 passed, 0 failed$/m);
+    for (const result of [
+      rerun,
+      opened("resume").kept("red"),
+      opened("whole").record(passing("red")),
+    ]) {
+      assert.match(
+        summary([result ?? assert.fail()], 1, 0),
+        /^rerun: red .*\n.*\n1 passed, 0 failed$/m,
+      );
     }
     assert.equal(opened("whole", "two").record(passing("red")).failedAt, undefined);
   });
@@ -110,8 +124,15 @@ describe("the results of earlier runs", () => {
   });
 
   it("belong to another source after each commit, edit or new file", async () => {
-    const commit = "git add .; git -c user.name=test -c user.email=test@example.com commit --no-gpg-sign -m a";
-    const changes = [`git init; echo 1 >a; ${commit}`, "echo 2 >a", "echo 1 >b", "echo 2 >b", commit];
+    const commit =
+      "git add .; git -c user.name=test -c user.email=test@example.com commit --no-gpg-sign -m a";
+    const changes = [
+      `git init; echo 1 >a; ${commit}`,
+      "echo 2 >a",
+      "echo 1 >b",
+      "echo 2 >b",
+      commit,
+    ];
     const sources = new Set();
     for (const change of [...changes, "touch a Pulumi.mine.yaml"]) {
       await run("sh", ["-euc", change], { cwd: folder });
@@ -140,9 +161,15 @@ describe("a suite's process", () => {
       return file;
     });
     const results: Result[] = [];
-    const own = { filter: [], signal: new AbortController().signal, onResult: (each: Result) => results.push(each) };
+    const own = {
+      filter: [],
+      signal: new AbortController().signal,
+      onResult: (each: Result) => results.push(each),
+    };
     const ended = runSuite({ name: "suite", files }, { ...own, ...options }, { print: () => {} });
-    const counts = ended.then(() => results.map(({ passed, failures }) => [passed, failures.length]));
+    const counts = ended.then(() =>
+      results.map(({ passed, failures }) => [passed, failures.length]),
+    );
     return { journal, results, counts };
   }
   const PASSES = 'it("passes", () => {});';
@@ -154,7 +181,9 @@ describe("a suite's process", () => {
   it("interrupts the commands of a test, starts no other test, lets the hooks clean up, and keeps finished files", async () => {
     const controller = new AbortController();
     const slow = `${WAITS} it("is next", () => note("next")); after(() => note("removed"));`;
-    const { journal, results, counts } = begin([PASSES, slow, PASSES], { signal: controller.signal });
+    const { journal, results, counts } = begin([PASSES, slow, PASSES], {
+      signal: controller.signal,
+    });
     await eventually(() => assert.ok(existsSync(journal) && results.length === 1));
     controller.abort();
     assert.deepEqual(await counts, [[1, 0]]);
@@ -171,7 +200,8 @@ describe("a suite's process", () => {
 
   for (const [what, body] of Object.entries({
     "leaks a handle": 'it("leaks", () => void setInterval(() => {}, 1000));',
-    "throws after its tests": 'it("is late", () => void setTimeout(() => { throw new Error("late"); }, 100));',
+    "throws after its tests":
+      'it("is late", () => void setTimeout(() => { throw new Error("late"); }, 100));',
     "exits in a test": 'it("exits", () => process.exit(0));',
     "is killed": 'it("dies", () => process.kill(process.pid, "SIGKILL"));',
     "has no test": "",

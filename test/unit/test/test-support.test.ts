@@ -25,9 +25,14 @@ describe("eventually", () => {
 
 describe("unchanged", () => {
   const same = { changeSummary: { same: 1 }, stdout: "", stderr: "" };
-  const late = { ...same, stderr: "warning: left unchanged: cannot check for drift on h1: no answer within 9 s" };
+  const late = {
+    ...same,
+    stderr: "warning: left unchanged: cannot check for drift on h1: no answer within 9 s",
+  };
   const judged = (...previews: (typeof same)[]) =>
-    unchanged({ stack: { preview: async () => previews.shift() ?? assert.fail("no further preview") } });
+    unchanged({
+      stack: { preview: async () => previews.shift() ?? assert.fail("no further preview") },
+    });
 
   it("takes a preview with a late probe for no proof", async () => {
     await judged(late, same);

@@ -1,7 +1,20 @@
 import assert from "node:assert/strict";
-import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  writeFileSync,
+} from "node:fs";
 import { delimiter, join, relative } from "node:path";
-import { build, GO_PROGRAMS, type GoProgram, goProgramNamed, isBuilt } from "../../../offline/build.ts";
+import {
+  build,
+  GO_PROGRAMS,
+  type GoProgram,
+  goProgramNamed,
+  isBuilt,
+} from "../../../offline/build.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { SetupError } from "../../../toolchain/step.ts";
 import { naming } from "../../support/assertions.ts";
@@ -34,7 +47,13 @@ describe("a program that is built from source", () => {
     chmodSync(join(scratch, "bin", "go"), 0o755);
     writeFileSync(join(folder, "go.mod"), "module example\n\ngo 1.25.1\n");
     writeFileSync(join(folder, "main.go"), "package main");
-    program = { name: "example", folder: relative(PROJECT, folder), package: ".", binary: "tool", ldflags: "-X a=b" };
+    program = {
+      name: "example",
+      folder: relative(PROJECT, folder),
+      package: ".",
+      binary: "tool",
+      ldflags: "-X a=b",
+    };
     process.env.PATH = [join(scratch, "bin"), PATH].join(delimiter);
     process.env.DOCKERNET_CACHE = join(scratch, "cache");
     process.env.GO_JOURNAL = join(scratch, "journal");
@@ -52,7 +71,8 @@ describe("a program that is built from source", () => {
           .split("\n")
           .filter((line) => line.startsWith("build "))
       : [];
-  const change = (file: string, text: string) => writeFileSync(join(PROJECT, program.folder, file), text);
+  const change = (file: string, text: string) =>
+    writeFileSync(join(PROJECT, program.folder, file), text);
   const refusal =
     (...named: string[]) =>
     (error: Error) =>
@@ -71,7 +91,8 @@ describe("a program that is built from source", () => {
     assert.equal(builds().length, 1);
     assert.match(builds()[0] ?? "", /^build -ldflags -s -w -X a=b -o \S+ \.$/);
     const journal = readFileSync(join(scratch, "journal"), "utf8");
-    const environment = "0 private.example,github.com/kreuzwerker -v -mod=readonly -buildvcs=false -trimpath";
+    const environment =
+      "0 private.example,github.com/kreuzwerker -v -mod=readonly -buildvcs=false -trimpath";
     assert.ok(journal.includes(`${join(PROJECT, program.folder)} ${environment} `), journal);
 
     process.env.PATH = ""; // a call of Go would fail
@@ -111,12 +132,23 @@ describe("a program that is built from source", () => {
   it("shows the last 20 lines of a failed compilation, and leaves nothing behind", async () => {
     change("main.go", "nonsense");
     const last = Array.from({ length: 19 }, (_, index) => index + 12).join("\n");
-    await assert.rejects(build(program), refusal(`tool:\n${last}\nmain.go:1:1: expected 'package'`));
+    await assert.rejects(
+      build(program),
+      refusal(`tool:\n${last}\nmain.go:1:1: expected 'package'`),
+    );
     assert.deepEqual(readdirSync(join(scratch, "cache", "toolchain")), []);
   });
 
   it("is one of the project's, each a module with all its checksums", () => {
-    for (const name of ["cli", "command", "docker", "language-nodejs", "language-python", "linearizable", "python-sdk"])
+    for (const name of [
+      "cli",
+      "command",
+      "docker",
+      "language-nodejs",
+      "language-python",
+      "linearizable",
+      "python-sdk",
+    ])
       assert.ok(GO_PROGRAMS.includes(goProgramNamed(name)));
     for (const each of GO_PROGRAMS) {
       const module = readFileSync(join(PROJECT, each.folder, "go.mod"), "utf8");

@@ -13,15 +13,20 @@ describe("a user's checkout", () => {
     const files = globSync("{images,test/support/images}/*/Dockerfile", { cwd: PROJECT });
     const copied = files.flatMap((file) => {
       const text = readFileSync(join(PROJECT, file), "utf8");
-      const given = [...text.matchAll(/(?:RUN|&&) (?:chmod|install -m) 0\d{3} (.+?)(?: \\)?$/gm)].flatMap(
-        ([, paths = ""]) => paths.split(" "),
+      const given = [
+        ...text.matchAll(/(?:RUN|&&) (?:chmod|install -m) 0\d{3} (.+?)(?: \\)?$/gm),
+      ].flatMap(([, paths = ""]) => paths.split(" "));
+      return [...text.matchAll(/^COPY (?!--from)(.+) (\S+)$/gm)].map(
+        ([line, names = "", to = ""]) => {
+          for (const from of names.split(" ")) {
+            assert.ok(
+              given.includes(to.endsWith("/") ? to + from : to),
+              `${file}: after ${line} no mode is given`,
+            );
+          }
+          return file;
+        },
       );
-      return [...text.matchAll(/^COPY (?!--from)(.+) (\S+)$/gm)].map(([line, names = "", to = ""]) => {
-        for (const from of names.split(" ")) {
-          assert.ok(given.includes(to.endsWith("/") ? to + from : to), `${file}: after ${line} no mode is given`);
-        }
-        return file;
-      });
     });
     assert.ok(new Set(copied).size >= 3, copied.join());
   });
@@ -29,15 +34,32 @@ describe("a user's checkout", () => {
   it("has line endings that Linux reads, even if git is configured for Windows", () => {
     const [origin, clone] = [join(work, "origin"), join(work, "clone")];
     const git = (...args: string[]) =>
-      execFileSync("git", ["-c", "user.name=a", "-c", "user.email=a@b", "-c", "core.autocrlf=true", ...args]);
+      execFileSync("git", [
+        "-c",
+        "user.name=a",
+        "-c",
+        "user.email=a@b",
+        "-c",
+        "core.autocrlf=true",
+        ...args,
+      ]);
     git("init", "--quiet", origin);
     copyFileSync(join(PROJECT, ".gitattributes"), join(origin, ".gitattributes"));
-    const names = ["run.sh", "Dockerfile", "app.py", "sshd.conf", "index.ts", "go.sum", "Pulumi.mine.yaml"];
+    const names = [
+      "run.sh",
+      "Dockerfile",
+      "app.py",
+      "sshd.conf",
+      "index.ts",
+      "go.sum",
+      "Pulumi.mine.yaml",
+    ];
     for (const name of names) writeFileSync(join(origin, name), "one\ntwo\n");
     git("-C", origin, "add", ".");
     git("-C", origin, "commit", "--quiet", "--message", "all");
     git("clone", "--quiet", origin, clone);
-    for (const name of names) assert.equal(readFileSync(join(clone, name), "utf8"), "one\ntwo\n", name);
+    for (const name of names)
+      assert.equal(readFileSync(join(clone, name), "utf8"), "one\ntwo\n", name);
   });
 
   it("can hold a key in a folder of any name, which ssh would expand", () => {

@@ -1,6 +1,14 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { run } from "../../../components/lib/util/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
@@ -16,7 +24,9 @@ describe("the commands of a checkout", () => {
     checkout = realpathSync(scratchFolder());
     path = join(checkout, "path");
     for (const folder of ["toolchain", "path", "home"]) mkdirSync(join(checkout, folder));
-    cpSync(join(PROJECT, "toolchain", "commands"), join(checkout, "toolchain", "commands"), { recursive: true });
+    cpSync(join(PROJECT, "toolchain", "commands"), join(checkout, "toolchain", "commands"), {
+      recursive: true,
+    });
     for (const program of ["sh", "dirname", "id", "cut", "getent", "grep", "sed", "node"]) {
       symlinkSync(which(program) ?? "", join(path, program));
     }
@@ -24,7 +34,12 @@ describe("the commands of a checkout", () => {
 
   /** A fake CLI that prints its arguments. */
   const bringPulumi = (folder: string) => {
-    const shown = ["PULUMI_HOME", "PULUMI_BACKEND_URL", "PULUMI_CONFIG_PASSPHRASE_FILE", "PULUMI_PARALLEL"];
+    const shown = [
+      "PULUMI_HOME",
+      "PULUMI_BACKEND_URL",
+      "PULUMI_CONFIG_PASSPHRASE_FILE",
+      "PULUMI_PARALLEL",
+    ];
     const lines = shown.map((name) => `echo "${name}=\${${name}-}"`).join("\n");
     writeFileSync(join(folder, "pulumi"), `#!/bin/sh\n${lines}\n`, { mode: 0o755 });
   };
@@ -70,8 +85,14 @@ describe("the commands of a checkout", () => {
     assert.match(none.stderr, /^error: no Pulumi backend/);
   });
 
-  const plain = (fields: object) => JSON.stringify({ ...fields, accessTokens: { "s3://states": "" } }, undefined, 4);
-  const logins: readonly [what: string, credentials: string | undefined, NodeJS.ProcessEnv, isCheckout: boolean][] = [
+  const plain = (fields: object) =>
+    JSON.stringify({ ...fields, accessTokens: { "s3://states": "" } }, undefined, 4);
+  const logins: readonly [
+    what: string,
+    credentials: string | undefined,
+    NodeJS.ProcessEnv,
+    isCheckout: boolean,
+  ][] = [
     ["no credentials", undefined, {}, true],
     ["an empty credentials file", "", {}, true],
     ["credentials after a logout", plain({}), {}, true],
@@ -83,7 +104,8 @@ describe("the commands of a checkout", () => {
   for (const [what, credentials, env, isCheckout] of logins) {
     it(`with ${what}, ${isCheckout ? "use the checkout's backend" : "leave the backend to the CLI"}`, () => {
       setUp();
-      if (credentials !== undefined) writeFileSync(join(checkout, "home", "credentials.json"), credentials);
+      if (credentials !== undefined)
+        writeFileSync(join(checkout, "home", "credentials.json"), credentials);
       const url = /^PULUMI_BACKEND_URL=(.*)$/m.exec(execute("pulumi.sh", env).stdout)?.[1];
       assert.equal(url, isCheckout ? `file://${checkout}/.dockernet/state` : "");
     });
@@ -124,7 +146,10 @@ describe("the commands of a checkout", () => {
 
   it("look for the user's Pulumi where the CLI does, whatever HOME is", () => {
     setUp();
-    assert.match(execute("pulumi.sh").stdout, new RegExp(`^PULUMI_HOME=${join(checkout, "home")}$`, "m"));
+    assert.match(
+      execute("pulumi.sh").stdout,
+      new RegExp(`^PULUMI_HOME=${join(checkout, "home")}$`, "m"),
+    );
     const { stdout } = execute("pulumi.sh", { PULUMI_HOME: "" });
     assert.match(stdout, new RegExp(`^PULUMI_HOME=${join(accountHome(), ".pulumi")}$`, "m"));
   });
@@ -144,18 +169,30 @@ describe("bootstrap.sh", () => {
     const checkout = realpathSync(scratchFolder());
     mkdirSync(join(checkout, "toolchain"));
     for (const name of ["bootstrap.sh", "commands"]) {
-      cpSync(join(PROJECT, "toolchain", name), join(checkout, "toolchain", name), { recursive: true });
+      cpSync(join(PROJECT, "toolchain", name), join(checkout, "toolchain", name), {
+        recursive: true,
+      });
     }
     for (const name of ["needed", "dev"]) {
       mkdirSync(join(checkout, name));
       const bin = { [`${name}-command`]: "run.js" };
-      writeFileSync(join(checkout, name, "package.json"), JSON.stringify({ name, version: "1.0.0", bin }));
+      writeFileSync(
+        join(checkout, name, "package.json"),
+        JSON.stringify({ name, version: "1.0.0", bin }),
+      );
       writeFileSync(join(checkout, name, "run.js"), "");
     }
     const own = { name: "own", version: "1.0.0", dependencies: { needed: "file:needed" } };
-    writeFileSync(join(checkout, "package.json"), JSON.stringify({ ...own, devDependencies: { dev: "file:dev" } }));
+    writeFileSync(
+      join(checkout, "package.json"),
+      JSON.stringify({ ...own, devDependencies: { dev: "file:dev" } }),
+    );
     writeFileSync(join(checkout, "script.js"), "console.log(42)");
-    const hostile = { NODE_ENV: "production", npm_config_omit: "dev", npm_config_bin_links: "false" };
+    const hostile = {
+      NODE_ENV: "production",
+      npm_config_omit: "dev",
+      npm_config_bin_links: "false",
+    };
     const npm = (...args: string[]) => spawnSync("npm", args, { cwd: checkout, encoding: "utf8" });
     npm("install", "--package-lock-only", "--offline", "--no-audit");
     const start = () =>
@@ -179,9 +216,18 @@ describe("a system error", () => {
       Promise.resolve()
         .then(work)
         .then(() => undefined, systemProblem);
-    assert.match(String(await said(() => stream("no-such-program", []))), /^.* no-such-program .*npm run setup$/);
-    assert.match(String(await said(() => writeFileSync("/nowhere/at/all", ""))), /^.* \/nowhere\/at\/all .*not exist$/);
-    assert.equal(await said(() => run("sh", ["-c", "echo no >&2; exit 1"])), "sh -c echo no >&2; exit 1 failed:\nno");
+    assert.match(
+      String(await said(() => stream("no-such-program", []))),
+      /^.* no-such-program .*npm run setup$/,
+    );
+    assert.match(
+      String(await said(() => writeFileSync("/nowhere/at/all", ""))),
+      /^.* \/nowhere\/at\/all .*not exist$/,
+    );
+    assert.equal(
+      await said(() => run("sh", ["-c", "echo no >&2; exit 1"])),
+      "sh -c echo no >&2; exit 1 failed:\nno",
+    );
     assert.equal(systemProblem(new TypeError("a defect")), undefined);
   });
 });
@@ -191,7 +237,11 @@ describe("an outdated Node.js", () => {
     // The same file, with an older version number.
     const old = 'Object.defineProperty(process.versions, "node", { value: "22.17.1" });';
     for (const file of ["lab/main.js", "lab/guard.js", "lab/backend.js"]) {
-      const args = ["--input-type=module", "-e", `${old} await import(${JSON.stringify(join(PROJECT, file))})`];
+      const args = [
+        "--input-type=module",
+        "-e",
+        `${old} await import(${JSON.stringify(join(PROJECT, file))})`,
+      ];
       const { status, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
       assert.equal(status, 2);
       assert.match(stderr, /^error: dockernet needs Node\.js 22\.18 or newer/);

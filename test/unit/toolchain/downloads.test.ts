@@ -8,7 +8,12 @@ import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { basename } from "node:path";
 import { mock } from "node:test";
-import { cliArchive, findArchive, providerArchive, withArchive } from "../../../toolchain/downloads.ts";
+import {
+  cliArchive,
+  findArchive,
+  providerArchive,
+  withArchive,
+} from "../../../toolchain/downloads.ts";
 import { messageOf, naming } from "../../support/assertions.ts";
 
 describe("the downloads of the set-up", () => {
@@ -16,7 +21,8 @@ describe("the downloads of the set-up", () => {
   const name = basename(archive.path);
   const LIST = "pulumi-docker_5.2.0_checksums.txt";
   const LOGIN = `Basic ${btoa("me:hunter2@")}`;
-  const sum = (algorithm: string, text = "content") => createHash(algorithm).update(text).digest("hex");
+  const sum = (algorithm: string, text = "content") =>
+    createHash(algorithm).update(text).digest("hex");
 
   type Answer = (response: ServerResponse) => void;
   const body =
@@ -49,7 +55,8 @@ describe("the downloads of the set-up", () => {
     address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   });
   const forget = () => {
-    for (const name of Object.keys(process.env)) if (/_proxy$|_MIRROR$/i.test(name)) delete process.env[name];
+    for (const name of Object.keys(process.env))
+      if (/_proxy$|_MIRROR$/i.test(name)) delete process.env[name];
   };
   beforeEach(() => {
     forget();
@@ -87,7 +94,10 @@ describe("the downloads of the set-up", () => {
       tunnels.clear();
       process.env.https_proxy = `${scheme}me:hunter2%40@${address}`;
       assert.equal(await findArchive(cliArchive("3.259.0")), undefined);
-      assert.deepEqual(Object.fromEntries(tunnels), { "get.pulumi.com:443": LOGIN, "github.com:443": LOGIN });
+      assert.deepEqual(Object.fromEntries(tunnels), {
+        "get.pulumi.com:443": LOGIN,
+        "github.com:443": LOGIN,
+      });
     }
   });
 

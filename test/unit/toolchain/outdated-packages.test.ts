@@ -11,12 +11,15 @@ describe("a checkout whose packages are older than its code, as after git pull",
   const checkout = scratchFolder();
   const zod = join(checkout, "node_modules", "zod");
   const lock = join(checkout, "package-lock.json");
-  const node = (...args: string[]) => spawnSync(process.execPath, args, { cwd: checkout, encoding: "utf8" });
+  const node = (...args: string[]) =>
+    spawnSync(process.execPath, args, { cwd: checkout, encoding: "utf8" });
 
   before(async () => {
     await copyCheckout(checkout);
     mkdirSync(join(checkout, "node_modules"));
-    for (const name of readdirSync(join(PROJECT, "node_modules")).filter((each) => each !== "zod")) {
+    for (const name of readdirSync(join(PROJECT, "node_modules")).filter(
+      (each) => each !== "zod",
+    )) {
       symlinkSync(join(PROJECT, "node_modules", name), join(checkout, "node_modules", name));
     }
   });

@@ -1,5 +1,12 @@
 import assert from "node:assert/strict";
-import { copyFileSync, existsSync, globSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  existsSync,
+  globSync,
+  readdirSync,
+  readFileSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
@@ -76,7 +83,9 @@ describe("the npm package", function () {
 
   /** Compiles programs strictly; throws with the compiler's errors. */
   const compile = (options: readonly string[], ...programs: string[]) =>
-    run("tsc", [...STRICT, "--types", "node", ...options, ...programs], { cwd: installed.program }).catch((error) => {
+    run("tsc", [...STRICT, "--types", "node", ...options, ...programs], {
+      cwd: installed.program,
+    }).catch((error) => {
       throw new Error(errorTail(error));
     });
 
@@ -89,15 +98,30 @@ describe("the npm package", function () {
   it("has modules with declarations and maps, and nothing that its components do not need", () => {
     const modules = paths().flatMap((path) => /^dist\/(.*)\.js$/.exec(path)?.[1] ?? []);
     assert.ok(modules.includes("index") && modules.length > 40, modules.join());
-    const compiled = modules.flatMap((module) => [".js", ".js.map", ".d.ts"].map((kind) => `dist/${module}${kind}`));
+    const compiled = modules.flatMap((module) =>
+      [".js", ".js.map", ".d.ts"].map((kind) => `dist/${module}${kind}`),
+    );
     const folders = new Set(modules.map(dirname));
     const scripts = [...folders].flatMap((folder) =>
-      globSync("*.sh", { cwd: join(PROJECT, "components", folder) }).map((script) => join("dist", folder, script)),
+      globSync("*.sh", { cwd: join(PROJECT, "components", folder) }).map((script) =>
+        join("dist", folder, script),
+      ),
     );
-    const images = globSync("{box,node,tiny,web}/*", { cwd: join(PROJECT, "images") }).map((file) => `images/${file}`);
+    const images = globSync("{box,node,tiny,web}/*", { cwd: join(PROJECT, "images") }).map(
+      (file) => `images/${file}`,
+    );
     const pages = ["CHANGELOG.md", "LICENSE", "README.md", "components/README.md"];
-    const others = ["dist/provider/schema.json", "dist/dockernet.cjs", "lab/dockernet.sh", "package.json", "plugin.js"];
-    assert.deepEqual(paths().sort(), [...compiled, ...scripts, ...images, ...pages, ...others].sort());
+    const others = [
+      "dist/provider/schema.json",
+      "dist/dockernet.cjs",
+      "lab/dockernet.sh",
+      "package.json",
+      "plugin.js",
+    ];
+    assert.deepEqual(
+      paths().sort(),
+      [...compiled, ...scripts, ...images, ...pages, ...others].sort(),
+    );
     assert.deepEqual(
       [...folders].filter((folder) => /address-reservation|engine-identity/.test(folder)),
       [],
@@ -112,16 +136,26 @@ describe("the npm package", function () {
   });
 
   it("has the command dockernet", async () => {
-    assert.match(await run(join(installed.unpacked, manifest.bin.dockernet), ["--help"]), /^ +explain .*^ +capture /ms);
+    assert.match(
+      await run(join(installed.unpacked, manifest.bin.dockernet), ["--help"]),
+      /^ +explain .*^ +capture /ms,
+    );
   });
 
   it("brings two packages besides its peers, whose ranges include what this project runs with", () => {
     const { dependencies, peerDependencies, devDependencies, engines } = manifest;
     assert.deepEqual(Object.keys(dependencies), ["@balena/dockerignore", "ip-address"]);
-    assert.deepEqual(Object.keys(peerDependencies), ["@pulumi/command", "@pulumi/docker", "@pulumi/pulumi"]);
+    assert.deepEqual(Object.keys(peerDependencies), [
+      "@pulumi/command",
+      "@pulumi/docker",
+      "@pulumi/pulumi",
+    ]);
     for (const [name, range] of Object.entries<string>(peerDependencies))
       assert.ok(satisfies(devDependencies[name], range), name);
-    assert.ok(!satisfies("4.5.0", peerDependencies["@pulumi/command"]), "4.5.0 is a mistaken release");
+    assert.ok(
+      !satisfies("4.5.0", peerDependencies["@pulumi/command"]),
+      "4.5.0 is a mistaken release",
+    );
     for (const [version, allowed] of [
       ["20.18.3", false],
       ["20.19.0", true],
@@ -152,28 +186,44 @@ describe("the npm package", function () {
 
   it("has maps with its sources", () => {
     for (const map of globSync("**/*.js.map", { cwd: join(installed.unpacked, "dist") })) {
-      const { sourcesContent } = JSON.parse(readFileSync(join(installed.unpacked, "dist", map), "utf8"));
+      const { sourcesContent } = JSON.parse(
+        readFileSync(join(installed.unpacked, "dist", map), "utf8"),
+      );
       const source = join(PROJECT, "components", map.replace(/\.js\.map$/, ".ts"));
       assert.deepEqual(sourcesContent, [readFileSync(source, "utf8")], map);
     }
   });
 
   it("finds its scripts, and the scripts that those include", async () => {
-    const { readScript } = await import(pathToFileURL(join(installed.unpacked, "dist/host-script/scriptText.js")).href);
+    const { readScript } = await import(
+      pathToFileURL(join(installed.unpacked, "dist/host-script/scriptText.js")).href
+    );
     for (const script of globSync("dist/**/*.sh", { cwd: installed.unpacked })) {
-      assert.doesNotMatch(readScript(pathToFileURL(join(installed.unpacked, script))), /^\. \.{1,2}\//m, script);
+      assert.doesNotMatch(
+        readScript(pathToFileURL(join(installed.unpacked, script))),
+        /^\. \.{1,2}\//m,
+        script,
+      );
     }
     for (const module of globSync("dist/**/*.js", { cwd: installed.unpacked })) {
-      const text = readFileSync(join(installed.unpacked, module), "utf8").replaceAll(/^ \*.*/gm, ""); // without examples
+      const text = readFileSync(join(installed.unpacked, module), "utf8").replaceAll(
+        /^ \*.*/gm,
+        "",
+      ); // without examples
       for (const [, name = ""] of text.matchAll(/new URL\("([^"]+)", import\.meta\.url\)/g))
-        assert.ok(existsSync(join(installed.unpacked, dirname(module), name)), `${module}: ${name}`);
+        assert.ok(
+          existsSync(join(installed.unpacked, dirname(module), name)),
+          `${module}: ${name}`,
+        );
     }
   });
 
   it("has the build contexts that packagedImage names", async () => {
     const text =
       'import { packagedImage } from "dockernet"; console.log(JSON.stringify(["web", "box", "node"].map((each) => packagedImage(each))))';
-    for (const { repository, context, base } of JSON.parse(await node("--input-type=module", "--eval", text))) {
+    for (const { repository, context, base } of JSON.parse(
+      await node("--input-type=module", "--eval", text),
+    )) {
       assert.equal(context, join(installed.unpacked, "images", repository.split("/")[1]));
       assert.ok(existsSync(join(context, "Dockerfile")), context);
       assert.match(base, /^debian:bookworm-slim@sha256:[0-9a-f]{64}$/);
@@ -215,7 +265,15 @@ describe("the npm package", function () {
     [
       "Pulumi's older templates",
       "older.ts",
-      ["--module", "commonjs", "--moduleResolution", "node10", "--ignoreDeprecations", "6.0", "--esModuleInterop"],
+      [
+        "--module",
+        "commonjs",
+        "--moduleResolution",
+        "node10",
+        "--ignoreDeprecations",
+        "6.0",
+        "--esModuleInterop",
+      ],
     ],
   ] as const) {
     it(`has types for ${title}`, async () => {
@@ -224,14 +282,21 @@ describe("the npm package", function () {
   }
 
   it("has an example for each component, of at most ten lines but for a whole overlay, which compiles and runs", async () => {
-    const examples = componentsOf(api).map(({ name, example }) => ({ name, lines: example.split("\n") }));
+    const examples = componentsOf(api).map(({ name, example }) => ({
+      name,
+      lines: example.split("\n"),
+    }));
     assert.deepEqual(
       examples
-        .filter(({ name, lines }) => lines.length < 2 || lines.length > (name === "OverlayNetwork" ? 40 : 10))
+        .filter(
+          ({ name, lines }) =>
+            lines.length < 2 || lines.length > (name === "OverlayNetwork" ? 40 : 10),
+        )
         .map(({ name }) => name),
       [],
     );
-    for (const { name, lines } of examples) write(`${name}.mts`, `${lines.join("\n")}\nexport {};\n`);
+    for (const { name, lines } of examples)
+      write(`${name}.mts`, `${lines.join("\n")}\nexport {};\n`);
     copyFileSync(FORWARD, join(installed.program, "forward.sh"));
     write("compose.yaml", "services: {web: {image: example/web}}\n");
     write("store.yaml", "services: {proxy: {image: a}, web: {image: b}, db: {image: c}}\n");
@@ -266,10 +331,17 @@ describe("the npm package", function () {
   it("has the reference in docs/reference/, and nothing else is there", () => {
     const folder = join(PROJECT, "docs", "reference");
     const pages = referencePages(api);
-    assert.deepEqual(readdirSync(folder).sort(), [...Object.keys(pages), "engines.md", "tutorial-coverage.md"].sort());
+    assert.deepEqual(
+      readdirSync(folder).sort(),
+      [...Object.keys(pages), "engines.md", "tutorial-coverage.md"].sort(),
+    );
     for (const [file, text] of Object.entries(pages)) {
       const written = readFileSync(join(folder, file), "utf8");
-      assert.equal(written, text, `the package has changed; npm run reference writes docs/reference/${file}`);
+      assert.equal(
+        written,
+        text,
+        `the package has changed; npm run reference writes docs/reference/${file}`,
+      );
     }
   });
 
@@ -277,7 +349,10 @@ describe("the npm package", function () {
     const written = readFileSync(join(PROJECT, "components", "provider", "schema.json"), "utf8");
     const why = "the package has changed; npm run reference writes components/provider/schema.json";
     assert.equal(written, schemaText(api, manifest), why);
-    assert.equal(readFileSync(join(installed.unpacked, "dist", "provider", "schema.json"), "utf8"), written);
+    assert.equal(
+      readFileSync(join(installed.unpacked, "dist", "provider", "schema.json"), "utf8"),
+      written,
+    );
   });
 
   it("offers every component to other languages, with all arguments, outputs, comments and defaults", () => {
@@ -291,7 +366,8 @@ describe("the npm package", function () {
       offered.map(({ name }) => `dockernet:index:${name}`),
     );
     for (const { name, text, argsType, members } of offered) {
-      const { description, inputProperties, requiredInputs, properties } = resources[`dockernet:index:${name}`];
+      const { description, inputProperties, requiredInputs, properties } =
+        resources[`dockernet:index:${name}`];
       assert.equal(description, text);
       const args = typesOf(api).find((type) => type.name === argsType)?.members ?? [];
       assert.deepEqual(Object.keys(inputProperties).sort(), args.map((each) => each.name).sort());
@@ -305,20 +381,27 @@ describe("the npm package", function () {
       for (const { name: argument, meaning, byDefault } of args) {
         const said = squeezed(inputProperties[argument].description);
         assert.ok(said.startsWith(squeezed(meaning)), `${name}.${argument}`);
-        if (byDefault) assert.ok(said.endsWith(`Default: ${squeezed(byDefault.replace(/^- /, ""))}.`), said);
+        if (byDefault)
+          assert.ok(said.endsWith(`Default: ${squeezed(byDefault.replace(/^- /, ""))}.`), said);
       }
       assert.deepEqual(
-        Object.entries<{ description: string }>(properties).map(([output, property]) => [output, property.description]),
+        Object.entries<{ description: string }>(properties).map(([output, property]) => [
+          output,
+          property.description,
+        ]),
         members.map((each) => [each.name, each.meaning]),
       );
     }
     const used = JSON.stringify({ resources, types }).matchAll(/"#\/(types|resources)\/([^"]+)"/g);
-    for (const [, kind, token = ""] of used) assert.ok(token in (kind === "types" ? types : resources), token);
+    for (const [, kind, token = ""] of used)
+      assert.ok(token in (kind === "types" ? types : resources), token);
   });
 
   it("has a meaning for everything public, and a default or the lack of one for each optional argument", () => {
     const items = [...componentsOf(api), ...typesOf(api)];
-    const members = items.flatMap(({ name, members }) => members.map((each) => ({ ...each, of: name })));
+    const members = items.flatMap(({ name, members }) =>
+      members.map((each) => ({ ...each, of: name })),
+    );
     assert.ok(members.length > 100, String(members.length));
     assert.deepEqual(
       members.filter(({ meaning }) => meaning === "").map((each) => `${each.of}.${each.name}`),
@@ -330,7 +413,10 @@ describe("the npm package", function () {
     const types = typesOf(api);
     const required = componentsOf(api).map(({ name, argsType }) => {
       const args = types.find((type) => type.name === argsType)?.members ?? [];
-      return [name, args.filter(({ byDefault }) => byDefault === undefined).map((each) => each.name)] as const;
+      return [
+        name,
+        args.filter(({ byDefault }) => byDefault === undefined).map((each) => each.name),
+      ] as const;
     });
     assert.deepEqual(Object.fromEntries(required.filter(([, args]) => args.length > 3)), {
       ClusterStoreEngine: ["host", "endpoint", "clusterToken", "address"],

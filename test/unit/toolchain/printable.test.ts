@@ -20,7 +20,8 @@ describe("text for a terminal", () => {
       }),
       { seed: SEED },
     );
-    for (const part of ["http://a:", "a:=", "@"]) assert.ok(printable(`${part.repeat(50_000)}/@b:1`)); // in linear time
+    for (const part of ["http://a:", "a:=", "@"])
+      assert.ok(printable(`${part.repeat(50_000)}/@b:1`)); // in linear time
     assert.equal(printable("one\ttwo\r\n\u001b[31mred"), "one two\n\\u001b[31mred");
   });
 
@@ -44,7 +45,9 @@ describe("text for a terminal", () => {
 
   it("is what commands print, also of what the user typed", () => {
     const lab = join(PROJECT, "lab", "lab.ts");
-    const { stderr, status } = spawnSync(process.execPath, [lab, "verify", "--\u001b[2J"], { encoding: "utf8" });
+    const { stderr, status } = spawnSync(process.execPath, [lab, "verify", "--\u001b[2J"], {
+      encoding: "utf8",
+    });
     assert.equal(status, 2);
     assert.match(stderr, /--\\u001b\[2J/);
     assert.ok(!stderr.includes("\u001b"));

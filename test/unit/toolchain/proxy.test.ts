@@ -6,7 +6,10 @@ import { readFacts } from "../../../lab/hosts/facts.ts";
 import { judgeProxies } from "../../../lab/operate/doctor/system.ts";
 import { statusOf } from "../../../toolchain/network.ts";
 
-const NAMES = ["http_proxy", "https_proxy", "all_proxy", "no_proxy"].flatMap((name) => [name, name.toUpperCase()]);
+const NAMES = ["http_proxy", "https_proxy", "all_proxy", "no_proxy"].flatMap((name) => [
+  name,
+  name.toUpperCase(),
+]);
 
 /** Proxy variables of the project's commands, if the user's shell has these. */
 function settled(user: Readonly<Record<string, string>>): Record<string, string> {
@@ -27,7 +30,9 @@ describe("a proxy in the user's environment", () => {
   it("is never used for this machine, whichever variable names it", () => {
     assert.deepEqual(settled({}), {});
     for (const name of ["https_proxy", "HTTPS_PROXY"]) {
-      const { https_proxy, HTTPS_PROXY, no_proxy, NO_PROXY, no_grpc_proxy, http_proxy } = settled({ [name]: PROXY });
+      const { https_proxy, HTTPS_PROXY, no_proxy, NO_PROXY, no_grpc_proxy, http_proxy } = settled({
+        [name]: PROXY,
+      });
       assert.deepEqual([https_proxy, HTTPS_PROXY, http_proxy], [PROXY, PROXY, undefined], name);
       assert.deepEqual([no_proxy, NO_PROXY, no_grpc_proxy], [OWN, OWN, OWN], name);
     }
@@ -43,7 +48,10 @@ describe("a proxy in the user's environment", () => {
     assert.equal(settled({ http_proxy: PROXY, no_proxy: "*" }).no_proxy, "*");
     const engine = settled({ http_proxy: PROXY, DOCKER_HOST: "tcp://192.0.2.7:2375" });
     assert.equal(engine.no_proxy, `${OWN},192.0.2.7`);
-    assert.equal(settled({ http_proxy: PROXY, DOCKER_HOST: "unix:///run/docker.sock" }).no_proxy, OWN);
+    assert.equal(
+      settled({ http_proxy: PROXY, DOCKER_HOST: "unix:///run/docker.sock" }).no_proxy,
+      OWN,
+    );
   });
   it("is used to test whether Pulumi's site answers, as for a download", async () => {
     const asked: string[] = [];
@@ -73,8 +81,14 @@ describe("a proxy in the user's environment", () => {
   it("is reported by the doctor, with a warning if it refuses connections", () => {
     const judged = (line: string) =>
       judgeProxies(readFacts(`proxy ${line}`)).map(({ level, what }) => `${level}: ${what}`);
-    assert.match(judged(`own https_proxy ${PROXY} open`).join("\n"), RegExp(`^ok: https_proxy .*${PROXY}.*$`));
-    assert.match(judged(`engine HTTP_PROXY ${PROXY} shut`).join("\n"), RegExp(`^warning: .*HTTP_PROXY .*${PROXY}.*$`));
+    assert.match(
+      judged(`own https_proxy ${PROXY} open`).join("\n"),
+      RegExp(`^ok: https_proxy .*${PROXY}.*$`),
+    );
+    assert.match(
+      judged(`engine HTTP_PROXY ${PROXY} shut`).join("\n"),
+      RegExp(`^warning: .*HTTP_PROXY .*${PROXY}.*$`),
+    );
     assert.deepEqual(judgeProxies(readFacts("")), []);
   });
 });

@@ -12,7 +12,9 @@ const Workflow = z.object({
   jobs: z.record(
     z.string(),
     z.object({
-      strategy: z.object({ matrix: z.object({ engine: z.array(z.string()).optional() }) }).optional(),
+      strategy: z
+        .object({ matrix: z.object({ engine: z.array(z.string()).optional() }) })
+        .optional(),
       steps: z.array(z.object({ run: z.string().optional() })),
     }),
   ),
@@ -32,19 +34,34 @@ describe("a release of the npm package", () => {
 
   it("names what is missing", () => {
     assert.deepEqual(
-      openSteps({ version: "1.2.4", changes: " M a\n?? b\n", tags: ["v1.2.3"], changelog: ready.changelog }),
-      ["commit or discard 2 changed files", "add a section [1.2.4] to CHANGELOG.md", "tag the commit: git tag v1.2.4"],
+      openSteps({
+        version: "1.2.4",
+        changes: " M a\n?? b\n",
+        tags: ["v1.2.3"],
+        changelog: ready.changelog,
+      }),
+      [
+        "commit or discard 2 changed files",
+        "add a section [1.2.4] to CHANGELOG.md",
+        "tag the commit: git tag v1.2.4",
+      ],
     );
   });
 });
 
 describe("the workflow for forks", () => {
-  const { jobs } = Workflow.parse(parse(readFileSync(join(PROJECT, ".github", "workflows", "test.yml"), "utf8")));
-  const commands = Object.values(jobs).flatMap(({ steps }) => steps.flatMap(({ run }) => run ?? []));
+  const { jobs } = Workflow.parse(
+    parse(readFileSync(join(PROJECT, ".github", "workflows", "test.yml"), "utf8")),
+  );
+  const commands = Object.values(jobs).flatMap(({ steps }) =>
+    steps.flatMap(({ run }) => run ?? []),
+  );
 
   it("runs npm scripts and test files that exist", () => {
     const { scripts } = JSON.parse(readFileSync(join(PROJECT, "package.json"), "utf8"));
-    const used = commands.flatMap((command) => [...command.matchAll(/\bnpm (?:run (\S+)|(start|test))/g)]);
+    const used = commands.flatMap((command) => [
+      ...command.matchAll(/\bnpm (?:run (\S+)|(start|test))/g),
+    ]);
     const names = used.map(([, name, known = ""]) => name ?? known);
     assert.ok(names.length > 3, names.join());
     assert.deepEqual(

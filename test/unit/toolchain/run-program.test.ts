@@ -23,7 +23,10 @@ describe("the start of a program by the language host", () => {
   const installSdk = () => {
     const sdk = join(project, "node_modules", "@pulumi", "pulumi", "cmd", "run");
     mkdirSync(sdk, { recursive: true });
-    writeFileSync(join(sdk, "index.js"), "process.stdout.write(String(process.env.PULUMI_NODEJS_TYPESCRIPT))");
+    writeFileSync(
+      join(sdk, "index.js"),
+      "process.stdout.write(String(process.env.PULUMI_NODEJS_TYPESCRIPT))",
+    );
   };
 
   const LOADED: Readonly<Record<string, string>> = {
@@ -43,7 +46,10 @@ describe("the start of a program by the language host", () => {
     installSdk();
     const folder = join(project, "programs", "a");
     mkdirSync(folder, { recursive: true });
-    assert.equal(start("runtime: { name: nodejs, options: { typescript: false } }", folder).stdout, "undefined");
+    assert.equal(
+      start("runtime: { name: nodejs, options: { typescript: false } }", folder).stdout,
+      "undefined",
+    );
   });
 
   it("starts this checkout's SDK for a project without one", () => {

@@ -66,7 +66,10 @@ describe("the set-up", () => {
     it(`installs the engine on ${system} with what it needs`, async () => {
       const own = fakePrograms();
       const [calls, enabled] = [join(own.folder, "calls"), join(own.folder, "enabled")];
-      own.program("apt-get", `case "$*" in *--simulate*) ;; *) shift 3; echo "$*" >>${calls} ;; esac`);
+      own.program(
+        "apt-get",
+        `case "$*" in *--simulate*) ;; *) shift 3; echo "$*" >>${calls} ;; esac`,
+      );
       if (bringsCommand) own.program("docker", ":");
       writeFileSync(enabled, `${appArmor}\n`);
       process.env.PATH = own.folder;
@@ -94,15 +97,24 @@ describe("the set-up", () => {
     await assert.rejects(bring([[debianBase]]), SetupError);
     assert.equal(existsSync(built), false);
 
-    program("docker", `[ "$1" = import ] || { echo []; echo "Error: No such image: $4" >&2; exit 1; }`);
+    program(
+      "docker",
+      `[ "$1" = import ] || { echo []; echo "Error: No such image: $4" >&2; exit 1; }`,
+    );
     await run([[debianBase]]);
     assert.equal(existsSync(built), true);
   });
 
   it("stops at the first step that fails, with its message", async () => {
     const installed: string[] = [];
-    const broken: Step = { name: "engine", look: () => Promise.reject(new Error("missing: Docker engine")) };
-    await assert.rejects(run([[broken, missing("base image", installed)]]), /missing: Docker engine/);
+    const broken: Step = {
+      name: "engine",
+      look: () => Promise.reject(new Error("missing: Docker engine")),
+    };
+    await assert.rejects(
+      run([[broken, missing("base image", installed)]]),
+      /missing: Docker engine/,
+    );
     assert.deepEqual(installed, []);
   });
 });

@@ -36,10 +36,21 @@ async function explainAddress(
   const head = `${address} is ${addressClass(address)}`;
   const whose = ["owner", owner?.what ?? "none in this environment"];
   if (owner?.only !== undefined)
-    return explanation([], head, labelled([whose, ["route", `none from this host, and ${owner.only} may have one`]]));
-  const found = await ifSeen(routeTo(here.session, address).then((route) => route ?? "none from this host"));
+    return explanation(
+      [],
+      head,
+      labelled([whose, ["route", `none from this host, and ${owner.only} may have one`]]),
+    );
+  const found = await ifSeen(
+    routeTo(here.session, address).then((route) => route ?? "none from this host"),
+  );
   const route = ["route", found ?? "unknown: ip route failed"];
-  const { rows, faults } = await fromHere(context, address, port ?? servedPort(context, owner?.id), owner?.id);
+  const { rows, faults } = await fromHere(
+    context,
+    address,
+    port ?? servedPort(context, owner?.id),
+    owner?.id,
+  );
   return explanation(
     faults,
     head,
@@ -67,10 +78,15 @@ async function ownerOf(
       id: far.id,
       only: hostOf(far.id),
     };
-  return unseen.length > 0 ? { what: `unknown: ${unseen.join(", ")} could not be asked` } : undefined;
+  return unseen.length > 0
+    ? { what: `unknown: ${unseen.join(", ")} could not be asked` }
+    : undefined;
 }
 
-async function ownerOn({ name: host, on, session }: EnvironmentHost, address: string): Promise<Owner | undefined> {
+async function ownerOn(
+  { name: host, on, session }: EnvironmentHost,
+  address: string,
+): Promise<Owner | undefined> {
   const { containers, interfaces, namespaces, inside } = observe(session);
   for (const [name, { addresses }] of await containers()) {
     const network = Object.keys(addresses).find((each) => addresses[each] === address);

@@ -19,23 +19,37 @@ export const findCheck: Finder = async (context, _, name) => {
 };
 
 /** With several checks, the passed ones are abbreviated. */
-async function explainChecks(context: EnvironmentContext, checks: readonly Check[]): Promise<Explanation> {
+async function explainChecks(
+  context: EnvironmentContext,
+  checks: readonly Check[],
+): Promise<Explanation> {
   const told: Explanation[] = [];
   for (const check of checks) told.push(await explainCheck(context, check, checks.length > 1));
   return together(told);
 }
 
-async function explainCheck(context: EnvironmentContext, check: Check, short: boolean): Promise<Explanation> {
+async function explainCheck(
+  context: EnvironmentContext,
+  check: Check,
+  short: boolean,
+): Promise<Explanation> {
   const { hosts } = context.outputs;
   const probed = diagnoseCheck(context, check);
-  const [{ passed, actual }, found] = await Promise.all([probe(check, hostSessions(hosts), timeLimit(hosts)), probed]);
+  const [{ passed, actual }, found] = await Promise.all([
+    probe(check, hostSessions(hosts), timeLimit(hosts)),
+    probed,
+  ]);
   const head = `${check.id} (row ${check.row}, lab ${check.lab}): ${check.title}`;
   const { how, mayBe } = kindOf(check);
   if (passed) {
     const rows = short ? [] : [["method", how]];
     // The check's own packet may be too small to meet the fault.
     const more = found.faults.length > 0 ? [...found.rows, ...faultRows(found.faults)] : [];
-    return explanation(found.faults, head, labelled([...rows, ["result", `passed: ${actual}`], ...more]));
+    return explanation(
+      found.faults,
+      head,
+      labelled([...rows, ["result", `passed: ${actual}`], ...more]),
+    );
   }
   const causes = await causesOf(context, check, probed);
   const rows = [

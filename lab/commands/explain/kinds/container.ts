@@ -26,7 +26,9 @@ export const findContainer = onHosts("container", async (context, host, names) =
   if (!found) return undefined;
   const name = nameInTopology(found);
   // If the container holds an outside host, paths lead to the namespace inside it.
-  const kept = context.outputs.topology.nodes.find((each) => each.kind === "namespace" && each.name === name);
+  const kept = context.outputs.topology.nodes.find(
+    (each) => each.kind === "namespace" && each.name === name,
+  );
   const id = kept?.id ?? nodeId("container", name, host.on);
   return { name, id, explain: (port) => explainContainer(context, host, found, port) };
 });
@@ -46,7 +48,9 @@ async function explainContainer(
   ]);
   // A host has a route only to the containers on its own bridges.
   const [, address] =
-    Object.entries(addresses).find(([name]) => host === context.here && networks?.get(name)?.driver === "bridge") ?? [];
+    Object.entries(addresses).find(
+      ([name]) => host === context.here && networks?.get(name)?.driver === "bridge",
+    ) ?? [];
   const [known, seen] = await Promise.all([
     withTrafficFaults(context, id, own),
     address ? fromHere(context, address, port ?? servedPort(context, id), id) : merged(),
@@ -59,17 +63,26 @@ async function explainContainer(
   const facts = [
     ...Object.entries(addresses).map(([network, address]) => [
       "address",
-      address === "" ? withoutAddress(host, network) : `${address} on ${network}, ${addressClass(address)}`,
+      address === ""
+        ? withoutAddress(host, network)
+        : `${address} on ${network}, ${addressClass(address)}`,
     ]),
     ["published", published.join(", ") || "no ports"],
     ["names", await nameServer(host, container)],
   ];
-  return explanation(faults, head, ...paths.map(picture), labelled([...facts, ...seen.rows, ...faultRows(faults)]));
+  return explanation(
+    faults,
+    head,
+    ...paths.map(picture),
+    labelled([...facts, ...seen.rows, ...faultRows(faults)]),
+  );
 }
 
 function withoutAddress(host: EnvironmentHost, network: string): string {
-  if (network === "none") return "none: it has a loopback and nothing else, so no traffic gets in or out";
-  if (network === "host") return `none of its own: it has the network of ${host.name} itself, with all its interfaces`;
+  if (network === "none")
+    return "none: it has a loopback and nothing else, so no traffic gets in or out";
+  if (network === "host")
+    return `none of its own: it has the network of ${host.name} itself, with all its interfaces`;
   return `none on the network ${network}`;
 }
 
@@ -79,7 +92,9 @@ async function nameServer({ session }: EnvironmentHost, container: Container) {
   const own = [...Object.values(aliases).flat(), labels[SERVICE_LABEL] ?? name];
   const resolv = await ifSeen(etcFile(session, "resolv.conf", container));
   if (!resolv) return "its /etc/resolv.conf could not be read";
-  const linked = [...links].map(([alias, target]) => `${alias} (${target}, by its link in /etc/hosts)`);
+  const linked = [...links].map(
+    ([alias, target]) => `${alias} (${target}, by its link in /etc/hosts)`,
+  );
   const [network = "none"] = Object.keys(addresses);
   return [
     readResolvConf(resolv.text).servers.includes(EMBEDDED_DNS)
@@ -92,17 +107,28 @@ async function nameServer({ session }: EnvironmentHost, container: Container) {
 /** Stands for the internet (RFC 5737). Nothing is sent to it. */
 const FAR_AWAY = "203.0.113.1";
 
-/** The paths of a container's packets: to the internet, and on each other network to its gateway or to a container of another host. */
-async function waysOut(context: EnvironmentContext, host: EnvironmentHost, container: Container): Promise<Path[]> {
+/**
+ * The paths of a container's packets: to the internet, and on each other network to its gateway or
+ * to a container of another host.
+ */
+async function waysOut(
+  context: EnvironmentContext,
+  host: EnvironmentHost,
+  container: Container,
+): Promise<Path[]> {
   const graph = environmentNamespaceGraph(context);
   const netns = await graph.ofContainer(host, container);
   const to = (address: string) => ifSeen(trace(graph, netns, flowTo(address)));
   const outward = await to(FAR_AWAY);
-  const own = (await graph.hostNamespaces(host)).networks.filter(({ name }) => container.addresses[name]);
+  const own = (await graph.hostNamespaces(host)).networks.filter(
+    ({ name }) => container.addresses[name],
+  );
   const others = own.map(async (network) => {
     if (outward?.hops[0]?.flow.source === container.addresses[network.name]) return undefined;
     const peer =
-      network.driver === "overlay" ? (await observe(host.session).overlay(network))?.neighbours[0]?.address : undefined;
+      network.driver === "overlay"
+        ? (await observe(host.session).overlay(network))?.neighbours[0]?.address
+        : undefined;
     const address = peer ?? network.gateway;
     return address === undefined ? undefined : to(address);
   });

@@ -14,19 +14,24 @@ import type { Finder } from "../finder.ts";
 import { type Explanation, explanation, faultRows } from "../format.ts";
 
 export const findHost: Finder = async (context, hosts, name) => {
-  const isMeant = ({ on }: EnvironmentHost) => (on === undefined ? ["this host", "host"].includes(name) : on === name);
+  const isMeant = ({ on }: EnvironmentHost) =>
+    on === undefined ? ["this host", "host"].includes(name) : on === name;
   const host = [...hosts, context.here].find(isMeant);
   return host && { name, id: hostId(host.on), explain: () => explainHost(context, host) };
 };
 
-async function explainHost(context: EnvironmentContext, host: EnvironmentHost): Promise<Explanation> {
+async function explainHost(
+  context: EnvironmentContext,
+  host: EnvironmentHost,
+): Promise<Explanation> {
   const { session, name, on } = host;
   const { environment, outputs } = context;
   const head =
     on === undefined
       ? "this host runs the lab command"
       : `${name} is a host of the environment, at ${outputs.hosts[on]?.address}`;
-  if (!context.hosts.includes(host)) return explanation([], `${head}, and has no part of the environment`);
+  if (!context.hosts.includes(host))
+    return explanation([], `${head}, and has no part of the environment`);
   const faults = await hostFaults(host);
   if (faults.length > 0) return explanation(faults, head, labelled(faultRows(faults)));
   const wrong = await withTrafficFaults(context, hostId(on), [
@@ -34,35 +39,43 @@ async function explainHost(context: EnvironmentContext, host: EnvironmentHost): 
     ...(await memberFaults(context, host)),
   ]);
   const seen = observe(session);
-  const [engine, store, role, member, routes, containers, interfaces, networks] = await Promise.all([
-    engineVersion(session),
-    clusterStore(session),
-    swarmRole(session),
-    on === undefined ? undefined : etcdSelf(session),
-    routesOf(session),
-    seen.containers(),
-    seen.interfaces(),
-    seen.networks(),
-  ]);
+  const [engine, store, role, member, routes, containers, interfaces, networks] = await Promise.all(
+    [
+      engineVersion(session),
+      clusterStore(session),
+      swarmRole(session),
+      on === undefined ? undefined : etcdSelf(session),
+      routesOf(session),
+      seen.containers(),
+      seen.interfaces(),
+      seen.networks(),
+    ],
+  );
   const isOwn = ({ labels }: { readonly labels: Readonly<Record<string, string>> }) =>
     labels["dockernet.stack"] === environment;
   const own = [...containers.values()].filter(isOwn);
   const bridges = new Map(
-    [...networks.values()].flatMap((each) => (each.driver === "bridge" ? [[each.bridge, each] as const] : [])),
+    [...networks.values()].flatMap((each) =>
+      each.driver === "bridge" ? [[each.bridge, each] as const] : [],
+    ),
   );
   const shown = interfaces.filter((each) => {
     const network = bridges.get(each.name);
     return (
-      (each.kind !== "veth" || each.addresses.length > 0) && (!network || network.name === "bridge" || isOwn(network))
+      (each.kind !== "veth" || each.addresses.length > 0) &&
+      (!network || network.name === "bridge" || isOwn(network))
     );
   });
-  const ofNetwork = (bridge: string) => (bridges.has(bridge) ? ` of the network ${bridges.get(bridge)?.name}` : "");
+  const ofNetwork = (bridge: string) =>
+    bridges.has(bridge) ? ` of the network ${bridges.get(bridge)?.name}` : "";
   const machine = machineNames(outputs.topology).get(on ?? "");
   return explanation(
     wrong,
     head,
     labelled([
-      ...(machine === undefined ? [] : [["machine", `the virtual machine ${machine}, which QEMU runs on this host`]]),
+      ...(machine === undefined
+        ? []
+        : [["machine", `the virtual machine ${machine}, which QEMU runs on this host`]]),
       [
         "engine",
         `Docker ${engine ?? "(version unknown)"}, with ${containers.size} containers, ${own.length} of this environment`,
@@ -72,7 +85,10 @@ async function explainHost(context: EnvironmentContext, host: EnvironmentHost): 
         : ["swarm", `${role}: the managers store multi-host networks`],
       ...(member ? [["etcd", `member ${member.name}, ${member.role}`]] : []),
       ...shown.map((each) => ["interface", `${inWords(each)}${ofNetwork(each.name)}`]),
-      ["not shown", `${interfaces.length - shown.length} veth interfaces and bridges of unrelated networks`],
+      [
+        "not shown",
+        `${interfaces.length - shown.length} veth interfaces and bridges of unrelated networks`,
+      ],
       ...routes
         .filter((route) => shown.some((each) => `${route} `.includes(` dev ${each.name} `)))
         .map((route) => ["route", route.trim()]),

@@ -9,7 +9,9 @@ import { explanation, sections } from "../format.ts";
 export const findInterface: Finder = async (context, _, name) => {
   const all = await allInterfaces(context);
   const told = () => explanation([], explainInterfaces(name, all));
-  return all.some(({ found }) => found.name === name) ? { name, explain: async () => told() } : undefined;
+  return all.some(({ found }) => found.name === name)
+    ? { name, explain: async () => told() }
+    : undefined;
 };
 
 interface Placed {
@@ -29,9 +31,17 @@ async function placedOn({ session, name }: EnvironmentHost): Promise<Placed[]> {
   const all = await Promise.all(
     [
       { where: name, found: interfaces() },
-      ...running.map((each) => ({ where: `the container ${each.name} on ${name}`, found: inside(each) })),
-      ...(await namespaces()).map((each) => ({ where: `the namespace ${each} on ${name}`, found: inside(each) })),
-    ].map(async ({ where, found }) => ((await ifSeen(found)) ?? []).map((each) => ({ where, found: each }))),
+      ...running.map((each) => ({
+        where: `the container ${each.name} on ${name}`,
+        found: inside(each),
+      })),
+      ...(await namespaces()).map((each) => ({
+        where: `the namespace ${each} on ${name}`,
+        found: inside(each),
+      })),
+    ].map(async ({ where, found }) =>
+      ((await ifSeen(found)) ?? []).map((each) => ({ where, found: each })),
+    ),
   );
   return all.flat();
 }
@@ -52,7 +62,9 @@ function explainInterfaces(name: string, all: readonly Placed[]): string {
         labelled([
           ["is", `${inWords(found)}, number ${found.index}`],
           ...(found.peer === undefined ? [] : [["veth pair", cableInWords(found.peer, other)]]),
-          ...(isLoose ? [["bridge", "not a port of any bridge, so its frames reach only this host"]] : []),
+          ...(isLoose
+            ? [["bridge", "not a port of any bridge, so its frames reach only this host"]]
+            : []),
           ...all
             .filter((each) => each.found.master === name && each.where === where)
             .map((each) => ["port", inWords(each.found)]),
@@ -63,10 +75,17 @@ function explainInterfaces(name: string, all: readonly Placed[]): string {
 }
 
 const cableInWords = (peer: number, other: Placed | undefined): string =>
-  other ? `the other end is ${inWords(other.found)}, of ${other.where}` : `the other end is number ${peer}, elsewhere`;
+  other
+    ? `the other end is ${inWords(other.found)}, of ${other.where}`
+    : `the other end is number ${peer}, elsewhere`;
 
-/** Interface numbers are unique only within a namespace, so both ends of a veth pair must refer to each other. */
+/**
+ * Interface numbers are unique only within a namespace, so both ends of a veth pair must refer to
+ * each other.
+ */
 const otherEnd = (all: readonly Placed[], { index, peer, kind }: Interface): Placed | undefined =>
   kind !== "veth"
     ? undefined
-    : all.find(({ found }) => found.index === peer && found.peer === index && found.kind === "veth");
+    : all.find(
+        ({ found }) => found.index === peer && found.peer === index && found.kind === "veth",
+      );

@@ -10,7 +10,9 @@ import { type Explanation, explanation, faultRows } from "../format.ts";
 
 export const findMember: Finder = async (context, _, name) => {
   const own = membersOf(context).find((each) => each.name === name);
-  return own && { name, id: nodeId("member", name, own.on), explain: () => explainMember(context, name) };
+  return (
+    own && { name, id: nodeId("member", name, own.on), explain: () => explainMember(context, name) }
+  );
 };
 
 /** Describes an etcd member, and whether its cluster has a quorum. */
@@ -29,7 +31,9 @@ async function explainMember(context: EnvironmentContext, name: string): Promise
     Promise.all(members.map(({ client }) => etcdVersion(session, client))),
   ]);
   const answering = answers.filter((answer) => answer !== undefined).length;
-  const validity = certificates ? judgeCertificates(certificates)[0]?.what : "they could not be read";
+  const validity = certificates
+    ? judgeCertificates(certificates)[0]?.what
+    : "they could not be read";
   const faults = await memberFaults(context, host);
   return explanation(
     faults,
@@ -40,7 +44,8 @@ async function explainMember(context: EnvironmentContext, name: string): Promise
       ["peers", `${own?.peer}, for the other members`],
       [
         "knows",
-        known?.map((each) => `${each.name} (${each.clientURLs.join(", ")})`).join(", ") ?? "it does not answer",
+        known?.map((each) => `${each.name} (${each.clientURLs.join(", ")})`).join(", ") ??
+          "it does not answer",
       ],
       ["quorum", `${healthy ? "yes" : "no"}: ${arithmetic(members.length, answering)}`],
       ["keys", keys ? `${keys.length} below /docker` : "they could not be read"],

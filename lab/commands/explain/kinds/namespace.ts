@@ -17,7 +17,11 @@ export const findNamespace = onHosts("namespace", async (context, host, names) =
   const name = names.find((each) => there.includes(each));
   return name === undefined
     ? undefined
-    : { name, id: nodeId("namespace", name, host.on), explain: () => explainNamespace(context, host, name) };
+    : {
+        name,
+        id: nodeId("namespace", name, host.on),
+        explain: () => explainNamespace(context, host, name),
+      };
 });
 
 async function explainNamespace(
@@ -35,8 +39,11 @@ async function explainNamespace(
   const ends = endsOf(context.outputs.topology, namespace, host.on) ?? [];
   const rows = interfaces.map((each) => {
     const where = far.get(each.name);
-    const other = ends.find((end) => end.interface === each.name)?.other.interface ?? `interface number ${each.peer}`;
-    const cable = where === undefined ? "" : `, whose other end is ${other} in the namespace ${where}`;
+    const other =
+      ends.find((end) => end.interface === each.name)?.other.interface ??
+      `interface number ${each.peer}`;
+    const cable =
+      where === undefined ? "" : `, whose other end is ${other} in the namespace ${where}`;
     return ["interface", `${stateInWords(each)}${cable}`];
   });
   const faults = await withTrafficFaults(

@@ -14,10 +14,16 @@ export const findNetwork = onHosts("network", async (context, host, names) => {
   const networks = await observe(host.session).networks();
   const found =
     names.map((each) => networks.get(each)).find(Boolean) ??
-    [...networks.values()].find(({ bridge, driver }) => driver === "bridge" && names.includes(bridge));
+    [...networks.values()].find(
+      ({ bridge, driver }) => driver === "bridge" && names.includes(bridge),
+    );
   if (!found) return undefined;
   const { name } = found;
-  return { name, id: nodeId("network", name, host.on), explain: () => explainNetwork(context, host, found) };
+  return {
+    name,
+    id: nodeId("network", name, host.on),
+    explain: () => explainNetwork(context, host, found),
+  };
 });
 
 async function explainNetwork(

@@ -7,7 +7,11 @@ import { listeners } from "../../../hosts/listeners.ts";
 import { observe } from "../../../hosts/observe.ts";
 import { ifSeen } from "../../../hosts/probeError.ts";
 import { probeTcpFrom } from "../../../verify/checks/kinds/tcp.ts";
-import { type EnvironmentContext, type EnvironmentHost, upAgain } from "../../../verify/findings/context.ts";
+import {
+  type EnvironmentContext,
+  type EnvironmentHost,
+  upAgain,
+} from "../../../verify/findings/context.ts";
 import { hostFaults } from "../../../verify/findings/host.ts";
 import { behind, meantAt, portFaults } from "../../../verify/findings/port.ts";
 import { withTrafficFaults } from "../../../verify/findings/traffic.ts";
@@ -15,7 +19,10 @@ import { labelled } from "../../terminal/table.ts";
 import type { Finder } from "../finder.ts";
 import { type Explanation, explanation, faultRows } from "../format.ts";
 
-/** A port, also as `ADDRESS:PORT`: of the first host on which the environment uses it, else of the first host. */
+/**
+ * A port, also as `ADDRESS:PORT`: of the first host on which the environment uses it, else of the
+ * first host.
+ */
 export const findPort: Finder = async (context, hosts, name) => {
   const [, digits] = /^(?:(?:\d+\.){3}\d+:)?(\d{1,5})$/.exec(name) ?? [];
   if (digits === undefined) return undefined;
@@ -37,7 +44,8 @@ async function explainPort(
   id = "",
 ): Promise<Explanation> {
   const unseen = await hostFaults(host);
-  if (unseen.length > 0) return explanation(unseen, `port ${port} of ${host.name}`, labelled(faultRows(unseen)));
+  if (unseen.length > 0)
+    return explanation(unseen, `port ${port} of ${host.name}`, labelled(faultRows(unseen)));
   const [containers, programs, firewall] = await Promise.all([
     behind(host, port),
     ifSeen(listeners(host.session, port)),
@@ -47,24 +55,39 @@ async function explainPort(
   const meant = meantAt(context, host, port);
   const shared = sharing(context, host, port);
   const dnat = firewall ? publishing(firewall, String(port)) : [];
-  const at = first?.address === undefined || first.address === "0.0.0.0" ? "127.0.0.1" : first.address;
+  const at =
+    first?.address === undefined || first.address === "0.0.0.0" ? "127.0.0.1" : first.address;
   const rows = [
     ...containers.map(({ address, container, inside }) => [
       "leads to",
       `${inside} of the container ${container.name}, from ${address}:${port}`,
     ]),
     ...(containers.length === 0 ? [["leads to", "no container"]] : []),
-    ...meant.map(({ outside, container, inside }) => ["expected", `${outside} leads to ${inside} of ${container}`]),
-    ...shared.map(({ name }) => ["expected", `${name} listens here itself, since it has the host's network`]),
+    ...meant.map(({ outside, container, inside }) => [
+      "expected",
+      `${outside} leads to ${inside} of ${container}`,
+    ]),
+    ...shared.map(({ name }) => [
+      "expected",
+      `${name} listens here itself, since it has the host's network`,
+    ]),
     ["listens", programs ? programs.join(", ") || "no process" : "unknown: ss failed"],
     ...dnat.map(({ text }) => ["rule", text]),
     ...(firewall || first === undefined ? [] : [["rule", "only root can list firewall rules"]]),
-    ["TCP probe", `${at}:${port} is ${await probeTcpFrom(() => host.session, fromHost(host.on), at, port)}`],
+    [
+      "TCP probe",
+      `${at}:${port} is ${await probeTcpFrom(() => host.session, fromHost(host.on), at, port)}`,
+    ],
   ];
   const silent = `no process listens on port ${port}, which the lab publishes for ${meant[0]?.container}`;
   const missing =
-    meant.length > 0 && programs?.length === 0 ? [problem("port-listener", silent, upAgain(context))] : [];
-  const faults = await withTrafficFaults(context, id, [...missing, ...(await portFaults(context, host, port))]);
+    meant.length > 0 && programs?.length === 0
+      ? [problem("port-listener", silent, upAgain(context))]
+      : [];
+  const faults = await withTrafficFaults(context, id, [
+    ...missing,
+    ...(await portFaults(context, host, port)),
+  ]);
   return explanation(
     faults,
     `port ${port} of ${host.name} ${first ? `is published for ${first.container.name}` : "is not published for any container"}`,
@@ -81,5 +104,7 @@ const sharing = (
   topology.nodes.filter(
     ({ id, facts }) =>
       facts.listens === `${port}/tcp` &&
-      topology.links.some(({ kind, from, to }) => kind === "shares" && from === id && to === hostId(on)),
+      topology.links.some(
+        ({ kind, from, to }) => kind === "shares" && from === id && to === hostId(on),
+      ),
   );

@@ -7,15 +7,21 @@ import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 import type { Hop, Path } from "../../trace/path.ts";
 import type { Loss } from "../loss.ts";
 
-// What the engine should have written into the firewall. A missing rule blocks nothing, so each function names a missing rule only if
-// that rule would have saved the packet. A missing isolation rule never does.
+// What the engine should have written into the firewall. A missing rule blocks nothing, so each
+// function names a missing rule only if that rule would have saved the packet. A missing isolation
+// rule never does.
 
 /** The engine's missing rules or zone, if they would have let the packet pass this obstacle. */
-export async function missingBefore(graph: NamespaceGraph, request: Path, obstacle: BlockingRule): Promise<Finding[]> {
+export async function missingBefore(
+  graph: NamespaceGraph,
+  request: Path,
+  obstacle: BlockingRule,
+): Promise<Finding[]> {
   const { base, rule, firewall } = obstacle;
   const bridge = bridgeOutsideDockerZone(obstacle);
   if (bridge && !hasDockerZone(firewall)) return missingZone(graph, bridge);
-  const isEnginesChain = base.backend !== "nftables" && base.table === "filter" && base.hook === "forward";
+  const isEnginesChain =
+    base.backend !== "nftables" && base.table === "filter" && base.hook === "forward";
   const isDefault = !rule || (rule.chain === base.name && rule.conditions.length === 0);
   if (!isEnginesChain || !isDefault) return [];
   return (await missingOn(graph, request.hops, "outbound traffic")).slice(0, 1);
@@ -27,16 +33,23 @@ export function missingNat(
   { hops }: Path,
   loss: Loss | undefined,
 ): Promise<Finding[]> | Finding[] {
-  const hasLeft = !loss || (!loss.isArp && (loss.isReply || !loss.next || loss.last === hops.at(-1)));
+  const hasLeft =
+    !loss || (!loss.isArp && (loss.isReply || !loss.next || loss.last === hops.at(-1)));
   const bridgesLeft = hops.slice(0, -1).filter(({ direction }) => direction === "in");
   return hasLeft ? missingOn(graph, bridgesLeft, "address translation") : [];
 }
 
-async function missingOn(graph: NamespaceGraph, hops: readonly Hop[], service: EngineRulePurpose): Promise<Finding[]> {
+async function missingOn(
+  graph: NamespaceGraph,
+  hops: readonly Hop[],
+  service: EngineRulePurpose,
+): Promise<Finding[]> {
   const found = hops.map(async (hop) => {
     const network = hop.device.kind === "bridge" ? await graph.networkOf(hop) : undefined;
     const { host } = hop.netns;
-    return network?.driver === "bridge" ? onHost(host.on, await ruleFaults(host, network, [service])) : [];
+    return network?.driver === "bridge"
+      ? onHost(host.on, await ruleFaults(host, network, [service]))
+      : [];
   });
   return (await Promise.all(found)).flat();
 }

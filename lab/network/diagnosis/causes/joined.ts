@@ -3,8 +3,14 @@ import { type Finding, onHost, problem } from "../../../hosts/finding.ts";
 import type { ObservedHost } from "../../../hosts/session.ts";
 import { type Shell, sh } from "../../../hosts/shell.ts";
 
-/** A container with `--network container:OWNER` stays in the owner's old namespace, which has lost its interfaces. */
-export async function leftBehind({ on, session }: ObservedHost, container: Container): Promise<Finding[]> {
+/**
+ * A container with `--network container:OWNER` stays in the owner's old namespace, which has lost
+ * its interfaces.
+ */
+export async function leftBehind(
+  { on, session }: ObservedHost,
+  container: Container,
+): Promise<Finding[]> {
   if (!hasJoined(container)) return [];
   const { name, running, details } = container;
   const owner = networkOwner(container, [...(await session.containers()).values()]);
@@ -12,8 +18,13 @@ export async function leftBehind({ on, session }: ObservedHost, container: Conta
     onHost(on, [problem("network-stale", `${name} has the network of ${whose}`, fix)]);
   if (!owner) return fault("a container that was removed", sh`create ${name} again`);
   const restart = sh`docker restart ${name}`;
-  if (!owner.running) return fault(`${owner.name}, which is not running`, sh`docker start ${owner.name} && ${restart}`);
-  const isStale = running && owner.details.started > details.started && owner.details.networkMode !== "host";
+  if (!owner.running)
+    return fault(
+      `${owner.name}, which is not running`,
+      sh`docker start ${owner.name} && ${restart}`,
+    );
+  const isStale =
+    running && owner.details.started > details.started && owner.details.networkMode !== "host";
   return isStale ? fault(`${owner.name} from before its restart`, restart) : [];
 }
 

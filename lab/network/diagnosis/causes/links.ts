@@ -20,24 +20,38 @@ const set = ({ netns, device }: Hop, setting: Shell): Shell =>
 export const downLinks = (hops: readonly Hop[]): Finding[] =>
   hops
     .filter(({ device }) => device.state === "down")
-    .map((hop) => interfaceDown({ role: "hop", name: hop.device.name, netns: hop.netns, label: nameOf(hop) }));
+    .map((hop) =>
+      interfaceDown({ role: "hop", name: hop.device.name, netns: hop.netns, label: nameOf(hop) }),
+    );
 
 const mtuOf = (hop: Hop): number =>
   (hop.device.link.mtu ?? Number.POSITIVE_INFINITY) - (hop.isTunnelled ? VXLAN_BYTES : 0);
 
-/** The hops of each link, from a route lookup to the next. A tunnel is part of the link that it carries. */
+/**
+ * The hops of each link, from a route lookup to the next. A tunnel is part of the link that it
+ * carries.
+ */
 function linksOf(hops: readonly Hop[]): Hop[][] {
-  const starts = hops.flatMap(({ route, isTunnelled }, index) => (route && !isTunnelled ? index : []));
+  const starts = hops.flatMap(({ route, isTunnelled }, index) =>
+    route && !isTunnelled ? index : [],
+  );
   return starts.map((start, index) => hops.slice(start, starts[index + 1]));
 }
 
-/** The sender's largest packet. On a direct link no router reports a smaller MTU, so all its interfaces count. */
+/**
+ * The sender's largest packet. On a direct link no router reports a smaller MTU, so all its
+ * interfaces count.
+ */
 export function fullSize({ hops }: Path): number {
-  const counted = linksOf(hops).length === 1 ? hops.filter(({ isTunnelled }) => !isTunnelled) : hops.slice(0, 1);
+  const counted =
+    linksOf(hops).length === 1 ? hops.filter(({ isTunnelled }) => !isTunnelled) : hops.slice(0, 1);
   return Math.max(...counted.map(mtuOf));
 }
 
-/** The smallest MTU on a routed path, if neither end has it. The ends then agree on packets that do not fit, and depend on ICMP to learn that. */
+/**
+ * The smallest MTU on a routed path, if neither end has it. The ends then agree on packets that do
+ * not fit, and depend on ICMP to learn that.
+ */
 export function bottleneckOf(path: Path): number | undefined {
   const plain = path.hops.filter(({ isTunnelled }) => !isTunnelled);
   const routed = linksOf(plain).slice(1).flat();
@@ -55,8 +69,11 @@ export async function bottleneckFaults(graph: NamespaceGraph, path: Path): Promi
     if (!firewall) return [];
     const reached = firewall.chains
       .filter(({ hook = "" }) => passage.hooks.includes(hook))
-      .flatMap((base) => [...reachIn(firewall, base, { ...packetsAt(base, passage), protocol: ["tcp"] }).rules]);
-    if (reached.some(({ target, text }) => target === "TCPMSS" || text.includes("maxseg size set"))) return [];
+      .flatMap((base) => [
+        ...reachIn(firewall, base, { ...packetsAt(base, passage), protocol: ["tcp"] }).rules,
+      ]);
+    if (reached.some(({ target, text }) => target === "TCPMSS" || text.includes("maxseg size set")))
+      return [];
   }
   const found = await narrowLinks(graph, path.hops, sender, fullSize(path));
   return found.map((each) => ({
@@ -65,7 +82,9 @@ export async function bottleneckFaults(graph: NamespaceGraph, path: Path): Promi
   }));
 }
 
-/** The narrowest interface, if packets of this size do not fit it. A bridge only follows its ports. */
+/**
+ * The narrowest interface, if packets of this size do not fit it. A bridge only follows its ports.
+ */
 export async function narrowLinks(
   graph: NamespaceGraph,
   hops: readonly Hop[],
@@ -92,7 +111,9 @@ export async function wrongEntries(hops: readonly Hop[]): Promise<Finding[]> {
     if (!first || owner?.direction !== "in" || owner.device.master !== undefined) return [];
     const { netns, device, nextHop } = first;
     const { mac } = owner.device.link;
-    const entry = (await neighboursIn(netns)).find(({ dst, dev }) => dst === nextHop && dev === device.name);
+    const entry = (await neighboursIn(netns)).find(
+      ({ dst, dev }) => dst === nextHop && dev === device.name,
+    );
     if (entry?.lladdr === undefined || entry.lladdr === mac)
       return (await Promise.all(link.map((hop) => wrongPort(hop, mac)))).flat();
     const what = `${netns.name} has an ARP entry that sends to ${entry.lladdr}, but ${nextHop} is ${mac}`;
@@ -102,12 +123,23 @@ export async function wrongEntries(hops: readonly Hop[]): Promise<Finding[]> {
   return (await Promise.all(found)).flat();
 }
 
-async function wrongPort({ netns, device, direction, isTunnelled }: Hop, wanted: string): Promise<Finding[]> {
+async function wrongPort(
+  { netns, device, direction, isTunnelled }: Hop,
+  wanted: string,
+): Promise<Finding[]> {
   if (direction !== "out" || device.master === undefined || isTunnelled) return [];
-  const entry = (await ifSeen(fdbIn(netns)))?.find(({ mac, master }) => mac === wanted && master === device.master);
+  const entry = (await ifSeen(fdbIn(netns)))?.find(
+    ({ mac, master }) => mac === wanted && master === device.master,
+  );
   if (entry?.ifname === undefined || entry.ifname === device.name) return [];
   const what = `${device.master} sends frames for ${wanted} to its port ${entry.ifname}, but that address is behind ${device.name}`;
-  return [problem("bridge-entry", what, commandIn(netns, sh`bridge fdb del ${wanted} dev ${entry.ifname} master`))];
+  return [
+    problem(
+      "bridge-entry",
+      what,
+      commandIn(netns, sh`bridge fdb del ${wanted} dev ${entry.ifname} master`),
+    ),
+  ];
 }
 
 /** Settings of an interface that drop frames. */
@@ -124,9 +156,15 @@ export async function blockingSettings(hop: Hop): Promise<Finding[]> {
     problem(id, `${nameOf(hop)} ${what}`, commandIn(netns, fix)),
   ];
   if (port?.state !== undefined && port.state !== "forwarding")
-    return fault("bridge-port", `is a bridge port in the state ${port.state}`, sh`bridge link set ${dev} state 3`);
+    return fault(
+      "bridge-port",
+      `is a bridge port in the state ${port.state}`,
+      sh`bridge link set ${dev} state 3`,
+    );
   if (port?.isolated)
-    return [problem("bridge-port", `${nameOf(hop)} is an isolated bridge port`, endingIsolation(hop))];
+    return [
+      problem("bridge-port", `${nameOf(hop)} is an isolated bridge port`, endingIsolation(hop)),
+    ];
   if (queue === undefined) return [];
   return fault(
     "queue-drops",
@@ -136,7 +174,11 @@ export async function blockingSettings(hop: Hop): Promise<Finding[]> {
 }
 
 export async function ignoredPings({ at, ending, flow }: Path): Promise<Finding[]> {
-  if (ending !== "delivered" || flow.protocol !== "icmp" || (await sysctlIn(at, "icmp_echo_ignore_all")) !== "1")
+  if (
+    ending !== "delivered" ||
+    flow.protocol !== "icmp" ||
+    (await sysctlIn(at, "icmp_echo_ignore_all")) !== "1"
+  )
     return [];
   return [
     problem(

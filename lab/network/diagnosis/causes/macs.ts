@@ -5,34 +5,52 @@ import type { NamespaceGraph, Nic } from "../../trace/namespaceGraph.ts";
 import type { Hop } from "../../trace/path.ts";
 
 /**
- * Containers on a path whose MAC address another container on the same bridge has too. The bridge sends their frames to the container
- * that has spoken last, so a probe may also succeed. `isThorough` reads every container, and so finds addresses that were set by hand.
+ * Containers on a path whose MAC address another container on the same bridge has too. The bridge
+ * sends their frames to the container that has spoken last, so a probe may also succeed.
+ * `isThorough` reads every container, and so finds addresses that were set by hand.
  */
-export async function sharedMacs(graph: NamespaceGraph, hops: readonly Hop[], isThorough: boolean): Promise<Finding[]> {
+export async function sharedMacs(
+  graph: NamespaceGraph,
+  hops: readonly Hop[],
+  isThorough: boolean,
+): Promise<Finding[]> {
   const isOnPath = ({ device }: Nic) => hops.some((hop) => hop.device === device);
-  for (const end of hops.filter(({ netns, device }) => netns.kind === "container" && device.kind === "veth")) {
+  for (const end of hops.filter(
+    ({ netns, device }) => netns.kind === "container" && device.kind === "veth",
+  )) {
     const twin = await twinOf(graph, end, isThorough);
     if (!twin) continue;
     // The sender has the target's address in its ARP table, so the target keeps that address.
     const [container] = (isOnPath(twin) ? end : twin).netns.containers;
     const what = `${end.netns.name} and ${twin.netns.name} have the same MAC address ${end.device.link.mac}, and each gets frames for the other`;
-    const fix = container && sh`create ${container.name} again with --mac-address ${unusedMac(container)}`;
+    const fix =
+      container && sh`create ${container.name} again with --mac-address ${unusedMac(container)}`;
     return onHost(end.netns.host.on, [problem("mac-twice", what, fix)]);
   }
   return [];
 }
 
-async function twinOf(graph: NamespaceGraph, end: Nic, isThorough: boolean): Promise<Nic | undefined> {
+async function twinOf(
+  graph: NamespaceGraph,
+  end: Nic,
+  isThorough: boolean,
+): Promise<Nic | undefined> {
   const { host, inode } = end.netns;
   const { mac } = end.device.link;
   await graph.readContainers(host, ({ details }) => isThorough || details.macs.includes(mac));
   const others = (await graph.nicsOn(host)).filter(
-    ({ netns, device }) => netns.kind === "container" && netns.inode !== inode && device.link.mac === mac,
+    ({ netns, device }) =>
+      netns.kind === "container" && netns.inode !== inode && device.link.mac === mac,
   );
   for (const other of others) {
     const [port, otherPort] = await Promise.all([graph.peerOf(end), graph.peerOf(other)]);
     const bridge = port?.device.master;
-    if (bridge !== undefined && otherPort?.netns === port?.netns && otherPort?.device.master === bridge) return other;
+    if (
+      bridge !== undefined &&
+      otherPort?.netns === port?.netns &&
+      otherPort?.device.master === bridge
+    )
+      return other;
   }
   return undefined;
 }

@@ -5,7 +5,12 @@ import { LabError } from "../../../hosts/errors.ts";
 import { type Finding, onHost, problem } from "../../../hosts/finding.ts";
 import type { Netns } from "../../../hosts/netns.ts";
 import { ifSeen } from "../../../hosts/probeError.ts";
-import { EMBEDDED_DNS, type Resolver, readResolvConf, resolverOf } from "../../../hosts/resolver.ts";
+import {
+  EMBEDDED_DNS,
+  type Resolver,
+  readResolvConf,
+  resolverOf,
+} from "../../../hosts/resolver.ts";
 import { sh } from "../../../hosts/shell.ts";
 import { decode } from "../../capture/decode.ts";
 import { listen } from "../../capture/tcpdump.ts";
@@ -19,7 +24,10 @@ import { searchFor } from "../search.ts";
 /** The address of systemd-resolved, and the file in which it lists the servers that it asks. */
 const RESOLVED = { stub: "127.0.0.53", file: "/run/systemd/resolve/resolv.conf" };
 
-/** Docker copies the host's name servers only when a container starts. A finding needs a new server that knows the name. */
+/**
+ * Docker copies the host's name servers only when a container starts. A finding needs a new server
+ * that knows the name.
+ */
 export async function staleNameServer(
   graph: NamespaceGraph,
   from: PathEndpoint,
@@ -31,27 +39,40 @@ export async function staleNameServer(
   const current = await ifSeen(resolverAfterRestart(netns, own));
   const [server] = current?.servers ?? [];
   if (!current || server === undefined || !isIPv4(server)) return [];
-  const old = own.servers[0] === EMBEDDED_DNS ? await upstreamServers(graph, netns, own, name) : own.servers;
+  const old =
+    own.servers[0] === EMBEDDED_DNS ? await upstreamServers(graph, netns, own, name) : own.servers;
   if (old.length === 0 || old.includes(server)) return [];
 
   const asker = isLoopback(server) ? (await graph.hostNamespaces(netns.host)).root : netns;
-  const { addresses = [] } = await searchFor(name, { ...current, servers: [server] }, (_, candidate) =>
-    dnsProbe(server, candidate).send(asker, patienceOf(graph)),
+  const { addresses = [] } = await searchFor(
+    name,
+    { ...current, servers: [server] },
+    (_, candidate) => dnsProbe(server, candidate).send(asker, patienceOf(graph)),
   );
   if (addresses.length === 0) return [];
   const what = `${from.name} still asks the name server ${old.join(", ")}; its host now asks ${server}, which knows ${name}`;
   const caution = `the restart interrupts ${from.name}, and Docker reads the host's name servers again only at the next start`;
-  return onHost(netns.host.on, [problem("name-stale", what, { fix: sh`docker restart ${container.name}`, caution })]);
+  return onHost(netns.host.on, [
+    problem("name-stale", what, { fix: sh`docker restart ${container.name}`, caution }),
+  ]);
 }
 
 /** Whether a restart would give the container the name servers of its host. */
-async function inheritsServers({ host }: Netns, container: Container, { settings }: Resolver): Promise<boolean> {
-  if (container.details.dns.length > 0 || hasJoined(container) || settings.copy === undefined) return false;
+async function inheritsServers(
+  { host }: Netns,
+  container: Container,
+  { settings }: Resolver,
+): Promise<boolean> {
+  if (container.details.dns.length > 0 || hasJoined(container) || settings.copy === undefined)
+    return false;
   const engine = await engineSettingsOf(host.session);
   return engine !== undefined && settingOf(engine, "dns") === undefined;
 }
 
-/** A container with its own network namespace reaches a server on the host's loopback only through Docker's server. */
+/**
+ * A container with its own network namespace reaches a server on the host's loopback only through
+ * Docker's server.
+ */
 async function resolverAfterRestart({ host, kind }: Netns, own: Resolver): Promise<Resolver> {
   const resolver = await resolverOf(host.session);
   if (kind === "host" || own.servers[0] === EMBEDDED_DNS) return resolver;
@@ -62,7 +83,10 @@ async function resolverAfterRestart({ host, kind }: Netns, own: Resolver): Promi
   return { ...resolver, servers: listed.servers.filter((server) => !isLoopback(server)) };
 }
 
-/** The servers to which Docker's server forwards; empty if they are unknown. Docker 26 and newer list them in a comment. */
+/**
+ * The servers to which Docker's server forwards; empty if they are unknown. Docker 26 and newer
+ * list them in a comment.
+ */
 async function upstreamServers(
   graph: NamespaceGraph,
   netns: Netns,
@@ -75,15 +99,22 @@ async function upstreamServers(
 }
 
 /** Asks Docker's server for a name, and captures where the query goes on to. */
-async function watchForwarding(graph: NamespaceGraph, netns: Netns, name: string): Promise<string[]> {
+async function watchForwarding(
+  graph: NamespaceGraph,
+  netns: Netns,
+  name: string,
+): Promise<string[]> {
   const { host, enter, interfaces } = netns;
   const servers = new Set<string>();
   const listeners = interfaces
     .filter((device) => device.name !== "lo" && device.state === "up")
     .map((device) => {
       const tap = { name: device.name, on: host.on, enter, interface: device, isBrief: true };
-      return listen(tap, graph.inventory.sshTo(host.on), "ip and udp dst port 53", ({ bytes, linkType }) =>
-        servers.add(decode(bytes, linkType).destination.address),
+      return listen(
+        tap,
+        graph.inventory.sshTo(host.on),
+        "ip and udp dst port 53",
+        ({ bytes, linkType }) => servers.add(decode(bytes, linkType).destination.address),
       );
     });
   try {

@@ -25,21 +25,30 @@ const namesFor = (container: Container): string[] => [
   ...Object.values(container.details.aliases).flat(),
 ];
 
-/** The container that a name is most likely meant for. Several Compose projects may each have a `db`. */
-export async function containerMeant({ netns, container }: PathEndpoint, name: string): Promise<Container | undefined> {
+/**
+ * The container that a name is most likely meant for. Several Compose projects may each have a
+ * `db`.
+ */
+export async function containerMeant(
+  { netns, container }: PathEndpoint,
+  name: string,
+): Promise<Container | undefined> {
   const all = [...(await netns.host.session.containers()).values()];
   const rank = (each: Container) =>
-    [each.labels[COMPOSE_PROJECT] === container?.labels[COMPOSE_PROJECT], each.name === name, each.running].reduce(
-      (sum, is) => 2 * sum + Number(is),
-      0,
-    );
+    [
+      each.labels[COMPOSE_PROJECT] === container?.labels[COMPOSE_PROJECT],
+      each.name === name,
+      each.running,
+    ].reduce((sum, is) => 2 * sum + Number(is), 0);
   return all.filter((each) => namesFor(each).includes(name)).sort((a, b) => rank(b) - rank(a))[0];
 }
 
 /** Whether Docker has given a container its name server. */
 export const hasEmbeddedDns = ({ netns }: PathEndpoint): boolean =>
   netns.kind === "container" &&
-  Object.keys(netns.containers[0]?.addresses ?? {}).some((network) => !["bridge", "none"].includes(network));
+  Object.keys(netns.containers[0]?.addresses ?? {}).some(
+    (network) => !["bridge", "none"].includes(network),
+  );
 
 export function wrongServer(from: PathEndpoint, { servers, settings }: Resolver): Finding[] {
   if (!from.container || !hasEmbeddedDns(from) || servers[0] === EMBEDDED_DNS) return [];
@@ -54,7 +63,9 @@ export function wrongServer(from: PathEndpoint, { servers, settings }: Resolver)
     settings.copy === undefined
       ? changeMount(settings, from.container, sh`remove it, or use a file that has ${line}`)
       : sh`echo ${line} >${settings.copy}`;
-  return onHost(from.netns.host.on, [deliberate(problem("name-server", what, usingDockersNameServer(fix, from.name)))]);
+  return onHost(from.netns.host.on, [
+    deliberate(problem("name-server", what, usingDockersNameServer(fix, from.name))),
+  ]);
 }
 
 export async function hostNameMissing(
@@ -67,7 +78,13 @@ export async function hostNameMissing(
   const what = `${name} does not know ${HOST_NAME}: on Linux, Docker adds that name only on request`;
   if (gateway === undefined) return [problem("name-host", what)];
   if (!hosts)
-    return [problem("name-host", what, sh`create ${container.name} again with --add-host ${HOST_NAME}:host-gateway`)];
+    return [
+      problem(
+        "name-host",
+        what,
+        sh`create ${container.name} again with --add-host ${HOST_NAME}:host-gateway`,
+      ),
+    ];
   const line = sh`${gateway} ${HOST_NAME}`;
   if (hosts.copy === undefined) {
     return onHost(netns.host.on, [
@@ -75,7 +92,9 @@ export async function hostNameMissing(
     ]);
   }
   const caution = `the entry lasts until ${name} restarts; to keep it, add --add-host ${HOST_NAME}:host-gateway`;
-  return onHost(netns.host.on, [problem("name-host", what, { fix: sh`echo ${line} >>${hosts.copy}`, caution })]);
+  return onHost(netns.host.on, [
+    problem("name-host", what, { fix: sh`echo ${line} >>${hosts.copy}`, caution }),
+  ]);
 }
 
 /** Why Docker does not resolve a name for this container; nothing if it should. */
@@ -94,7 +113,9 @@ export async function unknownContainer(
   if (hasJoined(meant) && owner && to.kind === "container") {
     const what = `${meant.name} has the network of ${owner.name}, and so no name of its own`;
     const target = to === from.netns ? "127.0.0.1" : await targetFor(graph, from.netns, to);
-    const advice = target ? sh`connect to ${target}` : await joining(graph, from.netns, to, { target: name });
+    const advice = target
+      ? sh`connect to ${target}`
+      : await joining(graph, from.netns, to, { target: name });
     return [problem("name-unknown", what, advice)];
   }
   if (from.netns.kind === "host" || to.kind === "host") {
@@ -107,21 +128,34 @@ export async function unknownContainer(
   const network = shared.find((each) => each !== "bridge");
   if (network === undefined) {
     const what = `${from.name} and ${meant.name} share only the default bridge, which has no names`;
-    return [problem("name-default-bridge", what, await joining(graph, from.netns, to, { target: name }))];
+    return [
+      problem("name-default-bridge", what, await joining(graph, from.netns, to, { target: name })),
+    ];
   }
-  const aliases = (meant.details.aliases[network] ?? []).filter((each) => !meant.id.startsWith(each) || each === name);
+  const aliases = (meant.details.aliases[network] ?? []).filter(
+    (each) => !meant.id.startsWith(each) || each === name,
+  );
   if ([nameInTopology(meant), meant.name, ...aliases].includes(name)) return [];
   const what = `on the network ${network}, ${meant.name} does not have the name ${name}`;
   const options = [...aliases, name].map((each) => sh`--alias ${each}`);
   const both = operands(network, meant.name);
   return onHost(host.on, [
-    problem("container-name", what, sh`docker network disconnect ${both} && docker network connect ${options} ${both}`),
+    problem(
+      "container-name",
+      what,
+      sh`docker network disconnect ${both} && docker network connect ${options} ${both}`,
+    ),
   ]);
 }
 
 /** A name that nobody has, with the most similar one on the sender's networks. */
-export async function unknownName({ name: sender, netns }: PathEndpoint, name: string): Promise<Finding> {
-  const networks = Object.keys(netns.containers[0]?.addresses ?? {}).filter((each) => each !== "bridge");
+export async function unknownName(
+  { name: sender, netns }: PathEndpoint,
+  name: string,
+): Promise<Finding> {
+  const networks = Object.keys(netns.containers[0]?.addresses ?? {}).filter(
+    (each) => each !== "bridge",
+  );
   const all = networks.length > 0 ? [...(await netns.host.session.containers()).values()] : [];
   const known = all.flatMap((each) =>
     networks.flatMap((network) =>
@@ -131,16 +165,34 @@ export async function unknownName({ name: sender, netns }: PathEndpoint, name: s
   const [near] = known
     .filter((each) => each !== name && distance(each, name) <= Math.ceil(name.length / 3))
     .sort((a, b) => distance(a, name) - distance(b, name));
-  return problem("name-unknown", `${sender} does not know the name ${name}`, near && sh`connect to ${near}`);
+  return problem(
+    "name-unknown",
+    `${sender} does not know the name ${name}`,
+    near && sh`connect to ${near}`,
+  );
 }
 
-/** A name that Docker gives to services of several Compose projects. Replicas of one service are meant to share theirs. */
-export function ambiguousName({ container }: PathEndpoint, name: string, owners: readonly Container[]): Finding[] {
+/**
+ * A name that Docker gives to services of several Compose projects. Replicas of one service are
+ * meant to share theirs.
+ */
+export function ambiguousName(
+  { container }: PathEndpoint,
+  name: string,
+  owners: readonly Container[],
+): Finding[] {
   const projects = new Set(owners.flatMap(({ labels }) => labels[COMPOSE_PROJECT] ?? []));
-  if (projects.size < 2 || !owners.some(({ labels }) => labels[COMPOSE_SERVICE] === name)) return [];
-  const own = owners.find(({ labels }) => labels[COMPOSE_PROJECT] === container?.labels[COMPOSE_PROJECT]);
+  if (projects.size < 2 || !owners.some(({ labels }) => labels[COMPOSE_SERVICE] === name))
+    return [];
+  const own = owners.find(
+    ({ labels }) => labels[COMPOSE_PROJECT] === container?.labels[COMPOSE_PROJECT],
+  );
   const what = `${name} is the name of ${owners.map((each) => each.name).join(" and ")}, of different projects, and clients get any of them`;
   return [
-    problem("name-ambiguous", what, own ? sh`connect to ${own.name}` : sh`use the name of one of these containers`),
+    problem(
+      "name-ambiguous",
+      what,
+      own ? sh`connect to ${own.name}` : sh`use the name of one of these containers`,
+    ),
   ];
 }

@@ -12,13 +12,19 @@ import { nameOn, networksBetween, targetFor } from "./targets.ts";
 
 // Causes in Docker's terms: the kernel does what the networks' settings ask for.
 
-async function networksOf(graph: NamespaceGraph, { host, kind, containers: [owner] }: Netns): Promise<Network[]> {
+async function networksOf(
+  graph: NamespaceGraph,
+  { host, kind, containers: [owner] }: Netns,
+): Promise<Network[]> {
   return (await graph.hostNamespaces(host)).networks.filter(
     ({ name }) => kind === "container" && owner && name in owner.addresses,
   );
 }
 
-/** The name that the engine knows; a namespace is named after a label, if its container is a swarm task. */
+/**
+ * The name that the engine knows; a namespace is named after a label, if its container is a swarm
+ * task.
+ */
 const ownerOf = ({ name, containers: [owner] }: Netns): string => owner?.name ?? name;
 
 const talks = (network: Network): boolean =>
@@ -27,7 +33,10 @@ const talks = (network: Network): boolean =>
 const isSealed = (networks: readonly Network[]): boolean =>
   networks.length > 0 && networks.every(({ internal, driver }) => internal || driver === "null");
 
-/** The option that keeps a Compose service's name on another network, unless a different service has that name there. */
+/**
+ * The option that keeps a Compose service's name on another network, unless a different service has
+ * that name there.
+ */
 async function aliasOn(network: string, { host, containers: [owner] }: Netns): Promise<string[]> {
   const service = owner?.labels[COMPOSE_SERVICE];
   if (service === undefined) return [];
@@ -45,7 +54,10 @@ export interface ClientRequest {
   readonly port?: number | undefined;
 }
 
-/** How to give two containers a user-defined network in common, and what the client must connect to afterwards. */
+/**
+ * How to give two containers a user-defined network in common, and what the client must connect to
+ * afterwards.
+ */
 export async function joining(
   graph: NamespaceGraph,
   from: Netns,
@@ -72,18 +84,32 @@ async function networkToShare(
 ): Promise<{ readonly network?: string; readonly advice: Advice }> {
   const [own, theirs] = [await networksOf(graph, from), await networksOf(graph, to)];
   const connect = async (network: string, netns: Netns, present: readonly Network[]) => [
-    ...(present.some(({ driver }) => driver === "null") ? [sh`docker network disconnect none ${ownerOf(netns)}`] : []),
+    ...(present.some(({ driver }) => driver === "null")
+      ? [sh`docker network disconnect none ${ownerOf(netns)}`]
+      : []),
     sh`docker network connect ${[...(await aliasOn(network, netns)), ...operands(network, ownerOf(netns))]}`,
   ];
-  const on = ({ host }: Netns, commands: readonly Shell[]) => runOn(host.on, chainedWithAnd(commands));
-  const known = await Promise.all([from, to].map(async ({ host }) => (await graph.hostNamespaces(host)).networks));
-  const usable = (network: Network) => talks(network) && known.every((all) => all.some(({ id }) => id === network.id));
+  const on = ({ host }: Netns, commands: readonly Shell[]) =>
+    runOn(host.on, chainedWithAnd(commands));
+  const known = await Promise.all(
+    [from, to].map(async ({ host }) => (await graph.hostNamespaces(host)).networks),
+  );
+  const usable = (network: Network) =>
+    talks(network) && known.every((all) => all.some(({ id }) => id === network.id));
   // Neither gets a way out that it did not have.
   const suits = (present: readonly Network[]) => (network: Network) =>
     usable(network) && (network.internal || !isSealed(present));
   const [there, here] = [theirs.find(suits(own)), own.find(suits(theirs))];
-  if (there) return { network: there.name, advice: joiningNetwork(on(from, await connect(there.name, from, own))) };
-  if (here) return { network: here.name, advice: joiningNetwork(on(to, await connect(here.name, to, theirs))) };
+  if (there)
+    return {
+      network: there.name,
+      advice: joiningNetwork(on(from, await connect(there.name, from, own))),
+    };
+  if (here)
+    return {
+      network: here.name,
+      advice: joiningNetwork(on(to, await connect(here.name, to, theirs))),
+    };
   if (from.host !== to.host) {
     return { advice: joiningNetwork(sh`connect both to an overlay network, or publish a port`) };
   }
@@ -96,7 +122,8 @@ async function networkToShare(
   return { network: name, advice: joiningEachOther(on(from, commands), from, to) };
 }
 
-const names = (networks: readonly Network[]): string => networks.map(({ name }) => name).join(", ") || "no network";
+const names = (networks: readonly Network[]): string =>
+  networks.map(({ name }) => name).join(", ") || "no network";
 
 /** Why Docker keeps a sender from a target; nothing if it does not. */
 export async function keptApart(
@@ -106,7 +133,8 @@ export async function keptApart(
   asked?: ClientRequest,
 ): Promise<Finding[]> {
   if (from === to) return [];
-  if (from.kind === "container" && to?.kind === "container") return containersApart(graph, from, to, asked);
+  if (from.kind === "container" && to?.kind === "container")
+    return containersApart(graph, from, to, asked);
   const inner = from.kind === "container" ? from : to;
   if (inner?.kind !== "container") return [];
   const isWithHost = from.host === to?.host && [from.kind, to.kind].includes("host");
@@ -132,10 +160,18 @@ async function containersApart(
   const found = problem("network-unshared", what, advice);
   if (!isSealed(own) && !isSealed(theirs)) return [found];
   const sealed = isSealed(own) ? from : to;
-  return [deliberate({ ...found, caution: `${sealed.name} is cut off from the outside; ${advice.caution}` })];
+  return [
+    deliberate({
+      ...found,
+      caution: `${sealed.name} is cut off from the outside; ${advice.caution}`,
+    }),
+  ];
 }
 
-/** The two have an open network in common, but the client uses the target's address on another network. */
+/**
+ * The two have an open network in common, but the client uses the target's address on another
+ * network.
+ */
 async function addressElsewhere(
   graph: NamespaceGraph,
   from: Netns,
@@ -147,8 +183,12 @@ async function addressElsewhere(
   const network = Object.keys(addresses).find((name) => addresses[name] === asked.target);
   const isNetwork = ({ name }: Network) => name === network;
   if (network === undefined || open.some(isNetwork)) return [];
-  const obstacle = closed.some(isNetwork) ? "which has enable_icc=false" : `which ${from.name} is not on`;
-  const shared = open.map(({ name }) => `${name}, where ${to.name} is ${addresses[name]}`).join("; ");
+  const obstacle = closed.some(isNetwork)
+    ? "which has enable_icc=false"
+    : `which ${from.name} is not on`;
+  const shared = open
+    .map(({ name }) => `${name}, where ${to.name} is ${addresses[name]}`)
+    .join("; ");
   const what = `${asked.target} is the address of ${to.name} on ${network}, ${obstacle}; the two share ${shared}`;
   const target = await targetFor(graph, from, to);
   return [problem("address-unshared", what, target && sh`connect to ${withPort(target, asked)}`)];
@@ -163,10 +203,17 @@ async function keptInside(
   const networks = await networksOf(graph, inner);
   const [first] = networks;
   const connect = sh`docker network connect bridge ${ownerOf(inner)}`;
-  if (!first) return [problem("network-none", `${inner.name} is on no network`, givingWayOut(connect, inner))];
+  if (!first)
+    return [
+      problem("network-none", `${inner.name} is on no network`, givingWayOut(connect, inner)),
+    ];
   if (first.driver === "null") {
     const fix = sh`docker network disconnect none ${ownerOf(inner)} && ${connect}`;
-    return [deliberate(problem("network-none", `${inner.name} is on the network none`, givingWayOut(fix, inner)))];
+    return [
+      deliberate(
+        problem("network-none", `${inner.name} is on the network none`, givingWayOut(fix, inner)),
+      ),
+    ];
   }
   if (isWithHost && networks.every(({ driver }) => isOnParent(driver))) {
     const what = `a host and its ${first.driver} containers cannot reach each other through the parent ${first.options.parent}`;
@@ -178,7 +225,10 @@ async function keptInside(
   return [deliberate(problem("network-internal", what, givingWayOut(fix, inner)))];
 }
 
-/** The way out that an internal network already has: the sender's proxy, or a neighbour that may be one. */
+/**
+ * The way out that an internal network already has: the sender's proxy, or a neighbour that may be
+ * one.
+ */
 async function throughProxy(
   graph: NamespaceGraph,
   { host, containers: [own] }: Netns,
@@ -190,5 +240,7 @@ async function throughProxy(
   const exits = [...(await host.session.containers()).values()].filter(({ addresses }) =>
     [internal, open].every((some) => some.some(({ name }) => addresses[name])),
   );
-  return exits.length > 0 ? sh`use a proxy in a container that has a way out: ${exits.map(serviceName)}` : undefined;
+  return exits.length > 0
+    ? sh`use a proxy in a container that has a way out: ${exits.map(serviceName)}`
+    : undefined;
 }

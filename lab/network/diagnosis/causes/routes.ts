@@ -15,7 +15,9 @@ import { forwarding, sendingAs } from "../exposingFixes.ts";
 const DISCARDING = ["blackhole", "unreachable", "prohibit"];
 
 function written({ type, dst, gateway, dev, table }: Route): Shell {
-  const options = Object.entries({ via: gateway, dev, table }).flatMap(([key, value]) => (value ? [key, value] : []));
+  const options = Object.entries({ via: gateway, dev, table }).flatMap(([key, value]) =>
+    value ? [key, value] : [],
+  );
   return sh`${type === "unicast" ? [] : type} ${dst} ${options}`;
 }
 
@@ -24,10 +26,23 @@ export const attachedTo = ({ interfaces }: Netns, address: string): Interface[] 
 
 export async function forwardingOff({ ending, at, hops }: Path): Promise<Finding[]> {
   const name = hops.at(-1)?.device.name;
-  if (ending !== "no-route" || name === undefined || (await sysctlIn(at, `conf/${name}/forwarding`)) !== "0") return [];
+  if (
+    ending !== "no-route" ||
+    name === undefined ||
+    (await sysctlIn(at, `conf/${name}/forwarding`)) !== "0"
+  )
+    return [];
   const setting =
-    (await sysctlIn(at, "ip_forward")) === "0" ? "net.ipv4.ip_forward" : `net/ipv4/conf/${name}/forwarding`;
-  return [problem("ip-forward", `${at.name} does not forward packets: ${setting} is 0`, forwarding(at, setting))];
+    (await sysctlIn(at, "ip_forward")) === "0"
+      ? "net.ipv4.ip_forward"
+      : `net/ipv4/conf/${name}/forwarding`;
+  return [
+    problem(
+      "ip-forward",
+      `${at.name} does not forward packets: ${setting} is 0`,
+      forwarding(at, setting),
+    ),
+  ];
 }
 
 /** Routes that take a packet away from the link that has its destination, or discard it. */
@@ -41,13 +56,21 @@ export async function wrongRoutes(graph: NamespaceGraph, path: Path): Promise<Fi
     );
     const network = await graph.networkOf(hop);
     const hidden = others.find(({ dev }) => dev !== device.name);
-    if (network && hidden && path.ending === "no-neighbour") return [await overlap(netns, network.name, hidden)];
+    if (network && hidden && path.ending === "no-neighbour")
+      return [await overlap(netns, network.name, hidden)];
     const attached = attachedTo(netns, destination);
     const [link] = attached;
     if (!link || (attached.includes(device) && route.gateway === undefined)) continue;
-    const taken = others.find(({ dev, gateway }) => dev === device.name && gateway === route.gateway);
+    const taken = others.find(
+      ({ dev, gateway }) => dev === device.name && gateway === route.gateway,
+    );
     const what = `${destination} is on ${link.name} of ${netns.name}, but the route ${written(taken ?? route)} takes its packets`;
-    const direct = written({ type: "unicast", dst: destination, dev: link.name, table: route.table });
+    const direct = written({
+      type: "unicast",
+      dst: destination,
+      dev: link.name,
+      table: route.table,
+    });
     return [problem("route-wrong", what, commandIn(netns, sh`ip route replace ${direct}`))];
   }
   const { at, flow, ending } = path;
@@ -66,20 +89,27 @@ export async function wrongRoutes(graph: NamespaceGraph, path: Path): Promise<Fi
   return ending === "no-neighbour" ? hiddenByOwnNetwork(graph, path) : [];
 }
 
-/** A container looks for an address on its own network, and its host has a route that leads elsewhere. */
+/**
+ * A container looks for an address on its own network, and its host has a route that leads
+ * elsewhere.
+ */
 async function hiddenByOwnNetwork(graph: NamespaceGraph, { hops, flow }: Path): Promise<Finding[]> {
   const last = hops.at(-1);
   const network = last?.nextHop === flow.destination ? await graph.networkOf(last) : undefined;
   if (!last || network?.driver !== "bridge") return [];
   const routes = await routesCovering(last.netns, flow.destination);
-  const hidden = routes.find(({ dst, type, dev }) => dst !== "default" && type === "unicast" && dev !== network.bridge);
+  const hidden = routes.find(
+    ({ dst, type, dev }) => dst !== "default" && type === "unicast" && dev !== network.bridge,
+  );
   return hidden ? [await overlap(last.netns, network.name, hidden)] : [];
 }
 
 async function overlap(root: Netns, network: string, hidden: Route): Promise<Finding> {
   const isUsed =
     network === "bridge" ||
-    [...(await root.host.session.containers()).values()].some(({ addresses }) => network in addresses);
+    [...(await root.host.session.containers()).values()].some(
+      ({ addresses }) => network in addresses,
+    );
   const advice =
     network === "bridge"
       ? sh`set bip in /etc/docker/daemon.json to a subnet`
@@ -88,13 +118,17 @@ async function overlap(root: Netns, network: string, hidden: Route): Promise<Fin
   return problem(
     "subnet-overlap",
     what,
-    isUsed ? sh`${advice} outside ${hidden.dst}` : commandIn(root, sh`docker network rm ${operands(network)}`),
+    isUsed
+      ? sh`${advice} outside ${hidden.dst}`
+      : commandIn(root, sh`docker network rm ${operands(network)}`),
   );
 }
 
 /** NAT gives a container's packets another address than the host uses for its own. */
 export async function otherNatSource({ translations, hops }: Path): Promise<Finding[]> {
-  const made = translations.find(({ netns, before, after }) => netns.kind === "host" && before.source !== after.source);
+  const made = translations.find(
+    ({ netns, before, after }) => netns.kind === "host" && before.source !== after.source,
+  );
   const exit = hops.find(({ netns, route }) => netns === made?.netns && route);
   const own = made && (await ownAddressFor(made.netns, made.after.destination));
   if (!made?.before.source || !exit || own === undefined || own === made.after.source) return [];
@@ -103,9 +137,14 @@ export async function otherNatSource({ translations, hops }: Path): Promise<Find
 }
 
 /** Says where a path ends early. `router` is a neighbour that is known to have the rest of it. */
-export async function deadEnd(graph: NamespaceGraph, path: Path, router?: Netns): Promise<Finding[]> {
+export async function deadEnd(
+  graph: NamespaceGraph,
+  path: Path,
+  router?: Netns,
+): Promise<Finding[]> {
   const { ending, at, flow } = path;
-  const what = endingOf(path) ?? `${flow.destination} is also an address of ${at.name}, which gets the packet`;
+  const what =
+    endingOf(path) ?? `${flow.destination} is also an address of ${at.name}, which gets the packet`;
   const last = path.hops.at(-1);
   const network =
     ending === "no-neighbour" &&
@@ -132,7 +171,8 @@ export async function deadEnd(graph: NamespaceGraph, path: Path, router?: Netns)
     return [problem(ids[ending], what)];
   }
   const [link] = attachedTo(at, flow.destination);
-  if (link?.state === "down") return [interfaceDown({ role: "way out", name: link.name, netns: at })];
+  if (link?.state === "down")
+    return [interfaceDown({ role: "way out", name: link.name, netns: at })];
   // With a route there, the kernel objects to something else, such as the source address.
   if ((await routesCovering(at, flow.destination)).length > 0)
     return [
@@ -144,17 +184,25 @@ export async function deadEnd(graph: NamespaceGraph, path: Path, router?: Netns)
   const neighbour = router ?? (await onlyNeighbour(graph, at));
   const isBackward = path.hops.some(({ netns }) => netns === neighbour);
   const gateway = neighbour && !isBackward && (await nearestAddress(graph, at, neighbour));
-  const next = link ? sh`dev ${link.name}` : gateway && attachedTo(at, gateway).length > 0 && sh`via ${gateway}`;
+  const next = link
+    ? sh`dev ${link.name}`
+    : gateway && attachedTo(at, gateway).length > 0 && sh`via ${gateway}`;
   return [
-    problem("route-missing", what, next ? commandIn(at, sh`ip route add ${flow.destination} ${next}`) : undefined),
+    problem(
+      "route-missing",
+      what,
+      next ? commandIn(at, sh`ip route add ${flow.destination} ${next}`) : undefined,
+    ),
   ];
 }
 
 /** The namespace at the other end of the only veth pair, if it has further links. */
 async function onlyNeighbour(graph: NamespaceGraph, netns: Netns): Promise<Netns | undefined> {
   const [device, ...more] = netns.interfaces.filter(({ kind }) => kind === "veth");
-  const far = device && more.length === 0 ? (await graph.peerOf({ netns, device }))?.netns : undefined;
-  return far && far.interfaces.filter(({ addresses, name }) => name !== "lo" && addresses.length > 0).length > 1
+  const far =
+    device && more.length === 0 ? (await graph.peerOf({ netns, device }))?.netns : undefined;
+  return far &&
+    far.interfaces.filter(({ addresses, name }) => name !== "lo" && addresses.length > 0).length > 1
     ? far
     : undefined;
 }

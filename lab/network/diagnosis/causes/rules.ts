@@ -21,11 +21,15 @@ import type { TracedProbe } from "../experiment.ts";
 import { admittingFlow, trustingBridge } from "../exposingFixes.ts";
 import type { Loss } from "../loss.ts";
 
-/** A capture sees a packet before the firewall on its way in, and after the firewall on its way out. */
+/**
+ * A capture sees a packet before the firewall on its way in, and after the firewall on its way out.
+ */
 const isLostIn = ({ hops }: FirewallTraversal, { last, next }: Loss): boolean =>
   hops.some(
     (hop) =>
-      hop.device.name === "lo" || (hop === last && hop.direction === "in") || (hop === next && hop.direction === "out"),
+      hop.device.name === "lo" ||
+      (hop === last && hop.direction === "in") ||
+      (hop === next && hop.direction === "out"),
   );
 
 /** What has dropped a probe. */
@@ -37,8 +41,14 @@ export interface Drop {
   readonly obstacle: BlockingRule;
 }
 
-/** The rules and policies where a probe was lost that match it, and whose counter has moved if they have one. */
-export function dropsIn(graph: NamespaceGraph, { request, reply, loss, firewalls }: TracedProbe): Drop[] {
+/**
+ * The rules and policies where a probe was lost that match it, and whose counter has moved if they
+ * have one.
+ */
+export function dropsIn(
+  graph: NamespaceGraph,
+  { request, reply, loss, firewalls }: TracedProbe,
+): Drop[] {
   const passages = [...firewallTraversalsOf(request), ...firewallTraversalsOf(reply, true)].filter(
     (each) => !loss || (!loss.isArp && isLostIn(each, loss)),
   );
@@ -53,13 +63,22 @@ export function dropsIn(graph: NamespaceGraph, { request, reply, loss, firewalls
         const earlier = before.rules.find(
           ({ text, removal }) => text === rule.text && String(removal) === String(rule.removal),
         );
-        return ifCounted(earlier, rule, dropBy(graph, { passage, firewall: after, base, rule }), rule.isExact);
+        return ifCounted(
+          earlier,
+          rule,
+          dropBy(graph, { passage, firewall: after, base, rule }),
+          rule.isExact,
+        );
       });
       const earlier = before.chains.find(
-        ({ backend, table, name }) => backend === base.backend && table === base.table && name === base.name,
+        ({ backend, table, name }) =>
+          backend === base.backend && table === base.table && name === base.name,
       );
       return isOpenEnded && base.policy === "DROP"
-        ? [...drops, ...ifCounted(earlier, base, dropBy(graph, { passage, firewall: after, base }), true)]
+        ? [
+            ...drops,
+            ...ifCounted(earlier, base, dropBy(graph, { passage, firewall: after, base }), true),
+          ]
         : drops;
     });
   });
@@ -67,8 +86,16 @@ export function dropsIn(graph: NamespaceGraph, { request, reply, loss, firewalls
   return found.flatMap(({ drop, certainty }) => (certainty === best ? drop : []));
 }
 
-/** A counter that has moved beats a match without a counter, and that beats a match that could not be evaluated in full. */
-function ifCounted(before: Rule | Chain | undefined, { packets }: Rule | Chain, drop: Drop, isExact: boolean) {
+/**
+ * A counter that has moved beats a match without a counter, and that beats a match that could not
+ * be evaluated in full.
+ */
+function ifCounted(
+  before: Rule | Chain | undefined,
+  { packets }: Rule | Chain,
+  drop: Drop,
+  isExact: boolean,
+) {
   if (packets === undefined) return [{ drop, certainty: isExact ? 1 : 0 }];
   return packets > (before?.packets ?? 0) ? [{ drop, certainty: 2 }] : [];
 }
@@ -83,7 +110,12 @@ export function dropBy({ inventory }: NamespaceGraph, obstacle: BlockingRule): D
   if (!rule || isPolicy(firewall, rule)) {
     const blocker = ownerOfDrop(firewall, base, rule)?.manager ?? "the firewall";
     const what = `${blocker} of ${netns.name} blocks ${flowInWords(flow)}: no rule of ${base.table} ${rule?.chain ?? base.name} accepts it`;
-    return { finding: withException("firewall-port", what, obstacle), isEngines: false, rule: base.name, obstacle };
+    return {
+      finding: withException("firewall-port", what, obstacle),
+      isEngines: false,
+      rule: base.name,
+      obstacle,
+    };
   }
   const what = `a rule of ${netns.name} in the table ${rule.table} drops the ${isReply ? "reply" : "packet"}: ${rule.text}`;
   if (isEngines(rule))
@@ -93,7 +125,8 @@ export function dropBy({ inventory }: NamespaceGraph, obstacle: BlockingRule): D
       rule: rule.text,
       obstacle,
     };
-  // Only declared objects are known to be meant to reach each other. A stranger's rule may be deliberate.
+  // Only declared objects are known to be meant to reach each other. A stranger's rule may be
+  // deliberate.
   const finding =
     inventory.declarations && isAimed(rule, base)
       ? problem("firewall-rule", what, commandIn(netns, rule.removal))
@@ -103,9 +136,11 @@ export function dropBy({ inventory }: NamespaceGraph, obstacle: BlockingRule): D
 
 /** A manager's rule, or a last rule that drops the rest. */
 function isPolicy({ rules }: Firewall, rule: Rule): boolean {
-  const isLast = rules.findLast(({ table, chain }) => table === rule.table && chain === rule.chain) === rule;
+  const isLast =
+    rules.findLast(({ table, chain }) => table === rule.table && chain === rule.chain) === rule;
   return (
-    managerOfRule(rule) !== undefined || (isLast && rule.isExact && rule.conditions.length === 0 && !isEngines(rule))
+    managerOfRule(rule) !== undefined ||
+    (isLast && rule.isExact && rule.conditions.length === 0 && !isEngines(rule))
   );
 }
 
@@ -119,7 +154,8 @@ function withException(id: string, what: string, obstacle: BlockingRule): Findin
   // firewalld has no setting for replies, and refuses or undoes a change of its table.
   if (isReply && owner?.manager === "firewalld") return problem(id, what);
   if (isReply) {
-    // A rule against strangers on an uplink hits the replies to all containers. One that names a destination may mean to.
+    // A rule against strangers on an uplink hits the replies to all containers. One that names a
+    // destination may mean to.
     const isGeneral =
       base.hook === "forward" &&
       hops[0]?.device.master === undefined &&
@@ -133,7 +169,9 @@ function withException(id: string, what: string, obstacle: BlockingRule): Findin
   const bridge = hasDockerZone(firewall) ? bridgeOutsideDockerZone(obstacle) : undefined;
   if (bridge) {
     const { name } = bridge.device;
-    return deliberate(problem(id, `${what}; ${name} is not in the zone docker`, trustingBridge(netns, name)));
+    return deliberate(
+      problem(id, `${what}; ${name} is not in the zone docker`, trustingBridge(netns, name)),
+    );
   }
   return deliberate(problem(id, what, admittingFlow(passage, owner, chain, flow)));
 }
@@ -143,7 +181,10 @@ const inNetns = (netns: Netns, firewall: Firewall): Firewall => ({
   rules: firewall.rules.map((rule) => ({ ...rule, removal: commandIn(netns, rule.removal) })),
 });
 
-/** Non-Docker rules that rewrite a packet's addresses on a host, or stop Docker's rules from doing so. */
+/**
+ * Non-Docker rules that rewrite a packet's addresses on a host, or stop Docker's rules from doing
+ * so.
+ */
 export async function rewritingRules(path: Path): Promise<Finding[]> {
   const found = firewallTraversalsOf(path).map(async ({ netns, packets, hooks }) => {
     const firewall = netns.kind === "host" ? await firewallIn(netns) : undefined;
@@ -155,7 +196,9 @@ export async function rewritingRules(path: Path): Promise<Finding[]> {
 /** Rules that let a packet pass from one Docker network to another. */
 export async function bypassingRules(graph: NamespaceGraph, path: Path): Promise<Finding[]> {
   const found = firewallTraversalsOf(path).map(async ({ netns, packets, hops }) => {
-    const networks = new Set((await Promise.all(hops.map((hop) => graph.networkOf(hop)))).filter(Boolean));
+    const networks = new Set(
+      (await Promise.all(hops.map((hop) => graph.networkOf(hop)))).filter(Boolean),
+    );
     const firewall = networks.size > 1 ? await firewallIn(netns) : undefined;
     return firewall ? foreignRules(inNetns(netns, firewall), packets, "arrived") : [];
   });

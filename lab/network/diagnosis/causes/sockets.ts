@@ -1,7 +1,13 @@
 import { isIPv6 } from "node:net";
 import { type Container, publishedPorts } from "../../../hosts/containers.ts";
 import { type Advice, deliberate, type Finding, guessed, problem } from "../../../hosts/finding.ts";
-import { accepts, bracketed, type Socket, socketsIn, socketsOfContainers } from "../../../hosts/listeners.ts";
+import {
+  accepts,
+  bracketed,
+  type Socket,
+  socketsIn,
+  socketsOfContainers,
+} from "../../../hosts/listeners.ts";
 import type { Netns } from "../../../hosts/netns.ts";
 import { ifSeen } from "../../../hosts/probeError.ts";
 import type { ObservedHost } from "../../../hosts/session.ts";
@@ -21,7 +27,9 @@ async function socketsOf(
   protocol: string,
 ): Promise<Socket[] | undefined> {
   if (kind === "container" && owner && inode === undefined) {
-    const seen = owner.running ? (await socketsOfContainers(session, [owner], protocol)).get(owner) : [];
+    const seen = owner.running
+      ? (await socketsOfContainers(session, [owner], protocol)).get(owner)
+      : [];
     if (seen) return seen;
   }
   return ifSeen(socketsIn(session, enter, protocol));
@@ -35,7 +43,9 @@ const otherThan = (protocol: string): string => (protocol === "udp" ? "tcp" : "u
 /** Where a packet arrives, and what NAT has done to the packet on its way. */
 type Arrival = Pick<Path, "at" | "flow"> & Partial<Pick<Path, "translations">>;
 
-/** Why no socket takes a packet at the end of its path; nothing if one does, or that cannot be seen. */
+/**
+ * Why no socket takes a packet at the end of its path; nothing if one does, or that cannot be seen.
+ */
 export async function socketCauses(
   graph: NamespaceGraph,
   from: Netns | undefined,
@@ -45,7 +55,9 @@ export async function socketCauses(
   const { protocol, destination, port = 0 } = flow;
   const seen = await socketsOf(at, protocol);
   // A sender that restarts in a loop may have ended since the engine described it.
-  const all = seen ?? (at === from && at.kind === "container" && at.containers[0]?.details.restarts ? [] : undefined);
+  const all =
+    seen ??
+    (at === from && at.kind === "container" && at.containers[0]?.details.restarts ? [] : undefined);
   const open = all?.flatMap((each) => (accepts(each, destination) ? each.port : [])) ?? [];
   if (!all || open.includes(port)) return [];
   const owner = at.kind === "container" ? at.containers[0] : undefined;
@@ -58,39 +70,65 @@ export async function socketCauses(
         .map((socket) => boundElsewhere(at, socket, destination)),
     () => (owner ? leftBehindBy(at.host, owner) : []),
     () => otherProtocol(graph, from, arrival),
-    () => (owner && at === from && isLoopback(destination) ? localhost(graph, from, owner, flow) : []),
+    () =>
+      owner && at === from && isLoopback(destination) ? localhost(graph, from, owner, flow) : [],
     () => (at.kind === "host" ? unpublished(at, flow) : []),
     // A container that has ended might have listened there itself.
-    async () => (!seen || owner?.running === false ? [] : [await nobodyListens(graph, from, arrival, open)]),
+    async () =>
+      !seen || owner?.running === false ? [] : [await nobodyListens(graph, from, arrival, open)],
   );
 }
 
 function boundElsewhere(at: Netns, { owner, address, port }: Socket, destination: string): Finding {
   const what = `${owner} in ${at.name} listens on ${address}:${port} only, and the packet is for ${destination}`;
   // On a host, every address would include its public one.
-  const wanted = at.kind === "host" || isLoopback(destination) ? destination : isIPv6(destination) ? "::" : "0.0.0.0";
+  const wanted =
+    at.kind === "host" || isLoopback(destination)
+      ? destination
+      : isIPv6(destination)
+        ? "::"
+        : "0.0.0.0";
   const found = problem("listener-address", what, listening(at, wanted));
   return at.kind === "host" && !isLoopback(destination) ? deliberate(found) : found;
 }
 
-/** The port of the host by which a packet has come to a container; undefined if the client connects directly. */
+/**
+ * The port of the host by which a packet has come to a container; undefined if the client connects
+ * directly.
+ */
 function publishedFor(container: Container, { flow, translations = [] }: Arrival) {
-  const isTranslated = translations.some(({ before, after }) => before.destination !== after.destination);
+  const isTranslated = translations.some(
+    ({ before, after }) => before.destination !== after.destination,
+  );
   if (!isTranslated && !flow.isProxied) return undefined;
   return publishedPorts(container, flow.protocol).find(({ inside }) => inside === flow.port);
 }
 
-/** What a client that connects directly should call its target: a name if the name resolves, or else the same address. */
-async function directTarget(graph: NamespaceGraph, from: Netns | undefined, { at, flow }: Arrival): Promise<string> {
+/**
+ * What a client that connects directly should call its target: a name if the name resolves, or else
+ * the same address.
+ */
+async function directTarget(
+  graph: NamespaceGraph,
+  from: Netns | undefined,
+  { at, flow }: Arrival,
+): Promise<string> {
   const name = from === at ? undefined : await targetFor(graph, from, at);
   return name ?? (isIPv6(flow.destination) ? bracketed(flow.destination) : flow.destination);
 }
 
-async function otherProtocol(graph: NamespaceGraph, from: Netns | undefined, arrival: Arrival): Promise<Finding[]> {
+async function otherProtocol(
+  graph: NamespaceGraph,
+  from: Netns | undefined,
+  arrival: Arrival,
+): Promise<Finding[]> {
   const { at, flow } = arrival;
   const { protocol, port = 0, destination } = flow;
   const other = otherThan(protocol);
-  if (!(await socketsOf(at, other))?.some((each) => each.port === port && accepts(each, destination))) return [];
+  if (
+    !(await socketsOf(at, other))?.some((each) => each.port === port && accepts(each, destination))
+  )
+    return [];
   const what = `${at.name} listens on port ${port} for ${other.toUpperCase()}, not for ${protocol.toUpperCase()}`;
   const [owner] = at.containers;
   const published = owner && publishedFor(owner, arrival);
@@ -121,7 +159,9 @@ async function nobodyListens(
     published
       ? publishing(container, { ...published, inside, protocol })
       : sh`connect to ${target}:${inside}${protocol === "udp" ? "/udp" : []}`;
-  const mapped = publishedPorts(container, protocol).find((each) => each.port === port && open.includes(each.inside));
+  const mapped = publishedPorts(container, protocol).find(
+    (each) => each.port === port && open.includes(each.inside),
+  );
   if (mapped) return missing("; that is its port on the host", using(mapped.inside));
   const [first] = open;
   if (first !== undefined) {
@@ -140,7 +180,9 @@ async function listeningOn(
   candidates: readonly Container[],
   { port, protocol }: Flow,
 ): Promise<Container[]> {
-  const declaring = candidates.filter(({ details }) => details.exposed.includes(`${port}/${protocol}`));
+  const declaring = candidates.filter(({ details }) =>
+    details.exposed.includes(`${port}/${protocol}`),
+  );
   for (const some of [declaring, candidates]) {
     const sockets = await socketsOfContainers(session, some, protocol);
     const found = some.filter((each) => sockets.get(each)?.some((socket) => socket.port === port));
@@ -149,13 +191,19 @@ async function listeningOn(
   return [];
 }
 
-async function localhost(graph: NamespaceGraph, from: Netns, own: Container, flow: Flow): Promise<Finding[]> {
+async function localhost(
+  graph: NamespaceGraph,
+  from: Netns,
+  own: Container,
+  flow: Flow,
+): Promise<Finding[]> {
   const { port = 0, protocol } = flow;
   const fault = (owner: string, target: string | undefined, inside = port) => {
     const what = `localhost in ${from.name} is that container itself, and port ${port} belongs to ${owner}`;
     return [problem("localhost", what, target && sh`connect to ${target}:${inside}`)];
   };
-  const shared = ({ addresses }: Container) => Object.keys(own.addresses).filter((network) => addresses[network]);
+  const shared = ({ addresses }: Container) =>
+    Object.keys(own.addresses).filter((network) => addresses[network]);
   const near = (await containersOn(from.host)).filter((each) => shared(each).length > 0);
   const insideOf = (container: Container) =>
     publishedPorts(container, protocol).find((each) => each.port === port)?.inside;
@@ -171,7 +219,10 @@ async function localhost(graph: NamespaceGraph, from: Netns, own: Container, flo
 }
 
 /** The port is published, but on another address or for the other protocol. */
-async function publishedOtherwise({ host }: Netns, { destination, port = 0, protocol }: Flow): Promise<Finding[]> {
+async function publishedOtherwise(
+  { host }: Netns,
+  { destination, port = 0, protocol }: Flow,
+): Promise<Finding[]> {
   for (const container of isIPv6(destination) ? [] : await containersOn(host)) {
     const [same, other] = [protocol, otherThan(protocol)].map((kind) =>
       publishedPorts(container, kind).find((each) => each.port === port),
@@ -184,7 +235,9 @@ async function publishedOtherwise({ host }: Netns, { destination, port = 0, prot
     }
     if (other && !same) {
       const what = `${published} for ${otherThan(protocol).toUpperCase()} only`;
-      const listens = (await listeningOn(host, [container], { destination, protocol, port: other.inside })).length > 0;
+      const listens =
+        (await listeningOn(host, [container], { destination, protocol, port: other.inside }))
+          .length > 0;
       const fix = listens
         ? publishing(container, { ...other, protocol })
         : sh`connect to ${destination}:${port}/${otherThan(protocol)}`;
@@ -217,11 +270,19 @@ async function unpublished({ host }: Netns, flow: Flow): Promise<Finding[]> {
   );
   const [found] = await publishingFor(host, candidates, flow);
   return found
-    ? [guessed(found, "you may mean a service that does not run, and the container may be private on purpose")]
+    ? [
+        guessed(
+          found,
+          "you may mean a service that does not run, and the container may be private on purpose",
+        ),
+      ]
     : [];
 }
 
-/** How a client of a host's port reaches the first of these containers that listens on that port; nothing if none listens. */
+/**
+ * How a client of a host's port reaches the first of these containers that listens on that port;
+ * nothing if none listens.
+ */
 export async function publishingFor(
   host: ObservedHost,
   candidates: readonly Container[],

@@ -6,7 +6,10 @@ import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 
 // What a client must connect to, for advice that names another target.
 
-/** The networks that two containers have in common: those that let them talk, and those with enable_icc=false. */
+/**
+ * The networks that two containers have in common: those that let them talk, and those with
+ * enable_icc=false.
+ */
 export async function networksBetween(
   graph: NamespaceGraph,
   from: Netns,
@@ -21,7 +24,10 @@ export async function networksBetween(
   };
 }
 
-/** The name or address by which one container reaches another. Undefined if the two have no open network in common. */
+/**
+ * The name or address by which one container reaches another. Undefined if the two have no open
+ * network in common.
+ */
 export async function targetFor(
   graph: NamespaceGraph,
   from: Netns | undefined,
@@ -36,12 +42,22 @@ export async function targetFor(
 }
 
 /**
- * The name that leads a sender to a container's address on a user-defined network. The plain name may lead to a closed network, or
- * to an entry of --add-host. Docker's server also resolves NAME.NETWORK, which has neither problem.
+ * The name that leads a sender to a container's address on a user-defined network. The plain name
+ * may lead to a closed network, or to an entry of --add-host. Docker's server also resolves
+ * NAME.NETWORK, which has neither problem.
  */
-export function nameOn(network: string, from: Netns, container: Container, closed: readonly Network[]): string {
+export function nameOn(
+  network: string,
+  from: Netns,
+  container: Container,
+  closed: readonly Network[],
+): string {
   const service = serviceName(container);
-  const name = container.details.aliases[network]?.includes(service) ? service : nameInTopology(container);
-  const isListed = from.containers[0]?.details.extraHosts.some((entry) => entry.split(/[:=]/)[0] === name);
+  const name = container.details.aliases[network]?.includes(service)
+    ? service
+    : nameInTopology(container);
+  const isListed = from.containers[0]?.details.extraHosts.some(
+    (entry) => entry.split(/[:=]/)[0] === name,
+  );
   return closed.length > 0 || isListed ? `${name}.${network}` : name;
 }

@@ -11,8 +11,14 @@ import { patienceOf, type TracedProbe } from "../experiment.ts";
 import { bypassing } from "../exposingFixes.ts";
 import { attachedTo } from "./routes.ts";
 
-/** A container's VPN takes the packets for a machine on the LAN. A finding needs the same probe to succeed from the host. */
-export async function lanBehindTunnel(graph: NamespaceGraph, { request, probe }: TracedProbe): Promise<Finding[]> {
+/**
+ * A container's VPN takes the packets for a machine on the LAN. A finding needs the same probe to
+ * succeed from the host.
+ */
+export async function lanBehindTunnel(
+  graph: NamespaceGraph,
+  { request, probe }: TracedProbe,
+): Promise<Finding[]> {
   const tunnel = request.hops.findLast(({ route }) => route);
   if (tunnel?.netns.kind !== "container" || !isVpn(tunnel.device)) return [];
   const { destination } = tunnel.flow;
@@ -28,16 +34,23 @@ export async function lanBehindTunnel(graph: NamespaceGraph, { request, probe }:
   return [deliberate(problem("route-tunnel", what, bypassing(tunnel, route)))];
 }
 
-/** The host's subnet that has an address, or else the address itself if it is private. No probe for a public address may bypass a VPN. */
+/**
+ * The host's subnet that has an address, or else the address itself if it is private. No probe for
+ * a public address may bypass a VPN.
+ */
 function lanOf({ interfaces }: Netns, address: string): string | undefined {
   const subnets = interfaces.flatMap(({ addresses }) => addresses.map(networkOf));
   const isPrivate = PRIVATE.some((range) => isInside(range, address));
   return subnets.find((subnet) => isInside(subnet, address)) ?? (isPrivate ? address : undefined);
 }
 
-/** For `Not tested`: the containers on a path that forward packets for others, as a VPN server does. */
+/**
+ * For `Not tested`: the containers on a path that forward packets for others, as a VPN server does.
+ */
 export async function forwardedTraffic({ hops }: Path): Promise<string[]> {
-  const containers = new Set(hops.map(({ netns }) => netns).filter(({ kind }) => kind === "container"));
+  const containers = new Set(
+    hops.map(({ netns }) => netns).filter(({ kind }) => kind === "container"),
+  );
   const notes: string[] = [];
   for (const netns of containers) {
     if (await forwards(netns)) notes.push(`traffic that ${netns.name} forwards for others`);
@@ -47,7 +60,9 @@ export async function forwardedTraffic({ hops }: Path): Promise<string[]> {
 
 /** Most containers inherit ip_forward=1 from their host, so that setting alone proves nothing. */
 async function forwards(netns: Netns): Promise<boolean> {
-  const masquerades = (await firewallIn(netns))?.rules.some(({ target }) => target === "MASQUERADE");
+  const masquerades = (await firewallIn(netns))?.rules.some(
+    ({ target }) => target === "MASQUERADE",
+  );
   if (!masquerades && !netns.interfaces.some(isVpn)) return false;
   return (await sysctlIn(netns, "ip_forward")) === "1";
 }

@@ -1,9 +1,11 @@
 type Child = Node | string | undefined;
-type Properties = Readonly<Record<string, string | boolean | number | ((event: Event) => void) | undefined>>;
+type Properties = Readonly<
+  Record<string, string | boolean | number | ((event: Event) => void) | undefined>
+>;
 
 /**
- * Creates an element: functions are listeners, all other properties are attributes. Strings are inserted as text, not
- * HTML.
+ * Creates an element: functions are listeners, all other properties are attributes. Strings are
+ * inserted as text, not HTML.
  */
 export function h<K extends keyof HTMLElementTagNameMap>(
   tag: K,

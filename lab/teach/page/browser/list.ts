@@ -10,7 +10,10 @@ import { kindsWords, kindWords, NODE_KIND_ORDER } from "./words.ts";
 /** Same as in page.css. */
 const NARROW = "(width < 44rem), (height < 26rem)";
 
-/** The list of all objects, with a search. It offers everything in the picture to keyboards and screen readers. */
+/**
+ * The list of all objects, with a search. It offers everything in the picture to keyboards and
+ * screen readers.
+ */
 export function makeList(view: View, choose: (id: string) => void) {
   const search = byId<HTMLInputElement>("search");
   const fold = byId<HTMLDetailsElement>("fold");
@@ -21,7 +24,9 @@ export function makeList(view: View, choose: (id: string) => void) {
     if (item.dataset.id !== undefined) choose(item.dataset.id);
     else tree.toggle(item);
   });
-  const sorted = view.model.nodes.toSorted((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
+  const sorted = view.model.nodes.toSorted((a, b) =>
+    a.name.localeCompare(b.name, "en", { numeric: true }),
+  );
   const inside = (id: string | undefined) => sorted.filter((node) => node.in === id);
   const outermost = inside(undefined);
   const outside = outermost.filter(({ kind }) => kind !== "host");
@@ -35,23 +40,30 @@ export function makeList(view: View, choose: (id: string) => void) {
     const trouble = troubleOf(node);
     const note = node.kind === "port" ? undefined : view.addressOf(node);
     const children = inside(node.id);
-    const kinds = NODE_KIND_ORDER.map((kind) => children.filter((child) => child.kind === kind)).filter(
-      (all) => all.length > 0,
-    );
+    const kinds = NODE_KIND_ORDER.map((kind) =>
+      children.filter((child) => child.kind === kind),
+    ).filter((all) => all.length > 0);
     const item = tree.item(
       [
         mark(node.kind),
         h(
           "span",
           { class: "text" },
-          h("span", { class: "name" }, node.name, h("span", { class: "unseen" }, `, ${kindWords(node.kind)}`)),
+          h(
+            "span",
+            { class: "name" },
+            node.name,
+            h("span", { class: "unseen" }, `, ${kindWords(node.kind)}`),
+          ),
           trouble ? sign("failed", trouble) : undefined,
           note === undefined ? undefined : h("span", { class: "note" }, note),
         ),
       ],
       // A single child, such as the host in a practice node, needs no heading.
       children.length > 1
-        ? kinds.flatMap(([first, ...more]) => (first ? [group(kindsWords(first.kind), [first, ...more])] : []))
+        ? kinds.flatMap(([first, ...more]) =>
+            first ? [group(kindsWords(first.kind), [first, ...more])] : [],
+          )
         : children.map(itemOf),
     );
     item.dataset.id = node.id;
@@ -81,7 +93,8 @@ export function makeList(view: View, choose: (id: string) => void) {
         .join(" ")
         .toLowerCase();
       const item = items.get(node.id);
-      if (!item || !view.inLab(node.id, state.lab) || !words.every((word) => text.includes(word))) continue;
+      if (!item || !view.inLab(node.id, state.lab) || !words.every((word) => text.includes(word)))
+        continue;
       matches += 1;
       item.dataset.match = "yes";
     }

@@ -87,14 +87,16 @@ function render(): void {
   byId("summary").textContent = `${failed ? "✕ " : live ? "✓ " : ""}${summaryOf(view)}`;
   const asked = parseFragment(location.hash);
   const unknown = [asked.select, asked.to].filter((id) => id !== undefined && !view.node(id));
-  byId("unknown").textContent = unknown.length > 0 ? `This environment has no object ${unknown.join(" and no ")}.` : "";
+  byId("unknown").textContent =
+    unknown.length > 0 ? `This environment has no object ${unknown.join(" and no ")}.` : "";
   say(words(state));
 }
 
 function words({ select, to }: PageSelection): string {
   const [from, end] = [view.node(select), view.node(to)];
   if (!from) return "";
-  if (!end) return [`${from.name}, ${kindWords(from.kind)}`, troubleOf(from)].filter(Boolean).join(", ");
+  if (!end)
+    return [`${from.name}, ${kindWords(from.kind)}`, troubleOf(from)].filter(Boolean).join(", ");
   const { steps, blocked, broken } = routeBetween(view, from.id, end.id);
   const verdict = blocked
     ? `No path: ${blocked}`

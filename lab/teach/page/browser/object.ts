@@ -8,7 +8,10 @@ import { factWords, kindWords, linkFacts, linkWords } from "./words.ts";
 export function makeObject(view: View, { go, pick }: Actions, { name, checkList, command }: Parts) {
   const { live, links, checks } = view.model;
 
-  function connections(state: PageSelection, { id, name: own, in: holder }: ModelNode): HTMLElement {
+  function connections(
+    state: PageSelection,
+    { id, name: own, in: holder }: ModelNode,
+  ): HTMLElement {
     const items = links
       .filter(({ from, to }) => from === id || to === id)
       .map((link) => {
@@ -20,18 +23,25 @@ export function makeObject(view: View, { go, pick }: Actions, { name, checkList,
         const line = h("p", {}, ...words, trouble ? sign("failed", trouble, true) : undefined);
         return h("li", {}, line, facts.length > 0 ? factList(facts) : undefined);
       });
-    const inside = holder === undefined ? [] : [h("li", {}, h("p", {}, "inside ", name(holder, state)))];
+    const inside =
+      holder === undefined ? [] : [h("li", {}, h("p", {}, "inside ", name(holder, state)))];
     const all = [...inside, ...items];
     return all.length > 0 ? h("ul", { class: "plain" }, ...all) : none("None.");
   }
 
   return (state: PageSelection, node: ModelNode): HTMLElement[] => {
     const about = view.checksOf(node.id);
-    const facts = Object.entries(factsOf(node)).map(([key, value]) => [factWords(key), value] as const);
+    const facts = Object.entries(factsOf(node)).map(
+      ([key, value]) => [factWords(key), value] as const,
+    );
     const toPath = button("Path to…", (event) => pick((event as MouseEvent).detail === 0));
     toPath.id = "pick";
     return [
-      h("p", { class: "kicker" }, [kindWords(node.kind), ...(node.lab ? [`lab ${node.lab}`] : [])].join(" · ")),
+      h(
+        "p",
+        { class: "kicker" },
+        [kindWords(node.kind), ...(node.lab ? [`lab ${node.lab}`] : [])].join(" · "),
+      ),
       h("h2", { tabindex: -1 }, node.name, " ", stateSign(node)),
       h(
         "div",
@@ -45,7 +55,9 @@ export function makeObject(view: View, { go, pick }: Actions, { name, checkList,
       h("h3", {}, "Connections"),
       connections(state, node),
       h("h3", {}, "Checks"),
-      about.length > 0 ? checkList(about, state) : none(checks.length > 0 ? "No checks for this object." : "Not run."),
+      about.length > 0
+        ? checkList(about, state)
+        : none(checks.length > 0 ? "No checks for this object." : "Not run."),
     ];
   };
 }

@@ -16,7 +16,9 @@ export function makePanel(view: View, actions: Actions) {
 
   function show(state: PageSelection): void {
     const [from, to] = [view.node(state.select), view.node(state.to)];
-    panel.replaceChildren(...(from && to ? way(state, from, to) : from ? object(state, from) : overview(state)));
+    panel.replaceChildren(
+      ...(from && to ? way(state, from, to) : from ? object(state, from) : overview(state)),
+    );
     byId("side").scrollTop = 0;
   }
 
@@ -27,7 +29,9 @@ export function makePanel(view: View, actions: Actions) {
     );
     return [
       h("h2", { tabindex: -1 }, summaryOf(view)),
-      live ? h("p", {}, HOW) : h("p", {}, "This topology comes from the settings; the hosts were not inspected. ", HOW),
+      live
+        ? h("p", {}, HOW)
+        : h("p", {}, "This topology comes from the settings; the hosts were not inspected. ", HOW),
       ...(failed.length > 0 ? [h("h3", {}, "Failed"), parts.checkList(failed, state)] : []),
       ...undeclaredLinks(state),
       ...(labs.length > 0 ? [h("h3", {}, "Checks by lab")] : []),
@@ -40,8 +44,12 @@ export function makePanel(view: View, actions: Actions) {
   function undeclaredLinks(state: PageSelection): HTMLElement[] {
     const items = view.model.links
       .filter((link) => link.state === "undeclared")
-      .map(({ from, to }) => h("li", {}, parts.name(from, state), " is on ", parts.name(to, state)));
-    return items.length === 0 ? [] : [h("h3", {}, "Undeclared links"), h("ul", { class: "plain" }, ...items)];
+      .map(({ from, to }) =>
+        h("li", {}, parts.name(from, state), " is on ", parts.name(to, state)),
+      );
+    return items.length === 0
+      ? []
+      : [h("h3", {}, "Undeclared links"), h("ul", { class: "plain" }, ...items)];
   }
 
   function ofLab(lab: string, state: PageSelection): HTMLElement {
@@ -57,7 +65,12 @@ export function makePanel(view: View, actions: Actions) {
   function legend(): HTMLElement {
     const kinds = NODE_KIND_ORDER.filter((kind) => nodes.some((node) => node.kind === kind));
     const items = kinds.map((kind) => h("li", {}, mark(kind), kindWords(kind)));
-    return h("ul", { class: "plain legend" }, ...items, h("li", {}, sign("failed", ""), "something is wrong"));
+    return h(
+      "ul",
+      { class: "plain legend" },
+      ...items,
+      h("li", {}, sign("failed", ""), "something is wrong"),
+    );
   }
 
   return { show };

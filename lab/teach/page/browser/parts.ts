@@ -40,10 +40,18 @@ export function makeParts(view: View, { go, say }: Actions) {
 
   /** A `lab explain` command for these objects, with a copy button. */
   function command(...objects: readonly ModelNode[]): HTMLElement {
-    const text = ["npx lab explain", view.model.environment, ...objects.map((each) => word(each.name))].join(" ");
+    const text = [
+      "npx lab explain",
+      view.model.environment,
+      ...objects.map((each) => word(each.name)),
+    ].join(" ");
     const code = h("code", {}, text);
     const label = `Copy the command ${text}`;
-    const copy = h("button", { type: "button", "aria-label": label, click: () => void copied() }, "Copy");
+    const copy = h(
+      "button",
+      { type: "button", "aria-label": label, click: () => void copied() },
+      "Copy",
+    );
     async function copied(): Promise<void> {
       try {
         await navigator.clipboard.writeText(text);

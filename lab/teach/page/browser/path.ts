@@ -35,10 +35,17 @@ function observedPath({ paths, model }: View, start: string, end: string): Path 
   const { steps, blocked } = paths[`${start} ${end}`] ?? {};
   const hops = steps?.map(({ to, by }, index) => {
     const from = steps[index - 1]?.to ?? start;
-    const link = model.links.find((each) => [each.from, each.to].every((id) => id === from || id === to));
+    const link = model.links.find((each) =>
+      [each.from, each.to].every((id) => id === from || id === to),
+    );
     return { from, to, by, link };
   });
-  return hops && (blocked === undefined ? { hops } : { hops, blocked, at: hops.at(-1)?.to ?? start, astray: false });
+  return (
+    hops &&
+    (blocked === undefined
+      ? { hops }
+      : { hops, blocked, at: hops.at(-1)?.to ?? start, astray: false })
+  );
 }
 
 export function routeBetween(view: View, from: string, to: string): Route {
@@ -47,10 +54,14 @@ export function routeBetween(view: View, from: string, to: string): Route {
     const link = view.model.links.find((each) => each === hop.link);
     const [start, end] = [view.node(hop.from), view.node(hop.to)];
     const ends =
-      link && start && end ? linkFacts(factsOf(link), link.from === hop.from, view.label(start), view.label(end)) : [];
+      link && start && end
+        ? linkFacts(factsOf(link), link.from === hop.from, view.label(start), view.label(end))
+        : [];
     const known = end ? Object.entries(factsOf(end)) : [];
     const told = known.filter(([name]) => ON_THE_WAY.includes(name));
-    const trouble = [link, end].flatMap((each) => (each ? [troubleOf(each)] : [])).filter((each) => each !== "");
+    const trouble = [link, end]
+      .flatMap((each) => (each ? [troubleOf(each)] : []))
+      .filter((each) => each !== "");
     return {
       ...hop,
       link,
@@ -67,6 +78,7 @@ export function routeBetween(view: View, from: string, to: string): Route {
   return { steps, blocked, at, broken };
 }
 
-const isDead = ({ state }: ModelNode | ModelLink): boolean => state === "down" || state === "missing";
+const isDead = ({ state }: ModelNode | ModelLink): boolean =>
+  state === "down" || state === "missing";
 
 export const isCut = (link: ModelLink): boolean => isDead(link) || link.failed.length > 0;

@@ -22,7 +22,9 @@ export function makePicture(view: View, choose: (id: string) => void) {
   const root = frame.querySelector("svg");
   if (!root) throw new Error("the page has no picture");
   const plane = root.querySelector<SVGGElement>("g.graph") ?? root;
-  const drawn = new Map([...root.querySelectorAll<SVGGElement>("g[id]")].map((element) => [element.id, element]));
+  const drawn = new Map(
+    [...root.querySelectorAll<SVGGElement>("g[id]")].map((element) => [element.id, element]),
+  );
   const nodes = new Map(
     view.model.nodes.flatMap(({ id }) => {
       const element = drawn.get(id);
@@ -34,7 +36,10 @@ export function makePicture(view: View, choose: (id: string) => void) {
   const packet = svg("g", { "aria-hidden": "true" });
   plane.append(marks, packet);
 
-  /** The bounding box in coordinates of the picture: Graphviz draws below the axis and moves everything up. */
+  /**
+   * The bounding box in coordinates of the picture: Graphviz draws below the axis and moves
+   * everything up.
+   */
   function boxOf(element: SVGGElement): Box {
     const { x, y, width, height } = element.getBBox();
     const { e, f } = plane.transform.baseVal.consolidate()?.matrix ?? { e: 0, f: 0 };
@@ -53,7 +58,10 @@ export function makePicture(view: View, choose: (id: string) => void) {
     element.setAttribute("role", "button");
     element.setAttribute("tabindex", "-1");
     const written = [...element.querySelectorAll("text")].map((line) => line.textContent).join(" ");
-    element.setAttribute("aria-label", [written, kindWords(node.kind), trouble].filter(Boolean).join(", "));
+    element.setAttribute(
+      "aria-label",
+      [written, kindWords(node.kind), trouble].filter(Boolean).join(", "),
+    );
     if (trouble) element.append(badge(element.getBBox()));
   }
   stop([...nodes.values()][0]);
@@ -86,7 +94,8 @@ export function makePicture(view: View, choose: (id: string) => void) {
     const towards = TOWARDS[event.key];
     const element = (event.target as Element).closest<SVGGElement>(".object");
     if (towards && event.shiftKey) viewport.pan(towards[0] * PAN, towards[1] * PAN);
-    else if (towards && element) focus(nearest(element, [...nodes.values()].filter(isShown), towards, boxOf));
+    else if (towards && element)
+      focus(nearest(element, [...nodes.values()].filter(isShown), towards, boxOf));
     else if ((event.key === "Enter" || event.key === " ") && element) choose(element.id);
     else if (event.key === "+" || event.key === "=") viewport.zoom(1);
     else if (event.key === "-") viewport.zoom(-1);
@@ -102,17 +111,23 @@ export function makePicture(view: View, choose: (id: string) => void) {
 
   function show(state: PageSelection, route: Route | undefined): void {
     const onPath = new Set(
-      route ? [state.select, ...route.steps.flatMap(({ from, to, link }) => [from, to, link?.id])] : [],
+      route
+        ? [state.select, ...route.steps.flatMap(({ from, to, link }) => [from, to, link?.id])]
+        : [],
     );
     const elements = new Set(
       [...onPath].flatMap((id) => (id === undefined ? [] : (drawn.get(id) ?? elementOf(id) ?? []))),
     );
     for (const [id, element] of drawn) {
       const known = nodes.has(id) || view.model.links.some((link) => link.id === id);
-      element.classList.toggle("dim", known && (!inLab(id) || (route !== undefined && !elements.has(element))));
+      element.classList.toggle(
+        "dim",
+        known && (!inLab(id) || (route !== undefined && !elements.has(element))),
+      );
       element.classList.toggle("on-path", elements.has(element));
       element.classList.remove("against", "broken");
-      if (nodes.has(id)) element.setAttribute("aria-pressed", String(id === state.select || id === state.to));
+      if (nodes.has(id))
+        element.setAttribute("aria-pressed", String(id === state.select || id === state.to));
     }
     for (const { link, from } of route?.steps ?? []) {
       if (!link) continue;
@@ -126,17 +141,25 @@ export function makePicture(view: View, choose: (id: string) => void) {
     );
     const start = state.select === undefined ? undefined : elementOf(state.select);
     if (lab !== state.lab) fitLab(state.lab);
-    else if (route) viewport.fit(around([...elements].filter((each) => !each.classList.contains("host")).map(boxOf)));
+    else if (route)
+      viewport.fit(
+        around([...elements].filter((each) => !each.classList.contains("host")).map(boxOf)),
+      );
     else if (start) viewport.focus(boxOf(start));
     lab = state.lab;
 
     function inLab(id: string): boolean {
       const link = view.model.links.find((each) => each.id === id);
-      return link ? view.inLab(link.from, state.lab) && view.inLab(link.to, state.lab) : view.inLab(id, state.lab);
+      return link
+        ? view.inLab(link.from, state.lab) && view.inLab(link.to, state.lab)
+        : view.inLab(id, state.lab);
     }
   }
 
-  /** The area of the failed checks and the faulty objects; of the first of these if all do not fit. Undefined if nothing is wrong. */
+  /**
+   * The area of the failed checks and the faulty objects; of the first of these if all do not fit.
+   * Undefined if nothing is wrong.
+   */
   function troubleBox(): Box | undefined {
     const { checks, nodes: allNodes, links } = view.model;
     const groups = [
@@ -168,11 +191,21 @@ export function makePicture(view: View, choose: (id: string) => void) {
     const element = id === undefined ? undefined : elementOf(id);
     if (!element) return [];
     const { x, y, width, height } = element.getBBox();
-    return [svg("rect", { class: `ring ${end}`, x: x - 5, y: y - 5, width: width + 10, height: height + 10, rx: 7 })];
+    return [
+      svg("rect", {
+        class: `ring ${end}`,
+        x: x - 5,
+        y: y - 5,
+        width: width + 10,
+        height: height + 10,
+        rx: 7,
+      }),
+    ];
   }
 
   function showPacket(id: string, way: readonly string[]): void {
-    if (!packet.hasChildNodes()) viewport.fit(around(way.flatMap((each) => elementOf(each) ?? []).map(boxOf)));
+    if (!packet.hasChildNodes())
+      viewport.fit(around(way.flatMap((each) => elementOf(each) ?? []).map(boxOf)));
     packet.replaceChildren(...ring(id, "packet"));
   }
 
@@ -186,7 +219,10 @@ const isShown = (element: SVGGElement): boolean => !element.classList.contains("
 
 function around(boxes: readonly Box[]): Box {
   const [x, y] = [Math.min(...boxes.map((box) => box.x)), Math.min(...boxes.map((box) => box.y))];
-  const [right, bottom] = [Math.max(...boxes.map((b) => b.x + b.width)), Math.max(...boxes.map((b) => b.y + b.height))];
+  const [right, bottom] = [
+    Math.max(...boxes.map((b) => b.x + b.width)),
+    Math.max(...boxes.map((b) => b.y + b.height)),
+  ];
   return { x, y, width: right - x, height: bottom - y };
 }
 

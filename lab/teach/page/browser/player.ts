@@ -5,7 +5,10 @@ import type { PlayedHop } from "./view.ts";
 const HOP_MS = 900;
 
 /** Plays a capture hop by hop. `mark` shows in the picture where the packet is. */
-export function makePlayer(hops: readonly PlayedHop[], mark: (node: string, way: readonly string[]) => void): void {
+export function makePlayer(
+  hops: readonly PlayedHop[],
+  mark: (node: string, way: readonly string[]) => void,
+): void {
   const way = [...new Set(hops.map(({ node }) => node))];
   const status = h("div", { role: "status" });
   const play = button("Play", () => (timer === undefined ? start() : pause()));
@@ -16,7 +19,11 @@ export function makePlayer(hops: readonly PlayedHop[], mark: (node: string, way:
     const hop = hops[index];
     if (!hop) return;
     at = index;
-    status.replaceChildren(h("h2", {}, hop.packet), h("p", {}, hop.at), h("p", { class: "note" }, hop.text));
+    status.replaceChildren(
+      h("h2", {}, hop.packet),
+      h("p", {}, hop.at),
+      h("p", { class: "note" }, hop.text),
+    );
     mark(hop.node, way);
     if (at === hops.length - 1) pause();
   }
@@ -35,7 +42,13 @@ export function makePlayer(hops: readonly PlayedHop[], mark: (node: string, way:
     show(at + by);
   };
 
-  const actions = h("div", { class: "actions" }, play, button("Previous hop", step(-1)), button("Next hop", step(1)));
+  const actions = h(
+    "div",
+    { class: "actions" },
+    play,
+    button("Previous hop", step(-1)),
+    button("Next hop", step(1)),
+  );
   byId("side").prepend(h("section", { id: "player", "aria-label": "Capture" }, actions, status));
   show(0);
 }

@@ -18,6 +18,8 @@ export function parseFragment(fragment: string): PageSelection {
 
 /** The fragment of a state, with the colons of ids unescaped; empty without a selection. */
 export const writeState = (state: PageSelection): string =>
-  KEYS.flatMap((key) => (state[key] === undefined ? [] : [`${key}=${encodeURIComponent(state[key])}`]))
+  KEYS.flatMap((key) =>
+    state[key] === undefined ? [] : [`${key}=${encodeURIComponent(state[key])}`],
+  )
     .join("&")
     .replaceAll("%3A", ":");

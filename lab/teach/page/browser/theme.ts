@@ -2,7 +2,10 @@ import { byId } from "./dom.ts";
 
 const KEY = "dockernet.theme";
 
-/** The switch between light and dark: starts with the system's preference and remembers the user's choice. */
+/**
+ * The switch between light and dark: starts with the system's preference and remembers the user's
+ * choice.
+ */
 export function makeTheme(): void {
   const button = byId("theme");
   const preferred = matchMedia("(prefers-color-scheme: dark)");

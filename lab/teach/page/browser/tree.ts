@@ -3,8 +3,8 @@ import { h } from "./dom.ts";
 const ITEM = "[role=treeitem]";
 
 /**
- * A tree with one tab stop, as in WAI-ARIA's authoring practices: arrow keys move and fold, Home and End go to its
- * ends, Enter and Space activate.
+ * A tree with one tab stop, as in WAI-ARIA's authoring practices: arrow keys move and fold, Home
+ * and End go to its ends, Enter and Space activate.
  */
 export function makeTree(root: HTMLElement, activate: (item: HTMLElement) => void) {
   root.setAttribute("role", "tree");
@@ -13,8 +13,12 @@ export function makeTree(root: HTMLElement, activate: (item: HTMLElement) => voi
   const parentOf = (item: HTMLElement) => item.parentElement?.closest<HTMLElement>(ITEM);
   const isOpen = (item: HTMLElement) => item.getAttribute("aria-expanded");
 
-  function item(row: readonly (Node | string | undefined)[], children: readonly HTMLElement[]): HTMLElement {
-    if (children.length === 0) return h("li", { role: "treeitem", tabindex: -1 }, h("span", { class: "row" }, ...row));
+  function item(
+    row: readonly (Node | string | undefined)[],
+    children: readonly HTMLElement[],
+  ): HTMLElement {
+    if (children.length === 0)
+      return h("li", { role: "treeitem", tabindex: -1 }, h("span", { class: "row" }, ...row));
     const twisty = h("span", { class: "twisty", "aria-hidden": "true" });
     return h(
       "li",
@@ -31,7 +35,8 @@ export function makeTree(root: HTMLElement, activate: (item: HTMLElement) => voi
   const toggle = (item: HTMLElement): void => fold(item, isOpen(item) !== "true");
 
   function stop(item: HTMLElement | undefined): void {
-    for (const each of root.querySelectorAll<HTMLElement>(ITEM)) each.tabIndex = each === item ? 0 : -1;
+    for (const each of root.querySelectorAll<HTMLElement>(ITEM))
+      each.tabIndex = each === item ? 0 : -1;
   }
 
   function focus(item: HTMLElement | null | undefined): void {

@@ -44,12 +44,19 @@ export class View {
     return `${name} on ${host?.name ?? "no host"}`;
   }
 
-  /** The address or subnet of a node, if known; for a container, the address of one of its veth interfaces. */
+  /**
+   * The address or subnet of a node, if known; for a container, the address of one of its veth
+   * interfaces.
+   */
   addressOf(node: ModelNode): string | undefined {
     const { address, subnet } = factsOf(node);
     const ends = this.model.links.flatMap((link) => {
-      const { fromAddress, toAddress } = link.kind === "veth" && node.kind !== "host" ? factsOf(link) : {};
-      return [link.from === node.id ? fromAddress : undefined, link.to === node.id ? toAddress : undefined];
+      const { fromAddress, toAddress } =
+        link.kind === "veth" && node.kind !== "host" ? factsOf(link) : {};
+      return [
+        link.from === node.id ? fromAddress : undefined,
+        link.to === node.id ? toAddress : undefined,
+      ];
     });
     return address ?? subnet ?? ends.find((each) => each !== undefined);
   }
@@ -69,7 +76,10 @@ export class View {
 }
 
 /** Facts, with live values in place of those from the settings. */
-export const factsOf = ({ facts, live }: ModelNode | ModelLink): Readonly<Record<string, string>> => ({
+export const factsOf = ({
+  facts,
+  live,
+}: ModelNode | ModelLink): Readonly<Record<string, string>> => ({
   ...facts,
   ...live,
 });

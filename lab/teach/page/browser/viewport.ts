@@ -11,7 +11,10 @@ const STEP = 1.25;
 /** Maximum pointer movement in a click, in pixels. */
 const SLACK = 5;
 const GLIDE_MS = 220;
-/** Pixels for each unit of the picture at which its labels, which are 10 or 11 units high, are easy to read. */
+/**
+ * Pixels for each unit of the picture at which its labels, which are 10 or 11 units high, are easy
+ * to read.
+ */
 const READABLE = 1.1;
 /** The room around a selection, in units of the picture. */
 const MARGIN = 60;
@@ -24,7 +27,8 @@ const withMargin = ({ x, y, width, height }: Box): Box => ({
 });
 
 /**
- * Pans and zooms a picture by its viewBox: with mouse and touch, and for the keyboard through the returned functions.
+ * Pans and zooms a picture by its viewBox: with mouse and touch, and for the keyboard through the
+ * returned functions.
  */
 export function makeViewport(svg: SVGSVGElement) {
   const { x, y, width, height } = svg.viewBox.baseVal;
@@ -37,7 +41,8 @@ export function makeViewport(svg: SVGSVGElement) {
     box = next;
     svg.setAttribute("viewBox", [next.x, next.y, next.width, next.height].join(" "));
     // One finger scrolls the page while the whole picture is visible, and pans a zoomed picture.
-    svg.style.touchAction = next.width < whole.width || next.height < whole.height ? "none" : "pan-y";
+    svg.style.touchAction =
+      next.width < whole.width || next.height < whole.height ? "none" : "pan-y";
   }
 
   function glide(to: Box): void {
@@ -93,7 +98,11 @@ export function makeViewport(svg: SVGSVGElement) {
     const before = pointers.get(event.pointerId);
     if (!before) return;
     const [a, b] = [placeOf(before.clientX, before.clientY), placeOf(event.clientX, event.clientY)];
-    if (!dragged && Math.hypot(event.clientX - before.clientX, event.clientY - before.clientY) < SLACK) return;
+    if (
+      !dragged &&
+      Math.hypot(event.clientX - before.clientX, event.clientY - before.clientY) < SLACK
+    )
+      return;
     dragged = true;
     cancelAnimationFrame(gliding);
     // Capture the pointer only now: a click must reach the element below it.
@@ -124,9 +133,13 @@ export function makeViewport(svg: SVGSVGElement) {
   addEventListener("beforeprint", () => put(whole));
 
   /** Pixels for each unit of the picture, if this box is shown. */
-  const scaleOf = ({ width, height }: Box) => Math.min(svg.clientWidth / width, svg.clientHeight / height);
+  const scaleOf = ({ width, height }: Box) =>
+    Math.min(svg.clientWidth / width, svg.clientHeight / height);
 
-  /** A readable view of a part. It shows the part's middle, or its upper left corner if the part is too large. */
+  /**
+   * A readable view of a part. It shows the part's middle, or its upper left corner if the part is
+   * too large.
+   */
   function readableAt(part: Box): Box {
     const width = svg.clientWidth / READABLE;
     const height = svg.clientHeight / READABLE;
@@ -147,7 +160,10 @@ export function makeViewport(svg: SVGSVGElement) {
   function reveal(part: Box): void {
     const shift = (at: number, size: number, start: number, seen: number) =>
       size > seen ? 0 : Math.min(0, at - start) + Math.max(0, at + size - start - seen);
-    const [dx, dy] = [shift(part.x, part.width, box.x, box.width), shift(part.y, part.height, box.y, box.height)];
+    const [dx, dy] = [
+      shift(part.x, part.width, box.x, box.width),
+      shift(part.y, part.height, box.y, box.height),
+    ];
     if (dx !== 0 || dy !== 0) glide(moved(dx, dy));
   }
 
@@ -155,7 +171,10 @@ export function makeViewport(svg: SVGSVGElement) {
   const isReadable = () => scaleOf(box) >= READABLE * 0.95;
 
   return {
-    /** Shows this part, by default the upper left corner, without an animation. A picture that is readable as a whole stays whole. */
+    /**
+     * Shows this part, by default the upper left corner, without an animation. A picture that is
+     * readable as a whole stays whole.
+     */
     open: (part: Box = whole) => {
       if (!isReadable()) put(readableAt(part));
     },
@@ -168,8 +187,16 @@ export function makeViewport(svg: SVGSVGElement) {
     whole: () => glide(whole),
     /** Shows this part with a margin, as large as possible. */
     fit: ({ x, y, width, height }: Box) => {
-      const [wide, high] = [Math.max(width * 1.15, whole.width / 4), Math.max(height * 1.15, whole.height / 6)];
-      glide({ x: x + width / 2 - wide / 2, y: y + height / 2 - high / 2, width: wide, height: high });
+      const [wide, high] = [
+        Math.max(width * 1.15, whole.width / 4),
+        Math.max(height * 1.15, whole.height / 6),
+      ];
+      glide({
+        x: x + width / 2 - wide / 2,
+        y: y + height / 2 - high / 2,
+        width: wide,
+        height: high,
+      });
     },
     reveal,
   };

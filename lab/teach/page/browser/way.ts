@@ -6,17 +6,32 @@ import type { PageSelection } from "./state.ts";
 import type { View } from "./view.ts";
 
 export function makeWay(view: View, { go }: Actions, { name, command }: Parts) {
-  function way(state: PageSelection, from: ModelNode, { steps, blocked, at, broken }: Route): HTMLElement[] {
-    const end = (id: string) => (blocked !== undefined && id === at ? sign("failed", "stops here", true) : undefined);
+  function way(
+    state: PageSelection,
+    from: ModelNode,
+    { steps, blocked, at, broken }: Route,
+  ): HTMLElement[] {
+    const end = (id: string) =>
+      blocked !== undefined && id === at ? sign("failed", "stops here", true) : undefined;
     const hop = ({ to, by, facts, trouble }: Step) =>
       h(
         "li",
         {},
         h("p", { class: "by" }, by),
         facts.length > 0 ? factList(facts) : undefined,
-        h("p", {}, name(to, state), " ", trouble ? sign("failed", trouble, true) : undefined, end(to)),
+        h(
+          "p",
+          {},
+          name(to, state),
+          " ",
+          trouble ? sign("failed", trouble, true) : undefined,
+          end(to),
+        ),
       );
-    const verdicts = [...(blocked ? [`No path: ${blocked}.`] : []), ...broken.map((each) => `Broken: ${each}.`)];
+    const verdicts = [
+      ...(blocked ? [`No path: ${blocked}.`] : []),
+      ...broken.map((each) => `Broken: ${each}.`),
+    ];
     return [
       ...verdicts.map((verdict) => h("p", { class: "verdict" }, sign("failed", ""), verdict)),
       h(

@@ -33,14 +33,18 @@ export const factWords = (name: string): string =>
     .map((word) => SHORT[word] ?? word)
     .join(" ");
 
-/** Facts of a link: each end with its interface, address and MAC address, this end first; then all others. */
+/**
+ * Facts of a link: each end with its interface, address and MAC address, this end first; then all
+ * others.
+ */
 export function linkFacts(
   facts: Readonly<Record<string, string>>,
   outgoing: boolean,
   own: string,
   far: string,
 ): [name: string, value: string][] {
-  const end = (side: string) => ["Interface", "Address", "Mac"].flatMap((name) => facts[side + name] ?? []).join("  ");
+  const end = (side: string) =>
+    ["Interface", "Address", "Mac"].flatMap((name) => facts[side + name] ?? []).join("  ");
   const ends: [string, string][] = [
     [own, end(outgoing ? "from" : "to")],
     [far, end(outgoing ? "to" : "from")],
@@ -52,6 +56,8 @@ export function linkFacts(
   return [
     ...ends.filter(([, value]) => value !== ""),
     ...others.map(([name, value]): [string, string] => [factWords(name), value]),
-    ...(rxPackets !== undefined || txPackets !== undefined ? [["packets", packets] as [string, string]] : []),
+    ...(rxPackets !== undefined || txPackets !== undefined
+      ? [["packets", packets] as [string, string]]
+      : []),
   ];
 }

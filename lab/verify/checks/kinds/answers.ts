@@ -10,12 +10,17 @@ const STARTING_MS = 10_000;
 const CONNECT_SEC = 3;
 
 /**
- * The engine's proxy accepts every connection, and closes it if the container refuses. So the connection must bring data, or stay
- * open for a second. `read` exits with more than 128 after its timeout (bash(1)).
+ * The engine's proxy accepts every connection, and closes it if the container refuses. So the
+ * connection must bring data, or stay open for a second. `read` exits with more than 128 after its
+ * timeout (bash(1)).
  */
 const CONNECT =
   'exec 3<>"/dev/tcp/$0/$1" || exit 2; read -r -t 1 -n 1 _ <&3; code=$?; [ "$code" -eq 0 ] || [ "$code" -gt 128 ]';
-const OUTCOMES: Readonly<Record<string, string>> = { 0: "answers", 1: "closes the connection", 2: "refuses" };
+const OUTCOMES: Readonly<Record<string, string>> = {
+  0: "answers",
+  1: "closes the connection",
+  2: "refuses",
+};
 const LOOPBACKS: Readonly<Record<string, string>> = { "0.0.0.0": "127.0.0.1", "::": "::1" };
 
 export default checkKind("answers", {
@@ -32,10 +37,21 @@ export default checkKind("answers", {
     const script = `timeout ${CONNECT_SEC} bash --norc -c "$0" "$1" "$2" 2>/dev/null; echo $?`;
     const end = Date.now() + STARTING_MS;
     for (;;) {
-      const code = await runFrom(sessions, fromHost(on), ["sh", "-c", script, CONNECT, address, hostPort]);
-      if (code === undefined || NOT_RUN.includes(code)) throw new ProbeError("cannot run bash on the container's host");
+      const code = await runFrom(sessions, fromHost(on), [
+        "sh",
+        "-c",
+        script,
+        CONNECT,
+        address,
+        hostPort,
+      ]);
+      if (code === undefined || NOT_RUN.includes(code))
+        throw new ProbeError("cannot run bash on the container's host");
       if (code === "0" || Date.now() > end) {
-        return { passed: code === "0", actual: `${address}:${hostPort} ${OUTCOMES[code] ?? "is silent"}` };
+        return {
+          passed: code === "0",
+          actual: `${address}:${hostPort} ${OUTCOMES[code] ?? "is silent"}`,
+        };
       }
       await setTimeout(500, undefined, { signal });
     }

@@ -6,8 +6,12 @@ export default checkKind("attached", {
   mayBe: "docker network connect or disconnect by hand, or another container of that name",
   async probe({ container, on, network, expect }, sessions) {
     const { addresses } = await running(sessions(on), container);
-    const found = Object.entries(addresses).map(([name, address]) => `${name} ${address || "without an address"}`);
-    const passed = Object.keys(addresses).join() === network && (addresses[network] !== "") === (expect === "address");
+    const found = Object.entries(addresses).map(
+      ([name, address]) => `${name} ${address || "without an address"}`,
+    );
+    const passed =
+      Object.keys(addresses).join() === network &&
+      (addresses[network] !== "") === (expect === "address");
     return { passed, actual: found.join(", ") || "on no network" };
   },
 });

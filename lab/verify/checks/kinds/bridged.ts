@@ -12,12 +12,20 @@ export default checkKind("bridged", {
     const found = await running(session, container);
     const all = await inside(found);
     const own =
-      all.find((each) => hasAddress(each, found.addresses[network])) ?? all.find(({ name }) => name === "eth0");
+      all.find((each) => hasAddress(each, found.addresses[network])) ??
+      all.find(({ name }) => name === "eth0");
     if (!own) return { passed: false, actual: `${container} has no eth0` };
     const index = own.peer ?? own.index;
     const port = (await interfaces()).find((each) => each.index === index);
-    if (!port) return { passed: false, actual: `${own.name}@if${index}, and the host has no interface ${index}` };
+    if (!port)
+      return {
+        passed: false,
+        actual: `${own.name}@if${index}, and the host has no interface ${index}`,
+      };
     const of = port.master ? `a port of ${port.master}` : "not a port of any bridge";
-    return { passed: port.master === bridge, actual: `${own.name}@if${index} is ${port.name}, ${of}` };
+    return {
+      passed: port.master === bridge,
+      actual: `${own.name}@if${index} is ${port.name}, ${of}`,
+    };
   },
 });

@@ -8,29 +8,40 @@ import { checkKind } from "../kind.ts";
 const VISIT_SEC = 5 * PATIENCE_SEC;
 /** Pause between two visits, to detect other visitors. */
 const LOOK_MS = 500;
-/** Rounds with a gap before the counter is blamed: a brief visitor, such as another check, also causes one. */
+/**
+ * Rounds with a gap before the counter is blamed: a brief visitor, such as another check, also
+ * causes one.
+ */
 const ROUNDS = 3;
 
 export default checkKind("counts", {
   how: "many visits are made at once, and every number in the answers must be there exactly once; none may be missing, unless others visit at the same time",
-  mayBe: "a port that leads nowhere, a back end that cannot be reached, or an increment that is not atomic",
+  mayBe:
+    "a port that leads nowhere, a back end that cannot be reached, or an increment that is not atomic",
   runsAlone: true,
   async probe({ from = "host", to, port, requests }, sessions, signal, slowness) {
     const url = `http://${await addressOf(sessions, to)}:${port}/`;
     const visit: Visit = async (count, patienceSec = PAGE_SEC) => {
       const pages =
-        (await fetchPages(sessions, { from, url, count, timeoutSec: patienceSec * slowness }, signal)) ?? "";
+        (await fetchPages(
+          sessions,
+          { from, url, count, timeoutSec: patienceSec * slowness },
+          signal,
+        )) ?? "";
       return [...pages.matchAll(/seen (\d+) times/g)].map(([, hit]) => Number(hit));
     };
-    // A server that cannot answer would queue all visits, and work through them long after this check.
+    // A server that cannot answer would queue all visits, and work through them long after this
+    // check.
     if ((await visit(1)).length === 0) return { passed: false, actual: `no count at ${url}` };
     for (let round = 1; ; round += 1) {
       const hits = await visit(requests, VISIT_SEC);
-      if (hits.length < requests) return { passed: false, actual: `${hits.length} of ${requests} visits answered` };
+      if (hits.length < requests)
+        return { passed: false, actual: `${hits.length} of ${requests} visits answered` };
       const [least, most] = [Math.min(...hits), Math.max(...hits)];
       const distinct = new Set(hits).size;
       const actual = `${distinct} different numbers from ${least} to ${most}`;
-      if (distinct < requests || most - least === requests - 1) return { passed: distinct === requests, actual };
+      if (distinct < requests || most - least === requests - 1)
+        return { passed: distinct === requests, actual };
       const isDoubled = hits.every((hit) => (hit - least) % 2 === 0);
       if (!isDoubled && (await isVisited(visit, signal)))
         return { passed: true, actual: `${actual}, between those of other visitors` };

@@ -6,6 +6,9 @@ export default checkKind("environment", {
   mayBe: "a container that was created with different --env options",
   async probe({ container, on, variable, expect }, sessions) {
     const value = await runFrom(sessions, { container, on }, ["printenv", variable]);
-    return { passed: value === expect, actual: value === undefined ? `${variable} unset` : `${variable}=${value}` };
+    return {
+      passed: value === expect,
+      actual: value === undefined ? `${variable} unset` : `${variable}=${value}`,
+    };
   },
 });

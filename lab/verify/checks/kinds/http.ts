@@ -10,6 +10,9 @@ export default checkKind("http", {
     const body = await fetchPages(sessions, { from, url, timeoutSec: PAGE_SEC * slowness }, signal);
     if (body === undefined) return { passed: false, actual: `no page at ${url}` };
     const line = new RegExp(expect, "m").exec(body)?.[0];
-    return { passed: line !== undefined, actual: line ?? `unexpected page at ${url}: ${body.trim().slice(0, 60)}` };
+    return {
+      passed: line !== undefined,
+      actual: line ?? `unexpected page at ${url}: ${body.trim().slice(0, 60)}`,
+    };
   },
 });

@@ -13,9 +13,16 @@ export default checkKind("macvlan", {
     if (!own) return { passed: false, actual: `${check.container} has no eth0` };
     const { mac, mode } = own.link;
     if (own.parent === undefined)
-      return { passed: false, actual: `eth0 is not a macvlan interface: its type is ${own.kind ?? "unknown"}` };
+      return {
+        passed: false,
+        actual: `eth0 is not a macvlan interface: its type is ${own.kind ?? "unknown"}`,
+      };
     const parent = (await interfaces()).find(({ index }) => index === own.parent);
-    const passed = parent?.name === check.parent && mode === check.expect && mac !== "" && mac !== parent.link.mac;
+    const passed =
+      parent?.name === check.parent &&
+      mode === check.expect &&
+      mac !== "" &&
+      mac !== parent.link.mac;
     const whose = parent
       ? `${parent.name}, which has ${parent.link.mac}`
       : `number ${own.parent}, which the host does not have`;

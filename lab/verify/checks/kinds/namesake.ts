@@ -7,7 +7,8 @@ const JOIN_SEC = 8;
 
 export default checkKind("namesake", {
   how: "a container of the same name is run on the other host, the name is looked up there, and the container removed again",
-  mayBe: "an engine that refuses the name, or a network whose engines do not tell each other about their containers",
+  mayBe:
+    "an engine that refuses the name, or a network whose engines do not tell each other about their containers",
   isSlow: () => true,
   // While it runs, the name has two addresses.
   runsAlone: true,
@@ -16,9 +17,12 @@ export default checkKind("namesake", {
     const first = await running(sessions(holder), container);
     const { name: neighbour } = await running(session, like);
     if ((await session.containers()).has(container)) {
-      throw new ProbeError(`${on} already has a container ${container}, so a duplicate cannot be tested`);
+      throw new ProbeError(
+        `${on} already has a container ${container}, so a duplicate cannot be tested`,
+      );
     }
-    // The names of other hosts arrive a moment later. nslookup is BusyBox's, which prints its server's address with a port.
+    // The names of other hosts arrive a moment later. nslookup is BusyBox's, which prints its
+    // server's address with a port.
     const script = `image=$(docker inspect --format '{{.Image}}' "$2")
       { id=$(docker create --name "$0" --network "$1" "$image" sleep 60); } 2>&1 || exit 0
       said=$(timeout ${JOIN_SEC} docker start "$id" 2>&1)
@@ -30,10 +34,15 @@ export default checkKind("namesake", {
     done
     docker rm --force --volumes "$id" >/dev/null 2>&1
     if [ "$code" -eq 0 ]; then echo "let in" $found; else echo "$said" | tail -n 1; fi`;
-    const said = (await session.runOrUndefined(["sh", "-c", script, container, network, neighbour])) ?? "no answer";
+    const said =
+      (await session.runOrUndefined(["sh", "-c", script, container, network, neighbour])) ??
+      "no answer";
     const addresses = /^let in (.*)$/m.exec(said)?.[1]?.split(" ");
     if (!addresses) return { passed: false, actual: `not let in: ${said.slice(-120)}` };
     const isFirst = addresses.includes(first.addresses[network] ?? "");
-    return { passed: isFirst && addresses.length === 2, actual: `let in: ${container} is ${addresses.join(" and ")}` };
+    return {
+      passed: isFirst && addresses.length === 2,
+      actual: `let in: ${container} is ${addresses.join(" and ")}`,
+    };
   },
 });

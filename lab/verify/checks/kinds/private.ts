@@ -10,6 +10,9 @@ export default checkKind("private", {
     const address = Object.values(addresses).find((each) => each !== "");
     if (address === undefined) return { passed: false, actual: "no address" };
     const range = privateRange(address);
-    return { passed: range !== undefined, actual: `${address}, ${range ? `private, in ${range}` : "public"}` };
+    return {
+      passed: range !== undefined,
+      actual: `${address}, ${range ? `private, in ${range}` : "public"}`,
+    };
   },
 });

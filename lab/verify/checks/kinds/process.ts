@@ -1,7 +1,10 @@
 import { ProbeError } from "../../../hosts/probeError.ts";
 import { checkKind } from "../kind.ts";
 
-/** Prints a program's arguments, one per line. Only exit code 1 of pidof(8) means that it is not running. */
+/**
+ * Prints a program's arguments, one per line. Only exit code 1 of pidof(8) means that it is not
+ * running.
+ */
 const ARGUMENTS = `pids=$(pidof "$0") || [ $? = 1 ] || exit
 for pid in $pids; do tr "\\0" "\\n" <"/proc/$pid/cmdline"; echo; done`;
 
@@ -16,7 +19,8 @@ export default checkKind("process", {
     // A flag and its value may be one word or two.
     const given = new Set([...words, ...words.map((word, i) => `${word}=${words[i + 1] ?? ""}`)]);
     const missing = expect.filter((argument) => !given.has(argument));
-    const actual = missing.length === 0 ? `${program} runs with them` : `missing ${missing.join(" ")}`;
+    const actual =
+      missing.length === 0 ? `${program} runs with them` : `missing ${missing.join(" ")}`;
     return { passed: missing.length === 0, actual };
   },
 });

@@ -6,7 +6,8 @@ import { checkKind } from "../kind.ts";
 
 export default checkKind("quorum", {
   how: "a v2 quorum read is made, which needs a majority; each member is asked for its version, and the local one for alarms, database size and disk space",
-  mayBe: "members that are stopped or cannot reach each other, a full disk, or a database at its quota",
+  mayBe:
+    "members that are stopped or cannot reach each other, a full disk, or a database at its quota",
   async probe({ on, members }, sessions) {
     const session = sessions(on);
     const names = Object.keys(members).sort();
@@ -25,7 +26,10 @@ export default checkKind("quorum", {
         `no quorum: ${alive}, and ${names.length} tolerate ${counted(failureTolerance(names.length), "failure")}`,
       );
     if (room?.alarms === undefined) return failed(`quorum, ${alive}; its alarms cannot be read`);
-    const isWhole = known.map(({ name }) => name).join() === names.join() && answering === names.length;
-    return problems === "" ? { passed: isWhole, actual: `healthy, ${alive}` } : failed(`quorum, ${alive}`);
+    const isWhole =
+      known.map(({ name }) => name).join() === names.join() && answering === names.length;
+    return problems === ""
+      ? { passed: isWhole, actual: `healthy, ${alive}` }
+      : failed(`quorum, ${alive}`);
   },
 });

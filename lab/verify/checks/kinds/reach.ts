@@ -7,15 +7,18 @@ const STARTING_MS = 8_000;
 
 export default checkKind("reach", {
   how: "a temporary container in the sender's network namespace connects to each address of the target, and to its published ports",
-  mayBe: "a network that was connected or lost, a published port, a firewall rule, or a target that does not listen",
+  mayBe:
+    "a network that was connected or lost, a published port, a firewall rule, or a target that does not listen",
   isSlow: () => true,
   async probe(check, sessions, signal) {
     const end = Date.now() + STARTING_MS;
     for (;;) {
       const { breaches, tried } = await probeReach(check, sessions);
       if (breaches.length === 0) return { passed: true, actual: tried };
-      const mayBeStarting = breaches.some(({ id }) => id === "listener-missing") && Date.now() < end;
-      if (!mayBeStarting) return { passed: false, actual: breaches.map(({ what }) => what).join("; ") };
+      const mayBeStarting =
+        breaches.some(({ id }) => id === "listener-missing") && Date.now() < end;
+      if (!mayBeStarting)
+        return { passed: false, actual: breaches.map(({ what }) => what).join("; ") };
       await setTimeout(500, undefined, { signal });
     }
   },

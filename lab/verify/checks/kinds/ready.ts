@@ -10,7 +10,9 @@ export default checkKind("ready", {
     if (!container) throw new ProbeError(`there is no container ${name}`);
     if (isOneOff && hasCompleted(container)) return { passed: true, actual: "completed" };
     const status = container.paused ? "paused" : statusOf(container);
-    const actual = container.running ? status : `${status}, with exit code ${container.details.exitCode}`;
+    const actual = container.running
+      ? status
+      : `${status}, with exit code ${container.details.exitCode}`;
     return { passed: ["running", "healthy"].includes(status), actual };
   },
 });

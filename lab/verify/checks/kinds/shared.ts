@@ -5,9 +5,14 @@ export default checkKind("shared", {
   mayBe: "an engine without the store, or one that lost it",
   async probe({ network, hosts }, sessions) {
     const ids = await Promise.all(
-      hosts.map(async (host) => (await sessions(host).networks()).get(network)?.id ?? `none on ${host}`),
+      hosts.map(
+        async (host) => (await sessions(host).networks()).get(network)?.id ?? `none on ${host}`,
+      ),
     );
     const distinct = [...new Set(ids.map((id) => id.slice(0, 24)))];
-    return { passed: distinct.length === 1 && !distinct[0]?.startsWith("none"), actual: distinct.join(", ") };
+    return {
+      passed: distinct.length === 1 && !distinct[0]?.startsWith("none"),
+      actual: distinct.join(", "),
+    };
   },
 });

@@ -11,7 +11,8 @@ export default checkKind("stack", {
     const inside = await runFrom(sessions, at, OWN_NAMESPACE, "network");
     if (inside === undefined) throw new ProbeError(`cannot run commands in ${at.container}`);
     const outside = await sessions(at.on).readOrUndefined(OWN_NAMESPACE);
-    if (outside === undefined) throw new ProbeError("cannot read the network namespace of its host");
+    if (outside === undefined)
+      throw new ProbeError("cannot read the network namespace of its host");
     return inside === outside
       ? { passed: expect === "host", actual: `${inside}, same as the host's` }
       : { passed: expect === "own", actual: `${inside}, the host's is ${outside}` };

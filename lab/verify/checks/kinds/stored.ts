@@ -11,6 +11,9 @@ export default checkKind("stored", {
     const value = await storedNetwork(session, id);
     if (!value) return { passed: false, actual: `etcd has no network ${id.slice(0, 24)}` };
     const { id: kept, name } = value;
-    return { passed: kept === id && name === network, actual: `${name} is ${kept.slice(0, 24)} in etcd` };
+    return {
+      passed: kept === id && name === network,
+      actual: `${name} is ${kept.slice(0, 24)} in etcd`,
+    };
   },
 });

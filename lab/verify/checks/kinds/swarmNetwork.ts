@@ -24,7 +24,8 @@ export default checkKind("swarmNetwork", {
       return { passed: false, actual: `there is no network ${network}` };
     }
     const subnet = (found.IPAM.Config ?? []).map(({ Subnet }) => Subnet).join(", ");
-    const passed = found.Scope === "swarm" && found.Attachable === expect.attachable && subnet === expect.subnet;
+    const passed =
+      found.Scope === "swarm" && found.Attachable === expect.attachable && subnet === expect.subnet;
     const actual = `scope ${found.Scope}, ${found.Attachable ? "attachable" : "for tasks only"}, subnet ${subnet || "none"}`;
     return { passed, actual };
   },

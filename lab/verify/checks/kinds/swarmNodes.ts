@@ -4,14 +4,19 @@ import { host } from "../participants.ts";
 
 export default checkKind("swarmNodes", {
   how: "the managers are asked for the nodes of their swarm, and for the role, state and labels of each",
-  mayBe: "a node that is off, that has left, or that was drained, promoted, demoted or labelled by hand",
+  mayBe:
+    "a node that is off, that has left, or that was drained, promoted, demoted or labelled by hand",
   participants: ({ expect }) => Object.keys(expect).map(host),
   async probe({ on, expect, labels = {} }, sessions) {
     const nodes = await nodesOfAny(sessions, managersOf({ on, expect }));
     const named = (name: string) => nodes.filter((node) => node.name === name);
     const wrong = [
-      ...Object.entries(expect).flatMap(([name, role]) => problemOf(name, role, named(name), labels[name])),
-      ...nodes.filter(({ name }) => !(name in expect)).map(({ name }) => `${name} is an unexpected node`),
+      ...Object.entries(expect).flatMap(([name, role]) =>
+        problemOf(name, role, named(name), labels[name]),
+      ),
+      ...nodes
+        .filter(({ name }) => !(name in expect))
+        .map(({ name }) => `${name} is an unexpected node`),
     ];
     const managers = nodes.filter(({ role }) => role === "manager").map(({ name }) => name);
     const fine = `${nodes.length} nodes are ready, managers: ${managers.join(", ")}`;
@@ -34,6 +39,8 @@ function problemOf(
     ...(node.reachability === undefined || node.reachability === "reachable"
       ? []
       : [`${name} is ${node.reachability}`]),
-    ...missingLabels(labels, node.labels).map((label) => `${name} does not have the label ${label}`),
+    ...missingLabels(labels, node.labels).map(
+      (label) => `${name} does not have the label ${label}`,
+    ),
   ];
 }

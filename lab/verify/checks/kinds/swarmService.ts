@@ -18,8 +18,11 @@ export default checkKind("swarmService", {
     const others = tasks
       .filter(({ state }) => state !== "running")
       .map((task) => ({ ...task, on: names.get(task.nodeId) }));
-    const waiting = others.map(({ on, state, problem }) => `${state} on ${on ?? "no node"} (${problem})`);
-    const passed = waiting.length === 0 && JSON.stringify(running.sort()) === JSON.stringify([...expect].sort());
+    const waiting = others.map(
+      ({ on, state, problem }) => `${state} on ${on ?? "no node"} (${problem})`,
+    );
+    const passed =
+      waiting.length === 0 && JSON.stringify(running.sort()) === JSON.stringify([...expect].sort());
     const run = `${running.length} of ${expect.length} run${running.length > 0 ? `, on ${running.join(", ")}` : ""}`;
     return { passed, actual: [run, ...waiting].join("; ") };
   },

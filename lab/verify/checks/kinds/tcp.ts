@@ -1,4 +1,8 @@
-import { connectCommand, type Outcome, outcomeIn } from "../../../../components/reachability/connect.ts";
+import {
+  connectCommand,
+  type Outcome,
+  outcomeIn,
+} from "../../../../components/reachability/connect.ts";
 import type { Source } from "../../../../stacks/checks/fields.ts";
 import { PATIENCE_SEC } from "../../../hosts/ping.ts";
 import { ProbeError } from "../../../hosts/probeError.ts";
@@ -13,7 +17,10 @@ export default checkKind("tcp", {
   async probe({ from, to, port, expect }, sessions) {
     const address = await addressOf(sessions, to);
     const state = await probeTcpFrom(sessions, from, address, port);
-    return { passed: (state === "open") === (expect === "open"), actual: `${address}:${port} ${state}` };
+    return {
+      passed: (state === "open") === (expect === "open"),
+      actual: `${address}:${port} ${state}`,
+    };
   },
 });
 

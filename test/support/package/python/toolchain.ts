@@ -1,5 +1,13 @@
 import { createHash } from "node:crypto";
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+} from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { errorTail, run } from "../../../../components/lib/util/run.ts";
@@ -13,7 +21,10 @@ const REQUIREMENTS = fileURLToPath(new URL("requirements.txt", import.meta.url))
 const SDK = "github.com/pulumi/pulumi/sdk/v3";
 const EXECUTOR = "pulumi-language-python-exec";
 
-/** The toolchain for Pulumi programs in Python: the language host, and an interpreter with Pulumi's SDK. */
+/**
+ * The toolchain for Pulumi programs in Python: the language host, and an interpreter with Pulumi's
+ * SDK.
+ */
 export interface PythonToolchain {
   /** Folder of the language host, for PATH. */
   readonly folder: string;
@@ -24,7 +35,9 @@ export interface PythonToolchain {
 /**
  * Provides the toolchain for Python programs, from source and from PyPI, unless the cache has it.
  */
-export async function pythonToolchain(log: (line: string) => void = () => {}): Promise<PythonToolchain> {
+export async function pythonToolchain(
+  log: (line: string) => void = () => {},
+): Promise<PythonToolchain> {
   const host = await build(goProgramNamed("language-python"), { log });
   const hash = createHash("sha256").update(host).update(readFileSync(REQUIREMENTS));
   const folder = cacheFolder("toolchain", `python-${hash.digest("hex").slice(0, 12)}`);
@@ -44,8 +57,15 @@ export async function pythonToolchain(log: (line: string) => void = () => {}): P
   return toolchain;
 }
 
-/** Generates the Python SDK of a package schema, and installs it in a folder for the variable PYTHONPATH. */
-export async function installPythonSdk({ python }: PythonToolchain, schema: string, folder: string): Promise<void> {
+/**
+ * Generates the Python SDK of a package schema, and installs it in a folder for the variable
+ * PYTHONPATH.
+ */
+export async function installPythonSdk(
+  { python }: PythonToolchain,
+  schema: string,
+  folder: string,
+): Promise<void> {
   const source = join(dirname(folder), `${basename(folder)}-source`);
   mkdirSync(source);
   await run(await build(goProgramNamed("python-sdk")), [schema, source]);
@@ -68,7 +88,15 @@ async function install(venv: string): Promise<void> {
 }
 
 async function pip(python: string, args: readonly string[]): Promise<void> {
-  const always = ["-m", "pip", "install", "--quiet", "--disable-pip-version-check", "--root-user-action", "ignore"];
+  const always = [
+    "-m",
+    "pip",
+    "install",
+    "--quiet",
+    "--disable-pip-version-check",
+    "--root-user-action",
+    "ignore",
+  ];
   await run(python, [...always, ...args]).catch((error) => {
     throw new SetupError(`pip failed: ${errorTail(error)}`);
   });

@@ -20,7 +20,12 @@ const published = (id: string, lab: string, title: string): Check => ({
   expect: [],
 });
 const RESULTS = [
-  { check: published("8.1-a", "counter", "it does"), passed: true, actual: "nothing published", ms: 12 },
+  {
+    check: published("8.1-a", "counter", "it does"),
+    passed: true,
+    actual: "nothing published",
+    ms: 12,
+  },
   { check: published("8.3-b", "counter", HOSTILE), passed: false, actual: HOSTILE, ms: 3_400 },
   { check: published("9.10-c", "overlay", "it does too"), passed: true, actual: "nothing", ms: 0 },
 ];
@@ -60,7 +65,8 @@ describe("results as TAP", () => {
 describe("results as JUnit XML", () => {
   const xml = resultJunit("practice", RESULTS);
   const list = (name: string) => ["testsuite", "testcase"].includes(name);
-  const read = () => new XMLParser({ ignoreAttributes: false, attributeNamePrefix: "", isArray: list }).parse(xml);
+  const read = () =>
+    new XMLParser({ ignoreAttributes: false, attributeNamePrefix: "", isArray: list }).parse(xml);
 
   it("are well-formed for any name of an environment", () => {
     for (const name of ["true", "false", "0", "a&b"])
@@ -74,7 +80,12 @@ describe("results as JUnit XML", () => {
       [testsuites.name, testsuites.tests, testsuites.failures, testsuites.time],
       [...["practice", "3", "1", "3.412"]],
     );
-    const suites = testsuites.testsuite as { name: string; tests: string; failures: string; testcase: unknown[] }[];
+    const suites = testsuites.testsuite as {
+      name: string;
+      tests: string;
+      failures: string;
+      testcase: unknown[];
+    }[];
     assert.deepEqual(
       suites.map(({ name, tests, failures, testcase }) => [name, tests, failures, testcase.length]),
       [
@@ -88,7 +99,10 @@ describe("results as JUnit XML", () => {
     const [, failed] = read().testsuites.testsuite[0].testcase;
     assert.equal(failed.classname, "practice.counter");
     assert.equal(failed.time, "3.400");
-    assert.match(failed.failure.message, /^it # is \\ "so" <b>&amp; \\u0000\\u001b\[31m\s+and more$/);
+    assert.match(
+      failed.failure.message,
+      /^it # is \\ "so" <b>&amp; \\u0000\\u001b\[31m\s+and more$/,
+    );
     assert.equal(failed.failure["#text"], "npx lab explain practice 8.3-b");
   });
 });
@@ -106,8 +120,14 @@ describe("the end of a table of results", () => {
 });
 
 describe("--only", () => {
-  const checks = ["8.1-a", "8.3-dns", "8.3-http", "8.10-x"].map((id) => published(id, "counter", id));
-  const all = [...checks, published("9.1-version", "overlay", "9.1-version"), published("80.1-y", "late", "y")];
+  const checks = ["8.1-a", "8.3-dns", "8.3-http", "8.10-x"].map((id) =>
+    published(id, "counter", id),
+  );
+  const all = [
+    ...checks,
+    published("9.1-version", "overlay", "9.1-version"),
+    published("80.1-y", "late", "y"),
+  ];
   const cases: readonly (readonly [patterns: readonly string[], ids: readonly string[]])[] = [
     [[], all.map(({ id }) => id)],
     [["8"], ["8.1-a", "8.3-dns", "8.3-http", "8.10-x"]],
@@ -151,7 +171,13 @@ describe("progress", () => {
 
 describe("the matrix", () => {
   it("marks each pair, explains its marks, and lists the faults", () => {
-    const pair = (from: string, to: string, expected: boolean, actual: boolean | undefined, why?: string): Pair => ({
+    const pair = (
+      from: string,
+      to: string,
+      expected: boolean,
+      actual: boolean | undefined,
+      why?: string,
+    ): Pair => ({
       from,
       to,
       expected,

@@ -10,7 +10,8 @@ const input = (policy: string, ...rules: string[]) =>
   firewall("*filter", `:INPUT ${policy} [0:0]`, ...rules.map((each) => `-A INPUT ${each}`));
 
 describe("the firewall between two hosts", () => {
-  const RICH = "--add-rich-rule='rule family=ipv4 source address=10.0.0.13 port port=2379 protocol=tcp accept'";
+  const RICH =
+    "--add-rich-rule='rule family=ipv4 source address=10.0.0.13 port port=2379 protocol=tcp accept'";
   const COMMANDS = {
     ufw: "ufw prepend allow from 10.0.0.13 to any port 2379 proto tcp",
     firewalld: `firewall-cmd ${RICH} && firewall-cmd --permanent ${RICH}`,
@@ -26,7 +27,10 @@ describe("the firewall between two hosts", () => {
     });
 
     it(`has no fault at a port that ${manager} has opened`, () => {
-      assert.deepEqual([...fixes(found, "10.0.0.12", "tcp/2379"), ...fixes(found, "10.0.0.13", "tcp/22")], []);
+      assert.deepEqual(
+        [...fixes(found, "10.0.0.12", "tcp/2379"), ...fixes(found, "10.0.0.13", "tcp/22")],
+        [],
+      );
     });
   }
 
@@ -45,7 +49,8 @@ describe("the firewall between two hosts", () => {
 
   it("blames the first rule that drops the packet, and none that it does not reach", () => {
     const [drop, all] = ["-p tcp -m tcp --dport 2379 -j DROP", "-j DROP"];
-    const blamed = (...rules: string[]) => fixes(input("ACCEPT", ...rules), "10.0.0.12", "tcp/2379");
+    const blamed = (...rules: string[]) =>
+      fixes(input("ACCEPT", ...rules), "10.0.0.12", "tcp/2379");
     assert.deepEqual(blamed("-s 10.0.0.0/24 -j ACCEPT", drop), []);
     assert.deepEqual(blamed("-s 10.0.1.0/24 -j ACCEPT", drop, all), [
       "iptables-nft -t filter -I INPUT -s 10.0.0.12 -d 10.0.0.11 -p tcp --dport 2379 -j ACCEPT",

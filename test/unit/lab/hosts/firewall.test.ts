@@ -12,22 +12,39 @@ import {
   publishing,
 } from "../../../../lab/hosts/firewall/needed.ts";
 import { between, mayHold, rulePathsIn } from "../../../../lab/hosts/firewall/ways.ts";
-import { bridgeNetwork, ENGINES, firewall, firewallIn, NETWORKS, recorded } from "./firewall/samples.ts";
+import {
+  bridgeNetwork,
+  ENGINES,
+  firewall,
+  firewallIn,
+  NETWORKS,
+  recorded,
+} from "./firewall/samples.ts";
 
 const PACKETS = between(["10.1.0.2", "10.2.0.2"], ["br-1", "br-2"]);
-const HEAD = ["*filter", ":FORWARD DROP [0:0]", ":DOCKER-USER - [0:0]", "-A FORWARD -j DOCKER-USER"];
-const title = (...lines: string[]) => foreignRules(firewall(...lines), PACKETS).map((each) => each.what);
+const HEAD = [
+  "*filter",
+  ":FORWARD DROP [0:0]",
+  ":DOCKER-USER - [0:0]",
+  "-A FORWARD -j DOCKER-USER",
+];
+const title = (...lines: string[]) =>
+  foreignRules(firewall(...lines), PACKETS).map((each) => each.what);
 /** Rules of an nftables table that is not the engine's, as JSON. */
 const native = (policy: string, ...rules: readonly unknown[][]) => {
   const [family, table, name] = ["inet", "mine", "forward"];
   const chain = { chain: { family, table, name, hook: "forward", policy } };
-  const listed = rules.map((expr, index) => ({ rule: { family, table, chain: name, handle: index + 1, expr } }));
+  const listed = rules.map((expr, index) => ({
+    rule: { family, table, chain: name, handle: index + 1, expr },
+  }));
   return `rules.nftables ${JSON.stringify({ nftables: [chain, ...listed] })}`;
 };
 const from = (address: string) => ({
   match: { op: "==", left: { payload: { protocol: "ip", field: "saddr" } }, right: address },
 });
-const state = (...states: string[]) => ({ match: { op: "in", left: { ct: { key: "state" } }, right: states } });
+const state = (...states: string[]) => ({
+  match: { op: "in", left: { ct: { key: "state" } }, right: states },
+});
 
 describe("the firewall of an engine", () => {
   for (const engine of ENGINES) {
@@ -41,7 +58,10 @@ describe("the firewall of an engine", () => {
         assert.deepEqual(lostBy(found, NETWORKS), []);
       });
       it("translates addresses, isolates bridges and forwards to published ports", () => {
-        assert.match(masquerade(found, "10.1.0.0/24")?.text ?? "", /10\.1\.0\.0\/24 .*masquerade|masquerade/i);
+        assert.match(
+          masquerade(found, "10.1.0.0/24")?.text ?? "",
+          /10\.1\.0\.0\/24 .*masquerade|masquerade/i,
+        );
         assert.match(masquerade(found, "10.1.0.0/24")?.text ?? "", /10\.1\.0\.0\/24/);
         assert.equal(masquerade(found, "10.3.0.0/24"), undefined);
         assert.match(isolation(found, "br-1", "br-2").at(-1)?.text ?? "", /br-2.* drop$/i);
@@ -63,25 +83,40 @@ describe("the firewall of an engine", () => {
   }
 
   it("whose rules were flushed has lost them; its chains remain", () => {
-    const [all, kept] = [recorded("20.10"), recorded("20.10").filter((line) => !line.startsWith("rules.nft -A "))];
+    const [all, kept] = [
+      recorded("20.10"),
+      recorded("20.10").filter((line) => !line.startsWith("rules.nft -A ")),
+    ];
     const every = "address translation, outbound traffic, isolation";
-    assert.equal(lostInWords(lostBy(firewallIn(...kept), NETWORKS)), `bridge (${every}), n1 (${every}), n2 (${every})`);
+    assert.equal(
+      lostInWords(lostBy(firewallIn(...kept), NETWORKS)),
+      `bridge (${every}), n1 (${every}), n2 (${every})`,
+    );
     const without = (part: string) =>
       lostInWords(lostBy(firewallIn(...all.filter((line) => !line.includes(part))), NETWORKS));
     assert.equal(without("-s 10.1.0.0/24"), "n1 (address translation)");
     assert.equal(without("-i br-1 ! -o br-1 -j ACCEPT"), "n1 (outbound traffic)");
     assert.equal(without("-A DOCKER-ISOLATION-STAGE-2 -o br-2"), "n2 (isolation)");
     // The rules exist, but no packet reaches them.
-    assert.equal(without("-A FORWARD -j DOCKER-ISOLATION"), "bridge (isolation), n1 (isolation), n2 (isolation)");
+    assert.equal(
+      without("-A FORWARD -j DOCKER-ISOLATION"),
+      "bridge (isolation), n1 (isolation), n2 (isolation)",
+    );
   });
   it("whose nftables table was removed has lost everything", () => {
-    const empty = firewallIn("iptables iptables v1.8.9 (nf_tables)", 'rules.nftables {"nftables":[]}');
+    const empty = firewallIn(
+      "iptables iptables v1.8.9 (nf_tables)",
+      'rules.nftables {"nftables":[]}',
+    );
     assert.equal(lostBy(empty, NETWORKS).length, 3);
   });
   it("has lost nothing if the engine is set to write no rules", () => {
     const bare = firewall(...HEAD, ":DOCKER - [0:0]");
     const lost = (command: string) =>
-      lostByEngine(bare, { ...readEngineSettings(readFacts(`dockerd 7 ${command}`)), networks: NETWORKS }).length;
+      lostByEngine(bare, {
+        ...readEngineSettings(readFacts(`dockerd 7 ${command}`)),
+        networks: NETWORKS,
+      }).length;
     assert.deepEqual(["dockerd", "dockerd --iptables=false"].map(lost), [3, 0]);
   });
   it("needs only what a network's options require", () => {
@@ -93,7 +128,10 @@ describe("the firewall of an engine", () => {
       });
     assert.deepEqual(lostBy(bare, [network("name", "br-n", true)]), []);
     assert.deepEqual(lostBy(bare, [network("gateway_mode_ipv4", "routed")]), []);
-    assert.equal(lostInWords(lostBy(bare, [network("enable_ip_masquerade", "false")])), "n (outbound traffic)");
+    assert.equal(
+      lostInWords(lostBy(bare, [network("enable_ip_masquerade", "false")])),
+      "n (outbound traffic)",
+    );
   });
   it("is unknown if its rules may be in nftables and no command lists them", () => {
     assert.deepEqual(lostBy(firewall("*filter", ":FORWARD ACCEPT [0:0]"), NETWORKS), []);
@@ -106,7 +144,11 @@ describe("foreign rules", () => {
     const [one] = foreignRules(firewall(...HEAD, accept, "-A FORWARD -o br-1 -j DOCKER"), PACKETS);
     assert.match(one?.what ?? "", /^iptables .*: -A DOCKER-USER -p icmp -j ACCEPT \(.*through/);
     assert.equal(one?.fix, "iptables -t filter -D DOCKER-USER -p icmp -j ACCEPT");
-    const direct = ["*nat", ":POSTROUTING ACCEPT [0:0]", "-A POSTROUTING -s 10.1.0.2/32 -p tcp -j RETURN"];
+    const direct = [
+      "*nat",
+      ":POSTROUTING ACCEPT [0:0]",
+      "-A POSTROUTING -s 10.1.0.2/32 -p tcp -j RETURN",
+    ];
     assert.match(title(...direct).join(), /table nat .*RETURN \(.*source address/);
     const raw = ["*raw", ":PREROUTING ACCEPT [0:0]", "-A PREROUTING -s 10.1.0.2/32 -j DROP"];
     assert.match(title(...raw).join(), /^iptables .*table raw .*drops/);
@@ -125,7 +167,10 @@ describe("foreign rules", () => {
   });
   it("are not to be removed if they keep others out too", () => {
     for (const condition of ["", "! -s 10.9.0.1/32 ", "-m conntrack --ctstate NEW "]) {
-      const [found] = foreignRules(firewall(...HEAD, `-A DOCKER-USER ${condition}-j DROP`), PACKETS);
+      const [found] = foreignRules(
+        firewall(...HEAD, `-A DOCKER-USER ${condition}-j DROP`),
+        PACKETS,
+      );
       assert.doesNotMatch(found?.fix ?? assert.fail(condition), / -D /);
     }
   });
@@ -137,7 +182,9 @@ describe("foreign rules", () => {
       "-A POSTROUTING -s 10.1.0.2/32 -d 10.1.0.2/32 -p tcp -m tcp --dport 80 -j MASQUERADE",
     ];
     const fixes = (...blocks: string[]) =>
-      foreignRules(firewall(...nat, foreign, ...engines), between(blocks, ["br-1"])).map(({ fix }) => fix);
+      foreignRules(firewall(...nat, foreign, ...engines), between(blocks, ["br-1"])).map(
+        ({ fix }) => fix,
+      );
     assert.deepEqual(fixes("10.1.0.0/24"), [`iptables -t nat ${foreign.replace("-A", "-D")}`]);
     assert.deepEqual(fixes("10.2.0.0/24", "10.1.0.8"), []);
   });
@@ -145,7 +192,9 @@ describe("foreign rules", () => {
     const packets = between(["10.1.0.2"], ["br-1"], ["eth0"]);
     const found = (condition: string) =>
       ["ACCEPT", "DROP"].map(
-        (target) => foreignRules(firewall(...HEAD, `-A DOCKER-USER ${condition} -j ${target}`), packets).length,
+        (target) =>
+          foreignRules(firewall(...HEAD, `-A DOCKER-USER ${condition} -j ${target}`), packets)
+            .length,
       );
     assert.deepEqual(found("-i br-1"), [1, 1]);
     assert.deepEqual(found("-i br-1 -o br-1"), [1, 1]);
@@ -178,8 +227,12 @@ describe("foreign rules", () => {
     assert.deepEqual(title(...HEAD, ":INPUT ACCEPT [0:0]", "-A INPUT -j DROP"), []);
   });
   it("drop packets that are lost, and accept those that arrive", () => {
-    const [drop, accept] = [firewall(...HEAD, "-A DOCKER-USER -j DROP"), firewall(...HEAD, "-A DOCKER-USER -j ACCEPT")];
-    const count = (rules: typeof drop, failure: "lost" | "arrived") => foreignRules(rules, PACKETS, failure).length;
+    const [drop, accept] = [
+      firewall(...HEAD, "-A DOCKER-USER -j DROP"),
+      firewall(...HEAD, "-A DOCKER-USER -j ACCEPT"),
+    ];
+    const count = (rules: typeof drop, failure: "lost" | "arrived") =>
+      foreignRules(rules, PACKETS, failure).length;
     assert.deepEqual([count(drop, "lost"), count(drop, "arrived")], [1, 0]);
     assert.deepEqual([count(accept, "lost"), count(accept, "arrived")], [0, 1]);
   });
@@ -202,7 +255,10 @@ describe("foreign rules", () => {
   it("of nftables are found beside those of an engine of either kind", () => {
     for (const engine of ENGINES) {
       const lines = recorded(engine).filter((line) => !line.startsWith("rules.nftables "));
-      const [one] = foreignRules(firewallIn(...lines, native("accept", [from("10.1.0.2"), { drop: null }])), PACKETS);
+      const [one] = foreignRules(
+        firewallIn(...lines, native("accept", [from("10.1.0.2"), { drop: null }])),
+        PACKETS,
+      );
       assert.match(one?.what ?? "", /inet mine .*forward ip saddr 10\.1\.0\.2 drop/);
       assert.equal(one?.fix, "nft delete rule inet mine forward handle 1");
     }

@@ -7,7 +7,11 @@ import { UFW_LIMIT } from "../../../support/hosts/ufwLimit.ts";
 const LOGIN = { client: "192.0.2.1", server: "192.0.2.11", port: "22" };
 const SSH = "-p tcp -m tcp --dport 22";
 
-const ufwAfter = (rule: string) => ["*filter", `-A ufw-user-input ${rule} ${SSH} -j ACCEPT`, ...UFW_LIMIT];
+const ufwAfter = (rule: string) => [
+  "*filter",
+  `-A ufw-user-input ${rule} ${SSH} -j ACCEPT`,
+  ...UFW_LIMIT,
+];
 const own = (rule: string) => ["*filter", ":INPUT DROP [0:0]", `-A INPUT ${SSH} ${rule}`];
 
 const CASES: readonly [what: string, rules: readonly string[], level?: Level][] = [

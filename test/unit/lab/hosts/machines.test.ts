@@ -1,6 +1,11 @@
 import assert from "node:assert/strict";
 import { readFacts } from "../../../../lab/hosts/facts.ts";
-import { expectedMachines, type HostMachine, machineNames, parseMachines } from "../../../../lab/hosts/machines.ts";
+import {
+  expectedMachines,
+  type HostMachine,
+  machineNames,
+  parseMachines,
+} from "../../../../lab/hosts/machines.ts";
 import { judgeMachines } from "../../../../lab/operate/doctor/vms.ts";
 import { machineOf, machineSteps } from "../../../../lab/operate/repair/machines.ts";
 import { machineFaults } from "../../../../lab/verify/findings/machine.ts";
@@ -24,7 +29,12 @@ describe("virtual machines of this host", () => {
     ];
     assert.deepEqual(parseMachines(readFacts(lines.join("\n"))), [
       { name: "a", owner: OWNER, state: "running", what: "" },
-      { name: "b", owner: "-", state: "damaged", what: "its disk cannot be read: qemu-img: Could not open 'b'" },
+      {
+        name: "b",
+        owner: "-",
+        state: "damaged",
+        what: "its disk cannot be read: qemu-img: Could not open 'b'",
+      },
     ]);
     assert.equal(parseMachines(readFacts("machine.hidden ann\n")), undefined);
   });
@@ -60,8 +70,14 @@ describe("virtual machines of this host", () => {
   it("are faults unless they run, and only those that cannot be reached keep from looking", () => {
     assert.deepEqual(machineFaults(machine("running"), "x"), []);
     const [stopped] = machineFaults(machine("stopped", "none of its processes is running"), "x");
-    assert.deepEqual([stopped?.id, stopped?.level, stopped?.fix], ["machine", "skipped", "npx lab recover x"]);
-    assert.match(stopped?.what ?? "", / dockernet-x-docker-node1\b.*: none of its processes is running$/);
+    assert.deepEqual(
+      [stopped?.id, stopped?.level, stopped?.fix],
+      ["machine", "skipped", "npx lab recover x"],
+    );
+    assert.match(
+      stopped?.what ?? "",
+      / dockernet-x-docker-node1\b.*: none of its processes is running$/,
+    );
     assert.equal(machineFaults(machine("unsupervised"), "x")[0]?.level, "problem");
   });
 
@@ -69,7 +85,10 @@ describe("virtual machines of this host", () => {
     const fixes = (["running", "stopped", "damaged"] as const).map(
       (state) => judgeMachines([machine(state)], "x")[0]?.fix,
     );
-    assert.match(fixes.join("\n"), /^\nnpx pulumi up -s x\b.* its disk\nnpx lab recover x\b.* empty disk$/);
+    assert.match(
+      fixes.join("\n"),
+      /^\nnpx pulumi up -s x\b.* its disk\nnpx lab recover x\b.* empty disk$/,
+    );
     assert.equal(judgeMachines(undefined, "x")[0]?.level, "skipped");
     assert.deepEqual(judgeMachines([], "x"), []);
   });
@@ -78,11 +97,15 @@ describe("virtual machines of this host", () => {
     const does = (...machines: HostMachine[]) => machineSteps("x", machines).map((step) => step.id);
     assert.deepEqual(does(), []);
     assert.deepEqual(does(machine("stopped"), machine("disconnected")), ["machine-stopped"]);
-    assert.deepEqual(does(machine("damaged"), machine("stopped")), ["machine-stopped", "machine-lost"]);
+    assert.deepEqual(does(machine("damaged"), machine("stopped")), [
+      "machine-stopped",
+      "machine-lost",
+    ]);
   });
 
   it("are one resource, on which everything on them depends", () => {
-    const urn = (name: string) => `urn:pulumi:x::dockernet::dockernet:index:PracticeVm$command:local:Command::${name}`;
+    const urn = (name: string) =>
+      `urn:pulumi:x::dockernet::dockernet:index:PracticeVm$command:local:Command::${name}`;
     const resources = ["docker-node1-ready", "docker-node2", "docker-node1"].map((name) => ({
       urn: urn(name),
       type: "command:local:Command",

@@ -70,8 +70,17 @@ describe("a reader of a host's output", () => {
 
   it("returns a container's links, by their aliases, and the output of its last health check", () => {
     const Log = [{ Output: "no\n" }, { Output: "connection refused\n" }];
-    const State = { ...inspected().State, Running: false, ExitCode: 137, Health: { Status: "unhealthy", Log } };
-    const HostConfig = { NetworkMode: "default", Links: ["/a-test7:/a-test8/test7"], ExtraHosts: ["db:10.0.0.9"] };
+    const State = {
+      ...inspected().State,
+      Running: false,
+      ExitCode: 137,
+      Health: { Status: "unhealthy", Log },
+    };
+    const HostConfig = {
+      NetworkMode: "default",
+      Links: ["/a-test7:/a-test8/test7"],
+      ExtraHosts: ["db:10.0.0.9"],
+    };
     const [container] = readContainers(JSON.stringify([inspected({ State, HostConfig })]));
     assert.equal(container?.health, "unhealthy");
     assert.equal(container.details.health, "connection refused");
@@ -92,7 +101,10 @@ describe("a reader of a host's output", () => {
     const named = { ...network, Options: { "com.docker.network.bridge.name": "docker0" } };
     const [one, other] = readNetworks(JSON.stringify([network, named]));
     assert.deepEqual([one?.bridge, other?.bridge], ["br-0123456789ab", "docker0"]);
-    assert.deepEqual([one?.subnets, one?.gateway, one?.internal], [["10.1.0.0/24"], undefined, false]);
+    assert.deepEqual(
+      [one?.subnets, one?.gateway, one?.internal],
+      [["10.1.0.0/24"], undefined, false],
+    );
   });
 
   it("returns the kind of an interface, which ip link shows without addresses", () => {
@@ -107,10 +119,28 @@ describe("a reader of a host's output", () => {
       stats64: { rx: { packets: 3 }, tx: { packets: 5 } },
     };
     const vlan = { ...vxlan, ifname: "v", linkinfo: { info_kind: "vlan", info_data: { id: 12 } } };
-    const bridge = { ifindex: 8, ifname: "br0", flags, linkinfo: { info_kind: "bridge", info_data: { id: "8000.0" } } };
-    const [first, second, third] = parseInterfaces(JSON.stringify([vxlan, vlan, bridge]), "ip link");
-    assert.deepEqual(first?.link, { mac: "4a:f6:00:00:00:01", mtu: 1450, vni: 257, mode: undefined, rx: 3, tx: 5 });
-    assert.deepEqual([second?.link.vni, third?.link.vni, third?.addresses], [undefined, undefined, []]);
+    const bridge = {
+      ifindex: 8,
+      ifname: "br0",
+      flags,
+      linkinfo: { info_kind: "bridge", info_data: { id: "8000.0" } },
+    };
+    const [first, second, third] = parseInterfaces(
+      JSON.stringify([vxlan, vlan, bridge]),
+      "ip link",
+    );
+    assert.deepEqual(first?.link, {
+      mac: "4a:f6:00:00:00:01",
+      mtu: 1450,
+      vni: 257,
+      mode: undefined,
+      rx: 3,
+      tx: 5,
+    });
+    assert.deepEqual(
+      [second?.link.vni, third?.link.vni, third?.addresses],
+      [undefined, undefined, []],
+    );
     assert.throws(() => parseInterfaces("x", "ip link"), /^Error: ip link .*"x"$/);
   });
 
@@ -118,7 +148,13 @@ describe("a reader of a host's output", () => {
     const flags = ["UP", "LOWER_UP"];
     const macvlan = { info_kind: "macvlan", info_data: { mode: "bridge", flags: ["nopromisc"] } };
     const moved = { ifindex: 9, ifname: "eth0", link_index: 4, flags, linkinfo: macvlan };
-    const parent = { ifindex: 4, ifname: "veth-lan", link_index: 2, flags, linkinfo: { info_kind: "veth" } };
+    const parent = {
+      ifindex: 4,
+      ifname: "veth-lan",
+      link_index: 2,
+      flags,
+      linkinfo: { info_kind: "veth" },
+    };
     const shim = { ifindex: 5, ifname: "shim", link: "veth-lan", flags, linkinfo: macvlan };
     const ipvlan = { ...moved, ifname: "eth1", linkinfo: { info_kind: "ipvlan" } };
     const found = parseInterfaces(JSON.stringify([moved, parent, shim, ipvlan]));
@@ -140,7 +176,13 @@ describe("a reader of a host's output", () => {
       prefixlen,
     });
     const lo = { ifindex: 1, ifname: "lo", ifalias: "p/s", flags: ["UP", "LOWER_UP"] };
-    const plug = { ifindex: 5, ifname: "veth1", link_index: 6, master: "br-1", flags: ["NO-CARRIER", "UP", "M-DOWN"] };
+    const plug = {
+      ifindex: 5,
+      ifname: "veth1",
+      link_index: 6,
+      master: "br-1",
+      flags: ["NO-CARRIER", "UP", "M-DOWN"],
+    };
     const json = JSON.stringify([
       { ...lo, addr_info: [inet("127.0.0.1", 8), inet("::1", 128), inet("10.0.0.1", 24)] },
       plug,
@@ -156,7 +198,8 @@ describe("a reader of a host's output", () => {
     );
     const [loopback, veth] = parseInterfaces(json);
     assert.deepEqual([loopback?.alias, veth?.peer, veth?.master], ["p/s", 6, "br-1"]);
-    for (const wrong of ['{"ifname":"lo"}', "1: lo: <LOOPBACK>"]) assert.throws(() => readInterfaces(wrong));
+    for (const wrong of ['{"ifname":"lo"}', "1: lo: <LOOPBACK>"])
+      assert.throws(() => readInterfaces(wrong));
   });
 
   it("accepts an interface without carrier that is up, but a veth end only with its other end", () => {

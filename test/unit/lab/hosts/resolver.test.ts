@@ -17,7 +17,13 @@ describe("a container's hosts file", () => {
   const { folder, program } = fakeProgramsHere();
   const [inside, source] = [join(folder, "inside"), join(folder, "source")];
   const container = (hostsFile = source, mounts = ["/etc/hosts"]) => {
-    const details = { hostsFile, resolverFile: hostsFile, mounts, links: new Map(), extraHosts: [] };
+    const details = {
+      hostsFile,
+      resolverFile: hostsFile,
+      mounts,
+      links: new Map(),
+      extraHosts: [],
+    };
     return { id: "c0ffee", name: "web", pid: 0, addresses: {}, details } as never;
   };
   const has = (text: string) => {
@@ -28,7 +34,10 @@ describe("a container's hosts file", () => {
   it("is read to its last line at the limit, and refused above it", async () => {
     has("10.0.0.1 DB # db2".padStart(MAX_BYTES, "\n"));
     const { text } = await etcFile(here(), "hosts", container());
-    assert.deepEqual([addressesInHosts(text, "db"), addressesInHosts(text, "db2")], [["10.0.0.1"], []]);
+    assert.deepEqual(
+      [addressesInHosts(text, "db"), addressesInHosts(text, "db2")],
+      [["10.0.0.1"], []],
+    );
     program("docker", "yes ''");
     await assert.rejects(etcFile(here(), "hosts", container()), ProbeError);
   });
@@ -37,13 +46,21 @@ describe("a container's hosts file", () => {
     writeFileSync(source, "10.0.0.1 db\n");
     program("docker", "printf '>0'; exit 1");
     await assert.rejects(resolverOf(here(), container()), ProbeError);
-    await assert.rejects(hostsFileFaults({ session: here([]) } as never, container(), []), ProbeError);
+    await assert.rejects(
+      hostsFileFaults({ session: here([]) } as never, container(), []),
+      ProbeError,
+    );
   });
 
   it("may be written only if it is the engine's copy", async () => {
     has("");
     const copy = join(folder, "containers", "0".repeat(64), "hosts");
-    const containers = [container(copy, []), container(copy), container(copy, ["/etc"]), container(source, [])];
+    const containers = [
+      container(copy, []),
+      container(copy),
+      container(copy, ["/etc"]),
+      container(source, []),
+    ];
     const files = await Promise.all(containers.map((each) => etcFile(here(), "hosts", each)));
     assert.deepEqual(
       files.map((file) => file.copy),
@@ -62,14 +79,20 @@ describe("a container's hosts file", () => {
 describe("a search for a name", () => {
   const numbers = Array.from({ length: 100 }, (_, index) => index + 1);
   const settings = readResolvConf(
-    ["search replaced", ...numbers.map((n) => `nameserver 192.0.2.${n}`), `search d${numbers.join(" d")}`].join("\n"),
+    [
+      "search replaced",
+      ...numbers.map((n) => `nameserver 192.0.2.${n}`),
+      `search d${numbers.join(" d")}`,
+    ].join("\n"),
   );
   const SILENCE: ProbeAnswer = { ok: false, result: "silence" };
   /** The first server is down. */
   const knowing =
     (known: string) =>
     async (server: string, name: string): Promise<ProbeAnswer> =>
-      server === "192.0.2.1" ? SILENCE : { ok: true, result: "reply", addresses: name === known ? [server] : [] };
+      server === "192.0.2.1"
+        ? SILENCE
+        : { ok: true, result: "reply", addresses: name === known ? [server] : [] };
 
   it("stops at the first address", async () => {
     let queries = 0;
@@ -81,7 +104,9 @@ describe("a search for a name", () => {
   });
 
   it("goes on to the limit with the first server that answers", async () => {
-    assert.deepEqual((await searchFor("db", settings, knowing(`db.d${MAX_DOMAINS}`))).addresses, ["192.0.2.2"]);
+    assert.deepEqual((await searchFor("db", settings, knowing(`db.d${MAX_DOMAINS}`))).addresses, [
+      "192.0.2.2",
+    ]);
   });
 
   it("does not call a name unknown that may be past the limit", async () => {
@@ -101,10 +126,14 @@ describe("a DNS probe", () => {
     program("base64", `${base64} "$@" | ${inParts}`);
     program("dd", `${dd} "$@" | ${inParts}`);
     // A whole query can be read as a reply without addresses.
-    const echo = createSocket("udp4", (bytes, { port, address }) => echo.send(bytes, port, address));
+    const echo = createSocket("udp4", (bytes, { port, address }) =>
+      echo.send(bytes, port, address),
+    );
     await once(echo.bind(0, "127.0.0.1"), "listening");
     const outcome = (command: readonly string[]) =>
-      here().outcome(command.map((word) => word.replace("$0/53", () => `$0/${echo.address().port}`)));
+      here().outcome(
+        command.map((word) => word.replace("$0/53", () => `$0/${echo.address().port}`)),
+      );
     const from = { host: { session: { outcome } }, enter: [] } as never;
     const answer = await dnsProbe("127.0.0.1", "postgresql")
       .send(from, 10)

@@ -5,16 +5,20 @@ import { bridgeFaults } from "../../../../lab/network/drivers/bridge.ts";
 
 describe("docker inspect's output for several objects", () => {
   const told = (stderr: string, stdout = "[1]") =>
-    inspected("docker-node1", () => Promise.reject(Object.assign(new Error(), { stdout, stderr })), "container", [
-      "test12",
-      "test13",
-    ]);
+    inspected(
+      "docker-node1",
+      () => Promise.reject(Object.assign(new Error(), { stdout, stderr })),
+      "container",
+      ["test12", "test13"],
+    );
 
   it("is used for the existing ones if another is missing, whatever ssh prints", async () => {
     assert.equal(await told("Error: No such container: test13\n"), "[1]");
     assert.equal(await told("Error response from daemon: network demo not found\n"), "[1]");
     assert.equal(
-      await told("mux_client_request_session: session request failed\nError: No such container: test13\n"),
+      await told(
+        "mux_client_request_session: session request failed\nError: No such container: test13\n",
+      ),
       "[1]",
     );
   });
@@ -27,7 +31,10 @@ describe("docker inspect's output for several objects", () => {
       "ssh: connect to host 192.0.2.1 port 22: Connection timed out\n",
     ])
       await assert.rejects(told(stderr), silent, stderr);
-    await assert.rejects(told("Error: No such container: test13\nerror during connect: EOF\n", "[]"), silent);
+    await assert.rejects(
+      told("Error: No such container: test13\nerror during connect: EOF\n", "[]"),
+      silent,
+    );
   });
 });
 
@@ -37,7 +44,10 @@ const bridgeNetwork = (...blocks: readonly object[]) => ({
   Name: "bridge",
   Driver: "bridge",
   IPAM: { Driver: "default", Options: null, Config: blocks },
-  Options: { "com.docker.network.bridge.default_bridge": "true", "com.docker.network.bridge.name": "docker0" },
+  Options: {
+    "com.docker.network.bridge.default_bridge": "true",
+    "com.docker.network.bridge.name": "docker0",
+  },
   Labels: {},
 });
 
@@ -46,7 +56,13 @@ const docker0 = (...addresses: readonly string[]) => ({
   ifindex: 3,
   ifname: "docker0",
   flags: ["NO-CARRIER", "BROADCAST", "MULTICAST", "UP"],
-  addr_info: addresses.map((local) => ({ family: "inet", local, prefixlen: 16, scope: "global", label: "docker0" })),
+  addr_info: addresses.map((local) => ({
+    family: "inet",
+    local,
+    prefixlen: 16,
+    scope: "global",
+    label: "docker0",
+  })),
 });
 
 describe("the address of docker0", () => {
@@ -67,14 +83,20 @@ describe("the address of docker0", () => {
   };
 
   it("is the engine's, which it reports from its second start on", async () => {
-    const { network, asked } = await networkOf([{ Subnet: "172.17.0.0/16", Gateway: "172.17.0.1" }], []);
+    const { network, asked } = await networkOf(
+      [{ Subnet: "172.17.0.0/16", Gateway: "172.17.0.1" }],
+      [],
+    );
     assert.equal(network.gateway, "172.17.0.1");
     assert.equal(asked.length, 2);
   });
   it("is the interface's own after an engine's very first start, whatever other addresses it has", async () => {
     const { network } = await networkOf([{ Subnet: "172.17.0.0/16" }], ["192.0.2.1", "172.17.0.9"]);
     assert.equal(network.gateway, "172.17.0.9");
-    assert.deepEqual(bridgeFaults(network, parseInterfaces(JSON.stringify([docker0("172.17.0.9")]))), []);
+    assert.deepEqual(
+      bridgeFaults(network, parseInterfaces(JSON.stringify([docker0("172.17.0.9")]))),
+      [],
+    );
   });
   it("is the IPv4 one if there are others", async () => {
     const six = { Subnet: "fd00::/64", Gateway: "fd00::1" };

@@ -14,7 +14,9 @@ import { openSession } from "../../../../lab/hosts/sessions.ts";
 const answering = (answers: Readonly<Record<string, unknown>>) =>
   openSession("node", (command) => {
     const path = command.at(-1)?.replace(/^http:\/\/[^/]+/, "") ?? "";
-    return path in answers ? Promise.resolve(JSON.stringify(answers[path])) : Promise.reject(new Error("refused"));
+    return path in answers
+      ? Promise.resolve(JSON.stringify(answers[path]))
+      : Promise.reject(new Error("refused"));
   });
 const NETWORK = "/docker/network/v1.0/network/abc";
 
@@ -29,7 +31,10 @@ describe("a host's own etcd", () => {
       ],
     },
     "/v2/stats/self": { name: "a", id: "1", state: "StateLeader" },
-    [`/v2/keys${NETWORK}/`]: { action: "get", node: { key: NETWORK, value: '{"id":"abc","name":"demo"}' } },
+    [`/v2/keys${NETWORK}/`]: {
+      action: "get",
+      node: { key: NETWORK, value: '{"id":"abc","name":"demo"}' },
+    },
     "/v2/keys/docker/network/v1.0/network/def/": { errorCode: 100, message: "Key not found" },
     "/v2/keys/docker?recursive=true": {
       node: {
@@ -37,7 +42,11 @@ describe("a host's own etcd", () => {
         dir: true,
         nodes: [
           { key: NETWORK, value: "{}" },
-          { key: "/docker/nodes", dir: true, nodes: [{ key: "/docker/nodes/10.0.0.1:2375", value: "" }] },
+          {
+            key: "/docker/nodes",
+            dir: true,
+            nodes: [{ key: "/docker/nodes/10.0.0.1:2375", value: "" }],
+          },
           { key: "/docker/network/v1.0/gone", dir: true },
         ],
       },
@@ -67,12 +76,19 @@ describe("a host's own etcd", () => {
 
   it("is unhealthy without a quorum, and undefined if it does not answer", async () => {
     assert.equal(
-      await etcdHealthy(answering({ "/v2/keys/?quorum=true": { errorCode: 300, message: "Raft Internal Error" } })),
+      await etcdHealthy(
+        answering({ "/v2/keys/?quorum=true": { errorCode: 300, message: "Raft Internal Error" } }),
+      ),
       false,
     );
     const silent = answering({});
     assert.deepEqual(
-      [await etcdVersion(silent), await etcdHealthy(silent), await etcdSelf(silent), await etcdMembers(silent)],
+      [
+        await etcdVersion(silent),
+        await etcdHealthy(silent),
+        await etcdSelf(silent),
+        await etcdMembers(silent),
+      ],
       [undefined, false, undefined, undefined],
     );
     await assert.rejects(storeKeys(silent));

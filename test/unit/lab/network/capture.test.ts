@@ -14,7 +14,9 @@ const SEEDED = { seed: 4789 };
 const hex = (text: string) => Buffer.from(text.replaceAll(" ", ""), "hex");
 /** An ICMP echo between two addresses of 10.0.0.0/24. */
 const echo = (type: string, from: string, to: string) =>
-  hex(`${"02".repeat(12)} 0800 4500001c 00074000 40010000 0a0000${from} 0a0000${to} ${type}000000 00010001`);
+  hex(
+    `${"02".repeat(12)} 0800 4500001c 00074000 40010000 0a0000${from} 0a0000${to} ${type}000000 00010001`,
+  );
 const [NEAR, FAR] = ["near", "fär"].map((name) => ({ name, node: `container:${name}` })) as [
   CapturePoint,
   CapturePoint,
@@ -34,7 +36,10 @@ const SIGHTINGS = [
 ];
 
 function linedUp(sightings: typeof SIGHTINGS) {
-  const journeys = new Journeys({ places: [NEAR, FAR], addresses: ["10.0.0.1", "10.0.0.2", "10.0.0.3"] });
+  const journeys = new Journeys({
+    places: [NEAR, FAR],
+    addresses: ["10.0.0.1", "10.0.0.2", "10.0.0.3"],
+  });
   for (const each of sightings) journeys.add(each, 5);
   assert.deepEqual(journeys.take(5), []);
   return journeys.take(6);
@@ -42,22 +47,27 @@ function linedUp(sightings: typeof SIGHTINGS) {
 
 describe("a capture", () => {
   it("lines up each packet through NAT, in whatever order its sightings arrive", () => {
-    const property = fc.property(fc.shuffledSubarray(SIGHTINGS, { minLength: SIGHTINGS.length }), (sightings) => {
-      const hops = linedUp(sightings).map((each) =>
-        reportOf(each).hops.map(({ at, source, nat }) => `${at} ${source} ${nat}`),
-      );
-      assert.deepEqual(hops, [
-        ["near 10.0.0.1 false", "fär 10.0.0.2 true"],
-        ["fär 10.0.0.3 false", "near 10.0.0.3 true"],
-      ]);
-    });
+    const property = fc.property(
+      fc.shuffledSubarray(SIGHTINGS, { minLength: SIGHTINGS.length }),
+      (sightings) => {
+        const hops = linedUp(sightings).map((each) =>
+          reportOf(each).hops.map(({ at, source, nat }) => `${at} ${source} ${nat}`),
+        );
+        assert.deepEqual(hops, [
+          ["near 10.0.0.1 false", "fär 10.0.0.2 true"],
+          ["fär 10.0.0.3 false", "near 10.0.0.3 true"],
+        ]);
+      },
+    );
     fc.assert(property, SEEDED);
     assert.equal(linedUp([...SIGHTINGS, ...SIGHTINGS]).length, 4, "repeated packets stay apart");
   });
 
   it("decodes any bytes into text without control characters", () => {
     const property = fc.property(fc.nat(42), fc.uint8Array({ maxLength: 80 }), (kept, rest) => {
-      const { summary, source } = decode(Buffer.concat([echo("08", "01", "02").subarray(0, kept), rest]));
+      const { summary, source } = decode(
+        Buffer.concat([echo("08", "01", "02").subarray(0, kept), rest]),
+      );
       assert.match(summary + source.address, /^[ -~]+$/);
     });
     fc.assert(property, { ...SEEDED, numRuns: 1_000 });
@@ -84,7 +94,10 @@ describe("a capture", () => {
     assert.equal(readPcapng(file.subarray(0, -1)), undefined);
     const damaged = (at: number, byte: number) =>
       (readPcapng(Buffer.from(file).fill(byte, at, at + 1))?.length ?? 0) <= 3;
-    fc.assert(fc.property(fc.nat(file.length - 1), fc.nat(255), damaged), { ...SEEDED, numRuns: 1_000 });
+    fc.assert(fc.property(fc.nat(file.length - 1), fc.nat(255), damaged), {
+      ...SEEDED,
+      numRuns: 1_000,
+    });
   });
 
   it("ends on its host when the connection falls silent", async () => {

@@ -38,16 +38,24 @@ const PIECES = [
   ..."'\"\\ \t\r\n\x1b\x03\x7f\u202e\u2028é😀*~#|>=-a1",
 ];
 const textsOf = (pieces: readonly string[], numRuns: number): string[] =>
-  fc.sample(fc.string({ unit: fc.constantFrom(...pieces), minLength: 2, maxLength: 8 }), { seed: 1, numRuns });
+  fc.sample(fc.string({ unit: fc.constantFrom(...pieces), minLength: 2, maxLength: 8 }), {
+    seed: 1,
+    numRuns,
+  });
 const TEXTS = [...PIECES, ...textsOf(PIECES, 30)];
 
 /** The only rule of a firewall, as iptables-save prints it. */
 function ruleWith(options: string): Rule {
-  const [rule, ...more] = firewall("*filter", ...`[1:1] -A INPUT ${options} -j DROP`.split("\n"), "COMMIT").rules;
+  const [rule, ...more] = firewall(
+    "*filter",
+    ...`[1:1] -A INPUT ${options} -j DROP`.split("\n"),
+    "COMMIT",
+  ).rules;
   assert.deepEqual([rule?.target, more], ["DROP", []]);
   return rule ?? assert.fail();
 }
-const commented = (text: string): Rule => ruleWith(`-m comment --comment "${text.replace(/["'\\]/g, "\\$&")}"`);
+const commented = (text: string): Rule =>
+  ruleWith(`-m comment --comment "${text.replace(/["'\\]/g, "\\$&")}"`);
 
 const fixOf = ([finding]: readonly Finding[]): string => finding?.fix ?? assert.fail("no fix");
 const netnsOf = (name: string, more: object = {}) =>
@@ -67,38 +75,78 @@ const PRODUCERS: Readonly<Record<string, (text: string) => Case | Promise<Case>>
   ],
   "the interface of a rule": (text) => {
     const name = text.replace(/[ \n-]/g, "_");
-    return [ruleWith(`! -i ${name} -o ${name}`).removal, call("iptables -t filter -D INPUT ! -i X -o X -j DROP", name)];
+    return [
+      ruleWith(`! -i ${name} -o ${name}`).removal,
+      call("iptables -t filter -D INPUT ! -i X -o X -j DROP", name),
+    ];
   },
   "the table of an nftables rule": (text) => {
     const rule = { family: "inet", table: `;${text}`, chain: text, handle: 4 };
-    const [read] = readNftables(JSON.stringify({ nftables: [{ rule: { ...rule, expr: [] } }] }), []).rules;
-    return [read?.removal ?? "", ["nft", "-j", JSON.stringify({ nftables: [{ delete: { rule } }] })]];
+    const [read] = readNftables(
+      JSON.stringify({ nftables: [{ rule: { ...rule, expr: [] } }] }),
+      [],
+    ).rules;
+    return [
+      read?.removal ?? "",
+      ["nft", "-j", JSON.stringify({ nftables: [{ delete: { rule } }] })],
+    ];
   },
   "an nftables chain whose policy drops": (text) => {
-    const chain = { family: "inet", table: "t", name: `;${text}`, type: "filter", hook: "forward", prio: -5 };
-    const read = readNftables(JSON.stringify({ nftables: [{ chain: { ...chain, policy: "drop" } }] }), []);
+    const chain = {
+      family: "inet",
+      table: "t",
+      name: `;${text}`,
+      type: "filter",
+      hook: "forward",
+      prio: -5,
+    };
+    const read = readNftables(
+      JSON.stringify({ nftables: [{ chain: { ...chain, policy: "drop" } }] }),
+      [],
+    );
     const appended = (match: object) => {
-      const rule = { family: "inet", table: "t", chain: chain.name, expr: [{ match }, { accept: null }] };
+      const rule = {
+        family: "inet",
+        table: "t",
+        chain: chain.name,
+        expr: [{ match }, { accept: null }],
+      };
       return ["nft", "-j", JSON.stringify({ nftables: [{ add: { rule } }] })];
     };
     return [
       fixOf(dropping({ ...read, hasNftables: true }, {})),
-      ...["docker*", "br-*"].map((right) => appended({ op: "==", left: { meta: { key: "iifname" } }, right })),
+      ...["docker*", "br-*"].map((right) =>
+        appended({ op: "==", left: { meta: { key: "iifname" } }, right }),
+      ),
       appended({ op: "in", left: { ct: { key: "state" } }, right: ["established", "related"] }),
     ];
   },
   "a chain in two commands, which a second shell runs": (text) => {
     const name = `${text}.`;
-    const chain = { backend: "nft", table: "filter", name, hook: "forward", policy: "DROP" } as const;
+    const chain = {
+      backend: "nft",
+      table: "filter",
+      name,
+      hook: "forward",
+      policy: "DROP",
+    } as const;
     return [
-      commandIn(netnsOf(text), admitting(undefined, chain, { protocol: "icmp", source: "a", destination: "b" })),
+      commandIn(
+        netnsOf(text),
+        admitting(undefined, chain, { protocol: "icmp", source: "a", destination: "b" }),
+      ),
       ["enter", text],
       call("iptables-nft -t filter -I X -s a -d b -p icmp -j ACCEPT", name),
-      call("iptables-nft -t filter -I X -s b -d a -m conntrack --ctstate ESTABLISHED -j ACCEPT", name),
+      call(
+        "iptables-nft -t filter -I X -s b -d a -m conntrack --ctstate ESTABLISHED -j ACCEPT",
+        name,
+      ),
     ];
   },
   "an interface on a path": (name) => [
-    fixOf(downLinks([{ netns: netnsOf("n", { enter: [] }), device: { name, state: "down" } } as never])),
+    fixOf(
+      downLinks([{ netns: netnsOf("n", { enter: [] }), device: { name, state: "down" } } as never]),
+    ),
     call("ip link set dev X up", name),
   ],
   "an interface in a container": (name) => [
@@ -110,13 +158,18 @@ const PRODUCERS: Readonly<Record<string, (text: string) => Case | Promise<Case>>
     call("ip link delete X", name),
   ],
   "a bridge": (name) => [
-    fixOf(bridgeFaults(bridgeNetwork("n", name, "10.0.0.0/24"), [{ name, state: "down" } as never])),
+    fixOf(
+      bridgeFaults(bridgeNetwork("n", name, "10.0.0.0/24"), [{ name, state: "down" } as never]),
+    ),
     call("ip link set dev X up", name),
   ],
   "the table of a route": async (table) => {
     const read = async () => JSON.stringify([{ type: "blackhole", dst: "default", table }]);
     const at = netnsOf("n", { enter: [], host: { session: { readOrUndefined: read } } });
-    const found = await wrongRoutes({} as never, { at, hops: [], flow: {}, ending: "no-route" } as never);
+    const found = await wrongRoutes(
+      {} as never,
+      { at, hops: [], flow: {}, ending: "no-route" } as never,
+    );
     return [fixOf(found), call("ip route del blackhole default table X", table)];
   },
   "a foreign network": (name) => [
@@ -124,7 +177,9 @@ const PRODUCERS: Readonly<Record<string, (text: string) => Case | Promise<Case>>
     call(`docker network rm ${operand(name)}`, name),
   ],
   "a network to join": async (name) => {
-    const graph = { hostNamespaces: async () => ({ networks: [bridgeNetwork(name, "br0", "10.0.0.0/24")] }) } as never;
+    const graph = {
+      hostNamespaces: async () => ({ networks: [bridgeNetwork(name, "br0", "10.0.0.0/24")] }),
+    } as never;
     const container = (addresses: object) =>
       netnsOf(name, { kind: "container", containers: [{ name: "web", addresses, labels: {} }] });
     return [
@@ -145,9 +200,20 @@ describe("a fix that is pasted from the terminal", () => {
 
   /** The calls that a shell makes. Bash expands `!`, as it does at a prompt. */
   function paste(shell: "sh" | "bash", fixes: readonly (Shell | string)[]): string[][] {
-    const lines = fixes.map((fix) => printable(labelled([["fix", String(fix)]])).replace(/^Fix: +/, ""));
-    const input = [...(shell === "bash" ? ["set -o history -o histexpand"] : []), ...lines, ""].join("\n");
-    const { stdout, stderr } = spawnSync(shell, { input, cwd: folder, env: { PATH, HOME: folder }, encoding: "utf8" });
+    const lines = fixes.map((fix) =>
+      printable(labelled([["fix", String(fix)]])).replace(/^Fix: +/, ""),
+    );
+    const input = [
+      ...(shell === "bash" ? ["set -o history -o histexpand"] : []),
+      ...lines,
+      "",
+    ].join("\n");
+    const { stdout, stderr } = spawnSync(shell, {
+      input,
+      cwd: folder,
+      env: { PATH, HOME: folder },
+      encoding: "utf8",
+    });
     assert.deepEqual([stderr, existsSync(join(folder, "M"))], ["", false]);
     return stdout
       .split("\0END\0")
@@ -212,8 +278,10 @@ describe("a fix that is pasted from the terminal", () => {
 describe("the source of a fix for something that was read from a host", () => {
   const isFix = (node: ts.Node, { parent } = node): boolean =>
     ts.isCallExpression(parent)
-      ? /^(problem|warning|skipped)$/.test(parent.expression.getText()) && parent.arguments[2] === node
-      : (ts.isVariableDeclaration(parent) || ts.isPropertyAssignment(parent)) && parent.name.getText() === "fix";
+      ? /^(problem|warning|skipped)$/.test(parent.expression.getText()) &&
+        parent.arguments[2] === node
+      : (ts.isVariableDeclaration(parent) || ts.isPropertyAssignment(parent)) &&
+        parent.name.getText() === "fix";
 
   it("has no template without the tag sh", () => {
     const untagged: string[] = [];
@@ -223,11 +291,19 @@ describe("the source of a fix for something that was read from a host", () => {
         untagged.push(`${node.getSourceFile().fileName}: ${node.getText()}`);
       node.forEachChild((child) => visit(child, isInFix || isFix(child)));
     };
-    for (const folder of ["lab/hosts", "lab/network", "lab/verify/findings", "lab/commands/explain"]) {
+    for (const folder of [
+      "lab/hosts",
+      "lab/network",
+      "lab/verify/findings",
+      "lab/commands/explain",
+    ]) {
       const files = globSync(join(PROJECT, folder, "**/*.ts"));
       assert.notDeepEqual(files, [], `${folder} has moved`);
       for (const file of files) {
-        visit(ts.createSourceFile(file, readFileSync(file, "utf8"), ts.ScriptTarget.Latest, true), false);
+        visit(
+          ts.createSourceFile(file, readFileSync(file, "utf8"), ts.ScriptTarget.Latest, true),
+          false,
+        );
       }
     }
     assert.deepEqual(untagged, []);

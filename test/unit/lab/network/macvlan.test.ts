@@ -28,7 +28,12 @@ const eth0 = {
   linkinfo: info("bridge"),
   addr_info: [{ family: "inet", local: "10.1.2.129", prefixlen: 24 }],
 };
-const container = { name: "mac1", running: true, pid: 7, addresses: { "macvlan-net": "10.1.2.129" } };
+const container = {
+  name: "mac1",
+  running: true,
+  pid: 7,
+  addresses: { "macvlan-net": "10.1.2.129" },
+};
 
 describe("a check of the kind macvlan", () => {
   const prove = async (inside: unknown) => {
@@ -37,7 +42,12 @@ describe("a check of the kind macvlan", () => {
       readOrUndefined: async ([program]: readonly string[]) =>
         JSON.stringify(program === "nsenter" ? inside : [parent]),
     } as unknown as HostSession;
-    const check = { kind: "macvlan", container: "mac1", parent: "veth-lan", expect: "bridge" } as const;
+    const check = {
+      kind: "macvlan",
+      container: "mac1",
+      parent: "veth-lan",
+      expect: "bridge",
+    } as const;
     const common = { id: "10.1-mac-mac1", row: "10.1", lab: "macvlan", title: "it does" };
     return macvlan.probe({ ...common, ...check }, () => session);
   };
@@ -57,7 +67,11 @@ describe("a check of the kind macvlan", () => {
       /^eth0 is not a macvlan interface: its type is veth$/,
     ],
     ["another mode", [{ ...eth0, linkinfo: info("private") }], /mode private/],
-    ["the parent's MAC address", [{ ...eth0, address: parent.address }], /^eth0 has 4a:f6:00:00:00:01/],
+    [
+      "the parent's MAC address",
+      [{ ...eth0, address: parent.address }],
+      /^eth0 has 4a:f6:00:00:00:01/,
+    ],
     ["another parent", [{ ...eth0, link_index: 5 }], /parent .*number 5\b/],
   ];
   for (const [what, inside, actual] of wrong) {
@@ -77,8 +91,16 @@ describe("faults of a container on a macvlan network", () => {
     options: { parent: "veth-lan", macvlan_mode: "bridge" },
   } as unknown as Network;
   const faults = (inside: readonly object[], outside: readonly object[] = [parent]) => {
-    const [own = [], others = []] = [inside, outside].map((each) => parseInterfaces(JSON.stringify(each)));
-    const wired = { container: container as unknown as Container, network, cables: [], inside: own, outside: others };
+    const [own = [], others = []] = [inside, outside].map((each) =>
+      parseInterfaces(JSON.stringify(each)),
+    );
+    const wired = {
+      container: container as unknown as Container,
+      network,
+      cables: [],
+      inside: own,
+      outside: others,
+    };
     return driverOf(network).wiring?.({ name: "this host" }, wired) ?? assert.fail();
   };
   const titles = (...args: Parameters<typeof faults>) => faults(...args).map(({ what }) => what);
@@ -94,14 +116,23 @@ describe("faults of a container on a macvlan network", () => {
     assert.match(titles([{ ...eth0, flags: [] }]).join(), /^eth0 in the container mac1 is down/);
     const [mode] = faults([{ ...eth0, linkinfo: info("private") }]);
     assert.match(mode?.what ?? "", /mode private.* macvlan-net .*mode bridge$/);
-    assert.equal(mode?.fix, "nsenter --net --target 7 ip link set dev eth0 type macvlan mode bridge");
+    assert.equal(
+      mode?.fix,
+      "nsenter --net --target 7 ip link set dev eth0 type macvlan mode bridge",
+    );
   });
 
   it("are a parent that is gone or down, and another macvlan interface on it", () => {
     const other = { ifindex: 1, ifname: "lo", flags: UP };
     assert.match(titles([eth0], [other]).join("\n"), /^veth-lan\b.* macvlan-net\b.* not on .*$/);
     assert.match(titles([eth0], [{ ...parent, flags: [] }]).join(), /the parent of .*, is down$/);
-    const shim = { ifindex: 6, ifname: "shim", link: "veth-lan", flags: UP, linkinfo: info("bridge") };
+    const shim = {
+      ifindex: 6,
+      ifname: "shim",
+      link: "veth-lan",
+      flags: UP,
+      linkinfo: info("bridge"),
+    };
     const [found] = faults([eth0], [parent, shim]);
     assert.match(found?.what ?? "", /^this host .* shim .* veth-lan/);
     assert.equal(found?.fix, "ip link delete shim");
@@ -125,5 +156,6 @@ describe("the paths of the lab macvlan", () => {
     ["container:test5", "container:mac1", apart],
     ["container:mac1", "container:test5", /^no route of mac1 leads to/],
   ];
-  for (const [from, to, way] of ways) it(`${from} to ${to}`, async () => assert.match(await path(from, to), way));
+  for (const [from, to, way] of ways)
+    it(`${from} to ${to}`, async () => assert.match(await path(from, to), way));
 });

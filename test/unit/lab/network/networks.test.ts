@@ -36,7 +36,10 @@ describe("a network of the driver ipvlan", () => {
 
   it("has a file of its own, and the faults of every network with a parent", () => {
     assert.notEqual(driverOf(network).what, driverOf({ driver: "macvlan" }).what);
-    assert.deepEqual([faults(eth0("l2")), faults(eth0("l3")), faults()], [[], ["ipvlan-mode"], ["interface-missing"]]);
+    assert.deepEqual(
+      [faults(eth0("l2")), faults(eth0("l3")), faults()],
+      [[], ["ipvlan-mode"], ["interface-missing"]],
+    );
   });
 
   it("leads to its neighbours and not to the host", () => {
@@ -47,7 +50,12 @@ describe("a network of the driver ipvlan", () => {
       in: "host:",
       facts,
     });
-    const link = (from: string, to: string, kind: "ipvlan" | "veth") => ({ kind, from, to, facts: {} });
+    const link = (from: string, to: string, kind: "ipvlan" | "veth") => ({
+      kind,
+      from,
+      to,
+      facts: {},
+    });
     const topology = {
       nodes: [
         { id: "host:", kind: "host" as const, name: "this host", facts: {} },
@@ -66,16 +74,30 @@ describe("a container whose cable is a port of no bridge", () => {
   const flags = ["UP", "LOWER_UP"];
   const veth = { flags, linkinfo: { info_kind: "veth" } };
   const address = [{ family: "inet", local: "10.1.2.9", prefixlen: 24 }];
-  const inside = [{ ...veth, ifindex: 2, ifname: "eth0", link_index: 9, link_netnsid: 0, addr_info: address }];
+  const inside = [
+    { ...veth, ifindex: 2, ifname: "eth0", link_index: 9, link_netnsid: 0, addr_info: address },
+  ];
   const outside = [{ ...veth, ifindex: 9, ifname: "veth1", link_index: 2, link_netnsid: 1 }];
-  const container = { name: "a", pid: 7, addresses: { net: "10.1.2.9" }, details: {} } as unknown as Container;
+  const container = {
+    name: "a",
+    pid: 7,
+    addresses: { net: "10.1.2.9" },
+    details: {},
+  } as unknown as Container;
 
-  for (const [driver, ids] of Object.entries({ bridge: ["cable-unplugged"], overlay: [], "vendor/acme:latest": [] })) {
+  for (const [driver, ids] of Object.entries({
+    bridge: ["cable-unplugged"],
+    overlay: [],
+    "vendor/acme:latest": [],
+  })) {
     it(`has ${ids.length} faults on a network of the driver ${driver}`, async () => {
       const session = {
         networks: async () =>
-          new Map([["net", { id: "1", name: "net", driver, bridge: "br-1", subnets: ["10.1.2.0/24"] }]]),
-        readOrUndefined: async (command: string[]) => JSON.stringify(command.includes("nsenter") ? inside : outside),
+          new Map([
+            ["net", { id: "1", name: "net", driver, bridge: "br-1", subnets: ["10.1.2.0/24"] }],
+          ]),
+        readOrUndefined: async (command: string[]) =>
+          JSON.stringify(command.includes("nsenter") ? inside : outside),
       } as unknown as HostSession;
       const faults = await cableFaults({ name: "b", on: "b", session }, container, undefined);
       assert.deepEqual(

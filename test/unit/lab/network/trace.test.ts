@@ -68,7 +68,9 @@ describe("destination NAT on a path", () => {
 describe("the inputs of a diagnosis", () => {
   it("a socket takes IPv4 connections unless it is bound elsewhere, or to IPv6 alone", async () => {
     const bound = ["0.0.0.0", "*", "[::ffff:10.0.0.2]", "10.0.0.2%eth0", "[::]", "127.0.0.1"];
-    const sockets = await socketsIn(printing(...bound.map((address) => `LISTEN 0 9 ${address}:80 *:*`)));
+    const sockets = await socketsIn(
+      printing(...bound.map((address) => `LISTEN 0 9 ${address}:80 *:*`)),
+    );
     assert.deepEqual(
       sockets.map((each) => accepts(each, "10.0.0.2")),
       [true, true, true, true, false, false],
@@ -77,15 +79,19 @@ describe("the inputs of a diagnosis", () => {
 
   it("only a name server's clear answer means that a name is unknown", () => {
     const addresses = (hex: string) => readDnsReply(Buffer.from(hex, "hex")).addresses;
-    assert.deepEqual(["000181830000000000000000", "000181820000000000000000", "00"].map(addresses), [
-      [],
-      undefined,
-      undefined,
-    ]);
+    assert.deepEqual(
+      ["000181830000000000000000", "000181820000000000000000", "00"].map(addresses),
+      [[], undefined, undefined],
+    );
   });
 
   it("a target may be a URL, whose password is never repeated", () => {
-    const texts = ["postgresql+psycopg://me:p@ss@db/shop", "jdbc:mysql://db:3307/a?b", "https://[0::1]/", "dns:53/udp"];
+    const texts = [
+      "postgresql+psycopg://me:p@ss@db/shop",
+      "jdbc:mysql://db:3307/a?b",
+      "https://[0::1]/",
+      "dns:53/udp",
+    ];
     assert.deepEqual(
       texts.map((text) => targetInWords(parseTarget(text))),
       ["postgresql://db:5432", "mysql://db:3307", "https://[::1]:443", "dns:53/udp"],

@@ -9,13 +9,19 @@ const facts = (...lines: string[]) => readFacts(lines.join("\n"));
 
 describe("lab doctor on a user whom the engine's socket denies", () => {
   const denied = (...lines: string[]) =>
-    judgeEngineAccess(facts("access.code 1", "access.said permission denied", "access.gid 1000", ...lines), "ann");
+    judgeEngineAccess(
+      facts("access.code 1", "access.said permission denied", "access.gid 1000", ...lines),
+      "ann",
+    );
 
   for (const [socket, commands] of [
     ["660 102 docker", "sudo usermod -aG docker ann"],
     ["660 103 dockerroot", "sudo usermod -aG dockerroot ann"],
     ["600 1000 ann", "sudo chmod g+rw /s"],
-    ["660 0 root", "sudo groupadd --system docker && sudo chgrp docker /s && sudo usermod -aG docker ann"],
+    [
+      "660 0 root",
+      "sudo groupadd --system docker && sudo chgrp docker /s && sudo usermod -aG docker ann",
+    ],
   ]) {
     it(`advises ${commands} for the mode and group ${socket}`, () => {
       const { id, level, fix } = denied(`access.socket ${socket} /s`);
@@ -36,7 +42,8 @@ describe("lab doctor on a user whom the engine's socket denies", () => {
 
 describe("lab doctor on an engine with a missing part", () => {
   const NO_COMMAND = "engine.missing docker";
-  const NO_ANSWER = "engine.said Cannot connect to the Docker daemon at unix:///var/run/docker.sock.";
+  const NO_ANSWER =
+    "engine.said Cannot connect to the Docker daemon at unix:///var/run/docker.sock.";
   const NO_DAEMON = "engine.daemonMissing yes";
 
   for (const [advised, ...lines] of [
@@ -46,7 +53,11 @@ describe("lab doctor on an engine with a missing part", () => {
     ["install docker.io", NO_ANSWER, NO_DAEMON, "engine.package docker-ce not-installed"],
     ["install docker-ce", NO_ANSWER, NO_DAEMON, "engine.package docker-ce-cli installed"],
     ["systemctl start docker", NO_ANSWER],
-    ["systemctl start docker", "engine.said Cannot connect to the Docker daemon at tcp://far:2376", NO_DAEMON],
+    [
+      "systemctl start docker",
+      "engine.said Cannot connect to the Docker daemon at tcp://far:2376",
+      NO_DAEMON,
+    ],
   ] as const) {
     it(`advises ${advised} for ${lines.join(", ")}`, () => {
       const [found] = judgeEngine(facts(...lines), ["ports"], false);
@@ -57,7 +68,10 @@ describe("lab doctor on an engine with a missing part", () => {
 
   it("reports a problem only if up does not install the engine", () => {
     const levels = ["new", "repair", "none"].map((installation) => {
-      const found = judgeHost(facts(NO_COMMAND, "engine.absent yes", `installation ${installation}`), ["ports"]);
+      const found = judgeHost(
+        facts(NO_COMMAND, "engine.absent yes", `installation ${installation}`),
+        ["ports"],
+      );
       return found.find(({ id }) => id === "engine")?.level;
     });
     assert.deepEqual(levels, ["ok", "warning", "problem"]);

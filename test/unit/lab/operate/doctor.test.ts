@@ -35,21 +35,35 @@ import { ENGINES, inspectedNetwork, NETWORKS, recorded } from "../hosts/firewall
 const bad = (findings: readonly Finding[]) =>
   findings.filter(({ level }) => level !== "ok").map(({ level, id }) => `${level} ${id}`);
 
-/** What the doctor's scripts print of a host, by key: a text, what is printed as JSON, or several; undefined for nothing. */
+/**
+ * What the doctor's scripts print of a host, by key: a text, what is printed as JSON, or several;
+ * undefined for nothing.
+ */
 type Facets = Readonly<Record<string, unknown>>;
 const linesOf = (facets: Facets) =>
   Object.entries(facets).flatMap(([key, value = []]) =>
-    [value].flat().map((each) => `${key} ${typeof each === "string" ? each : JSON.stringify(each)}`),
+    [value]
+      .flat()
+      .map((each) => `${key} ${typeof each === "string" ? each : JSON.stringify(each)}`),
   );
 const facts = (facets: Facets) => readFacts(linesOf(facets).join("\n"));
 
 const networks = (...changed: Partial<Network>[]) =>
   JSON.stringify(NETWORKS.map((each, index) => inspectedNetwork({ ...each, ...changed[index] })));
 const images = (labs: readonly LabName[]) =>
-  labs.flatMap((lab) => imagesOf(CONFIG, lab)).flatMap((service) => builtImage(service, "debian") ?? []);
+  labs
+    .flatMap((lab) => imagesOf(CONFIG, lab))
+    .flatMap((service) => builtImage(service, "debian") ?? []);
 const configOf = (raw: Readonly<Record<string, unknown>> = {}): Config => {
-  const all = Object.entries({ labs: TOGETHER, ...raw }).map(([key, value]) => [key, JSON.stringify(value)]);
-  return parseConfig({ project: "dockernet", stack: "practice" }, Object.fromEntries(all), "debian");
+  const all = Object.entries({ labs: TOGETHER, ...raw }).map(([key, value]) => [
+    key,
+    JSON.stringify(value),
+  ]);
+  return parseConfig(
+    { project: "dockernet", stack: "practice" },
+    Object.fromEntries(all),
+    "debian",
+  );
 };
 const CONFIG = configOf();
 /** A host that can run every lab. */
@@ -74,7 +88,10 @@ const WELL = [
 /** Such a host with other facets. */
 const host = (changed: Facets) =>
   readFacts(
-    [...WELL.filter((line) => !Object.hasOwn(changed, line.split(" ")[0] ?? "")), ...linesOf(changed)].join("\n"),
+    [
+      ...WELL.filter((line) => !Object.hasOwn(changed, line.split(" ")[0] ?? "")),
+      ...linesOf(changed),
+    ].join("\n"),
   );
 const engine = (ServerVersion: string, more = {}) => ({ engine: { ServerVersion, ...more } });
 const silent = (facets: Facets) => ({ engine: undefined, networks: undefined, ...facets });
@@ -90,45 +107,99 @@ const HOSTS: readonly (readonly [what: string, Facets, ...expected: string[]])[]
   ["an engine whose version is no number", engine("library-import"), "skipped engine-version"],
   ["an engine of a day's build", engine("0.0.0-20250901"), "skipped engine-version"],
   ["an engine for Windows", engine("28.0.0", { OSType: "windows" }), "problem engine-kind"],
-  ["a rootless engine", engine("28.0.0", { SecurityOptions: ["name=rootless"] }), "warning engine-kind"],
-  ["Docker Desktop", engine("28.0.0", { OperatingSystem: "Docker Desktop" }), "warning engine-kind"],
+  [
+    "a rootless engine",
+    engine("28.0.0", { SecurityOptions: ["name=rootless"] }),
+    "warning engine-kind",
+  ],
+  [
+    "Docker Desktop",
+    engine("28.0.0", { OperatingSystem: "Docker Desktop" }),
+    "warning engine-kind",
+  ],
   [
     "Ubuntu's snap",
     engine("28.0.0", { DockerRootDir: "/var/snap/docker/common/var-lib-docker" }),
     "problem engine-kind",
   ],
-  ["SELinux and practice nodes", engine("28.0.0", { SecurityOptions: ["name=selinux"] }), "warning selinux"],
+  [
+    "SELinux and practice nodes",
+    engine("28.0.0", { SecurityOptions: ["name=selinux"] }),
+    "warning selinux",
+  ],
   ["Podman's command", silent({ "engine.part": "Podman 4.3.1" }), "problem engine-kind"],
-  ["Podman", { ...engine("4.3.1"), "engine.part": ["Podman Engine", "Conmon"] }, "problem engine-kind"],
+  [
+    "Podman",
+    { ...engine("4.3.1"), "engine.part": ["Podman Engine", "Conmon"] },
+    "problem engine-kind",
+  ],
   ["an engine that copies images", engine("20.10.24", { Driver: "vfs" }), "warning storage-driver"],
   ["no engine", silent({ "engine.missing": "docker" }), "problem engine"],
   ["an engine that does not respond", silent({ "engine.failed": "124" }), "problem engine"],
-  ["an engine that a new command misses", engine("", { ServerErrors: ["Cannot connect"] }), "problem engine"],
-  ["an engine that refuses the user", silent({ "engine.said": "permission denied while trying" }), "problem engine"],
+  [
+    "an engine that a new command misses",
+    engine("", { ServerErrors: ["Cannot connect"] }),
+    "problem engine",
+  ],
+  [
+    "an engine that refuses the user",
+    silent({ "engine.said": "permission denied while trying" }),
+    "problem engine",
+  ],
   [
     "an engine without the command's API",
     silent({ "engine.said": "client version 1.41 is too old" }),
     "problem engine",
   ],
-  ["a context that was removed", silent({ "engine.said": 'context "gone" does not exist' }), "problem engine"],
+  [
+    "a context that was removed",
+    silent({ "engine.said": 'context "gone" does not exist' }),
+    "problem engine",
+  ],
   ["a kernel without veth", { "module.veth": "missing" }, "problem kernel-module"],
   ["a kernel without br_netfilter", { "module.br_netfilter": "missing" }, "warning kernel-module"],
   ["a kernel that cannot be asked", { "module.vxlan": undefined }, "skipped kernel-module"],
   ["an engine, but no ping", { ping: "missing" }, "warning ping"],
   ["forwarding off", { forward: "0" }, "problem ip-forward"],
-  ["a small disk and little memory", { disk: "1048575 /", memory: "524287" }, "problem disk", "warning memory"],
+  [
+    "a small disk and little memory",
+    { disk: "1048575 /", memory: "524287" },
+    "problem disk",
+    "warning memory",
+  ],
   ["just enough room", { disk: "1048576 /", memory: "524288" }],
   ["AppArmor with its program", { apparmor: "there" }],
   ["AppArmor without its program", { apparmor: "missing" }, "problem apparmor"],
   ["a user who is not root", { user: "1000 ann" }, "problem root"],
-  ["rules that only root can list", { iptables: undefined, "rules.nft": undefined }, "skipped firewall"],
-  ["no rules of the engine", { "rules.nft": undefined, networks: "[]" }, "problem engine-settings", "warning firewall"],
-  ["rules that were flushed", { "rules.nft": RULES.filter((line) => !line.startsWith("-A ")) }, "problem firewall"],
-  ["another backend that drops", { "rules.legacy": ["*filter", ":FORWARD DROP [0:0]"] }, "problem firewall"],
+  [
+    "rules that only root can list",
+    { iptables: undefined, "rules.nft": undefined },
+    "skipped firewall",
+  ],
+  [
+    "no rules of the engine",
+    { "rules.nft": undefined, networks: "[]" },
+    "problem engine-settings",
+    "warning firewall",
+  ],
+  [
+    "rules that were flushed",
+    { "rules.nft": RULES.filter((line) => !line.startsWith("-A ")) },
+    "problem firewall",
+  ],
+  [
+    "another backend that drops",
+    { "rules.legacy": ["*filter", ":FORWARD DROP [0:0]"] },
+    "problem firewall",
+  ],
   ["another backend that accepts", { "rules.legacy": ["*filter", ":FORWARD ACCEPT [0:0]"] }],
   ["a command for the other backend", { iptables: "iptables v1.8.9 (legacy)" }, "warning firewall"],
   ["an nftables engine and no nft", { ...NFTABLES, "rules.nft": undefined }, "skipped firewall"],
-  ["an nftables engine and an nft that fails", { ...NFTABLES, "nft.failed": "139" }, "skipped firewall"],
+  [
+    "an nftables engine and an nft that fails",
+    { ...NFTABLES, "nft.failed": "139" },
+    "skipped firewall",
+  ],
   [
     "an nftables engine without its table",
     { "rules.nft": undefined, "rules.nftables": { nftables: [] } },
@@ -147,12 +218,26 @@ const HOSTS: readonly (readonly [what: string, Facets, ...expected: string[]])[]
   ],
 ];
 
-/** Settings of an engine with which some labs cannot pass their checks, those labs, and how to fix it. */
-const bridge = (name: string, value: string) => networks({ options: { [`com.docker.network.bridge.${name}`]: value } });
+/**
+ * Settings of an engine with which some labs cannot pass their checks, those labs, and how to fix
+ * it.
+ */
+const bridge = (name: string, value: string) =>
+  networks({ options: { [`com.docker.network.bridge.${name}`]: value } });
 const NO_ICC = bridge("enable_icc", "false");
 const SETTINGS: readonly (readonly [setting: string, Facets, labs: string, fix: RegExp])[] = [
-  ["icc: false", { networks: NO_ICC, daemon: { icc: false } }, "bridge, links", /"icc": false out of/],
-  ["icc: false", { networks: NO_ICC, dockerd: "7 dockerd --icc=false" }, "bridge, links", /--icc off the command line/],
+  [
+    "icc: false",
+    { networks: NO_ICC, daemon: { icc: false } },
+    "bridge, links",
+    /"icc": false out of/,
+  ],
+  [
+    "icc: false",
+    { networks: NO_ICC, dockerd: "7 dockerd --icc=false" },
+    "bridge, links",
+    /--icc off the command line/,
+  ],
   [
     "bridge: none",
     { networks: "[]", daemon: { bridge: "none" } },
@@ -165,7 +250,12 @@ const SETTINGS: readonly (readonly [setting: string, Facets, labs: string, fix: 
     "bridge",
     /ip link delete docker0/,
   ],
-  ["iptables: false", { dockerd: "7 dockerd --iptables=false" }, "bridge", /process 7 .* dockerd --iptables=false/],
+  [
+    "iptables: false",
+    { dockerd: "7 dockerd --iptables=false" },
+    "bridge",
+    /process 7 .* dockerd --iptables=false/,
+  ],
   [
     "ip-masq: false",
     { networks: bridge("enable_ip_masquerade", "false"), daemon: { "ip-masq": false } },
@@ -174,7 +264,10 @@ const SETTINGS: readonly (readonly [setting: string, Facets, labs: string, fix: 
   ],
   [
     "userns-remap: default",
-    { ...engine("28.5.2", { SecurityOptions: ["name=userns"] }), daemon: { "userns-remap": "default" } },
+    {
+      ...engine("28.5.2", { SecurityOptions: ["name=userns"] }),
+      daemon: { "userns-remap": "default" },
+    },
     "bridge, isolation, overlay, macvlan",
     /"userns-remap"/,
   ],
@@ -187,19 +280,26 @@ describe("lab doctor on neighbours that route to a container", () => {
     );
 
   it("warns about engines before 28", () => {
-    for (const version of ["20.10.24+dfsg1", "27.5.1"]) assert.deepEqual(levels("20.10", engine(version)), ["warning"]);
+    for (const version of ["20.10.24+dfsg1", "27.5.1"])
+      assert.deepEqual(levels("20.10", engine(version)), ["warning"]);
     assert.deepEqual(levels("29", engine("28.0.0")), ["ok"]);
     assert.deepEqual(levels("29-nftables", NFTABLES), ["ok"]);
     assert.deepEqual(levels("29", engine("library-import")), ["skipped"]);
   });
 
   it("warns about a newer engine whose filter is off or missing", () => {
-    assert.deepEqual(levels("29", { ...engine("29.1.3"), daemon: { "allow-direct-routing": true } }), ["warning"]);
+    assert.deepEqual(
+      levels("29", { ...engine("29.1.3"), daemon: { "allow-direct-routing": true } }),
+      ["warning"],
+    );
     assert.deepEqual(levels("20.10", engine("28.3.2")), ["warning"]);
   });
 
   it("is silent if no port is published, or all are meant to be reached", () => {
-    for (const config of [configOf({ labs: ["isolation", "links"] }), { ...CONFIG, publishAddress: "0.0.0.0" }]) {
+    for (const config of [
+      configOf({ labs: ["isolation", "links"] }),
+      { ...CONFIG, publishAddress: "0.0.0.0" },
+    ]) {
       assert.deepEqual(levels("20.10", engine("20.10.24"), config), []);
     }
   });
@@ -212,7 +312,10 @@ describe("lab doctor judges a host with", () => {
   for (const [setting, changed, labs, fix] of SETTINGS) {
     it(`an engine that runs with ${setting}: ${Object.keys(changed).join()}`, () => {
       const judged = judgeHere(CONFIG, host(changed)).find(({ id }) => id === "engine-settings");
-      assert.match(judged?.what ?? "", new RegExp(`runs with ${setting}, so the labs? ${labs} cannot`));
+      assert.match(
+        judged?.what ?? "",
+        new RegExp(`runs with ${setting}, so the labs? ${labs} cannot`),
+      );
       assert.match(judged?.fix ?? "", fix);
       const others = judgeHere(configOf({ labs: ["ports", "counter"] }), host(changed));
       assert.ok(!bad(others).includes("problem engine-settings"));
@@ -252,26 +355,47 @@ describe("lab doctor judges a host with", () => {
     assert.deepEqual(judge({}), []);
     assert.deepEqual(judge({ "vm.machine": "aarch64" }), ["problem vm"]);
     assert.deepEqual(judge({ "vm.missing": "qemu-utils" }), ["problem vm"]);
-    for (const state of ["broken", "missing"]) assert.deepEqual(judge({ "vm.kvm": state }), ["warning kvm"]);
+    for (const state of ["broken", "missing"])
+      assert.deepEqual(judge({ "vm.kvm": state }), ["warning kvm"]);
     assert.deepEqual(judge({ "vm.kvm": "untried" }), ["skipped kvm"]);
-    assert.deepEqual(judge({ memory: "600000", "vm.disk": "2000000" }), ["warning memory", "warning disk"]);
+    assert.deepEqual(judge({ memory: "600000", "vm.disk": "2000000" }), [
+      "warning memory",
+      "warning disk",
+    ]);
   });
 });
 
 describe("lab doctor judges", () => {
   it("addresses by the setting that chooses them, and the overlay's block against the nodes' LAN", () => {
     const overlay = '{"subnet":"10.10.0.0/16"}';
-    const raw = { labs: '["ports","overlay"]', ports: '{"subnet":"10.9.0.0/24","port":80}', overlay };
+    const raw = {
+      labs: '["ports","overlay"]',
+      ports: '{"subnet":"10.9.0.0/24","port":80}',
+      overlay,
+    };
     const config = parseConfig({ project: "dockernet", stack: "mine" }, raw);
     const taken = ["container/dockernet-mine-web", "address/127.0.0.1", "port/127.0.0.1:80"];
     const said = taken.map((each) => `${each} in any words`).join("\n");
-    const halfWay = judgeAddresses(config, readFacts(`${taken[0]} in any words`)).map(({ id }) => id);
+    const halfWay = judgeAddresses(config, readFacts(`${taken[0]} in any words`)).map(
+      ({ id }) => id,
+    );
     assert.deepEqual(halfWay, ["name", "overlay-subnet", "addresses"]);
     const judged = judgeAddresses(config, readFacts(`${said}\ncomplete`));
-    assert.deepEqual(bad(judged), ["problem name", "problem port", "problem address", "problem overlay-subnet"]);
+    assert.deepEqual(bad(judged), [
+      "problem name",
+      "problem port",
+      "problem address",
+      "problem overlay-subnet",
+    ]);
     const port = judged.find(({ id }) => id === "port");
-    assert.match(port?.fix ?? "", /^set another port in dockernet:ports \(stacks\/Pulumi\.mine\.yaml\)/);
-    assert.match(judged.find(({ id }) => id === "name")?.fix ?? "", /^docker rename dockernet-mine-web /);
+    assert.match(
+      port?.fix ?? "",
+      /^set another port in dockernet:ports \(stacks\/Pulumi\.mine\.yaml\)/,
+    );
+    assert.match(
+      judged.find(({ id }) => id === "name")?.fix ?? "",
+      /^docker rename dockernet-mine-web /,
+    );
   });
 
   it("results of the components' own checks, and what they could not read", () => {
@@ -281,7 +405,10 @@ describe("lab doctor judges", () => {
       "unseen.member.package": "no lists",
       "unseen.store.settings": "no answer",
     });
-    assert.deepEqual(bad(judgeChecks(said, "overlay")), ["problem overlay-engine", "skipped overlay-settings"]);
+    assert.deepEqual(bad(judgeChecks(said, "overlay")), [
+      "problem overlay-engine",
+      "skipped overlay-settings",
+    ]);
     assert.equal(judgeChecks(said, "overlay").length, 4);
   });
 
@@ -295,14 +422,24 @@ describe("lab doctor judges", () => {
   describe("hosts against each other", () => {
     const access = { address: "", port: 22, user: "root", keyFile: "", hostKey: "", sudo: false };
     const known = (name: string, facets: Facets) => {
-      const host: PlannedHost = { name, address: `10.0.0.${name.length}`, access, labs: ["overlay"] };
+      const host: PlannedHost = {
+        name,
+        address: `10.0.0.${name.length}`,
+        access,
+        labs: ["overlay"],
+      };
       return { host, facts: facts(facets), between: [1000, 1002] as const, findings: [] };
     };
 
     it("two with the same name or the same machine-id", () => {
-      const found = bad(alike(["a", "bb"].map((name) => known(name, { hostname: "vm", "machine-id": "1" }))));
+      const found = bad(
+        alike(["a", "bb"].map((name) => known(name, { hostname: "vm", "machine-id": "1" }))),
+      );
       assert.deepEqual(found, ["problem hostname", "warning machine-id"]);
-      assert.deepEqual(alike(["a", "bb"].map((name) => known(name, { hostname: name, "machine-id": "" }))), []);
+      assert.deepEqual(
+        alike(["a", "bb"].map((name) => known(name, { hostname: name, "machine-id": "" }))),
+        [],
+      );
     });
 
     it("a clock, by its minimum offset", () => {
@@ -316,7 +453,8 @@ describe("lab doctor judges", () => {
       const at = (offset: number, days?: number) =>
         bad(clocks([known("a", { time: String(1000 + offset) })], days)).join();
       assert.deepEqual([at(-7_200, 365), at(2 * 86_400, 1)], ["problem clock", "problem clock"]);
-      for (const found of [at(-1_800, 365), at(7_200, 365), at(-7_200)]) assert.equal(found, "warning clock");
+      for (const found of [at(-1_800, 365), at(7_200, 365), at(-7_200)])
+        assert.equal(found, "warning clock");
       assert.deepEqual(bad(clocks([known("a", { time: undefined })], 365)), ["skipped clock"]);
     });
 
@@ -328,7 +466,8 @@ describe("lab doctor judges", () => {
         );
         return judgeSourceAddress(answers, known("bb", facets), peers);
       };
-      const routedPeers = ([finding]: readonly Finding[]) => finding?.fix?.match(/(?<=route get )\S+/g);
+      const routedPeers = ([finding]: readonly Finding[]) =>
+        finding?.fix?.match(/(?<=route get )\S+/g);
 
       it("passes if it is the host's address, and is skipped if it is unknown", () => {
         assert.deepEqual(bad(judgeSources(["10.0.0.2", "10.0.0.2"])), []);
@@ -348,23 +487,42 @@ describe("lab doctor judges", () => {
       });
 
       it("is not reported for a host that does not have its address", () => {
-        assert.deepEqual(judgeSources(["10.0.0.9", "10.0.0.9"], { "check.member.address": "no interface" }), []);
+        assert.deepEqual(
+          judgeSources(["10.0.0.9", "10.0.0.9"], { "check.member.address": "no interface" }),
+          [],
+        );
       });
     });
 
     const other = known("a", engine("20.10.24"));
-    const quiet = ["tcp/2379 refused", "tcp/2380 open", "tcp/7946 refused", "udp/7946 refused", "udp/4789 refused"];
+    const quiet = [
+      "tcp/2379 refused",
+      "tcp/2380 open",
+      "tcp/7946 refused",
+      "udp/7946 refused",
+      "udp/4789 refused",
+    ];
     const judge = (mtu: number, seen: readonly string[], to = other) => bad(judged(mtu, seen, to));
     const judged = (mtu: number, seen: readonly string[], to = other) => {
-      const needs = { ports: HOST_PORTS.overlay, overlay: { lab: "overlay", mtu: Math.min(mtu, 1500) } };
-      return judgePeer(facts({ "10.0.0.1": seen }), known("bb", { address: `10.0.0.2 ${mtu}` }), to, needs);
+      const needs = {
+        ports: HOST_PORTS.overlay,
+        overlay: { lab: "overlay", mtu: Math.min(mtu, 1500) },
+      };
+      return judgePeer(
+        facts({ "10.0.0.1": seen }),
+        known("bb", { address: `10.0.0.2 ${mtu}` }),
+        to,
+        needs,
+      );
     };
 
     it("a host without ping, which gets a note about the path MTU only if no lab needs an engine there", () => {
       const from = known("bb", {});
       const levelWith = (labs: PlannedHost["labs"]) => {
         const answers = facts({ "10.0.0.1": ["whole no-ping"] });
-        return judgePeer(answers, { ...from, host: { ...from.host, labs } }, other, { ports: {} })[0]?.level;
+        return judgePeer(answers, { ...from, host: { ...from.host, labs } }, other, {
+          ports: {},
+        })[0]?.level;
       };
       assert.deepEqual([levelWith(["etcd", "swarm"]), levelWith(["etcd"])], ["ok", "skipped"]);
     });
@@ -372,10 +530,14 @@ describe("lab doctor judges", () => {
     it("a cluster whose first up failed before the quorum has nothing to recover", () => {
       const inCluster =
         "urn:pulumi:a::dockernet::dockernet:index:Lab$dockernet:index:EtcdCluster$command:remote:Command";
-      const stateWith = (...names: string[]) => names.map((name) => ({ urn: `${inCluster}::${name}` }));
+      const stateWith = (...names: string[]) =>
+        names.map((name) => ({ urn: `${inCluster}::${name}` }));
       assert.equal(hasHadQuorum(stateWith("etcd-node1@node1")), false);
       assert.equal(hasHadQuorum(stateWith("etcd-node1@node1", "etcd-quorum@node1")), true);
-      const inFirstRelease = inCluster.replace("$command", () => "$dockernet:index:HostScript$command");
+      const inFirstRelease = inCluster.replace(
+        "$command",
+        () => "$dockernet:index:HostScript$command",
+      );
       assert.equal(hasHadQuorum([{ urn: `${inFirstRelease}::etcd-quorum@node1` }]), true);
     });
 
@@ -403,7 +565,10 @@ describe("lab doctor judges", () => {
 
     it("a closed port, which the fix opens for the other host alone", () => {
       const [, closed] = judged(1500, ["whole 1500", "tcp/2379 silent"]);
-      assert.equal(closed?.fix, "on a: iptables -I INPUT -s 10.0.0.2 -p tcp --dport 2379 -j ACCEPT");
+      assert.equal(
+        closed?.fix,
+        "on a: iptables -I INPUT -s 10.0.0.2 -p tcp --dport 2379 -j ACCEPT",
+      );
     });
 
     it("a closed port, which the fix also opens for another source address", () => {
@@ -435,10 +600,22 @@ describe("lab doctor judges the requirements of Pulumi:", () => {
     // Written by Pulumi 3.259 for an empty passphrase.
     const salt = "v1:2fmEnGk7llA=:v1:+rRKEdZ6p0uWs5gq:bJdjKacc7q1dELdY5vQam08dOSMOlw==";
     assert.deepEqual(await judgePassphrase(salt, { PULUMI_CONFIG_PASSPHRASE: "" }), []);
-    assert.deepEqual(bad(await judgePassphrase(salt, { PULUMI_CONFIG_PASSPHRASE: "wrong" })), ["problem passphrase"]);
-    const [cloned] = await judgePassphrase(salt, { PULUMI_CONFIG_PASSPHRASE: "wrong" }, "stacks/Pulumi.mine.yaml");
-    assert.match(cloned?.fix ?? "", /delete the line encryptionsalt from stacks\/Pulumi\.mine\.yaml/);
-    assert.deepEqual(await judgePassphrase("of another kind", { PULUMI_CONFIG_PASSPHRASE: "" }), []);
+    assert.deepEqual(bad(await judgePassphrase(salt, { PULUMI_CONFIG_PASSPHRASE: "wrong" })), [
+      "problem passphrase",
+    ]);
+    const [cloned] = await judgePassphrase(
+      salt,
+      { PULUMI_CONFIG_PASSPHRASE: "wrong" },
+      "stacks/Pulumi.mine.yaml",
+    );
+    assert.match(
+      cloned?.fix ?? "",
+      /delete the line encryptionsalt from stacks\/Pulumi\.mine\.yaml/,
+    );
+    assert.deepEqual(
+      await judgePassphrase("of another kind", { PULUMI_CONFIG_PASSPHRASE: "" }),
+      [],
+    );
     assert.deepEqual(await judgePassphrase(salt, {}), []);
   }).timeout(60_000);
 
@@ -460,11 +637,16 @@ describe("lab doctor", () => {
     assert.deepEqual(raw, { labs: '["ports"]' });
     const identity = { project: "dockernet", stack: "mine" };
     const checked = checkSettings("someone/dockernet/mine", raw);
-    assert.deepEqual("config" in checked && checked.config, parseConfig(identity, raw, process.env.DOCKERNET_IMAGES));
+    assert.deepEqual(
+      "config" in checked && checked.config,
+      parseConfig(identity, raw, process.env.DOCKERNET_IMAGES),
+    );
     const wrong = checkSettings("mine", { prots: "80" });
     assert.throws(
       () => parseConfig(identity, { prots: "80" }),
-      new RegExp(`^Error: ${"wrong" in wrong && wrong.wrong.what.split("\n")[0]}`.replace(/[()]/g, "\\$&")),
+      new RegExp(
+        `^Error: ${"wrong" in wrong && wrong.wrong.what.split("\n")[0]}`.replace(/[()]/g, "\\$&"),
+      ),
     );
   });
 
@@ -492,7 +674,14 @@ describe("lab doctor", () => {
     const findings = [
       { on: "here", id: "a", level: "ok", what: "fine" },
       { on: "here", id: "b", level: "warning", what: "odd" },
-      { on: "there", id: "c", level: "problem", what: "settings:\n  one\n  two", why: "it matters", fix: "do it" },
+      {
+        on: "there",
+        id: "c",
+        level: "problem",
+        what: "settings:\n  one\n  two",
+        why: "it matters",
+        fix: "do it",
+      },
     ] as const;
     assert.equal(
       report(findings),

@@ -10,7 +10,10 @@ const ENGINE = { DOCKER_HOST: "unix:///engine" };
 describe("an environment is changed only where its objects are, and under their name:", () => {
   const { program } = fakeProgramsHere();
 
-  /** A state whose engine had this data, made by a stack of this name; version 1 did not print the owner. */
+  /**
+   * A state whose engine had this data, made by a stack of this name; version 1 did not print the
+   * owner.
+   */
   const made = (data: string, stack: string, version = 2): Resource[] => [
     {
       id: "x",
@@ -27,17 +30,45 @@ describe("an environment is changed only where its objects are, and under their 
     type: "docker:index/container:Container",
     id: "x",
   };
-  const onHost = { ...container, type: "command:remote:Command", outputs: { stdin: "OWNER='dockernet/before'\n" } };
-  const cases: readonly [what: string, state: Resource[], answers: Record<string, string>, IdentityCheck, string?][] = [
+  const onHost = {
+    ...container,
+    type: "command:remote:Command",
+    outputs: { stdin: "OWNER='dockernet/before'\n" },
+  };
+  const cases: readonly [
+    what: string,
+    state: Resource[],
+    answers: Record<string, string>,
+    IdentityCheck,
+    string?,
+  ][] = [
     ["the same engine and name", made(DATA, "now"), { ps: "echo a" }, "check"],
     ["a state of an older version", made(DATA, "now", 1), { ps: "echo a" }, "check"],
     ["an up after a rename", made(DATA, "before"), {}, "check", "renamed"],
-    ["an up after a rename, in a state of an older version", made(DATA, "before", 1), {}, "check", "renamed"],
+    [
+      "an up after a rename, in a state of an older version",
+      made(DATA, "before", 1),
+      {},
+      "check",
+      "renamed",
+    ],
     ["an up after a rename, without a local engine", [onHost], {}, "check", "renamed"],
     ["a destroy after a rename", made(DATA, "before"), {}, "same_engine"],
     ["another engine", made(OTHER, "now"), {}, "same_engine", "other-engine"],
-    ["an engine that fails requests", made(DATA, "now"), { network: "exit 1" }, "same_engine", "failing-engine"],
-    ["no engine", made(DATA, "now"), { network: "echo dial unix; exit 1" }, "same_engine", "no-engine"],
+    [
+      "an engine that fails requests",
+      made(DATA, "now"),
+      { network: "exit 1" },
+      "same_engine",
+      "failing-engine",
+    ],
+    [
+      "no engine",
+      made(DATA, "now"),
+      { network: "echo dial unix; exit 1" },
+      "same_engine",
+      "no-engine",
+    ],
     ["a new state", [], {}, "check"],
     ["a state without a record of the engine", [container], { ps: "echo a" }, "check"],
     ["a new state beside containers of another one", [], { ps: "echo a" }, "check", "other-state"],

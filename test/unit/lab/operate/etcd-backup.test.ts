@@ -8,7 +8,11 @@ import { readRoom, roomProblems } from "../../../../lab/hosts/etcd/room.ts";
 import { etcdText } from "../../../../lab/hosts/etcd/script.ts";
 import { readFacts } from "../../../../lab/hosts/facts.ts";
 import { openSession } from "../../../../lab/hosts/sessions.ts";
-import { packArchive, unpackArchive, unpackedLength } from "../../../../lab/operate/backup/archive.ts";
+import {
+  packArchive,
+  unpackArchive,
+  unpackedLength,
+} from "../../../../lab/operate/backup/archive.ts";
 import {
   backupName,
   packBackup,
@@ -68,7 +72,10 @@ describe("the archive of a backup", () => {
 
 describe("the data of a backup", () => {
   const tar = (length: number, count: number) => {
-    const file = packArchive([{ name: "data/member/snap/db", content: Buffer.alloc(length) }], new Date(TIME));
+    const file = packArchive(
+      [{ name: "data/member/snap/db", content: Buffer.alloc(length) }],
+      new Date(TIME),
+    );
     return gzipSync(Buffer.concat(Array(count).fill(file.subarray(0, -1024))));
   };
   it("is measured, and what is too long is recognised by the head of a file or by its bytes", async () => {
@@ -89,17 +96,22 @@ describe("the data of a backup", () => {
 
 describe("the file of a backup", () => {
   const good = packBackup(taken());
-  const refused = (content: Buffer, why: RegExp) => assert.throws(() => unpackBackup(content, "the.tar"), why);
+  const refused = (content: Buffer, why: RegExp) =>
+    assert.throws(() => unpackBackup(content, "the.tar"), why);
 
   it("has a manifest with checksums, and what was taken", () => {
     const { manifest, keys, data } = unpackBackup(good, "the.tar");
-    assert.deepEqual([manifest.etcd, manifest.members, manifest.keys], ["3.4.23", MEMBERS, digestOf(KEYS)]);
+    assert.deepEqual(
+      [manifest.etcd, manifest.members, manifest.keys],
+      ["3.4.23", MEMBERS, digestOf(KEYS)],
+    );
     assert.deepEqual([keys, data.equals(taken().data)], [KEYS, true]);
   });
   it("is refused if it is empty, something else, or ends too early at any point", () => {
     refused(Buffer.alloc(0), /the\.tar .* empty/);
     refused(Buffer.from("x".repeat(2000)), /tar archive/);
-    for (const part of [1, 511, 512, 1000, good.length - 1024]) refused(good.subarray(0, part), /not a usable backup/);
+    for (const part of [1, 511, 512, 1000, good.length - 1024])
+      refused(good.subarray(0, part), /not a usable backup/);
   });
   it("is refused if any byte of a file is another one", () => {
     for (let at = 0; at < good.length - 1024; at += 97) {
@@ -108,7 +120,8 @@ describe("the file of a backup", () => {
       let same = false;
       try {
         const { manifest, keys, data } = unpackBackup(changed, "the.tar");
-        // Padding, owners and times of the archive mean nothing, and the manifest's own text is compared with the cluster.
+        // Padding, owners and times of the archive mean nothing, and the manifest's own text is
+        // compared with the cluster.
         same = keys.length === KEYS.length && data.equals(taken().data) && manifest.format === 1;
       } catch {
         same = true;
@@ -122,7 +135,10 @@ describe("the file of a backup", () => {
     writeBackup(file, good);
     assert.equal(statSync(file).mode & 0o777, 0o600);
     assert.deepEqual(readdirSync(join(folder, "deep")), ["etcd.tar"]);
-    assert.throws(() => writeBackup(file, Buffer.from("other")), /exists already; choose another file/);
+    assert.throws(
+      () => writeBackup(file, Buffer.from("other")),
+      /exists already; choose another file/,
+    );
     assert.ok(readFileSync(file).equals(good));
     assert.equal(readBackup(file).manifest.environment, "practice");
     assert.throws(() => readBackup(join(folder, "none")), /could not be read: ENOENT/);
@@ -147,7 +163,13 @@ describe("the keys of a cluster", () => {
         dir: true,
         nodes: [
           { key: "/a", value: "1", modifiedIndex: 3 },
-          { key: "/gone", value: "2", modifiedIndex: 4, expiration: "2026-11-24T16:21:27Z", ttl: -5 },
+          {
+            key: "/gone",
+            value: "2",
+            modifiedIndex: 4,
+            expiration: "2026-11-24T16:21:27Z",
+            ttl: -5,
+          },
           { key: "/d", dir: true, nodes: [{ key: "/d/e", value: "", modifiedIndex: 5 }] },
         ],
       },
@@ -160,10 +182,16 @@ describe("the keys of a cluster", () => {
     };
     // JavaScript rounds these two numbers to the same one.
     const [long, longer] = ["7587867094399482884", "7587867094399482885"];
-    const exact = readKeys('{"node": {}}', `{"kvs":[{"key":"YQ==","mod_revision":${long},"value":"\\":${longer}"}]}`);
+    const exact = readKeys(
+      '{"node": {}}',
+      `{"kvs":[{"key":"YQ==","mod_revision":${long},"value":"\\":${longer}"}]}`,
+    );
     assert.equal(exact?.find(({ api }) => api === "v3")?.index, long);
     assert.deepEqual(
-      readKeys('{"node": {"dir": true}}', `{"kvs": [{"key": "bA==", "mod_revision": 3, "lease": ${long}}]}`),
+      readKeys(
+        '{"node": {"dir": true}}',
+        `{"kvs": [{"key": "bA==", "mod_revision": 3, "lease": ${long}}]}`,
+      ),
       [],
     );
     const keys = readKeys(JSON.stringify(v2), JSON.stringify(v3));
@@ -174,7 +202,11 @@ describe("the keys of a cluster", () => {
     const [a, , b] = keys ?? [];
     const hashed = JSON.stringify({ kvs: [{ key: "YQ==", mod_revision: 2, sha256: b?.value }] });
     const shortened = JSON.stringify({ node: { key: "/a", sha256: a?.value, modifiedIndex: 3 } });
-    assert.deepEqual(readKeys(shortened, hashed), [a, b], "a host sends hashes in the place of values");
+    assert.deepEqual(
+      readKeys(shortened, hashed),
+      [a, b],
+      "a host sends hashes in the place of values",
+    );
     assert.equal(readKeys(JSON.stringify(v2), undefined), undefined);
     assert.equal(readKeys("{}", JSON.stringify(v3)), undefined);
   });
@@ -193,8 +225,12 @@ describe("the keys of a cluster", () => {
       { key: "YQ==", mod_revision: 300, value: "Yg==" },
       { key: "ZQ==", mod_revision: 3 },
     ];
-    assert.deepEqual(read(answer), readKeys('{"node":{"dir":true}}', JSON.stringify({ kvs })) ?? assert.fail());
-    for (const length of [0, 14, 15, -2, -1]) assert.equal(read(answer.subarray(0, length)), undefined);
+    assert.deepEqual(
+      read(answer),
+      readKeys('{"node":{"dir":true}}', JSON.stringify({ kvs })) ?? assert.fail(),
+    );
+    for (const length of [0, 14, 15, -2, -1])
+      assert.equal(read(answer.subarray(0, length)), undefined);
     const headerThen = (code: number) => {
       const call = `ctl() { cat; return ${code}; }; keys_v3 own url | cut -d ' ' -f 2-`;
       return read(answer.subarray(0, 4), call);
@@ -206,16 +242,25 @@ describe("the keys of a cluster", () => {
     const changed = [key("/docker/network/v1.0/network/a", 9, "new"), ...KEYS.slice(1)];
     assert.equal(copyProblem(KEYS, KEYS, changed), undefined);
     assert.equal(copyProblem(changed, KEYS, changed), undefined);
-    assert.match(copyProblem(KEYS.slice(1), KEYS, KEYS) ?? "", /it lacks the key \/docker\/network/);
+    assert.match(
+      copyProblem(KEYS.slice(1), KEYS, KEYS) ?? "",
+      /it lacks the key \/docker\/network/,
+    );
     assert.match(copyProblem([...KEYS, key("/x", 1)], KEYS, KEYS) ?? "", /has the key \/x\b/);
-    assert.match(copyProblem([key("/docker/network/v1.0/network/a", 3)], KEYS, KEYS) ?? "", /a different value for it/);
+    assert.match(
+      copyProblem([key("/docker/network/v1.0/network/a", 3)], KEYS, KEYS) ?? "",
+      /a different value for it/,
+    );
     assert.match(copyProblem(KEYS.slice(0, 1), KEYS, KEYS) ?? "", /it lacks the key "a"/);
   });
 });
 
 describe("a restore", () => {
   const backup = unpackBackup(packBackup(taken()), "the.tar");
-  const member = (name: "docker-node1" | "docker-node2", more: Partial<MemberLook> = {}): MemberLook => ({
+  const member = (
+    name: "docker-node1" | "docker-node2",
+    more: Partial<MemberLook> = {},
+  ): MemberLook => ({
     name,
     peer: MEMBERS[name],
     version: "3.4.30",
@@ -228,13 +273,17 @@ describe("a restore", () => {
     keys: undefined,
     ...more,
   });
-  const both = (more: Partial<MemberLook> = {}) => [member("docker-node1", more), member("docker-node2", more)];
+  const both = (more: Partial<MemberLook> = {}) => [
+    member("docker-node1", more),
+    member("docker-node2", more),
+  ];
   const why = (environment: string, members: readonly MemberLook[]) =>
     refusals(environment, backup, members, 1e8).join("; ");
   const other = { token: "etcd-cluster-x" };
 
   it("takes the backup of its own cluster, and of one of before on other members", () => {
-    for (const members of [both(), both(other), [member("docker-node1")]]) assert.equal(why("practice", members), "");
+    for (const members of [both(), both(other), [member("docker-node1")]])
+      assert.equal(why("practice", members), "");
     assert.deepEqual(
       [both(), both(other), [member("docker-node1")]].map((members) => isOther(backup, members)),
       [false, true, true],
@@ -257,7 +306,10 @@ describe("a restore", () => {
   it("has no risk where the data is lost, or the cluster is a new, empty one", () => {
     assert.equal(risks(...both()), "");
     assert.equal(risks(...both({ running: true, healthy: true, keys: [] })), "");
-    assert.equal(risks(member("docker-node1", { running: true, keys: KEYS }), member("docker-node2")), "");
+    assert.equal(
+      risks(member("docker-node1", { running: true, keys: KEYS }), member("docker-node2")),
+      "",
+    );
   });
   it("has no risk where another cluster has the networks of its engines only, and one where it has other keys", () => {
     const network = key("/docker/network/v1.0/network/b", 7);
@@ -274,7 +326,10 @@ describe("a restore", () => {
     assert.equal(risks(...both({ running: true, complaint: "crc mismatch" })), "");
   });
   it("names what would be lost: a healthy cluster, newer keys, newer data that does not run", () => {
-    assert.match(risks(...both({ running: true, healthy: true, keys: KEYS })), /^the cluster is healthy/);
+    assert.match(
+      risks(...both({ running: true, healthy: true, keys: KEYS })),
+      /^the cluster is healthy/,
+    );
     const newer = [...KEYS, key("/new", 9)];
     assert.match(
       risks(...both({ running: true, keys: newer })),
@@ -287,13 +342,17 @@ describe("a restore", () => {
   });
   it("says what is there, and what it does", () => {
     assert.equal(stateOf(member("docker-node1")), "docker-node1: not running, no data");
-    assert.match(stateOf(member("docker-node2", { running: true, keys: KEYS })), /without a quorum.* 1 key .*v2/);
+    assert.match(
+      stateOf(member("docker-node2", { running: true, keys: KEYS })),
+      /without a quorum.* 1 key .*v2/,
+    );
     assert.equal(stepsOf(both()).length, 4);
   });
 });
 
 describe("the room of an etcd member", () => {
-  const room = (...lines: string[]) => roomProblems(readRoom(readFacts(["folder /data", ...lines].join("\n"))));
+  const room = (...lines: string[]) =>
+    roomProblems(readRoom(readFacts(["folder /data", ...lines].join("\n"))));
   const WELL = ["free 5000000000", "database 24576", "alarms ", "quota 2.147483648e+09"];
   const QUOTA = ["database 16000000", "quota 1.6777216e+07"];
 
@@ -330,7 +389,12 @@ describe("a restore whose connection breaks", () => {
       });
       return { name, peer: "", session };
     });
-    const said = await restore(targets, { keys: [], data: Buffer.from("x") }, "backup", () => {}).catch(String);
+    const said = await restore(
+      targets,
+      { keys: [], data: Buffer.from("x") },
+      "backup",
+      () => {},
+    ).catch(String);
     return { verbs, said: String(said) };
   }
 

@@ -11,12 +11,17 @@ const RESTORE = new URL("../../../../lab/operate/backup/restore.sh", import.meta
 /** A member with data in a folder, on a host whose programs are these. */
 function member(script: URL, programs: Readonly<Record<string, string>>) {
   const [{ program, sh }, state] = [fakePrograms(), scratchFolder()];
-  for (const [name, text] of Object.entries({ systemctl: "exit 3", ...programs })) program(name, text);
+  for (const [name, text] of Object.entries({ systemctl: "exit 3", ...programs }))
+    program(name, text);
   mkdirSync(join(state, "data"));
   writeFileSync(join(state, "data/wal"), "all writes");
   const paths = `STATE=${state} DATA=${state}/data ASIDE=${state}/aside`;
   const variables = { NAME: "of-a-test", ALONE: "other lost", SOURCE: "package" };
-  return { state, program, run: (verb: string) => sh(etcdText(script, `${paths}\n${verb}`, variables)).status };
+  return {
+    state,
+    program,
+    run: (verb: string) => sh(etcdText(script, `${paths}\n${verb}`, variables)).status,
+  };
 }
 
 describe("the data of an etcd member", () => {
@@ -32,7 +37,10 @@ describe("the data of an etcd member", () => {
   const copy = (state: string) => readFileSync(join(state, "data.before-lost/wal"), "utf8");
 
   it("is copied whole before it goes on alone, also after a copy that broke off", () => {
-    const { state, program, run } = member(MEMBER, { env: "exit 1", cp: 'mkdir "$3"; echo all >"$3/wal"; exit 1' });
+    const { state, program, run } = member(MEMBER, {
+      env: "exit 1",
+      cp: 'mkdir "$3"; echo all >"$3/wal"; exit 1',
+    });
     assert.notEqual(run("go_on_alone"), 0);
     program("cp", 'exec /bin/cp "$@"');
     run("go_on_alone");
@@ -46,9 +54,12 @@ describe("the data of an etcd member", () => {
   });
 
   it("starts no cluster of its own in a repair, for a loss that is over", () => {
-    const silent = "own_urls; healthy() { :; }; find_cluster() { false; }; SUPERVISOR=nohup; unchanged_nohup() { :; }";
+    const silent =
+      "own_urls; healthy() { :; }; find_cluster() { false; }; SUPERVISOR=nohup; unchanged_nohup() { :; }";
     const exitCodes = [true, false].map((isRepair) =>
-      member(MEMBER, {}).run(`${silent}; after_the_loss() { exit 7; }; repairing() { ${isRepair}; }; resume`),
+      member(MEMBER, {}).run(
+        `${silent}; after_the_loss() { exit 7; }; repairing() { ${isRepair}; }; resume`,
+      ),
     );
     assert.deepEqual(exitCodes, [0, 7]);
   });
@@ -71,11 +82,16 @@ describe("an etcd member that asks for its turn", () => {
 
   it("goes on only if it could read whether another member's change failed", () => {
     const hasTurn = "since=1 alarm= CLUSTER=any TURN_SEC=1; grant_lease() { :; }; claim() { :; }";
-    const exitCodes = [0, 1].map((code) => member(MEMBER, {}).run(`${hasTurn}; ctl() { return ${code}; }; take_turn`));
+    const exitCodes = [0, 1].map((code) =>
+      member(MEMBER, {}).run(`${hasTurn}; ctl() { return ${code}; }; take_turn`),
+    );
     assert.deepEqual(exitCodes, [0, 1]);
   });
 
   it("gives up if the quorum does not return", () => {
-    assert.equal(member(MEMBER, {}).run(`${FREE_TURN}; TURN_SEC=1; ctl() { return 1; }; take_turn`), 1);
+    assert.equal(
+      member(MEMBER, {}).run(`${FREE_TURN}; TURN_SEC=1; ctl() { return 1; }; take_turn`),
+      1,
+    );
   });
 });

@@ -18,7 +18,10 @@ describe("locks of a file backend", () => {
     const folder = locksFolder(backend, "mine");
     mkdirSync(folder, { recursive: true });
     const timestamp = "2026-01-01T01:00:00.5+01:00";
-    writeFileSync(join(folder, "a.json"), JSON.stringify({ pid: 7, username: "ann", hostname: "there", timestamp }));
+    writeFileSync(
+      join(folder, "a.json"),
+      JSON.stringify({ pid: 7, username: "ann", hostname: "there", timestamp }),
+    );
     writeFileSync(join(folder, "b.json"), "");
     writeFileSync(join(folder, "b.json.attrs"), "{}");
     const [whole, broken, ...more] = readLocks(backend, "mine");
@@ -83,9 +86,24 @@ describe("lab doctor reports a lock", () => {
   const cases: readonly [what: string, Lock, Process[], expected: RegExp][] = [
     ["of a live run, to wait", lock, [run], /process 7 .*ann .* 2026-01-01T00:00:00Z .* wait/],
     ["of a dead run, to recover", lock, [], /that process exited.* npx lab recover mine$/],
-    ["of a process that started later", lock, [{ ...run, started: since.getTime() + 9_000 }], /that process exited/],
-    ["of another machine, to wait", { ...lock, owner: { ...owner, host: "there" } }, [], /on there, .* wait for it/],
-    ["that cannot be read", { file: "/lock.json", since }, [run], / \/lock\.json npx lab recover mine$/],
+    [
+      "of a process that started later",
+      lock,
+      [{ ...run, started: since.getTime() + 9_000 }],
+      /that process exited/,
+    ],
+    [
+      "of another machine, to wait",
+      { ...lock, owner: { ...owner, host: "there" } },
+      [],
+      /on there, .* wait for it/,
+    ],
+    [
+      "that cannot be read",
+      { file: "/lock.json", since },
+      [run],
+      / \/lock\.json npx lab recover mine$/,
+    ],
   ];
   for (const [what, each, all, expected] of cases) {
     it(what, () => {

@@ -27,14 +27,21 @@ const script = (name: string, host: string) =>
   resource("command:remote:Command", name, {
     create: "sh up",
     delete: "sh down",
-    connection: secret({ host, user: "root", port: 2222, hostKey: "ssh-ed25519 OLD", privateKey: secret("old") }),
+    connection: secret({
+      host,
+      user: "root",
+      port: 2222,
+      hostKey: "ssh-ed25519 OLD",
+      privateKey: secret("old"),
+    }),
   });
 const engine = (name: string, host: string) =>
   resource("pulumi:providers:docker", name, { host: `ssh://root@${host}:2222`, sshOpts: "[]" });
 
 describe("the logins in a state", () => {
   it("of an engine become those of the settings", () => {
-    const { inputs = {}, outputs } = withLoginsOf([HOST], [engine("h1", "127.0.0.1")], "refresh")[0] ?? {};
+    const { inputs = {}, outputs } =
+      withLoginsOf([HOST], [engine("h1", "127.0.0.1")], "refresh")[0] ?? {};
     assert.equal(inputs.host, "ssh://ann@127.0.0.1:2200");
     assert.match(String(inputs.sshOpts), /\/keys\/new/);
     assert.deepEqual(outputs, inputs);
@@ -47,7 +54,13 @@ describe("the logins in a state", () => {
     assert.deepEqual(changed[0]?.outputs, {
       create: "sh up",
       delete: "sudo -n sh down",
-      connection: secret({ host: "127.0.0.1", user: "ann", port: 2200, hostKey: HOST.hostKey, privateKey: "new" }),
+      connection: secret({
+        host: "127.0.0.1",
+        user: "ann",
+        port: 2200,
+        hostKey: HOST.hostKey,
+        privateKey: "new",
+      }),
     });
     assert.deepEqual(withLoginsOf([HOST], changed, "destroy"), changed);
   });

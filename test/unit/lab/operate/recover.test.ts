@@ -1,5 +1,13 @@
 import assert from "node:assert/strict";
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { parseInterfaces } from "../../../../lab/hosts/interfaces.ts";
@@ -24,7 +32,12 @@ const checkpoint = (...ids: string[]) =>
 
 describe("orphaned processes of a dead run are", () => {
   const owner = { checkout: "/checkout", backendUrl: "file:///backend" };
-  const some = (pid: number, parent: number, program: string, more: Partial<Process> = {}): Process => ({
+  const some = (
+    pid: number,
+    parent: number,
+    program: string,
+    more: Partial<Process> = {},
+  ): Process => ({
     pid,
     parent,
     program,
@@ -41,7 +54,10 @@ describe("orphaned processes of a dead run are", () => {
   it("helpers without a parent, and their children", () => {
     const host = some(10, 1, "pulumi-language-nodejs");
     const children = [some(11, 10, "node", { cwd: "/" }), some(12, 11, "sh", { environment: {} })];
-    assert.deepEqual(found(host, ...children, some(20, 1, "pulumi-resource-docker")), [10, 11, 12, 20]);
+    assert.deepEqual(
+      found(host, ...children, some(20, 1, "pulumi-resource-docker")),
+      [10, 11, 12, 20],
+    );
   });
   it("helpers that were adopted by a session manager", () => {
     const manager = some(2, 1, "systemd", { session: 2 });
@@ -50,7 +66,11 @@ describe("orphaned processes of a dead run are", () => {
   it("not those of a live run, another checkout, backend or user, and no other program", () => {
     assert.deepEqual(found(some(5, 1, "pulumi"), some(20, 5, "pulumi-resource-docker")), []);
     assert.deepEqual(found(some(20, 1, "node")), []);
-    for (const other of [{ cwd: "/checkout2" }, { environment: {} }, { cwd: "", environment: {} }]) {
+    for (const other of [
+      { cwd: "/checkout2" },
+      { environment: {} },
+      { cwd: "", environment: {} },
+    ]) {
       assert.deepEqual(found(some(20, 1, "pulumi-resource-docker", other)), []);
     }
   });
@@ -59,7 +79,12 @@ describe("orphaned processes of a dead run are", () => {
     const since = new Date(100_000);
     const lock = { file: "/lock", since, owner: { pid: 7, user: "me", host: hostname() } };
     const live = (more: Partial<Process>) => () =>
-      refuseLive("mine", [lock], [some(7, 1, "pulumi", { started: 90_000, ...more })], "file:///backend");
+      refuseLive(
+        "mine",
+        [lock],
+        [some(7, 1, "pulumi", { started: 90_000, ...more })],
+        "file:///backend",
+      );
     assert.throws(live({}), / mine .* 7 \(pulumi\)/);
     assert.doesNotThrow(live({ started: 200_000 }));
     assert.doesNotThrow(live({ program: "vim" }));
@@ -75,7 +100,10 @@ describe("orphaned processes of a dead run are", () => {
 
   it("stays on a system whose processes cannot be listed", () => {
     const locks = [{ file: "/locks/one.json", since: new Date(0) }];
-    assert.throws(() => refuseLive("mine", locks, undefined, "file:///backend"), /\/locks\/one\.json/);
+    assert.throws(
+      () => refuseLive("mine", locks, undefined, "file:///backend"),
+      /\/locks\/one\.json/,
+    );
     assert.doesNotThrow(() => refuseLive("mine", [], undefined, "file:///backend"));
   });
   it("ages are human-readable", () => {
@@ -119,12 +147,18 @@ describe("copies of states", () => {
     write(checkpoint("new", "newer"), 2);
     write(checkpoint(), 3);
     write("", 4);
-    const copy = copyFor({ kind: "missing" }, goodCopies(backend, "mine"), []) ?? assert.fail("there is no copy");
+    const copy =
+      copyFor({ kind: "missing" }, goodCopies(backend, "mine"), []) ??
+      assert.fail("there is no copy");
     assert.equal(copy.resources, 2);
     assert.equal(copy.time.getTime(), 2000);
     restore(backend, "mine", copy);
     assert.equal(readFileSync(state, "utf8"), checkpoint("new", "newer"));
-    assert.equal(readdirSync(stacksFolder(backend)).filter((name) => name.startsWith("mine.json.damaged-")).length, 1);
+    assert.equal(
+      readdirSync(stacksFolder(backend)).filter((name) => name.startsWith("mine.json.damaged-"))
+        .length,
+      1,
+    );
   });
   it("an empty one from before the first run with resources is used if that run has damaged the state", () => {
     const damaged = { kind: "damaged", reason: "it is empty" } as const;
@@ -132,7 +166,10 @@ describe("copies of states", () => {
     write(checkpoint(), 2);
     const copies = goodCopies(backend, "mine");
     assert.equal(copyFor(damaged, copies, ["made by that run"])?.resources, 0);
-    assert.equal(copyFor(damaged, copies, ["made by that run", "before the destroy"])?.resources, 1);
+    assert.equal(
+      copyFor(damaged, copies, ["made by that run", "before the destroy"])?.resources,
+      1,
+    );
     assert.equal(copyFor({ kind: "missing" }, copies, ["somebody else's"])?.resources, 1);
   });
   it("none is chosen while a host cannot say what it has", async () => {
@@ -162,7 +199,11 @@ describe("copies of states", () => {
     writeFileSync(`${state}.attrs`, "");
     const seen = lookAtState(backend, "mine");
     assert.equal(seen.kind, "damaged");
-    restore(backend, "mine", copyFor(seen, goodCopies(backend, "mine"), ["now"]) ?? assert.fail("there is no copy"));
+    restore(
+      backend,
+      "mine",
+      copyFor(seen, goodCopies(backend, "mine"), ["now"]) ?? assert.fail("there is no copy"),
+    );
     assert.equal(readFileSync(state, "utf8"), checkpoint("now"));
     assert.deepEqual(lookAtState(backend, "mine"), { kind: "good" });
   });
@@ -179,7 +220,8 @@ describe("copies of states", () => {
     ["[]", "version", "checkpoint"],
     ['{"version":3,"checkpoint":{"latest":{"resources":1}}}', "list"],
   ] as const) {
-    it(`are not made of ${text || "nothing"}`, () => assert.throws(() => countResources(text), naming(...named)));
+    it(`are not made of ${text || "nothing"}`, () =>
+      assert.throws(() => countResources(text), naming(...named)));
   }
   it("a stack without an up is good", () => {
     assert.equal(countResources('{"version":3,"checkpoint":{"stack":"mine"}}'), 0);
@@ -192,11 +234,16 @@ describe("copies of states", () => {
 
 describe("objects of other owners", () => {
   it("a container with the environment's name but without its labels; with labels it is its own", () => {
-    const nodes = [{ id: "container:web", kind: "container" as const, name: "web", lab: "ports", facts: {} }];
+    const nodes = [
+      { id: "container:web", kind: "container" as const, name: "web", lab: "ports", facts: {} },
+    ];
     const fixes = (labels: Record<string, string>) =>
-      inTheWay("mine", { topology: { nodes, links: [] } }, new Map([["web", { name: "web", labels }]]), new Map()).map(
-        ({ fix }) => fix,
-      );
+      inTheWay(
+        "mine",
+        { topology: { nodes, links: [] } },
+        new Map([["web", { name: "web", labels }]]),
+        new Map(),
+      ).map(({ fix }) => fix);
     assert.deepEqual(fixes({}), ["docker rm --force web"]);
     assert.deepEqual(fixes({ "dockernet.project": "dockernet", "dockernet.stack": "mine" }), []);
   });
@@ -207,16 +254,22 @@ describe("objects of other owners", () => {
       { ifindex: 5, ifname: "veth-test3", link_index: 4 },
     ].map((each) => ({ ...each, flags: [], addr_info: [] }));
     const names = interfaces.map(({ ifname }) => ifname);
-    const fixes = foreignInterfaces("this host", names, parseInterfaces(JSON.stringify(interfaces))).map(
-      ({ fix }) => fix,
-    );
+    const fixes = foreignInterfaces(
+      "this host",
+      names,
+      parseInterfaces(JSON.stringify(interfaces)),
+    ).map(({ fix }) => fix);
     assert.deepEqual(fixes, ["ip link delete veth-test1", "ip link delete veth-test3"]);
   });
 });
 
 describe("the script of an etcd member", () => {
-  const types = "dockernet:index:Lab$dockernet:index:EtcdCluster$dockernet:index:EtcdMember$command:remote:Command";
-  const named = (name: string): Resource => ({ urn: `urn:pulumi:s::dockernet::${types}::${name}`, type: "" });
+  const types =
+    "dockernet:index:Lab$dockernet:index:EtcdCluster$dockernet:index:EtcdMember$command:remote:Command";
+  const named = (name: string): Resource => ({
+    urn: `urn:pulumi:s::dockernet::${types}::${name}`,
+    type: "",
+  });
   it("is found by its member's name, here and on another host", () => {
     const state = ["etcd-a-node1@a-node1", "etcd-node1@node1", "etcd-node2"].map(named);
     assert.equal(memberScript("node1", state), state[1]?.urn);
@@ -260,7 +313,10 @@ describe("resources that are replaced with a lab", () => {
     some("nodes", undefined),
     some("node", "nodes", "reservation"),
     some("volume", "nodes"),
-    ...["ports", "overlay", "namespaces"].map((lab) => ({ ...some(lab, undefined), type: "dockernet:index:Lab" })),
+    ...["ports", "overlay", "namespaces"].map((lab) => ({
+      ...some(lab, undefined),
+      type: "dockernet:index:Lab",
+    })),
     some("web", "ports", "reservation"),
     some("etcd", "overlay"),
     some("member", "etcd", "node"),
@@ -271,7 +327,15 @@ describe("resources that are replaced with a lab", () => {
 
   it("all below its component, and shared ones that no other lab needs", () => {
     assert.deepEqual(owned(["ports"]), ["ports", "web"]);
-    assert.deepEqual(owned(["overlay"]), ["nodes", "node", "volume", "overlay", "etcd", "member", "test12"]);
+    assert.deepEqual(owned(["overlay"]), [
+      "nodes",
+      "node",
+      "volume",
+      "overlay",
+      "etcd",
+      "member",
+      "test12",
+    ]);
     assert.deepEqual(owned(["none"]), []);
   });
   it("none that another lab needs, unless that one is replaced, too", () => {

@@ -8,7 +8,8 @@ import {
 } from "../../../../lab/operate/repair/swarmNodes.ts";
 
 describe("lab recover of a swarm that has lost nodes", () => {
-  // The states of the managers a, b and c and of the worker d, whether they have a quorum, and the findings.
+  // The states of the managers a, b and c and of the worker d, whether they have a quorum, and the
+  // findings.
   const CASES: [states: string, hasQuorum: boolean, ...found: string[]][] = [
     ["there there there", true],
     ["there there silent", true],
@@ -31,11 +32,28 @@ describe("lab recover of a swarm that has lost nodes", () => {
     ["left left left", false, "swarm-lost a"],
     ["left left silent", false, "swarm-held c"],
   ];
-  const steps = (words: string, hasQuorum: boolean, managers = [..."abc"], more: Partial<FoundSwarm> = {}) => {
-    const states = new Map(words.split(" ").map((state, index) => ["abcd".charAt(index), state as NodeState]));
-    return lossSteps("s", { managers, states, hasQuorum, off: [], demoted: [], gone: [], workers: [], ...more });
+  const steps = (
+    words: string,
+    hasQuorum: boolean,
+    managers = [..."abc"],
+    more: Partial<FoundSwarm> = {},
+  ) => {
+    const states = new Map(
+      words.split(" ").map((state, index) => ["abcd".charAt(index), state as NodeState]),
+    );
+    return lossSteps("s", {
+      managers,
+      states,
+      hasQuorum,
+      off: [],
+      demoted: [],
+      gone: [],
+      workers: [],
+      ...more,
+    });
   };
-  const found = (...of: Parameters<typeof steps>) => steps(...of).map(({ id, on }) => `${id} ${on}`);
+  const found = (...of: Parameters<typeof steps>) =>
+    steps(...of).map(({ id, on }) => `${id} ${on}`);
 
   for (const [states, hasQuorum, ...expected] of CASES) {
     it(`${states}, ${hasQuorum ? "with" : "without"} a quorum`, () =>
@@ -47,20 +65,28 @@ describe("lab recover of a swarm that has lost nodes", () => {
       name,
       role: name === "d" ? "worker" : "manager",
     }));
-    const loses = (found: Readonly<Record<string, FoundNode>>) => losesQuorum(listed, new Map(Object.entries(found)));
+    const loses = (found: Readonly<Record<string, FoundNode>>) =>
+      losesQuorum(listed, new Map(Object.entries(found)));
     const there = (name: string): FoundNode => ({ state: "there", nodeId: `id-${name}` });
     assert.equal(loses({ a: there("a"), b: { state: "left" }, c: { state: "removed" } }), true);
     assert.equal(loses({ a: there("a"), b: { state: "left" }, c: there("other") }), true);
-    assert.equal(loses({ a: there("a"), b: there("b"), c: { state: "left" }, d: { state: "left" } }), false);
+    assert.equal(
+      loses({ a: there("a"), b: there("b"), c: { state: "left" }, d: { state: "left" } }),
+      false,
+    );
     assert.equal(loses({ a: there("a"), b: { state: "silent" }, c: { state: "silent" } }), false);
   });
   it("brings back no host that is gone, and gives a swarm up only if all other nodes are workers", () => {
     const gone = ["a"];
     assert.deepEqual(found("removed there there", true, [..."abc"], { gone }), []);
     assert.deepEqual(found("removed there", false, [..."ab"], { gone }), ["majority-lost b"]);
-    assert.deepEqual(found("removed there left", false, gone, { gone, workers: ["b"] }), ["managers-gone b"]);
+    assert.deepEqual(found("removed there left", false, gone, { gone, workers: ["b"] }), [
+      "managers-gone b",
+    ]);
     for (const third of ["there", "silent", "excluded"])
-      assert.deepEqual(found(`removed there ${third}`, false, gone, { gone, workers: ["b"] }), ["swarm-held c"]);
+      assert.deepEqual(found(`removed there ${third}`, false, gone, { gone, workers: ["b"] }), [
+        "swarm-held c",
+      ]);
   });
   it("goes on with one manager if half of an even number are lost", () => {
     assert.deepEqual(found("there there left left", false, [..."abcd"]), ["majority-lost a"]);

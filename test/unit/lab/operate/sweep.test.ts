@@ -4,7 +4,11 @@ import * as fc from "fast-check";
 import { interfaceName, objectName } from "../../../../components/lib/util/identity.ts";
 import { SWEPT_KINDS, type SweptKind } from "../../../../lab/operate/orphans/kinds.ts";
 import { keeper, type SweptObject, strays } from "../../../../lab/operate/orphans/ours.ts";
-import { NOTHING, parseInventory, type StateObjects } from "../../../../lab/operate/orphans/state.ts";
+import {
+  NOTHING,
+  parseInventory,
+  type StateObjects,
+} from "../../../../lab/operate/orphans/state.ts";
 import { userKeyFile } from "../../../../stacks/environment/unlabelled.ts";
 import { PROJECT as CHECKOUT } from "../../../../toolchain/environment.ts";
 
@@ -21,8 +25,24 @@ const stack = fc.oneof(
 const near = (text: string) =>
   fc
     .oneof(
-      fc.constantFrom(`${text}x`, `x${text}`, `${text}-1`, `${text} `, ` ${text}`, `${text}\n`, `${text}/`, `${text}.`),
-      fc.constantFrom(text.slice(0, -1), text.slice(1), text.toUpperCase(), text.toLowerCase(), "", `${text}/${text}`),
+      fc.constantFrom(
+        `${text}x`,
+        `x${text}`,
+        `${text}-1`,
+        `${text} `,
+        ` ${text}`,
+        `${text}\n`,
+        `${text}/`,
+        `${text}.`,
+      ),
+      fc.constantFrom(
+        text.slice(0, -1),
+        text.slice(1),
+        text.toUpperCase(),
+        text.toLowerCase(),
+        "",
+        `${text}/${text}`,
+      ),
       fc.string(),
     )
     .filter((other) => other !== text);
@@ -45,7 +65,10 @@ const nameOf = (kind: SweptKind, environment: string): fc.Arbitrary<string> => {
     case "key file":
       return fc.constant(join(CHECKOUT, userKeyFile(identity)));
     case "virtual machine":
-      return fc.constantFrom(objectName(identity, "docker-node1"), objectName(identity, "docker-node7"));
+      return fc.constantFrom(
+        objectName(identity, "docker-node1"),
+        objectName(identity, "docker-node7"),
+      );
     case "etcd member":
       return fc.constantFrom("docker-node1", "a", "node-7");
     default:
@@ -54,28 +77,44 @@ const nameOf = (kind: SweptKind, environment: string): fc.Arbitrary<string> => {
 };
 
 const host = fc.constantFrom(undefined, "docker-node1");
-const docker = (labels: fc.Arbitrary<Record<string, string>>, environment: string): fc.Arbitrary<SweptObject> =>
-  fc
-    .constantFrom(...DOCKER)
-    .chain((kind) =>
-      fc.record({ kind: fc.constant(kind), name: nameOf(kind, environment), id: fc.uuid(), host, labels }),
-    );
+const docker = (
+  labels: fc.Arbitrary<Record<string, string>>,
+  environment: string,
+): fc.Arbitrary<SweptObject> =>
+  fc.constantFrom(...DOCKER).chain((kind) =>
+    fc.record({
+      kind: fc.constant(kind),
+      name: nameOf(kind, environment),
+      id: fc.uuid(),
+      host,
+      labels,
+    }),
+  );
 const scripted = (
   mark: fc.Arbitrary<string | undefined>,
   name: (kind: SweptKind) => fc.Arbitrary<string>,
 ): fc.Arbitrary<SweptObject> =>
   fc
     .constantFrom(...SCRIPTED)
-    .chain((kind) => fc.record({ kind: fc.constant(kind), name: name(kind), id: fc.uuid(), host, mark }))
+    .chain((kind) =>
+      fc.record({ kind: fc.constant(kind), name: name(kind), id: fc.uuid(), host, mark }),
+    )
     .map(({ mark: given, ...rest }) => ({ ...rest, ...(given !== undefined && { mark: given }) }));
 
-const labels = (project: string, of: string) => ({ "dockernet.project": project, "dockernet.stack": of });
+const labels = (project: string, of: string) => ({
+  "dockernet.project": project,
+  "dockernet.stack": of,
+});
 
 const ours = (environment: string) =>
   fc.oneof(
     docker(
       fc
-        .constantFrom<Record<string, string>[]>({}, { "dockernet.lab": "bridge" }, { "dockernet.stack.": "x", "": "" })
+        .constantFrom<Record<string, string>[]>(
+          {},
+          { "dockernet.lab": "bridge" },
+          { "dockernet.stack.": "x", "": "" },
+        )
         .map((more) => ({ ...more, ...labels(PROJECT, environment) })),
       environment,
     ),
@@ -120,7 +159,10 @@ const foreign = (environment: string) => {
   );
 };
 
-/** An environment, and objects in any order: whether each belongs to it, and whether its state knows it. */
+/**
+ * An environment, and objects in any order: whether each belongs to it, and whether its state knows
+ * it.
+ */
 const mixed = stack.chain((environment) => {
   const object = (mine: boolean) =>
     fc.record({
@@ -140,9 +182,15 @@ describe("orphans of lab sweep", () => {
     this.timeout(60_000);
     fc.assert(
       fc.property(mixed, ({ environment, objects }) => {
-        const isIn = ({ known, found }: (typeof objects)[number]) => known && DOCKER.includes(found.kind);
-        const state: StateObjects = { ...NOTHING, ids: new Set(objects.filter(isIn).map(({ found }) => found.id)) };
-        const expected = objects.filter((each) => each.mine && !isIn(each)).map(({ found }) => found);
+        const isIn = ({ known, found }: (typeof objects)[number]) =>
+          known && DOCKER.includes(found.kind);
+        const state: StateObjects = {
+          ...NOTHING,
+          ids: new Set(objects.filter(isIn).map(({ found }) => found.id)),
+        };
+        const expected = objects
+          .filter((each) => each.mine && !isIn(each))
+          .map(({ found }) => found);
         const all = objects.map(({ found }) => found);
         assert.deepEqual(ids(strays(all, environment, state)), ids(expected));
       }),
@@ -153,7 +201,9 @@ describe("orphans of lab sweep", () => {
   it("are sorted so that nothing is removed before its users", () => {
     const all = [...SWEPT_KINDS].reverse().flatMap((kind): SweptObject[] => {
       const [name = ""] = fc.sample(nameOf(kind, "sw1"), 1);
-      const whose = DOCKER.includes(kind) ? { labels: labels(PROJECT, "sw1") } : { mark: `${PROJECT}/sw1` };
+      const whose = DOCKER.includes(kind)
+        ? { labels: labels(PROJECT, "sw1") }
+        : { mark: `${PROJECT}/sw1` };
       return [{ kind, name, id: kind, host: undefined, ...whose }];
     });
     assert.deepEqual(
@@ -186,7 +236,11 @@ describe("lab sweep reads from a state", () => {
 
   it("the ids of Docker objects, including those that a script has created", () => {
     const state = known(
-      { urn: urn("docker:index/volume:Volume", "hits"), type: "docker:index/volume:Volume", id: "hits" },
+      {
+        urn: urn("docker:index/volume:Volume", "hits"),
+        type: "docker:index/volume:Volume",
+        id: "hits",
+      },
       script("LinkedContainer", "local", "test8", { stdout: id, triggers: [] }),
     );
     assert.deepEqual([...state.ids], ["hits", id]);
@@ -194,28 +248,41 @@ describe("lab sweep reads from a state", () => {
 
   it("the id of a swarm's network, which has another format", () => {
     const swarmId = "uentkoniolgt0123456789xyz";
-    assert.deepEqual([...known(script("SwarmNetwork", "remote", "demo@node1", { stdout: swarmId })).ids], [swarmId]);
+    assert.deepEqual(
+      [...known(script("SwarmNetwork", "remote", "demo@node1", { stdout: swarmId })).ids],
+      [swarmId],
+    );
   });
 
   it("nothing that a component still outputs when its script is gone", () => {
     const type = "dockernet:index:LinkedContainer";
-    assert.deepEqual([...known({ urn: urn(type, "test8"), type, outputs: { stdout: id } }).ids], []);
+    assert.deepEqual(
+      [...known({ urn: urn(type, "test8"), type, outputs: { stdout: id } }).ids],
+      [],
+    );
   });
 
   it("a namespace on its own host, and on no other", () => {
     const found = [thing("namespace", namespace), thing("namespace", namespace, "vm")];
     const triggers = [namespace, "dockernet/sw1"];
-    assert.deepEqual(left(known(script("NetworkNamespace", "local", "test1", { triggers })), ...found), [
-      `${namespace}@vm`,
-    ]);
-    assert.deepEqual(left(known(script("NetworkNamespace", "remote", "test1@vm", { triggers })), ...found), [
-      `${namespace}@undefined`,
-    ]);
-    assert.equal(left(known(script("VethPair", "local", "test1", { triggers })), ...found).length, 2);
+    assert.deepEqual(
+      left(known(script("NetworkNamespace", "local", "test1", { triggers })), ...found),
+      [`${namespace}@vm`],
+    );
+    assert.deepEqual(
+      left(known(script("NetworkNamespace", "remote", "test1@vm", { triggers })), ...found),
+      [`${namespace}@undefined`],
+    );
+    assert.equal(
+      left(known(script("VethPair", "local", "test1", { triggers })), ...found).length,
+      2,
+    );
   });
 
   it("everything that a script may have created if its identity is secret", () => {
-    const state = known(script("NetworkNamespace", "local", "test1", { triggers: { ciphertext: "v1:x" } }));
+    const state = known(
+      script("NetworkNamespace", "local", "test1", { triggers: { ciphertext: "v1:x" } }),
+    );
     assert.deepEqual(left(state, thing("namespace", namespace)), []);
   });
 
@@ -228,7 +295,9 @@ describe("lab sweep reads from a state", () => {
       thing("cluster store", "docker.service", "vm"),
     ];
     const state = known(
-      script("EtcdMember", "remote", "etcd-a@vm", { triggers: ["10.0.0.1", "a", "token", "a=http://10.0.0.1:2380"] }),
+      script("EtcdMember", "remote", "etcd-a@vm", {
+        triggers: ["10.0.0.1", "a", "token", "a=http://10.0.0.1:2380"],
+      }),
       script("ClusterStoreEngine", "remote", "docker-node1@other", { triggers: ["token"] }),
       script("SwarmCluster", "remote", "swarm-vm@vm", { triggers: ["4789", "", "24"] }),
     );
@@ -254,12 +323,21 @@ describe("a network that cannot be removed", () => {
     labels: labels(PROJECT, "sw1"),
     users,
   });
-  const leaving: SweptObject = { kind: "container", name: "a", id: "a", host: undefined, labels: {} };
+  const leaving: SweptObject = {
+    kind: "container",
+    name: "a",
+    id: "a",
+    host: undefined,
+    labels: {},
+  };
 
   it("has a container that is not removed before it, and its owner is named", () => {
     assert.equal(keeper(network(user("a")), [leaving]), undefined);
     assert.match(keeper(network(user("a"), user("b")), [leaving]) ?? "", /container b\b.* on it/);
-    assert.match(keeper(network(user("b", labels(PROJECT, "other"))), []) ?? "", /of environment other/);
+    assert.match(
+      keeper(network(user("b", labels(PROJECT, "other"))), []) ?? "",
+      /of environment other/,
+    );
   });
 
   it("has one of the same id on another host, which is removed there", () => {

@@ -31,12 +31,34 @@ const hostile = (): Model => {
   const topology: Topology = {
     nodes: [
       { id: "host:", kind: "host", name: HOSTILE, facts: { address: HOSTILE } },
-      { id: `container:${HOSTILE}`, kind: "container", name: HOSTILE, in: "host:", facts: { image: HOSTILE } },
-      { id: "network:n", kind: "network", name: HOSTILE, in: "host:", facts: { driver: HOSTILE, subnet: HOSTILE } },
+      {
+        id: `container:${HOSTILE}`,
+        kind: "container",
+        name: HOSTILE,
+        in: "host:",
+        facts: { image: HOSTILE },
+      },
+      {
+        id: "network:n",
+        kind: "network",
+        name: HOSTILE,
+        in: "host:",
+        facts: { driver: HOSTILE, subnet: HOSTILE },
+      },
     ],
     links: [
-      { kind: "veth", from: `container:${HOSTILE}`, to: "network:n", facts: { toInterface: HOSTILE } },
-      { kind: "link", from: `container:${HOSTILE}`, to: `container:${HOSTILE}`, facts: { alias: HOSTILE } },
+      {
+        kind: "veth",
+        from: `container:${HOSTILE}`,
+        to: "network:n",
+        facts: { toInterface: HOSTILE },
+      },
+      {
+        kind: "link",
+        from: `container:${HOSTILE}`,
+        to: `container:${HOSTILE}`,
+        facts: { alias: HOSTILE },
+      },
     ],
   };
   return offlineModel(HOSTILE, topology);
@@ -90,7 +112,10 @@ describe("lab graph", () => {
     );
     assert.equal(new Set(ids).size, ids.length);
     const mermaid = drawMermaid(model).split("\n");
-    assert.equal(mermaid.filter((line) => /^ *n\d+[([].*"[)\]/]+$/.test(line)).length, everything.nodes.length - 3);
+    assert.equal(
+      mermaid.filter((line) => /^ *n\d+[([].*"[)\]/]+$/.test(line)).length,
+      everything.nodes.length - 3,
+    );
     assert.equal(mermaid.filter((line) => line.includes("subgraph")).length, 3);
     assert.equal(mermaid.filter((line) => line.trim() === "end").length, 3);
   });
@@ -115,16 +140,23 @@ describe("lab graph", () => {
     const { topology } = await built("mine", Object.fromEntries(raw));
     const drawn = join(PROJECT, ".dockernet", "two-machines.svg");
     writeFileSync(drawn, await drawSvgWithLegend(offlineModel("mine", topology)));
-    const isSame = readFileSync(drawn, "utf8") === readFileSync(join(PROJECT, "docs/two-machines.svg"), "utf8");
+    const isSame =
+      readFileSync(drawn, "utf8") === readFileSync(join(PROJECT, "docs/two-machines.svg"), "utf8");
     assert.ok(isSame, `copy ${drawn} to docs/`);
   });
 
   it("names the picture and its elements for screen readers", async () => {
     const svg = await drawSvg(offlineModel("basics", everything));
-    assert.match(svg, /^<svg class="topology" role="img" aria-labelledby="topology-title topology-summary"/);
+    assert.match(
+      svg,
+      /^<svg class="topology" role="img" aria-labelledby="topology-title topology-summary"/,
+    );
     assert.match(svg, /<title id="topology-title">Topology of basics<\/title>/);
     assert.match(svg, /<title>container dockernet-basics-test5, image box, eth0<\/title>/);
-    assert.match(svg, /<title>vxlan from demo to demo, fromAddress [\d.]+, port 4789\/udp, toAddress [\d.]+<\/title>/);
+    assert.match(
+      svg,
+      /<title>vxlan from demo to demo, fromAddress [\d.]+, port 4789\/udp, toAddress [\d.]+<\/title>/,
+    );
   });
 
   it("is a page with all its code in one script that its content security policy allows", async () => {
@@ -150,12 +182,17 @@ describe("lab graph", () => {
 
   it("writes control characters as escapes that every format can contain, and JSON keeps them", async () => {
     const name = "a\u0000\u001b[31m\u009b\n\ufffe\ud800b";
-    const model = JSON.parse(JSON.stringify(hostile()), (_, value) => (value === HOSTILE ? name : value)) as Model;
+    const model = JSON.parse(JSON.stringify(hostile()), (_, value) =>
+      value === HOSTILE ? name : value,
+    ) as Model;
     const drawn = async (format: string) => destination("x", { format }, false).draw(model);
-    const [svg, dot, mermaid, json] = await Promise.all(["svg", "dot", "mermaid", "json"].map(drawn));
+    const [svg, dot, mermaid, json] = await Promise.all(
+      ["svg", "dot", "mermaid", "json"].map(drawn),
+    );
     const shown = "a\\u0000\\u001b[31m\\u009b \\ufffe\\ud800b";
     assert.ok(readXml(svg ?? "").texts.some((text) => text.includes(shown)));
-    for (const text of [svg, dot, mermaid, json]) assert.doesNotMatch(text ?? "", /(?!\n)[\p{Cc}\p{Cs}\ufffe]/u);
+    for (const text of [svg, dot, mermaid, json])
+      assert.doesNotMatch(text ?? "", /(?!\n)[\p{Cc}\p{Cs}\ufffe]/u);
     assert.equal((await instance()).render(dot ?? "").status, "success");
     assert.deepEqual(JSON.parse(json ?? ""), model);
   });
@@ -167,7 +204,9 @@ describe("lab graph", () => {
       state: (["up", "down", "missing", "unexpected"] as const)[index % 4] ?? "up",
       failed: index % 4 === 0 ? ["4.2-reach"] : [],
     }));
-    const links = model.links.map((link, index) => (index === 0 ? { ...link, failed: ["4.2-reach"] } : link));
+    const links = model.links.map((link, index) =>
+      index === 0 ? { ...link, failed: ["4.2-reach"] } : link,
+    );
     const marked = { ...model, nodes, links };
     const svg = await drawSvg(marked);
     for (const state of ["up failed", "down", "missing", "unexpected"]) {
@@ -209,15 +248,26 @@ describe("lab graph", () => {
       [],
     );
     const linksOf = (id: string) =>
-      marked.find((each) => each.id === id)?.links.map((link) => link.replaceAll("dockernet-basics-", ""));
+      marked
+        .find((each) => each.id === id)
+        ?.links.map((link) => link.replaceAll("dockernet-basics-", ""));
     assert.deepEqual(linksOf("4.2-reach"), [
       "veth:container:test5->network:bridge",
       "veth:container:test6->network:bridge",
     ]);
     assert.deepEqual(linksOf("4.2-apart"), []);
-    assert.ok(linksOf("9.8-full-test12")?.includes("vxlan:network:demo@docker-node1->network:demo@docker-node2"));
-    assert.deepEqual(linksOf("9.4-store-docker-node1"), ["store:host:docker-node1->member:docker-node1@docker-node1"]);
-    assert.match(linksOf("6.2-http")?.join() ?? "", /^publish:port:127\.0\.0\.1:\d+->container:web$/);
+    assert.ok(
+      linksOf("9.8-full-test12")?.includes(
+        "vxlan:network:demo@docker-node1->network:demo@docker-node2",
+      ),
+    );
+    assert.deepEqual(linksOf("9.4-store-docker-node1"), [
+      "store:host:docker-node1->member:docker-node1@docker-node1",
+    ]);
+    assert.match(
+      linksOf("6.2-http")?.join() ?? "",
+      /^publish:port:127\.0\.0\.1:\d+->container:web$/,
+    );
   });
 
   it("writes the format of the file's extension, and requires a known one", () => {

@@ -14,7 +14,12 @@ describe("the kinds of checks", () => {
   });
 
   it("take a port for closed if it refuses, but not if the probe could not run", async () => {
-    const check = { from: { host: "node" }, to: { address: "192.0.2.1" }, port: 80, expect: "closed" };
+    const check = {
+      from: { host: "node" },
+      to: { address: "192.0.2.1" },
+      port: 80,
+      expect: "closed",
+    };
     const printing = (text: string) =>
       tcp.probe(
         check as never,

@@ -26,7 +26,10 @@ describe("a check without an answer", function () {
   it("fails after its time limit, and its processes are killed, even if they ignore signals", async () => {
     const file = join(folder, "pid");
     program("ping", `trap '' TERM; echo "$$" >'${file}'; while :; do sleep 1; done`);
-    assert.deepEqual(await probe(PING, hostSessions(), 2), { passed: false, actual: "no answer in 2 s" });
+    assert.deepEqual(await probe(PING, hostSessions(), 2), {
+      passed: false,
+      actual: "no answer in 2 s",
+    });
     const pid = readFileSync(file, "utf8").trim();
     await eventually(() => assert.ok(!existsSync(`/proc/${pid}`)), 5_000);
   });
@@ -37,13 +40,19 @@ describe("a check without an answer", function () {
     await new Promise((resolve) => server?.once("listening", resolve));
     const { port } = server.address() as AddressInfo;
     const http: Check = { ...common, kind: "http", to, port, expect: "x" };
-    assert.deepEqual(await probe(http, hostSessions(), 1), { passed: false, actual: "no answer in 1 s" });
+    assert.deepEqual(await probe(http, hostSessions(), 1), {
+      passed: false,
+      actual: "no answer in 1 s",
+    });
     for (const socket of sockets) socket.destroy();
   });
 
   it("is no proof of silence if no ping was sent", async () => {
     program("ping", "echo 'ping: socket: Operation not permitted' >&2; exit 2");
-    const finding = { passed: false, actual: "no ping was sent: ping: socket: Operation not permitted" };
+    const finding = {
+      passed: false,
+      actual: "no ping was sent: ping: socket: Operation not permitted",
+    };
     assert.deepEqual(await probe(PING, hostSessions()), finding);
   });
 
@@ -60,6 +69,9 @@ describe("a check without an answer", function () {
 
   it("passes for silence if there is no route for a ping", async () => {
     program("ping", "echo 'ping: connect: Network is unreachable' >&2; exit 2");
-    assert.deepEqual(await probe(PING, hostSessions()), { passed: true, actual: "silence from 127.0.0.1" });
+    assert.deepEqual(await probe(PING, hostSessions()), {
+      passed: true,
+      actual: "silence from 127.0.0.1",
+    });
   });
 });

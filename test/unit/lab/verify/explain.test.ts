@@ -43,14 +43,24 @@ describe("the state's description of an object", () => {
     links: [
       { kind: "veth", from: "container:a", to: "network:n", facts: { fromInterface: "eth0" } },
       { kind: "link", from: "container:a", to: "container:b", facts: { alias: "db" } },
-      { kind: "publish", from: "port:127.0.0.1:80", to: "container:a", facts: { port: "8080/tcp" } },
+      {
+        kind: "publish",
+        from: "port:127.0.0.1:80",
+        to: "container:a",
+        facts: { port: "8080/tcp" },
+      },
       { kind: "attached", from: "container:b", to: "network:host", facts: {} },
       { kind: "shares", from: "container:b", to: "host:", facts: {} },
       {
         kind: "veth",
         from: "namespace:x",
         to: "namespace:y",
-        facts: { fromInterface: "v1", fromAddress: "10.0.0.1/24", toInterface: "v2", toAddress: "10.0.0.2/24" },
+        facts: {
+          fromInterface: "v1",
+          fromAddress: "10.0.0.1/24",
+          toInterface: "v2",
+          toAddress: "10.0.0.2/24",
+        },
       },
     ],
   };
@@ -90,8 +100,17 @@ describe("an object that cannot be inspected", () => {
       throw new Error(`${program} failed`);
     });
     const host = { name: "node", on: "node", session };
-    const context = { environment: "mine", outputs, here: host, hosts: [host], slowness: 1, sshTo: () => undefined };
-    return Promise.all(looks.map(async (faults) => explanation(await faults(context, host, "x"), "")));
+    const context = {
+      environment: "mine",
+      outputs,
+      here: host,
+      hosts: [host],
+      slowness: 1,
+      sshTo: () => undefined,
+    };
+    return Promise.all(
+      looks.map(async (faults) => explanation(await faults(context, host, "x"), "")),
+    );
   };
 
   it("is not reported as missing: exit code 2", async () => {
@@ -117,7 +136,14 @@ describe("an object that cannot be inspected", () => {
     const seen = observe(openSession("node", () => Promise.reject(new Error("no answer"))));
     const { containers, networks, interfaces, namespaces, firewall } = seen;
     const inside = [() => seen.inside("x"), () => seen.inside({ name: "x", pid: 1 } as never)];
-    const parts = [containers, networks, interfaces, namespaces, firewall, () => seen.overlay({ id: "a" } as never)];
+    const parts = [
+      containers,
+      networks,
+      interfaces,
+      namespaces,
+      firewall,
+      () => seen.overlay({ id: "a" } as never),
+    ];
     for (const part of [...parts, ...inside]) await assert.rejects(part(), ProbeError);
   });
   it("throws for routes, peers and listeners too", async () => {
@@ -137,9 +163,14 @@ describe("an object that cannot be inspected", () => {
     const faults = (pid: number, answered: RegExp) => {
       const runner: Runner = async (command) => {
         assert.match(command.join(" "), answered);
-        return command.includes("top") ? "PID\n71\n72" : 'LISTEN 0 1 *:80 *:* users:(("nc",pid=71,fd=3))';
+        return command.includes("top")
+          ? "PID\n71\n72"
+          : 'LISTEN 0 1 *:80 *:* users:(("nc",pid=71,fd=3))';
       };
-      const session = { ...openSession("node", runner), containers: async () => new Map([["web", { pid } as never]]) };
+      const session = {
+        ...openSession("node", runner),
+        containers: async () => new Map([["web", { pid } as never]]),
+      };
       return listenerFaults({ name: "node", on: "node", session }, "web", 80);
     };
     assert.deepEqual(
@@ -150,9 +181,13 @@ describe("an object that cannot be inspected", () => {
     await assert.rejects(faults(71, /71/), ProbeError);
     assert.deepEqual(await faults(0, /^$/), []);
   });
-  it("is reported in one sentence by every command", () => assert.ok(new ProbeError("") instanceof LabError));
+  it("is reported in one sentence by every command", () =>
+    assert.ok(new ProbeError("") instanceof LabError));
   it("has its faults with their fixes in the JSON, in addition to the text", () => {
-    const told = explanation([problem("interface-down", "lo is down", "ip link set lo up")], "test1 is a namespace");
+    const told = explanation(
+      [problem("interface-down", "lo is down", "ip link set lo up")],
+      "test1 is a namespace",
+    );
     assert.deepEqual(JSON.parse(explanationJson(told)), {
       faults: [{ id: "interface-down", title: "lo is down", fix: "ip link set lo up" }],
       code: 1,
@@ -166,10 +201,18 @@ describe("an object that cannot be inspected", () => {
     assert.equal(together([]).code, 0);
   });
   it("makes lab inspect exit with 2; missing objects, or objects unknown to the state, with 1", () => {
-    const found = (more: object) => ({ seen: true, missing: [], unexpected: [], undeclared: [], ...more });
+    const found = (more: object) => ({
+      seen: true,
+      missing: [],
+      unexpected: [],
+      undeclared: [],
+      ...more,
+    });
     const one = [{ kind: "container", name: "x" }];
     const codes = [{}, { missing: one }, { unexpected: one }, { seen: false }].map((more) =>
-      inspectCode([found({ missing: one }), found(more)].slice(Object.keys(more).length === 0 ? 1 : 0)),
+      inspectCode(
+        [found({ missing: one }), found(more)].slice(Object.keys(more).length === 0 ? 1 : 0),
+      ),
     );
     assert.deepEqual(codes, [0, 1, 1, 2]);
   });
@@ -188,16 +231,33 @@ describe("an etcd member that does not run", () => {
   }));
   const outputs = { urls: {}, hosts: {}, checks: [], topology: { nodes, links: [] } };
   /** The fix for member a, if the others answer and its host shows this of its data. */
-  const fix = async (answering: readonly string[], data: string, works = ["pidof", "systemctl"]) => {
+  const fix = async (
+    answering: readonly string[],
+    data: string,
+    works = ["pidof", "systemctl"],
+  ) => {
     const session = openSession("a", async (command) => {
-      if (command[0] === "true" || works.some((name) => command.some((word) => word.startsWith(name)))) return "";
+      if (
+        command[0] === "true" ||
+        works.some((name) => command.some((word) => word.startsWith(name)))
+      )
+        return "";
       if (command.some((word) => word.endsWith("\nroom"))) return data;
-      if (answering.some((name) => command.some((word) => word.includes(`${client(name)}/version`))))
+      if (
+        answering.some((name) => command.some((word) => word.includes(`${client(name)}/version`)))
+      )
         return '{"etcdserver":"3.4.23"}';
       throw new Error("no answer");
     });
     const host = { name: "a", on: "a", session };
-    const context = { environment: "mine", outputs, here: host, hosts: [host], slowness: 1, sshTo: () => undefined };
+    const context = {
+      environment: "mine",
+      outputs,
+      here: host,
+      hosts: [host],
+      slowness: 1,
+      sshTo: () => undefined,
+    };
     return (await memberFaults(context, host)).map((fault) => fault.fix);
   };
 
@@ -259,18 +319,27 @@ describe("a user who is not root", () => {
   };
 
   it("is told what was not probed, but nothing about a host over SSH, where scripts run as root", async () => {
-    assert.deepEqual(await unseenRows(namespaces("")), [["not probed", "the firewall's rules: needs root"]]);
+    assert.deepEqual(await unseenRows(namespaces("")), [
+      ["not probed", "the firewall's rules: needs root"],
+    ]);
     const both = [["not probed", "the firewall's rules and the network namespaces: needs root"]];
     assert.deepEqual(await unseenRows(namespaces("test1 (id: 0)\ntest2")), both);
-    assert.deepEqual(await unseenRows({ ...namespaces(""), hosts: [hostOf(() => assert.fail(), false)] }), []);
+    assert.deepEqual(
+      await unseenRows({ ...namespaces(""), hosts: [hostOf(() => assert.fail(), false)] }),
+      [],
+    );
   });
 
   it("is told that no echo request was sent, which is not silence", async () => {
     const ping = async (stderr: string) => {
       const host = hostOf(() => Promise.reject({ stderr }));
-      return (await pingProbe("10.1.0.2").send({ host, enter: [], containers: [] } as never, 1)).result;
+      return (await pingProbe("10.1.0.2").send({ host, enter: [], containers: [] } as never, 1))
+        .result;
     };
-    assert.equal(await ping("PING 10.1.0.2 (10.1.0.2) 56(84) bytes of data.\n100% packet loss\n"), "silence");
+    assert.equal(
+      await ping("PING 10.1.0.2 (10.1.0.2) 56(84) bytes of data.\n100% packet loss\n"),
+      "silence",
+    );
     assert.equal(await ping("ping: connect: Network is unreachable\n"), "silence");
     const denied = "nsenter: cannot open /proc/1/ns/net: Permission denied";
     await assert.rejects(ping(`${denied}\n`), ProbeError);

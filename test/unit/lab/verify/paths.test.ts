@@ -11,10 +11,18 @@ const node = (id: string, inside?: string, facts: Record<string, string> = {}): 
   const inner = inside === undefined ? {} : { in: inside };
   return { id, kind: kind as TopologyNode["kind"], name: name || "this host", ...inner, facts };
 };
-const link = (kind: TopologyLink["kind"], from: string, to: string): TopologyLink => ({ kind, from, to, facts: {} });
+const link = (kind: TopologyLink["kind"], from: string, to: string): TopologyLink => ({
+  kind,
+  from,
+  to,
+  facts: {},
+});
 const bridge = { driver: "bridge" };
 
-/** Two of the user's hosts besides this one, each with an engine, and an overlay network across both. */
+/**
+ * Two of the user's hosts besides this one, each with an engine, and an overlay network across
+ * both.
+ */
 const HOSTS: Topology = {
   nodes: [
     ...["host:", "host:a", "host:b"].map((id) => node(id)),
@@ -48,7 +56,12 @@ const HOSTS: Topology = {
 };
 
 /** Asserts the nodes on a way, and of a blocked one what its reason names. */
-function leads(topology: Topology, [from, to]: readonly [string, string], way: string, ...reason: string[]): void {
+function leads(
+  topology: Topology,
+  [from, to]: readonly [string, string],
+  way: string,
+  ...reason: string[]
+): void {
   const path = pathBetween(topology, from, to);
   const end = path.blocked === undefined ? "" : path.astray ? " | astray" : " | dropped";
   assert.equal([from, ...path.hops.map((hop) => hop.to)].join(" > ") + end, way);
@@ -56,40 +69,49 @@ function leads(topology: Topology, [from, to]: readonly [string, string], way: s
 }
 
 describe("the path between two nodes", () => {
-  const paths: readonly (readonly [from: string, to: string, way: string, ...reason: string[]])[] = [
-    ["container:here", "container:here", "container:here"],
-    ["host:", "container:here", "host: > network:net > container:here"],
-    ["container:here", "host:b", "container:here > network:net > host: > host:b"],
-    ["container:here", "network:net", "container:here > network:net"],
-    ["host:b", "member:a@a", "host:b > host:a"],
-    ["container:one@a", "container:two@b", "container:one@a > network:demo@a > network:demo@b > container:two@b"],
-    ["container:one@a", "host:b", "container:one@a > network:docker_gwbridge@a > host:a > host:b"],
+  const paths: readonly (readonly [from: string, to: string, way: string, ...reason: string[]])[] =
     [
-      "container:one@a",
-      "container:on-a@a",
-      "container:one@a > network:docker_gwbridge@a > host:a | dropped",
-      "DOCKER-ISOLATION",
-      "docker_gwbridge",
-      "same",
-    ],
-    ["host:a", "container:one@a", "host:a | astray", "route", "demo of a"],
-    [
-      "container:beside@a",
-      "container:one@a",
-      "container:beside@a > network:docker_gwbridge@a > host:a | astray",
-      "route",
-      "demo of a",
-    ],
-    ["host:", "container:on-b@b", "host: | astray", "route", "this host", "other of b"],
-    ["host:", "container:on-a@a", "host: | astray", "this host", "own network net"],
-    ["host:b", "container:here", "host:b | astray", "route", " net ", "this host"],
-    ["host:", "namespace:loose", "host: | dropped", "veth pair", "loose"],
-    ["host:a", "port:0.0.0.0:80", "host:a > host: > port:0.0.0.0:80 > container:here"],
-    ["host:", "port:127.0.0.1:81", "host: > port:127.0.0.1:81 > container:here"],
-    ["host:a", "port:127.0.0.1:81", "host:a > host: | dropped", "127.0.0.1:81", "loopback"],
-    ["port:0.0.0.0:80", "container:here", "port:0.0.0.0:80 > container:here"],
-    ["port:0.0.0.0:80", "host:", "port:0.0.0.0:80 | dropped", "0.0.0.0:80", " here"],
-  ];
+      ["container:here", "container:here", "container:here"],
+      ["host:", "container:here", "host: > network:net > container:here"],
+      ["container:here", "host:b", "container:here > network:net > host: > host:b"],
+      ["container:here", "network:net", "container:here > network:net"],
+      ["host:b", "member:a@a", "host:b > host:a"],
+      [
+        "container:one@a",
+        "container:two@b",
+        "container:one@a > network:demo@a > network:demo@b > container:two@b",
+      ],
+      [
+        "container:one@a",
+        "host:b",
+        "container:one@a > network:docker_gwbridge@a > host:a > host:b",
+      ],
+      [
+        "container:one@a",
+        "container:on-a@a",
+        "container:one@a > network:docker_gwbridge@a > host:a | dropped",
+        "DOCKER-ISOLATION",
+        "docker_gwbridge",
+        "same",
+      ],
+      ["host:a", "container:one@a", "host:a | astray", "route", "demo of a"],
+      [
+        "container:beside@a",
+        "container:one@a",
+        "container:beside@a > network:docker_gwbridge@a > host:a | astray",
+        "route",
+        "demo of a",
+      ],
+      ["host:", "container:on-b@b", "host: | astray", "route", "this host", "other of b"],
+      ["host:", "container:on-a@a", "host: | astray", "this host", "own network net"],
+      ["host:b", "container:here", "host:b | astray", "route", " net ", "this host"],
+      ["host:", "namespace:loose", "host: | dropped", "veth pair", "loose"],
+      ["host:a", "port:0.0.0.0:80", "host:a > host: > port:0.0.0.0:80 > container:here"],
+      ["host:", "port:127.0.0.1:81", "host: > port:127.0.0.1:81 > container:here"],
+      ["host:a", "port:127.0.0.1:81", "host:a > host: | dropped", "127.0.0.1:81", "loopback"],
+      ["port:0.0.0.0:80", "container:here", "port:0.0.0.0:80 > container:here"],
+      ["port:0.0.0.0:80", "host:", "port:0.0.0.0:80 | dropped", "0.0.0.0:80", " here"],
+    ];
   // A port's name contains a colon, which ends all other names.
   const named = { ...HOSTS, nodes: HOSTS.nodes.map((each) => ({ ...each, name: nameOf(each) })) };
   for (const [from, to, way, ...reason] of paths) {
@@ -97,7 +119,10 @@ describe("the path between two nodes", () => {
   }
 
   it("is refused for unknown nodes", () => {
-    assert.throws(() => pathBetween(HOSTS, "container:here", "container:no"), /no node container:no/);
+    assert.throws(
+      () => pathBetween(HOSTS, "container:here", "container:no"),
+      /no node container:no/,
+    );
   });
 
   it("names what carries the packet, and where NAT applies", () => {
@@ -144,7 +169,11 @@ describe("the paths of all labs", () => {
     const pings = checks.filter((check) => check.kind === "ping");
     for (const { id, from, to, expect } of pings) {
       const path = pathBetween(topology, source(from), target(topology, from, to));
-      assert.equal(path.blocked === undefined ? "reply" : "silence", expect, `${id}: ${path.blocked}`);
+      assert.equal(
+        path.blocked === undefined ? "reply" : "silence",
+        expect,
+        `${id}: ${path.blocked}`,
+      );
     }
     assert.equal(new Set(pings.map(({ expect }) => expect)).size, 2);
   });
@@ -161,10 +190,26 @@ describe("the paths of all labs", () => {
       ["container:docker-node1", "container:docker-node2"],
       "container:docker-node1 > network:overlay-lan > container:docker-node2",
     );
-    leads(topology, ["host:docker-node1", "container:test5"], "host:docker-node1 | astray", "own", "bridge");
-    leads(topology, ["container:test11", "namespace:outside"], "container:test11 > host: > namespace:outside");
+    leads(
+      topology,
+      ["host:docker-node1", "container:test5"],
+      "host:docker-node1 | astray",
+      "own",
+      "bridge",
+    );
+    leads(
+      topology,
+      ["container:test11", "namespace:outside"],
+      "container:test11 > host: > namespace:outside",
+    );
     leads(topology, ["host:", "container:test10"], "host: | dropped", "test10", "none");
-    leads(topology, ["namespace:outside", "container:web"], "namespace:outside | dropped", "outside", "default route");
+    leads(
+      topology,
+      ["namespace:outside", "container:web"],
+      "namespace:outside | dropped",
+      "outside",
+      "default route",
+    );
   });
 });
 
@@ -191,6 +236,12 @@ function target({ nodes, links }: Topology, from: Ping["from"], to: Ping["to"]):
     [a, facts.fromAddress] as const,
     [b, facts.toAddress] as const,
   ]);
-  const [holder] = ends.find(([id, address]) => address?.startsWith(`${to.address}/`) && id !== source(from)) ?? [];
-  return holder ?? nodes.find(({ name, kind }) => kind === "container" && name === to.address)?.id ?? to.address;
+  const [holder] =
+    ends.find(([id, address]) => address?.startsWith(`${to.address}/`) && id !== source(from)) ??
+    [];
+  return (
+    holder ??
+    nodes.find(({ name, kind }) => kind === "container" && name === to.address)?.id ??
+    to.address
+  );
 }

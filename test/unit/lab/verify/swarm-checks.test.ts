@@ -11,7 +11,11 @@ import swarmService from "../../../../lab/verify/checks/kinds/swarmService.ts";
 
 describe("containers of services", () => {
   const container = (name: string, running: boolean, service?: string) =>
-    ({ name, running, labels: service ? { "com.docker.swarm.service.name": service } : {} }) as unknown as Container;
+    ({
+      name,
+      running,
+      labels: service ? { "com.docker.swarm.service.name": service } : {},
+    }) as unknown as Container;
 
   it("go by the name of their service, one that runs before one that has ended", () => {
     const found = containersByName([
@@ -29,7 +33,11 @@ describe("the checks of Swarm mode", () => {
   const inspected = (
     name: string,
     role: string,
-    change: { readonly state?: string; readonly availability?: string; readonly labels?: object } = {},
+    change: {
+      readonly state?: string;
+      readonly availability?: string;
+      readonly labels?: object;
+    } = {},
   ) => ({
     ID: `id-${name}`,
     Spec: {
@@ -57,7 +65,10 @@ describe("the checks of Swarm mode", () => {
         },
       }) as unknown as HostSession;
   };
-  /** Asserts a result: `passed` or `FAILED`, then the values that it names; `|` stands for any words. */
+  /**
+   * Asserts a result: `passed` or `FAILED`, then the values that it names; `|` stands for any
+   * words.
+   */
   const ends = async (probe: Promise<ProbeResult>, expected: string): Promise<void> => {
     const { passed, actual } = await probe.catch((error): ProbeResult => {
       if (error instanceof ProbeError) return { passed: false, actual: error.message };
@@ -76,18 +87,34 @@ describe("the checks of Swarm mode", () => {
   };
   for (const [what, nodes, expected] of [
     ["all as it should be", BOTH, "passed 2|managers: a"],
-    ["a node that is off", [BOTH[0] ?? {}, inspected("b", "worker", { state: "down", labels: SSD })], "FAILED b|down"],
+    [
+      "a node that is off",
+      [BOTH[0] ?? {}, inspected("b", "worker", { state: "down", labels: SSD })],
+      "FAILED b|down",
+    ],
     [
       "one that was drained",
       [BOTH[0] ?? {}, inspected("b", "worker", { availability: "drain", labels: SSD })],
       "FAILED b|drain",
     ],
-    ["one that was promoted", [BOTH[0] ?? {}, inspected("b", "manager", { labels: SSD })], "FAILED b|manager"],
+    [
+      "one that was promoted",
+      [BOTH[0] ?? {}, inspected("b", "manager", { labels: SSD })],
+      "FAILED b|manager",
+    ],
     ["one whose label was removed", [BOTH[0] ?? {}, inspected("b", "worker")], "FAILED b|disk=ssd"],
     ["one that has left", [BOTH[0] ?? {}], "FAILED b|not a node"],
-    ["one that joined a second time", [...BOTH, inspected("b", "worker", { state: "down" })], "FAILED b|ready|down"],
+    [
+      "one that joined a second time",
+      [...BOTH, inspected("b", "worker", { state: "down" })],
+      "FAILED b|ready|down",
+    ],
     ["a stranger", [...BOTH, inspected("c", "worker")], "FAILED c|node|"],
-    ["no swarm", "Error: This node is not a swarm manager.", "FAILED |the engine is not a swarm manager|"],
+    [
+      "no swarm",
+      "Error: This node is not a swarm manager.",
+      "FAILED |the engine is not a swarm manager|",
+    ],
     ["no quorum", "The swarm does not have a leader.", "FAILED |quorum|1 of 1|(a)|"],
   ] as const) {
     it(`of the nodes: ${what}`, async () => {
@@ -100,7 +127,13 @@ describe("the checks of Swarm mode", () => {
     DesiredState: "running",
     Status: { State, Err, Message: State },
   });
-  const serviceCheck = { ...common, kind: "swarmService" as const, on: "a", service: "web", expect: ["a", "b"] };
+  const serviceCheck = {
+    ...common,
+    kind: "swarmService" as const,
+    on: "a",
+    service: "web",
+    expect: ["a", "b"],
+  };
   /** Tasks, and what the check says of them. */
   for (const [what, tasks, expected] of [
     ["one task on each host", [task("b"), task("a")], "passed 2 of 2 run, on a, b"],
@@ -112,7 +145,11 @@ describe("the checks of Swarm mode", () => {
       [task("a"), task("", "pending", "no suitable node")],
       "FAILED 1 of 2 run, on a; pending|no suitable node|",
     ],
-    ["a task that starts", [task("a"), task("b", "starting")], "FAILED 1 of 2 run, on a; starting on b (starting)"],
+    [
+      "a task that starts",
+      [task("a"), task("b", "starting")],
+      "FAILED 1 of 2 run, on a; starting on b (starting)",
+    ],
     [
       "a task that replaces one that failed, and another one",
       [
@@ -135,7 +172,8 @@ describe("the checks of Swarm mode", () => {
     ],
     ["no service", undefined, "FAILED |no service web"],
   ] as const) {
-    it(`of a service: ${what}`, () => ends(swarmService.probe(serviceCheck, session(BOTH, tasks)), expected));
+    it(`of a service: ${what}`, () =>
+      ends(swarmService.probe(serviceCheck, session(BOTH, tasks)), expected));
   }
 
   it("of a service: a task that is forgotten meanwhile is gone, and a failed look says nothing", async () => {
@@ -146,7 +184,10 @@ describe("the checks of Swarm mode", () => {
         command[1] === failing ? Promise.reject({ stdout, stderr }) : manager.run(command);
       return swarmService.probe(serviceCheck, () => ({ ...manager, run }));
     };
-    assert.equal((await probe("inspect", "Error response from daemon: task t1 not found")).passed, true);
+    assert.equal(
+      (await probe("inspect", "Error response from daemon: task t1 not found")).passed,
+      true,
+    );
     for (const verb of ["service", "inspect"])
       await assert.rejects(probe(verb, "Error: deadline exceeded"), ProbeError);
   });
@@ -167,19 +208,39 @@ describe("the checks of Swarm mode", () => {
   };
   for (const [what, found, expected] of [
     ["the network of the lab", {}, "passed scope swarm, attachable, subnet 10.10.0.0/24"],
-    ["one of a single host", { Scope: "local" }, "FAILED scope local, attachable, subnet 10.10.0.0/24"],
-    ["one for tasks only", { Attachable: false }, "FAILED scope swarm, for tasks only, subnet 10.10.0.0/24"],
+    [
+      "one of a single host",
+      { Scope: "local" },
+      "FAILED scope local, attachable, subnet 10.10.0.0/24",
+    ],
+    [
+      "one for tasks only",
+      { Attachable: false },
+      "FAILED scope swarm, for tasks only, subnet 10.10.0.0/24",
+    ],
     ["another block", { IPAM: { Config: null } }, "FAILED scope swarm, attachable, subnet none"],
     ["none", undefined, "FAILED |no network demo"],
-    ["none, of an engine that is cut off from its swarm", null, "FAILED |the engine is not a swarm manager|"],
+    [
+      "none, of an engine that is cut off from its swarm",
+      null,
+      "FAILED |the engine is not a swarm manager|",
+    ],
   ] as const) {
     it(`of a network: ${what}`, async () => {
-      const network = { Scope: "swarm", Attachable: true, IPAM: { Config: [{ Subnet: "10.10.0.0/24" }] }, ...found };
+      const network = {
+        Scope: "swarm",
+        Attachable: true,
+        IPAM: { Config: [{ Subnet: "10.10.0.0/24" }] },
+        ...found,
+      };
       const outcome = async () => ({
         ok: found !== null,
         text: found === null ? "This node is not a swarm manager." : "[]",
       });
-      const missing = { stdout: "[]", stderr: "Error response from daemon: network demo not found" };
+      const missing = {
+        stdout: "[]",
+        stderr: "Error response from daemon: network demo not found",
+      };
       const run = async () => (found ? JSON.stringify([network]) : Promise.reject(missing));
       const there = { outcome, run } as unknown as HostSession;
       await ends(
@@ -199,7 +260,11 @@ describe("the checks of Swarm mode", () => {
     like: "test13",
   };
   for (const [what, said, expected] of [
-    ["both addresses", "let in 10.10.0.2 10.10.0.9", "passed let in: test12 is 10.10.0.2 and 10.10.0.9"],
+    [
+      "both addresses",
+      "let in 10.10.0.2 10.10.0.9",
+      "passed let in: test12 is 10.10.0.2 and 10.10.0.9",
+    ],
     ["one address", "let in 10.10.0.9", "FAILED let in: test12 is 10.10.0.9"],
     [
       "a refusal",
@@ -211,7 +276,8 @@ describe("the checks of Swarm mode", () => {
     it(`of a second container of one name: ${what}`, async () => {
       const there = (name: string) =>
         ({
-          containers: async () => new Map([[name, { name, running: true, addresses: { demo: "10.10.0.2" } }]]),
+          containers: async () =>
+            new Map([[name, { name, running: true, addresses: { demo: "10.10.0.2" } }]]),
           runOrUndefined: async () => said,
         }) as unknown as HostSession;
       const sessions = (on: string | undefined) => there(on === "a" ? "test12" : "test13");
@@ -226,14 +292,21 @@ describe("the managers of a swarm", () => {
     (text: string) =>
     (name: string | undefined): HostSession =>
       ({
-        outcome: async () => (name === "b" ? { ok: false, text } : { ok: false, text: "ssh: No route to host" }),
+        outcome: async () =>
+          name === "b" ? { ok: false, text } : { ok: false, text: "ssh: No route to host" },
       }) as unknown as HostSession;
 
   it("say that they have no quorum, with the managers that are missing", async () => {
-    await assert.rejects(nodesOfAny(says("The swarm does not have a leader"), managers), (error: Error) => {
-      assert.match(error.message, /no quorum: 1 of 3 .*\(b\), 2 /);
-      return error instanceof ProbeError;
-    });
-    await assert.rejects(nodesOfAny(says("ssh: connection refused"), managers), /^Error: the manager does not answer/);
+    await assert.rejects(
+      nodesOfAny(says("The swarm does not have a leader"), managers),
+      (error: Error) => {
+        assert.match(error.message, /no quorum: 1 of 3 .*\(b\), 2 /);
+        return error instanceof ProbeError;
+      },
+    );
+    await assert.rejects(
+      nodesOfAny(says("ssh: connection refused"), managers),
+      /^Error: the manager does not answer/,
+    );
   });
 });

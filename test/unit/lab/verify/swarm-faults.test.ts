@@ -17,12 +17,20 @@ describe("what is wrong with a swarm", () => {
   };
   const node = (name: string, change: object = {}, state = "ready") => ({
     ID: `id-${name}`,
-    Spec: { Labels: { "dockernet.host": name, disk: "ssd" }, Role: "worker", Availability: "active", ...change },
+    Spec: {
+      Labels: { "dockernet.host": name, disk: "ssd" },
+      Role: "worker",
+      Availability: "active",
+      ...change,
+    },
     Description: { Hostname: name },
     Status: { State: state },
   });
   const manager = node("a", { Role: "manager" });
-  /** An environment whose manager knows these nodes and tasks, and whose other engine says this of itself. */
+  /**
+   * An environment whose manager knows these nodes and tasks, and whose other engine says this of
+   * itself.
+   */
   const contextOf = (
     nodes: readonly object[],
     self: object = {},
@@ -32,12 +40,19 @@ describe("what is wrong with a swarm", () => {
       outcome: async () => ({ ok: true, text: JSON.stringify(nodes) }),
       run: async ([, verb, action]: readonly string[]) => {
         if (verb !== "service") return JSON.stringify(verb === "info" ? self : tasks);
-        return action === "inspect" ? JSON.stringify([{ Spec: { Mode: { Replicated: { Replicas: 2 } } } }]) : "t1";
+        return action === "inspect"
+          ? JSON.stringify([{ Spec: { Mode: { Replicated: { Replicas: 2 } } } }])
+          : "t1";
       },
     } as unknown as HostSession;
     const hosts = ["a", "b"].map((on) => ({ name: on, on, session }));
     const [here] = hosts;
-    return { environment: "s", outputs: { checks: [check], hosts: {} }, hosts, here } as unknown as EnvironmentContext;
+    return {
+      environment: "s",
+      outputs: { checks: [check], hosts: {} },
+      hosts,
+      here,
+    } as unknown as EnvironmentContext;
   };
   const faults = async (...of: Parameters<typeof contextOf>) =>
     (await swarmNodeFaults(contextOf(...of), ["a", "b"])).map(({ id }) => id);
@@ -49,17 +64,28 @@ describe("what is wrong with a swarm", () => {
   it("is told by the engine of a node that the managers do not hear", async () => {
     const down = [manager, node("b", {}, "down")];
     assert.deepEqual(await faults(down, { LocalNodeState: "inactive" }), ["swarm-left"]);
-    assert.deepEqual(await faults(down, { LocalNodeState: "error", Error: "walpb: crc mismatch" }), ["swarm-error"]);
+    assert.deepEqual(
+      await faults(down, { LocalNodeState: "error", Error: "walpb: crc mismatch" }),
+      ["swarm-error"],
+    );
     assert.deepEqual(await faults(down, { LocalNodeState: "active" }), ["swarm-silent"]);
   });
 
   it("is what was changed of a node by hand", async () => {
     const change = { Role: "manager", Availability: "drain", Labels: { "dockernet.host": "b" } };
-    assert.deepEqual(await faults([manager, node("b", change)]), ["swarm-availability", "swarm-role", "swarm-label"]);
+    assert.deepEqual(await faults([manager, node("b", change)]), [
+      "swarm-availability",
+      "swarm-role",
+      "swarm-label",
+    ]);
   });
 
   it("is an image that a node does not have, and not that its task waits", async () => {
-    const task = (Err: string) => ({ NodeID: "id-b", DesiredState: "running", Status: { State: "rejected", Err } });
+    const task = (Err: string) => ({
+      NodeID: "id-b",
+      DesiredState: "running",
+      Status: { State: "rejected", Err },
+    });
     const told = async (problem: string) => {
       const context = contextOf([manager, node("b")], {}, [task(problem)]);
       return (await serviceFaults(context, context.here, "web", 2)).map(({ id }) => id);

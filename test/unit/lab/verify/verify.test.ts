@@ -27,7 +27,13 @@ describe("probes", () => {
   after(() => {
     for (const server of servers) server.close();
   });
-  const counting = (port: number): Check => ({ ...common, kind: "counts", to: HERE, port, requests: 50 });
+  const counting = (port: number): Check => ({
+    ...common,
+    kind: "counts",
+    to: HERE,
+    port,
+    requests: 50,
+  });
 
   it("counts: passes when every visit is counted once, whatever the count was before", async () => {
     let hits = 1_000;
@@ -35,7 +41,10 @@ describe("probes", () => {
       hits += 1;
       response.end(`I have been seen ${hits} times`);
     });
-    assert.deepEqual(await probe(counting(port)), { passed: true, actual: "50 different numbers from 1002 to 1051" });
+    assert.deepEqual(await probe(counting(port)), {
+      passed: true,
+      actual: "50 different numbers from 1002 to 1051",
+    });
   });
 
   it("counts: waits longer for a slow host", async function () {
@@ -59,13 +68,23 @@ describe("probes", () => {
     assert.equal(ports.size, 102);
   });
 
-  const answers: [string, (visit: number) => number | undefined, passed: boolean, visits: number][] = [
+  const answers: [
+    string,
+    (visit: number) => number | undefined,
+    passed: boolean,
+    visits: number,
+  ][] = [
     ["two visits get one number", (visit) => (visit === 7 ? 6 : visit), false, 51],
     ["some visits are counted twice", (visit) => visit + Math.floor(visit / 20), false, 157],
     ["all visits are counted twice", (visit) => 2 * visit, false, 151],
     ["one visit is not answered", (visit) => (visit === 7 ? undefined : visit), false, 51],
     ["no visit is answered", () => undefined, false, 1],
-    ["other visits come in between, and then no more", (visit) => (visit < 20 ? visit : visit + 7), true, 103],
+    [
+      "other visits come in between, and then no more",
+      (visit) => (visit < 20 ? visit : visit + 7),
+      true,
+      103,
+    ],
   ];
   for (const [what, numberOf, ...expected] of answers) {
     it(`counts: ${expected[0] ? "passes" : "fails"} when ${what}`, async () => {
@@ -84,7 +103,8 @@ describe("probes", () => {
       hits += hits === 6 ? 2 : 1;
       response.end(`seen ${hits} times`);
     });
-    // With one foreign hit between any two visits, the numbers would look like those of a counter that counts twice.
+    // With one foreign hit between any two visits, the numbers would look like those of a counter
+    // that counts twice.
     const others = setInterval(() => {
       hits += 2;
     }, 1);
@@ -112,7 +132,15 @@ describe("probes", () => {
         now -= 1;
       };
       const checks = Array.from({ length: 30 }, (_, i): Check => {
-        return { ...common, id: `8.4-${i}`, kind: "http", from: "host", to: HERE, port, expect: "page" };
+        return {
+          ...common,
+          id: `8.4-${i}`,
+          kind: "http",
+          from: "host",
+          to: HERE,
+          port,
+          expect: "page",
+        };
       });
       const results = await verify({ checks, hosts: {} }, { observer: { begins, ends } });
       assert.deepEqual([results.map(({ check }) => check), most], [checks, 8]);
@@ -123,12 +151,19 @@ describe("probes", () => {
     const port = await serve((request, response) =>
       response.end(`first\n<h1>Welcome to ${request.headers.host}!</h1>`),
     );
-    const http = { kind: "http", from: "host", to: HERE, port, expect: "Welcome to [\\d.:]+!" } as const;
+    const http = {
+      kind: "http",
+      from: "host",
+      to: HERE,
+      port,
+      expect: "Welcome to [\\d.:]+!",
+    } as const;
     const tcp = { kind: "tcp", from: "host", to: HERE, port, expect: "open" } as const;
     const ping = { kind: "ping", from: "host", to: HERE, expect: "reply" } as const;
     const lo = { kind: "interface", at: "host", interface: "lo" } as const;
     const up = (address: string) => ({ ...lo, expect: { state: "up", address } }) as const;
-    const absent = (name: string) => ({ ...lo, interface: name, expect: { state: "absent" } }) as const;
+    const absent = (name: string) =>
+      ({ ...lo, interface: name, expect: { state: "absent" } }) as const;
     const cases: readonly (readonly [check: LabCheck, passed: boolean, actual: string])[] = [
       [{ ...ids, ...http }, true, `Welcome to 127.0.0.1:${port}!`],
       [{ ...ids, ...http, expect: "It works" }, false, "unexpected page"],
@@ -170,14 +205,24 @@ describe("reports", () => {
   const check: Check = { ...common, kind: "published", container: "redis", expect: [] };
   const results = [
     { check, passed: true, actual: "nothing published", ms: 12 },
-    { check: { ...check, row: "9.10", title: "it does more" }, passed: false, actual: "0.0.0.0:6379->6379/tcp", ms: 3 },
+    {
+      check: { ...check, row: "9.10", title: "it does more" },
+      passed: false,
+      actual: "0.0.0.0:6379->6379/tcp",
+      ms: 3,
+    },
   ];
 
   it("show each check in a line", () => {
     const [, ...lines] = resultTable(results).split("\n");
     assert.deepEqual(
       lines.map((line) => line.split(/ {2,}/)),
-      results.map(({ check, passed, actual }) => [check.row, passed ? "passed" : "FAILED", check.title, actual]),
+      results.map(({ check, passed, actual }) => [
+        check.row,
+        passed ? "passed" : "FAILED",
+        check.title,
+        actual,
+      ]),
     );
   });
 

@@ -5,7 +5,10 @@ import { readFirewall } from "../../../../../lab/hosts/firewall/read.ts";
 import type { Firewall } from "../../../../../lab/hosts/firewall/rules.ts";
 import type { Network } from "../../../../../lab/hosts/networks.ts";
 
-/** Engines whose rules were recorded: docker0, br-1 with 10.1.0.2 published at 127.0.0.1:8080, and br-2. */
+/**
+ * Engines whose rules were recorded: docker0, br-1 with 10.1.0.2 published at 127.0.0.1:8080, and
+ * br-2.
+ */
 export const ENGINES = ["20.10", "29", "29-nftables"] as const;
 
 const linesOf = (name: string): string[] =>
@@ -16,7 +19,10 @@ const linesOf = (name: string): string[] =>
 /** Output of read.sh on a host with an engine. */
 export const recorded = (engine: (typeof ENGINES)[number]): string[] => linesOf(`engine-${engine}`);
 
-/** Output of read.sh on a host whose manager allows SSH, and tcp/2379 for 10.0.0.12 by the command that `opening` gives. */
+/**
+ * Output of read.sh on a host whose manager allows SSH, and tcp/2379 for 10.0.0.12 by the command
+ * that `opening` gives.
+ */
 export const managed = (manager: FirewallManager): string[] => linesOf(manager);
 
 /** The rules in lines of read.sh. */
@@ -32,7 +38,12 @@ export const firewall = (...lines: readonly string[]): Firewall =>
   firewallIn("iptables iptables v1.8.9 (nf_tables)", ...lines.map((line) => `rules.nft ${line}`));
 
 /** A network with driver `bridge`. */
-export const bridgeNetwork = (name: string, bridge: string, subnet: string, more: Partial<Network> = {}): Network => ({
+export const bridgeNetwork = (
+  name: string,
+  bridge: string,
+  subnet: string,
+  more: Partial<Network> = {},
+): Network => ({
   id: name,
   name,
   bridge,
@@ -54,7 +65,15 @@ export const NETWORKS: readonly Network[] = [
 ];
 
 /** A network as printed by `docker network inspect`. */
-export const inspectedNetwork = ({ id, name, driver, bridge, subnets, internal, options }: Network) => ({
+export const inspectedNetwork = ({
+  id,
+  name,
+  driver,
+  bridge,
+  subnets,
+  internal,
+  options,
+}: Network) => ({
   Id: id,
   Name: name,
   Driver: driver,
