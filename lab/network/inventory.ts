@@ -3,22 +3,28 @@ import type { Finding } from "../hosts/finding.ts";
 import type { ObservedHost } from "../hosts/session.ts";
 import { here } from "../hosts/sessions.ts";
 
-// All that lab/network knows about its caller. The folder traces, probes and captures packets, and
-// knows no lab, setting or state.
+// Defines everything that lab/network needs from its caller. The code in lab/network traces, probes
+// and captures packets, and does not depend on labs, settings or the Pulumi state.
 
-/** The hosts that packets may pass. */
+/** The hosts that a traced packet may pass through, and how to reach them. */
 export interface Inventory {
-  /** The host that runs this program. */
+  /** The host on which the `lab` command is running. */
   readonly here: ObservedHost;
-  /** The hosts that take part. `here` is first, if it takes part. */
+  /**
+   * The hosts whose networks can be traced. If the local host (`here`) is among them, it comes
+   * first.
+   */
   readonly hosts: readonly ObservedHost[];
-  /** Factor for time limits: that of the slowest host. */
+  /** The factor by which timeouts are multiplied, taken from the slowest host. */
   readonly slowness: number;
-  /** How a long-running command, such as tcpdump, reaches a host; undefined for `here`. */
+  /**
+   * Returns the SSH connection for running a long command, such as tcpdump, on a host. Returns
+   * undefined for the local host.
+   */
   readonly sshTo: (on: string | undefined) => SshRoute | undefined;
   /**
-   * Undefined if the caller knows only what kernels and engines tell, as for a stranger's
-   * containers.
+   * What the environment declares about its hosts and networks. Undefined for containers outside
+   * any environment, where only the kernels and engines provide information.
    */
   readonly declarations: Declarations | undefined;
 }
@@ -29,30 +35,41 @@ export interface SshRoute {
 }
 
 /**
- * What the owner of the objects knows about them. `on` is the name of a host, and undefined for
- * `here`.
+ * What an environment declares about its hosts, networks and namespaces. In each method, `on` is a
+ * host's name, or undefined for the local host.
  */
 export interface Declarations {
-  /** The address at which other hosts reach a host. */
+  /** Returns the IP address at which other hosts reach the host `on`. */
   addressOf(on: string | undefined): string | undefined;
-  /** The id of the container that runs a host, if the host is a practice node. */
+  /**
+   * Returns the topology node id of the container that runs the host `on`, if that host is a
+   * practice node.
+   */
   containerOf(on: string | undefined): string | undefined;
-  /** The namespaces behind a host's veth pairs. The kernel may have no name for them. */
+  /**
+   * Returns the declared namespaces that veth pairs connect to the host `on`. These namespaces may
+   * be unnamed in the kernel.
+   */
   namespacesBehind(on: string | undefined): readonly NamespaceBehind[];
-  /** How a network or a named namespace differs from its declaration. */
+  /** Reports how a Docker network or a named network namespace differs from its declaration. */
   faultsOf(kind: "network" | "namespace", host: ObservedHost, name: string): Promise<Finding[]>;
 }
 
 export interface NamespaceBehind {
   readonly id: string;
   readonly name: string;
-  /** The host's end of the veth pair. */
+  /** The name of the host's end of the veth pair that leads to the namespace. */
   readonly hostInterface: string | undefined;
-  /** True if the namespace stands for the world outside of all hosts, where nothing is captured. */
+  /**
+   * True if the namespace simulates the world outside all hosts. Packets are never captured inside
+   * that namespace.
+   */
   readonly isOutside: boolean;
 }
 
-/** This host alone, for questions about any of its containers. */
+/**
+ * Returns an inventory of only the local host, for diagnosing containers without an environment.
+ */
 export function localInventory(): Inventory {
   const host = { name: "this host", on: undefined, session: here() };
   return {
@@ -64,7 +81,7 @@ export function localInventory(): Inventory {
   };
 }
 
-/** The host of that name; `here` if there is none. */
+/** Returns the host named `on`, or the local host if no host has that name. */
 export const hostIn = <Host extends ObservedHost>(
   { hosts, here }: { readonly hosts: readonly Host[]; readonly here: Host },
   on: string | undefined,

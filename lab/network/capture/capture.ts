@@ -6,24 +6,30 @@ import { type CapturePath, type Journey, Journeys } from "./journeys.ts";
 import type { Tap } from "./taps.ts";
 import { listen } from "./tcpdump.ts";
 
-/** Time for all sightings of a packet to arrive here. */
+/** How long to wait until every capture point has reported a packet to this process. */
 const GATHER_MS = 700;
 const TICK_MS = 100;
 
 export interface CaptureOptions {
   readonly filter: string | undefined;
   readonly signal: AbortSignal;
-  /** Runs once every tap listens. The capture ends with it, or with the signal. */
+  /**
+   * Runs once tcpdump listens on every interface. The capture ends when this callback finishes or
+   * `signal` aborts.
+   */
   readonly during: () => Promise<unknown>;
   readonly show: (journey: Journey) => void;
   /**
-   * Shows packets as they arrive. Otherwise they are shown at the end, so a host that reports late
-   * cannot split a journey.
+   * True to show packets as they arrive. If false, all packets are shown when the capture ends, so
+   * that a late report from one host cannot split a packet's journey into two.
    */
   readonly isLive: boolean;
 }
 
-/** Captures at all taps at once. Returns the number of packets that kernels dropped. */
+/**
+ * Runs tcpdump on all interfaces of a capture path at once. Returns the total number of packets
+ * that the kernels dropped before tcpdump could read them.
+ */
 export async function capture(
   inventory: Inventory,
   way: CapturePath<Tap>,
@@ -34,7 +40,8 @@ export async function capture(
   let isOpen = false;
   const listeners = way.places.map((place) =>
     listen(place, inventory.sshTo(place.on), filter, (frame) => {
-      // Until all listen, a packet would seem lost on its way.
+      // Ignore frames until every tcpdump is listening. An earlier packet would be missed at some
+      // interfaces and appear to be lost.
       if (isOpen)
         journeys.add(
           { place, frame, packet: decode(frame.bytes, frame.linkType) },

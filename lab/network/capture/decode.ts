@@ -1,6 +1,6 @@
 import { PORTS } from "../../../components/lib/util/ports.ts";
 
-/** An IPv4 address, with the port for TCP and UDP. */
+/** A packet's source or destination: an IPv4 address, plus the port for TCP and UDP. */
 export interface PacketEndpoint {
   readonly address: string;
   readonly port?: number | undefined;
@@ -11,15 +11,18 @@ export interface Packet {
   readonly summary: string;
   readonly source: PacketEndpoint;
   readonly destination: PacketEndpoint;
-  /** The same at every hop: made of fields that routing and NAT leave alone. */
+  /**
+   * Identifies the packet at every hop. The key uses only fields that routing and NAT do not
+   * change.
+   */
   readonly key: string;
-  /** The UDP packet that carries it (RFC 7348). */
+  /** The outer UDP packet, if this packet was encapsulated in a VXLAN tunnel (RFC 7348). */
   readonly tunnel?: { readonly source: string; readonly destination: string; readonly vni: number };
 }
 
 /**
- * Link type of pcap-linktype(7). Interfaces without it, such as those of a VPN, have bare IP
- * packets.
+ * The link type for Ethernet in pcap-linktype(7). Interfaces with another link type, such as VPN
+ * interfaces, carry IP packets without an Ethernet header.
  */
 export const ETHERNET = 1;
 const ICMP_TYPES: Readonly<Record<number, string>> = {
@@ -30,7 +33,10 @@ const ICMP_TYPES: Readonly<Record<number, string>> = {
 };
 const TCP_FLAGS = ["FIN", "SYN", "RST", "PSH", "ACK"];
 
-/** Decodes a frame. One that is cut short, or neither ARP nor IPv4, is `other`. */
+/**
+ * Decodes a captured frame. A frame that is truncated, or is neither ARP nor IPv4, gets the
+ * protocol `other`.
+ */
 export function decode(frame: Buffer, linkType = ETHERNET): Packet {
   try {
     return (linkType === ETHERNET ? ethernet(frame) : ipv4(frame)) ?? other(frame);
@@ -54,10 +60,12 @@ const other = (frame: Buffer): Packet => ({
 });
 
 function ethernet(frame: Buffer): Packet | undefined {
-  const [type, body] = [frame.readUInt16BE(12), frame.subarray(14)];
+  const type = frame.readUInt16BE(12);
+  const body = frame.subarray(14);
   if (type === 0x0800) return ipv4(body);
   if (type !== 0x0806) return undefined;
-  const [from, to] = [addressAt(body, 14), addressAt(body, 24)];
+  const from = addressAt(body, 14);
+  const to = addressAt(body, 24);
   const summary =
     body.readUInt16BE(6) === 1 ? `ARP who has ${to}?` : `ARP ${from} is at ${macAt(body, 8)}`;
   return {
@@ -71,12 +79,14 @@ function ethernet(frame: Buffer): Packet | undefined {
 
 function ipv4(bytes: Buffer): Packet | undefined {
   if (bytes.readUInt8(0) >> 4 !== 4) return undefined;
-  const [from, to, number] = [addressAt(bytes, 12), addressAt(bytes, 16), bytes.readUInt8(9)];
+  const from = addressAt(bytes, 12);
+  const to = addressAt(bytes, 16);
+  const protocolNumber = bytes.readUInt8(9);
   const body = bytes.subarray((bytes.readUInt8(0) & 15) * 4, bytes.readUInt16BE(2));
-  const packet = (protocol: Packet["protocol"], summary: string, steady = ""): Packet => {
+  const packet = (protocol: Packet["protocol"], summary: string, stableBytes = ""): Packet => {
     const portAt = (at: number) =>
       protocol === "TCP" || protocol === "UDP" ? body.readUInt16BE(at) : undefined;
-    const key = `${summary} ${bytes.toString("hex", 2, 8)} ${steady}`;
+    const key = `${summary} ${bytes.toString("hex", 2, 8)} ${stableBytes}`;
     return {
       protocol,
       summary,
@@ -87,11 +97,11 @@ function ipv4(bytes: Buffer): Packet | undefined {
   };
   if ((bytes.readUInt16BE(6) & 0x1fff) !== 0)
     return packet("other", `IP fragment, ${body.length} bytes`);
-  if (number === 1) {
+  if (protocolNumber === 1) {
     const type = body.readUInt8(0);
     return packet("ICMP", `ICMP ${ICMP_TYPES[type] ?? `type ${type}`}`, body.toString("hex", 6, 8));
   }
-  if (number === 6) {
+  if (protocolNumber === 6) {
     const flags = TCP_FLAGS.filter((_, bit) => body.readUInt8(13) & (1 << bit));
     const size = body.length - (body.readUInt8(12) >> 4) * 4;
     return packet(
@@ -100,7 +110,8 @@ function ipv4(bytes: Buffer): Packet | undefined {
       body.toString("hex", 4, 12),
     );
   }
-  if (number !== 17) return packet("other", `IP protocol ${number}, ${body.length} bytes`);
+  if (protocolNumber !== 17)
+    return packet("other", `IP protocol ${protocolNumber}, ${body.length} bytes`);
   if (body.readUInt16BE(2) !== PORTS.vxlan)
     return packet("UDP", `UDP, ${body.length - 8} bytes`, body.toString("hex", 8, 24));
   return {

@@ -1,11 +1,11 @@
 import type { Packet } from "./decode.ts";
 import type { Frame } from "./pcap.ts";
 
-/** An interface at which packets are captured. */
+/** A network interface on which packets are captured. */
 export interface CapturePoint {
-  /** Its object and its own name: `test5 eth0`. */
+  /** The name of the interface's owner, followed by the interface's name: `test5 eth0`. */
   readonly name: string;
-  /** Id of that object in the topology. */
+  /** The topology node id of the container, host or network that owns the interface. */
   readonly node: string;
 }
 
@@ -15,35 +15,38 @@ export interface CapturedPacket {
   readonly packet: Packet;
 }
 
-/** One packet at each place that saw it, in the order in which it passed them. */
+/** All captures of one packet, in the order in which the packet passed the capture points. */
 export interface Journey {
   readonly number: number;
   readonly sightings: readonly CapturedPacket[];
 }
 
-/** Where to capture. */
+/** The interfaces on which one run of `lab capture` listens. */
 export interface CapturePath<P extends CapturePoint = CapturePoint> {
-  /** From the first object to the second. */
+  /** The capture points, ordered from the path's source to its destination. */
   readonly places: readonly P[];
   /**
-   * The addresses along it, in the same order; packets of others are left out. Undefined for a
-   * single object.
+   * The IP addresses along the path, from source to destination. Packets from or to any other
+   * address are ignored. Undefined when capturing at a single object instead of along a path.
    */
   readonly addresses?: readonly string[] | undefined;
 }
 
-interface Open {
+interface PendingJourney {
   readonly key: string;
   readonly since: number;
   readonly sightings: CapturedPacket[];
 }
 
-/** Joins the sightings of each packet, which arrive from several processes in any order. */
+/**
+ * Groups the captures of each packet into a journey. The captures arrive from several tcpdump
+ * processes, in any order.
+ */
 export class Journeys {
   readonly #way: CapturePath;
-  /** Oldest first. */
-  readonly #open = new Set<Open>();
-  readonly #byKey = new Map<string, Open[]>();
+  /** The journeys that `take` has not returned yet, oldest first. */
+  readonly #open = new Set<PendingJourney>();
+  readonly #byKey = new Map<string, PendingJourney[]>();
   #count = 0;
 
   constructor(way: CapturePath) {
@@ -57,7 +60,8 @@ export class Journeys {
     )
       return;
     const alike = this.#byKey.get(key) ?? [];
-    // A place that sees the same bytes again sees another packet, such as a repeated ARP request.
+    // If one interface captures the same bytes twice, the second capture is a new packet, such as a
+    // repeated ARP request.
     const known = alike.find(({ sightings }) =>
       sightings.every(({ place }) => place !== sighting.place),
     );
@@ -67,7 +71,7 @@ export class Journeys {
     this.#open.add(open);
   }
 
-  /** Removes and returns the journeys that began before that time. */
+  /** Removes and returns the journeys whose first capture arrived before the time `before`. */
   take(before: number): Journey[] {
     const due = [...this.#open].filter(({ since }) => since < before);
     for (const open of due) {
@@ -82,7 +86,8 @@ export class Journeys {
         .map(({ sightings }) =>
           sightings.sort((a, b) => places.indexOf(a.place) - places.indexOf(b.place)),
         )
-        // Filters cannot look into a tunnel, so it shows what has passed the filter elsewhere.
+        // A tcpdump filter cannot match the contents of a VXLAN packet. Keep a tunnelled packet
+        // only if it was also captured outside the tunnel, where the user's filter applied.
         .filter((sightings) => !addresses || sightings.some(({ packet }) => !packet.tunnel))
         .sort(([a], [b]) => (a?.frame.time ?? 0) - (b?.frame.time ?? 0))
         .map((sightings) => ({ number: ++this.#count, sightings: this.#inOrder(sightings) }))
@@ -90,14 +95,15 @@ export class Journeys {
   }
 
   /**
-   * Along a path, addresses give the direction: the clocks of two hosts differ by more than a hop
-   * takes.
+   * Orders the captures of one packet. Along a path, the packet's addresses give the direction.
+   * Timestamps would be unreliable, because two hosts' clocks differ by more than a hop takes.
    */
   #inOrder(sightings: readonly CapturedPacket[]): readonly CapturedPacket[] {
-    const [{ addresses }, packet] = [this.#way, sightings[0]?.packet];
+    const { addresses } = this.#way;
+    const packet = sightings[0]?.packet;
     if (!addresses || !packet) return sightings.toSorted((a, b) => a.frame.time - b.frame.time);
-    const returns =
+    const isReturning =
       addresses.indexOf(packet.source.address) > addresses.indexOf(packet.destination.address);
-    return returns ? sightings.toReversed() : sightings;
+    return isReturning ? sightings.toReversed() : sightings;
   }
 }

@@ -1,20 +1,25 @@
 import { LabError } from "../../hosts/errors.ts";
 
-/** A frame as an interface saw it. */
+/** A raw frame that tcpdump captured on one interface. */
 export interface Frame {
-  /** Microseconds since the epoch, by the clock of its host. */
+  /** The capture time in microseconds since the epoch, by the clock of the capturing host. */
   readonly time: number;
   readonly linkType: number;
   readonly bytes: Buffer;
 }
 
-/** The first bytes of pcap-savefile(5), as little-endian and as big-endian hosts write them. */
-const [LITTLE, BIG] = [Buffer.from("d4c3b2a1", "hex"), Buffer.from("a1b2c3d4", "hex")];
-const [FILE_HEAD, FRAME_HEAD] = [24, 16];
-/** The most that tcpdump captures of a frame. */
+/** The magic number that starts a pcap file (pcap-savefile(5)), in both byte orders. */
+const LITTLE_ENDIAN_MAGIC = Buffer.from("d4c3b2a1", "hex");
+const BIG_ENDIAN_MAGIC = Buffer.from("a1b2c3d4", "hex");
+const FILE_HEAD = 24;
+const FRAME_HEAD = 16;
+/** The maximum number of bytes that tcpdump captures of one frame. */
 const MAX_FRAME = 262_144;
 
-/** Reads what `tcpdump -w -` prints, after any greeting of a login shell. */
+/**
+ * Yields the frames in the output of `tcpdump -w -`. Skips any text that a login shell prints
+ * before the pcap header.
+ */
 export async function* framesIn(chunks: AsyncIterable<Buffer>): AsyncGenerator<Frame> {
   let rest = Buffer.alloc(0);
   let isBig = false;
@@ -24,10 +29,12 @@ export async function* framesIn(chunks: AsyncIterable<Buffer>): AsyncGenerator<F
     rest = Buffer.concat([rest, chunk]);
     if (linkType === undefined) {
       const start = Math.min(
-        ...[LITTLE, BIG].map((magic) => rest.indexOf(magic)).filter((at) => at >= 0),
+        ...[LITTLE_ENDIAN_MAGIC, BIG_ENDIAN_MAGIC]
+          .map((magic) => rest.indexOf(magic))
+          .filter((at) => at >= 0),
       );
       if (rest.length < start + FILE_HEAD) continue;
-      isBig = rest[start] === BIG[0];
+      isBig = rest[start] === BIG_ENDIAN_MAGIC[0];
       linkType = numberAt(start + 20) & 0xffff;
       rest = rest.subarray(start + FILE_HEAD);
     }

@@ -1,7 +1,7 @@
 import { decode } from "./decode.ts";
 import type { CapturedPacket, CapturePoint, Journey } from "./journeys.ts";
 
-/** Types of blocks and codes of options (draft-ietf-opsawg-pcapng). */
+/** The block types and option codes of the pcapng file format (draft-ietf-opsawg-pcapng). */
 const BLOCK = { section: 0x0a0d0d0a, interface: 1, packet: 6 } as const;
 const OPTION = { comment: 1, name: 2, description: 3 } as const;
 
@@ -22,8 +22,9 @@ function block(type: number, ...parts: readonly Buffer[]): Buffer {
 }
 
 /**
- * Begins a pcapng file, which is whole after each journey. An interface has the id of its node as
- * description, a frame the number of its journey as comment.
+ * Writes the header of a pcapng file and returns a function that appends one journey. The file is
+ * valid after each journey. Each interface's description holds its topology node id, and each
+ * frame's comment holds its journey number.
  */
 export function pcapngWriter(write: (bytes: Buffer) => void): (journey: Journey) => void {
   const places: CapturePoint[] = [];
@@ -54,7 +55,10 @@ export function pcapngWriter(write: (bytes: Buffer) => void): (journey: Journey)
   };
 }
 
-/** Reads a file of {@link pcapngWriter}; undefined for any other, or a damaged one. */
+/**
+ * Parses a file that {@link pcapngWriter} wrote. Returns undefined if the file is damaged or was
+ * written by another program.
+ */
 export function readPcapng(file: Buffer): Journey[] | undefined {
   if (file.length < 12 || file.readUInt32LE(0) !== BLOCK.section) return undefined;
   const places: (CapturePoint & { readonly linkType: number })[] = [];
@@ -62,18 +66,20 @@ export function readPcapng(file: Buffer): Journey[] | undefined {
   for (let rest = file; rest.length > 0; ) {
     const length = rest.length < 12 ? 0 : rest.readUInt32LE(4);
     if (length < 20 || length > rest.length) return undefined;
-    const [type, body] = [rest.readUInt32LE(0), rest.subarray(8, length - 4)];
+    const type = rest.readUInt32LE(0);
+    const body = rest.subarray(8, length - 4);
     rest = rest.subarray(length);
     if (type === BLOCK.interface) {
-      const [name, node] = [optionIn(body, 8, OPTION.name), optionIn(body, 8, OPTION.description)];
+      const name = optionIn(body, 8, OPTION.name);
+      const node = optionIn(body, 8, OPTION.description);
       places.push({ name, node, linkType: body.readUInt16LE(0) });
     }
     if (type !== BLOCK.packet) continue;
     if (body.length < 20) return undefined;
-    const [place, size] = [places[body.readUInt32LE(0)], body.readUInt32LE(12)];
-    const number = Number(
-      /^packet (\d+)$/.exec(optionIn(body, 20 + aligned(size), OPTION.comment))?.[1],
-    );
+    const place = places[body.readUInt32LE(0)];
+    const size = body.readUInt32LE(12);
+    const comment = optionIn(body, 20 + aligned(size), OPTION.comment);
+    const number = Number(/^packet (\d+)$/.exec(comment)?.[1]);
     if (!place || !number) return undefined;
     const { linkType } = place;
     const frame = {

@@ -19,30 +19,38 @@ import { objectOf } from "../trace/objects.ts";
 import type { Path } from "../trace/path.ts";
 import type { CapturePath, CapturePoint } from "./journeys.ts";
 
-/** A place, and how tcpdump gets there. */
+/** A capture point, with the host, namespace and options that tcpdump needs to listen on it. */
 export interface Tap extends CapturePoint {
   readonly on: string | undefined;
-  /** The command that enters its network namespace; empty for the host's own. */
+  /**
+   * The command prefix that enters the interface's network namespace. Empty for the host's
+   * namespace.
+   */
   readonly enter: readonly string[];
   readonly interface: Interface;
-  /** Selects the object's packets, as in pcap-filter(7). */
+  /** A pcap-filter(7) expression that limits the capture to the relevant packets. */
   readonly filter?: string | undefined;
-  /** Reads only headers, and leaves the interface's mode alone. */
+  /** True to capture only packet headers and not put the interface into promiscuous mode. */
   readonly isBrief?: boolean;
 }
 
-/** An object whose packets are captured. */
+/**
+ * A topology object, such as a container, network or published port, whose packets are captured.
+ */
 export interface CaptureTarget {
-  /** See `nodeId`. */
+  /** The object's id in the topology, as built by `nodeId`. */
   readonly id: string;
   readonly kind: "host" | "container" | "namespace" | "network" | "port" | "member";
   readonly name: string;
   readonly facts: {
-    /** Of a published port: its address and port on the host, and the port that it leads to. */
+    /**
+     * For a published port: the address and port on the host, and the container port that they
+     * forward to.
+     */
     readonly address?: string;
     readonly port?: string;
     readonly containerPort?: string | undefined;
-    /** Of a network: its driver, and its parent interface if it has one. */
+    /** For a network: the driver, and the parent interface if the network has one. */
     readonly driver?: string;
     readonly parent?: string;
   };
@@ -50,11 +58,12 @@ export interface CaptureTarget {
 
 export const TUNNEL = `udp port ${PORTS.vxlan}`;
 
-/** All interfaces of one object. */
+/** Returns a capture point for each interface of one topology object. */
 export async function tapsAt(inventory: Inventory, node: CaptureTarget): Promise<CapturePath<Tap>> {
   const outside = outsideNamespaces(inventory).find(({ id }) => id === node.id);
   if (!outside) return { places: await tapsOf(inventory, node) };
-  // The outside is seen at the host's end of its veth pair.
+  // For the namespace that simulates the outside world, capture on the host's end of the veth pair
+  // that leads to that namespace.
   const { host, hostInterface } = outside;
   const near = await tapsOf(inventory, {
     id: hostId(host.on),
@@ -66,8 +75,8 @@ export async function tapsAt(inventory: Inventory, node: CaptureTarget): Promise
 }
 
 /**
- * The interfaces of a path at which a packet looks different, or enters another object: not both
- * ends of each veth pair.
+ * Returns capture points for the interfaces of a path at which a packet changes or enters another
+ * object. Both ends of a veth pair see the same packet, so bridge ports are skipped.
  */
 export async function tapsAlong(
   inventory: Inventory,
@@ -112,7 +121,10 @@ export async function tapsAlong(
   };
 }
 
-/** The interfaces from a published port to its container, for the packets of any client. */
+/**
+ * Returns capture points from a published port to its container, filtered to match the packets of
+ * any client of that port.
+ */
 export async function tapsBehind(
   inventory: Inventory,
   port: CaptureTarget,
@@ -168,7 +180,7 @@ async function tapsOf(inventory: Inventory, node: CaptureTarget): Promise<Tap[]>
   return taps((each) => each.name === (facts.parent ?? bridge));
 }
 
-/** The command that enters the network namespace of an object. */
+/** Returns the command prefix that enters the network namespace of a capture target. */
 async function netnsExecOf(
   inventory: Inventory,
   { id, kind, name, facts }: CaptureTarget,
@@ -183,6 +195,9 @@ async function netnsExecOf(
   const enter = session.local
     ? netnsExecOfContainer(session, container)
     : netnsExecOfProcess(container.pid);
-  if (!enter) throw new LabError(`${name} runs on the engine of another machine; capture there`);
+  if (!enter)
+    throw new LabError(
+      `${name} runs on the engine of another machine; run the capture on that machine`,
+    );
   return enter;
 }

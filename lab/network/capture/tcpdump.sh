@@ -2,8 +2,9 @@
 # shellcheck source=components/host-script/path.sh
 . ../../../components/host-script/path.sh
 
-# capture COMMAND...: runs a command as long as lines arrive on standard input, one in SILENCE_SEC
-# at least. So it also ends when the caller is killed, or a connection is lost without notice.
+# capture COMMAND...: runs COMMAND for as long as a heartbeat line arrives on standard input at
+# least every SILENCE_SEC seconds. COMMAND therefore also stops if the caller is killed or the SSH
+# connection drops silently.
 capture() {
   command -v tcpdump >/dev/null || {
     echo "tcpdump is not installed; install it there" >&2
@@ -15,7 +16,8 @@ capture() {
   (
     while [ -n "$(timeout "${SILENCE_SEC:?}" head -n 1 <&3)" ]; do :; done
     kill "$capturing"
-    # It ignores that while it waits for a lost connection to take its output.
+    # tcpdump ignores SIGTERM while it is blocked writing to a dead connection, so send SIGKILL
+    # after 3 seconds.
     timeout 3 tail --pid="$capturing" -s 0.05 -f /dev/null || kill -9 "$capturing"
   ) >/dev/null 2>&1 &
   watching=$!

@@ -9,28 +9,31 @@ import { type Frame, framesIn } from "./pcap.ts";
 import { type Tap, TUNNEL } from "./taps.ts";
 
 const SCRIPT = readScript(new URL("tcpdump.sh", import.meta.url));
-/** The heartbeat interval, and how long a capture survives without one. */
-const [BEAT_MS, SILENCE_SEC] = [2_000, 15];
-const LAST_WORDS_MS = 1_000;
+/** The interval between the heartbeats that keep tcpdump running. */
+const HEARTBEAT_MS = 2_000;
+/** tcpdump.sh stops tcpdump after this many seconds without a heartbeat. */
+const SILENCE_SEC = 15;
+const STDERR_WAIT_MS = 1_000;
 
 export interface Listener {
   readonly listening: Promise<void>;
   /**
-   * The number of packets that the kernel dropped. Rejects if tcpdump ends before it is stopped.
+   * Resolves to the number of packets that the kernel dropped. Rejects if tcpdump exits before
+   * `stop` is called.
    */
   readonly ended: Promise<number>;
   readonly stop: () => void;
 }
 
-/** Starts tcpdump at a tap, here or over SSH. */
+/** Starts tcpdump on one interface, locally or over SSH, and passes each frame to `take`. */
 export function listen(
   tap: Omit<Tap, "node">,
   ssh: SshRoute | undefined,
   filter: string | undefined,
   take: (frame: Frame) => void,
 ): Listener {
-  // Otherwise the capture would see its own output in a loop. Port 22 may be behind a forwarded
-  // port.
+  // Exclude SSH traffic, or tcpdump would capture its own output in an endless loop. Exclude port
+  // 22 too, because the configured SSH port may be forwarded to port 22.
   const ownTraffic = ssh && !tap.isBrief && `not tcp port 22 and not tcp port ${ssh.port}`;
   const filters =
     tap.filter === TUNNEL ? [TUNNEL] : [tap.filter, filter, ownTraffic].filter(Boolean);
@@ -48,17 +51,19 @@ export function listen(
     tap.interface.name,
   ];
   const command = [...tap.enter, ...tcpdump, filters.map((each) => `(${each})`).join(" and ")];
-  // Detached, so that Ctrl-C reaches only this process, which still reads the last packets.
+  // Detach the shell so that Ctrl-C reaches only this process, which can then read the last
+  // packets.
   const child = openShell(ssh?.shell ?? LOCAL_SHELL, { detached: true });
   child.stdin.write(
     `SILENCE_SEC=${SILENCE_SEC}\n${SCRIPT}\ncapture ${command.map(quote).join(" ")}\n`,
   );
-  const beat = setInterval(() => child.stdin.write(":\n"), BEAT_MS);
-  let [said, isStopped] = ["", false];
+  const beat = setInterval(() => child.stdin.write(":\n"), HEARTBEAT_MS);
+  let stderr = "";
+  let isStopped = false;
   const listening = new Promise<void>((resolve) => {
     child.stderr.on("data", (text) => {
-      said += text;
-      if (said.includes("listening on")) resolve();
+      stderr += text;
+      if (stderr.includes("listening on")) resolve();
     });
   });
   const stop = () => {
@@ -69,15 +74,16 @@ export function listen(
   const read = async () => {
     for await (const frame of framesIn(child.stdout)) take(frame);
   };
-  const silent = once(child.stderr, "close");
+  const stderrClosed = once(child.stderr, "close");
   const ended = Promise.all([once(child, "exit"), read()]).then(async () => {
-    // A shared SSH connection may hold it open.
-    await Promise.race([silent, setTimeout(LAST_WORDS_MS, undefined, { ref: false })]);
+    // A multiplexed SSH connection may keep stderr open after the shell exits, so limit the wait.
+    await Promise.race([stderrClosed, setTimeout(STDERR_WAIT_MS, undefined, { ref: false })]);
     child.stderr.destroy();
-    if (isStopped) return Number(/(\d+) packets? dropped by kernel/.exec(said)?.[1] ?? 0);
-    const why = said.split("\n").findLast((line) => !/^\s*$|^\d+ packet|listening on/.test(line));
+    if (isStopped) return Number(/(\d+) packets? dropped by kernel/.exec(stderr)?.[1] ?? 0);
+    const why = stderr.split("\n").findLast((line) => !/^\s*$|^\d+ packet|listening on/.test(line));
     throw new LabError(
-      `cannot capture at ${tap.name} on ${tap.on ?? "this host"}: ${why ?? "tcpdump or its connection ended"}`,
+      `cannot capture at ${tap.name} on ${tap.on ?? "this host"}: ` +
+        `${why ?? "tcpdump or its connection ended"}`,
     );
   });
   return { listening, ended, stop };

@@ -17,10 +17,10 @@ import { type Diagnosis, merged, reach, type Target } from "./reach.ts";
 import { flowOf, type TargetService } from "./service.ts";
 import { judgePath } from "./unsent.ts";
 
-/** Of each family. */
+/** The maximum number of addresses to probe per name, counted separately for IPv4 and IPv6. */
 const MAX_ADDRESSES = 16;
 
-/** Probes every address of a name, since a client may get any of them. */
+/** Probes every IP address that a name resolves to, because a client may use any of them. */
 export async function reachAddresses(
   graph: NamespaceGraph,
   from: PathEndpoint,
@@ -40,7 +40,7 @@ export async function reachAddresses(
   const probe = async (address: string): Promise<Diagnosis> => {
     const [owner] = await containersAt(host, [address]);
     const netns = owner && (await ifSeen(graph.ofContainer(host, owner)));
-    // The kernel takes 0.0.0.0 for the loopback.
+    // Linux sends packets for 0.0.0.0 to the loopback, so probe 127.0.0.1 instead.
     if (isIPv4(address))
       return reachTarget(graph, from.netns, {
         address: address.replace(/^0\.0\.0\.0$/, "127.0.0.1"),
@@ -63,7 +63,8 @@ export async function reachAddresses(
   const cached =
     restarted && !addresses.includes(name)
       ? [
-          `an old address that ${from.name} has cached, as nginx does: ${restarted.name} started after it`,
+          `an old address that ${from.name} has cached, as nginx does: ` +
+            `${restarted.name} started after ${from.name}`,
         ]
       : [];
   return merged({ untested: cached }, found);
@@ -96,7 +97,10 @@ async function probeAll(
   return { ...merged(...all, { untested }), paths: shown?.paths ?? [] };
 }
 
-/** Clients try IPv6 first, and only some go on to IPv4. */
+/**
+ * Combines the IPv4 and IPv6 diagnoses of one name. Clients try IPv6 first, and only some fall back
+ * to IPv4.
+ */
 function ofBothFamilies(
   { netns }: PathEndpoint,
   name: string,
@@ -104,20 +108,24 @@ function ofBothFamilies(
   six: Diagnosis,
   { port }: TargetService,
 ): Diagnosis {
-  const [[ofFour], [ofSix]] = [four.faults, six.faults];
+  const [ofFour] = four.faults;
+  const [ofSix] = six.faults;
   if (ofFour && !ofSix)
     return merged(six, {
       untested: [`clients that use only IPv4, which would fail: ${ofFour.what}`],
     });
   const both = merged({ rows: six.rows }, four);
   if (ofFour || !ofSix) return both;
-  // The clients on a host are mostly browsers and curl, and Docker often publishes for IPv4 alone.
+  // On a host, an IPv6 failure is only a note: Docker often publishes ports for IPv4 only, and the
+  // usual clients (browsers and curl) fall back to IPv4.
   if (netns.kind === "host")
     return merged(
       { untested: [`clients that try only IPv6, which would fail: ${ofSix.what}`] },
       both,
     );
-  const what = `${name} is an IPv6 address first, and not every client goes on to IPv4, which works: ${ofSix.what}`;
+  const what =
+    `${name} resolves to an IPv6 address first, and not every client ` +
+    `falls back to IPv4, which works: ${ofSix.what}`;
   return merged(both, {
     faults: [
       problem(
@@ -141,7 +149,10 @@ export async function containersAt(
   );
 }
 
-/** The kernel answers probes for a paused container. */
+/**
+ * Reports the paused containers in a namespace. Probes cannot detect a pause, because the kernel
+ * still responds to pings and TCP handshakes.
+ */
 export const pausedIn = (netns: Netns | undefined): Partial<Diagnosis> => ({
   faults:
     netns?.kind === "container"

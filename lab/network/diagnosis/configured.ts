@@ -25,8 +25,9 @@ import { firstOf } from "./firstOf.ts";
 import { flowOf, type TargetService } from "./service.ts";
 
 /**
- * The causes that the engine's records and /proc show, for a container that does not run or a user
- * without root. Finding none proves nothing.
+ * Finds causes of a failing connection from the engine's records and /proc alone, without sending
+ * packets. Used for a stopped container or a user without root. An empty result does not prove that
+ * the connection works.
  */
 export async function configuredFaults(
   inventory: Inventory,
@@ -57,7 +58,8 @@ export async function configuredFaults(
       ? arrive(await graph.ofContainer(root.host, holder), target)
       : keptApart(graph, netns, undefined);
   }
-  // A file of the user's may have any name.
+  // If the user mounts their own /etc/hosts or /etc/resolv.conf, any name may resolve, so report
+  // nothing.
   if (container?.details.mounts.some((path) => /^\/etc(\/hosts|\/resolv\.conf)?$/.test(path)))
     return [];
   if (container && target === HOST_NAME) return hostNameMissing(graph, from, container, undefined);
@@ -74,12 +76,13 @@ export async function configuredFaults(
       async () => arrive(await graph.ofContainer(root.host, meant)),
     );
   }
-  // Other name servers may know it, so only a likely misspelling counts.
+  // An external name server may resolve the name, so report the name as unknown only if it looks
+  // like a misspelled container name.
   const unknown = await unknownName(from, target);
   return unknown.fix && !target.includes(".") ? [unknown] : keptApart(graph, netns, undefined);
 }
 
-/** The address that `--add-host` gives to a name. */
+/** Returns the address that a container's `--add-host` option assigns to `name`. */
 const listedAs = ({ details }: Container, name: string): string | undefined =>
   details.extraHosts.find((entry) => entry.split(/[:=]/)[0] === name)?.slice(name.length + 1);
 

@@ -10,14 +10,20 @@ import { traceReply } from "../trace/trace.ts";
 import { type Loss, lossIn, type PacketsByInterface } from "./loss.ts";
 import type { Probe, ProbeAnswer } from "./probes.ts";
 
-/** A probe, sent again while every hop of its path is watched. */
+/** The result of sending a failed probe again while capturing packets at every hop of its path. */
 export interface TracedProbe {
   readonly probe: Probe;
   readonly answer: ProbeAnswer;
   readonly request: Path;
-  /** Undefined if the request is not delivered within sight. */
+  /**
+   * The path of the reply. Undefined if the request's path does not end in a namespace that can be
+   * inspected.
+   */
   readonly reply: Path | undefined;
-  /** Undefined if the hops could not be watched; `unseen` then says why. */
+  /**
+   * Where the probe was lost. Undefined if packets could not be captured; `unseen` then holds the
+   * reason.
+   */
   readonly loss: Loss | undefined;
   readonly unseen: string | undefined;
   readonly firewalls: ReadonlyMap<Netns, { readonly before: Firewall; readonly after: Firewall }>;
@@ -38,7 +44,7 @@ export async function experiment(
   const watch = startWatching(graph, hops, probe);
   const measure = async () => {
     const [unseen, first] = await Promise.all([watch.ready, counters()]);
-    // A second try also gives a distant host, or a busy one, more time.
+    // Double the timeout if the path leaves the known hosts, in case the target is distant or busy.
     const send = () => probe.send(from, patienceOf(graph) * (request.ending === "leaves" ? 2 : 1));
     let answer = await send();
     if (
@@ -50,20 +56,21 @@ export async function experiment(
     return { unseen, first, answer, second: await counters() };
   };
   const { unseen, first, answer, second } = await measure().finally(watch.stop);
-  const firewalls = new Map(
-    places.flatMap((netns, index) => {
-      const [before, after] = [first[index], second[index]];
-      return before && after ? [[netns, { before, after }] as const] : [];
-    }),
-  );
+  const firewalls = new Map<Netns, { readonly before: Firewall; readonly after: Firewall }>();
+  for (const [index, netns] of places.entries()) {
+    const before = first[index];
+    const after = second[index];
+    if (before && after) firewalls.set(netns, { before, after });
+  }
   const loss =
     unseen === undefined && hops.length > 0 ? lossIn(request, reply, watch.sightings) : undefined;
   return { probe, answer, request, reply, loss, unseen, firewalls };
 }
 
 /**
- * After its last ARP request the kernel waits for a second, in which a probe causes no frame at
- * all.
+ * True if ARP for the next hop failed but the capture saw no ARP request, so the probe must be
+ * repeated. After its last ARP request the kernel waits one second, and a probe in that second
+ * sends no frame.
  */
 async function hasMissedArp({ isArp, next }: Loss): Promise<boolean> {
   if (isArp || !next?.route || next.device.state !== "up") return false;
@@ -82,7 +89,10 @@ async function hasMissedArp({ isArp, next }: Loss): Promise<boolean> {
   );
 }
 
-/** Longer than an ordinary ping, also in a tunnel, and shorter than any MTU. */
+/**
+ * The frame size that separates ordinary pings from full-size pings. An ordinary ping is smaller,
+ * even inside a tunnel, and every MTU is larger.
+ */
 const SMALL_FRAME = 200;
 
 function startWatching({ inventory }: NamespaceGraph, hops: readonly Hop[], { flow, size }: Probe) {
@@ -95,11 +105,8 @@ function startWatching({ inventory }: NamespaceGraph, hops: readonly Hop[], { fl
     protocol !== "ICMP" || length > SMALL_FRAME === (size !== undefined);
   const listeners = [...new Map(watched.map((hop) => [hop.device, hop])).values()].map((hop) => {
     const { netns, device, isTunnelled } = hop;
-    const kind = isTunnelled
-      ? "udp"
-      : flow.protocol === "tcp"
-        ? "tcp[tcpflags] & tcp-syn != 0"
-        : flow.protocol;
+    const plainFilter = flow.protocol === "tcp" ? "tcp[tcpflags] & tcp-syn != 0" : flow.protocol;
+    const filter = isTunnelled ? "udp" : plainFilter;
     const tap = {
       name: labelOf(hop),
       on: netns.host.on,
@@ -107,12 +114,15 @@ function startWatching({ inventory }: NamespaceGraph, hops: readonly Hop[], { fl
       interface: device,
       isBrief: true,
     };
-    return listen(tap, inventory.sshTo(tap.on), `arp or (${kind})`, ({ bytes, linkType }) => {
+    return listen(tap, inventory.sshTo(tap.on), `arp or (${filter})`, ({ bytes, linkType }) => {
       const packet = decode(bytes, linkType);
       if (isProbe(packet, bytes.length)) sightings.get(device)?.push(packet);
     });
   });
-  /** Why the hops cannot be watched; undefined once they are. */
+  /**
+   * Resolves to undefined once tcpdump listens at every hop, or to the reason why capturing is
+   * impossible.
+   */
   const ready = Promise.all(
     listeners.map(({ listening, ended }) => Promise.race([listening, ended])),
   ).then(

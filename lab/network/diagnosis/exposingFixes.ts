@@ -9,10 +9,13 @@ import type { FirewallTraversal } from "../trace/firewall.ts";
 import type { Nic } from "../trace/namespaceGraph.ts";
 import { type Flow, flowInWords, isLoopback } from "../trace/path.ts";
 
-// Every fix that lets through what was kept out. Each is made here together with its caution, so
-// that no cause can omit the caution.
+// Builds every fix that allows traffic which was blocked before. Each function returns the fix
+// together with a caution about what the fix exposes, so that no diagnosis can omit the caution.
 
-/** A port of a host, and the container's port that it leads to. */
+/**
+ * A published port: the address and port on the host, and the container port (`inside`) that they
+ * forward to.
+ */
 export interface PortMapping {
   readonly address: string;
   readonly port: number;
@@ -37,7 +40,7 @@ function clientsOf(address: string): string {
 }
 
 export function listening({ kind, name }: Netns, address: string): Advice {
-  const fix = sh`make it listen on ${address}`;
+  const fix = sh`make the service listen on ${address}`;
   if (kind === "host") return { fix, caution: `${clientsOf(address)} could then connect` };
   const isLocal = address !== "0.0.0.0" && isLoopback(address);
   return {
@@ -63,15 +66,22 @@ export const givingWayOut = (fix: Shell, { name }: Netns): Advice => ({
 
 export const usingDockersNameServer = (fix: Shell, sender: string): Advice => ({
   fix,
-  caution: `with Docker's server, all lookups of ${sender} go to the name servers of its host, past any VPN or filter`,
+  caution:
+    `with Docker's server, all lookups of ${sender} go to the name servers ` +
+    "of its host and bypass any VPN or DNS filter",
 });
 
 export const usingProxy = ({ name }: Container, url: string): Advice => ({
   fix: sh`create ${name} again with --env http_proxy=${url} --env https_proxy=${url}`,
-  caution: `the proxy then gets all HTTP requests of ${name}, also those for other containers unless no_proxy lists them`,
+  caution:
+    `the proxy then gets all HTTP requests of ${name}, ` +
+    "also those for other containers unless no_proxy lists them",
 });
 
-/** An exception for the packets of a passage, in front of the rules of a chain. */
+/**
+ * Returns a fix that admits one flow through a firewall, by an exception that takes effect before
+ * the chain's existing rules.
+ */
 export function admittingFlow(
   { netns, hops }: FirewallTraversal,
   owner: ChainOwner | undefined,
@@ -80,7 +90,8 @@ export function admittingFlow(
 ): Advice {
   const isKillSwitch = netns.kind === "container" && chain.hook === "output";
   const exposure = isKillSwitch
-    ? `if it is a VPN's kill switch, check the tunnel first; with the fix, ${flowInWords(flow)} leaves by ${hops.at(-1)?.device.name} without it`
+    ? "if the rule is a VPN's kill switch, check the tunnel first; with the fix, " +
+      `${flowInWords(flow)} leaves by ${hops.at(-1)?.device.name} without the VPN`
     : `the fix admits ${flowInWords(flow)}, and nothing else`;
   const remark = remarkOn(owner, chain, flow);
   return {
@@ -91,12 +102,16 @@ export function admittingFlow(
 
 export const trustingBridge = (host: Netns, bridge: string): Advice => ({
   fix: commandIn(host, movingToDockerZone(bridge)),
-  caution: `in the zone docker, all containers on ${bridge} reach the outside and every port of ${host.name}`,
+  caution:
+    `in the zone docker, all containers on ${bridge} ` +
+    `reach the outside and every port of ${host.name}`,
 });
 
 export const forwarding = (router: Netns, setting: string): Advice => ({
   fix: commandIn(router, sh`sysctl -w ${setting}=1`),
-  caution: `${router.name} then also forwards its neighbours' packets, unless its firewall drops them`,
+  caution:
+    `${router.name} then also forwards its neighbours' packets, ` +
+    "unless its firewall drops them",
 });
 
 export const endingIsolation = ({ netns, device }: Nic): Advice => ({
@@ -104,7 +119,10 @@ export const endingIsolation = ({ netns, device }: Nic): Advice => ({
   caution: `all other ports of ${device.master} then reach ${device.name}`,
 });
 
-/** A route beside a tunnel, in the table that leads into the tunnel. */
+/**
+ * A route that bypasses a VPN tunnel. The route goes into the routing table that currently sends
+ * the packets into the tunnel.
+ */
 export interface TunnelBypassRoute {
   readonly destination: string;
   readonly gateway: string;
@@ -130,5 +148,5 @@ export const sendingAs = ({ netns, device }: Nic, source: string, address: strin
     netns,
     sh`iptables -t nat -I POSTROUTING -s ${source} -o ${device.name} -j SNAT --to-source ${address}`,
   ),
-  caution: `with the fix, others take the container for ${address}`,
+  caution: `with the fix, other machines see the container's packets as coming from ${address}`,
 });

@@ -1,11 +1,14 @@
 import { distinct, type Finding } from "../../hosts/finding.ts";
 
-type Suspect = () => readonly Finding[] | Promise<readonly Finding[]>;
+type CauseFinder = () => readonly Finding[] | Promise<readonly Finding[]>;
 
-/** Later suspects would name consequences of the first. */
-export async function firstOf(...suspects: readonly Suspect[]): Promise<Finding[]> {
-  for (const suspect of suspects) {
-    const found = await suspect();
+/**
+ * Runs the finders in order and returns the findings of the first one that has any. Later finders
+ * would only report consequences of the same cause.
+ */
+export async function firstOf(...finders: readonly CauseFinder[]): Promise<Finding[]> {
+  for (const find of finders) {
+    const found = await find();
     if (found.length > 0) return distinct(found);
   }
   return [];

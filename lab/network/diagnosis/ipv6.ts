@@ -12,17 +12,16 @@ import { type Diagnosis, merged, resultRow } from "./reach.ts";
 import type { TargetService } from "./service.ts";
 
 /**
- * The IPv6 addresses that a sender has a route to. Programs try those before IPv4, and the others
- * last.
+ * Returns the IPv6 addresses to which the sender has a route. Programs try routable IPv6 addresses
+ * before IPv4, and unroutable IPv6 addresses last.
  */
 export async function routedIpv6(from: Netns, addresses: readonly string[]): Promise<string[]> {
   const routed = addresses
     .filter((each) => isIPv6(each))
-    .map(async (each) =>
-      / src (?!fe80)/.test((await readIn(from, "ip", "-6", "route", "get", each)) ?? "")
-        ? [each]
-        : [],
-    );
+    .map(async (each) => {
+      const route = (await readIn(from, "ip", "-6", "route", "get", each)) ?? "";
+      return / src (?!fe80)/.test(route) ? [each] : [];
+    });
   return (await Promise.all(routed)).flat();
 }
 
@@ -36,7 +35,10 @@ export function withoutIpv6({ name, kind }: Netns, target: string): Diagnosis {
   });
 }
 
-/** Connects over IPv6, and looks at the listeners if that is refused. Its hops are not traced. */
+/**
+ * Probes an IPv6 address, and inspects the target's listening sockets if the connection is refused.
+ * IPv6 paths are not traced hop by hop.
+ */
 export async function reachIpv6(
   graph: NamespaceGraph,
   from: Netns,
@@ -44,7 +46,7 @@ export async function reachIpv6(
   at: Netns | undefined,
   { port, protocol }: TargetService,
 ): Promise<Diagnosis> {
-  if (protocol === "udp") throw new ProbeError("UDP over IPv6 cannot be judged");
+  if (protocol === "udp") throw new ProbeError("diagnosing UDP over IPv6 is not supported");
   const probe = port === undefined ? pingProbe(address) : tcpProbe(address, port);
   const first = await probe.send(from, patienceOf(graph));
   const answer = first.result === "silence" ? await probe.send(from, 2 * patienceOf(graph)) : first;

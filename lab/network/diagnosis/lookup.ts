@@ -21,17 +21,20 @@ import { dnsProbe, type ProbeAnswer } from "./probes.ts";
 import { type Diagnosis, investigate, merged } from "./reach.ts";
 import { searchFor } from "./search.ts";
 
-/** A command on a host may take ten seconds. */
+/**
+ * The longest wait for a DNS reply. It must stay below the 10-second timeout for commands on a
+ * host.
+ */
 const LONGEST_WAIT_SEC = 9;
 
 export interface ResolvedName extends Diagnosis {
-  /** Of both families; empty if there is a fault. */
+  /** The IPv4 and IPv6 addresses of the name. Empty if the lookup found a problem. */
   readonly addresses: readonly string[];
 }
 
 /**
- * Resolves a name as the sender's programs do, by its hosts file and then its name servers, and
- * finds out why that fails.
+ * Resolves a name as the sender's programs do, first in /etc/hosts and then with the sender's name
+ * servers. If the lookup fails, diagnoses the cause.
  */
 export async function lookUp(
   graph: NamespaceGraph,
@@ -66,7 +69,9 @@ export async function lookUp(
     return known(addresses, "", { untested: ownResolver });
   if (addresses.length > 0) {
     const { addresses: alone = [] } = await ask(`${name}.`, patienceOf(graph));
-    const what = `with ndots:${resolver.ndots}, ${from.name} finds ${found} in its search domains before ${name}, which is ${alone.join(", ")}`;
+    const what =
+      `with ndots:${resolver.ndots}, ${from.name} finds ${found} in ` +
+      `its search domains before ${name}, which is ${alone.join(", ")}`;
     const isHidden = alone.length > 0 && !alone.some((each) => addresses.includes(each));
     const faults = isHidden ? [problem("name-search", what, sh`connect to ${name}.`)] : [];
     return known(addresses, `, as ${found}`, {
@@ -93,7 +98,8 @@ export async function lookUp(
     () => (meant ? [] : keptApart(graph, from.netns, undefined)),
   );
   if (faults.length > 0) return failed({ faults });
-  // Docker's server waits four seconds for a dead upstream server before it asks the next.
+  // Retry with a longer timeout: Docker's DNS server waits four seconds for a dead upstream server
+  // before it tries the next server.
   const [late, failure] = await Promise.all([
     ask(name, Math.max(2 * patienceOf(graph), Math.min(resolver.timeoutSec, LONGEST_WAIT_SEC))),
     serverFailure(graph, from, resolver, name, answer),
@@ -110,8 +116,9 @@ export async function lookUp(
 }
 
 /**
- * Docker's server forwards the query for IPv6 of some names that it knows, so only the other
- * decides whether a server works.
+ * Queries a name server for both the A and AAAA records of a name. Only the A query decides whether
+ * the server works, because Docker's DNS server forwards some AAAA queries upstream even for names
+ * that it knows.
  */
 async function bothFamilies(
   { netns }: PathEndpoint,
@@ -128,7 +135,10 @@ async function bothFamilies(
     : four;
 }
 
-/** Follows a query to the server that fails: Docker's own, or the one that it forwards to. */
+/**
+ * Diagnoses the name server that failed a lookup: either the sender's first name server, or the
+ * upstream server to which Docker's DNS server forwards.
+ */
 async function serverFailure(
   graph: NamespaceGraph,
   from: PathEndpoint,
@@ -145,10 +155,10 @@ async function serverFailure(
     first === EMBEDDED_DNS &&
     container &&
     (await dnsProbe(first, container.name).send(netns, patienceOf(graph))).ok;
-  // Only a server that the container was given is known; the engine picks others from several
-  // files.
+  // The upstream server of Docker's DNS is known only if the container was created with --dns.
+  // Otherwise the engine chooses the server from several configuration files.
   const server = forwards ? container.details.dns[0] : first;
-  // --dns does not change a mounted file.
+  // --dns has no effect on a resolv.conf that the user mounted, so the fix must change the mount.
   const fix =
     container &&
     (settings.copy === undefined && first !== EMBEDDED_DNS
@@ -156,7 +166,8 @@ async function serverFailure(
       : sh`create ${container.name} again with --dns ADDRESS, or set dns in /etc/docker/daemon.json`);
   const failing: Finding = problem(
     "name-upstream",
-    `the name server ${server ?? "of the host"} does not resolve ${name} for ${from.name} (${answer.result})`,
+    `the name server ${server ?? "of the host"} does not ` +
+      `resolve ${name} for ${from.name} (${answer.result})`,
     fix,
   );
   if (server === undefined || !isIPv4(server)) return { faults: [failing] };

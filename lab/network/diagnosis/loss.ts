@@ -4,16 +4,19 @@ import { type Hop, nameOf, type Path } from "../trace/path.ts";
 
 export type PacketsByInterface = ReadonlyMap<Interface, Packet[]>;
 
-/** Where a probe disappears. */
+/** The place on a path where a probe was lost, according to packet captures. */
 export interface Loss {
-  /** Whether the request has arrived. */
+  /** True if the reply was lost, false if the request was lost. */
   readonly isReply: boolean;
-  /** Whether it waits for an answer to ARP, whose request `last` and `next` then describe. */
+  /**
+   * True if the probe is stuck waiting for an ARP reply. `last` and `next` then describe how far
+   * the ARP request got.
+   */
   readonly isArp: boolean;
-  /** The last hop that saw it, and the first that should have. */
+  /** `last` is the last hop that captured the packet. `next` is the first hop that did not. */
   readonly last: Hop | undefined;
   readonly next: Hop | undefined;
-  /** These two, and the bridges between them. */
+  /** The hops from `last` to `next`, including the bridges between them. */
   readonly around: readonly Hop[];
 }
 
@@ -29,9 +32,10 @@ export function lossIn(
   sightings: PacketsByInterface,
 ): Loss {
   const hops = [...request.hops, ...(reply?.hops ?? [])];
-  const flows = request.hops.flatMap(({ flow, isTunnelled }) => (isTunnelled ? [] : flow));
+  const flows = request.hops.filter(({ isTunnelled }) => !isTunnelled).map(({ flow }) => flow);
   const [asking, answering] = SUMMARIES[flows[0]?.protocol ?? "icmp"];
-  // NAT may come before or after a capture, so either form of each end counts.
+  // A capture may see a packet before or after NAT, so accept both the original and the translated
+  // addresses.
   const isBetween = (client: Packet["source"], server: Packet["source"]) =>
     flows.some(({ source }) => source === client.address) &&
     [...flows, request.flow].some(
@@ -65,13 +69,13 @@ export function lossIn(
 }
 
 export function describeLoss({ isReply, isArp, last, next }: Loss): string {
-  const packet = isArp
-    ? `the ARP request for ${last?.nextHop}`
-    : isReply
-      ? "the reply"
-      : "the request";
+  let packet = isReply ? "the reply" : "the request";
+  if (isArp) packet = `the ARP request for ${last?.nextHop}`;
   if (!last) return `${packet} does not reach ${next ? nameOf(next) : "any interface"}`;
   if (next && next.device !== last.device)
     return `${packet} reaches ${nameOf(last)}, but not ${nameOf(next)}`;
-  return `${packet} reaches ${nameOf(last)}, and ${isReply && !isArp ? "gets no further" : "no reply comes"}`;
+  return (
+    `${packet} reaches ${nameOf(last)}, ` +
+    `and ${isReply && !isArp ? "gets no further" : "no reply comes"}`
+  );
 }

@@ -16,8 +16,8 @@ import { flowOf, type TargetService } from "./service.ts";
 import { judgePath } from "./unsent.ts";
 
 /**
- * Does a client on another machine reach a port of this host, or the published port of a container?
- * Sends nothing.
+ * Diagnoses whether a client on another machine can reach a port of this host or a container's
+ * published port. Reads routes, firewall rules and sockets, and sends no packets.
  */
 export async function reachFromOutside(
   graph: NamespaceGraph,
@@ -35,10 +35,12 @@ export async function reachFromOutside(
     });
   const back = nicNamed(root, route.dev);
   if (route.type !== "unicast" || !back || !route.prefsrc)
-    throw new LabError(`${source} is not another machine; to ask from this one, write host`);
+    throw new LabError(`${source} is not another machine; to test from this machine, write host`);
   const network = await graph.networkOf(back);
   if (network) {
-    const what = `${source} is in the subnet of the Docker network ${network.name}, so replies to it never leave ${root.name}`;
+    const what =
+      `${source} is in the subnet of the Docker network ${network.name}, ` +
+      `so replies to it never leave ${root.name}`;
     const fix =
       network.name === "bridge"
         ? sh`set bip in /etc/docker/daemon.json to another subnet`
@@ -51,7 +53,8 @@ export async function reachFromOutside(
   const container = isOwn ? undefined : (await findNamed(root.host, name))?.container;
   if (!isOwn && !container && name !== "host")
     throw new LabError(
-      `from another machine the target is host, an address of its interfaces, or a container; got ${name}`,
+      "from another machine, the target must be host, one of the host's " +
+        `addresses, or a container; got ${name}`,
     );
   if (container && !container.running) return merged({ faults: [stoppedFault(container)] });
   const published = container && !isIPv4(name) ? publishedPorts(container, service.protocol) : [];
@@ -67,7 +70,8 @@ export async function reachFromOutside(
     const what = `${container.name} does not publish that port; the packet goes to ${end?.name}`;
     if (found.faults.length === 0)
       return merged(found, { faults: [problem("port-unpublished", what)] });
-    // The question names the container, so no other container is a guess worth making.
+    // The user named the target container, so replace a finding that guesses which container was
+    // meant with a finding about the named container.
     const isGuess = found.faults.some(
       ({ id, caution }) => id === "port-unpublished" && caution !== undefined,
     );

@@ -4,49 +4,54 @@ import { ECHO_BYTES, pingAnswer, pingCommand } from "../../hosts/ping.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
 import type { Flow } from "../trace/path.ts";
 
-// Probes are the host's programs, run in the sender's namespace: an image needs no tools.
+// Probes run the host's programs inside the sender's network namespace, so the container's image
+// needs no network tools.
 
 export interface ProbeAnswer {
   readonly ok: boolean;
-  /** In a word: `reply`, `silence`, `open`, `refused`, `unreachable`. */
+  /**
+   * The probe's outcome as a short label, such as `reply`, `silence`, `open`, `refused` or
+   * `unreachable`.
+   */
   readonly result: string;
-  /** Set by DNS probes. */
+  /** The addresses that the name resolved to. Only DNS probes set this field. */
   readonly addresses?: readonly string[];
 }
 
 export interface Probe {
   readonly label: string;
   readonly flow: Flow;
-  /** Bytes of a full-size packet. */
+  /** The packet size in bytes. Set only for a full-size ping, which tests the MTU. */
   readonly size?: number | undefined;
-  /** Throws a ProbeError if nothing could be sent. */
+  /** Sends the probe from a namespace. Throws a ProbeError if the probe could not be sent. */
   readonly send: (from: Netns, patienceSec: number) => Promise<ProbeAnswer>;
 }
 
 const SILENCE: ProbeAnswer = { ok: false, result: "silence" };
-const notSent = (what: string, { name }: Netns, said: string) =>
-  new ProbeError(`no ${what} could be sent from ${name}: ${said.split("\n").at(-1)}`);
+const notSent = (what: string, { name }: Netns, output: string) =>
+  new ProbeError(`no ${what} could be sent from ${name}: ${output.split("\n").at(-1)}`);
 
 export const pingProbe = (destination: string, size?: number): Probe => ({
   label: size === undefined ? "ping" : `ping, ${size} bytes`,
   flow: { protocol: "icmp", destination },
   size,
   async send(from, patienceSec) {
-    const [{ session }, [container]] = [from.host, from.containers];
+    const { session } = from.host;
+    const [container] = from.containers;
     const command = pingCommand(destination, patienceSec, size && size - ECHO_BYTES);
-    const said = await session.outcome([...from.enter, ...command]);
-    const own = async () =>
+    const outcome = await session.outcome([...from.enter, ...command]);
+    const pingWithDockerExec = async () =>
       container &&
       pingAnswer(await session.outcome(["docker", "exec", container.name, ...command]));
-    const result = pingAnswer(said) ?? (await own());
-    if (result === undefined) throw notSent("ping", from, said.text);
+    const result = pingAnswer(outcome) ?? (await pingWithDockerExec());
+    if (result === undefined) throw notSent("ping", from, outcome.text);
     return { ok: result === "reply", result };
   },
 });
 
 /**
- * Runs a script of bash, whose redirections open sockets. Returns its output if it succeeds in
- * time.
+ * Runs a bash script that opens a socket through /dev/tcp or /dev/udp. Returns the script's output
+ * if it succeeds within the timeout, otherwise a failed ProbeAnswer.
  */
 async function bySocket(
   from: Netns,
@@ -54,8 +59,8 @@ async function bySocket(
   script: string,
   ...args: string[]
 ): Promise<string | ProbeAnswer> {
-  // Without --norc, bash runs ~/.bashrc if its input is a socket, as the pipes of Node.js are. That
-  // can outlast the probe.
+  // Without --norc, bash runs ~/.bashrc when its standard input is a socket, and Node.js pipes are
+  // sockets. A slow ~/.bashrc could use up the probe's timeout.
   const bash = ["bash", "--norc", "-c", script, ...args];
   const timed = ["sh", "-c", 'timeout "$@" 2>&1; echo " $?"', "sh", String(patienceSec), ...bash];
   const { text } = await from.host.session.outcome([...from.enter, ...timed]);
@@ -76,18 +81,20 @@ export const tcpProbe = (destination: string, port: number, isProxied?: boolean)
 });
 
 /**
- * Each write is a datagram. The printf of bash, and base64 and some versions of dd in uutils, write
- * at the byte 0x0a. sed holds its output back until its input ends.
+ * A bash script that sends one DNS query and prints the reply in base64. Each write becomes a UDP
+ * datagram, so the query must be written all at once. bash's printf, and uutils' base64 and some
+ * versions of its dd, split their output at the byte 0x0a. sed buffers until its input ends.
  */
 const ASK_DNS = `set -eo pipefail
 exec 3<>/dev/udp/$0/53
 base64 -d <<<"$1" | LC_ALL=C sed '' >&3
 dd bs=4096 count=1 status=none <&3 | base64`;
-const [NO_ERROR, NO_SUCH_NAME] = [0, 3];
+const NO_ERROR = 0;
+const NO_SUCH_NAME = 3;
 
 /**
- * Succeeds if the server answers; `addresses` is then undefined if it has failed to look the name
- * up.
+ * Returns a probe that queries a DNS server. The probe succeeds if the server responds at all. If
+ * the response is an error such as SERVFAIL, the answer's `addresses` is undefined.
  */
 export const dnsProbe = (server: string, name: string, type: "A" | "AAAA" = "A"): Probe => ({
   label: "DNS",

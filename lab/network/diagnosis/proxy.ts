@@ -7,7 +7,7 @@ import type { HostSession } from "../../hosts/session.ts";
 export interface HttpProxy {
   readonly name: string;
   readonly port: number;
-  /** As in a URL: `http:`. */
+  /** The scheme of the proxy's URL, including the colon: `http:`. */
   readonly protocol: string;
   readonly hasLogin: boolean;
 }
@@ -19,8 +19,8 @@ const EngineProxies = z.object({
 });
 
 /**
- * The proxies that an engine uses for its own downloads, as variables. The engine does not pass
- * them on to containers.
+ * Returns the proxy settings that an engine uses for its own downloads, as `NAME=value` environment
+ * variables. The engine does not pass these settings to containers.
  */
 export async function proxyVariablesOfEngine(session: HostSession): Promise<string[]> {
   const printed = await session.readOrUndefined(["docker", "info", "--format", "{{json .}}"]);
@@ -28,7 +28,10 @@ export async function proxyVariablesOfEngine(session: HostSession): Promise<stri
   return [`http_proxy=${HttpProxy}`, `https_proxy=${HttpsProxy}`, `no_proxy=${NoProxy}`];
 }
 
-/** Most programs prefer the name in lower case. */
+/**
+ * Returns the value of a proxy variable. The lower-case name wins over the upper-case name, as in
+ * most programs.
+ */
 const variableOf = (variables: readonly string[], name: string): string | undefined =>
   [name, name.toUpperCase()]
     .map((each) => variables.find((entry) => entry.startsWith(`${each}=`))?.slice(name.length + 1))
@@ -40,7 +43,10 @@ export const proxyOf = (
   target?: string,
 ): HttpProxy | undefined => proxyIn(details.env, scheme, target);
 
-/** The proxy that these variables name for `http` or `https`, unless they exclude this target. */
+/**
+ * Returns the proxy that the environment variables set for `http` or `https`, unless no_proxy
+ * excludes `target`.
+ */
 export function proxyIn(
   variables: readonly string[],
   scheme: string,

@@ -15,7 +15,7 @@ import { lookUp } from "./lookup.ts";
 import { type Diagnosis, merged } from "./reach.ts";
 import type { TargetService } from "./service.ts";
 
-/** Does one object reach another? */
+/** Diagnoses whether one endpoint, such as a container or host, can reach another endpoint. */
 export async function reachObject(
   graph: NamespaceGraph,
   from: PathEndpoint,
@@ -38,7 +38,10 @@ export async function reachObject(
   return merged(await reachTarget(graph, from.netns, target), pausedIn(to.netns));
 }
 
-/** Does a container know another by name? Asks only where Docker provides one. */
+/**
+ * Diagnoses whether a container can resolve another container's name. Runs no lookup unless Docker
+ * should provide the name, through a shared user-defined network or a legacy link.
+ */
 export async function knowsObject(
   graph: NamespaceGraph,
   from: PathEndpoint,
@@ -55,7 +58,10 @@ export async function knowsObject(
   return name === undefined ? merged() : lookUp(graph, from, name);
 }
 
-/** Does an object reach a name or an address, as one of its programs would? */
+/**
+ * Diagnoses whether an endpoint can reach a host name or IP address, resolving the name as the
+ * endpoint's programs would.
+ */
 export async function reachName(
   graph: NamespaceGraph,
   from: PathEndpoint,
@@ -63,8 +69,8 @@ export async function reachName(
   service: TargetService,
 ): Promise<Diagnosis> {
   if (isIP(name)) return reachAddresses(graph, from, name, [name], service);
-  // Only containers resolve container names. For other senders, the name stands for the container's
-  // address.
+  // Only containers can resolve container names. If the sender is a host or a namespace, treat a
+  // container's name as that container's address.
   const meant =
     from.container || name === "localhost" ? undefined : await ifSeen(containerMeant(from, name));
   if (meant && !meant.running) return merged({ faults: [stoppedFault(meant)] });
@@ -85,7 +91,10 @@ export async function reachName(
   return shadowed.length > 0 ? { ...reached, faults: shadowed } : reached;
 }
 
-/** A container's name that leads elsewhere, by a hosts file or an outside name server. */
+/**
+ * Reports a container name that resolves to some other address, because of /etc/hosts or an
+ * external name server.
+ */
 async function shadowedName(
   graph: NamespaceGraph,
   from: PathEndpoint,
@@ -96,7 +105,9 @@ async function shadowedName(
   if (!meant?.running || meant === from.container || meant.details.networkMode === "host")
     return [];
   if ((await containersAt(from.netns.host, addresses)).length > 0) return [];
-  const what = `in ${from.name}, ${name} is ${addresses.join(", ")}, which is not the container ${meant.name}`;
+  const what =
+    `in ${from.name}, ${name} is ${addresses.join(", ")}, ` +
+    `which is not the container ${meant.name}`;
   return firstOf(
     () => unknownContainer(graph, from, name, meant),
     () => [

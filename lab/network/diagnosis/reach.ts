@@ -15,18 +15,25 @@ import { type Probe, type ProbeAnswer, pingProbe, tcpProbe } from "./probes.ts";
 import type { TargetService } from "./service.ts";
 import { verdictOn, verdictOnAstray } from "./verdict.ts";
 
-/** What probes have shown. */
+/**
+ * The result of probing a connection: the paths taken, the probes' outcomes and the problems found.
+ */
 export interface Diagnosis {
-  /** Two if docker-proxy opens a second connection. Of several addresses, only one is shown. */
+  /**
+   * The traced paths. There are two if docker-proxy opens a second connection. If a name has
+   * several addresses, only one address's path is included.
+   */
   readonly paths: readonly Path[];
-  /** Labels and values. */
+  /** The rows to print for the diagnosis, each a label and a value. */
   readonly rows: readonly (readonly string[])[];
-  /** Empty only if every probe that was sent has succeeded. */
+  /** The problems found. Empty only if every probe that was sent succeeded. */
   readonly faults: readonly Finding[];
   readonly loss?: Loss | undefined;
-  /** Why some probes could not be sent. */
+  /** The reason why some probes could not be sent. Undefined if all were sent. */
   readonly unsent?: string | undefined;
-  /** What may still be wrong if there is no fault. */
+  /**
+   * Notes on what the probes did not cover, and so may still be broken even if `faults` is empty.
+   */
   readonly untested: readonly string[];
 }
 
@@ -39,7 +46,10 @@ export const merged = (...parts: readonly Partial<Diagnosis>[]): Diagnosis => ({
   untested: [...new Set(parts.flatMap(({ untested = [] }) => untested))],
 });
 
-/** For probes that add to other findings: says why they could not be sent. */
+/**
+ * Turns a ProbeError into a "not probed" diagnosis, for callers whose probes only supplement other
+ * findings. Rethrows any other error.
+ */
 export function notProbed(error: unknown): Diagnosis {
   if (error instanceof ProbeError)
     return merged({ rows: [["not probed", error.message]], unsent: error.message });
@@ -48,13 +58,16 @@ export function notProbed(error: unknown): Diagnosis {
 
 export interface Target extends TargetService {
   readonly address: string;
-  /** The intended namespace, if known. Nothing is then sent to any other. */
+  /**
+   * The namespace that should receive the probes, if known. No probe is sent if the path leads to a
+   * different namespace.
+   */
   readonly netns?: Netns | undefined;
-  /** Whether docker-proxy opens this connection. */
+  /** True if docker-proxy opens this connection on behalf of a published port's client. */
   readonly isProxied?: boolean | undefined;
 }
 
-/** Traces the path to a target, probes it, and finds out why the first probe that fails does so. */
+/** Traces the path to a target, sends probes along it, and diagnoses the first probe that fails. */
 export async function reach(
   graph: NamespaceGraph,
   from: Netns,
@@ -70,18 +83,22 @@ export async function reach(
     return merged({ paths: [path], rows, faults: await verdictOnAstray(graph, from, to, path) });
   }
   const [sender] = path.hops;
-  // A larger probe would teach the sender the bottleneck, and hide it from its programs for ten
-  // minutes.
+  // Keep the ping within the path's smallest MTU. A larger ping would make the sender cache that
+  // MTU, which hides the bottleneck from the sender's programs for ten minutes.
   const size =
     sender && sender.device.name !== "lo" ? (bottleneckOf(path) ?? fullSize(path)) : undefined;
   const send = (probe: Probe) => probe.send(from, patienceOf(graph));
-  const pings = [ping, ...(size ? [pingProbe(address, size)] : [])];
+  const pings = [ping];
+  if (size) pings.push(pingProbe(address, size));
   const [connected, pinged] = await Promise.all([
     main === ping ? [] : sendAll([main], send),
     sendAll(pings, send).catch(ifOptional(main !== ping)),
   ]);
   const isPinged = pinged[0]?.answer.ok === true;
-  const sent = [...connected, ...pinged.slice(0, isPinged ? undefined : Number(answersPing))];
+  // If the target ignores the ordinary ping, drop the full-size ping. The ordinary ping then counts
+  // only if the target is required to respond to pings.
+  const pingsIfSilent = answersPing ? pinged.slice(0, 1) : [];
+  const sent = [...connected, ...(isPinged ? pinged : pingsIfSilent)];
   const parts: Partial<Diagnosis>[] = [{ paths: [path] }];
   for (const { probe, answer } of sent) {
     const isSettled = answer.ok || merged(...parts).faults.length > 0;
@@ -93,18 +110,19 @@ export async function reach(
   }
   if (merged(...parts).faults.length > 0) return merged(...parts);
   if (size && !isPinged && !answersPing)
-    parts.push({ untested: ["large packets (MTU), because it answers no ping"] });
+    parts.push({ untested: ["large packets (MTU), because the target does not respond to ping"] });
   else if (path.ending === "leaves") parts.push({ untested: ["a smaller MTU beyond this host"] });
   if (from.kind === "host" && port !== undefined && path.ending === "delivered")
     parts.push({
       untested: [
-        "clients on other machines, which meet other rules (give the address of one as FROM)",
+        "clients on other machines, to which other firewall rules apply " +
+          "(give a client's address as FROM)",
       ],
     });
   parts.push({ faults: await bottleneckFaults(graph, path) });
   parts.push({ faults: await sharedMacs(graph, path.hops, false) });
-  // A host that has learned the path's MTU fragments a tunnel's packets for some minutes, and a
-  // probe then passes.
+  // Check the tunnel's MTUs even though the probes passed. A host that has learned the path MTU
+  // fragments the tunnel's packets for a few minutes, which hides the problem from probes.
   if (sender && size)
     parts.push({
       faults: await narrowLinks(
@@ -141,7 +159,10 @@ export const resultRow = ({ label, flow }: Probe, { result }: ProbeAnswer): stri
   `${result} ${flow.protocol === "tcp" ? "at" : "from"} ${flow.destination}`,
 ];
 
-/** Finds out why a probe has failed. If it succeeds at the second try, nothing is wrong. */
+/**
+ * Diagnoses why a probe failed, usually by repeating the probe under packet capture. Reports no
+ * problem if the second attempt succeeds.
+ */
 export async function investigate(
   graph: NamespaceGraph,
   from: Netns,
@@ -162,9 +183,9 @@ export async function investigate(
   if (tried.answer.ok) return merged({ rows });
   if (loss) rows.push(["lost", describeLoss(loss)]);
   if (unseen) rows.push(["not seen", unseen]);
-  rows.push(
-    ...dropsIn(graph, tried).flatMap(({ isEngines, rule }) => (isEngines ? [["rule", rule]] : [])),
-  );
+  for (const { isEngines, rule } of dropsIn(graph, tried)) {
+    if (isEngines) rows.push(["rule", rule]);
+  }
   return merged({
     rows,
     loss,

@@ -3,16 +3,20 @@ import type { Resolver } from "../../hosts/resolver.ts";
 import type { ProbeAnswer } from "./probes.ts";
 
 export const MAX_DOMAINS = 32;
-/** Each query costs several processes. */
+/**
+ * How many names are queried in parallel. The number is small because each DNS query starts several
+ * processes.
+ */
 export const NAMES_AT_ONCE = 4;
 
 const fitsDns = (name: string): boolean =>
   name.length <= 254 && /^([^.]{1,63}\.)*[^.]{0,63}$/.test(name);
 
 /**
- * Asks for a name, alone and in each search domain in the order that `ndots` sets, until it has an
- * address; `name` is then the one that has it. The first server that answers decides. Throws a
- * ProbeError if the name may be in a domain past the limit.
+ * Resolves a name with the resolver's search domains. Tries the bare name and each search domain,
+ * in the order that `ndots` sets, until one has an address. The result's `name` is the name that
+ * resolved. The first server that responds decides the result. Throws a ProbeError if the name was
+ * not found and there are more than MAX_DOMAINS search domains.
  */
 export async function searchFor(
   name: string,
@@ -24,12 +28,11 @@ export async function searchFor(
     .slice(0, MAX_DOMAINS)
     .map((domain) => (domain === "." ? name : `${name}.${domain}`))
     .filter(fitsDns);
-  const names = [
-    ...new Set(name.split(".").length > ndots ? [name, ...qualified] : [...qualified, name]),
-  ];
+  const isBareNameFirst = name.split(".").length > ndots;
+  const names = [...new Set(isBareNameFirst ? [name, ...qualified] : [...qualified, name])];
   let candidates = servers;
-  // What each candidate says about the name without a domain, or about the first until that is
-  // asked.
+  // Holds each candidate server's response for the bare name. Until the bare name has been queried,
+  // holds the response for the first name tried.
   let alone: readonly (ProbeAnswer | undefined)[] = [];
   for (let start = 0; start < names.length; start += NAMES_AT_ONCE) {
     const some = names.slice(start, start + NAMES_AT_ONCE);
@@ -38,7 +41,8 @@ export async function searchFor(
     );
     if (start === 0 || some.includes(name))
       alone = all.map((answers) => answers[Math.max(some.indexOf(name), 0)]);
-    // Servers that are down would cost a timeout for each further group of names.
+    // Stop if no server responds to the first group of names. Every further group would cost
+    // another timeout.
     if (start === 0 && !all.flat().some(({ ok }) => ok)) break;
     const deciding = all.findIndex((answers) => answers.some(({ addresses }) => addresses));
     const found = all[deciding]
@@ -51,9 +55,11 @@ export async function searchFor(
     }
   }
   const [answer = { ok: false, result: "no server" }] = alone;
-  // A server that fails is a fault, whatever the other domains have.
+  // Return a server failure even if some search domains were skipped, because the failure is a
+  // problem regardless of those domains.
   if (domains.length <= MAX_DOMAINS || !answer.addresses) return answer;
   throw new ProbeError(
-    `${name} is not in the first ${MAX_DOMAINS} of ${domains.length} search domains, which is the limit; give its full name, with a dot at the end`,
+    `${name} is not in the first ${MAX_DOMAINS} of ${domains.length} search domains, ` +
+      "which is the limit; give its full name, with a dot at the end",
   );
 }

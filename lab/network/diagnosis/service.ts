@@ -1,16 +1,19 @@
 import type { Flow } from "../trace/path.ts";
 
-/** What a client wants of its target. */
+/** The port and protocol that a client wants to reach on its target. */
 export interface TargetService {
-  /** @default - it only pings */
+  /**
+   * The port that the client connects to.
+   * @default - no port; the target is only pinged
+   */
   readonly port?: number | undefined;
   /** @default - TCP */
   readonly protocol?: "udp" | undefined;
-  /** That of a URL. */
+  /** The URL scheme, such as `https`, if the user gave the target as a URL. */
   readonly scheme?: string | undefined;
   /**
-   * Whether it must answer pings, which many servers do not.
-   * @default - only without a port
+   * True if the target must respond to pings. Many servers ignore pings.
+   * @default - true only if no port is given
    */
   readonly answersPing?: boolean | undefined;
 }

@@ -16,8 +16,8 @@ import { type Diagnosis, merged } from "./reach.ts";
 import type { TargetService } from "./service.ts";
 
 /**
- * The same as {@link reachName}, but as an HTTP client does it: through the proxy that the sender's
- * variables name.
+ * Diagnoses a connection like {@link reachName}, but as an HTTP client would connect: through the
+ * proxy in the sender's environment variables, if there is one.
  */
 export async function reachAsClient(
   graph: NamespaceGraph,
@@ -73,7 +73,7 @@ async function reachThrough(
     isOwnMachine(name) ||
     ((await containerMeant(from, name)) && !(await containerMeant(from, proxy.name)));
   if (isBehindProxy) {
-    const what = `${detour(from, proxy, name)}, for which that name means something else or nothing`;
+    const what = `${detour(from, proxy, name)}, where that name is unknown or means another machine`;
     const fix = sh`create ${from.name} again with ${name} in no_proxy and NO_PROXY`;
     return merged({ faults: [problem("proxy-detour", what, fix)] });
   }
@@ -87,7 +87,8 @@ async function reachThrough(
 }
 
 /**
- * Replaces the faults of the direct way if the engine uses a proxy that the container reaches too.
+ * Replaces the findings of a failed direct connection with the advice to use the engine's HTTP
+ * proxy, if the engine has a proxy that the container can also reach.
  */
 async function withEnginesProxy(
   graph: NamespaceGraph,
@@ -96,7 +97,7 @@ async function withEnginesProxy(
   { scheme, name }: { readonly scheme: string; readonly name: string },
   direct: Diagnosis,
 ): Promise<Diagnosis> {
-  // The container has a proxy, and its no_proxy excludes the target on purpose.
+  // If the container already has a proxy, then its no_proxy deliberately excludes this target.
   if (proxyOf(container, scheme)) return direct;
   const variables = (await ifSeen(proxyVariablesOfEngine(from.netns.host.session))) ?? [];
   const proxy = proxyIn(variables, scheme, name);
@@ -107,11 +108,14 @@ async function withEnginesProxy(
     : proxy.name;
   if (address === undefined) return direct;
   const { faults } = await reachName(graph, from, address, { port: proxy.port });
-  // A proxy on the host's loopback works, but must also listen where the container reaches it.
+  // Suggest the proxy only if the container reaches it, or if the only problem is the proxy's
+  // listen address (such as the host's loopback). That problem is then reported too.
   if (faults.some(({ id }) => id !== "listener-address")) return direct;
 
   const url = `${proxy.protocol}//${address.includes(":") ? `[${address}]` : address}:${proxy.port}`;
-  const what = `${from.name} has no proxy, and fails without; its engine uses the proxy ${proxy.name}:${proxy.port}, as docker info shows`;
+  const what =
+    `${from.name} has no proxy, and its direct connection fails; its engine ` +
+    `uses the proxy ${proxy.name}:${proxy.port}, as docker info shows`;
   const found = problem("proxy-missing", what, usingProxy(container, url));
   const missing = proxy.hasLogin
     ? withRemark(found, "add the proxy's login, which docker info hides")

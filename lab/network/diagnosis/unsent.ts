@@ -17,8 +17,9 @@ import { firstOf } from "./firstOf.ts";
 import { type Diagnosis, merged } from "./reach.ts";
 
 /**
- * Judges a path by routes, rules and sockets, where a probe would prove nothing or cannot be sent:
- * for UDP, and for a client on another machine, which has no `from`.
+ * Diagnoses a path from routes, firewall rules and sockets, without sending packets. Used for UDP,
+ * where a probe would prove nothing, and for a client on another machine, from which no probe can
+ * be sent. `from` is undefined for a client on another machine.
  */
 export async function judgePath(
   graph: NamespaceGraph,
@@ -55,7 +56,7 @@ export async function judgePath(
   const untested = [
     ...obstacles.map(
       ({ rule, base }) =>
-        `whether ${rule?.text ?? `the policy of ${base.table} ${base.name}`} drops it`,
+        `whether ${rule?.text ?? `the policy of ${base.table} ${base.name}`} drops the packet`,
     ),
     ...(to ? [] : [`the rest of the way: ${endingOf(request)}`]),
     "real packets, since none was sent",
@@ -68,13 +69,17 @@ export async function judgePath(
 }
 
 /**
- * A VPN's default route takes the replies, and the client does not know their new source address.
+ * Reports replies that leave by a different interface than the request arrived on, typically
+ * because of a VPN's default route. The client rejects such replies, because their source address
+ * has changed.
  */
 function strayReply(request: Path, { hops }: Path): Finding {
   const exit = hops.find(
     ({ route, device }) => route && !request.hops.some((each) => each.device === device),
   );
-  const what = `replies to ${request.flow.source} do not go back the way that the request came${exit ? `: they leave by ${nameOf(exit)}` : ""}`;
+  const what =
+    `replies to ${request.flow.source} do not go back the way that ` +
+    `the request came${exit ? `: they leave by ${nameOf(exit)}` : ""}`;
   const entry = request.hops.findLast(({ route }) => route)?.device.addresses[0];
   const arrival = request.hops.at(-1);
   if (!exit || exit.netns !== arrival?.netns || entry === undefined)

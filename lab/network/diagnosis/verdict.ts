@@ -24,7 +24,10 @@ import type { TracedProbe } from "./experiment.ts";
 import { firstOf } from "./firstOf.ts";
 import { describeLoss } from "./loss.ts";
 
-/** Why a probe has failed. Never empty: without a cause, it says where the packet was lost. */
+/**
+ * Returns the cause of a failed probe. The result is never empty: if no cause is found, the finding
+ * reports where the packet was lost.
+ */
 export function verdictOn(
   graph: NamespaceGraph,
   from: Netns,
@@ -36,12 +39,13 @@ export function verdictOn(
   const [sender] = hops;
   const drops = dropsIn(graph, tried);
   const dropped = (id: string) =>
-    drops.flatMap(({ finding }) => (finding.id === id ? finding : []));
+    drops.map(({ finding }) => finding).filter((finding) => finding.id === id);
   const paths = reply ? [request, reply] : [request];
   const broken =
     paths.find(({ ending }) => ending !== "delivered" && ending !== "leaves") ??
     (reply && reply.at !== from ? reply : undefined);
-  // Only a packet that leaves Docker's networks depends on their NAT.
+  // Docker's MASQUERADE rule matters only if the packet leaves the known hosts, or if the reply
+  // cannot find its way back.
   const needsNat = request.ending === "leaves" || (broken === reply && reply !== undefined);
   const asked = { target: probe.flow.destination, port: request.flow.port };
   const router = request.hops.findLast(({ route }) => route)?.netns;
@@ -55,8 +59,9 @@ export function verdictOn(
         ...(to ? [to] : []),
         ...hops.map(({ netns }) => netns),
       ]);
-      // The host routes the packets of a veth end that has left its bridge, and none of the
-      // bridge's rules accepts them.
+      // If the firewall dropped the packet, keep only "cable-unplugged", which explains the drop:
+      // the host routes packets from a veth that was detached from its bridge, and none of Docker's
+      // rules for that bridge accepts them.
       return faults.filter(({ id }) => drops.length === 0 || id === "cable-unplugged");
     },
     () => downLinks(hops),
@@ -80,7 +85,7 @@ export function verdictOn(
   );
 }
 
-/** Why packets for an object would go to somebody else. */
+/** Explains why packets for the namespace `to` would be delivered somewhere else. */
 export const verdictOnAstray = (
   graph: NamespaceGraph,
   from: Netns,
@@ -97,15 +102,16 @@ export const verdictOnAstray = (
 
 function whereLost({ loss, request, answer, probe }: TracedProbe): string {
   if (request.ending === "leaves" && loss && !loss.next)
-    return `${endingOf(request)}, and ${probe.label} fails beyond it (${answer.result})`;
+    return `${endingOf(request)}, and ${probe.label} fails beyond that interface (${answer.result})`;
   return loss
     ? `${describeLoss(loss)}; the cause is unknown`
     : `${probe.label} to ${probe.flow.destination} fails (${answer.result}); the cause is unknown`;
 }
 
 /**
- * Where the kernel differs from the engine's records or from the declarations. Such a difference
- * gives the most exact fix.
+ * Reports where the kernel's interfaces and routes differ from the engine's records or the
+ * environment's declarations. These findings have the most precise fixes, because the correct state
+ * is known.
  */
 async function wiringFaults(graph: NamespaceGraph, places: readonly Netns[]): Promise<Finding[]> {
   const { declarations } = graph.inventory;

@@ -35,29 +35,31 @@ export const bridge = {
 
   async look({ session }, network) {
     const seen = observe(session);
-    const [interfaces, firewall] = [await seen.interfaces(), await seen.firewall()];
+    const interfaces = await seen.interfaces();
+    const firewall = await seen.firewall();
     const found = interfaces.find((each) => each.name === network.bridge);
     const owners = await ownersOf(session, network);
     const ports = interfaces.filter(({ master }) => master === network.bridge);
     const nat = firewall && masquerade(firewall, network.subnets[0] ?? "");
-    return [
+    const rows = [
       ...addressRows(network),
       ["bridge", found ? stateInWords(found) : `${network.bridge} is missing`],
       ...ports.map((port) => {
         const owner = owners.get(port.index) ?? "an interface that is not visible from this host";
         return ["port", `${port.name} ${port.state}, the other end of ${owner}`];
       }),
-      ...(firewall ? [] : [["rules", ONLY_ROOT]]),
-      ...(nat ? [["NAT", nat.text]] : []),
-      ...(firewall ? isolationOf(firewall, network.bridge) : []).map(({ text }) => [
-        "isolation",
-        text,
-      ]),
     ];
+    if (!firewall) return [...rows, ["rules", ONLY_ROOT]];
+    if (nat) rows.push(["NAT", nat.text]);
+    for (const { text } of isolationOf(firewall, network.bridge)) rows.push(["isolation", text]);
+    return rows;
   },
 } satisfies Driver;
 
-/** Maps each host interface's index to its veth peer: `eth0 of NAME, ADDRESS`. */
+/**
+ * Maps the interface index of each host-side veth to a description of its container end:
+ * `eth0 of NAME, ADDRESS`.
+ */
 async function ownersOf(
   session: ObservedHost["session"],
   { name }: Network,
@@ -94,7 +96,9 @@ function plugFaults(
       ),
     ];
   }
-  const what = `${end} is a port of ${peer.master}, and the bridge of the network ${network.name} is ${network.bridge}`;
+  const what =
+    `${end} is a port of ${peer.master}, ` +
+    `and the bridge of the network ${network.name} is ${network.bridge}`;
   return [problem("cable-elsewhere", what, fix)];
 }
 
@@ -107,8 +111,8 @@ export function bridgeFaults(
   if (!found) return [problem("bridge-missing", `${whose} is missing`)];
   const down = interfaceDown({ role: "bridge", name: bridge, network: name });
   const [subnet] = subnets;
-  // An engine may report no gateway for docker0: then it is the subnet's first address, unless its
-  // settings set another.
+  // An engine may report no gateway for docker0. The gateway is then the subnet's first address,
+  // unless the engine's settings choose another address.
   const expected =
     gateway ?? (name === "bridge" && subnet !== undefined ? hostAddress(subnet, 1) : undefined);
   const withPrefix = `${expected}/${subnet?.split("/")[1]}`;
@@ -117,23 +121,29 @@ export function bridgeFaults(
     `${whose} does not have the address ${expected}, which is its containers' gateway`,
     sh`ip address add ${withPrefix} broadcast + dev ${bridge}`,
   );
-  return [
-    ...(found.state === "down" ? [down] : []),
-    ...(expected === undefined || hasAddress(found, expected) ? [] : [lost]),
-  ];
+  const faults: Finding[] = [];
+  if (found.state === "down") faults.push(down);
+  if (expected !== undefined && !hasAddress(found, expected)) faults.push(lost);
+  return faults;
 }
 
-/** What follows if the engine's rules for a service are missing. */
-const WITHOUT: Readonly<Record<EngineRulePurpose, string>> = {
+/**
+ * The finding's message for each kind of missing Docker firewall rule. NAME is replaced with the
+ * network's name.
+ */
+const MISSING_RULE_MESSAGES: Readonly<Record<EngineRulePurpose, string>> = {
   "address translation":
-    "the MASQUERADE rule for the network NAME is missing, so its containers' packets reach the outside with a private address, and no answer comes back",
+    "the MASQUERADE rule for the network NAME is missing, " +
+    "so its containers' packets reach the outside with a private address, " +
+    "and no answer comes back",
   "outbound traffic": "no rule lets the packets of the network NAME through to the outside",
   isolation: "no rule keeps the network NAME apart from the other bridges",
 };
 
 /**
- * The engine writes its rules when it starts or creates the network, and does not notice that they
- * are gone. `wanted` limits the findings to these services.
+ * Reports Docker's firewall rules that are missing for a bridge network. The engine writes these
+ * rules only when it starts or creates the network, and does not notice if they are deleted.
+ * `wanted` limits the findings to rules with the given purposes.
  */
 export async function ruleFaults(
   host: ObservedHost,
@@ -141,14 +151,16 @@ export async function ruleFaults(
   wanted?: readonly EngineRulePurpose[],
 ): Promise<Finding[]> {
   const { firewall, networks } = observe(host.session);
-  const [rules, all] = [await firewall(), await networks()];
+  const rules = await firewall();
+  const all = await networks();
   const lost = rules ? lostBy(rules, [...all.values()]) : [];
   const services = lost.find((each) => each.network.id === network.id)?.services ?? [];
   const reported = services.filter((service) => wanted?.includes(service) ?? true);
   if (reported.length === 0) return [];
   const unfit = await unfitOn(host.session, ["iptables"]);
   if (unfit.length > 0) return unfit;
-  // One missing rule is no reason to stop all containers.
+  // If only the MASQUERADE rule is missing, suggest adding that rule. Restarting the engine would
+  // stop all containers.
   const isOnlyNat =
     services.join() === "address translation" &&
     rules?.chains.some(({ table, name }) => table === "nat" && name === "DOCKER");
@@ -158,13 +170,13 @@ export async function ruleFaults(
       ? sh`iptables -t nat -A POSTROUTING -s ${subnet} ! -o ${network.bridge} -j MASQUERADE`
       : await engineRestart(host, network);
   return reported.map((service) =>
-    problem("engine-rules", WITHOUT[service].replace("NAME", network.name), fix),
+    problem("engine-rules", MISSING_RULE_MESSAGES[service].replace("NAME", network.name), fix),
   );
 }
 
 /**
- * A restart of the engine, after which the containers of a network run again. A swarm starts its
- * own tasks.
+ * Returns a fix that restarts the engine and then starts the network's containers again. Swarm
+ * tasks are left out, because the swarm restarts them.
  */
 export async function engineRestart({ session }: ObservedHost, network: Network): Promise<Advice> {
   const members = [...(await session.containers()).values()].filter(

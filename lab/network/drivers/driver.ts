@@ -5,41 +5,47 @@ import type { Network } from "../../hosts/networks.ts";
 import type { VethLink } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 
-/** A container with an address on a network, and the interfaces in it and on its host. */
+/**
+ * A container that has an address on a network, with the container's interfaces (`inside`) and its
+ * host's interfaces (`outside`).
+ */
 export interface AttachedContainer {
   readonly container: Container;
   readonly network: Network;
-  /** All of the container's veth pairs, also to other networks. */
+  /** All of the container's veth pairs, including the pairs that lead to other networks. */
   readonly cables: readonly VethLink[];
   readonly inside: readonly Interface[];
   readonly outside: readonly Interface[];
 }
 
 /**
- * Everything that `lab` knows of the networks of one driver. Each is defined in the file of its
- * name in this folder.
+ * Defines how the `lab` command checks and describes the networks of one Docker network driver.
+ * Each driver is implemented in this folder, in a file named after the driver.
  */
 export interface Driver {
-  /** What such a network is: `a bridge network`. */
+  /** A phrase that describes a network of this driver, such as `a bridge network`. */
   readonly what: string;
   /**
-   * Faults of such a network on a host.
-   * @default - none
+   * Returns the problems of a network of this driver on one host.
+   * @default - no problems are reported
    */
   findings?(host: ObservedHost, network: Network): Promise<Finding[]>;
   /**
-   * Faults of a container's connection to such a network.
+   * Returns the problems with a container's connection to a network of this driver.
    * @default - not checked
    */
   wiring?(host: Pick<ObservedHost, "name">, wired: AttachedContainer): Finding[];
   /**
-   * Describes the network on a host, as rows of a label and a value.
-   * @default - nothing
+   * Describes a network of this driver on one host, as rows that each hold a label and a value.
+   * @default - no rows
    */
   look?(host: ObservedHost, network: Network): Promise<string[][]>;
 }
 
-/** Docker's name server in the containers of user-defined networks (libnetwork, resolver). */
+/**
+ * Describes the embedded DNS server that Docker gives to containers on user-defined networks (see
+ * libnetwork's resolver).
+ */
 const NAME_SERVER = "127.0.0.11 in each container, which resolves all their names";
 
 export const addressRows = ({ subnets, gateway, name }: Network): string[][] => [
@@ -53,7 +59,7 @@ export const addressRows = ({ subnets, gateway, name }: Network): string[][] => 
   ],
 ];
 
-/** A row for each container on a network. */
+/** Returns a row with the name and address of each container on a network. */
 export const containerRows = (
   containers: ReadonlyMap<string, Container>,
   { name }: Network,

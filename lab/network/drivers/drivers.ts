@@ -17,11 +17,16 @@ const DRIVERS: Readonly<Record<string, Driver>> = {
   overlay,
 };
 
-/** What `lab` knows of a network's driver. */
+/**
+ * Returns the `Driver` that checks and describes a network, chosen by the network's driver name.
+ */
 export const driverOf = ({ driver }: Pick<Network, "driver">): Driver =>
   DRIVERS[driver] ?? unknown(driver);
 
-/** For a plug-in, only the engine's records are known, so no faults are reported. */
+/**
+ * Returns a fallback for an unknown driver, such as a plug-in. The fallback shows the engine's
+ * records and reports no problems.
+ */
 const unknown = (driver: string): Driver => ({
   what: `a network of the driver ${driver}`,
   look: async ({ session }, network) => [

@@ -9,16 +9,24 @@ import { sh } from "../../hosts/shell.ts";
 import { interfaceDown } from "../faults/interfaceDown.ts";
 import { type AttachedContainer, addressRows, containerRows, type Driver } from "./driver.ts";
 
-/** How the drivers with a parent differ. */
-interface Own {
-  /** Mode of the interfaces if the network has none set (docs.docker.com, network drivers). */
+/** The details in which the macvlan and ipvlan drivers differ. */
+interface DriverDetails {
+  /**
+   * The driver's default mode, used if the network sets none (docs.docker.com, network drivers).
+   */
   readonly mode: string;
-  /** The MAC address with which frames leave. */
+  /** A phrase that describes the source MAC address of the containers' outgoing frames. */
   readonly mac: string;
 }
 
-/** A driver whose containers are on the LAN of a parent, an interface of the host. */
-export const onParent = (driver: (typeof PARENT_DRIVERS)[number], { mode, mac }: Own): Driver => ({
+/**
+ * Builds the `Driver` for macvlan or ipvlan, whose containers join the LAN of a host interface,
+ * called the parent.
+ */
+export const onParent = (
+  driver: (typeof PARENT_DRIVERS)[number],
+  { mode, mac }: DriverDetails,
+): Driver => ({
   what: `${aDriver(driver)} network, whose containers are on the LAN of its parent,`,
   findings: async (host, network) =>
     parentFaults(host, network, await observe(host.session).interfaces()),
@@ -51,21 +59,27 @@ export const onParent = (driver: (typeof PARENT_DRIVERS)[number], { mode, mac }:
 const modeOf = ({ driver, options }: Network): string | undefined => options[`${driver}_mode`];
 
 function interfaceFaults({ container, network, inside }: AttachedContainer): Finding[] {
-  const [{ name, pid }, { driver, subnets, name: on }] = [container, network];
+  const { name, pid } = container;
+  const { driver, subnets, name: on } = network;
   const address = container.addresses[on];
   const withPrefix = `${address}/${subnets[0]?.split("/")[1]}`;
   const own = inside.find(
     ({ kind, addresses }) => kind === driver && addresses.includes(withPrefix),
   );
   if (!own) {
-    const what = `the container ${name} has no ${driver} interface with its address ${address} on the network ${on}`;
+    const what =
+      `the container ${name} has no ${driver} interface ` +
+      `with its address ${address} on the network ${on}`;
     return [problem("interface-missing", what, sh`docker restart ${name}`)];
   }
   if (own.state === "down")
     return [interfaceDown({ role: "container end", name: own.name, container })];
-  const [is, mode] = [own.link.mode, modeOf(network)];
-  if (is === undefined || mode === undefined || is === mode) return [];
-  const what = `${own.name} in the container ${name} is in ${driver} mode ${is}, but the network ${on} has mode ${mode}`;
+  const actualMode = own.link.mode;
+  const mode = modeOf(network);
+  if (actualMode === undefined || mode === undefined || actualMode === mode) return [];
+  const what =
+    `${own.name} in the container ${name} is in ${driver} mode ${actualMode}, ` +
+    `but the network ${on} has mode ${mode}`;
   const fix = sh`${netnsExecOfProcess(pid)} ip link set dev ${own.name} type ${driver} mode ${mode}`;
   return [problem(`${driver}-mode`, what, fix)];
 }
@@ -81,15 +95,15 @@ function parentFaults(
   const whose = `${parent}, the parent of the ${driver} network ${name},`;
   if (!found) return [problem("parent-missing", `${whose} is not on ${host}`)];
   const { state } = found;
-  return [
-    ...(state === "up"
-      ? []
-      : [interfaceDown({ role: "parent", name: parent, network: name, driver, state })]),
-    ...outside
-      .filter((each) => each.parent === found.index)
-      .map((each) => {
-        const what = `${host} has ${aDriver(driver)} interface ${each.name} of its own on ${parent}, so it may reach containers of the network ${name}: created by hand`;
-        return problem("interface-extra", what, sh`ip link delete ${each.name}`);
-      }),
-  ];
+  const faults: Finding[] = [];
+  if (state !== "up")
+    faults.push(interfaceDown({ role: "parent", name: parent, network: name, driver, state }));
+  for (const each of outside) {
+    if (each.parent !== found.index) continue;
+    const what =
+      `${host} has ${aDriver(driver)} interface ${each.name} of its own on ${parent}, ` +
+      `so it may reach containers of the network ${name}: created by hand`;
+    faults.push(problem("interface-extra", what, sh`ip link delete ${each.name}`));
+  }
+  return faults;
 }

@@ -11,10 +11,11 @@ import { addressRows, containerRows, type Driver } from "./driver.ts";
 import { missingCable } from "./veth.ts";
 
 /**
- * By overlay scope: where the network is stored, which ports must be open, and what happens if the
- * store is lost.
+ * The rows that describe an overlay network, by its scope (`global` for etcd, `swarm` for swarm
+ * mode): where the network is stored, which ports must be open, and what happens if the store is
+ * lost.
  */
-const GENERATIONS: Readonly<Record<string, string[][]>> = {
+const ROWS_BY_SCOPE: Readonly<Record<string, string[][]>> = {
   global: [
     ["kept by", "etcd, the cluster store of every engine, so every engine shows it"],
     ["ports", portsInWords("overlay")],
@@ -26,12 +27,14 @@ const GENERATIONS: Readonly<Record<string, string[][]>> = {
   swarm: [
     [
       "kept by",
-      "the managers of the swarm, in their own store; another node shows it while a container is on it",
+      "the managers of the swarm, in their own store; " +
+        "another node shows it while a container is on it",
     ],
     ["ports", portsInWords("swarm")],
     [
       "without managers",
-      "containers still reach each other; nothing can be created, and tasks that end are not replaced",
+      "containers still reach each other; " +
+        "nothing can be created, and tasks that end are not replaced",
     ],
   ],
 };
@@ -55,7 +58,8 @@ export const overlay: Driver = {
     });
   },
 
-  // Its veth peers are in the network's own namespace.
+  // Check only that the container has a veth pair. The peer is in the overlay network's own
+  // namespace, so it is not among the host's interfaces.
   wiring: (_, wired) => missingCable(wired),
 
   async look({ session }, network) {
@@ -66,7 +70,7 @@ export const overlay: Driver = {
       facts && `network ${facts.vni}, MTU ${facts.mtu}, in UDP packets to port ${PORTS.vxlan}`;
     return [
       ...addressRows(network),
-      ...(GENERATIONS[network.scope] ?? []),
+      ...(ROWS_BY_SCOPE[network.scope] ?? []),
       ...containerRows(await seen.containers(), network),
       ["VXLAN", vxlan ?? "none of its containers runs here"],
       ...(facts?.neighbours ?? []).map((each) => ["ARP", `${each.address} is ${each.mac}`]),

@@ -5,20 +5,16 @@ import type { ObservedHost } from "../../hosts/session.ts";
 import { interfaceDown } from "../faults/interfaceDown.ts";
 import type { AttachedContainer } from "./driver.ts";
 
-export const missingCable = ({ container, cables }: AttachedContainer): Finding[] =>
-  cables.length === 0
-    ? [
-        problem(
-          "cable-missing",
-          `the container ${container.name} has no veth pair: eth0 is missing`,
-        ),
-      ]
-    : [];
+export function missingCable({ container, cables }: AttachedContainer): Finding[] {
+  if (cables.length > 0) return [];
+  const what = `the container ${container.name} has no veth pair: eth0 is missing`;
+  return [problem("cable-missing", what)];
+}
 
 export const otherEnd = ({ name }: Container, { own }: VethLink): string =>
   `the other end of ${own.name} of ${name}`;
 
-/** What is wrong with the two ends of a veth pair between a container and its host. */
+/** Reports an end that is down or missing in the veth pair between a container and its host. */
 export function endFaults(
   host: Pick<ObservedHost, "name">,
   container: Container,

@@ -6,16 +6,22 @@ import { netnsExecOfProcess } from "../../hosts/netnsExec.ts";
 import type { Network } from "../../hosts/networks.ts";
 import { hasAddress, observe, type VethLink } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
-import { chainedWithAnd, sh } from "../../hosts/shell.ts";
+import { chainedWithAnd, type Shell, sh } from "../../hosts/shell.ts";
 import { driverOf } from "../drivers/drivers.ts";
 import { endFaults } from "../drivers/veth.ts";
 import { interfaceDown } from "./interfaceDown.ts";
 import { neighbourFaults, routeFaults } from "./routes.ts";
 
 export interface ExpectedInterfaces {
-  /** Names of the container's interfaces; undefined if it uses its host's, or may have any. */
+  /**
+   * The names of the interfaces that the container should have. Undefined if the container uses the
+   * host's network, or if any interfaces are allowed.
+   */
   readonly interfaces: readonly string[] | undefined;
-  /** Whether the container is a practice node, whose engine creates further interfaces. */
+  /**
+   * True if the container is a practice node, whose own Docker engine creates additional
+   * interfaces.
+   */
   readonly isPracticeNode: boolean;
 }
 
@@ -34,7 +40,8 @@ export async function cableFaults(
     seen.networks(),
   ]);
   const enter = netnsExecOfProcess(pid);
-  // An interface on a network that the state does not list is reported with that network instead.
+  // Do not report an interface as unexpected if Docker gave it an address. If the Pulumi state does
+  // not list the interface's network, a separate finding reports that network.
   const owned = (each: Interface) =>
     Object.values(addresses).some((address) => hasAddress(each, address));
   const { interfaces, isPracticeNode = false } = expected ?? {};
@@ -42,11 +49,8 @@ export async function cableFaults(
   const strange = inside.filter((each) => wanted && !wanted.includes(each.name) && !owned(each));
   const wiring = Object.entries(addresses).flatMap(([on, address]) => {
     const network = address === "" ? undefined : networks.get(on);
-    return (
-      (network &&
-        driverOf(network).wiring?.(host, { container, network, cables, inside, outside })) ??
-      []
-    );
+    if (!network) return [];
+    return driverOf(network).wiring?.(host, { container, network, cables, inside, outside }) ?? [];
   });
   const unaddressed = isPracticeNode
     ? []
@@ -54,7 +58,9 @@ export async function cableFaults(
   const misaddressed = addressFaults(container, cables, [...networks.values()]);
   return [
     ...strange.map((each) => {
-      const what = `the container ${name} has an unexpected interface: ${each.name}, ${each.kind ?? "unknown type"}, ${each.state}`;
+      const what =
+        `the container ${name} has an unexpected interface: ` +
+        `${each.name}, ${each.kind ?? "unknown type"}, ${each.state}`;
       return problem("interface-extra", what, sh`${enter} ip link delete ${each.name}`);
     }),
     ...inside
@@ -63,7 +69,8 @@ export async function cableFaults(
     ...distinct(wiring),
     ...unaddressed.flatMap((cable) => endFaults(host, container, cable)),
     ...misaddressed,
-    // The kernel has removed the route with the address.
+    // Skip the route check if an address is wrong: the kernel removes the default route along with
+    // the address, so the missing route is only a consequence.
     ...(misaddressed.length > 0
       ? []
       : await routeFaults(host, name, netnsExecOfProcess(pid), cables)),
@@ -72,8 +79,8 @@ export async function cableFaults(
 }
 
 /**
- * Interfaces that lack the address that the engine has given them, or have it with another prefix
- * length.
+ * Reports container interfaces that lack the address that the engine assigned, or have that address
+ * with the wrong prefix length.
  */
 function addressFaults(
   { name, pid, addresses }: Container,
@@ -90,14 +97,14 @@ function addressFaults(
       const dev = sh`dev ${own.name}`;
       const wrong = own.addresses.find((each) => each.startsWith(`${address}/`));
       const isOnlyExit = cables.length === 1 && network.driver === "bridge" && !network.internal;
-      const fix = [
-        ...(wrong ? [sh`${ip} address del ${wrong} ${dev}`] : []),
-        sh`${ip} address add ${wanted} ${dev}`,
-        ...(isOnlyExit && network.gateway
-          ? [sh`${ip} route replace default via ${network.gateway}`]
-          : []),
-      ];
-      const what = `${own.name} in ${name} has ${wrong ?? (own.addresses.join(", ") || "no address")}, and the network ${network.name} gives it ${wanted}`;
+      const fix: Shell[] = [];
+      if (wrong) fix.push(sh`${ip} address del ${wrong} ${dev}`);
+      fix.push(sh`${ip} address add ${wanted} ${dev}`);
+      if (isOnlyExit && network.gateway)
+        fix.push(sh`${ip} route replace default via ${network.gateway}`);
+      const what =
+        `${own.name} in ${name} has ${wrong ?? (own.addresses.join(", ") || "no address")}, ` +
+        `and the network ${network.name} gives it ${wanted}`;
       return problem(wrong ? "address-prefix" : "address-missing", what, chainedWithAnd(fix));
     },
   );

@@ -7,7 +7,10 @@ import { type Shell, sh } from "../../hosts/shell.ts";
 
 type InContainer = Pick<Container, "name" | "pid">;
 
-/** An interface that is down, by its role. `name` is the name of the interface. */
+/**
+ * Describes an interface that is down. `name` is the interface's name, and `role` selects the
+ * wording of the finding and its fix.
+ */
 export type DownInterface = { readonly name: string } & (
   | { readonly role: "hop"; readonly netns: Netns; readonly label: string }
   | { readonly role: "way out"; readonly netns: Netns }
@@ -28,7 +31,7 @@ export type DownInterface = { readonly name: string } & (
     }
 );
 
-/** The only source of the finding `interface-down`. */
+/** Builds the `interface-down` finding. No other code creates a finding with this id. */
 export const interfaceDown = (fault: DownInterface): Finding =>
   problem("interface-down", inWords(fault), fixFor(fault));
 
@@ -44,7 +47,10 @@ function inWords(fault: DownInterface): string {
     case "parent":
       return `${name}, the parent of the ${fault.driver} network ${fault.network}, is ${fault.state}`;
     case "host end":
-      return `${name}, the other end of ${fault.otherEnd} of ${fault.container.name}, is down: the link has no carrier`;
+      return (
+        `${name}, the other end of ${fault.otherEnd} of ${fault.container.name}, ` +
+        "is down: the link has no carrier"
+      );
     case "container end":
       return `${name} in the container ${fault.container.name} is down, so it passes no traffic`;
     case "container loopback":

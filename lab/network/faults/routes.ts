@@ -3,7 +3,10 @@ import type { VethLink } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { sh } from "../../hosts/shell.ts";
 
-/** Permanent ARP entries in the namespace that `enter` enters. No lab creates any. */
+/**
+ * Reports permanent ARP entries in a network namespace; no lab creates such entries. `enter` is the
+ * command prefix that enters the namespace.
+ */
 export async function neighbourFaults(
   { session }: ObservedHost,
   name: string,
@@ -26,7 +29,7 @@ export async function neighbourFaults(
   );
 }
 
-/** A container on a non-internal bridge must have a default route. */
+/** Reports a container that is on a non-internal bridge network but has no default route. */
 export async function routeFaults(
   { session }: ObservedHost,
   name: string,

@@ -11,9 +11,11 @@ import type { NamespaceGraph } from "./namespaceGraph.ts";
 import type { Flow, Path } from "./path.ts";
 import { proxiedFlow, trace } from "./trace.ts";
 
-/** An object that sends or receives packets. */
+/** The sender or receiver at one end of a path: a container, a host or a network namespace. */
 export interface PathEndpoint {
-  /** As in a topology, whether or not the object is in one. */
+  /**
+   * The endpoint's id in the format of topology node ids, even if the endpoint is in no topology.
+   */
   readonly id: string;
   readonly name: string;
   readonly netns: Netns;
@@ -21,13 +23,16 @@ export interface PathEndpoint {
 }
 
 export interface Destination {
-  /** Undefined if the object has none. */
+  /** The IP address to send packets to. Undefined if the target has no address. */
   readonly address: string | undefined;
-  /** Set for a published port. */
+  /** The port on the host. Set only if the target is reached through a published port. */
   readonly port?: number | undefined;
 }
 
-/** Finds the namespace of an object. A network, a port and an etcd member stand for their host. */
+/**
+ * Returns the endpoint for a topology node id. A network, a published port and an etcd member use
+ * the namespace of their host.
+ */
 export async function endAt(graph: NamespaceGraph, id: string): Promise<PathEndpoint> {
   const { kind, name } = parseNodeId(id);
   const host = hostIn(graph.inventory, hostOf(id));
@@ -50,34 +55,32 @@ const addressesOf = ({ interfaces }: Netns): string[] =>
   interfaces.flatMap(({ name, addresses }) => (name === "lo" ? [] : addresses));
 
 /**
- * The Docker networks that two containers have in common, with those that let them talk first.
- * Local ones of two hosts only share a name.
+ * Returns the names of the Docker networks that two containers share, with enable_icc=false
+ * networks last. Local networks on different hosts do not count, even if they have the same name.
  */
 export async function sharedNetworks(
   graph: NamespaceGraph,
   from: Netns,
   to: Netns,
 ): Promise<string[]> {
-  const [one, other] = [from, to].map(({ kind, containers }) =>
+  const [fromAddresses, toAddresses] = [from, to].map(({ kind, containers }) =>
     kind === "container" ? containers[0]?.addresses : undefined,
   );
   const { networks } = await graph.hostNamespaces(from.host);
   const openFirst = networks.toSorted(
     (a, b) => Number(keepsContainersApart(a)) - Number(keepsContainersApart(b)),
   );
-  return openFirst.flatMap(({ name, scope, driver }) =>
-    driver !== "null" &&
-    one &&
-    other &&
-    name in one &&
-    name in other &&
-    (from.host === to.host || scope !== "local")
-      ? name
-      : [],
-  );
+  if (!fromAddresses || !toAddresses) return [];
+  return openFirst
+    .filter(({ name, driver }) => driver !== "null" && name in fromAddresses && name in toAddresses)
+    .filter(({ scope }) => from.host === to.host || scope !== "local")
+    .map(({ name }) => name);
 }
 
-/** Where one object sends packets that are meant for another. */
+/**
+ * Returns the address, and the published port if one is needed, that the endpoint `from` uses to
+ * reach the endpoint `to`.
+ */
 export async function aimAt(
   graph: NamespaceGraph,
   from: PathEndpoint,
@@ -120,8 +123,8 @@ async function aimAtPort(
 }
 
 /**
- * The address of a namespace that another one would use. For a container the engine's record
- * counts, as in its DNS.
+ * Returns the IP address that the namespace `from` would use to reach the namespace `to`. For a
+ * container, prefers the address in the engine's records, as Docker's DNS server does.
  */
 export async function nearestAddress(
   graph: NamespaceGraph,
@@ -140,7 +143,8 @@ export async function nearestAddress(
   const { root, networks } = await graph.hostNamespaces(from.host);
   if (to === root && from.interfaces.length === 0)
     return networks.find(({ name }) => name in (from.containers[0]?.addresses ?? {}))?.gateway;
-  // Every engine has a docker0 with the same subnet.
+  // Across hosts, compare with the addresses of the sender's host. Every engine's docker0 has the
+  // same subnet, so the target's docker0 address would lead to the wrong host.
   const near = from.host === to.host ? addressesOf(from) : addressesOf(root);
   const all = [...Object.values(recorded).filter(Boolean), ...addressesOf(to).map(withoutPrefix)];
   const distinct = all.filter((each) => !near.map(withoutPrefix).includes(each));
@@ -157,10 +161,14 @@ export const flowTo = (destination: string, port?: number): Flow => ({
   port,
 });
 
-/** Whether packets for an object would go to somebody else. They are then not sent. */
+/**
+ * True if the path leads somewhere other than the intended namespace `to`. Callers send no probes
+ * along such a path.
+ */
 export function isAstray({ ending, at, hops, translations }: Path, to: Netns): boolean {
   if (ending === "delivered") return at !== to && !translations.some(({ netns }) => netns === to);
-  // Between hosts, or without root, parts of a correct path are not visible.
+  // A correct path can also leave the visible namespaces, between hosts or without root. Accept a
+  // path that leaves in a tunnel, or that goes to a host without using a gateway.
   const last = hops.findLast(({ route }) => route);
   return (
     ending === "leaves" &&
@@ -170,7 +178,8 @@ export function isAstray({ ending, at, hops, translations }: Path, to: Netns): b
 }
 
 /**
- * The path between two objects, also through docker-proxy; undefined if the second has no address.
+ * Traces the path between two endpoints, including the second connection that docker-proxy may
+ * open. Returns undefined if the target has no address.
  */
 export async function traceBetween(
   graph: NamespaceGraph,

@@ -7,14 +7,17 @@ import type { Netns } from "../../hosts/netns.ts";
 import { packetsOf } from "./nat.ts";
 import { type Flow, type Hop, type Path, visitsOf } from "./path.ts";
 
-/** A packet's visit to a namespace, as its firewall sees it. */
+/**
+ * One pass of a packet through a network namespace, with the netfilter hooks and packet properties
+ * that the namespace's firewall sees.
+ */
 export interface FirewallTraversal {
   readonly netns: Netns;
   readonly hops: readonly Hop[];
   readonly hooks: readonly string[];
   readonly packets: PacketProperties;
   readonly isReply: boolean;
-  /** As the filter sees it: after destination NAT, before source NAT. */
+  /** The packet as filter rules see it: after destination NAT and before source NAT. */
   readonly flow: Flow;
 }
 
@@ -23,16 +26,21 @@ export function firewallTraversalsOf(
   isWayBack = false,
 ): FirewallTraversal[] {
   return visitsOf(path?.hops ?? []).flatMap((hops) => {
-    const [first, last] = [hops[0], hops.at(-1)];
+    const first = hops[0];
+    const last = hops.at(-1);
     if (!first || !last) return [];
     const isLoopback = first.device.name === "lo";
-    const [enters, leaves] = [first.direction === "in" || isLoopback, last.direction === "out"];
-    const own = [...(enters ? ["input"] : []), ...(leaves ? ["output"] : [])];
-    const hooks = [
-      ...(enters ? ["ingress", "prerouting"] : []),
-      ...(enters && leaves && !isLoopback ? ["forward"] : own),
-      ...(leaves ? ["postrouting", "egress"] : []),
-    ];
+    const enters = first.direction === "in" || isLoopback;
+    const leaves = last.direction === "out";
+    const hooks: string[] = [];
+    if (enters) hooks.push("ingress", "prerouting");
+    if (enters && leaves && !isLoopback) {
+      hooks.push("forward");
+    } else {
+      if (enters) hooks.push("input");
+      if (leaves) hooks.push("output");
+    }
+    if (leaves) hooks.push("postrouting", "egress");
     const both = (field: keyof Flow) => [
       ...new Set([first, last].map(({ flow }) => String(flow[field] ?? 0))),
     ];
@@ -60,7 +68,10 @@ export function firewallTraversalsOf(
   });
 }
 
-/** Tables below IP see the ports of a bridge. */
+/**
+ * Returns the packet properties that a chain can match on. Chains in bridge and netdev tables see
+ * the bridge port as the interface, while IP chains see the bridge.
+ */
 export const packetsAt = (
   { table }: Chain,
   { packets, hops }: FirewallTraversal,
@@ -71,17 +82,23 @@ export const packetsAt = (
 
 export const stops = ({ target }: Rule): boolean => target === "DROP" || target === "REJECT";
 
-/** The priority of destination NAT. */
+/** The netfilter hook priority at which destination NAT runs. */
 const DNAT = -100;
 
-/** The packet as one chain sees it. */
+/**
+ * Returns the packet's addresses as a chain sees them. Chains that run before destination NAT see
+ * the original destination.
+ */
 export const flowAt = (
   { hook, prio = DNAT }: Chain,
   { hops: [first], flow }: FirewallTraversal,
 ): Flow =>
   first && (hook === "ingress" || (hook === "prerouting" && prio <= DNAT)) ? first.flow : flow;
 
-/** A rule that stops a packet, or else the policy of a chain. */
+/**
+ * The firewall rule that stops a packet. If `rule` is undefined, the policy of the chain `base`
+ * stops the packet.
+ */
 export interface BlockingRule {
   readonly passage: FirewallTraversal;
   readonly firewall: Firewall;
@@ -90,8 +107,8 @@ export interface BlockingRule {
 }
 
 /**
- * The bridge from which firewalld forwards nothing, because the bridge is in another zone than
- * Docker's.
+ * Returns the hop of a bridge whose packets firewalld refuses to forward because the bridge is not
+ * in the `docker` zone. Returns undefined if the drop has another cause.
  */
 export function bridgeOutsideDockerZone({
   passage,
@@ -108,8 +125,9 @@ export function bridgeOutsideDockerZone({
 }
 
 /**
- * What may stop a packet, by the rules alone. It is not certain if a rule has conditions that
- * cannot be evaluated.
+ * Returns the rules and chain policies that may stop a packet, judged from the rule set without
+ * sending anything. `isCertain` is false if the outcome depends on conditions that cannot be
+ * evaluated.
  */
 export async function obstaclesIn(
   passages: readonly FirewallTraversal[],
@@ -135,7 +153,10 @@ export async function obstaclesIn(
   return (await Promise.all(found)).flat();
 }
 
-/** The first rule on a path that is certain to drop the packet, and the hop before it. */
+/**
+ * Returns the first firewall rule on a path that is certain to drop the packet, and the last hop
+ * before that rule.
+ */
 export async function certainDrop(
   path: Path,
 ): Promise<{ readonly rule: Rule; readonly after: Hop | undefined } | undefined> {

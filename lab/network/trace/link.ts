@@ -7,15 +7,18 @@ import { fdbIn, neighboursIn } from "../../hosts/tables.ts";
 import { type NamespaceGraph, type Nic, nicNamed, nicsOf } from "./namespaceGraph.ts";
 import type { Flow, Hop, Path } from "./path.ts";
 
-/** A frame's hops from one routing namespace to the next. */
+/**
+ * The hops of a frame on one link, from the namespace that routed it to the next namespace that
+ * routes or receives it.
+ */
 export interface Segment {
   readonly hops: readonly Hop[];
   readonly ending: "delivered" | "leaves" | "no-neighbour";
-  /** The path of a tunnel's outer packet, if that is what ends early. */
+  /** The path of a tunnel's outer packet. Set only if the outer packet is not delivered. */
   readonly outer?: Path;
 }
 
-const NOBODY: Segment = { hops: [], ending: "no-neighbour" };
+const NO_NEIGHBOUR: Segment = { hops: [], ending: "no-neighbour" };
 const ANY_MAC = "00:00:00:00:00:00";
 
 const after = (hops: readonly Hop[], rest: Segment): Segment => ({
@@ -24,8 +27,9 @@ const after = (hops: readonly Hop[], rest: Segment): Segment => ({
 });
 
 /**
- * Follows a frame over veth pairs, bridges, parents and tunnels to the owner of an address, as an
- * ARP request spreads. `trace` finds the path of a tunnel's outer packet.
+ * Follows a frame to the interface that owns the address `nextHop`, the way an ARP request spreads:
+ * across veth pairs, bridges, macvlan or ipvlan parents, and VXLAN tunnels. `trace` finds the path
+ * of a tunnel's outer packet.
  */
 export async function followLink(
   graph: NamespaceGraph,
@@ -37,7 +41,8 @@ export async function followLink(
   const { host } = start.netns;
   await graph.readContainers(host, ({ addresses }) => Object.values(addresses).includes(nextHop));
   const segment = await spread(graph, start, flow, nextHop, trace);
-  // A container may have an address that the engine has not given it.
+  // A container may have an address that the engine did not assign. If no owner of the address was
+  // found, read the interfaces of all containers and search again.
   const mayBeInContainer =
     segment.ending !== "delivered" && segment.hops.some(({ device }) => device.kind !== undefined);
   return mayBeInContainer && (await graph.readContainers(host))
@@ -62,12 +67,12 @@ function spread(
     nextHop,
     entries,
   });
-  // Linux answers ARP for the addresses of all its interfaces.
+  // Linux responds to ARP for any address in the namespace, whichever interface has the address.
   const answers = ({ netns }: Nic) => netns.interfaces.some((each) => hasAddress(each, nextHop));
 
   async function send(nic: Nic): Promise<Segment> {
     const { device } = nic;
-    if (visited.has(device)) return NOBODY;
+    if (visited.has(device)) return NO_NEIGHBOUR;
     visited.add(device);
     if (device.kind === "vxlan") return tunnel(nic);
     const out = [hop(nic, "out")];
@@ -92,7 +97,7 @@ function spread(
     }
     const child = await childOf(nic);
     if (child) return after(arrival, await deliver(child));
-    return answers(nic) ? deliver(nic) : after(arrival, NOBODY);
+    return answers(nic) ? deliver(nic) : after(arrival, NO_NEIGHBOUR);
   }
 
   async function deliver(nic: Nic): Promise<Segment> {
@@ -108,18 +113,23 @@ function spread(
     );
     const delivered = found.filter(({ ending }) => ending === "delivered");
     const leaving = found.filter(({ ending }) => ending === "leaves");
-    return (
-      delivered.find(({ hops }) =>
-        hops.slice(-1).some((last) => hasAddress(last.device, nextHop)),
-      ) ??
-      delivered[0] ??
-      found.find(({ hops, outer }) => outer || hops.some(({ isTunnelled }) => isTunnelled)) ??
-      (leaving.length > 1 ? { hops: [], ending: "leaves" } : leaving[0]) ??
-      NOBODY
+    const toOwner = delivered.find(({ hops }) =>
+      hops.slice(-1).some((last) => hasAddress(last.device, nextHop)),
     );
+    const arrived = toOwner ?? delivered[0];
+    if (arrived) return arrived;
+    const tunnelled = found.find(
+      ({ hops, outer }) => outer || hops.some(({ isTunnelled }) => isTunnelled),
+    );
+    if (tunnelled) return tunnelled;
+    if (leaving.length > 1) return { hops: [], ending: "leaves" };
+    return leaving[0] ?? NO_NEIGHBOUR;
   }
 
-  /** The macvlan or ipvlan interface on a parent that has the address. */
+  /**
+   * Returns the macvlan or ipvlan interface on the given parent whose namespace has the next hop's
+   * address.
+   */
   async function childOf({ netns, device }: Nic): Promise<Nic | undefined> {
     if (netns.kind !== "host") return undefined;
     return (await graph.nicsOn(netns.host)).find(
@@ -127,7 +137,10 @@ function spread(
     );
   }
 
-  /** The parent's own addresses are out of reach this way. */
+  /**
+   * Follows a frame from a macvlan or ipvlan interface to a sibling, or out through the parent.
+   * Such a frame cannot reach the parent's own addresses.
+   */
   async function throughParent({ netns, device }: Nic): Promise<Segment> {
     const parent = nicsOf((await graph.hostNamespaces(netns.host)).root).find(
       (each) => each.device.index === device.parent,
@@ -138,7 +151,9 @@ function spread(
   }
 
   /**
-   * What lies between two hosts of an environment is unknown, but the path goes on at the second.
+   * Handles a frame that leaves the visible interfaces. The network between an environment's hosts
+   * cannot be inspected, so if one of the hosts has the destination address, the path continues on
+   * that host.
    */
   async function outOfSight({ netns }: Nic): Promise<Segment> {
     const far =
@@ -153,17 +168,18 @@ function spread(
     const { netns, device } = nic;
     const [neighbours, fdb = []] = await Promise.all([neighboursIn(netns), ifSeen(fdbIn(netns))]);
     const mac = neighbours.find(({ dst }) => dst === nextHop)?.lladdr;
-    const behind = (wanted: string | undefined) =>
+    const remoteAddressOf = (wanted: string | undefined) =>
       fdb.find((each) => each.ifname === device.name && each.mac === wanted && each.dst)?.dst;
-    const destination = behind(mac) ?? behind(ANY_MAC);
-    if (destination === undefined) return after([hop(nic, "out")], NOBODY);
+    const destination = remoteAddressOf(mac) ?? remoteAddressOf(ANY_MAC);
+    if (destination === undefined) return after([hop(nic, "out")], NO_NEIGHBOUR);
     const entry = hop(
       nic,
       "out",
       `VXLAN ${device.link.vni}`,
       `FDB: ${mac ?? nextHop} is behind ${destination}`,
     );
-    // The engine creates its tunnels in the host's namespace, where their sockets stay.
+    // Docker creates a VXLAN interface in the host's namespace and then moves it to the overlay's
+    // namespace. The UDP socket stays behind, so the outer packet starts on the host.
     const underlay =
       netns.kind === "network" ? (await graph.hostNamespaces(netns.host)).root : netns;
     const outer = await trace(underlay, { protocol: "udp", destination, port: PORTS.vxlan });
@@ -175,7 +191,7 @@ function spread(
         each.device.link.vni === device.link.vni &&
         (each.netns === outer.at || each.netns.kind === "network"),
     );
-    return after(hops, exit ? await receive(exit) : NOBODY);
+    return after(hops, exit ? await receive(exit) : NO_NEIGHBOUR);
   }
 
   return send(start);

@@ -6,14 +6,14 @@ import { ifSeen, ProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 
 export interface NamedEndpoint {
-  /** As in a topology. */
+  /** The endpoint's id, in the format of topology node ids. */
   readonly id: string;
   readonly container?: Container;
 }
 
 /**
- * Finds `host`, `[container:]NAME` or `[namespace:]NAME` without an environment; undefined if it
- * does not exist.
+ * Finds the endpoint that the user wrote as `host`, `[container:]NAME` or `[namespace:]NAME`,
+ * without needing an environment. Returns undefined if no such endpoint exists.
  */
 export async function findNamed(
   { session }: ObservedHost,
@@ -31,12 +31,16 @@ export async function findNamed(
   if (found) return { id: nodeId("container", found[0], undefined), container: found[1] };
   if (kind !== "container" && namespaces.includes(name))
     return { id: nodeId("namespace", name, undefined) };
-  // An engine that does not answer may have it.
+  // If the engine did not respond, the container may still exist. Rethrow the engine's error
+  // instead of reporting "not found".
   await seen.containers();
   return undefined;
 }
 
-/** By its name, id, address or Compose service. The first replica stands for its service. */
+/**
+ * Finds a container by its name, id, IP address or Compose service. For a service with several
+ * replicas, returns the first replica.
+ */
 function findContainer(
   all: ReadonlyMap<string, Container>,
   text: string,
@@ -51,6 +55,7 @@ function findContainer(
   const projects = new Set(others.map(([, { id, labels }]) => labels[COMPOSE_PROJECT] ?? id));
   if (exact || projects.size < 2) return exact ?? others[0];
   throw new ProbeError(
-    `${text} has several containers; name one of ${others.map(([, { name }]) => name).join(", ")}`,
+    `${text} matches several containers; ` +
+      `name one of ${others.map(([, { name }]) => name).join(", ")}`,
   );
 }

@@ -15,7 +15,7 @@ import { ifSeen } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import type { Inventory } from "../inventory.ts";
 
-/** An interface, and the namespace that has it. */
+/** A network interface together with the network namespace that contains it. */
 export interface Nic {
   readonly netns: Netns;
   readonly device: Interface;
@@ -35,13 +35,13 @@ export function namespaceGraphOf(inventory: Inventory): NamespaceGraph {
 }
 
 /**
- * The network namespaces of all hosts, and how their interfaces are joined. A host is read when a
- * path first reaches it. Without declarations, most containers have no part in a question, so each
- * is read only when it is needed.
+ * The network namespaces of all hosts, and the links between their interfaces. A host is inspected
+ * when a path first reaches it. Outside an environment most containers are irrelevant to a
+ * diagnosis, so each container's interfaces are read only when needed.
  */
 export class NamespaceGraph {
   readonly inventory: Inventory;
-  readonly #censuses = new Map<ObservedHost, Promise<HostNamespaces>>();
+  readonly #namespacesByHost = new Map<ObservedHost, Promise<HostNamespaces>>();
   readonly #entered = new Map<string, Promise<Netns>>();
 
   constructor(inventory: Inventory) {
@@ -50,11 +50,11 @@ export class NamespaceGraph {
 
   hostNamespaces(host: ObservedHost): Promise<HostNamespaces> {
     const hostNamespaces =
-      this.#censuses.get(host) ??
+      this.#namespacesByHost.get(host) ??
       readHostNamespaces(host, !this.inventory.declarations).then((found) =>
         this.#withDeclaredNames(found),
       );
-    this.#censuses.set(host, hostNamespaces);
+    this.#namespacesByHost.set(host, hostNamespaces);
     return hostNamespaces;
   }
 
@@ -67,8 +67,8 @@ export class NamespaceGraph {
   }
 
   /**
-   * Reads the interfaces of these containers of a host, by default of all. Returns whether any were
-   * left unread at first.
+   * Reads the interfaces of a host's containers that match `isWanted` (by default, all containers).
+   * Returns true if the host's initial inspection had skipped any of those containers.
    */
   async readContainers(
     host: ObservedHost,
@@ -82,8 +82,9 @@ export class NamespaceGraph {
   }
 
   /**
-   * A practice node is a container from outside, and one of the user's hosts may be; its own
-   * session also knows its engine.
+   * Returns a host's root namespace if `netns` is really one of the inventory's hosts, otherwise
+   * `netns`. From outside, a practice node looks like a container, and a user's host may too. The
+   * host's root namespace is more useful, because its session can also query the host's engine.
    */
   async asHost(netns: Netns): Promise<Netns> {
     const id = nodeId(netns.kind, netns.name, netns.host.on);
@@ -99,7 +100,7 @@ export class NamespaceGraph {
     return host ? (await this.hostNamespaces(host)).root : netns;
   }
 
-  /** The namespace of the host with this address. */
+  /** Returns the root namespace of the host whose declared address is `address`. */
   async hostAt(address: string): Promise<Netns | undefined> {
     const host = this.inventory.hosts.find(
       (each) => this.inventory.declarations?.addressOf(each.on) === address,
@@ -111,11 +112,11 @@ export class NamespaceGraph {
     const entered = await Promise.allSettled(
       host === this.inventory.here ? this.#entered.values() : [],
     );
-    const more = entered.flatMap((each) => (each.status === "fulfilled" ? each.value : []));
+    const more = entered.filter((each) => each.status === "fulfilled").map((each) => each.value);
     return [...(await this.hostNamespaces(host)).all, ...more].flatMap(nicsOf);
   }
 
-  /** The other end of a veth pair; undefined if it is out of sight. */
+  /** Returns the other end of a veth pair, or undefined if that end is in no visible namespace. */
   async peerOf({ netns, device }: Nic): Promise<Nic | undefined> {
     if (device.kind !== "veth") return undefined;
     const found = (await this.nicsOn(netns.host)).filter(
@@ -131,7 +132,10 @@ export class NamespaceGraph {
     );
   }
 
-  /** The Docker network that an interface is the bridge of, or a port of that bridge. */
+  /**
+   * Returns the Docker network to which an interface belongs, either as the network's bridge or as
+   * a port of that bridge.
+   */
   async networkOf({ netns, device }: Nic): Promise<Network | undefined> {
     const { networks } = await this.hostNamespaces(netns.host);
     if (netns.kind === "network") return networks.find(({ name }) => name === netns.name);
@@ -156,7 +160,10 @@ export class NamespaceGraph {
     return netns;
   }
 
-  /** Adds the declared names of namespaces that have none in the kernel. */
+  /**
+   * Gives namespaces the names that the environment declares for them, since they may be unnamed in
+   * the kernel.
+   */
   #withDeclaredNames(hostNamespaces: HostNamespaces): HostNamespaces {
     const declared =
       this.inventory.declarations?.namespacesBehind(hostNamespaces.root.host.on) ?? [];
@@ -178,7 +185,10 @@ export class NamespaceGraph {
 const arePeers = (one: Interface, other: Interface): boolean =>
   one.kind === "veth" && one.index === other.peer && one.peer === other.index;
 
-/** Indexes are unique only within a namespace, so several interfaces may look like the peer. */
+/**
+ * Picks the real veth peer among several candidates by finding the peer's namespace. Interface
+ * indexes are unique only within a namespace, so several interfaces can have the peer's index.
+ */
 async function byNamespace(
   { netns, device }: Nic,
   candidates: readonly Nic[],

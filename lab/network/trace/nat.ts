@@ -12,7 +12,10 @@ export const packetsOf = ({ protocol, source, destination, port }: Flow): Packet
 
 export interface NatTranslation {
   readonly rule: Rule;
-  /** Undefined for MASQUERADE and REDIRECT, which take the interface's. */
+  /**
+   * The address that the NAT rule translates to. Undefined for MASQUERADE and REDIRECT, which use
+   * the interface's address.
+   */
   readonly address: string | undefined;
   readonly port: number | undefined;
 }
@@ -24,8 +27,8 @@ const TARGETS = {
 };
 
 /**
- * The NAT rule that a packet meets first at a hook. One with conditions that cannot be evaluated is
- * passed over.
+ * Returns the first NAT rule that matches a packet at a netfilter hook. Skips rules whose
+ * conditions cannot be evaluated.
  */
 export function translationAt(
   firewall: Firewall | undefined,

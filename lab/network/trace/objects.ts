@@ -3,8 +3,8 @@ import type { NamespaceGraph } from "./namespaceGraph.ts";
 import type { Hop } from "./path.ts";
 
 /**
- * The id of the object that a hop belongs to in a picture. A bridge, its ports and a parent belong
- * to their network.
+ * Returns the id of the topology node under which a diagram shows a hop. A bridge, the bridge's
+ * ports and a macvlan or ipvlan parent are shown under their Docker network.
  */
 export async function objectOf(
   graph: NamespaceGraph,
@@ -22,7 +22,10 @@ export async function objectOf(
   return network ? nodeId("network", network.name, host.on) : hostId(host.on);
 }
 
-/** What a hop is, and the kernel's entries for it. */
+/**
+ * Describes a hop in one line: the interface's type and state, and the route, ARP, FDB and NAT
+ * entries that apply.
+ */
 export function describeHop({
   device: { kind, master, state },
   entries,

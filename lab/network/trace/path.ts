@@ -4,57 +4,73 @@ import type { Nic } from "./namespaceGraph.ts";
 
 export interface Flow {
   readonly protocol: "icmp" | "tcp" | "udp";
-  /** Undefined until the first route lookup has chosen it. */
+  /** The packet's source address. Undefined until the first route lookup chooses the address. */
   readonly source?: string | undefined;
   readonly destination: string;
   readonly port?: number | undefined;
-  /** Set for the connection that docker-proxy opens for the client of a published port. */
+  /**
+   * True for the connection that docker-proxy opens to a container on behalf of a published port's
+   * client.
+   */
   readonly isProxied?: boolean | undefined;
 }
 
 export const flowInWords = ({ protocol, port, source, destination }: Flow): string =>
   `${protocol}${port ? `/${port}` : ""} from ${source} to ${destination}`;
 
-/** The kernel also takes 0.0.0.0 for the loopback. */
+/**
+ * True if `address` is a loopback address. 0.0.0.0 counts, because Linux sends packets for 0.0.0.0
+ * to the loopback.
+ */
 export const isLoopback = (address: string): boolean => /^(127\.|::1$|0\.0\.0\.0$)/.test(address);
 
-/** An interface that a packet passes. */
+/** One network interface on a packet's path. */
 export interface Hop extends Nic {
-  /** `across`: a bridge or parent that only switches the frame. */
+  /**
+   * The packet's direction through the interface. `across` means that a bridge or parent interface
+   * only switches the frame.
+   */
   readonly direction: "in" | "out" | "across";
-  /** The packet at this point; in a tunnel, the outer one. */
+  /**
+   * The packet's protocol and addresses at this hop. Inside a tunnel, describes the outer packet.
+   */
   readonly flow: Flow;
-  /** The address that ARP asks for on this link. */
+  /** The IP address that ARP resolves on this hop's link: the gateway, or else the destination. */
   readonly nextHop: string;
-  /** On the first hop after a route lookup. */
+  /** The route that selected this interface. Set only on the first hop after a route lookup. */
   readonly route?: Route;
   readonly isTunnelled?: boolean;
-  /** The kernel's entries that lead here. */
+  /**
+   * Descriptions of the kernel's route, ARP, FDB and NAT entries that lead the packet to this hop.
+   */
   readonly entries: readonly string[];
 }
 
 /**
- * - `delivered`: a namespace has the destination address
- * - `leaves`: the last hop leads out of sight
+ * How a traced path ends:
+ * - `delivered`: the packet reaches a namespace that has the destination address
+ * - `leaves`: the last hop leads to a network that cannot be inspected
  * - `no-route`: a route lookup fails
  * - `no-neighbour`: nothing on the last link has the next hop's address
- * - `loop`: it enters the same interface again
+ * - `loop`: the packet enters the same interface twice
  */
 export type PathOutcome = "delivered" | "leaves" | "no-route" | "no-neighbour" | "loop";
 
 /**
- * Where the kernels' tables send a packet. Only a probe shows whether links and firewalls let it
- * pass.
+ * The path that a packet would take according to the kernels' routing, bridge and NAT tables. Only
+ * a probe shows whether the links and firewalls really let the packet through.
  */
 export interface Path {
   readonly hops: readonly Hop[];
   readonly ending: PathOutcome;
-  /** The last namespace that routes it, and the packet there. */
+  /**
+   * `at` is the last namespace that routes the packet, and `flow` is the packet in that namespace.
+   */
   readonly at: Netns;
   readonly flow: Flow;
-  /** The kernel's error message for a failed lookup. */
+  /** The kernel's error message, if the path ends in a failed route lookup. */
   readonly error?: string;
-  /** What NAT has changed, which connection tracking undoes for replies. */
+  /** The NAT translations applied to the packet. Connection tracking reverses them for replies. */
   readonly translations: readonly {
     readonly netns: Netns;
     readonly before: Flow;
@@ -65,13 +81,15 @@ export interface Path {
 const ownerOf = ({ kind, name, host }: Netns): string =>
   kind === "network" && host.on !== undefined ? `${name}@${host.on}` : name;
 
-/** For a list of hops: `web eth0`. */
+/** Formats an interface for a list of hops, such as `web eth0`. */
 export const labelOf = ({ netns, device }: Nic): string => `${ownerOf(netns)} ${device.name}`;
 
-/** For a sentence: `eth0 of web`. */
+/** Formats an interface for use in a sentence, such as `eth0 of web`. */
 export const nameOf = ({ netns, device }: Nic): string => `${device.name} of ${ownerOf(netns)}`;
 
-/** Why a path is not delivered; undefined if it is. */
+/**
+ * Describes why a path ends before its destination. Returns undefined if the packet is delivered.
+ */
 export function endingOf({ ending, hops, at, flow, error }: Path): string | undefined {
   const last = hops.at(-1);
   if (ending === "delivered") return undefined;
@@ -84,7 +102,7 @@ export function endingOf({ ending, hops, at, flow, error }: Path): string | unde
     : `the path to ${flow.destination} leaves by ${nameOf(last)}`;
 }
 
-/** The hops of each visit to a namespace. */
+/** Splits a path's hops into groups of consecutive hops in the same network namespace. */
 export function visitsOf(hops: readonly Hop[]): Hop[][] {
   const visits: Hop[][] = [];
   for (const hop of hops) {

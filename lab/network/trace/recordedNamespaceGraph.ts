@@ -4,8 +4,9 @@ import type { ObservedHost } from "../../hosts/session.ts";
 import { NamespaceGraph } from "./namespaceGraph.ts";
 
 /**
- * Knows containers by the engine's records alone, so they need neither run nor be entered. No path
- * can be traced in it.
+ * A namespace graph that describes containers from the engine's records alone, so it works for
+ * stopped containers and without entering their namespaces. The containers' interfaces are unknown,
+ * so this graph cannot be used to trace a path.
  */
 export class RecordedNamespaceGraph extends NamespaceGraph {
   readonly #known = new Map<Container, Netns>();

@@ -12,17 +12,20 @@ import type { Flow, Hop, Path } from "./path.ts";
 
 const MAX_NESTED_TUNNELS = 3;
 
-/** Asks each namespace on a packet's path where it sends it. Sends nothing. */
+/**
+ * Traces a packet's path by asking each namespace on the way how it would route the packet. Sends
+ * no packets.
+ */
 export const trace = (graph: NamespaceGraph, from: Netns, flow: Flow): Promise<Path> =>
   follow(graph, from, flow, undefined, 0);
 
-/** The path of a packet from another machine, from the interface by which it arrives. */
+/** Traces the path of a packet from another machine, starting at the interface where it arrives. */
 export const traceArrival = (graph: NamespaceGraph, nic: Nic, flow: Flow): Promise<Path> =>
   follow(graph, nic.netns, flow, undefined, 0, [
     { ...nic, direction: "in", flow, nextHop: flow.destination, entries: [] },
   ]);
 
-/** The path of the reply to a delivered packet. */
+/** Traces the path of the reply to a request that was delivered. */
 export function traceReply(graph: NamespaceGraph, request: Path): Promise<Path> {
   const { protocol, source = "", destination } = request.flow;
   return follow(
@@ -46,7 +49,8 @@ async function follow(
     throw new ProbeError(`a tunnel of ${from.name} is routed into itself`);
   const hops = [...passed];
   const translations: Path["translations"][number][] = [];
-  let [at, flow] = [from, first];
+  let at = from;
+  let flow = first;
   const end = (ending: Path["ending"]): Path => ({ hops, ending, at, flow, translations });
   for (;;) {
     const arrival = hops.at(-1);
@@ -94,13 +98,13 @@ interface Decision {
   readonly route: RouteLookup;
   readonly before: Flow;
   readonly after: Flow;
-  /** The translations, in words. */
+  /** Descriptions of the NAT translations that the namespace applies to the packet. */
   readonly entries: readonly string[];
 }
 
 /**
- * What one namespace does with a packet, in the kernel's order: destination NAT, route lookup,
- * source NAT.
+ * Works out how one namespace handles a packet, in the kernel's order: destination NAT, route
+ * lookup, then source NAT.
  */
 async function decide(
   netns: Netns,
@@ -153,13 +157,16 @@ async function decide(
         sourceType,
       })
     : undefined;
-  const source =
-    snat && isLeaving
-      ? (snat.address ??
-        masqueradeAddress(netns, route) ??
-        (await ownAddressFor(netns, routed.destination)))
-      : routed.source;
-  const entries = [dnat, snat].flatMap((each) => (each ? `NAT: ${each.rule.text}` : []));
+  let { source } = routed;
+  if (snat && isLeaving) {
+    source =
+      snat.address ??
+      masqueradeAddress(netns, route) ??
+      (await ownAddressFor(netns, routed.destination));
+  }
+  const entries: string[] = [];
+  if (dnat) entries.push(`NAT: ${dnat.rule.text}`);
+  if (snat) entries.push(`NAT: ${snat.rule.text}`);
   return { route, before, after: { ...routed, source }, entries };
 }
 
@@ -178,12 +185,15 @@ function routeOf(
   return lookUpRoute(netns, query.filter(Boolean).join(" "));
 }
 
-/** By number, because a small image has no /etc/protocols. */
+/**
+ * IP protocol numbers for `ip route get`. Protocol names would fail in small images, which have no
+ * /etc/protocols.
+ */
 const PROTOCOLS = { icmp: 1, tcp: 6, udp: 17 };
 
 /**
- * MASQUERADE ignores the `src` of a route, and takes the interface's first address, preferably in
- * the next hop's subnet.
+ * Returns the source address that MASQUERADE gives a packet. MASQUERADE ignores the route's `src`
+ * and uses the outgoing interface's first address, preferring an address in the next hop's subnet.
  */
 function masqueradeAddress(netns: Netns, { dev, dst, gateway = dst }: Route): string | undefined {
   const own = nicNamed(netns, dev)?.device.addresses ?? [];
@@ -191,7 +201,7 @@ function masqueradeAddress(netns: Netns, { dev, dst, gateway = dst }: Route): st
   return address && withoutPrefix(address);
 }
 
-/** The source address of a namespace's own packets to a destination. */
+/** Returns the source address that a namespace uses for its own packets to `destination`. */
 export async function ownAddressFor(
   netns: Netns,
   destination: string,
@@ -201,7 +211,8 @@ export async function ownAddressFor(
 }
 
 const routeEntry = ({ dst, gateway, table }: Route): string =>
-  `route: ${dst} ${gateway ? `via ${gateway}` : "is on this link"}${table ? `, table ${table}` : ""}`;
+  `route: ${dst} ` +
+  `${gateway ? `via ${gateway}` : "is on this link"}${table ? `, table ${table}` : ""}`;
 
 async function neighbourEntries({ netns, device }: Nic, address: string): Promise<string[]> {
   const mac = (await neighboursIn(netns)).find(
@@ -211,8 +222,8 @@ async function neighbourEntries({ netns, device }: Nic, address: string): Promis
 }
 
 /**
- * A published port that no NAT rule has translated ends at docker-proxy, which opens a second
- * connection: this one.
+ * Returns the connection that docker-proxy would open to a container, if the path ends at a
+ * published port on the host. A packet reaches docker-proxy when no NAT rule has translated it.
  */
 export async function proxiedFlow({
   ending,

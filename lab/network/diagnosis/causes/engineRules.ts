@@ -7,11 +7,14 @@ import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 import type { Hop, Path } from "../../trace/path.ts";
 import type { Loss } from "../loss.ts";
 
-// What the engine should have written into the firewall. A missing rule blocks nothing, so each
-// function names a missing rule only if that rule would have saved the packet. A missing isolation
-// rule never does.
+// Finds firewall rules that the Docker engine should have created but that are missing. A missing
+// rule is reported only if that rule would have let the lost packet through. A missing isolation
+// rule never causes packet loss, so this file never reports one.
 
-/** The engine's missing rules or zone, if they would have let the packet pass this obstacle. */
+/**
+ * Reports Docker's missing firewall rules or firewalld zone, if they would have accepted the packet
+ * before `obstacle` dropped it.
+ */
 export async function missingBefore(
   graph: NamespaceGraph,
   request: Path,
@@ -27,7 +30,10 @@ export async function missingBefore(
   return (await missingOn(graph, request.hops, "outbound traffic")).slice(0, 1);
 }
 
-/** The engine's missing NAT rule, if a request has left its bridge and no reply has come back. */
+/**
+ * Reports Docker's missing MASQUERADE rule, if a request left its bridge network and no reply came
+ * back.
+ */
 export function missingNat(
   graph: NamespaceGraph,
   { hops }: Path,
@@ -54,11 +60,17 @@ async function missingOn(
   return (await Promise.all(found)).flat();
 }
 
-/** The engine looks for firewalld only when the engine starts. */
+/**
+ * Reports that firewalld has no `docker` zone. The engine detects firewalld only at startup, so the
+ * fix is to restart the engine.
+ */
 async function missingZone(graph: NamespaceGraph, bridge: Hop): Promise<Finding[]> {
   const { host } = bridge.netns;
   const network = await graph.networkOf(bridge);
   if (!network) return [];
-  const what = `firewalld of ${host.name} forwards nothing from the network ${network.name}: the engine started before firewalld, and has not put its bridges into the zone docker`;
+  const what =
+    `firewalld of ${host.name} forwards nothing from the network ${network.name}: ` +
+    "the engine started before firewalld, " +
+    "and has not put its bridges into the zone docker";
   return onHost(host.on, [problem("engine-zone", what, await engineRestart(host, network))]);
 }

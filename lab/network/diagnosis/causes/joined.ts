@@ -4,8 +4,8 @@ import type { ObservedHost } from "../../../hosts/session.ts";
 import { type Shell, sh } from "../../../hosts/shell.ts";
 
 /**
- * A container with `--network container:OWNER` stays in the owner's old namespace, which has lost
- * its interfaces.
+ * Reports a `--network container:OWNER` container whose owner was stopped, restarted or removed.
+ * The container stays in the owner's old network namespace, which has lost its interfaces.
  */
 export async function leftBehind(
   { on, session }: ObservedHost,
@@ -28,7 +28,7 @@ export async function leftBehind(
   return isStale ? fault(`${owner.name} from before its restart`, restart) : [];
 }
 
-/** The same for all that have joined this container. */
+/** Reports the containers that joined `owner`'s network namespace and are stuck in an old one. */
 export async function leftBehindBy(host: ObservedHost, owner: Container): Promise<Finding[]> {
   const all = [...(await host.session.containers()).values()];
   const joined = all.filter((each) => networkOwner(each, all) === owner);

@@ -12,9 +12,10 @@ import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 import { type Hop, nameOf, type Path } from "../../trace/path.ts";
 import { endingIsolation } from "../exposingFixes.ts";
 
-// What keeps frames from passing an interface.
+// Finds link-level causes of packet loss: interfaces that are down, MTU mismatches, wrong ARP or
+// FDB entries, and interface settings that drop frames.
 
-const set = ({ netns, device }: Hop, setting: Shell): Shell =>
+const linkSetCommand = ({ netns, device }: Hop, setting: Shell): Shell =>
   commandIn(netns, sh`ip link set dev ${device.name} ${setting}`);
 
 export const downLinks = (hops: readonly Hop[]): Finding[] =>
@@ -28,19 +29,20 @@ const mtuOf = (hop: Hop): number =>
   (hop.device.link.mtu ?? Number.POSITIVE_INFINITY) - (hop.isTunnelled ? VXLAN_BYTES : 0);
 
 /**
- * The hops of each link, from a route lookup to the next. A tunnel is part of the link that it
- * carries.
+ * Splits a path's hops into links, where a link runs from one route lookup to the next. The hops of
+ * a tunnel count as part of the link that the tunnel carries.
  */
 function linksOf(hops: readonly Hop[]): Hop[][] {
-  const starts = hops.flatMap(({ route, isTunnelled }, index) =>
-    route && !isTunnelled ? index : [],
-  );
+  const starts: number[] = [];
+  for (const [index, { route, isTunnelled }] of hops.entries()) {
+    if (route && !isTunnelled) starts.push(index);
+  }
   return starts.map((start, index) => hops.slice(start, starts[index + 1]));
 }
 
 /**
- * The sender's largest packet. On a direct link no router reports a smaller MTU, so all its
- * interfaces count.
+ * Returns the packet size for a full-size probe, normally the sender's MTU. If the path is a single
+ * link, no router can report a smaller MTU, so returns the largest MTU on that link.
  */
 export function fullSize({ hops }: Path): number {
   const counted =
@@ -49,18 +51,22 @@ export function fullSize({ hops }: Path): number {
 }
 
 /**
- * The smallest MTU on a routed path, if neither end has it. The ends then agree on packets that do
- * not fit, and depend on ICMP to learn that.
+ * Returns the smallest MTU on a routed path, if that MTU is below the MTU of both endpoints. The
+ * endpoints then negotiate packets that are too large, and need ICMP to discover the limit.
  */
 export function bottleneckOf(path: Path): number | undefined {
   const plain = path.hops.filter(({ isTunnelled }) => !isTunnelled);
   const routed = linksOf(plain).slice(1).flat();
-  const ends = [fullSize(path), ...(path.ending === "delivered" ? plain.slice(-1).map(mtuOf) : [])];
+  const ends = [fullSize(path)];
+  if (path.ending === "delivered") ends.push(...plain.slice(-1).map(mtuOf));
   const smallest = Math.min(...routed.map(mtuOf));
   return smallest < Math.min(...ends) ? smallest : undefined;
 }
 
-/** A bottleneck is harmless if a rule on the path lowers the size that TCP announces. */
+/**
+ * Reports an MTU bottleneck on a path, unless a firewall rule on the path clamps the TCP MSS, which
+ * makes the bottleneck harmless.
+ */
 export async function bottleneckFaults(graph: NamespaceGraph, path: Path): Promise<Finding[]> {
   const [sender] = path.hops;
   if (!sender || bottleneckOf(path) === undefined) return [];
@@ -78,12 +84,13 @@ export async function bottleneckFaults(graph: NamespaceGraph, path: Path): Promi
   const found = await narrowLinks(graph, path.hops, sender, fullSize(path));
   return found.map((each) => ({
     ...each,
-    what: `${each.what}; downloads hang unless the router beyond it reports that with ICMP`,
+    what: `${each.what}; downloads hang unless the next router reports the limit with ICMP`,
   }));
 }
 
 /**
- * The narrowest interface, if packets of this size do not fit it. A bridge only follows its ports.
+ * Reports the interface with the smallest MTU, if packets of `size` bytes do not fit. On a tie, a
+ * port is reported instead of its bridge, because a bridge inherits the MTU of its ports.
  */
 export async function narrowLinks(
   graph: NamespaceGraph,
@@ -95,19 +102,27 @@ export async function narrowLinks(
   const [hop] = hops.filter((each) => mtuOf(each) < size).sort((a, b) => rank(a) - rank(b));
   if (!hop) return [];
   const needed = size + (hop.isTunnelled ? VXLAN_BYTES : 0);
-  const what = `${nameOf(hop)} has the MTU ${hop.device.link.mtu}, too small for packets of ${needed} bytes`;
+  const what =
+    `${nameOf(hop)} has the MTU ${hop.device.link.mtu}, ` +
+    `too small for packets of ${needed} bytes`;
   const peer = await graph.peerOf(hop);
   if (hop.device.kind === "bridge" || (peer?.device.link.mtu ?? 0) >= needed)
-    return [problem("mtu", what, set(hop, sh`mtu ${needed}`))];
-  // The link itself carries no more, so the sender must send less.
-  const caution = `to keep the setting, create the network with --opt com.docker.network.driver.mtu=${mtuOf(hop)}`;
-  return [problem("mtu", what, { fix: set(sender, sh`mtu ${mtuOf(hop)}`), caution })];
+    return [problem("mtu", what, linkSetCommand(hop, sh`mtu ${needed}`))];
+  // The link cannot carry larger packets, so the fix lowers the sender's MTU instead.
+  const caution =
+    "to keep the setting, create the network with " +
+    `--opt com.docker.network.driver.mtu=${mtuOf(hop)}`;
+  return [problem("mtu", what, { fix: linkSetCommand(sender, sh`mtu ${mtuOf(hop)}`), caution })];
 }
 
-/** ARP and FDB entries that send frames elsewhere than to the owner of the address. */
+/**
+ * Reports ARP and bridge FDB entries that send frames somewhere other than the interface that owns
+ * the address.
+ */
 export async function wrongEntries(hops: readonly Hop[]): Promise<Finding[]> {
   const found = linksOf(hops).map(async (link): Promise<Finding[]> => {
-    const [first, owner] = [link[0], link.at(-1)];
+    const first = link[0];
+    const owner = link.at(-1);
     if (!first || owner?.direction !== "in" || owner.device.master !== undefined) return [];
     const { netns, device, nextHop } = first;
     const { mac } = owner.device.link;
@@ -132,7 +147,9 @@ async function wrongPort(
     ({ mac, master }) => mac === wanted && master === device.master,
   );
   if (entry?.ifname === undefined || entry.ifname === device.name) return [];
-  const what = `${device.master} sends frames for ${wanted} to its port ${entry.ifname}, but that address is behind ${device.name}`;
+  const what =
+    `${device.master} sends frames for ${wanted} to its port ${entry.ifname}, ` +
+    `but that address is behind ${device.name}`;
   return [
     problem(
       "bridge-entry",
@@ -142,7 +159,10 @@ async function wrongPort(
   ];
 }
 
-/** Settings of an interface that drop frames. */
+/**
+ * Reports an interface setting that drops frames: a bridge port that is isolated or not forwarding,
+ * or a tc queue that has dropped packets.
+ */
 export async function blockingSettings(hop: Hop): Promise<Finding[]> {
   const { netns, device } = hop;
   const dev = sh`dev ${device.name}`;

@@ -5,9 +5,10 @@ import type { NamespaceGraph, Nic } from "../../trace/namespaceGraph.ts";
 import type { Hop } from "../../trace/path.ts";
 
 /**
- * Containers on a path whose MAC address another container on the same bridge has too. The bridge
- * sends their frames to the container that has spoken last, so a probe may also succeed.
- * `isThorough` reads every container, and so finds addresses that were set by hand.
+ * Reports a container on the path that shares its MAC address with another container on the same
+ * bridge. The bridge delivers frames to whichever container sent last, so a probe may succeed
+ * despite the conflict. If `isThorough` is true, reads the interfaces of every container, which
+ * also finds MAC addresses that were set manually.
  */
 export async function sharedMacs(
   graph: NamespaceGraph,
@@ -20,9 +21,12 @@ export async function sharedMacs(
   )) {
     const twin = await twinOf(graph, end, isThorough);
     if (!twin) continue;
-    // The sender has the target's address in its ARP table, so the target keeps that address.
+    // Change the MAC address of the container that is not on the path, if there is one. If both are
+    // on the path, change the sender's, because the sender's ARP table holds the target's address.
     const [container] = (isOnPath(twin) ? end : twin).netns.containers;
-    const what = `${end.netns.name} and ${twin.netns.name} have the same MAC address ${end.device.link.mac}, and each gets frames for the other`;
+    const what =
+      `${end.netns.name} and ${twin.netns.name} have the same MAC ` +
+      `address ${end.device.link.mac}, and each gets frames for the other`;
     const fix =
       container && sh`create ${container.name} again with --mac-address ${unusedMac(container)}`;
     return onHost(end.netns.host.on, [problem("mac-twice", what, fix)]);
@@ -55,5 +59,5 @@ async function twinOf(
   return undefined;
 }
 
-/** A locally administered address from the container's random id. */
+/** Returns a locally administered MAC address, derived from the container's random id. */
 const unusedMac = ({ id }: Container): string => `02${id.slice(0, 10).replace(/../g, ":$&")}`;

@@ -21,12 +21,13 @@ import { patienceOf } from "../experiment.ts";
 import { dnsProbe } from "../probes.ts";
 import { searchFor } from "../search.ts";
 
-/** The address of systemd-resolved, and the file in which it lists the servers that it asks. */
+/** The address of systemd-resolved's stub server, and the file that lists its upstream servers. */
 const RESOLVED = { stub: "127.0.0.53", file: "/run/systemd/resolve/resolv.conf" };
 
 /**
- * Docker copies the host's name servers only when a container starts. A finding needs a new server
- * that knows the name.
+ * Reports a container that still uses its host's previous name server. Docker copies the host's
+ * name servers only when a container starts. Reports nothing unless the host's current server
+ * resolves the name.
  */
 export async function staleNameServer(
   graph: NamespaceGraph,
@@ -50,14 +51,18 @@ export async function staleNameServer(
     (_, candidate) => dnsProbe(server, candidate).send(asker, patienceOf(graph)),
   );
   if (addresses.length === 0) return [];
-  const what = `${from.name} still asks the name server ${old.join(", ")}; its host now asks ${server}, which knows ${name}`;
-  const caution = `the restart interrupts ${from.name}, and Docker reads the host's name servers again only at the next start`;
+  const what =
+    `${from.name} still asks the name server ${old.join(", ")}; ` +
+    `its host now asks ${server}, which knows ${name}`;
+  const caution =
+    `the restart interrupts ${from.name}, ` +
+    "and Docker reads the host's name servers again only at the next start";
   return onHost(netns.host.on, [
     problem("name-stale", what, { fix: sh`docker restart ${container.name}`, caution }),
   ]);
 }
 
-/** Whether a restart would give the container the name servers of its host. */
+/** True if restarting the container would give it the current name servers of its host. */
 async function inheritsServers(
   { host }: Netns,
   container: Container,
@@ -70,8 +75,9 @@ async function inheritsServers(
 }
 
 /**
- * A container with its own network namespace reaches a server on the host's loopback only through
- * Docker's server.
+ * Returns the resolver settings that the container would get after a restart. Name servers on the
+ * host's loopback are left out, unless the container uses the host's network or Docker's embedded
+ * DNS server, because the container could not reach them.
  */
 async function resolverAfterRestart({ host, kind }: Netns, own: Resolver): Promise<Resolver> {
   const resolver = await resolverOf(host.session);
@@ -84,8 +90,8 @@ async function resolverAfterRestart({ host, kind }: Netns, own: Resolver): Promi
 }
 
 /**
- * The servers to which Docker's server forwards; empty if they are unknown. Docker 26 and newer
- * list them in a comment.
+ * Returns the servers to which Docker's embedded DNS server forwards queries, or an empty list if
+ * they are unknown. Docker 26 and newer list them in a comment in /etc/resolv.conf.
  */
 async function upstreamServers(
   graph: NamespaceGraph,
@@ -98,7 +104,10 @@ async function upstreamServers(
   return listed.match(/\d+(\.\d+){3}/g) ?? [];
 }
 
-/** Asks Docker's server for a name, and captures where the query goes on to. */
+/**
+ * Sends a query to Docker's embedded DNS server, and captures packets to learn which servers the
+ * query is forwarded to.
+ */
 async function watchForwarding(
   graph: NamespaceGraph,
   netns: Netns,
@@ -121,7 +130,7 @@ async function watchForwarding(
     await Promise.all(listeners.map(({ listening, ended }) => Promise.race([listening, ended])));
     await dnsProbe(EMBEDDED_DNS, name).send(netns, patienceOf(graph));
   } catch (error) {
-    // Without tcpdump the servers stay unknown, and the caller claims nothing about them.
+    // If tcpdump cannot run, return no upstream servers. The caller then reports no finding.
     if (!(error instanceof LabError)) throw error;
   } finally {
     for (const listener of listeners) listener.stop();

@@ -16,7 +16,10 @@ import { targetFor } from "./targets.ts";
 
 export const HOST_NAME = "host.docker.internal";
 
-/** The names that somebody might use for a container, whether or not a name server knows them. */
+/**
+ * Returns every name that a user might use for a container, including names that DNS does not
+ * resolve.
+ */
 const namesFor = (container: Container): string[] => [
   container.name,
   nameInTopology(container),
@@ -26,24 +29,25 @@ const namesFor = (container: Container): string[] => [
 ];
 
 /**
- * The container that a name is most likely meant for. Several Compose projects may each have a
- * `db`.
+ * Returns the container that `name` most likely refers to. Several Compose projects may each have a
+ * `db`, so the sender's project wins, then an exact container name, then a running container.
  */
 export async function containerMeant(
   { netns, container }: PathEndpoint,
   name: string,
 ): Promise<Container | undefined> {
   const all = [...(await netns.host.session.containers()).values()];
-  const rank = (each: Container) =>
-    [
-      each.labels[COMPOSE_PROJECT] === container?.labels[COMPOSE_PROJECT],
-      each.name === name,
-      each.running,
-    ].reduce((sum, is) => 2 * sum + Number(is), 0);
+  const rank = (each: Container) => {
+    const isSameProject = each.labels[COMPOSE_PROJECT] === container?.labels[COMPOSE_PROJECT];
+    return 4 * Number(isSameProject) + 2 * Number(each.name === name) + Number(each.running);
+  };
   return all.filter((each) => namesFor(each).includes(name)).sort((a, b) => rank(b) - rank(a))[0];
 }
 
-/** Whether Docker has given a container its name server. */
+/**
+ * True if the endpoint is a container on a user-defined network, where Docker provides its embedded
+ * DNS server.
+ */
 export const hasEmbeddedDns = ({ netns }: PathEndpoint): boolean =>
   netns.kind === "container" &&
   Object.keys(netns.containers[0]?.addresses ?? {}).some(
@@ -52,9 +56,12 @@ export const hasEmbeddedDns = ({ netns }: PathEndpoint): boolean =>
 
 export function wrongServer(from: PathEndpoint, { servers, settings }: Resolver): Finding[] {
   if (!from.container || !hasEmbeddedDns(from) || servers[0] === EMBEDDED_DNS) return [];
-  const what = `/etc/resolv.conf in ${from.name} names ${servers.join(", ") || "no server"}, and only Docker's ${EMBEDDED_DNS} knows containers`;
+  const what =
+    `/etc/resolv.conf in ${from.name} names ${servers.join(", ") || "no server"}, ` +
+    `and only Docker's ${EMBEDDED_DNS} knows containers`;
   const line = sh`nameserver ${EMBEDDED_DNS}`;
-  // A server on its loopback is a part of the container, as in a VPN client.
+  // A name server on the container's loopback, or in a VPN client, is an intended part of the
+  // container, so the fix does not overwrite /etc/resolv.conf.
   if (servers[0]?.startsWith("127.") || from.netns.interfaces.some(isVpn)) {
     const fix = sh`use an address, or let that server forward container names to ${EMBEDDED_DNS}`;
     return [deliberate(problem("name-server", what, usingDockersNameServer(fix, from.name)))];
@@ -91,13 +98,18 @@ export async function hostNameMissing(
       problem("name-host", what, changeMount(hosts, container, sh`use a file that has ${line}`)),
     ]);
   }
-  const caution = `the entry lasts until ${name} restarts; to keep it, add --add-host ${HOST_NAME}:host-gateway`;
+  const caution =
+    `the entry lasts until ${name} restarts; ` +
+    `to keep it, add --add-host ${HOST_NAME}:host-gateway`;
   return onHost(netns.host.on, [
     problem("name-host", what, { fix: sh`echo ${line} >>${hosts.copy}`, caution }),
   ]);
 }
 
-/** Why Docker does not resolve a name for this container; nothing if it should. */
+/**
+ * Explains why Docker's DNS does not resolve `name` to the container `meant` for this sender.
+ * Returns no findings if the name should resolve.
+ */
 export async function unknownContainer(
   graph: NamespaceGraph,
   from: PathEndpoint,
@@ -111,7 +123,7 @@ export async function unknownContainer(
   const to = await graph.ofContainer(host, meant);
   const [owner] = to.containers;
   if (hasJoined(meant) && owner && to.kind === "container") {
-    const what = `${meant.name} has the network of ${owner.name}, and so no name of its own`;
+    const what = `${meant.name} uses the network of ${owner.name}, so it has no DNS name of its own`;
     const target = to === from.netns ? "127.0.0.1" : await targetFor(graph, from.netns, to);
     const advice = target
       ? sh`connect to ${target}`
@@ -119,7 +131,9 @@ export async function unknownContainer(
     return [problem("name-unknown", what, advice)];
   }
   if (from.netns.kind === "host" || to.kind === "host") {
-    const what = `${from.netns.kind === "host" ? from.name : meant.name} is on the network host, which has no container names`;
+    const what =
+      `${from.netns.kind === "host" ? from.name : meant.name} ` +
+      "is on the network host, which has no container names";
     const address = await nearestAddress(graph, from.netns, to);
     return [problem("name-unknown", what, address && sh`connect to ${address}`)];
   }
@@ -148,7 +162,10 @@ export async function unknownContainer(
   ]);
 }
 
-/** A name that nobody has, with the most similar one on the sender's networks. */
+/**
+ * Reports a name that does not resolve, and suggests the most similar container name or alias on
+ * the sender's networks.
+ */
 export async function unknownName(
   { name: sender, netns }: PathEndpoint,
   name: string,
@@ -173,8 +190,8 @@ export async function unknownName(
 }
 
 /**
- * A name that Docker gives to services of several Compose projects. Replicas of one service are
- * meant to share theirs.
+ * Reports a name that resolves to services of several Compose projects. Replicas of one service are
+ * not reported, because they share their name on purpose.
  */
 export function ambiguousName(
   { container }: PathEndpoint,
@@ -187,7 +204,9 @@ export function ambiguousName(
   const own = owners.find(
     ({ labels }) => labels[COMPOSE_PROJECT] === container?.labels[COMPOSE_PROJECT],
   );
-  const what = `${name} is the name of ${owners.map((each) => each.name).join(" and ")}, of different projects, and clients get any of them`;
+  const what =
+    `${name} is the name of ${owners.map((each) => each.name).join(" and ")}, ` +
+    "of different projects, and clients get any of them";
   return [
     problem(
       "name-ambiguous",

@@ -10,7 +10,8 @@ import { givingWayOut, joiningEachOther, joiningNetwork } from "../exposingFixes
 import { proxyOf } from "../proxy.ts";
 import { nameOn, networksBetween, targetFor } from "./targets.ts";
 
-// Causes in Docker's terms: the kernel does what the networks' settings ask for.
+// Finds causes in the configuration of Docker networks. In these cases nothing is broken: the
+// kernel blocks the packets because the networks' settings require that.
 
 async function networksOf(
   graph: NamespaceGraph,
@@ -22,20 +23,20 @@ async function networksOf(
 }
 
 /**
- * The name that the engine knows; a namespace is named after a label, if its container is a swarm
- * task.
+ * Returns the Docker name of the container that owns a namespace. For a swarm task, the namespace's
+ * own name comes from a label and cannot be used in `docker` commands.
  */
 const ownerOf = ({ name, containers: [owner] }: Netns): string => owner?.name ?? name;
 
-const talks = (network: Network): boolean =>
+const connectsContainersByName = (network: Network): boolean =>
   network.name !== "bridge" && network.subnets.length > 0 && !keepsContainersApart(network);
 
 const isSealed = (networks: readonly Network[]): boolean =>
   networks.length > 0 && networks.every(({ internal, driver }) => internal || driver === "null");
 
 /**
- * The option that keeps a Compose service's name on another network, unless a different service has
- * that name there.
+ * Returns the `--alias` option that keeps a container's Compose service name when it joins
+ * `network`. Returns no option if a container on that network already has the alias.
  */
 async function aliasOn(network: string, { host, containers: [owner] }: Netns): Promise<string[]> {
   const service = owner?.labels[COMPOSE_SERVICE];
@@ -46,17 +47,17 @@ async function aliasOn(network: string, { host, containers: [owner] }: Netns): P
   return isTaken ? [] : ["--alias", service];
 }
 
-/** What a client has asked for. */
+/** The target and port that a client tried to connect to. */
 export interface ClientRequest {
-  /** A name or an address. */
+  /** The host name or IP address that the client used. */
   readonly target: string;
-  /** The port in the target's own namespace, which differs from a published port. */
+  /** The port inside the target's namespace, not the published port on the host. */
   readonly port?: number | undefined;
 }
 
 /**
- * How to give two containers a user-defined network in common, and what the client must connect to
- * afterwards.
+ * Returns the fix that puts two containers on a common user-defined network. If the client must use
+ * a different name afterwards, `connectTo` holds that name.
  */
 export async function joining(
   graph: NamespaceGraph,
@@ -82,40 +83,47 @@ async function networkToShare(
   from: Netns,
   to: Netns,
 ): Promise<{ readonly network?: string; readonly advice: Advice }> {
-  const [own, theirs] = [await networksOf(graph, from), await networksOf(graph, to)];
-  const connect = async (network: string, netns: Netns, present: readonly Network[]) => [
-    ...(present.some(({ driver }) => driver === "null")
-      ? [sh`docker network disconnect none ${ownerOf(netns)}`]
-      : []),
-    sh`docker network connect ${[...(await aliasOn(network, netns)), ...operands(network, ownerOf(netns))]}`,
-  ];
+  const own = await networksOf(graph, from);
+  const theirs = await networksOf(graph, to);
+  const connect = async (network: string, netns: Netns, present: readonly Network[]) => {
+    const steps: Shell[] = [];
+    if (present.some(({ driver }) => driver === "null"))
+      steps.push(sh`docker network disconnect none ${ownerOf(netns)}`);
+    const alias = await aliasOn(network, netns);
+    steps.push(sh`docker network connect ${[...alias, ...operands(network, ownerOf(netns))]}`);
+    return steps;
+  };
   const on = ({ host }: Netns, commands: readonly Shell[]) =>
     runOn(host.on, chainedWithAnd(commands));
   const known = await Promise.all(
     [from, to].map(async ({ host }) => (await graph.hostNamespaces(host)).networks),
   );
   const usable = (network: Network) =>
-    talks(network) && known.every((all) => all.some(({ id }) => id === network.id));
-  // Neither gets a way out that it did not have.
+    connectsContainersByName(network) &&
+    known.every((all) => all.some(({ id }) => id === network.id));
+  // A container without outside access may only join an internal network, so that the fix does not
+  // give the container outside access.
   const suits = (present: readonly Network[]) => (network: Network) =>
     usable(network) && (network.internal || !isSealed(present));
-  const [there, here] = [theirs.find(suits(own)), own.find(suits(theirs))];
-  if (there)
+  const targetNetwork = theirs.find(suits(own));
+  const senderNetwork = own.find(suits(theirs));
+  if (targetNetwork)
     return {
-      network: there.name,
-      advice: joiningNetwork(on(from, await connect(there.name, from, own))),
+      network: targetNetwork.name,
+      advice: joiningNetwork(on(from, await connect(targetNetwork.name, from, own))),
     };
-  if (here)
+  if (senderNetwork)
     return {
-      network: here.name,
-      advice: joiningNetwork(on(to, await connect(here.name, to, theirs))),
+      network: senderNetwork.name,
+      advice: joiningNetwork(on(to, await connect(senderNetwork.name, to, theirs))),
     };
   if (from.host !== to.host) {
     return { advice: joiningNetwork(sh`connect both to an overlay network, or publish a port`) };
   }
   const name = `${from.name}-${to.name}`;
+  const options = [own, theirs].some(isSealed) ? ["--internal"] : [];
   const commands = [
-    sh`docker network create ${[...([own, theirs].some(isSealed) ? ["--internal"] : []), ...operands(name)]}`,
+    sh`docker network create ${[...options, ...operands(name)]}`,
     ...(await connect(name, from, own)),
     ...(await connect(name, to, theirs)),
   ];
@@ -125,7 +133,10 @@ async function networkToShare(
 const names = (networks: readonly Network[]): string =>
   networks.map(({ name }) => name).join(", ") || "no network";
 
-/** Why Docker keeps a sender from a target; nothing if it does not. */
+/**
+ * Reports the Docker network settings that isolate a sender from its target. Returns no findings if
+ * Docker allows the connection.
+ */
 export async function keptApart(
   graph: NamespaceGraph,
   from: Netns,
@@ -169,8 +180,8 @@ async function containersApart(
 }
 
 /**
- * The two have an open network in common, but the client uses the target's address on another
- * network.
+ * Reports a client that shares a usable network with its target, but connects to the target's
+ * address on a different network.
  */
 async function addressElsewhere(
   graph: NamespaceGraph,
@@ -189,7 +200,9 @@ async function addressElsewhere(
   const shared = open
     .map(({ name }) => `${name}, where ${to.name} is ${addresses[name]}`)
     .join("; ");
-  const what = `${asked.target} is the address of ${to.name} on ${network}, ${obstacle}; the two share ${shared}`;
+  const what =
+    `${asked.target} is the address of ${to.name} on ${network}, ` +
+    `${obstacle}; the two share ${shared}`;
   const target = await targetFor(graph, from, to);
   return [problem("address-unshared", what, target && sh`connect to ${withPort(target, asked)}`)];
 }
@@ -216,7 +229,9 @@ async function keptInside(
     ];
   }
   if (isWithHost && networks.every(({ driver }) => isOnParent(driver))) {
-    const what = `a host and its ${first.driver} containers cannot reach each other through the parent ${first.options.parent}`;
+    const what =
+      `a host and its ${first.driver} containers cannot reach ` +
+      `each other through the parent ${first.options.parent}`;
     return [problem("network-parent", what, joiningNetwork(connect))];
   }
   if (isWithHost || !isSealed(networks)) return [];
@@ -226,8 +241,8 @@ async function keptInside(
 }
 
 /**
- * The way out that an internal network already has: the sender's proxy, or a neighbour that may be
- * one.
+ * Suggests an existing way out of an internal network: the sender's configured HTTP proxy, or a
+ * container that is also on a non-internal network and may run a proxy.
  */
 async function throughProxy(
   graph: NamespaceGraph,

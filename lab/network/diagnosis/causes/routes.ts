@@ -14,10 +14,11 @@ import { forwarding, sendingAs } from "../exposingFixes.ts";
 
 const DISCARDING = ["blackhole", "unreachable", "prohibit"];
 
-function written({ type, dst, gateway, dev, table }: Route): Shell {
-  const options = Object.entries({ via: gateway, dev, table }).flatMap(([key, value]) =>
-    value ? [key, value] : [],
-  );
+function routeArguments({ type, dst, gateway, dev, table }: Route): Shell {
+  const options: string[] = [];
+  if (gateway) options.push("via", gateway);
+  if (dev) options.push("dev", dev);
+  if (table) options.push("table", table);
   return sh`${type === "unicast" ? [] : type} ${dst} ${options}`;
 }
 
@@ -45,7 +46,7 @@ export async function forwardingOff({ ending, at, hops }: Path): Promise<Finding
   ];
 }
 
-/** Routes that take a packet away from the link that has its destination, or discard it. */
+/** Reports routes that discard a packet, or divert it from the link on which its destination is. */
 export async function wrongRoutes(graph: NamespaceGraph, path: Path): Promise<Finding[]> {
   for (const hop of path.hops) {
     const { netns, device, route, flow } = hop;
@@ -64,8 +65,10 @@ export async function wrongRoutes(graph: NamespaceGraph, path: Path): Promise<Fi
     const taken = others.find(
       ({ dev, gateway }) => dev === device.name && gateway === route.gateway,
     );
-    const what = `${destination} is on ${link.name} of ${netns.name}, but the route ${written(taken ?? route)} takes its packets`;
-    const direct = written({
+    const what =
+      `${destination} is on ${link.name} of ${netns.name}, ` +
+      `but the route ${routeArguments(taken ?? route)} sends its packets elsewhere`;
+    const direct = routeArguments({
       type: "unicast",
       dst: destination,
       dev: link.name,
@@ -77,7 +80,7 @@ export async function wrongRoutes(graph: NamespaceGraph, path: Path): Promise<Fi
   if (ending === "no-route") {
     const discarding = (await routesCovering(at, flow.destination))
       .filter(({ type }) => DISCARDING.includes(type))
-      .map(written);
+      .map(routeArguments);
     return discarding.map((route) =>
       problem(
         "route-wrong",
@@ -90,8 +93,8 @@ export async function wrongRoutes(graph: NamespaceGraph, path: Path): Promise<Fi
 }
 
 /**
- * A container looks for an address on its own network, and its host has a route that leads
- * elsewhere.
+ * Reports a Docker subnet that overlaps a route of the host. The container then searches for the
+ * address on its own bridge network, although the host routes that address elsewhere.
  */
 async function hiddenByOwnNetwork(graph: NamespaceGraph, { hops, flow }: Path): Promise<Finding[]> {
   const last = hops.at(-1);
@@ -114,7 +117,9 @@ async function overlap(root: Netns, network: string, hidden: Route): Promise<Fin
     network === "bridge"
       ? sh`set bip in /etc/docker/daemon.json to a subnet`
       : sh`create ${network} again with a --subnet`;
-  const what = `the subnet of the Docker network ${network} overlaps the route ${written(hidden)} of ${root.name}`;
+  const what =
+    `the subnet of the Docker network ${network} overlaps ` +
+    `the route ${routeArguments(hidden)} of ${root.name}`;
   return problem(
     "subnet-overlap",
     what,
@@ -124,7 +129,10 @@ async function overlap(root: Netns, network: string, hidden: Route): Promise<Fin
   );
 }
 
-/** NAT gives a container's packets another address than the host uses for its own. */
+/**
+ * Reports source NAT that gives a container's packets a different source address than the host uses
+ * for its own packets.
+ */
 export async function otherNatSource({ translations, hops }: Path): Promise<Finding[]> {
   const made = translations.find(
     ({ netns, before, after }) => netns.kind === "host" && before.source !== after.source,
@@ -132,11 +140,16 @@ export async function otherNatSource({ translations, hops }: Path): Promise<Find
   const exit = hops.find(({ netns, route }) => netns === made?.netns && route);
   const own = made && (await ownAddressFor(made.netns, made.after.destination));
   if (!made?.before.source || !exit || own === undefined || own === made.after.source) return [];
-  const what = `${made.netns.name} sends its own packets from ${own}, but NAT gives this one the source ${made.after.source}, which gets no reply`;
+  const what =
+    `${made.netns.name} sends its own packets from ${own}, but NAT gives ` +
+    `this packet the source ${made.after.source}, which gets no reply`;
   return [problem("nat-source", what, sendingAs(exit, made.before.source, own))];
 }
 
-/** Says where a path ends early. `router` is a neighbour that is known to have the rest of it. */
+/**
+ * Reports where and why a path ends before its target. `router` is a neighbouring namespace that is
+ * known to reach the destination; the fix uses it as the gateway.
+ */
 export async function deadEnd(
   graph: NamespaceGraph,
   path: Path,
@@ -152,7 +165,9 @@ export async function deadEnd(
     !graph.inventory.declarations &&
     (await graph.networkOf(last));
   if (network) {
-    const claimed = `${flow.destination} is in the subnet ${network.subnets.join(", ")} of the Docker network ${network.name}, and no container has it`;
+    const claimed =
+      `${flow.destination} is in the subnet ${network.subnets.join(", ")} ` +
+      `of the Docker network ${network.name}, and no container has it`;
     return [
       problem(
         "neighbour-missing",
@@ -173,20 +188,22 @@ export async function deadEnd(
   const [link] = attachedTo(at, flow.destination);
   if (link?.state === "down")
     return [interfaceDown({ role: "way out", name: link.name, netns: at })];
-  // With a route there, the kernel objects to something else, such as the source address.
+  // A route to the destination exists, so the kernel refused the lookup for another reason, such as
+  // the source address.
   if ((await routesCovering(at, flow.destination)).length > 0)
     return [
       problem(
         "route-refused",
-        `${at.name} refuses to route from ${flow.source ?? "itself"} to ${flow.destination} (${path.error}); see ip rule and rp_filter there`,
+        `${at.name} refuses to route from ${flow.source ?? "itself"} to ${flow.destination} ` +
+          `(${path.error}); check its ip rule list and rp_filter setting`,
       ),
     ];
   const neighbour = router ?? (await onlyNeighbour(graph, at));
   const isBackward = path.hops.some(({ netns }) => netns === neighbour);
   const gateway = neighbour && !isBackward && (await nearestAddress(graph, at, neighbour));
-  const next = link
-    ? sh`dev ${link.name}`
-    : gateway && attachedTo(at, gateway).length > 0 && sh`via ${gateway}`;
+  let next: Shell | undefined;
+  if (link) next = sh`dev ${link.name}`;
+  else if (gateway && attachedTo(at, gateway).length > 0) next = sh`via ${gateway}`;
   return [
     problem(
       "route-missing",
@@ -196,13 +213,17 @@ export async function deadEnd(
   ];
 }
 
-/** The namespace at the other end of the only veth pair, if it has further links. */
+/**
+ * Returns the namespace at the other end of a namespace's only veth pair, if that neighbour has
+ * addresses on several interfaces and so could be a router.
+ */
 async function onlyNeighbour(graph: NamespaceGraph, netns: Netns): Promise<Netns | undefined> {
   const [device, ...more] = netns.interfaces.filter(({ kind }) => kind === "veth");
-  const far =
-    device && more.length === 0 ? (await graph.peerOf({ netns, device }))?.netns : undefined;
-  return far &&
-    far.interfaces.filter(({ addresses, name }) => name !== "lo" && addresses.length > 0).length > 1
-    ? far
-    : undefined;
+  if (!device || more.length > 0) return undefined;
+  const neighbour = (await graph.peerOf({ netns, device }))?.netns;
+  if (!neighbour) return undefined;
+  const addressed = neighbour.interfaces.filter(
+    ({ addresses, name }) => name !== "lo" && addresses.length > 0,
+  );
+  return addressed.length > 1 ? neighbour : undefined;
 }

@@ -22,7 +22,8 @@ import { admittingFlow, trustingBridge } from "../exposingFixes.ts";
 import type { Loss } from "../loss.ts";
 
 /**
- * A capture sees a packet before the firewall on its way in, and after the firewall on its way out.
+ * True if this namespace's firewall may have dropped the packet. tcpdump sees an incoming packet
+ * before the firewall, and an outgoing packet after the firewall.
  */
 const isLostIn = ({ hops }: FirewallTraversal, { last, next }: Loss): boolean =>
   hops.some(
@@ -32,18 +33,22 @@ const isLostIn = ({ hops }: FirewallTraversal, { last, next }: Loss): boolean =>
       (hop === next && hop.direction === "out"),
   );
 
-/** What has dropped a probe. */
+/** A firewall rule or chain policy that dropped a probe, with the finding that reports it. */
 export interface Drop {
   readonly finding: Finding;
-  /** Docker's own rules are not to be removed: they follow from a setting. */
+  /**
+   * True if Docker created the rule. Docker's rules follow from network settings, so no fix removes
+   * them.
+   */
   readonly isEngines: boolean;
   readonly rule: string;
   readonly obstacle: BlockingRule;
 }
 
 /**
- * The rules and policies where a probe was lost that match it, and whose counter has moved if they
- * have one.
+ * Returns the firewall rules and chain policies that most likely dropped a probe. A candidate must
+ * be in the namespace where the probe was lost and match the probe. If the candidate has a packet
+ * counter, the counter must have increased.
  */
 export function dropsIn(
   graph: NamespaceGraph,
@@ -74,21 +79,19 @@ export function dropsIn(
         ({ backend, table, name }) =>
           backend === base.backend && table === base.table && name === base.name,
       );
-      return isOpenEnded && base.policy === "DROP"
-        ? [
-            ...drops,
-            ...ifCounted(earlier, base, dropBy(graph, { passage, firewall: after, base }), true),
-          ]
-        : drops;
+      if (!isOpenEnded || base.policy !== "DROP") return drops;
+      const byPolicy = dropBy(graph, { passage, firewall: after, base });
+      return [...drops, ...ifCounted(earlier, base, byPolicy, true)];
     });
   });
   const best = Math.max(...found.map(({ certainty }) => certainty));
-  return found.flatMap(({ drop, certainty }) => (certainty === best ? drop : []));
+  return found.filter(({ certainty }) => certainty === best).map(({ drop }) => drop);
 }
 
 /**
- * A counter that has moved beats a match without a counter, and that beats a match that could not
- * be evaluated in full.
+ * Rates how certain it is that a rule or policy dropped the probe: 2 if its packet counter
+ * increased, 1 if it matches but has no counter, and 0 if it has no counter and some conditions
+ * could not be evaluated. Returns an empty list if the counter did not increase.
  */
 function ifCounted(
   before: Rule | Chain | undefined,
@@ -109,7 +112,9 @@ export function dropBy({ inventory }: NamespaceGraph, obstacle: BlockingRule): D
   } = obstacle;
   if (!rule || isPolicy(firewall, rule)) {
     const blocker = ownerOfDrop(firewall, base, rule)?.manager ?? "the firewall";
-    const what = `${blocker} of ${netns.name} blocks ${flowInWords(flow)}: no rule of ${base.table} ${rule?.chain ?? base.name} accepts it`;
+    const what =
+      `${blocker} of ${netns.name} blocks ${flowInWords(flow)}: ` +
+      `no rule of ${base.table} ${rule?.chain ?? base.name} accepts it`;
     return {
       finding: withException("firewall-port", what, obstacle),
       isEngines: false,
@@ -117,7 +122,9 @@ export function dropBy({ inventory }: NamespaceGraph, obstacle: BlockingRule): D
       obstacle,
     };
   }
-  const what = `a rule of ${netns.name} in the table ${rule.table} drops the ${isReply ? "reply" : "packet"}: ${rule.text}`;
+  const what =
+    `a rule of ${netns.name} in the table ${rule.table} ` +
+    `drops the ${isReply ? "reply" : "packet"}: ${rule.text}`;
   if (isEngines(rule))
     return {
       finding: problem("engine-isolation", `${what} (Docker's own)`),
@@ -125,8 +132,8 @@ export function dropBy({ inventory }: NamespaceGraph, obstacle: BlockingRule): D
       rule: rule.text,
       obstacle,
     };
-  // Only declared objects are known to be meant to reach each other. A stranger's rule may be
-  // deliberate.
+  // Suggest deleting the rule only in an environment, whose objects are known to be meant to reach
+  // each other. Elsewhere the rule may be deliberate, so suggest an exception instead.
   const finding =
     inventory.declarations && isAimed(rule, base)
       ? problem("firewall-rule", what, commandIn(netns, rule.removal))
@@ -134,7 +141,10 @@ export function dropBy({ inventory }: NamespaceGraph, obstacle: BlockingRule): D
   return { finding, isEngines: false, rule: rule.text, obstacle };
 }
 
-/** A manager's rule, or a last rule that drops the rest. */
+/**
+ * True if a rule acts as a default policy: it belongs to a firewall manager such as ufw or
+ * firewalld, or it ends its chain and drops all remaining packets.
+ */
 function isPolicy({ rules }: Firewall, rule: Rule): boolean {
   const isLast =
     rules.findLast(({ table, chain }) => table === rule.table && chain === rule.chain) === rule;
@@ -144,18 +154,23 @@ function isPolicy({ rules }: Firewall, rule: Rule): boolean {
   );
 }
 
-/** A finding whose fix leaves the obstacle in place. */
+/**
+ * Returns a finding whose fix adds an exception for the blocked packets and keeps the blocking rule
+ * or policy.
+ */
 function withException(id: string, what: string, obstacle: BlockingRule): Finding {
   const { passage, firewall, base, rule } = obstacle;
   const { netns, hops, isReply } = passage;
   const owner = ownerOfDrop(firewall, base, rule);
   const chain = rule && !owner ? { ...base, name: rule.chain } : base;
   const flow = flowAt(base, passage);
-  // firewalld has no setting for replies, and refuses or undoes a change of its table.
+  // Offer no fix: firewalld has no setting that admits replies, and it refuses or reverts direct
+  // changes to its table.
   if (isReply && owner?.manager === "firewalld") return problem(id, what);
   if (isReply) {
-    // A rule against strangers on an uplink hits the replies to all containers. One that names a
-    // destination may mean to.
+    // A rule that drops unsolicited traffic on an uplink also drops the replies to every container,
+    // so admit all replies on that interface. A rule that names a destination may be intended, so
+    // admit only this flow's replies.
     const isGeneral =
       base.hook === "forward" &&
       hops[0]?.device.master === undefined &&
@@ -182,8 +197,8 @@ const inNetns = (netns: Netns, firewall: Firewall): Firewall => ({
 });
 
 /**
- * Non-Docker rules that rewrite a packet's addresses on a host, or stop Docker's rules from doing
- * so.
+ * Reports non-Docker firewall rules on a host that rewrite a packet's addresses, or that prevent
+ * Docker's NAT rules from rewriting them.
  */
 export async function rewritingRules(path: Path): Promise<Finding[]> {
   const found = firewallTraversalsOf(path).map(async ({ netns, packets, hooks }) => {
@@ -193,7 +208,7 @@ export async function rewritingRules(path: Path): Promise<Finding[]> {
   return (await Promise.all(found)).flat();
 }
 
-/** Rules that let a packet pass from one Docker network to another. */
+/** Reports non-Docker firewall rules that let a packet cross from one Docker network to another. */
 export async function bypassingRules(graph: NamespaceGraph, path: Path): Promise<Finding[]> {
   const found = firewallTraversalsOf(path).map(async ({ netns, packets, hops }) => {
     const networks = new Set(

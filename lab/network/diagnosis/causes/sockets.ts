@@ -21,7 +21,7 @@ import { firstOf } from "../firstOf.ts";
 import { leftBehindBy } from "./joined.ts";
 import { targetFor } from "./targets.ts";
 
-/** Undefined if they cannot be seen. */
+/** Returns the listening sockets of a network namespace, or undefined if they cannot be read. */
 async function socketsOf(
   { host: { session }, kind, inode, enter, containers: [owner] }: Netns,
   protocol: string,
@@ -40,11 +40,14 @@ const containersOn = async ({ session }: ObservedHost): Promise<Container[]> =>
 
 const otherThan = (protocol: string): string => (protocol === "udp" ? "tcp" : "udp");
 
-/** Where a packet arrives, and what NAT has done to the packet on its way. */
+/**
+ * The namespace where a packet arrives, and the NAT translations applied to the packet on the way.
+ */
 type Arrival = Pick<Path, "at" | "flow"> & Partial<Pick<Path, "translations">>;
 
 /**
- * Why no socket takes a packet at the end of its path; nothing if one does, or that cannot be seen.
+ * Explains why no socket accepts a packet at the end of its path. Returns no findings if a socket
+ * accepts the packet, or if the sockets cannot be read.
  */
 export async function socketCauses(
   graph: NamespaceGraph,
@@ -54,11 +57,12 @@ export async function socketCauses(
   const { at, flow } = arrival;
   const { protocol, destination, port = 0 } = flow;
   const seen = await socketsOf(at, protocol);
-  // A sender that restarts in a loop may have ended since the engine described it.
-  const all =
-    seen ??
-    (at === from && at.kind === "container" && at.containers[0]?.details.restarts ? [] : undefined);
-  const open = all?.flatMap((each) => (accepts(each, destination) ? each.port : [])) ?? [];
+  // A crash-looping container that connects to itself may have exited since it was inspected. Treat
+  // its unreadable sockets as an empty list.
+  const mayHaveExited =
+    at === from && at.kind === "container" && at.containers[0]?.details.restarts;
+  const all = seen ?? (mayHaveExited ? [] : undefined);
+  const open = all?.filter((each) => accepts(each, destination)).map((each) => each.port) ?? [];
   if (!all || open.includes(port)) return [];
   const owner = at.kind === "container" ? at.containers[0] : undefined;
   return firstOf(
@@ -73,28 +77,28 @@ export async function socketCauses(
     () =>
       owner && at === from && isLoopback(destination) ? localhost(graph, from, owner, flow) : [],
     () => (at.kind === "host" ? unpublished(at, flow) : []),
-    // A container that has ended might have listened there itself.
+    // Do not report a missing listener for a container that has exited: the container may listen on
+    // the port while it runs.
     async () =>
       !seen || owner?.running === false ? [] : [await nobodyListens(graph, from, arrival, open)],
   );
 }
 
 function boundElsewhere(at: Netns, { owner, address, port }: Socket, destination: string): Finding {
-  const what = `${owner} in ${at.name} listens on ${address}:${port} only, and the packet is for ${destination}`;
-  // On a host, every address would include its public one.
-  const wanted =
-    at.kind === "host" || isLoopback(destination)
-      ? destination
-      : isIPv6(destination)
-        ? "::"
-        : "0.0.0.0";
+  const what =
+    `${owner} in ${at.name} listens on ${address}:${port} only, ` +
+    `and the packet is for ${destination}`;
+  // On a host, suggest only the destination address. A wildcard address would also expose the
+  // service on the host's public address.
+  const wildcard = isIPv6(destination) ? "::" : "0.0.0.0";
+  const wanted = at.kind === "host" || isLoopback(destination) ? destination : wildcard;
   const found = problem("listener-address", what, listening(at, wanted));
   return at.kind === "host" && !isLoopback(destination) ? deliberate(found) : found;
 }
 
 /**
- * The port of the host by which a packet has come to a container; undefined if the client connects
- * directly.
+ * Returns the published port through which a packet reached a container, or undefined if the client
+ * connected to the container directly.
  */
 function publishedFor(container: Container, { flow, translations = [] }: Arrival) {
   const isTranslated = translations.some(
@@ -105,8 +109,8 @@ function publishedFor(container: Container, { flow, translations = [] }: Arrival
 }
 
 /**
- * What a client that connects directly should call its target: a name if the name resolves, or else
- * the same address.
+ * Returns the target to suggest to a client that connects directly: the container's name if the
+ * client can resolve it, otherwise an IP address.
  */
 async function directTarget(
   graph: NamespaceGraph,
@@ -129,12 +133,14 @@ async function otherProtocol(
     !(await socketsOf(at, other))?.some((each) => each.port === port && accepts(each, destination))
   )
     return [];
-  const what = `${at.name} listens on port ${port} for ${other.toUpperCase()}, not for ${protocol.toUpperCase()}`;
+  const what =
+    `${at.name} listens on port ${port} for ${other.toUpperCase()}, ` +
+    `not for ${protocol.toUpperCase()}`;
   const [owner] = at.containers;
   const published = owner && publishedFor(owner, arrival);
   if (owner && published) {
     const advice = publishing(owner, { ...published, protocol: other });
-    return [problem("port-protocol", `${what}, as which it is published`, advice)];
+    return [problem("port-protocol", `${what}, the protocol of its published port`, advice)];
   }
   const target = await directTarget(graph, from, arrival);
   return [problem("listener-protocol", what, sh`connect to ${target}:${port}/${other}`)];
@@ -162,7 +168,7 @@ async function nobodyListens(
   const mapped = publishedPorts(container, protocol).find(
     (each) => each.port === port && open.includes(each.inside),
   );
-  if (mapped) return missing("; that is its port on the host", using(mapped.inside));
+  if (mapped) return missing("; that is the published port on the host", using(mapped.inside));
   const [first] = open;
   if (first !== undefined) {
     const found = missing(`; it listens on ${[...new Set(open)].join(", ")}`, using(first));
@@ -174,7 +180,10 @@ async function nobodyListens(
   );
 }
 
-/** Those that declare the port are asked first, and usually spare asking the others. */
+/**
+ * Returns the candidate containers that listen on a port. Containers that expose the port are
+ * inspected first, which usually avoids inspecting the others.
+ */
 async function listeningOn(
   { session }: ObservedHost,
   candidates: readonly Container[],
@@ -218,7 +227,10 @@ async function localhost(
   return isOnHost ? fault(root.name, await nearestAddress(graph, from, root)) : [];
 }
 
-/** The port is published, but on another address or for the other protocol. */
+/**
+ * Reports a port that is published, but on a different host address or for the other protocol (TCP
+ * or UDP).
+ */
 async function publishedOtherwise(
   { host }: Netns,
   { destination, port = 0, protocol }: Flow,
@@ -252,9 +264,12 @@ async function unpublished({ host }: Netns, flow: Flow): Promise<Finding[]> {
   const all = [...((await ifSeen(host.session.containers()))?.values() ?? [])];
   const asking = all.find(({ details }) => details.hostPorts.includes(`${port}/${protocol}`));
   if (asking && !asking.running) return [stoppedFault(asking)];
-  // The engine silently publishes nothing for a container without a bridge to the outside.
+  // Docker silently ignores `--publish` for a container that is on no bridge network with outside
+  // access.
   if (asking?.published.length === 0) {
-    const what = `${asking.name} asks for port ${port}, but Docker publishes no ports on its network ${Object.keys(asking.addresses).join(", ")}`;
+    const what =
+      `${asking.name} asks for port ${port}, but Docker publishes no ` +
+      `ports on its network ${Object.keys(asking.addresses).join(", ")}`;
     return [
       problem(
         "port-unpublished",
@@ -263,7 +278,7 @@ async function unpublished({ host }: Netns, flow: Flow): Promise<Finding[]> {
       ),
     ];
   }
-  // Docker publishes no port of a container that is only on internal networks.
+  // Skip containers that are only on internal networks, because Docker cannot publish their ports.
   const networks = await ifSeen(host.session.networks());
   const candidates = all.filter(({ addresses }) =>
     Object.entries(addresses).some(([name, address]) => address && !networks?.get(name)?.internal),
@@ -280,8 +295,9 @@ async function unpublished({ host }: Netns, flow: Flow): Promise<Finding[]> {
 }
 
 /**
- * How a client of a host's port reaches the first of these containers that listens on that port;
- * nothing if none listens.
+ * Reports the first candidate container that listens on the requested port without publishing it as
+ * that host port. The fix publishes the port, or names the host port that already leads to it.
+ * Returns no findings if no candidate listens on the port.
  */
 export async function publishingFor(
   host: ObservedHost,
@@ -296,7 +312,9 @@ export async function publishingFor(
     ({ inside, address }) => inside === port && ["0.0.0.0", destination].includes(address),
   );
   const names = found.map(({ name }) => name).join(", ");
-  const what = `nothing serves port ${port} of ${host.name}; port ${port} is open in ${names}, but not published as that port`;
+  const what =
+    `nothing serves port ${port} of ${host.name}; ` +
+    `port ${port} is open in ${names}, but not published as that port`;
   const advice = other
     ? sh`connect to ${destination}:${other.port}`
     : publishing(container, { address: destination, port, inside: port, protocol });

@@ -4,11 +4,11 @@ import { keepsContainersApart, type Network } from "../../../hosts/networks.ts";
 import { sharedNetworks } from "../../trace/ends.ts";
 import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
 
-// What a client must connect to, for advice that names another target.
+// Chooses the name or address to suggest in fixes of the form "connect to TARGET".
 
 /**
- * The networks that two containers have in common: those that let them talk, and those with
- * enable_icc=false.
+ * Returns the networks that two containers share. `open` networks let containers communicate;
+ * `closed` networks have enable_icc=false.
  */
 export async function networksBetween(
   graph: NamespaceGraph,
@@ -25,8 +25,8 @@ export async function networksBetween(
 }
 
 /**
- * The name or address by which one container reaches another. Undefined if the two have no open
- * network in common.
+ * Returns the name or address by which one container reaches another, or undefined if the two share
+ * no network that lets them communicate.
  */
 export async function targetFor(
   graph: NamespaceGraph,
@@ -42,9 +42,9 @@ export async function targetFor(
 }
 
 /**
- * The name that leads a sender to a container's address on a user-defined network. The plain name
- * may lead to a closed network, or to an entry of --add-host. Docker's server also resolves
- * NAME.NETWORK, which has neither problem.
+ * Returns a name that the sender resolves to a container's address on one user-defined network. The
+ * plain name may resolve to a network with enable_icc=false, or to an --add-host entry. In those
+ * cases returns NAME.NETWORK, which Docker's DNS server also resolves.
  */
 export function nameOn(
   network: string,

@@ -12,8 +12,8 @@ import { bypassing } from "../exposingFixes.ts";
 import { attachedTo } from "./routes.ts";
 
 /**
- * A container's VPN takes the packets for a machine on the LAN. A finding needs the same probe to
- * succeed from the host.
+ * Reports a container whose VPN route captures the packets for a machine on the LAN. Reports
+ * nothing unless the same probe succeeds from the host.
  */
 export async function lanBehindTunnel(
   graph: NamespaceGraph,
@@ -29,14 +29,17 @@ export async function lanBehindTunnel(
   if (lan === undefined || gateway === undefined || !device) return [];
   if (!(await probe.send(root, patienceOf(graph))).ok) return [];
 
-  const what = `the route ${tunnel.route?.dst} sends packets for ${destination} into ${nameOf(tunnel)}; ${root.name} reaches that address without the tunnel`;
+  const what =
+    `the route ${tunnel.route?.dst} sends packets for ${destination} into ` +
+    `${nameOf(tunnel)}; ${root.name} reaches that address without the tunnel`;
   const route = { destination: lan, gateway, device: device.name, table: tunnel.route?.table };
   return [deliberate(problem("route-tunnel", what, bypassing(tunnel, route)))];
 }
 
 /**
- * The host's subnet that has an address, or else the address itself if it is private. No probe for
- * a public address may bypass a VPN.
+ * Returns the host's subnet that contains `address`, or else `address` itself if it is private.
+ * Returns undefined for any other address, because a probe to a public address must never bypass
+ * the VPN.
  */
 function lanOf({ interfaces }: Netns, address: string): string | undefined {
   const subnets = interfaces.flatMap(({ addresses }) => addresses.map(networkOf));
@@ -45,7 +48,8 @@ function lanOf({ interfaces }: Netns, address: string): string | undefined {
 }
 
 /**
- * For `Not tested`: the containers on a path that forward packets for others, as a VPN server does.
+ * Returns a `Not tested` note for each container on a path that forwards packets for other
+ * machines, as a VPN server does.
  */
 export async function forwardedTraffic({ hops }: Path): Promise<string[]> {
   const containers = new Set(
@@ -58,7 +62,10 @@ export async function forwardedTraffic({ hops }: Path): Promise<string[]> {
   return notes;
 }
 
-/** Most containers inherit ip_forward=1 from their host, so that setting alone proves nothing. */
+/**
+ * True if a namespace has forwarding enabled and also a MASQUERADE rule or a VPN interface. Most
+ * containers inherit ip_forward=1 from their host, so that setting alone proves nothing.
+ */
 async function forwards(netns: Netns): Promise<boolean> {
   const masquerades = (await firewallIn(netns))?.rules.some(
     ({ target }) => target === "MASQUERADE",
